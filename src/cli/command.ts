@@ -33,6 +33,8 @@ export interface CommandSpec<Table extends FlagTable> {
   readonly arity: Arity;
   /** If false, flag parsing stops at the first operand. Defaults to true. */
   readonly interspersed?: boolean;
+  /** The command changes the daemon's own node, so no other manager may take its place. */
+  readonly isForOneHost?: boolean;
   readonly flags: Table;
   readonly run: (
     context: CommandContext,

@@ -1,5 +1,5 @@
 import type { CliEnvironment } from "../cli/cli-environment.ts";
-import { connect } from "../cli/client/connect.ts";
+import { connect, followHost } from "../cli/client/connect.ts";
 import type { CommandDefinition } from "../cli/command.ts";
 import type { GlobalOptions } from "./command-tree.ts";
 import { ExitError } from "../cli/exit.ts";
@@ -23,9 +23,11 @@ export async function runCommand(
     cli.stdout.write(commandHelp(path, definition, cli.stdout));
     return;
   }
-  const client = await connect(options, cli);
+  const { isForOneHost = false } = definition;
+  const client = await connect(options, cli, { isForOneHost });
   try {
     await prepared.value({ ...cli, program: PROGRAM, client });
+    if (isForOneHost) await followHost(options, cli, client);
   } catch (error) {
     if (!cli.stderr.isTerminal) throw error; // Scripts get one line per failure.
     const { withNextCommand } = await import("./advice/next-command.ts");

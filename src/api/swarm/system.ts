@@ -1,9 +1,10 @@
 import type { Clock } from "../../system/clock.ts";
+import { CLUSTER_HEADER, NODE_HEADER } from "../../rpc/engine-api/http-client.ts";
 import { OLDEST } from "../../rpc/engine-api/version.ts";
 import { commonVersion, type LocalEngine } from "../engine/local-engine.ts";
 import type { EngineVersions } from "../engine/engine-transport.ts";
 import { info } from "./info.ts";
-import type { NodeControl } from "../node-control.ts";
+import type { NodeControl, NodeStatus } from "../node-control.ts";
 import { SKEIN_COMMIT, SKEIN_VERSION } from "../../base/version.ts";
 import { type ApiRequest, json, type ApiResponse, type ApiRoute } from "../http/request.ts";
 import { sends, returns, anyObject } from "../description/operation.ts";
@@ -24,6 +25,7 @@ const PING = {
 export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[] {
   const ping = async ({ caller }: ApiRequest): Promise<ApiResponse> => {
     const versions = await engine?.facts();
+    const status = node.status();
     return {
       kind: "text",
       text: "OK",
@@ -34,7 +36,9 @@ export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[]
         }),
         "Cache-Control": "no-cache, no-store, must-revalidate",
         Pragma: "no-cache",
-        Swarm: swarmHeader(node),
+        Swarm: swarmHeader(status),
+        [CLUSTER_HEADER]: status.clusterId,
+        [NODE_HEADER]: status.nodeId,
         ...(caller.role !== "admin" && { "Skein-Role": caller.role }),
       },
     };
@@ -61,8 +65,7 @@ export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[]
   ];
 }
 
-function swarmHeader(node: NodeControl): string {
-  const { localState, controlAvailable } = node.status();
+function swarmHeader({ localState, controlAvailable }: NodeStatus): string {
   if (localState !== "active") return localState;
   return controlAvailable ? "active/manager" : "active/worker";
 }

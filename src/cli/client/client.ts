@@ -23,6 +23,7 @@ import {
 import { NEWEST_FOR_CLI, OLDEST, olderOf } from "../../rpc/engine-api/version.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";
 import type { DaemonAddress } from "./host.ts";
+import type { ClusterLogin } from "./remote/cluster-login.ts";
 import type { ClientTls } from "./tls.ts";
 
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
@@ -74,6 +75,8 @@ export class EngineClient {
   #pingResponse: Promise<ApiResponse> | undefined;
   /** Added to every request. */
   headers: Readonly<Record<string, string>> = {};
+  /** Set if the client may use any manager of its context. */
+  cluster: ClusterLogin | undefined;
 
   /** `signal` aborts all requests in flight. `tls` applies only to TCP addresses. With `token`, `newAgent` must provide TLS. */
   constructor(
@@ -92,9 +95,9 @@ export class EngineClient {
     this.#streamAgent = Object.assign(this.#newAgent(true), { maxSockets: Infinity });
   }
 
-  /** The address as the user wrote it. */
+  /** The address as the user wrote it, or that of the manager in use. */
   get host(): string {
-    return this.#address.text;
+    return this.cluster?.host ?? this.#address.text;
   }
 
   /** If true, `connect` is not available: other programs would not send the token. */

@@ -18,7 +18,7 @@ const NODE_PATHS = [DEFAULT_HOST.slice("unix://".length), "/var/lib/skein"];
 export async function connect(
   flags: ConnectFlags,
   cli: CliEnvironment,
-  { mayPrompt = true } = {},
+  { mayPrompt = true, isForOneHost = false } = {},
 ): Promise<EngineClient> {
   if (flags.host && flags.context) refuse("use only one of --host and --context");
   const name = await contextName(flags, cli);
@@ -31,13 +31,37 @@ export async function connect(
     const { parseSshHost } = await import("./remote/ssh.ts");
     const { SshLogin } = await import("./remote/ssh-login.ts");
     const { path, args } = orRefuse(parseSshHost(host));
+    const address = { kind: "unix", path, text: host } as const;
+    if (context?.managersPath !== undefined && !isForOneHost) {
+      const { ClusterLogin } = await import("./remote/cluster-login.ts");
+      const { readKnownManagers } = await import("./remote/known-managers.ts");
+      const file = context.managersPath;
+      const known = await readKnownManagers(file, host);
+      const cluster = new ClusterLogin({ name, host, path: file, known, mayPrompt }, cli);
+      const newAgent = (keepAlive: boolean): Agent => cluster.agent(keepAlive);
+      const client = new EngineClient(address, cli.interrupt, undefined, newAgent);
+      return Object.assign(client, { cluster });
+    }
     const line = mayPrompt ? args : ["-o", "BatchMode=yes", ...args];
     const login = new SshLogin(host, ["-o", "ServerAliveInterval=15", ...line], cli);
     const newAgent = (keepAlive: boolean): Agent => login.agent(keepAlive);
-    return new EngineClient({ kind: "unix", path, text: host }, cli.interrupt, undefined, newAgent);
+    return new EngineClient(address, cli.interrupt, undefined, newAgent);
   }
   const tls = orRefuse(await clientTls({ ...context?.tls, ...flags }, cli));
   return new EngineClient(orRefuse(parseHost(host, tls !== undefined)), cli.interrupt, tls);
+}
+
+/** Lets the selected context follow a command that has put its host into another cluster. */
+export async function followHost(
+  flags: ConnectFlags,
+  cli: CliEnvironment,
+  client: EngineClient,
+): Promise<void> {
+  const name = await contextName(flags, cli);
+  if (name === "default") return;
+  const { host, managersPath } = await (await import("./context.ts")).readContext(name, cli);
+  if (managersPath === undefined) return;
+  await (await import("./remote/learn-managers.ts")).learnManagers(client, managersPath, host);
 }
 
 /** Returns "default" if no Docker context applies. */

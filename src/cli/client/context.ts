@@ -5,14 +5,20 @@ import { refuse } from "../command.ts";
 import { configFolder } from "./docker-config.ts";
 import type { TlsFlags } from "./tls.ts";
 
+/** Marks the contexts of `node add`. Any other context stands for its one host. */
+export const CLUSTER_DESCRIPTION = "Skein cluster";
+
 export type ContextEnvironment = Pick<CliEnvironment, "env" | "exists" | "readTextFile">;
 
 export interface DockerContext {
   readonly host: string;
   readonly tls: TlsFlags;
+  /** Set for a context of `node add`: the file that lists its managers. */
+  readonly managersPath?: string;
 }
 
 interface ContextFile {
+  readonly Metadata?: { readonly Description?: unknown } | null;
   readonly Endpoints?: {
     readonly docker?: { readonly Host?: unknown; readonly SkipTLSVerify?: unknown };
   };
@@ -30,19 +36,20 @@ export async function currentContext(cli: ContextEnvironment): Promise<string> {
 export function contextPaths(
   name: string,
   { env }: ContextEnvironment,
-): Readonly<Record<"store" | "meta" | "tls", string>> {
+): Readonly<Record<"store" | "meta" | "managers" | "tls", string>> {
   const store = join(configFolder(env), "contexts");
   const id = createHash("sha256").update(name).digest("hex");
   return {
     store,
     meta: join(store, "meta", id, "meta.json"),
+    managers: join(store, "meta", id, "skein-managers.json"),
     tls: join(store, "tls", id, "docker"),
   };
 }
 
 /** Reads the files of `docker context create`. */
 export async function readContext(name: string, cli: ContextEnvironment): Promise<DockerContext> {
-  const { store, meta: path, tls: tlsFolder } = contextPaths(name, cli);
+  const { store, meta: path, managers, tls: tlsFolder } = contextPaths(name, cli);
   const file = (await readJson(path, cli)) as ContextFile | null | undefined;
   if (file === undefined)
     refuse(`context "${name}" not found in ${store}: run 'docker context ls'`);
@@ -57,7 +64,12 @@ export async function readContext(name: string, cli: ContextEnvironment): Promis
   }
   const pem = (base: string): string => join(tlsFolder, `${base}.pem`);
   const tls = { tlscacert: pem("ca"), tlscert: pem("cert"), tlskey: pem("key") };
-  return { host, tls: Object.values(tls).some((each) => cli.exists(each)) ? tls : {} };
+  const isCluster = file?.Metadata?.Description === CLUSTER_DESCRIPTION || cli.exists(managers);
+  return {
+    host,
+    tls: Object.values(tls).some((each) => cli.exists(each)) ? tls : {},
+    ...(isCluster && host.startsWith("ssh://") && { managersPath: managers }),
+  };
 }
 
 /** Returns undefined for a missing or empty file. */

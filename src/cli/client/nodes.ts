@@ -35,6 +35,8 @@ export async function updateNode(
     try {
       const query = { version: current.Version.Index };
       await client.post(`${nodePath(current.ID)}/update`, spec, { query });
+      if (spec.Role === "manager" || current.Spec.Role === "manager")
+        await client.cluster?.refresh("all");
       return;
     } catch (error) {
       const isConflict = reasonOf(error) === "outdated";

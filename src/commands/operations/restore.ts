@@ -40,6 +40,7 @@ export const restore = defineCommand({
     "skein backup   write or verify a backup",
     "skein rejoin   give a worker the new manager's address",
   ],
+  isForOneHost: true,
   arity: { least: 0, most: 1 },
   flags: {
     from: textFlag("from", 'Restore from this location of "skein backups" instead of a file'),
@@ -155,6 +156,7 @@ export const rejoin = defineCommand({
     "the address until a manager of its swarm responds, so this can run before the restore.",
   examples: [["skein rejoin 192.168.1.20:2377", "Connect to a restored manager"]],
   seeAlso: ["skein restore   create a swarm from a backup"],
+  isForOneHost: true,
   arity: { least: 1, most: 1 },
   flags: {},
   run: async ({ client, stdout }, _flags, [manager = ""]) => {

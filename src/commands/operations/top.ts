@@ -35,6 +35,7 @@ export const top = defineCommand({
       const lines = topLines(output, escaped, room);
       output.write(`${lines.join("\n")}\n`);
     };
+    await client.cluster?.search();
     await (isLive ? watchOutput(context, "\n", print) : print(stdout));
   },
 });

@@ -90,6 +90,7 @@ export const init = defineCommand({
     "skein join-token   print the join commands again",
     "skein node ls      list the nodes of the swarm",
   ],
+  isForOneHost: true,
   arity: { least: 0, most: 0 },
   flags: FLAGS,
   run: async (context, flags) => {

@@ -23,6 +23,7 @@ export const join = defineCommand({
     "skein join-token   print the join command (on a manager)",
     "skein leave        leave the swarm",
   ],
+  isForOneHost: true,
   arity: { least: 1, most: 1 },
   flags: { token: textFlag("token", "Token that admits this node to the swarm"), ...ADDRESS_FLAGS },
   run: async ({ client, stdout, program }, flags, [manager = ""]) => {

@@ -23,6 +23,7 @@ export const leave = defineCommand({
     "skein node demote   make a manager a worker first",
     "skein node rm       remove a node that has left (on a manager)",
   ],
+  isForOneHost: true,
   arity: { least: 0, most: 0 },
   flags: {
     force: switchFlag("force", "Leave even if the swarm loses its quorum or state", {

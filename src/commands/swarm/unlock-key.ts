@@ -56,6 +56,7 @@ export const unlock = defineCommand({
     "must leave with --force and join again.",
   examples: [["skein swarm unlock", "Type the key"]],
   seeAlso: ["skein swarm unlock-key   print the key, on a manager that is not locked"],
+  isForOneHost: true,
   arity: { least: 0, most: 0 },
   flags: {},
   run: async (context) => {

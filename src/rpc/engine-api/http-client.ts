@@ -9,6 +9,10 @@ import { stringifyJson, objectIn } from "../../base/json.ts";
  */
 export const END_FRAME_HEADER = "skein-end-frame";
 
+/** Headers of a ping with the IDs of the daemon's cluster and node. They are empty outside a cluster. */
+export const CLUSTER_HEADER = "skein-cluster";
+export const NODE_HEADER = "skein-node";
+
 /** Opens requests to one server of the Engine API: a Docker Engine or a Skein daemon. */
 export interface HttpTransport {
   request(options: RequestOptions): ClientRequest;

@@ -1,9 +1,10 @@
-import { mkdir, realpath, rename, writeFile } from "node:fs/promises";
+import { mkdir, realpath, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorCodeOf, messageOf } from "../../../base/errors.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import { contextName } from "../../../cli/client/connect.ts";
 import {
+  CLUSTER_DESCRIPTION,
   contextPaths,
   currentContext,
   readContext,
@@ -78,9 +79,11 @@ export async function selectContext(
   name: string,
   host: string,
 ): Promise<void> {
-  await replaceJson(contextPaths(name, context).meta, {
+  const { meta, managers } = contextPaths(name, context);
+  await rm(managers, { force: true }); // They may be those of another cluster.
+  await replaceJson(meta, {
     Name: name,
-    Metadata: { Description: "Skein cluster" },
+    Metadata: { Description: CLUSTER_DESCRIPTION },
     Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
   });
   const path = join(configFolder(context.env), "config.json");

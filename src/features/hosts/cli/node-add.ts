@@ -1,5 +1,7 @@
 import { must } from "../../../base/assert.ts";
 import { ok } from "../../../base/result.ts";
+import { contextPaths } from "../../../cli/client/context.ts";
+import { learnManagers } from "../../../cli/client/remote/learn-managers.ts";
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../../../cli/command.ts";
 import { confirm } from "../../../cli/prompts/confirm.ts";
 import type { NetworkResource } from "../../../cli/engine-api/network.ts";
@@ -57,7 +59,8 @@ export const add = defineCommand({
   details:
     "Each host needs Debian or Ubuntu, and a login as root or with sudo without a password. If no " +
     `cluster is selected, the first host creates one, and the context "${DEFAULT_CONTEXT}" selects it. From ` +
-    "three nodes on, three are managers. After an interruption, run the command again.",
+    "three nodes on, three are managers, and commands use another if the context's host is down. " +
+    "After an interruption, run the command again.",
   examples: [
     ["skein node add root@a root@b root@c", "Create a cluster of three managers"],
     ["skein node add --worker ubuntu@d:2222", "Add a worker"],
@@ -121,4 +124,5 @@ async function run(
     if (!isSelected && addition.login === entry) await selectContext(context, name, host);
   });
   await finishAdding(adding, ids);
+  if (!isSelected) await learnManagers(client, contextPaths(name, context).managers, host);
 }

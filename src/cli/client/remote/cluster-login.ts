@@ -1,0 +1,226 @@
+import type { Agent } from "node:http";
+import { OperationalError } from "../../../base/errors.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
+import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
+import type { CliEnvironment } from "../../cli-environment.ts";
+import { chooseManager } from "./choose-manager.ts";
+import {
+  hasFailedRecently,
+  headStartMs,
+  loginOrder,
+  othersOf,
+  refusalOf,
+  sshOptionsFor,
+} from "./failover-rules.ts";
+import {
+  withView,
+  writeKnownManagers,
+  type KnownManagers,
+  type ManagerView,
+} from "./known-managers.ts";
+import { ManagerAttempt } from "./manager-attempt.ts";
+import { RETRY_MS, loginAgent } from "./ssh-login.ts";
+
+/** How often a command that keeps running reads the managers again. */
+const REFRESH_INTERVAL_MS = 30_000;
+const REFRESH_TIMEOUT_MS = 2_000;
+
+export interface ClusterContext {
+  readonly name: string;
+  readonly host: string;
+  /** The file of `known`. */
+  readonly path: string;
+  readonly known: KnownManagers | undefined;
+  /** If false, nothing is asked or printed. */
+  readonly mayPrompt: boolean;
+}
+
+/**
+ * The SSH connection of one command to any manager of its context. It only supplies connections: a
+ * request that was sent on a lost one fails, and is not sent again from here.
+ */
+export class ClusterLogin {
+  /** The host in use, or the context's before the first login. */
+  host: string;
+  readonly #context: ClusterContext;
+  readonly #cli: CliEnvironment;
+  readonly #closed = new AbortController();
+  #known: KnownManagers | undefined;
+  #attempts: ManagerAttempt[] = [];
+  #choice: Promise<ManagerAttempt> | undefined;
+  #current: ManagerAttempt | undefined;
+  #lostHost: string | undefined;
+  #retryAtMs = Infinity;
+  #cancelRefresh: (() => void) | undefined;
+
+  constructor(context: ClusterContext, cli: CliEnvironment) {
+    this.host = context.host;
+    this.#context = context;
+    this.#cli = cli;
+    this.#known = context.known;
+  }
+
+  get usesSubstitute(): boolean {
+    return this.host !== this.#context.host;
+  }
+
+  /** Destroying an agent ends the login. */
+  agent(keepAlive: boolean): Agent {
+    return loginAgent(keepAlive, {
+      connect: async (agent) => (await this.#chosen()).login.connect(agent),
+      close: () => this.#close(),
+    });
+  }
+
+  /** Finds a manager, if there are several. For a command whose own time limit would cut that short. */
+  async search(): Promise<void> {
+    if (othersOf(this.#known).length === 0) return;
+    // The next request reports a failure.
+    await unlessAborted(this.#chosen(), this.#cli.interrupt).catch(() => undefined);
+  }
+
+  /** Reads the managers again. If that fails, the next command does it. */
+  async refresh(which: "managers" | "all"): Promise<void> {
+    const current = this.#current;
+    if (!current) return;
+    const view = await withDeadline(
+      this.#cli.clock,
+      REFRESH_TIMEOUT_MS,
+      this.#closed.signal,
+      (signal) => unlessAborted(current.readView(which), signal),
+    ).catch(() => undefined);
+    if (view) await this.#remember(current.host, view, this.#known?.Substitute);
+  }
+
+  #chosen(): Promise<ManagerAttempt> {
+    if (this.#cli.clock.monotonicMs() >= this.#retryAtMs) this.#choice = undefined;
+    return (this.#choice ??= this.#choose());
+  }
+
+  async #choose(): Promise<ManagerAttempt> {
+    const { clock } = this.#cli;
+    const known = this.#known;
+    this.#retryAtMs = Infinity;
+    this.#attempts = [];
+    const chosen = await chooseManager({
+      clock,
+      signal: this.#closed.signal,
+      hosts: loginOrder(known, this.#context.host, this.#lostHost),
+      headStartMs: headStartMs(known, clock.wallMs()),
+      start: (host, onChange) => this.#start(host, onChange),
+    });
+    const failure = chosen ? "" : this.#failureText();
+    if (chosen) this.#announce(chosen);
+    for (const each of this.#attempts) if (each !== chosen) each.close();
+    if (!chosen) {
+      this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
+      throw new OperationalError("unavailable", failure, { reason: "unreachable" });
+    }
+    this.#current = chosen;
+    this.host = chosen.host;
+    this.#scheduleRefresh();
+    if (chosen.view) await this.#remember(chosen.host, chosen.view, this.#substitute());
+    return chosen;
+  }
+
+  #start(host: string, onChange: () => void): ManagerAttempt {
+    const { host: ownHost, mayPrompt } = this.#context;
+    const isOwn = host === ownHost;
+    const attempt: ManagerAttempt = new ManagerAttempt(host, {
+      cli: this.#cli,
+      sshOptions: sshOptionsFor(this.#known, { isOwn, mayPrompt }),
+      refusalOf: (identity) => refusalOf(this.#known, isOwn, identity),
+      onChange,
+      onLoss: () => this.#onLoss(attempt),
+    });
+    this.#attempts.push(attempt);
+    return attempt;
+  }
+
+  #onLoss(attempt: ManagerAttempt): void {
+    if (attempt !== this.#current) return;
+    this.#lostHost = attempt.host;
+    this.#current = this.#choice = undefined;
+    attempt.close();
+  }
+
+  #scheduleRefresh(): void {
+    this.#cancelRefresh?.();
+    if (this.#closed.signal.aborted) return;
+    this.#cancelRefresh = this.#cli.clock.after(REFRESH_INTERVAL_MS, () => {
+      void this.#followChanges().then(() => this.#scheduleRefresh());
+    });
+  }
+
+  /** Leaves a host that was demoted meanwhile. */
+  async #followChanges(): Promise<void> {
+    await this.refresh("managers");
+    const current = this.#current;
+    if (current && othersOf(this.#known).length > 0 && (await current.isWorker()))
+      this.#onLoss(current);
+  }
+
+  #substitute(): KnownManagers["Substitute"] {
+    if (!this.usesSubstitute) return undefined;
+    const nowMs = this.#cli.clock.wallMs();
+    const former = hasFailedRecently(this.#known, nowMs) ? this.#known?.Substitute : undefined;
+    // A loss during a command is often a planned restart.
+    if (this.#lostHost !== undefined) return former;
+    return { Host: this.host, SinceMs: former?.SinceMs ?? nowMs };
+  }
+
+  async #remember(
+    source: string,
+    view: ManagerView,
+    Substitute: KnownManagers["Substitute"],
+  ): Promise<void> {
+    const { host, path } = this.#context;
+    const known = {
+      ...withView(this.#known, host, source, view),
+      ...(Substitute && { Substitute }),
+    };
+    if (deepEqual(known, this.#known)) return;
+    this.#known = known;
+    await writeKnownManagers(path, known);
+  }
+
+  #announce({ host }: ManagerAttempt): void {
+    const { name, host: ownHost, mayPrompt } = this.#context;
+    if (!mayPrompt || host === this.host) return;
+    if (this.#lostHost !== undefined) {
+      this.#cli.stderr.write(`Lost ${this.#lostHost}. Continuing with ${host}\n`);
+      return;
+    }
+    const own = this.#attempts.find((each) => each.host === ownHost);
+    this.#cli.stderr.write(
+      `${own ? problemOf(own) : `${ownHost} is no longer a manager`}\n` +
+        `Using ${host}. To move docker there too: docker context update ${name} --docker host=${host}\n`,
+    );
+  }
+
+  #failureText(): string {
+    const { name, host } = this.#context;
+    const lines = this.#attempts.map(problemOf);
+    const other = this.#attempts.find((each) => each.host !== host)?.host;
+    if (other !== undefined)
+      lines.push(
+        `No manager of the context "${name}" can be used. To accept a host key or enter a password, name one: skein -H ${other} node ls`,
+      );
+    if (other !== undefined || this.#attempts.some(({ isRefused }) => isRefused))
+      lines.push(
+        `If the cluster has moved or was replaced: skein node add --new ${name} USER@HOST`,
+      );
+    return lines.join("\n");
+  }
+
+  #close(): void {
+    this.#closed.abort();
+    this.#cancelRefresh?.();
+    for (const each of this.#attempts) each.close();
+  }
+}
+
+function problemOf({ host, failure, identity }: ManagerAttempt): string {
+  if (!identity) return failure ?? `${host} does not answer`;
+  return `${host} ${identity.state === "locked" ? "is locked" : "reaches no leader"}`;
+}
