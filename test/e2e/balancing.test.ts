@@ -114,7 +114,7 @@ rigTest(
     const [manager, worker] = [cluster.daemon(1), cluster.daemon(2)];
     await worker.kill();
     await providePrograms(cluster.rig.hosts);
-    await manager.must("swarm", "update", "--rebalance-after", "1s");
+    await manager.must("swarm", "update", "--rebalance", "manual", "--rebalance-after", "1s");
     await cluster.untilDown(worker.name, manager);
     const create = ["service", "create", "--detach", "--no-resolve-image", "--name"];
     await docker(manager, ...create, "web", ...programService("named-server", WEB_OPTIONS));
