@@ -1,6 +1,6 @@
 import { messageOf } from "../../../base/errors.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
-import { orRefuse } from "../../command.ts";
+import { EXIT, ExitError } from "../../exit.ts";
 import type { ManagerView } from "./known-managers.ts";
 import { ManagerProbe, type Identity } from "./manager-probe.ts";
 import { SshLogin } from "./ssh-login.ts";
@@ -30,7 +30,9 @@ export class ManagerAttempt {
   readonly #closed = new AbortController();
 
   constructor(host: string, options: AttemptOptions) {
-    const args = [...options.sshOptions, ...orRefuse(parseSshHost(host)).args];
+    const parsed = parseSshHost(host);
+    if (!parsed.ok) throw new ExitError(parsed.error, EXIT.failed);
+    const args = [...options.sshOptions, ...parsed.value.args];
     this.host = host;
     this.login = new SshLogin(host, args, options.cli, () => {
       this.#isLost = true;
