@@ -25,6 +25,7 @@ import { clearEngine } from "../engine/clear-engine.ts";
 import { FormerIdentities } from "../engine/former-identities.ts";
 import { NodeCleanup } from "../disks/node-cleanup.ts";
 import { nodeDisks } from "../disks/node-disks.ts";
+import type { NodeDescription } from "../../model/generated/types.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -67,7 +68,7 @@ export function startMember(
   memberOptions: MemberOptions,
   listeners: MemberListeners,
 ): RunningMember {
-  const { options, engineKind, networkLack } = deps;
+  const { options, engineKind } = deps;
   const { nodeId, dataPath } = memberOptions.state;
   const { engine, images, cleanup } = openMemberEngine(
     deps,
@@ -98,13 +99,7 @@ export function startMember(
     keepsVolumesPrivate: options.remoteContainers === false,
     reportUsage: (channel, signal) => reportUsage(usageDeps(deps, member), channel, signal),
     ...hostSeams(deps, () => member),
-    describe: async (signal) => {
-      const encryption = await hostNetworks?.networks.encryption(signal);
-      const { hasMeshIpv6, isFirewallFlushed } = hostNetworks?.networks ?? {};
-      const support = { lack: networkLack, encryption, hasMeshIpv6, isFirewallFlushed };
-      const description = await describeNode(engine, options, support, signal);
-      return hostNetworks ? withDataPath(description, dataPath) : description;
-    },
+    describe: (signal) => describeMember(deps, { engine, hostNetworks, dataPath }, signal),
     ...engineFallback(deps),
   };
   const member: Member = new Member(memberDeps, memberOptions);
@@ -124,6 +119,22 @@ export function startMember(
     }
   };
   return { member, engine, hostNetworks, images, cleanup, controller, ended: run() };
+}
+
+async function describeMember(
+  { options, networkLack }: DaemonDeps,
+  {
+    engine,
+    hostNetworks,
+    dataPath,
+  }: Pick<RunningMember, "engine" | "hostNetworks"> & { readonly dataPath: NodeState["dataPath"] },
+  signal: AbortSignal,
+): Promise<NodeDescription> {
+  const encryption = await hostNetworks?.networks.encryption(signal);
+  const { hasMeshIpv6, isFirewallFlushed } = hostNetworks?.networks ?? {};
+  const support = { lack: networkLack, encryption, hasMeshIpv6, isFirewallFlushed };
+  const description = await describeNode(engine, options, support, signal);
+  return hostNetworks ? withDataPath(description, dataPath) : description;
 }
 
 function openMemberNetworks(

@@ -14,6 +14,14 @@ import { Machine, until } from "../../node/machines.ts";
 import { RecordingLog } from "../../support/recording-log.ts";
 import { InstantClock, inProcessCli, type InProcessCli } from "../run-in-process.ts";
 
+interface Outcome {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+  readonly logins: readonly string[];
+  readonly hosts: readonly (string | undefined)[];
+}
+
 /**
  * Stands in for `ssh`. The file named after the host holds its socket and a mode. With "cut", the
  * connection ends when the response to a write begins.
@@ -90,7 +98,7 @@ export class FailoverScene {
   }
 
   /** Runs a command through the context. `logins` has the arguments of each `ssh`. */
-  async skein(line: string, clock?: Clock) {
+  async skein(line: string, clock?: Clock): Promise<Outcome> {
     const file = join(this.#folder, "logins");
     writeFileSync(file, "");
     const cli = { ...this.cli(clock), readInput: () => Promise.resolve(Buffer.from("data")) };

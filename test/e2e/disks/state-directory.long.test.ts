@@ -85,7 +85,7 @@ for (const [role, managers, number] of [
     await full.host.exec(["rm", `${full.stateDirectory}/filler`]);
     await until(
       "the node has resumed",
-      async () => /Swarm: active/.test(await full.must("info")),
+      async () => (await full.must("info")).includes("Swarm: active"),
       PATIENT,
     );
     await cluster.untilReady(cluster.daemons.length, manager);
