@@ -10,6 +10,7 @@ import {
   type Service,
   type Task,
   type TaskMove,
+  type Mount,
 } from "../../../model/generated/types.ts";
 import { drainLimitMs } from "../../../model/labels/service-options.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -32,6 +33,8 @@ const MAX_RELATED_FAILURES = 3;
 /** This many stop all moves, which also bounds the stored list. */
 const MAX_FAILURES = 20;
 const MAX_ERROR_LENGTH = 300;
+/** Many Compose files mount these, and any node's copy will do. */
+const TIME_ZONE_FILES = ["/etc/localtime", "/etc/timezone"];
 
 /** Why a service's tasks stay where they are. The text completes "because". */
 export interface Obstacle {
@@ -78,10 +81,7 @@ function settingObstacle(view: ClusterView, service: Service): string | undefine
   if ((LABELS.placement.find(labels) ?? LABELS.placement.read(clusterLabels)) === "binpack") {
     return "its placement is binpack";
   }
-  // A read-only volume would be empty on another node. A missing path only makes the move fail.
-  const hasStorage = spec.task.container?.mounts.some(({ type, readonly }) =>
-    type === Mount_Type.BIND ? !readonly : type !== Mount_Type.TMPFS,
-  );
+  const hasStorage = spec.task.container?.mounts.some(dependsOnNode);
   const hasHostPort = spec.endpoint?.ports.some(
     ({ publishMode }) => publishMode === PortConfig_PublishMode.HOST,
   );
@@ -95,6 +95,12 @@ function settingObstacle(view: ClusterView, service: Service): string | undefine
   const risk = found.find(([name]) => !allowed.includes(name));
   const all = found.map(([name]) => name).join(",");
   return risk && `it has ${risk[1]}. ${LABELS.rebalanceAllow.key}=${all} allows the move`;
+}
+
+/** Even a read-only mount can differ on another node, and the new task would still count as healthy. */
+function dependsOnNode({ type, source, readonly }: Mount): boolean {
+  if (type === Mount_Type.BIND) return !readonly || !TIME_ZONE_FILES.includes(source);
+  return type !== Mount_Type.TMPFS;
 }
 
 /** Includes a paused update and a canary, whose other tasks are outdated. */

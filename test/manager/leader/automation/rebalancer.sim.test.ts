@@ -87,21 +87,27 @@ test.serial("rebalancer: volumes, host ports and single replicas need permission
 });
 
 test.serial(
-  "rebalancer: a read-only path lets a task move, and a read-only volume does not",
+  "rebalancer: of the read-only mounts, only the time zone lets a task move",
   async (t) => {
-    const reading = (id: string, type: model.Mount_Type): model.Service => {
-      const mounts = [model.makeMount({ type, source: id, target: "/in", readonly: true })];
+    const reading = (id: string, type: model.Mount_Type, source: string): model.Service => {
+      const mounts = [model.makeMount({ type, source, target: "/in", readonly: true })];
       const container = { ...WITH_VOLUME, mounts };
       return webService(3, { id, spec: { task: appTask({ container }) } });
     };
     const { BIND, VOLUME } = model.Mount_Type;
-    const cluster = await afterReturn(reading("path", BIND), reading("volume", VOLUME));
+    const cluster = await afterReturn(
+      reading("path", BIND, "/etc/localtime"),
+      reading("volume", VOLUME, "data"),
+      reading("socket", BIND, "/var/run/docker.sock"),
+      reading("site", BIND, "/srv/www"),
+    );
 
     await cluster.rebalance();
 
     const isOnThird = (id: string): boolean =>
       cluster.running(id).some(({ nodeId }) => nodeId === "n3");
     t.deepEqual(["path", "volume"].map(isOnThird), [true, false]);
+    t.deepEqual(["socket", "site"].map(isOnThird), [false, false]);
   },
 );
 
