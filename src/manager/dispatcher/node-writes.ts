@@ -121,7 +121,7 @@ export async function writeState(
         for (const nodeId of chunk) {
           const node = tx.nodes.get(nodeId);
           if (node === undefined || !stillApplies(nodeId)) continue;
-          // Such a node is down already, but gets traffic until its message changes.
+          // A node with a failed disk is already down. Only a new message ends its traffic.
           const hasServed = servesWithFailedDisk(node.status);
           if (node.status.state === status.state && !hasServed) continue;
           const message = hasServed

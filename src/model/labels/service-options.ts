@@ -21,8 +21,8 @@ export function updateLimitMs({ spec }: Service): number {
 const SINGLE_REPLICA_PATIENCE_MS = 10_000;
 
 /**
- * Without its own label, a service waits only as long as a needless replacement could do harm.
- * The cluster's label applies to all but several replicas without data.
+ * Returns the service's label, else the cluster's, else the default for its kind of task.
+ * Several replicas without data ignore the cluster's label, because a replacement loses nothing.
  */
 export function patienceMs({ spec }: Service, cluster: Cluster | undefined): number {
   const ownMs = LABELS.patience.find(spec.annotations.labels);

@@ -37,7 +37,7 @@ export function scalingProblems(
   ];
 }
 
-/** Reports replicas that share a node only because nobody has turned automatic rebalancing on. */
+/** Reports a service whose replicas all run on one node, if no rebalancing mode is set. */
 export function sharedNodeProblems(
   { tx, projection }: Situation,
   service: Service,

@@ -66,7 +66,7 @@ export function rebalanceModeOf(view: ClusterView, { spec }: Service): "auto" | 
   return LABELS.rebalance.find(spec.annotations.labels) ?? LABELS.rebalance.read(clusterLabels);
 }
 
-/** True if nobody has chosen a mode for the service, as in a cluster from before it was automatic. */
+/** True if neither the service nor the cluster sets a mode. Earlier releases created clusters without one. */
 export function lacksRebalanceMode(view: ClusterView, { spec }: Service): boolean {
   const labels = [spec.annotations.labels, view.clusters.all()[0]?.spec.annotations.labels];
   return labels.every((each) => LABELS.rebalance.find(each) === undefined);

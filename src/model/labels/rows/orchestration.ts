@@ -120,7 +120,7 @@ export const ORCHESTRATION_LABELS = {
     default: "30s",
     description:
       "Time that tasks stay on a down node before they are replaced. Without a writable volume, " +
-      "several replicas wait only if their service sets it, and by default one waits at most 10s",
+      "several replicas wait only if their service sets it, and a single replica defaults to at most 10s",
     setting: {
       title: "Patience",
       onInvalid: "reject",

@@ -7,7 +7,7 @@ import { TURN_ON_REBALANCING } from "../../../../model/labels/rows/balancing.ts"
 import { LABELS } from "../../../../model/labels/table.ts";
 import type { StackObserver } from "./stack-observer.ts";
 
-/** Warns of replicas that share a node only because nobody has turned automatic rebalancing on. */
+/** Warns if all replicas of a service run on one node and no rebalancing mode is set. */
 export async function reportSharedNodes(
   context: CommandContext,
   observer: StackObserver,
