@@ -1,6 +1,6 @@
 import type { RebalancePlanJson } from "../../../../api/json/rebalance-json.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
-import type { SwarmInfo } from "../../../../cli/engine-api/swarm.ts";
+import type { Info } from "../../../../cli/engine-api/system.ts";
 import { escapeControls } from "../../../../cli/format/terminal-text.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { TURN_ON_REBALANCING } from "../../../../model/labels/rows/balancing.ts";
@@ -24,7 +24,7 @@ async function findWarnings(
   const { services, nodes } = await observer.latest();
   const crowded = nodes.length > 1 ? services.filter(isOnOneNode) : [];
   if (crowded.length === 0) return [];
-  const cluster = (await client.get<{ Swarm?: SwarmInfo }>("/info")).Swarm?.Cluster;
+  const cluster = (await client.get<Info>("/info")).Swarm?.Cluster;
   if (!cluster || LABELS.rebalance.find(cluster.Spec.Labels) !== undefined) return [];
   const { Moves: moves } = await client.get<RebalancePlanJson>("/skein/rebalance/plan");
   return crowded.flatMap(({ service, tasks }) => {
