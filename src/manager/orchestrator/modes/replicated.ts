@@ -42,14 +42,20 @@ export function reconcileReplicas(
   const filled = [...slots.values()]
     .map((slot) => ({ ...slot, tasks: tasksFillingSlot(slot, service) }))
     .filter((slot) => slot.tasks.length > 0);
-  // Neither an outage nor a restart must decide which data is kept.
-  const sort = writesStorage(service.spec.task)
-    ? (each: readonly Slot[]) => sortBySpread(each, () => false)
-    : (each: readonly Slot[]) => sortByService(each, isUnusable);
+  // An outage or a restart must not decide which data is kept.
+  const hasData = writesStorage(service.spec.task);
+  const isExpendable = hasData ? () => false : isUnusable;
+  const serves = ({ tasks: own }: Slot): boolean =>
+    hasData || own.some((task) => isRunningTask(task) && !isUnusable(task.nodeId));
+  const byServing = (a: Slot, b: Slot): number => Number(serves(b)) - Number(serves(a));
   const byHome = (a: Slot, b: Slot): number =>
     Number(homeSlots.has(b.number)) - Number(homeSlots.has(a.number));
   const retained =
-    filled.length > replicas ? sort(filled).toSorted(byHome).slice(0, replicas) : filled;
+    filled.length > replicas
+      ? sortByRetention(filled, isExpendable)
+          .toSorted((a, b) => byHome(a, b) || byServing(a, b))
+          .slice(0, replicas)
+      : filled;
   const retainedNumbers = new Set(retained.map(({ number }) => number));
   const newNumbers = freeSlotNumbers(
     retainedNumbers,
@@ -107,22 +113,12 @@ export function freeSlotNumbers(
   return free;
 }
 
-/** Sorts slots for scaling down, with those that serve first. Each group is sorted by its spread. */
-function sortByService(
-  filled: readonly Slot[],
-  isUnusable: (nodeId: string) => boolean,
-): readonly Slot[] {
-  const serves = ({ tasks }: Slot): boolean =>
-    tasks.some((task) => isRunningTask(task) && !isUnusable(task.nodeId));
-  return sortBySpread(filled, isUnusable).toSorted((a, b) => Number(serves(b)) - Number(serves(a)));
-}
-
 /**
  * Sorts slots for scaling down, with those to keep first. Prefers an even spread across nodes, then
  * running tasks, then low numbers. Slots that are unassigned, being updated or on an unusable node
  * come last.
  */
-function sortBySpread(
+function sortByRetention(
   filled: readonly Slot[],
   isUnusable: (nodeId: string) => boolean,
 ): readonly Slot[] {
