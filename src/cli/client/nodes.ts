@@ -12,6 +12,8 @@ export function nodePath(name: string): string {
 export async function findNode(client: EngineClient, name: string): Promise<Node> {
   if (name !== "self") return client.get<Node>(nodePath(name));
   const { Swarm: swarm } = await client.get<Info>("/info");
+  if (client.cluster?.usesSubstitute)
+    refuse(`"self" would be ${client.host}, not the context's host: name the node`);
   const id = swarm?.NodeID ?? "";
   if (id !== "") return client.get<Node>(nodePath(id));
   // Outside a swarm, this request fails with the daemon's own error message.

@@ -27,6 +27,7 @@ test.serial("context: learns the managers, and uses another while its host is aw
   t.notRegex(moved.logins[0]!, /StrictHostKeyChecking/);
   t.regex(moved.logins[1]!, /StrictHostKeyChecking=yes -oBatchMode=yes .* -a -x -k .* -- h2$/);
   t.like(await scene.skein("leave --force"), { code: 1, hosts: ["h1"] });
+  t.regex((await scene.skein("node ps")).stderr, /"self" would be ssh:..ops@h2.*name the node/);
 
   scene.route(1, "silent");
   t.like(await scene.skein(WHO, realClock), { code: 0, stdout: second!.nodeId });

@@ -70,8 +70,6 @@ export async function selectNodes(
   names: readonly string[],
 ): Promise<readonly Node[]> {
   const nodes = await client.get<Node[]>("/nodes");
-  if (names.includes("self") && client.cluster?.usesSubstitute)
-    refuse(`"self" would be ${client.host}, not the context's host: name the node`);
   const ids = await checkEach(names, [], async (name) => (await findNode(client, name)).ID);
   return rollingOrder(nodes.filter(({ ID }) => ids.length === 0 || ids.includes(ID)));
 }
