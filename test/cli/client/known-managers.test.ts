@@ -81,9 +81,13 @@ for (const [states, chosen, started] of [
   [["failed", "silent"], undefined, 2],
 ] as const) {
   test(`chooseManager: of ${states.join(", ")}, returns ${chosen ?? "none"}`, async (t) => {
-    let count = 0;
+    let [count, nowMs] = [0, 0];
+    const after = (ms: number, wake: () => void): (() => void) => {
+      nowMs += ms;
+      return realClock.after(0, wake);
+    };
     const result = await chooseManager({
-      clock: { ...realClock, after: (_ms, wake) => realClock.after(0, wake) },
+      clock: { ...realClock, after, monotonicMs: () => nowMs },
       signal: new AbortController().signal,
       hosts: states,
       headStartMs: 1,

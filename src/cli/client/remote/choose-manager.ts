@@ -1,4 +1,4 @@
-import { Wake } from "../../../system/async/wake.ts";
+import { Condition } from "../../../system/async/condition.ts";
 import type { Clock } from "../../../system/clock.ts";
 
 /** Head start of each host after the first, and the time in which a daemon should reach its leader. */
@@ -34,25 +34,17 @@ export interface Race<T extends Attempt> {
  */
 export async function chooseManager<T extends Attempt>(race: Race<T>): Promise<T | undefined> {
   const { clock, signal, hosts, headStartMs, start } = race;
-  const wake = new Wake();
+  const progress = new Condition();
   const attempts: T[] = [];
   const best = (): T | undefined => attempts.find(({ view }) => view);
   const usable = (): T | undefined => attempts.find(({ identity }) => identity);
   const areFinished = (): boolean => attempts.every(({ isFinished }) => isFinished);
-  const until = async (isDone: () => boolean, ms: number): Promise<void> => {
-    const timer = { isOver: false };
-    const expire = (): void => {
-      timer.isOver = true;
-      wake.set();
-    };
-    const cancel = clock.after(ms, expire);
-    while (!timer.isOver && !signal.aborted && !best() && !isDone()) await wake.wait(signal);
-    cancel();
-  };
+  const until = (isDone: () => boolean, ms: number): Promise<boolean> =>
+    progress.within(() => best() !== undefined || isDone(), signal, { clock, ms });
 
   for (const [index, host] of hosts.entries()) {
     if (best() || signal.aborted) break;
-    const attempt = start(host, () => wake.set());
+    const attempt = start(host, () => progress.changed());
     attempts.push(attempt);
     const hasAnswered = (): boolean => attempt.isFinished || attempt.identity !== undefined;
     await until(hasAnswered, index === 0 ? headStartMs : NEXT_MS);
