@@ -27,9 +27,9 @@ import {
 import { NftModel } from "./nft-model.ts";
 import type { SimProcess } from "./process.ts";
 import { SimWireGuard } from "./wireguard.ts";
-import type { EngineRules } from "../../src/worker/network/kernel/netfilter.ts";
 import { chance } from "../support/random.ts";
 import { UnmodelledKernel } from "./unmodelled-kernel.ts";
+import type { EngineRules } from "../../src/worker/overlay/firewall/firewall-rules.ts";
 
 const slotOf = (entry: TunnelEntry): string => `${entry.kind} ${entryKey(entry)}`;
 

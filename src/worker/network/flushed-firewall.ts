@@ -1,8 +1,13 @@
 import type { Log } from "../../system/log.ts";
-import { outboundRules, outboundTable } from "../overlay/firewall/firewall-rules.ts";
+import {
+  outboundRules,
+  outboundTable,
+  areRulesFlushed,
+  type EngineRules,
+} from "../overlay/firewall/firewall-rules.ts";
 import type { NetworkPlan } from "../overlay/network-plan.ts";
 import { HostTable } from "./kernel/host-table.ts";
-import type { EngineRules, Netfilter } from "./kernel/netfilter.ts";
+import type { Netfilter } from "./kernel/netfilter.ts";
 import type { NodeNetworksDeps } from "./sync/node-networks-deps.ts";
 import type { Repairs } from "./sync/repairs.ts";
 
@@ -51,11 +56,7 @@ export class FlushedFirewall {
     const { log, engineFirewall, onFirewallChange } = this.#deps;
     this.#hasSeenRules ||= rules === "present";
     const settings = rules === "present" ? undefined : await engineFirewall?.(signal);
-    // Rules that this daemon has never seen may be switched off, or in the other variant of iptables.
-    const isExpected = this.#hasSeenRules
-      ? settings?.usesIptables !== false
-      : settings?.usesIptables === true && rules === "missing";
-    const isFlushed = rules !== "present" && isExpected;
+    const isFlushed = areRulesFlushed(rules, this.#hasSeenRules, settings?.usesIptables);
     const masqueradesDefault = settings?.masqueradesDefaultBridge === true;
     const contents = isFlushed ? outboundRules(this.#table.name, networks, masqueradesDefault) : [];
     await this.#table.put(contents, isResync, signal);

@@ -9,11 +9,15 @@ import {
 } from "../../overlay/firewall/engine-rules.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { syncFirewalld } from "../links/firewalld.ts";
-import type { EngineRules, Netfilter, NetworkNamespace } from "./netfilter.ts";
+import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
 import { countFlows, nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { resetConnections } from "./tcp-reset.ts";
-import { firewallCommands, hasEngineRules } from "../../overlay/firewall/firewall-rules.ts";
+import {
+  firewallCommands,
+  hasEngineRules,
+  type EngineRules,
+} from "../../overlay/firewall/firewall-rules.ts";
 import type { NetworkPlan } from "../../overlay/network-plan.ts";
 
 const PROBE_TABLE = "inet skein_probe";

@@ -1,10 +1,8 @@
 import type { NetworkPlan } from "../../overlay/network-plan.ts";
+import type { EngineRules } from "../../overlay/firewall/firewall-rules.ts";
 
 /** The host's namespace, or that of the container whose init process has `pid`. */
 export type NetworkNamespace = "host" | { readonly pid: number };
-
-/** State of the engine's iptables rules. "unseen" ones may be in the other variant of iptables. */
-export type EngineRules = "present" | "missing" | "unseen";
 
 /** The part of `Kernel` that filters, translates and tracks packets. */
 export interface Netfilter {

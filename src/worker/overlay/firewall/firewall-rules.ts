@@ -58,6 +58,20 @@ function isManaged(lines: readonly string[], bridge: string): boolean {
   return lines.some((line) => /^-A DOCKER-(?!USER)/.test(line) && line.includes(` -i ${bridge} `));
 }
 
+/** State of the engine's iptables rules. "unseen" ones may be in the other variant of iptables. */
+export type EngineRules = "present" | "missing" | "unseen";
+
+/** `usesIptables` is the engine's setting, or undefined if its process is not visible. */
+export function areRulesFlushed(
+  rules: EngineRules,
+  hasSeenRules: boolean,
+  usesIptables: boolean | undefined,
+): boolean {
+  if (rules === "present" || usesIptables === false) return false;
+  // Rules that this daemon has never seen may be switched off, or in the other variant of iptables.
+  return hasSeenRules || (usesIptables === true && rules === "missing");
+}
+
 /** True if the output of `iptables -S` has the engine's chain, and its rules for each network with IPv4. */
 export function hasEngineRules(listing: string, networks: readonly NetworkPlan[]): boolean {
   const lines = listing.split("\n");
