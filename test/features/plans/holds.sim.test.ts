@@ -27,7 +27,8 @@ test.serial(
       db: mounting("db", ["data"], { replicas: 2 }),
       pinned: mounting("pinned", [], { replicas: 2, constraints: ["node.hostname==w1"] }),
       site: mounting("site", [], { labels: { [LABELS.drain.key]: "start-first" } }),
-      web: mounting("web", [], { replicas: 2 }),
+      // Both replicas must still be on w1 when w2 is available.
+      web: mounting("web", [], { replicas: 2, labels: { [LABELS.rebalance.key]: "manual" } }),
     };
     for (const spec of Object.values(services))
       await scene.do(() => cluster.operator.declare(spec));
