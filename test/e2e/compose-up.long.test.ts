@@ -65,8 +65,8 @@ rigTest("up: each service starts after its conditions, and jobs run once per cha
     environment: { RELEASE: one }
     depends_on: { migrate: { condition: service_completed_successfully } }
     pre_start:
-      - command: [sh, -c, "sleep 0.5; echo first $$RELEASE >> /log/events"]
-      - command: [sh, -c, "echo second $$RELEASE >> /log/events"]
+      - command: ["sleep 0.5; echo first $$RELEASE >> /log/events"]
+      - command: ["echo second $$RELEASE >> /log/events"]
         environment: { RELEASE: own }
   migrate:
     <<: *logged
@@ -110,7 +110,7 @@ rigTest("up: a failed step prints its output, keeps the old tasks, and runs agai
     command: ${server("web")}
     environment: { RELEASE: one }
     pre_start:
-      - command: [sh, -c, "[ ! -e /log/locked ] || { echo table is locked >&2; exit 3; }"]
+      - command: ["[ ! -e /log/locked ] || { echo table is locked >&2; exit 3; }"]
 `,
   );
   await folder.run("skein up");
