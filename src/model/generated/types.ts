@@ -450,6 +450,7 @@ export interface BackupOrder {
   readonly timeMs: number;
   readonly restores: readonly RestoreItem[];
   readonly tags: readonly string[];
+  readonly innerNames: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -462,6 +463,7 @@ export function makeBackupOrder(fields: Partial<BackupOrder> = {}): BackupOrder 
     timeMs: 0,
     restores: NOTHING,
     tags: NOTHING,
+    innerNames: NOTHING,
     ...fields,
   };
 }

@@ -1469,6 +1469,10 @@ export function writeBackupOrder(w: Writer, m: model.BackupOrder): Writer {
     w.uint32(42);
     w.string(item);
   }
+  for (const item of m.innerNames) {
+    w.uint32(50);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1480,6 +1484,7 @@ export function readBackupOrder(r: Reader, end: number, depth: number): model.Ba
   let timeMs: model.BackupOrder["timeMs"] = 0;
   let restores: model.BackupOrder["restores"] = rt.NOTHING;
   let tags: model.BackupOrder["tags"] = rt.NOTHING;
+  let innerNames: model.BackupOrder["innerNames"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1510,6 +1515,11 @@ export function readBackupOrder(r: Reader, end: number, depth: number): model.Ba
         (tags = rt.grown(tags)).push(r.string());
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 2);
+        (innerNames = rt.grown(innerNames)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1522,6 +1532,7 @@ export function readBackupOrder(r: Reader, end: number, depth: number): model.Ba
     timeMs,
     restores,
     tags,
+    innerNames,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -21,6 +21,7 @@ import { accessOf, listBackups, type BackupCall } from "./backup-call.ts";
 import { changeRecord } from "./records.ts";
 import { destinationOf } from "./settings.ts";
 import { BackupRecordCodec } from "../../../wire/generated/codecs.ts";
+import { innerDirectories } from "../core/restore-plan.ts";
 
 /** What a node reports about a volume is stored. */
 const MAX_REPLY_BYTES = 32 * 1024;
@@ -53,11 +54,14 @@ export async function saveVolumes(
     const repositories = names.map((name) => accessOf(call, name));
     const identities = names.map((name) => readOrder(call, node, name).identity ?? "");
     const tags = names.map((name) => sinceTag(store.view((tx) => dataSinceMs(tx, name))));
+    const innerNames = store.view((tx) =>
+      names.flatMap((name) => innerDirectories(volumeView(tx), name)),
+    );
     const order = {
       action: "backup",
       names,
       sources,
-      backup: makeBackupOrder({ repositories, identities, timeMs, tags }),
+      backup: makeBackupOrder({ repositories, identities, timeMs, tags, innerNames }),
     };
     const saved = new Map<string, Pick<Upload, "last" | "labels">>();
     report({ name: names.join(", "), step: "copying" });

@@ -28,15 +28,19 @@ export function backUpVolumes(
 
 async function copyAndUpload(call: OrderCall, upload: Upload, reply: SendReply): Promise<void> {
   const { volumes, order, staging } = call;
-  const { repositories, identities, timeMs, tags } = must(order.backup, "a backup order");
+  const { repositories, identities, timeMs, tags, innerNames } = must(
+    order.backup,
+    "a backup order",
+  );
   const facts: VolumeFacts[] = [];
   for (const [index, name] of order.names.entries()) {
     await checkSource(call, name, identities[index] ?? "");
-    // A copy of a cluster that takes backups is no longer a rehearsal.
-    if ((await volumes.inspect(name, call.signal))?.isSuperseded === false)
-      await volumes.mark(name, false, call.signal);
     facts.push(await volumes.measure(name, call.signal));
   }
+  // A copy of a cluster that takes backups is no longer a rehearsal.
+  for (const name of [...order.names, ...innerNames])
+    if ((await volumes.inspect(name, call.signal))?.isSuperseded === false)
+      await volumes.mark(name, false, call.signal);
   const { paths } = await volumes.copyForBackup(staging, order.sources, call.signal);
   for (const [index, name] of order.names.entries()) {
     const access = must(repositories[index], "a repository");
