@@ -33,7 +33,12 @@ const DOWNLOAD = { pattern: "h2,restic,*,restore,*" };
 const FIRST_PASS = { pattern: "h2,tar,*,--create,*" };
 const SECOND_PASS = { pattern: "h2,tar,*,--create,*/shop_data/_data,--no-recursion,*" };
 
-const BACKUP_STEPS: Readonly<Record<string, Breakpoint & { readonly line?: string }>> = {
+interface BackupStep extends Breakpoint {
+  readonly line?: string;
+  readonly keep?: string;
+}
+
+const BACKUP_STEPS: Readonly<Record<string, BackupStep>> = {
   "the check of the store": { pattern: "h1,restic,*,snapshots,*", when: RUNS },
   "a repository's creation": {
     pattern: "h1,restic,*,init,*",
@@ -50,8 +55,8 @@ const BACKUP_STEPS: Readonly<Record<string, Breakpoint & { readonly line?: strin
   "the merge of both passes": { pattern: "h2,tar,*,--create,*incoming*" },
   "the upload": { ...UPLOAD, when: LOCKS },
   "the upload of the state": { pattern: "h1,restic,*,backup,*", when: LOCKS },
-  // With nothing expired, only the last volume of a group is locked.
-  pruning: { pattern: "h1,restic,*,forget,*/shop_wal", when: LOCKS },
+  // Pruning takes the lock only if a backup has expired.
+  pruning: { pattern: "h1,restic,*,forget,*/shop_wal", when: LOCKS, keep: "last=1" },
   "a verification": {
     pattern: "h1,restic,*,check,*",
     when: RUNS,
@@ -81,6 +86,12 @@ for (const [name, step] of Object.entries(BACKUP_STEPS))
   for (const victim of victimsAt(step))
     faultTest(`backup: a kill of the ${victim} during ${name} harms nothing`, async (t) => {
       const containers = await scene.containers();
+      if (step.keep !== undefined) {
+        await scene.must(`backups enable --keep ${step.keep}`);
+        t.teardown(async () => {
+          await scene.must("backups enable --keep last=99");
+        });
+      }
       t.regex(await scene.interrupt(t, step.line ?? BACKUP, step, victim), MESSAGES[victim]);
       await scene.check(t, "saved");
       t.deepEqual(await scene.containers(), containers);
