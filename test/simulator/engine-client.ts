@@ -24,6 +24,7 @@ import {
   type EngineTask,
   type EngineVolumes,
   type LogLine,
+  type RunListener,
   type RunStatus,
   type Watchdog,
 } from "../../src/worker/engine/engine.ts";
@@ -103,7 +104,7 @@ export class SimEngine implements Engine {
     );
   }
 
-  async start(task: Task, signal: AbortSignal): Promise<void> {
+  async start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void> {
     const begin = (): void => {
       this.#host.begin(task);
       const { phase, exitCode, cause } = this.#host.get(task.id);
@@ -119,6 +120,8 @@ export class SimEngine implements Engine {
       await this.#request(startMs, signal, begin, task.id);
       const healthInMs = this.#host.untilHealthyMs(task);
       if (healthInMs === 0) return;
+      const container = makeContainerStatus({ containerId: this.#host.get(task.id).id, pid: 1 });
+      onUnchecked?.({ container });
       await this.#process.clock.sleep(healthInMs, signal);
       await this.#request(0, signal, begin); // Throws if the container has failed since.
     });

@@ -50,7 +50,7 @@ export const NETWORK_MUTANTS: readonly Mutant[] = [
       {
         name: "traffic to unready tasks",
         bug: "Tasks that are not serving receive connections.",
-        find: "endpoints.filter(({ serving }) => serving)",
+        find: "endpoints.filter((each) => each[state])",
         replace: "endpoints",
       },
       {

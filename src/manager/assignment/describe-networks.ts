@@ -24,6 +24,7 @@ import {
   proxyProtocol,
   servesLocalFirst,
 } from "../../model/labels/service-options.ts";
+import { awaitsHealth } from "../../model/task/task-state.ts";
 import { taskName } from "../../model/task/task-name.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
@@ -54,6 +55,12 @@ export function isOnNetwork({ networks, nodeId, status }: Task): boolean {
 export function isServing(task: Task | undefined): boolean {
   if (!task) return false;
   return task.status.state === TaskState.RUNNING && !isStopping(task) && !hasStopped(task.status);
+}
+
+/** True if peers may reach the task before it is healthy: members of a cluster need each other for that. */
+export function isStartingMember(task: Task | undefined): boolean {
+  if (!task || !isOfProject(task.serviceAnnotations)) return false;
+  return awaitsHealth(task.status) && !isStopping(task) && !hasStopped(task.status);
 }
 
 /** The desired state of a job's running task is COMPLETE. */
@@ -136,8 +143,9 @@ export function describeEndpoint(
     derivedAddress: deriveIpv6(subnet, attachment.addresses) ?? "",
     // Earlier releases and Docker Engines keep the container's id as its hostname.
     aliases: attachment.aliases.concat(stableHostnameOf(task) ?? []),
-    hostname: taskHostname(task, node, isServing(task)),
+    hostname: taskHostname(task, node, isServing(task) || isStartingMember(task)),
     serving: isServing(task) && !down,
+    starting: isStartingMember(task) && !down && !isIngress(attachment.network),
     // During a shutdown, the task finishes its requests within its grace period.
     givenUp: isStopping(task) && down && !isShutDown(node?.status),
   });

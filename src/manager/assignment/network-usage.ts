@@ -3,7 +3,13 @@ import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { Change, ReadTx } from "../store/store.ts";
-import { isOnNetwork, isRoutable, isServing, isStopping } from "./describe-networks.ts";
+import {
+  isOnNetwork,
+  isRoutable,
+  isServing,
+  isStartingMember,
+  isStopping,
+} from "./describe-networks.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 
 export type EntryKind = "network" | "peer" | "endpoint" | "service";
@@ -133,6 +139,7 @@ export class NetworkUsage {
       left.length === joined.length &&
       before?.nodeId === after?.nodeId &&
       isServing(before) === isServing(after) &&
+      isStartingMember(before) === isStartingMember(after) &&
       isStopping(before) === isStopping(after);
     if (same) return [];
     const id = after?.id ?? before?.id ?? "";

@@ -11,11 +11,11 @@ const expanded = new WeakMap<Task, string>();
 
 /**
  * Returns the hostname of a task's container, or "" if it is unknown. The default is the container's
- * short id, which nodes learn when the task starts to serve.
+ * short id, which nodes learn when the task becomes reachable.
  */
-export function taskHostname(task: Task, node: Node | undefined, isServing: boolean): string {
+export function taskHostname(task: Task, node: Node | undefined, isReachable: boolean): string {
   const hostname = task.spec.container?.hostname;
-  if (hostname === "" && isServing)
+  if (hostname === "" && isReachable)
     return task.status.container?.containerId.slice(0, SHORT_ID_LENGTH) ?? "";
   if (!hostname?.includes("{{")) return hostname ?? "";
   if (node?.description === undefined) return "";

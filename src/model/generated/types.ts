@@ -2896,6 +2896,7 @@ export interface OverlayEndpoint {
   readonly serving: boolean;
   readonly derivedAddress: string;
   readonly givenUp: boolean;
+  readonly starting: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2915,6 +2916,7 @@ export function makeOverlayEndpoint(fields: Partial<OverlayEndpoint> = {}): Over
     serving: false,
     derivedAddress: "",
     givenUp: false,
+    starting: false,
     ...fields,
   };
 }

@@ -1,4 +1,4 @@
-import { TaskState } from "../generated/types.ts";
+import { TaskState, type TaskStatus } from "../generated/types.ts";
 
 // Observed task states increase monotonically, so the higher state is the newer one. The gaps in
 // the numbering are intentional. Source: swarmkit api/types.proto.
@@ -15,6 +15,11 @@ export function taskStateName(state: TaskState): string {
 /** Inverse of `taskStateName`. */
 export function parseTaskState(name: string): TaskState | undefined {
   return (TaskState as Readonly<Record<string, TaskState>>)[name.toUpperCase()];
+}
+
+/** True if the task's program runs, but has not passed its health check yet. */
+export function awaitsHealth({ state, container }: TaskStatus): boolean {
+  return state === TaskState.STARTING && (container?.pid ?? 0) !== 0;
 }
 
 /** A task in a terminal state never runs again. */

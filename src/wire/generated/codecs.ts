@@ -9584,6 +9584,10 @@ export function writeOverlayEndpoint(w: Writer, m: model.OverlayEndpoint): Write
     w.uint32(96);
     w.bool(m.givenUp);
   }
+  if (m.starting) {
+    w.uint32(104);
+    w.bool(m.starting);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9602,6 +9606,7 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
   let serving: model.OverlayEndpoint["serving"] = false;
   let derivedAddress: model.OverlayEndpoint["derivedAddress"] = "";
   let givenUp: model.OverlayEndpoint["givenUp"] = false;
+  let starting: model.OverlayEndpoint["starting"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9667,6 +9672,11 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
         givenUp = r.bool();
         break;
       }
+      case 13: {
+        rt.checkWire(tag, 0);
+        starting = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9686,6 +9696,7 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
     serving,
     derivedAddress,
     givenUp,
+    starting,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

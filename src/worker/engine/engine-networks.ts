@@ -29,6 +29,8 @@ export interface AttachedContainer {
   /** The container's own or the engine's nameservers for external names. If empty, the host's are used. */
   readonly nameservers: readonly string[];
   readonly stack?: string;
+  /** True for a task of the HTTPS proxy. */
+  readonly isProxy?: boolean;
   /** True if the container is on a network that is neither an overlay nor internal. */
   readonly hasLocalUplink?: boolean;
   /** The engine's ids of a standalone container's other networks. */

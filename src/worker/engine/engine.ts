@@ -52,9 +52,10 @@ export interface Engine {
   /**
    * Starts a task unless it was already started. If it has a health check, waits until it is
    * healthy, and throws if it fails first. Repeats this engine's `prepare` if the container was
-   * removed before it could run.
+   * removed before it could run. Calls `onUnchecked` if the container runs, with its network rules,
+   * and has yet to pass its health check.
    */
-  start(task: Task, signal: AbortSignal): Promise<void>;
+  start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void>;
   /**
    * Gives a running proxy the configuration and the networks of its spec. Resolves once the earlier
    * configuration accepts no more requests. Returns false if this proxy cannot reload.
@@ -274,6 +275,8 @@ export interface RunStatus {
   /** Bound host ports. */
   readonly ports?: PortStatus | undefined;
 }
+
+export type RunListener = (status: RunStatus) => void;
 
 export type StartListener = (taskId: string | undefined) => void;
 

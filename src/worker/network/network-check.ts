@@ -150,7 +150,7 @@ function nameFindings(plan: OverlayPlan, { id, ingress }: NetworkPlan): readonly
     });
     if (virtualAddresses.length === 0) return [resolution];
     const balancer = plan.balancers([id]).find((each) => each.serviceId === serviceId);
-    const count = preferIpv4(balancer?.backends ?? []).length;
+    const count = balancer?.isStarting ? 0 : preferIpv4(balancer?.backends ?? []).length;
     return [
       resolution,
       makeNetworkFinding({

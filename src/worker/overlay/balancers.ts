@@ -3,14 +3,19 @@ import type { OverlayEndpoint, OverlayPort, OverlayService } from "../../model/g
 import { bareAddress, endpointAddresses, isIpv6, preferIpv4 } from "./addresses.ts";
 import type { NetworkPlan } from "./network-plan.ts";
 
+/** The flags of an endpoint that can get connections. */
+export type EndpointState = "serving" | "starting";
+
 /** A service's virtual addresses and backends on one network. */
 export interface Balancer {
   readonly networkId: string;
   readonly serviceId: string;
   readonly chain: string;
   readonly addresses: readonly string[];
-  /** Sorted addresses of the serving tasks. */
+  /** Sorted addresses of the serving tasks, or else of the starting ones. */
   readonly backends: readonly string[];
+  /** Set if the backends have not passed their health checks yet. */
+  readonly isStarting?: true;
   readonly affinitySeconds: number;
 }
 
@@ -44,6 +49,14 @@ export function onlyAddsBackends(before: Balancer, after: Balancer): boolean {
     after.backends.every((each) => families.has(isIpv6(each))) &&
     deepEqual({ ...before, backends: [] }, { ...after, backends: [] })
   );
+}
+
+/** Returns the balancer that a container gets. The proxy's routes wait for a healthy task. */
+export function balancerFor(
+  { isProxy = false }: { readonly isProxy?: boolean },
+  { isStarting, ...balancer }: Balancer,
+): Balancer {
+  return isStarting && isProxy ? { ...balancer, backends: [] } : balancer;
 }
 
 /** A TCP port that the daemon proxies to the tasks itself. */
@@ -92,12 +105,15 @@ export function balancerOf(
 ): Balancer | undefined {
   const { serviceId, virtualAddresses, affinitySeconds } = service;
   if (virtualAddresses.length === 0) return undefined;
+  const isStarting =
+    endpoints.some(({ starting }) => starting) && !endpoints.some(({ serving }) => serving);
   return {
     networkId: id,
     serviceId,
     chain: `service_${vxlanId}_${serviceId}`,
     addresses: virtualAddresses.map(bareAddress),
-    backends: backendsOf(endpoints),
+    backends: backendsOf(endpoints, isStarting ? "starting" : "serving"),
+    ...(isStarting && { isStarting }),
     affinitySeconds,
   };
 }
@@ -117,7 +133,10 @@ export function meshServiceOf(
   return { serviceId, ports, backends, affinitySeconds, keepsClient, proxyProtocol, ...direct };
 }
 
-function backendsOf(endpoints: readonly OverlayEndpoint[]): readonly string[] {
-  const serving = endpoints.filter(({ serving }) => serving);
-  return [...new Set(serving.flatMap(endpointAddresses).map(bareAddress))].toSorted();
+function backendsOf(
+  endpoints: readonly OverlayEndpoint[],
+  state: EndpointState = "serving",
+): readonly string[] {
+  const chosen = endpoints.filter((each) => each[state]);
+  return [...new Set(chosen.flatMap(endpointAddresses).map(bareAddress))].toSorted();
 }

@@ -2,6 +2,7 @@ import { unreachable } from "../../base/assert.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { TaskState } from "../../model/generated/types.ts";
 import type { ContainerStatus, PortStatus, Task, TaskStatus } from "../../model/generated/types.ts";
+import { awaitsHealth } from "../../model/task/task-state.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Step } from "./next-step.ts";
 import { hasStopped } from "../../model/status/stored-texts.ts";
@@ -61,8 +62,9 @@ export function statusAfter(
 }
 
 /** True if the task is starting without errors, so that no control loop waits for this status. */
-export function isIntermediate({ state, err }: TaskStatus, desiredState: TaskState): boolean {
-  return state < Math.min(desiredState, TaskState.RUNNING) && err === "";
+export function isIntermediate(status: TaskStatus, desiredState: TaskState): boolean {
+  const { state, err } = status;
+  return state < Math.min(desiredState, TaskState.RUNNING) && err === "" && !awaitsHealth(status);
 }
 
 function applyOutcome(before: TaskStatus, step: Step, outcome: StepOutcome): TaskStatus {

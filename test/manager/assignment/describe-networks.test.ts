@@ -4,6 +4,8 @@ import { NetworkUsage } from "../../../src/manager/assignment/network-usage.ts";
 import {
   NodeStatus_State,
   TaskState,
+  makeAnnotations,
+  makeContainerStatus,
   makeNetwork,
   makeNetworkAttachment,
   makeNode,
@@ -15,12 +17,18 @@ import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 type Step =
-  keyof typeof NodeStatus_State | "FULL_DISK" | `desired ${"COMPLETE" | "SHUTDOWN" | "REMOVE"}`;
+  | keyof typeof NodeStatus_State
+  | "FULL_DISK"
+  | "PROCESS"
+  | `desired ${"COMPLETE" | "SHUTDOWN" | "REMOVE"}`;
+
+const STATES = ["serving", "starting"] as const;
 
 /** Returns the state of a task's endpoint, as nodes know it after each step. */
 async function statesAfter(
   steps: readonly Step[],
   state: TaskState = TaskState.RUNNING,
+  labels: Record<string, string> = {},
 ): Promise<readonly string[]> {
   const store = new LocalStore(new Simulation(1).process("m1"));
   const network = makeNetwork({ id: "net" });
@@ -28,6 +36,7 @@ async function statesAfter(
     id: "task",
     nodeId: "node",
     desiredState: TaskState.RUNNING,
+    serviceAnnotations: makeAnnotations({ labels }),
     status: makeTaskStatus({ state }),
     networks: [makeNetworkAttachment({ network, addresses: ["10.0.1.5/24"] })],
   });
@@ -52,11 +61,14 @@ async function statesAfter(
           ? { state: NodeStatus_State.DOWN, message: "disk failure: full" }
           : { state: NodeStatus_State[nodeState] },
       );
-      if (desired)
+      const container = makeContainerStatus({ pid: 7 });
+      if (step === "PROCESS")
+        tx.update("task", { ...tx.tasks.get("task")!, status: { ...task.status, container } });
+      else if (desired)
         tx.update("task", { ...tx.tasks.get("task")!, desiredState: TaskState[desired] });
       else tx.update("node", { ...tx.nodes.get("node")!, status });
     });
-    states.push(sent?.givenUp ? "given up" : sent?.serving ? "serving" : "withdrawn");
+    states.push(sent?.givenUp ? "given up" : (STATES.find((each) => sent?.[each]) ?? "withdrawn"));
   }
   return states;
 }
@@ -90,4 +102,14 @@ test.serial("endpoints: a stopping task is given up only when its node goes down
     "withdrawn",
     "given up",
   ]);
+});
+
+test.serial("endpoints: only a project's task is reachable from its process's start", async (t) => {
+  const steps = ["READY", "PROCESS", "DOWN", "READY", "desired SHUTDOWN"] as const;
+  const ofProject = { "app.skein-compose.service": "db" };
+  t.is(
+    (await statesAfter(steps, TaskState.STARTING, ofProject)).join(),
+    "withdrawn,starting,withdrawn,starting,withdrawn",
+  );
+  t.deepEqual(new Set(await statesAfter(steps, TaskState.STARTING)), new Set(["withdrawn"]));
 });

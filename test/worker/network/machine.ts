@@ -7,7 +7,7 @@ import {
   makeOverlayService,
 } from "../../../src/model/generated/types.ts";
 import type { OverlayChange } from "../../../src/model/generated/types.ts";
-import type { ProxiedPort } from "../../../src/worker/overlay/balancers.ts";
+import { balancerFor, type ProxiedPort } from "../../../src/worker/overlay/balancers.ts";
 import { NodeNetworks } from "../../../src/worker/network/sync/node-networks.ts";
 import type { OverlayLog } from "../../../src/worker/network/sync/node-networks-deps.ts";
 import type { EngineFirewall } from "../../../src/worker/engine/engine-networks.ts";
@@ -179,7 +179,11 @@ export class Machine {
         containers: [...containers.values()].map(({ container }) => {
           const rules = new NftModel();
           rules.run(
-            containerScript(plan.balancers(container.places.map(({ networkId }) => networkId))),
+            containerScript(
+              plan
+                .balancers(container.places.map(({ networkId }) => networkId))
+                .map((each) => balancerFor(container, each)),
+            ),
           );
           return rules.listing(CONTAINER_TABLE);
         }),

@@ -61,9 +61,9 @@ const endpoint: fc.Arbitrary<OverlayEndpoint> = fc
     address: fc.integer({ min: 100, max: 106 }),
     service: fc.constantFrom("svc0", "svc1", "svc2"),
     aliases: someOf(["db", "cache"]),
-    serving: fc.boolean(),
+    state: fc.constantFrom("serving", "serving", "starting", "withdrawn"),
   })
-  .map(({ at, task, node, address, service, aliases, serving }) =>
+  .map(({ at, task, node, address, service, aliases, state }) =>
     makeOverlayEndpoint({
       networkId: `net${at}`,
       taskId: `task${task}`,
@@ -73,7 +73,8 @@ const endpoint: fc.Arbitrary<OverlayEndpoint> = fc
       nodeAddress: `192.0.2.${node.slice(1)}`,
       addresses: [`10.0.${at}.${address}/24`, `fd00:${at}::${address}/64`],
       aliases,
-      serving,
+      serving: state === "serving",
+      starting: state === "starting",
     }),
   );
 

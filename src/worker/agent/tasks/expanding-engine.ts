@@ -15,6 +15,7 @@ import type {
   Exit,
   EngineTask,
   LogLine,
+  RunListener,
   RunStatus,
   StartListener,
   StopListener,
@@ -66,8 +67,10 @@ export class ExpandingEngine implements Engine {
     await this.#withFiles(task, signal, (expanded) => this.#engine.prepare(expanded, signal));
   }
 
-  async start(task: Task, signal: AbortSignal): Promise<void> {
-    await this.#withFiles(task, signal, (expanded) => this.#engine.start(expanded, signal));
+  async start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void> {
+    await this.#withFiles(task, signal, (expanded) =>
+      this.#engine.start(expanded, signal, onUnchecked),
+    );
   }
 
   async reload(task: Task, config: Uint8Array, signal: AbortSignal): Promise<boolean> {

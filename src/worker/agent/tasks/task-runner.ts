@@ -5,7 +5,7 @@ import { TaskState, type Task, type TaskStatus } from "../../../model/generated/
 import { childController } from "../../../system/async/deadline.ts";
 import type { Log } from "../../../system/log.ts";
 import { Wake } from "../../../system/async/wake.ts";
-import { isTemporary, type Engine, type Exit } from "../../engine/engine.ts";
+import { isTemporary, type Engine, type Exit, type RunListener } from "../../engine/engine.ts";
 import { nextStep, type Step, type Work } from "../../task/next-step.ts";
 import { statusAfter, type Observation, type StepOutcome } from "../../task/task-status.ts";
 import { stepRetryMs } from "../../../system/async/retry.ts";
@@ -26,6 +26,7 @@ import {
   missingNetworks,
   reloadReportOf,
 } from "../../../model/proxy/reload.ts";
+import { isOfProject } from "../../../model/task/project-habits.ts";
 import { isProxy } from "../../../model/proxy/proxy-service.ts";
 
 export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
@@ -138,9 +139,9 @@ export class TaskRunner {
   }
 
   /** Sets the error of a task that is preparing or starting. Its next state clears it. */
-  reportWait(reason: string): void {
+  reportWait(error: string, observation: Observation = {}): void {
     if (this.#task && !this.#dropped)
-      this.#recordOutcome(this.#step(this.#task), { kind: "postponed", error: reason });
+      this.#recordOutcome(this.#step(this.#task), { kind: "postponed", error, ...observation });
   }
 
   /**
@@ -284,7 +285,7 @@ export class TaskRunner {
       case "start":
         if (this.#mustPrepareAgain) await permits.run(signal, () => engine.prepare(task, signal));
         this.#mustPrepareAgain = false;
-        await permits.run(signal, () => engine.start(task, signal));
+        await permits.run(signal, () => engine.start(task, signal, this.#uncheckedListener(task)));
         return undefined;
       case "shutDown":
         // A proxy that reloads has a shorter shutdown delay, but slow nodes still send it connections.
@@ -296,6 +297,12 @@ export class TaskRunner {
       case "wait":
         return engine.wait(task, signal);
     }
+  }
+
+  /** Reports the process of a project's task, from which on its peers can reach it. */
+  #uncheckedListener({ serviceAnnotations }: Task): RunListener | undefined {
+    if (!isOfProject(serviceAnnotations)) return undefined;
+    return ({ container }) => this.reportWait(this.#task?.status.err ?? "", { container });
   }
 
   async #observeCached(task: Task, signal: AbortSignal): Promise<Observation> {

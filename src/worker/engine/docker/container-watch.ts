@@ -8,7 +8,7 @@ import { hasProcess, needsPromptExit } from "../container-process.ts";
 import { type ContainerEvent, type DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { type DockerHttp, pathOf } from "./docker-http.ts";
 import { containerView, type ContainerView, UNHEALTHY } from "./docker-views.ts";
-import { isTemporary, type EngineTask, type RunStatus } from "../engine.ts";
+import { isTemporary, type EngineTask, type RunListener, type RunStatus } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
 import { awaitsFirstHealth } from "../../../model/task/project-habits.ts";
 import { NOT_HEALTHY_YET, isHealthOverdue } from "../../../model/status/stored-texts.ts";
@@ -175,7 +175,15 @@ export class ContainerWatch {
    * Waits until a started container is healthy or has ended. For a task that outlasts failed checks,
    * throws one temporary error, which the task's status shows during the retry.
    */
-  async awaitHealth(task: Task, signal: AbortSignal): Promise<ContainerView> {
+  async awaitHealth(
+    task: Task,
+    signal: AbortSignal,
+    onUnchecked?: RunListener,
+  ): Promise<ContainerView> {
+    if (onUnchecked) {
+      const { phase, health, status } = await this.observe(task, () => true, signal, true);
+      if (phase === "running" && health === "starting") onUnchecked(status);
+    }
     if (!awaitsFirstHealth(task))
       return this.observe(task, ({ health }) => health !== "starting", signal);
     const awaited = isHealthOverdue(task.status.err) ? ["starting", "unhealthy"] : ["starting"];

@@ -25,6 +25,7 @@ import {
   type Exit,
   type EngineTask,
   type LogLine,
+  type RunListener,
   type RunStatus,
   type StartListener,
   type StopListener,
@@ -211,7 +212,7 @@ export class DockerEngine implements Engine {
     if (!isConnected) await this.networks.connect(id, endpoints, signal);
   }
 
-  async start(task: Task, signal: AbortSignal): Promise<void> {
+  async start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void> {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) {
       if (await this.#attached.isRunning(attachedId, signal)) {
@@ -223,7 +224,7 @@ export class DockerEngine implements Engine {
     const startedId = await this.#starts.start(task, signal);
     if (startedId !== undefined && overlaysOf(task).length > 0)
       await this.#onStarted?.(startedId, signal);
-    const now = await this.#containers.awaitHealth(task, signal);
+    const now = await this.#containers.awaitHealth(task, signal, onUnchecked);
     if (now.phase === "running" || now.health === "none") return; // `wait` reports an early exit.
     const { error } = exitOf(now.exitCode, now.cause);
     if (error !== undefined) throw new OperationalError("failedPrecondition", error);

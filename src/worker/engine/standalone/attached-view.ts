@@ -1,10 +1,13 @@
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { PROXY_NAME } from "../../../model/proxy/proxy-service.ts";
 import { bareAddress, hardwareAddress, isIpv6 } from "../../overlay/addresses.ts";
 import { ENGINE_RESOLVER } from "../../overlay/dns/dns-redirect.ts";
 import { planBypass, type ResolverBypass } from "../../overlay/dns/resolver-bypass.ts";
 import type { AttachedContainer } from "../engine-networks.ts";
 import type { JsonView } from "../json-view.ts";
+
+const SERVICE_NAME_LABEL = "com.docker.swarm.service.name";
 
 /** The engine's bridge network for an overlay. */
 export interface OverlayBridge {
@@ -47,6 +50,7 @@ export function attachedOf(
     places,
     nameservers,
     ...(stack !== "" && { stack }),
+    ...(json.at("Config", "Labels", SERVICE_NAME_LABEL).text() === PROXY_NAME && { isProxy: true }),
   };
   if (json.at("Config", "Labels", LABELS.owner.key).exists)
     return { ...container, bypass: places.length === byEngineId.size ? bypassOf(json) : undefined };

@@ -4,7 +4,7 @@ import { MultiMap } from "../../../base/object/multi-map.ts";
 import { makeNetworkFinding, type NetworkFinding } from "../../../model/generated/types.ts";
 import type { AttachedContainer } from "../../engine/engine-networks.ts";
 import { hardwareAddress } from "../../overlay/addresses.ts";
-import type { Balancer } from "../../overlay/balancers.ts";
+import { balancerFor, type Balancer } from "../../overlay/balancers.ts";
 import type { RulesPlan } from "../../overlay/balancing/balancer-batch.ts";
 import { enginePortRules } from "../../overlay/balancing/engine-ports.ts";
 import { ownNameRules } from "../../overlay/balancing/own-name-ports.ts";
@@ -130,10 +130,7 @@ export class RulesSync {
         rules.portRules = portRules;
         rules.isApplied = false;
       }
-      const attached = new Set(networksOf(rules.container));
-      const relevantChanges = changes.filter(({ before, after }) =>
-        attached.has((before ?? after)?.networkId ?? ""),
-      );
+      const relevantChanges = changesFor(rules.container, changes);
       return rules.isApplied && relevantChanges.length === 0
         ? []
         : [{ ruled: rules, changes: relevantChanges }];
@@ -237,7 +234,9 @@ export class RulesSync {
         const { resolver, bypass, places } = rules.container;
         if (resolver !== undefined)
           await this.#kernel.redirectResolver(namespace, resolver, signal);
-        const balancers = plan.balancers(networksOf(rules.container));
+        const balancers = plan
+          .balancers(networksOf(rules.container))
+          .map((each) => balancerFor(rules.container, each));
         const { required, optional } = rules.portRules ?? NO_PORT_RULES;
         const script = containerScript(balancers).concat(
           bypass ? bypassRule(bypass) : [],
@@ -311,6 +310,20 @@ export class RulesSync {
 
 function networksOf({ places }: AttachedContainer): readonly string[] {
   return places.map(({ networkId }) => networkId);
+}
+
+/** Omits the changes that leave the container's rules as they are. */
+function changesFor(
+  container: AttachedContainer,
+  changes: PlanChange["balancers"],
+): PlanChange["balancers"] {
+  const attached = new Set(networksOf(container));
+  return changes.flatMap(({ key, ...change }) => {
+    if (!attached.has((change.before ?? change.after)?.networkId ?? "")) return [];
+    const before = change.before && balancerFor(container, change.before);
+    const after = change.after && balancerFor(container, change.after);
+    return deepEqual(before, after) ? [] : { key, before, after };
+  });
 }
 
 function portRulesOf({ places }: AttachedContainer, plan: RulesPlan): PortRules | undefined {

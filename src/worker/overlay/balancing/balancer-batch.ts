@@ -105,5 +105,7 @@ export class BalancerBatch {
 }
 
 function addsFirstBackend({ before, after }: Difference<Balancer>): boolean {
-  return after !== undefined && deepEqual(before, { ...after, backends: [] });
+  if (after === undefined) return false;
+  const { isStarting: _isStarting, ...rest } = after;
+  return deepEqual(before, { ...rest, backends: [] });
 }

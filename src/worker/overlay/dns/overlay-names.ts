@@ -1,6 +1,7 @@
 import { MultiMap } from "../../../base/object/multi-map.ts";
 import type { OverlayEndpoint, OverlayService } from "../../../model/generated/types.ts";
 import { bareAddress } from "../addresses.ts";
+import type { EndpointState } from "../balancers.ts";
 import { withoutExcluded } from "../failures/excluded-nodes.ts";
 import {
   serviceKey,
@@ -15,7 +16,7 @@ export interface NameResolution {
   readonly addresses: readonly string[];
   /** The service's ports. Empty if the name refers to a single task. */
   readonly ports: OverlayService["ports"];
-  /** Serving tasks, for SRV records. */
+  /** Tasks behind the addresses, for SRV records. */
   readonly targets: readonly { readonly name: string; readonly addresses: readonly string[] }[];
 }
 
@@ -151,8 +152,11 @@ export class OverlayNames {
     const rank = (match: Match): number => (stack ? this.#rank(match, stack) : 0);
     const [best] = matches.toSorted((left, right) => rank(left) - rank(right));
     if (!best) return undefined;
-    const resolution = this.#resolve(best);
-    return best.isTaskList ? resolution : this.#withOwnTask(resolution, best, ownTaskId);
+    const serving = this.#resolve(best, "serving");
+    // The proxy looks up task lists, and its routes wait for a healthy task.
+    if (best.isTaskList) return serving;
+    const resolution = serving.targets.length > 0 ? serving : this.#resolve(best, "starting");
+    return this.#withOwnTask(resolution, best, ownTaskId);
   }
 
   /** Returns the names of an address, each as `name.network`. */
@@ -226,12 +230,12 @@ export class OverlayNames {
     return this.#networkNames.get(networkId)?.startsWith(prefix) === true ? 2 : 3;
   }
 
-  /** Returns all owners that serve. If none does, the virtual addresses refuse connections. */
-  #resolve({ isTaskList, services, endpoints }: Match): NameResolution {
-    const containers = targetsOf(withoutExcluded(endpoints, this.#excluded));
-    const all = services.map((service) => ({ service, tasks: this.#serving(service) }));
-    const serving = all.filter(({ tasks }) => tasks.length > 0);
-    const chosen = serving.length + containers.length > 0 ? serving : all;
+  /** Returns all owners in this state. Without any, the virtual addresses refuse connections. */
+  #resolve({ isTaskList, services, endpoints }: Match, state: EndpointState): NameResolution {
+    const containers = targetsOf(withoutExcluded(endpoints, this.#excluded), state);
+    const all = services.map((service) => ({ service, tasks: this.#tasksOf(service, state) }));
+    const active = all.filter(({ tasks }) => tasks.length > 0);
+    const chosen = active.length + containers.length > 0 ? active : all;
     const addresses = chosen.flatMap(({ service, tasks }) =>
       isTaskList || service.virtualAddresses.length === 0
         ? addressesOf(tasks)
@@ -240,7 +244,7 @@ export class OverlayNames {
     return {
       addresses: [...addresses, ...addressesOf(containers)],
       ports: chosen.flatMap(({ service }) => service.ports),
-      targets: [...serving.flatMap(({ tasks }) => tasks), ...containers],
+      targets: [...active.flatMap(({ tasks }) => tasks), ...containers],
     };
   }
 
@@ -256,10 +260,10 @@ export class OverlayNames {
     return { ...resolution, addresses: [...new Set([...endpointAddresses(own), ...others])] };
   }
 
-  #serving(service: OverlayService): NameResolution["targets"] {
+  #tasksOf(service: OverlayService, state: EndpointState): NameResolution["targets"] {
     const keys = this.#members.get(`${service.networkId} ${serviceKey(service)}`);
     const endpoints = [...keys].flatMap((key) => this.#tables?.endpoints.get(key) ?? []);
-    return targetsOf(withoutExcluded(endpoints, this.#excluded));
+    return targetsOf(withoutExcluded(endpoints, this.#excluded), state);
   }
 
   #withoutNetwork(networkId: string, name: string): string | undefined {
@@ -307,9 +311,12 @@ function endpointAddresses({ addresses }: OverlayEndpoint): readonly string[] {
   return addresses.map(bareAddress);
 }
 
-function targetsOf(endpoints: readonly OverlayEndpoint[]): NameResolution["targets"] {
+function targetsOf(
+  endpoints: readonly OverlayEndpoint[],
+  state: EndpointState,
+): NameResolution["targets"] {
   return endpoints
-    .filter(({ serving }) => serving)
+    .filter((each) => each[state])
     .map(({ taskName, addresses }) => ({ name: taskName, addresses: addresses.map(bareAddress) }))
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }

@@ -70,7 +70,7 @@ function asJob(name: string, service: ProjectService): ProjectService {
   };
 }
 
-/** A service's names resolve only to healthy tasks. So if its health check uses one, that becomes its hostname. */
+/** If a health check uses one of the service's names, that becomes its hostname, so that it never checks another task. */
 function withOwnName(name: string, service: ProjectService): ProjectService {
   const { hostname, healthcheck, networks = new Map<string, NetworkUse>() } = service;
   const words = (healthcheck?.test ?? [])
