@@ -1,3 +1,4 @@
+import type { Counter } from "../base/object/counter.ts";
 import type { Task } from "../model/generated/types.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { WaitReason } from "../model/status/stored-texts.ts";
@@ -22,4 +23,6 @@ export interface Restriction {
   readonly admits: (nodeId: string) => boolean;
   /** Returns the task's error. `unfit` says why the admitted nodes fail the filters. */
   readonly explain: (unfit: string) => string;
+  /** Counts the task's peers by the id of the node that has their data. It scans all volumes. */
+  readonly peerHomes?: (() => Counter) | undefined;
 }

@@ -10,6 +10,7 @@ import {
 } from "../model/generated/types.ts";
 import { earlyPullOf } from "../model/labels/early-pull.ts";
 import { reservedBy, capacityOf } from "../model/task/requirements.ts";
+import { peerKeysOf, type PeerKeys } from "../model/task/peers.ts";
 import { portKey } from "../model/task/port-key.ts";
 import { GenericPool } from "./generic-resources.ts";
 
@@ -42,6 +43,12 @@ export function groupKey(task: Task): string {
   return version === undefined ? `task/${task.id}` : `${task.serviceId}/${version}`;
 }
 
+/** Returns undefined unless the task is a replica that avoids the nodes of its peers. */
+export function peerKeysOfTask(task: Task): PeerKeys | undefined {
+  const isReplica = task.slot > 0 && task.jobIteration === undefined;
+  return isReplica ? peerKeysOf(task.serviceAnnotations, task.spec) : undefined;
+}
+
 /** Returns the task's host-mode ports as keys such as `tcp/8080`. */
 export function hostPorts({ endpoint }: Task): readonly string[] {
   if (endpoint === undefined || endpoint.ports.length === 0) return NO_PORTS;
@@ -71,6 +78,9 @@ export class NodeInfo {
   #failures: Map<string, Failure[]> | undefined;
   /** Service ids of the stopping tasks whose update has pulled its image here, by task id. */
   #pulled: Map<string, string> | undefined;
+  /** Counts the active tasks by both of their `PeerKeys`. */
+  readonly #peers = new Counter();
+  readonly #peerKeysByTask = new Map<string, PeerKeys>();
 
   constructor(node: Node) {
     this.id = node.id;
@@ -117,6 +127,11 @@ export class NodeInfo {
     return this.#activeByService.get(serviceId);
   }
 
+  /** Counts the active tasks of other services that have this one of a service's `PeerKeys`. */
+  peersOf(key: string, serviceId: string): number {
+    return Math.max(0, this.#peers.get(key) - this.activeOf(serviceId));
+  }
+
   /** True if an update is replacing a task of the service here, and the node has the new image. */
   hasPulledFor(serviceId: string): boolean {
     return this.#pulled !== undefined && [...this.#pulled.values()].includes(serviceId);
@@ -154,7 +169,7 @@ export class NodeInfo {
     this.#reservations.set(task.id, reservation);
     this.#reserve(reservation);
     for (const port of hostPorts(task)) this.#ports.add(port);
-    if (isActive(task)) this.#count(task.serviceId, 1);
+    if (isActive(task)) this.#count(task, 1);
     else if (earlyPullOf(task)?.state === "done")
       (this.#pulled ??= new Map()).set(task.id, task.serviceId);
   }
@@ -180,7 +195,7 @@ export class NodeInfo {
     this.#memoryBytes += reserved.memoryBytes;
     this.#generic.release(generic);
     for (const port of hostPorts(task)) this.#ports.add(port, -1);
-    if (isActive(task)) this.#count(task.serviceId, -1);
+    if (isActive(task)) this.#count(task, -1);
     if (this.#pulled?.delete(taskId) === true && this.#pulled.size === 0) this.#pulled = undefined;
   }
 
@@ -214,8 +229,15 @@ export class NodeInfo {
     this.#generic.take(generic);
   }
 
-  #count(serviceId: string, delta: number): void {
+  #count(task: Task, delta: 1 | -1): void {
     this.#activeCount += delta;
-    this.#activeByService.add(serviceId, delta);
+    this.#activeByService.add(task.serviceId, delta);
+    // `renew` may have stored the task with other labels.
+    const keys = delta > 0 ? peerKeysOfTask(task) : this.#peerKeysByTask.get(task.id);
+    if (!keys) return;
+    if (delta > 0) this.#peerKeysByTask.set(task.id, keys);
+    else this.#peerKeysByTask.delete(task.id);
+    this.#peers.add(keys.image, delta);
+    this.#peers.add(keys.series, delta);
   }
 }

@@ -4,6 +4,7 @@ import { isTerminal } from "../model/task/task-state.ts";
 import { timestampMs } from "../model/time.ts";
 import { LABELS } from "../model/labels/table.ts";
 import { mountsNamedVolume } from "../model/task/named-volumes.ts";
+import { crowdingFor, type Crowding } from "./crowding.ts";
 import type { Restriction } from "./filter.ts";
 import { admitsAll, checksOf, explain, noSuitableNode } from "./fit.ts";
 import { groupKey, isActive, NodeInfo } from "./node-info.ts";
@@ -131,13 +132,14 @@ export class Scheduler {
   scheduleRound(nowMs: number, limit: number, maxNodeVisits = Infinity): Round {
     const placements: Placement[] = [];
     const unschedulable: UnschedulableTask[] = [];
+    const crowdings = new Map<string, Crowding | undefined>();
     let nodeVisits = 0;
     while (placements.length < limit && nodeVisits < maxNodeVisits) {
       const tasks = this.#waiting.takeGroup(limit - placements.length);
       const [first] = tasks ?? [];
       if (tasks === undefined || first === undefined) break;
       if (first.nodeId === "") {
-        this.#placeGroup(tasks, { nowMs, placements, unschedulable });
+        this.#placeGroup(tasks, { nowMs, placements, unschedulable, crowdings });
         nodeVisits += this.#nodes.size;
       } else {
         this.#placePreassigned(first, placements, unschedulable);
@@ -169,6 +171,8 @@ export class Scheduler {
       readonly nowMs: number;
       readonly placements: Placement[];
       readonly unschedulable: UnschedulableTask[];
+      /** By group, so that replicas that are placed one by one scan the volumes only once. */
+      readonly crowdings: Map<string, Crowding | undefined>;
     },
   ): void {
     const [first] = tasks;
@@ -181,6 +185,8 @@ export class Scheduler {
     const nodes = restriction ? all.filter(({ id }) => restriction.admits(id)) : all;
     // A full disk must not drive a task away from data that has no home.
     const mayAvoid = restriction !== undefined || sharedStorageOf(first.spec).length === 0;
+    if (restriction && nodes.length > 1 && !round.crowdings.has(group))
+      round.crowdings.set(group, crowdingFor(first, restriction));
     const tree = spreadTree(nodes, {
       serviceId: first.serviceId,
       preferences: first.spec.placement?.preferences ?? [],
@@ -188,6 +194,7 @@ export class Scheduler {
       admitsMore: (node) => admitsAll(dynamicChecks, node),
       faultsOf: (node) =>
         node.faults(group, round.nowMs) + Number(mayAvoid && fullDiskOf(node.node) !== undefined),
+      crowdingOf: round.crowdings.get(group),
       packs: (placementOf(first) ?? this.#defaultPlacement) === "binpack",
       maxPlacements: tasks.length,
     });

@@ -10,6 +10,7 @@ interface Candidate {
   /** Result of `NodeInfo.faults` for the group, plus 1 for a nearly full disk. */
   readonly faults: number;
   readonly hasImage: boolean;
+  readonly crowding: number;
   /** Number of the service's tasks on the node. Cached, like `totalCount`, for fast comparisons. */
   ownCount: number;
   totalCount: number;
@@ -35,6 +36,8 @@ export interface SpreadOptions {
   /** Rechecks a node after a task was placed on it. */
   readonly admitsMore: (node: NodeInfo) => boolean;
   readonly faultsOf: (node: NodeInfo) => number;
+  /** Ranks a node by the peers on it. Placing the group's own tasks does not change it. */
+  readonly crowdingOf?: ((node: NodeInfo) => number) | undefined;
   /** Enables bin packing: within a branch, prefer the fullest eligible node. */
   readonly packs: boolean;
   /** Number of tasks to place. No more nodes than this can be chosen, so the rest are not ranked. */
@@ -108,7 +111,7 @@ class Leaf implements Branch {
   #taskCount: number;
 
   constructor(nodes: readonly NodeInfo[], options: SpreadOptions) {
-    const { serviceId, admits, faultsOf, packs, maxPlacements = Infinity } = options;
+    const { serviceId, admits, faultsOf, crowdingOf, packs, maxPlacements = Infinity } = options;
     const better = packs ? isFuller : isBetter;
     this.#options = options;
     this.#taskCount = 0;
@@ -119,6 +122,7 @@ class Leaf implements Branch {
         node,
         faults: faultsOf(node),
         hasImage: node.hasPulledFor(serviceId),
+        crowding: crowdingOf?.(node) ?? 0,
         ownCount: node.activeOf(serviceId),
         totalCount: node.activeCount,
         fullness: packs ? node.fullness : 0,
@@ -158,20 +162,22 @@ class Leaf implements Branch {
 
 /**
  * Prefers fewer failures, then fewer tasks of the service, then a node that has pulled an update's
- * image, then fewer tasks in total. The node id breaks ties deterministically.
- * Source, except for the image: swarmkit manager/scheduler nodeLess.
+ * image, then fewer peers, then fewer tasks in total. The node id breaks ties deterministically.
+ * Source, except for the image and the peers: swarmkit manager/scheduler nodeLess.
  */
 function isBetter(left: Candidate, right: Candidate): boolean {
   if (left.faults !== right.faults) return left.faults < right.faults;
   if (left.ownCount !== right.ownCount) return left.ownCount < right.ownCount;
   if (left.hasImage !== right.hasImage) return left.hasImage;
+  if (left.crowding !== right.crowding) return left.crowding < right.crowding;
   if (left.totalCount !== right.totalCount) return left.totalCount < right.totalCount;
   return left.node.id < right.node.id;
 }
 
-/** Prefers fewer failures, then higher reservations, then more tasks, to keep other nodes empty. */
+/** Prefers fewer failures and peers, then higher reservations, then more tasks, to keep other nodes empty. */
 function isFuller(left: Candidate, right: Candidate): boolean {
   if (left.faults !== right.faults) return left.faults < right.faults;
+  if (left.crowding !== right.crowding) return left.crowding < right.crowding;
   if (left.fullness !== right.fullness) return left.fullness > right.fullness;
   if (left.totalCount !== right.totalCount) return left.totalCount > right.totalCount;
   return left.node.id < right.node.id;

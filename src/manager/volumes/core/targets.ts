@@ -1,13 +1,16 @@
+import { groupBy } from "../../../base/object/group-by.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { Node, Task } from "../../../model/generated/types.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
+import { crowdingFor } from "../../../scheduler/crowding.ts";
 import { FILTERS, isReady } from "../../../scheduler/filters.ts";
 import { NodeInfo } from "../../../scheduler/node-info.ts";
 import { unreachableProblem } from "./problems.ts";
 import { hasCopy, isExternalOn, supersededIdsOf, type VolumeView } from "./volume-view.ts";
 import { unsupportedProblem, occupiedProblem } from "./directories.ts";
 import { isMovingVolumes } from "./drain.ts";
+import { peerHomesOf } from "./peer-homes.ts";
 import { isRecreated } from "./identity.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
 
@@ -25,7 +28,7 @@ export interface TargetRequest {
 /** Each candidate is asked for its free space. */
 const MAX_CANDIDATES = 8;
 
-/** Returns the nodes that may receive the volumes, the one with the fewest tasks first. */
+/** Returns the nodes that may receive the volumes, first those with the fewest peers, then tasks. */
 export function targetsOf(
   view: VolumeView,
   request: TargetRequest,
@@ -35,15 +38,28 @@ export function targetsOf(
   const nodes = node
     ? [node]
     : among.filter((each) => isReady(each) && !isMovingVolumes(each) && each.id !== sourceId);
+  const rankings = [...groupBy(request.tasks, ({ serviceId }) => serviceId)].flatMap(
+    ([id, [task]]) => {
+      const service = view.services.get(id);
+      const peerHomes = service && (() => peerHomesOf(view, service));
+      return (task && crowdingFor(task, { peerHomes })) ?? [];
+    },
+  );
   const candidates = nodes.map((each) => {
     const info = new NodeInfo(each);
     const tasks = view.tasks.onNode(each.id).filter(({ status }) => !isTerminal(status.state));
     for (const task of tasks) info.add({ task, generic: task.assignedGenericResources });
-    return { node: each, load: tasks.length, problem: targetProblem(view, info, request) };
+    const crowding = rankings.reduce((sum, crowdingOf) => sum + crowdingOf(info), 0);
+    return {
+      node: each,
+      crowding,
+      load: tasks.length,
+      problem: targetProblem(view, info, request),
+    };
   });
   const fitting = candidates
     .filter(({ problem }) => problem === undefined)
-    .sort((left, right) => left.load - right.load);
+    .sort((left, right) => left.crowding - right.crowding || left.load - right.load);
   if (fitting.length > 0) return ok(fitting.slice(0, MAX_CANDIDATES).map((each) => each.node));
   const problem = candidates[0]?.problem ?? "no other node is active";
   return err(node ? problem : `no node can take volume ${names.join(", ")}: ${problem}`);

@@ -45,6 +45,7 @@ import { listNames } from "../../../base/text.ts";
 import { pathProblem } from "./directories.ts";
 import { excludedIds, groupOf, located } from "./groups.ts";
 import { dataBeside, keptNodeId } from "./anchors.ts";
+import { peerHomesOf } from "./peer-homes.ts";
 import { memoize } from "../../../base/object/memoize.ts";
 
 /** Where a task's volumes let it run. */
@@ -76,9 +77,8 @@ interface Demand {
 /** Returns undefined if the task may run on any node and records no home. */
 export function volumeRuleOf(view: VolumeView, task: Task): VolumeRule | undefined {
   const service = view.services.get(task.serviceId);
-  const demands = service
-    ? usesBy(service, [task]).flatMap((use) => demandOf(view, use) ?? [])
-    : [];
+  if (!service) return undefined;
+  const demands = usesBy(service, [task]).flatMap((use) => demandOf(view, use) ?? []);
   if (demands.length === 0) return undefined;
   const bound = demands.find(({ nodeId }) => nodeId !== undefined);
   const problem =
@@ -89,6 +89,7 @@ export function volumeRuleOf(view: VolumeView, task: Task): VolumeRule | undefin
     required: demands.filter(({ isCreated }) => isCreated).map(({ use }) => use.name),
     admits: (nodeId) => problem === undefined && demands.every((each) => admits(each, nodeId)),
     explain: (unfit) => (problem ?? explainUnfit(view, demands, unfit)) + pathsOf(demands),
+    peerHomes: () => peerHomesOf(view, service),
   };
 }
 

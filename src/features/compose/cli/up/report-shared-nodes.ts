@@ -5,24 +5,27 @@ import { escapeControls } from "../../../../cli/format/terminal-text.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { TURN_ON_REBALANCING } from "../../../../model/labels/rows/balancing.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
+import { peerWarnings } from "./peer-warnings.ts";
 import type { StackObserver } from "./stack-observer.ts";
 
-/** Warns if all replicas of a service run on one node and no rebalancing mode is set. */
+/** Warns of peers that share a node, and of replicas that all do while no rebalancing mode is set. */
 export async function reportSharedNodes(
   context: CommandContext,
   observer: StackObserver,
 ): Promise<void> {
   // The deployment has succeeded, even if the manager does not answer these requests.
-  for (const text of await findWarnings(context, observer).catch(() => []))
+  const { services, nodes } = await observer.latest().catch(() => ({ services: [], nodes: [] }));
+  if (nodes.length < 2) return;
+  const ofReplicas = await replicaWarnings(context, services).catch(() => []);
+  for (const text of [...peerWarnings(observer.stack, services, nodes), ...ofReplicas])
     context.stderr.write(`WARNING: ${escapeControls(text)}\n`);
 }
 
-async function findWarnings(
+async function replicaWarnings(
   { client }: CommandContext,
-  observer: StackObserver,
+  services: readonly Observation[],
 ): Promise<readonly string[]> {
-  const { services, nodes } = await observer.latest();
-  const crowded = nodes.length > 1 ? services.filter(isOnOneNode) : [];
+  const crowded = services.filter(isOnOneNode);
   if (crowded.length === 0) return [];
   const cluster = (await client.get<Info>("/info")).Swarm?.Cluster;
   if (!cluster || LABELS.rebalance.find(cluster.Spec.Labels) !== undefined) return [];
