@@ -19,7 +19,7 @@ import {
 } from "../system/certificates.ts";
 import type { Clock } from "../system/clock.ts";
 import { Semaphore } from "../system/async/semaphore.ts";
-import { expiryOf, inspectCertificate, inspectRoot } from "./inspect.ts";
+import { expiryOf, inspectCertificate, inspectRoot, isIssuedBy, validityOf } from "./inspect.ts";
 import { KEY_ALGORITHM, generateKeys, importSigningKey, keyPem, type SigningKey } from "./keys.ts";
 import { splitBundle, withNewline } from "./pem.ts";
 import { createRequest } from "./request.ts";
@@ -29,6 +29,8 @@ import { x509 } from "./x509.ts";
 export { createRequest };
 
 const ROOT_VALIDITY_MS = 630_720_000_000; // 20 years. Source: swarmkit ca/certificates.go.
+/** Roots start in 1970, so that they stay valid if the clock was ahead at their creation. */
+const ROOT_START = new Date(0);
 
 /** Each takes several milliseconds of the event loop, and concurrent ones share their turns. */
 const CONCURRENT_SIGNATURES = 3;
@@ -46,11 +48,13 @@ export function x509Certificates(clock: Clock): Certificates {
     createRequest,
     sign: (root, csr, subject, validityMs) =>
       signing.run(new AbortController().signal, () => sign(clock, root, csr, subject, validityMs)),
-    inspect: async (certificate, root, { allowExpired } = { allowExpired: false }) => {
+    inspect: async (certificate, root, { allowExpired = false, allowPremature = false } = {}) => {
       const nowMs = clock.wallMs();
       const atMs = allowExpired ? Math.min(nowMs, expiryOf(certificate)) : nowMs;
-      return inspectCertificate(atMs, certificate, root);
+      return inspectCertificate(atMs, certificate, root, { allowPremature });
     },
+    validityOf,
+    backdate: (root, certificate) => backdate(clock, root, certificate),
     rootDigest: (pem) => new Uint8Array(createHash("sha256").update(pem).digest()),
   };
 }
@@ -62,7 +66,8 @@ export async function createRoot(clock: Clock, name = CA_SERVER_NAME): Promise<S
     {
       serialNumber: randomSerial(),
       name: [{ CN: [name] }],
-      ...validity(clock, ROOT_VALIDITY_MS),
+      notBefore: ROOT_START,
+      notAfter: validity(clock, ROOT_VALIDITY_MS).notAfter,
       signingAlgorithm: KEY_ALGORITHM,
       keys,
       extensions: [
@@ -102,6 +107,29 @@ async function crossSign(previous: SigningRoot, nextCertificate: string): Promis
     webcrypto,
   );
   return withNewline(certificate.toString("pem"));
+}
+
+async function backdate(clock: Clock, root: SigningRoot, pem: string): Promise<string | undefined> {
+  const [first, ...intermediates] = splitBundle(pem);
+  if (first === undefined || !isIssuedBy(first, root.certificate)) return undefined;
+  const lib = await x509();
+  const { key, algorithm } = await readRoot(root);
+  const old = new lib.X509Certificate(first);
+  const certificate = await lib.X509CertificateGenerator.create(
+    {
+      serialNumber: randomSerial(),
+      subject: old.subjectName,
+      issuer: old.issuerName,
+      notBefore: new X509Certificate(first).ca ? ROOT_START : validity(clock, 0).notBefore,
+      notAfter: old.notAfter,
+      signingAlgorithm: algorithm,
+      publicKey: old.publicKey,
+      signingKey: key,
+      extensions: old.extensions,
+    },
+    webcrypto,
+  );
+  return [certificate.toString("pem"), ...intermediates].map(withNewline).join("");
 }
 
 async function sign(

@@ -1,7 +1,7 @@
 import { X509Certificate, createPrivateKey, createPublicKey } from "node:crypto";
 import { OperationalError } from "../base/errors.ts";
 import type { NodeRole } from "../model/generated/types.ts";
-import type { CertificateInfo, RootInfo } from "../system/certificates.ts";
+import type { CertificateInfo, RootInfo, ValidityPeriod } from "../system/certificates.ts";
 import { subjectOf } from "../base/bytes/der.ts";
 import { splitBundle, withNewline } from "./pem.ts";
 import { identityOfSubject } from "./roles.ts";
@@ -17,11 +17,13 @@ export function inspectCertificate(
   nowMs: number,
   certificatePem: string,
   rootPem: string,
+  { allowPremature = false } = {},
 ): CertificateInfo {
   const [leaf, ...intermediates] = parseBundle(certificatePem) ?? refuse("it is not valid PEM");
   const roots = parseBundle(rootPem) ?? refuse("the root is not valid PEM");
   if (!leaf) return refuse("no certificate was found");
-  const issuer = issuerOf(leaf, intermediates, roots, nowMs);
+  const period = { nowMs, allowPremature };
+  const issuer = issuerOf(leaf, intermediates, roots, period);
   // Parse the subject the same way as for a TLS peer.
   const identity = identityOfSubject(leaf.toLegacyObject().subject);
   if (!identity)
@@ -39,6 +41,18 @@ export function inspectCertificate(
 export function expiryOf(certificatePem: string): number {
   const [leaf] = parseBundle(certificatePem) ?? [];
   return leaf ? Date.parse(leaf.validTo) : Infinity;
+}
+
+export function validityOf(certificatePem: string): ValidityPeriod | undefined {
+  const [leaf] = parseBundle(certificatePem) ?? [];
+  return leaf && { notBeforeMs: Date.parse(leaf.validFrom), notAfterMs: Date.parse(leaf.validTo) };
+}
+
+/** True if the first certificate of `issuerPem` has signed the first of `certificatePem`. */
+export function isIssuedBy(certificatePem: string, issuerPem: string): boolean {
+  const [leaf] = parseBundle(certificatePem) ?? [];
+  const [issuer] = parseBundle(issuerPem) ?? [];
+  return leaf !== undefined && issuer !== undefined && hasIssued(issuer, leaf);
 }
 
 /** Reads the role without verifying the certificate. */
@@ -84,16 +98,21 @@ export function keyMatches(certificatePem: string, privateKeyPem: string): boole
   return publicKey.equals(leaf.publicKey);
 }
 
+interface PeriodCheck {
+  readonly nowMs: number;
+  readonly allowPremature: boolean;
+}
+
 /** Verifies the chain up to a root and returns the direct issuer of `leaf`. */
 function issuerOf(
   leaf: X509Certificate,
   intermediates: readonly X509Certificate[],
   roots: readonly X509Certificate[],
-  nowMs: number,
+  period: PeriodCheck,
 ): X509Certificate {
   let first: X509Certificate | undefined;
   let child = leaf;
-  checkValidityPeriod(leaf, "it", nowMs);
+  checkValidityPeriod(leaf, "it", period);
   for (let length = 1; length < MAX_CHAIN_LENGTH; length++) {
     const root = roots.find((candidate) => hasIssued(candidate, child));
     const parent = root ?? intermediates.find((candidate) => hasIssued(candidate, child));
@@ -102,7 +121,7 @@ function issuerOf(
         ? refuse("its issuer was not certified by this cluster's root")
         : refuse("it was issued by another root, not by this cluster's");
     }
-    checkValidityPeriod(parent, "its issuer's certificate", nowMs);
+    checkValidityPeriod(parent, "its issuer's certificate", period);
     first ??= parent;
     if (root) return first;
     child = parent;
@@ -114,9 +133,14 @@ function hasIssued(issuer: X509Certificate, certificate: X509Certificate): boole
   return issuer.ca && certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 }
 
-function checkValidityPeriod(certificate: X509Certificate, name: string, nowMs: number): void {
+function checkValidityPeriod(
+  certificate: X509Certificate,
+  name: string,
+  { nowMs, allowPremature }: PeriodCheck,
+): void {
   const { validFrom, validTo } = certificate;
-  if (nowMs < Date.parse(validFrom)) refuse(`${name} is valid only from ${validFrom}`);
+  if (nowMs < Date.parse(validFrom) && !allowPremature)
+    refuse(`${name} is valid only from ${validFrom}`);
   if (nowMs > Date.parse(validTo)) refuse(`${name} expired on ${validTo}`);
 }
 

@@ -23,10 +23,24 @@ export interface CertificateSubject {
   readonly organization: string;
 }
 
-/** Identity, validity and issuer read from a node certificate. */
-export interface CertificateInfo extends CertificateSubject {
+export interface ValidityPeriod {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
+}
+
+/** True if a clock was ahead when the certificate was issued, or if the one of `nowMs` is behind. */
+export function isPremature(period: ValidityPeriod | undefined, nowMs: number): boolean {
+  return period !== undefined && period.notBeforeMs > nowMs;
+}
+
+export interface InspectOptions {
+  readonly allowExpired?: boolean;
+  /** Accepts a certificate or issuer that is not valid yet. */
+  readonly allowPremature?: boolean;
+}
+
+/** Identity, validity and issuer read from a node certificate. */
+export interface CertificateInfo extends CertificateSubject, ValidityPeriod {
   /** DER-encoded. Nodes report their issuer to show which root they use. */
   readonly issuerSubject: Uint8Array;
   readonly issuerPublicKey: Uint8Array;
@@ -46,7 +60,7 @@ export interface RootInfo {
  * are PEM with a trailing newline.
  */
 export interface Certificates {
-  /** Creates a self-signed root that is valid for 20 years. The default name is that of Swarm's CA. */
+  /** Creates a self-signed root that expires in 20 years. The default name is that of Swarm's CA. */
   createRoot(name?: string): Promise<SigningRoot>;
   /**
    * Signs the new root with the previous one. With the result as an intermediate, certificates from
@@ -77,8 +91,15 @@ export interface Certificates {
   inspect(
     certificate: string,
     rootCertificate: string,
-    options?: { readonly allowExpired: boolean },
+    options?: InspectOptions,
   ): Promise<CertificateInfo>;
+  /** Reads the dates of the first certificate without verifying it. Undefined if it is unreadable. */
+  validityOf(certificate: string): ValidityPeriod | undefined;
+  /**
+   * Signs the first certificate again, so that it is valid now. Its key, subject, expiry and
+   * intermediates stay. It may be the root itself. Returns undefined unless `root` has issued it.
+   */
+  backdate(root: SigningRoot, certificate: string): Promise<string | undefined>;
   /** Returns the SHA-256 of the PEM root bundle, as used in join tokens. */
   rootDigest(rootCertificate: string): Uint8Array;
 }

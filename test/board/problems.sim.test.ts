@@ -2,6 +2,7 @@ import test from "ava";
 import { topLines } from "../../src/commands/operations/top.ts";
 import {
   NodeSpec_Availability,
+  NodeStatus_State,
   TaskState,
   makeAnnotations,
   makeCertificate,
@@ -185,6 +186,33 @@ test.serial(
     t.like(await scene.problems(), [
       { detail: "The managers call it at 10.0.0.3:2377, but it connects from 10.0.0.33." },
       { key: "quorum", command: undefined },
+    ]);
+  },
+);
+
+test.serial(
+  "board: a certificate dated in the future has a repair, also once its node is down",
+  async (t) => {
+    const scene = new BoardScene(1, [node("n1"), node("n2")]);
+    const issuedMs = scene.process.clock.wallMs() + 10.5 * 3_600_000;
+    const certificates = x509Certificates({ ...FROZEN_CLOCK, wallMs: () => issuedMs });
+    const subject = { nodeId: "n2", role: NodeRole.WORKER, organization: "cluster" };
+    const { csr } = await certificates.createRequest();
+    const pem = await certificates.sign(await certificates.createRoot(), csr, subject, 86_400_000);
+    const certificate = makeCertificate({ certificate: Buffer.from(pem) });
+    await scene.setNode("n2", (old) => ({ ...old, certificate }));
+
+    const [problem] = await scene.problems();
+    t.like(problem, { key: "certificate/n2", command: "skein leave --force" });
+    t.regex(problem!.title, /^The certificate of host-n2 is valid only in 9/);
+
+    await scene.setNode("n2", (old) => ({
+      ...old,
+      status: { ...old.status, state: NodeStatus_State.DOWN },
+    }));
+    t.deepEqual((await scene.problems()).map(({ key }) => key).sort(), [
+      "certificate/n2",
+      "down/n2",
     ]);
   },
 );

@@ -6,8 +6,10 @@ import {
   type CertificateInfo,
   type Certificates,
   type CertificateSubject,
+  type InspectOptions,
   type RootInfo,
   type SigningRoot,
+  type ValidityPeriod,
 } from "../../src/system/certificates.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import type { Clock } from "../../src/system/clock.ts";
@@ -122,8 +124,30 @@ export class SimCertificates implements Certificates {
     return toPem("CERTIFICATE", signed);
   }
 
-  async inspect(certificate: string, rootCertificate: string): Promise<CertificateInfo> {
-    return inspectText(this.#clock.wallMs(), certificate, rootCertificate);
+  async inspect(
+    certificate: string,
+    rootCertificate: string,
+    options: InspectOptions = {},
+  ): Promise<CertificateInfo> {
+    const startMs = options.allowPremature === true ? this.validityOf(certificate)?.notBeforeMs : 0;
+    return inspectText(Math.max(this.#clock.wallMs(), startMs ?? 0), certificate, rootCertificate);
+  }
+
+  /** Simulated roots have no dates. */
+  validityOf(certificate: string): ValidityPeriod | undefined {
+    return leafOf(certificate);
+  }
+
+  async backdate(root: SigningRoot, certificate: string): Promise<string | undefined> {
+    const leaf = leafOf(certificate);
+    if (!leaf || privateKeyOf(leaf.issuer) !== root.key) return undefined;
+    const backdated: CertificateBody = {
+      ...leaf,
+      notBeforeMs: this.#clock.wallMs() - BACKDATED_MS,
+    };
+    return [backdated, ...fromPem(certificate).slice(1)]
+      .map((each) => toPem("CERTIFICATE", each))
+      .join("");
   }
 
   rootDigest(rootCertificate: string): Uint8Array {
@@ -183,6 +207,11 @@ export function credentialsFor(subject: CertificateSubject): NodeCredentials {
     certificate: toPem("CERTIFICATE", certificate),
     key: privateKeyOf(key),
   };
+}
+
+function leafOf(certificate: string): CertificateBody | undefined {
+  const [text] = fromPem(certificate);
+  return text?.kind === "certificate" ? (text as CertificateBody) : undefined;
 }
 
 function certificateError(reason: string): OperationalError {

@@ -18,6 +18,7 @@ import { clearTasks, leaveRaft } from "../../src/node/membership/leave.ts";
 import type { MemberDeps } from "../../src/node/membership/member-deps.ts";
 import { openManager } from "../../src/node/manager/manager.ts";
 import { Member } from "../../src/node/membership/member.ts";
+import { checkCanStart } from "../../src/node/membership/premature-credentials.ts";
 import { runMember } from "../../src/node/membership/run-member.ts";
 import type { NodeState } from "../../src/node/state/state-file.ts";
 import { FAST_TIMING, type RaftLimits } from "../../src/raft/options.ts";
@@ -82,7 +83,9 @@ export async function runNode(
   const facts = await certificates.inspect(
     membership.credentials.certificate,
     membership.credentials.root,
+    { allowPremature: true },
   );
+  checkCanStart({ certificates, clock }, membership.credentials, facts);
   const deps: MemberDeps = {
     clock,
     entropy,

@@ -10,7 +10,12 @@ import {
   makeNodeSpec,
   makeNodeStatus,
 } from "../../model/generated/types.ts";
-import type { Cluster, JoinTokens, NodeSpec_Availability } from "../../model/generated/types.ts";
+import type {
+  Cluster,
+  JoinTokens,
+  Node,
+  NodeSpec_Availability,
+} from "../../model/generated/types.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
 
 /** Returns the role that a join token grants. Throws if the token is invalid. */
@@ -91,6 +96,20 @@ export function renew(tx: WriteTx, nodeId: string, csr: Uint8Array): NodeSpec_Me
   });
   tx.update("node", { ...node, certificate });
   return node.spec.membership;
+}
+
+/** True if no renewal is requested or in progress. */
+export function canRenew({ certificate }: Node): boolean {
+  const state = certificate?.status?.state;
+  return state === IssuanceStatus_State.ISSUED || state === IssuanceStatus_State.FAILED;
+}
+
+/** Asks a node, through its session, to renew its certificate. */
+export function requestRenewal(tx: WriteTx, nodeId: string): void {
+  const node = tx.nodes.get(nodeId);
+  if (node?.certificate === undefined || !canRenew(node)) return;
+  const status = makeIssuanceStatus({ state: IssuanceStatus_State.ROTATE });
+  tx.update("node", { ...node, certificate: { ...node.certificate, status } });
 }
 
 /** Returns the cluster object. Throws `unavailable` until the first leader has created it. */

@@ -1,16 +1,11 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import {
-  IssuanceStatus_State,
-  NodeStatus_State,
-  makeIssuanceStatus,
-  makeRootCA,
-} from "../../model/generated/types.ts";
+import { NodeStatus_State, makeRootCA } from "../../model/generated/types.ts";
 import type { Cluster, Node, RootRotation } from "../../model/generated/types.ts";
 import { newRootRecord, type Certificates, type RootInfo } from "../../system/certificates.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
 import type { Change, Store } from "../store/store.ts";
-import { requireCluster } from "./admission.ts";
+import { canRenew, requestRenewal, requireCluster } from "./admission.ts";
 
 export interface RootRotationDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly store: Store;
@@ -93,12 +88,7 @@ async function step(
     .slice(0, BATCH_SIZE);
   if (!isBatchDue || idle.length === 0) return false;
   await store.update((tx) => {
-    for (const { id } of idle) {
-      const node = tx.nodes.get(id);
-      if (node?.certificate === undefined || !canRenew(node)) continue;
-      const status = makeIssuanceStatus({ state: IssuanceStatus_State.ROTATE });
-      tx.update("node", { ...node, certificate: { ...node.certificate, status } });
-    }
+    for (const { id } of idle) requestRenewal(tx, id);
   });
   log.info("requested certificate renewals for the new root", { count: idle.length });
   return false;
@@ -110,12 +100,6 @@ function isCertifiedBy({ description }: Node, root: RootInfo): boolean {
   return (
     deepEqual(certIssuerSubject, root.subject) && deepEqual(certIssuerPublicKey, root.publicKey)
   );
-}
-
-/** True if no renewal is requested or in progress. */
-function canRenew({ certificate }: Node): boolean {
-  const state = certificate?.status?.state;
-  return state === IssuanceStatus_State.ISSUED || state === IssuanceStatus_State.FAILED;
 }
 
 /**

@@ -15,6 +15,7 @@ import {
   type ExternalSigner,
   type SigningRoot,
   externalCaUrls,
+  isPremature,
 } from "../../system/certificates.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
@@ -23,7 +24,7 @@ import { crossSignedRoot } from "./cross-signed-root.ts";
 
 export interface SignerDeps extends Pick<Context, "clock" | "log"> {
   readonly store: Store;
-  readonly certificates: Pick<Certificates, "sign" | "inspect">;
+  readonly certificates: Pick<Certificates, "sign" | "inspect" | "validityOf">;
   readonly externalSigner?: ExternalSigner | undefined;
 }
 
@@ -109,7 +110,9 @@ async function signBatch(
   const authority = await signingRoot(deps, cluster, all);
   const issue = issuer(deps, cluster, authority, signal);
   // An external CA may refuse one node and certify the others.
-  const results = await Promise.allSettled(nodes.map((node) => sign(issue, cluster, node)));
+  const results = await Promise.allSettled(
+    nodes.map((node) => sign(issue, cluster, node, minValidityMs(deps, node))),
+  );
   const signed = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
   await store.update((tx) => {
     for (const certificate of signed) {
@@ -128,8 +131,19 @@ async function signBatch(
   for (const result of results) if (result.status === "rejected") throw result.reason;
 }
 
-/** Returns a certificate followed by its intermediates. */
-type Issue = (csr: Uint8Array, subject: CertificateSubject) => Promise<string>;
+/**
+ * A certificate that is not valid yet may be right, and this clock behind. Its successor keeps the
+ * expiry, so that it is valid by either clock.
+ */
+function minValidityMs({ certificates, clock }: SignerDeps, { certificate }: Node): number {
+  if (!certificate?.certificate.length) return 0;
+  const period = certificates.validityOf(new TextDecoder().decode(certificate.certificate));
+  const nowMs = clock.wallMs();
+  return period && isPremature(period, nowMs) ? period.notAfterMs - nowMs : 0;
+}
+
+/** Returns a certificate followed by its intermediates. An external CA ignores `minMs`. */
+type Issue = (csr: Uint8Array, subject: CertificateSubject, minMs?: number) => Promise<string>;
 
 /** As in Docker, external CAs of the signing root take precedence over its key. */
 export function issuer(
@@ -144,22 +158,28 @@ export function issuer(
       (await externalSigner.sign(external, csr, subject, signal)) + intermediates;
   }
   if (root.key === "") throw new Error("The cluster holds no key to sign certificates with");
-  return async (csr, subject) =>
-    (await certificates.sign(root, csr, subject, validityMs(cluster))) + intermediates;
+  return async (csr, subject, minMs = 0) =>
+    (await certificates.sign(root, csr, subject, Math.max(minMs, validityMs(cluster)))) +
+    intermediates;
 }
 
 /**
  * Returns the certificate as ISSUED, or as FAILED if the request is invalid. Throws on errors that
  * are worth a retry.
  */
-async function sign(issue: Issue, cluster: Cluster, node: Node): Promise<Certificate> {
+async function sign(
+  issue: Issue,
+  cluster: Cluster,
+  node: Node,
+  minMs: number,
+): Promise<Certificate> {
   const request = node.certificate ?? makeCertificate();
   // Use the current role: the node may have been demoted since its request.
   const { id: nodeId, role } = node;
   const subject = { nodeId, role, organization: cluster.id };
   const base = { ...request, cn: nodeId, role };
   try {
-    const pem = await issue(request.csr, subject);
+    const pem = await issue(request.csr, subject, minMs);
     const status = makeIssuanceStatus({ state: IssuanceStatus_State.ISSUED });
     return { ...base, status, certificate: new TextEncoder().encode(pem) };
   } catch (error) {

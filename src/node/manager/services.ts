@@ -4,6 +4,7 @@ import {
   createCertificateAuthority,
   type CertificateAuthority,
 } from "../../manager/ca/certificate-authority.ts";
+import { replacePrematureCertificates } from "../../manager/ca/premature-certificates.ts";
 import { runRoleReconciliation, type Membership } from "../../manager/ca/role-reconciliation.ts";
 import { runRootRotation } from "../../manager/ca/root-rotation.ts";
 import { attachmentCalls } from "../../manager/control-api/attachments.ts";
@@ -173,6 +174,9 @@ export class ManagerServices {
       loop("ca", (signal) => this.#authority.run(signal)),
       loop("autoscaling", (signal) => this.#autoscaler.run(signal)),
       loop("ca", (signal) => runRootRotation({ ...deps, log: deps.log.child("ca") }, signal)),
+      loop("ca", (signal) =>
+        replacePrematureCertificates({ ...deps, log: deps.log.child("ca") }, signal),
+      ),
       loop("roles", (signal) =>
         runRoleReconciliation({ ...deps, membership: this.#membership() }, signal),
       ),

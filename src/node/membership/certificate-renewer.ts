@@ -5,19 +5,25 @@ import {
   makeNodeCertificateStatusRequest,
   type Node,
   type NodeRole,
+  type RootCA,
 } from "../../model/generated/types.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
-import type { CertificateInfo } from "../../system/certificates.ts";
+import { isPremature, type CertificateInfo } from "../../system/certificates.ts";
 import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { NodeCAService } from "../../wire/generated/services.ts";
 import { renewalInMs, renewalRetryInMs } from "../../worker/task/renewal.ts";
+import { backdateCredentials, hasPrematureCredentials } from "./premature-credentials.ts";
 
 export interface RenewerDeps extends Context {
   /** Dials any manager. The renewer closes the channel. */
   readonly dial: () => Channel;
+  /** Channel of the open session, if any. It also works with a certificate that is not valid yet. */
+  readonly session: () => Channel | undefined;
+  /** The cluster's roots with their keys, if this node's manager has them. */
+  readonly roots: () => RootCA | undefined;
   /** Makes new credentials durable. */
   readonly save: (credentials: NodeCredentials) => Promise<void>;
   /** Called after the credentials have been replaced. */
@@ -29,6 +35,8 @@ export interface RenewerDeps extends Context {
  */
 const URGENT_RETRY_MS = 2_000;
 const RENEWAL_MS = 15_000;
+/** If the leader's clock is far behind this node's, each new certificate is due at once. */
+const MIN_INTERVAL_MS = 60_000;
 /** Node.js timers overflow after 24.8 days. */
 const MAX_SLEEP_MS = 86_400_000;
 
@@ -75,6 +83,11 @@ export class CertificateRenewer {
     this.#wake.set();
   }
 
+  /** A manager without a session may have to repair its certificate itself. */
+  onSessionError(): void {
+    if (this.#isPremature()) this.#wake.set();
+  }
+
   async run(signal: AbortSignal): Promise<void> {
     const { clock, entropy, log } = this.#deps;
     const prng = entropy.prng();
@@ -82,14 +95,17 @@ export class CertificateRenewer {
     let isUrgent = false;
     let renewAtMs = clock.wallMs() + renewalInMs(this.#facts, clock.wallMs(), prng.unit());
     while (!signal.aborted) {
-      const maxWaitMs = this.#pendingRoot === undefined ? MAX_SLEEP_MS : URGENT_RETRY_MS;
+      const isRepairing = this.#pendingRoot !== undefined || this.#isPremature();
+      const maxWaitMs = isRepairing ? URGENT_RETRY_MS : MAX_SLEEP_MS;
       const waitMs = Math.min(maxWaitMs, Math.max(0, renewAtMs - clock.wallMs()));
       await this.#wake.wait(signal, { clock, ms: waitMs });
       await this.#adoptPendingRoot();
+      if (this.#isPremature()) await this.#backdate();
       if (signal.aborted || (!this.#isRenewalRequested && clock.wallMs() < renewAtMs)) continue;
       isUrgent ||= this.#isRenewalRequested;
       try {
-        await this.#renew(signal);
+        // A leader whose clock is behind this node's refuses a new connection, too.
+        await this.#renew(this.#isPremature() || failures % 2 === 1, signal);
         failures = 0;
         isUrgent = false;
         // The role may have changed again during the renewal.
@@ -97,7 +113,7 @@ export class CertificateRenewer {
           clock.wallMs() +
           (this.#hasRoleChanged()
             ? URGENT_RETRY_MS
-            : renewalInMs(this.#facts, clock.wallMs(), prng.unit()));
+            : Math.max(MIN_INTERVAL_MS, renewalInMs(this.#facts, clock.wallMs(), prng.unit())));
         log.info("certificate renewed", { nodeId: this.#facts.nodeId });
       } catch (error) {
         if (signal.aborted) return;
@@ -126,23 +142,45 @@ export class CertificateRenewer {
     }
   }
 
+  #isPremature(): boolean {
+    return hasPrematureCredentials(this.#deps, this.#credentials);
+  }
+
+  /** Needs no leader: managers with such certificates cannot connect to elect one. */
+  async #backdate(): Promise<void> {
+    const { log, certificates, roots } = this.#deps;
+    try {
+      const credentials = await backdateCredentials(this.#deps, this.#credentials, roots());
+      if (!credentials) return;
+      const facts = await certificates.inspect(credentials.certificate, credentials.root);
+      await this.#adopt(credentials, facts);
+      log.warn("certificate was dated in the future, signed it again", { nodeId: facts.nodeId });
+    } catch (error) {
+      log.warn("cannot sign this node's certificate again", { error });
+    }
+  }
+
   #hasRoleChanged(): boolean {
     return this.#role !== undefined && this.#role !== this.#facts.role;
   }
 
-  async #renew(signal: AbortSignal): Promise<void> {
+  async #renew(prefersSession: boolean, signal: AbortSignal): Promise<void> {
     const { clock, certificates, dial } = this.#deps;
     const { csr, key } = await certificates.createRequest();
-    const channel = dial();
+    const session = prefersSession ? this.#deps.session() : undefined;
+    const channel = session ?? dial();
     try {
       const certificate = await withDeadline(clock, RENEWAL_MS, signal, (deadline) =>
         this.#issue(channel, csr, deadline),
       );
-      const credentials = { root: this.#credentials.root, certificate, key };
+      // A root that is not valid yet verifies nothing, so both are replaced together.
+      const { root } = this.#credentials;
+      const isUsable = !isPremature(certificates.validityOf(root), clock.wallMs());
+      const credentials = { root: isUsable ? root : (this.#pendingRoot ?? root), certificate, key };
       const facts = await certificates.inspect(certificate, credentials.root);
       await this.#adopt(credentials, facts);
     } finally {
-      channel.close();
+      if (!session) channel.close();
     }
   }
 

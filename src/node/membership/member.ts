@@ -110,6 +110,8 @@ export class Member implements ManagerHost {
         ...deps,
         log: deps.log.child("certificate"),
         dial: () => this.dialManager(),
+        session: () => (this.hasSession ? this.sessionChannel : undefined),
+        roots: () => this.manager?.store.view((tx) => tx.clusters.all()[0]?.rootCa),
         save: (credentials) => this.#saveCredentials(credentials),
         onRenewed: () => this.#onRenewed(),
       },
@@ -296,6 +298,7 @@ export class Member implements ManagerHost {
 
   onSessionError(error: unknown): void {
     if (this.#lastContactMs === Infinity) this.#lastContactMs = this.#deps.clock.monotonicMs();
+    this.renewer.onSessionError();
     if (reasonOf(error) === "copiedNode") this.#deps.onCopy?.();
     if (this.#isRemoved || !this.#isRemoval(error)) return;
     this.#isRemoved = true;

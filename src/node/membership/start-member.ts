@@ -19,6 +19,7 @@ import type { NodeState } from "../state/state-file.ts";
 import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { Member } from "./member.ts";
+import { checkCanStart } from "./premature-credentials.ts";
 import { runMember } from "./run-member.ts";
 import { NodeImages } from "../images/node-images.ts";
 import { clearEngine } from "../engine/clear-engine.ts";
@@ -251,12 +252,17 @@ export async function stopMember({ controller, ended, engine }: RunningMember): 
 
 /** Reads and verifies the credentials that belong to `state`. */
 export async function loadMember(
-  { directory, certificates }: DaemonDeps,
+  deps: DaemonDeps,
   state: NodeState,
   { allowExpired = false } = {},
 ): Promise<MemberOptions> {
+  const { directory, certificates } = deps;
   const credentials = await directory.loadCredentials();
   const { certificate, root } = credentials;
-  const facts = await certificates.inspect(certificate, root, { allowExpired });
+  const facts = await certificates.inspect(certificate, root, {
+    allowExpired,
+    allowPremature: true,
+  });
+  checkCanStart(deps, credentials, facts);
   return { state, credentials, facts };
 }

@@ -87,7 +87,10 @@ export class Peers {
     for (const socket of this.#sockets) {
       if (!socket.authorized) continue;
       try {
-        inspectCertificate(this.#clock.wallMs(), chainOf(socket), rootPem);
+        // After the clock was set back, a node needs its open connection to renew.
+        inspectCertificate(this.#clock.wallMs(), chainOf(socket), rootPem, {
+          allowPremature: true,
+        });
       } catch (error) {
         socket.destroy(new Error(messageOf(error)));
       }

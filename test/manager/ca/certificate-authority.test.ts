@@ -32,7 +32,7 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (from: Uint8Array | undefined): string => new TextDecoder().decode(from);
 
 /** Fake signer whose certificates show the request, subject, key and validity in plain text. */
-class PlainCertificates implements Pick<Certificates, "sign" | "inspect"> {
+class PlainCertificates implements Pick<Certificates, "sign" | "inspect" | "validityOf"> {
   /** Awaited before each signature. */
   ready: () => Promise<void> = () => Promise.resolve();
 
@@ -46,6 +46,10 @@ class PlainCertificates implements Pick<Certificates, "sign" | "inspect"> {
     }
     const { nodeId, role, organization } = subject;
     return `${request} of ${nodeId} as ${role} in ${organization} by ${root.key} for ${validityMs}\n`;
+  }
+
+  validityOf(): undefined {
+    return undefined;
   }
 
   async inspect(): Promise<never> {

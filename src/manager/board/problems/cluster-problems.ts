@@ -12,6 +12,7 @@ import { featureConflicts } from "../../../model/node/feature-gate.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { isShutDown, servesWithFailedDisk } from "../../../model/status/stored-texts.ts";
+import { prematureNodeProblems, prematureRootProblem } from "./premature-certificates.ts";
 import { diskProblems, repairDisk } from "./disk-problems.ts";
 import { PLAIN_OVERLAYS_RISK, exposedNodes } from "../../../model/labels/encryption.ts";
 
@@ -104,13 +105,15 @@ function spareProblems(
 
 export function nodeProblems(situation: Situation, node: BoardNode): readonly Problem[] {
   if (isHeld(situation.tx.nodes.get(node.id))) return [heldProblem(node)];
-  if (node.state === "down") return [downProblem(situation, node)];
+  const premature = prematureNodeProblems(situation, node);
+  if (node.state === "down") return [downProblem(situation, node), ...premature];
   const { tx, facts, nowMs } = situation;
   const { id, name } = node;
   const problems = [
     ...copyProblems(situation, node),
     ...diskProblems(situation, node),
     ...firewallProblems(situation, node),
+    ...premature,
   ];
   const validity = facts.validity(tx.nodes.get(id)?.certificate?.certificate);
   if (validity && validity.toMs - nowMs < (validity.toMs - validity.fromMs) * OVERDUE_SHARE) {
@@ -214,6 +217,7 @@ function downProblem(
 
 export function rootProblems({ tx, facts, nowMs }: Situation): readonly Problem[] {
   const validity = facts.validity(tx.clusters.all()[0]?.rootCa?.caCert);
+  if (validity && validity.fromMs > nowMs) return [prematureRootProblem(validity.fromMs - nowMs)];
   if (!validity || validity.toMs - nowMs > ROOT_WARNING_MS) return [];
   const title = `The root certificate ${expiryText(validity.toMs - nowMs)}`;
   const detail = "Nodes cannot connect to each other without a valid root.";
