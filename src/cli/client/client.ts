@@ -22,6 +22,7 @@ import {
 } from "../../rpc/engine-api/http-client.ts";
 import { NEWEST_FOR_CLI, OLDEST, olderOf } from "../../rpc/engine-api/version.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";
+import { isReset, isTlsError, withUnknownOutcome } from "./connection-errors.ts";
 import type { DaemonAddress } from "./host.ts";
 import type { ClusterLogin } from "./remote/cluster-login.ts";
 import type { ClientTls } from "./tls.ts";
@@ -242,7 +243,7 @@ export class EngineClient {
   async #send(call: ApiRequest): Promise<ApiResponse> {
     const incoming = await this.#open(call, this.#agent);
     return readResponse(incoming).catch((cause: unknown) => {
-      throw this.#connectionError(cause);
+      throw this.#requestError(call, cause);
     });
   }
 
@@ -253,8 +254,7 @@ export class EngineClient {
    */
   #open(call: ApiRequest, pool: Agent): Promise<IncomingMessage> {
     const unpooled = this.#newAgent(false);
-    const isRead = call.method === "GET" || call.method === "HEAD";
-    return isRead ? this.#openOn(pool, call, unpooled) : this.#openOn(unpooled, call);
+    return isRead(call) ? this.#openOn(pool, call, unpooled) : this.#openOn(unpooled, call);
   }
 
   async #openOn(agent: Agent, call: ApiRequest, retryAgent?: Agent): Promise<IncomingMessage> {
@@ -278,7 +278,7 @@ export class EngineClient {
         retryOn: retryAgent && this.#transport(retryAgent),
       });
     } catch (cause) {
-      throw this.#connectionError(cause);
+      throw this.#requestError(call, cause);
     }
   }
 
@@ -287,6 +287,12 @@ export class EngineClient {
     if (address.kind === "unix") return transportTo({ socketPath: address.path, agent });
     const protocol = this.#tls ? "https:" : "http:";
     return transportTo({ protocol, host: address.hostname, port: address.port, agent });
+  }
+
+  /** For a request without a complete response. */
+  #requestError(call: ApiRequest, cause: unknown): OperationalError {
+    const error = this.#connectionError(cause);
+    return isRead(call) ? error : withUnknownOutcome(error, cause);
   }
 
   #connectionError(cause: unknown): OperationalError {
@@ -331,16 +337,8 @@ function tlsOptions({ ca, cert, key }: ClientTls): { ca: Buffer; cert: Buffer; k
   return { ca: Buffer.from(ca), cert: Buffer.from(cert), key: Buffer.from(key) };
 }
 
-/** Matches certificate errors and non-TLS servers. Source: Node.js, X.509 error codes. */
-function isTlsError(error: unknown): boolean {
-  return /^(ERR_TLS|ERR_SSL|ERR_OSSL|EPROTO|CERT_|UNABLE_TO|SELF_SIGNED|DEPTH_ZERO|INVALID_CA|HOSTNAME_MISMATCH)/.test(
-    errnoOf(error),
-  );
-}
-
-function isReset(error: unknown): boolean {
-  const code = errnoOf(error);
-  return code === "ECONNRESET" || code === "EPIPE";
+function isRead({ method }: ApiRequest): boolean {
+  return method === "GET" || method === "HEAD";
 }
 
 async function readResponse(incoming: IncomingMessage): Promise<ApiResponse> {

@@ -32,12 +32,12 @@ export class Tunnel {
     carrier.on("data", (chunk: Buffer) => this.#receive(chunk));
     carrier.on("error", () => undefined).on("end", () => carrier.destroy());
     carrier.on("close", () => {
-      for (const connection of this.#connections.values()) connection.destroy(lostError());
+      for (const connection of this.#connections.values()) connection.destroy(new TunnelLoss());
     });
   }
 
   open(): Duplex {
-    if (this.#carrier.destroyed) throw lostError();
+    if (this.#carrier.destroyed) throw new TunnelLoss();
     this.#send(++this.#lastId, OPEN, 0);
     return this.#add(this.#lastId);
   }
@@ -111,7 +111,7 @@ class TunnelConnection extends Duplex {
   receive(kind: number, size: number, data: Buffer): void {
     if (kind === DATA) {
       this.#owed += size;
-      if (this.#owed > WINDOW_BYTES) this.destroy(lostError());
+      if (this.#owed > WINDOW_BYTES) this.destroy(new TunnelLoss());
       else this.push(data);
       return;
     }
@@ -153,8 +153,11 @@ class TunnelConnection extends Duplex {
   }
 }
 
-function lostError(): OperationalError {
-  return new OperationalError("unavailable", "The SSH connection to the Skein daemon was lost", {
-    reason: "unreachable",
-  });
+/** Ends a connection that was open, so the daemon may have received its request. */
+export class TunnelLoss extends OperationalError {
+  constructor() {
+    super("unavailable", "The SSH connection to the Skein daemon was lost", {
+      reason: "unreachable",
+    });
+  }
 }

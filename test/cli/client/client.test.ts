@@ -57,6 +57,28 @@ test("EngineClient: requests succeed when the daemon closes reused connections",
   ]);
 });
 
+test("EngineClient: only a write that loses its connection may have been applied", async (t) => {
+  const server = createServer(({ method, socket }, outgoing) => {
+    if (method === "HEAD") outgoing.writeHead(200, { "Api-Version": "1.51" }).end();
+    else socket.destroy();
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const { port } = server.address() as AddressInfo;
+  const address = { kind: "tcp", hostname: "127.0.0.1", port, text: "tcp://m1" } as const;
+  const client = new EngineClient(address, new AbortController().signal);
+  t.teardown(() => client.close());
+
+  const message = /was lost.*\nThe change may have been applied.*"skein service ls"/;
+  await t.throwsAsync(client.post("/services/create", {}), { message });
+  await t.throwsAsync(client.delete("/services/x"), { message });
+  await t.throwsAsync(client.get("/services"), { message: /was lost\. Did skeind stop\?$/ });
+  server.closeAllConnections();
+  await new Promise((resolve) => server.close(resolve));
+  await t.throwsAsync(client.post("/services/create", {}), {
+    message: /^Cannot connect .* running\?$/,
+  });
+});
+
 test("EngineClient: open streams block neither requests nor further streams", async (t) => {
   const server = createServer(({ url = "" }, outgoing) => {
     if (url.endsWith("/logs")) outgoing.write("line");
