@@ -8,7 +8,11 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { Wake } from "../../../system/async/wake.ts";
-import { rebalanceModeOf, recentFailures } from "../../orchestrator/moves/rebalance.ts";
+import {
+  isOnOneNode,
+  rebalanceModeOf,
+  recentFailures,
+} from "../../orchestrator/moves/rebalance.ts";
 import {
   REBALANCE_STATE,
   putRebalanceState,
@@ -25,6 +29,8 @@ const POLL_MS = 250;
 const RETRY_MS = 1000;
 /** While automatic rebalancing waits for a service or a flapping node. */
 const RECHECK_MS = 30_000;
+/** Replaces the default of `skein.rebalance.after` for a service that the loss of one node would stop. */
+const URGENT_AFTER_MS = 10_000;
 const MAX_PREVIEW_MOVES = 500;
 
 /** What one term of leadership knows beyond the store. */
@@ -63,24 +69,23 @@ export class Rebalancer {
   }
 
   /** Describes what the next batch waits for. Undefined if it may start. */
-  findWait(): { readonly text: string; readonly inMs: number } | undefined {
+  findWait(isUrgent = false): { readonly text: string; readonly inMs: number } | undefined {
     const { store, clock } = this.#deps;
     const [cluster, nodes] = store.view((tx) => [tx.clusters.all()[0], tx.nodes.all()] as const);
-    const settleMs = LABELS.rebalanceAfter.read(cluster?.spec.annotations.labels);
-    const arrivals = nodes
+    const labels = cluster?.spec.annotations.labels;
+    const settleMs = LABELS.rebalanceAfter.read(labels);
+    const nodeMs = isUrgent ? (LABELS.rebalanceAfter.find(labels) ?? URGENT_AFTER_MS) : settleMs;
+    const waitFor = (name: string, upMs: number, ms: number) => ({ name, ms, inMs: ms - upMs });
+    const { name, ms, inMs } = nodes
       .filter((node) => isReady(node) && !this.#returns.isFlapping(node))
-      .map((node) => ({ name: displayName(node), upMs: this.#returns.upMs(node) }));
-    // Agents need time to register with a new leader.
-    const leader = { name: "the leader", upMs: clock.monotonicMs() - this.#termStartMs };
-    const { name, upMs } = arrivals.reduce(
-      (last, each) => (each.upMs < last.upMs ? each : last),
-      leader,
-    );
-    if (upMs >= settleMs) return undefined;
-    return {
-      text: `Waiting until ${name} has been up for ${durationText(settleMs)}.`,
-      inMs: settleMs - upMs,
-    };
+      .map((node) => waitFor(displayName(node), this.#returns.upMs(node), nodeMs))
+      .reduce(
+        (longest, each) => (each.inMs > longest.inMs ? each : longest),
+        // Agents need time to register with a new leader.
+        waitFor("the leader", clock.monotonicMs() - this.#termStartMs, settleMs),
+      );
+    if (inMs <= 0) return undefined;
+    return { text: `Waiting until ${name} has been up for ${durationText(ms)}.`, inMs };
   }
 
   /** Runs for one term of leadership. */
@@ -126,7 +131,8 @@ export class Rebalancer {
       return undefined;
     }
     const wait = this.findWait();
-    if (wait) return wait.inMs;
+    if (wait && isRequested) return wait.inMs;
+    if (wait) return (await this.#spreadUrgently(deps, services, signal)) ?? wait.inMs;
     if (!isRequested) term.isDue = false;
     const options = this.#options(services, recentFailures(state, clock.wallMs()), 1);
     const { moves, notes, isWaiting } = await planMoves(deps, options, signal);
@@ -138,6 +144,26 @@ export class Rebalancer {
       if (current.isRequested !== isRequested || this.findWait()) return;
       if (moves.length > 0) startMoves(tx, deps, moves);
       else putRebalanceState(tx, { ...current, isRequested: false, notes });
+    });
+    return POLL_MS;
+  }
+
+  /** Moves only services whose replicas share one node. Returns the next delay, unless none can move. */
+  async #spreadUrgently(
+    deps: LoopDeps,
+    services: readonly Service[],
+    signal: AbortSignal,
+  ): Promise<number | undefined> {
+    const { store, clock } = deps;
+    const crowded = store.view((tx) => services.filter((service) => isOnOneNode(tx, service)));
+    if (crowded.length === 0) return undefined;
+    const wait = this.findWait(true);
+    if (wait) return wait.inMs;
+    const failures = recentFailures(store.view(rebalanceStateOf), clock.wallMs());
+    const { moves } = await planMoves(deps, this.#options(crowded, failures, 1), signal);
+    if (moves.length === 0) return undefined;
+    await store.update((tx) => {
+      if (!rebalanceStateOf(tx).isRequested && !this.findWait(true)) startMoves(tx, deps, moves);
     });
     return POLL_MS;
   }

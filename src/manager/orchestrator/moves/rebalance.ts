@@ -61,6 +61,12 @@ export function findObstacle(view: ClusterView, service: Service): Obstacle | un
   return isSettled ? undefined : { text: "not all of its tasks are running", isTemporary: true };
 }
 
+/** True if the service has several replicas, and the loss of one node would stop them all. */
+export function isOnOneNode(view: ClusterView, { id }: Service): boolean {
+  const [first, ...others] = view.tasks.ofService(id).filter(isWanted);
+  return others.length > 0 && others.every(({ nodeId }) => nodeId === first?.nodeId);
+}
+
 export function rebalanceModeOf(view: ClusterView, { spec }: Service): "auto" | "manual" | "off" {
   const clusterLabels = view.clusters.all()[0]?.spec.annotations.labels;
   return LABELS.rebalance.find(spec.annotations.labels) ?? LABELS.rebalance.read(clusterLabels);

@@ -65,6 +65,42 @@ test.serial("rebalancer: services that are spread already still fill the node", 
   t.is(cluster.created.length, 2);
 });
 
+/** Leaves both replicas of `web` on n1 of two nodes, just after n2 has returned. */
+async function afterCrowding(): Promise<BalancingCluster> {
+  const cluster = new BalancingCluster(1, 2);
+  await cluster.killNode("n2");
+  await cluster.createService(labelled(webService(2), AUTO));
+  await cluster.sim.advance(MINUTE);
+  await cluster.reviveNode("n2");
+  return cluster;
+}
+
+test.serial("rebalancer: replicas that share one node spread 10 s after a return", async (t) => {
+  const cluster = await afterCrowding();
+  await cluster.sim.advance(9000);
+  t.is(cluster.created.length, 0);
+  await cluster.sim.advance(11_000);
+  t.deepEqual(cluster.tasksPerNode(), [1, 1]);
+});
+
+test.serial(
+  "rebalancer: replicas that share one node wait for the delay that is set",
+  async (t) => {
+    const cluster = await afterCrowding();
+    await cluster.sim.finish(
+      cluster.store.update((tx) => {
+        const old = tx.clusters.all()[0]!;
+        const annotations = { ...old.spec.annotations, labels: { "skein.rebalance.after": "30s" } };
+        tx.update("cluster", { ...old, spec: { ...old.spec, annotations } });
+      }),
+    );
+    await cluster.sim.advance(29_000);
+    t.is(cluster.created.length, 0);
+    await cluster.sim.advance(11_000);
+    t.deepEqual(cluster.tasksPerNode(), [1, 1]);
+  },
+);
+
 test.serial("rebalancer: volumes, host ports and single replicas need permission", async (t) => {
   const services = [
     webService(4, { id: "db", spec: { task: appTask({ container: WITH_VOLUME }) } }),
