@@ -1,5 +1,6 @@
 import test from "ava";
 import { OperationalError } from "../../../src/base/errors.ts";
+import { LOCK_KEY } from "../../../src/model/access/caller.ts";
 import {
   NodeRole,
   makeCreateServiceRequest,
@@ -12,7 +13,7 @@ import {
   makeNode,
   makeService,
 } from "../../../src/model/generated/types.ts";
-import { withFollowerReads } from "../../../src/node/manager/leader-link.ts";
+import { withFollowerReads } from "../../../src/node/manager/follower-reads.ts";
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { serve, type Channel } from "../../../src/system/rpc.ts";
@@ -57,6 +58,34 @@ test("withFollowerReads: serves a read locally after the read barrier", async (t
   passBarrier();
   await read;
   t.is(answer, "here");
+});
+
+test("withFollowerReads: a lock's holder passes one barrier until a write, another holder or a timeout", async (t) => {
+  let [barrierCount, nowMs] = [0, 0];
+  const channel = withFollowerReads({
+    clock: { ...realClock, monotonicMs: () => nowMs },
+    leader: managerNamed("leader"),
+    local: managerNamed("here"),
+    barrier: async () => {
+      barrierCount++;
+    },
+  });
+  const barriersOfTwoReads = async (lock?: string): Promise<number> => {
+    const options = { signal: NEVER, metadata: lock === undefined ? {} : { [LOCK_KEY]: lock } };
+    barrierCount = 0;
+    await channel.unary(ControlService.ListServices, makeListServicesRequest(), options);
+    await channel.unary(ControlService.ListServices, makeListServicesRequest(), options);
+    return barrierCount;
+  };
+  t.is(await barriersOfTwoReads("shop 1"), 1);
+  t.is(await barriersOfTwoReads(), 2);
+  t.is(await barriersOfTwoReads("shop 1"), 0);
+
+  await channel.unary(ControlService.CreateService, makeCreateServiceRequest(), { signal: NEVER });
+  t.is(await barriersOfTwoReads("shop 1"), 1);
+  t.is(await barriersOfTwoReads("shop 2"), 1);
+  nowMs += 2000;
+  t.is(await barriersOfTwoReads("shop 2"), 1);
 });
 
 test("withFollowerReads: forwards writes to the leader", async (t) => {
