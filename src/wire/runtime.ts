@@ -30,8 +30,8 @@ export function codec<T>(name: string, write: Write<T>, read: Read<T>): Codec<T>
   };
 }
 
-/** A writer that has grown beyond this is not kept. */
-const MAX_REUSED_BYTES = 64 << 10;
+/** A writer that has grown beyond this is not kept. The chunks of bulk streams fit. */
+const MAX_REUSED_BYTES = 512 << 10;
 /** Reused, because a new writer reallocates its buffer several times for a single task. */
 let spareWriter: Writer | undefined;
 

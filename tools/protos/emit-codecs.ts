@@ -1,5 +1,5 @@
 import { emptyOf, isOptional, wrappedScalar } from "./emit-types.ts";
-import { fieldName, isIdField, isRequiredField, isWideField, typeName } from "./names.ts";
+import { fieldName, isChunk, isIdField, isRequiredField, isWideField, typeName } from "./names.ts";
 import type { Definition, Field, Message } from "./schema.ts";
 
 const HEADER = `// Generated from proto/ by tools/protos.ts (npm run protos). Do not edit.
@@ -44,7 +44,7 @@ ${message.fields.map((field) => `    ${fieldName(field)},`).join("\n")}
   };
 }
 
-export const ${type}Codec: Codec<model.${type}> = rt.codec("${type}", write${type}, read${type});
+export const ${type}Codec: Codec<model.${type}> = rt.${isChunk(message.name) ? "viewCodec" : "codec"}("${type}", write${type}, read${type});
 `;
 }
 

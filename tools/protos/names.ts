@@ -101,6 +101,17 @@ export function isWideField(message: string, field: Field): boolean {
   return WIDE_FIELDS.has(`${message}.${field.name}`);
 }
 
+/** The messages of bulk streams. Their bytes are passed on at once, so decoding does not copy them. */
+const CHUNKS = new Set(
+  ["BlobChunk", "ImportVolumeRequest", "PassageBytes", "VolumeChunk", "VolumeReply"].map(
+    (name) => `skein.v1.${name}`,
+  ),
+);
+
+export function isChunk(message: string): boolean {
+  return CHUNKS.has(message);
+}
+
 /**
  * Message fields that every stored object has. If a peer omits one, it is read as an empty message,
  * as SwarmKit does, so no other code has to check for it.

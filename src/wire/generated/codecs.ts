@@ -6113,7 +6113,7 @@ export function readImportVolumeRequest(r: Reader, end: number, depth: number): 
   };
 }
 
-export const ImportVolumeRequestCodec: Codec<model.ImportVolumeRequest> = rt.codec("ImportVolumeRequest", writeImportVolumeRequest, readImportVolumeRequest);
+export const ImportVolumeRequestCodec: Codec<model.ImportVolumeRequest> = rt.viewCodec("ImportVolumeRequest", writeImportVolumeRequest, readImportVolumeRequest);
 
 export function writeVolumeChunk(w: Writer, m: model.VolumeChunk): Writer {
   if (m.data.length > 0) {
@@ -6171,7 +6171,7 @@ export function readVolumeChunk(r: Reader, end: number, depth: number): model.Vo
   };
 }
 
-export const VolumeChunkCodec: Codec<model.VolumeChunk> = rt.codec("VolumeChunk", writeVolumeChunk, readVolumeChunk);
+export const VolumeChunkCodec: Codec<model.VolumeChunk> = rt.viewCodec("VolumeChunk", writeVolumeChunk, readVolumeChunk);
 
 export function writeListenVolumeOrdersRequest(w: Writer, m: model.ListenVolumeOrdersRequest): Writer {
 
@@ -6592,7 +6592,7 @@ export function readVolumeReply(r: Reader, end: number, depth: number): model.Vo
   };
 }
 
-export const VolumeReplyCodec: Codec<model.VolumeReply> = rt.codec("VolumeReply", writeVolumeReply, readVolumeReply);
+export const VolumeReplyCodec: Codec<model.VolumeReply> = rt.viewCodec("VolumeReply", writeVolumeReply, readVolumeReply);
 
 export function writeVolumeFacts(w: Writer, m: model.VolumeFacts): Writer {
   if (m.name !== "") {
@@ -8058,7 +8058,7 @@ export function readBlobChunk(r: Reader, end: number, depth: number): model.Blob
   };
 }
 
-export const BlobChunkCodec: Codec<model.BlobChunk> = rt.codec("BlobChunk", writeBlobChunk, readBlobChunk);
+export const BlobChunkCodec: Codec<model.BlobChunk> = rt.viewCodec("BlobChunk", writeBlobChunk, readBlobChunk);
 
 export function writeReplicationProgress(w: Writer, m: model.ReplicationProgress): Writer {
   if (m.bytes !== 0) {
@@ -10775,7 +10775,7 @@ export function readPassageBytes(r: Reader, end: number, depth: number): model.P
   };
 }
 
-export const PassageBytesCodec: Codec<model.PassageBytes> = rt.codec("PassageBytes", writePassageBytes, readPassageBytes);
+export const PassageBytesCodec: Codec<model.PassageBytes> = rt.viewCodec("PassageBytes", writePassageBytes, readPassageBytes);
 
 export function writeOpenPassageRequest(w: Writer, m: model.OpenPassageRequest): Writer {
   if (m.container !== "") {
