@@ -16,6 +16,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   api: benchApi,
   board: async (...args) => (await import("./board.ts")).benchBoard(...args),
   converge: benchConverge,
+  distance: async (...args) => (await import("./distance.ts")).benchDistance(...args),
   everyday: async (...args) => (await import("./everyday.ts")).benchEveryday(...args),
   failover: benchFailover,
   idle: benchIdle,

@@ -1,0 +1,148 @@
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { must } from "../src/base/assert.ts";
+import { ProjectFolder } from "../test/e2e/projects/project-folder.ts";
+import { spreadOut } from "../test/e2e/rig/distance.ts";
+import { IMAGE } from "../test/e2e/rig/engine-image.ts";
+import { installPackages, onPath } from "../test/e2e/rig/prerequisites.ts";
+import { Cluster } from "../test/e2e/skein/cluster.ts";
+import type { Daemon } from "../test/e2e/skein/daemon.ts";
+import { volumeDirectory } from "../test/e2e/skein/volume-files.ts";
+import { exactMedian } from "./swarm/statistics.ts";
+import { peakMib, timeOf } from "./volume.ts";
+
+const ROUND_TRIP_MS = 80;
+const MEGABYTES = Number(process.env["MEGABYTES"] ?? 200);
+const LOG_MEGABYTES = Math.ceil(MEGABYTES / 10);
+const PORT = 7000;
+
+interface Scene {
+  readonly leader: Daemon;
+  /** The follower that runs the project. */
+  readonly home: Daemon;
+  /** The follower on which the commands are typed. */
+  readonly other: Daemon;
+  readonly folder: ProjectFolder;
+}
+
+/** Each returns megabytes per second. */
+const STREAMS: Readonly<Record<string, (scene: Scene) => Promise<number>>> = {
+  "plain TCP": ({ home, other }) =>
+    rateOf(MEGABYTES, () =>
+      Promise.all([
+        other.host.exec(["socat", "-u", `TCP-LISTEN:${PORT},reuseaddr`, "/dev/null"]),
+        home.host.exec([
+          ...["socat", "-u", "-b", "262144", join(volumeDirectory(home.host, "shop_data"), "file")],
+          `TCP:${other.host.address}:${PORT},retry=100,interval=0.02`,
+        ]),
+      ]),
+    ),
+  move: async ({ home, other }) => {
+    const rate = await rateOf(MEGABYTES, () => other.must("volume", "move", "spare", other.name));
+    await other.must("volume", "choose", "--yes", "spare", home.name);
+    await other.must("volume", "rm", "--yes", "--superseded", "spare");
+    return rate;
+  },
+  export: ({ folder }) =>
+    rateOf(MEGABYTES, () => folder.runShell("skein volume export spare >/dev/null")),
+  cp: ({ folder }) => rateOf(MEGABYTES, () => folder.run("skein compose cp db:/data/file file")),
+  logs: ({ folder }) =>
+    rateOf(LOG_MEGABYTES, () => folder.runShell("skein service logs shop_db >/dev/null")),
+  image: async ({ other, folder }) => {
+    const fill = `head -c ${MEGABYTES}000000 /dev/urandom > file`;
+    await other.host.exec(["sh", "-c", `${fill} && tar -cf layer.tar file`], { cwd: folder.path });
+    await folder.run("docker import layer.tar rig.invalid/large");
+    return rateOf(MEGABYTES, () => other.must("image", "push", "rig.invalid/large"));
+  },
+};
+
+/**
+ * Measures three managers that are 80 ms apart: each bulk stream between the two followers beside plain
+ * TCP, and an unchanged `up` on a follower beside one on the leader. `--parts move,up` selects some.
+ */
+export async function benchDistance(
+  rounds: number,
+  print: (text: string) => void,
+): Promise<unknown> {
+  const { argv } = process;
+  const parts = argv.includes("--parts")
+    ? argv[argv.indexOf("--parts") + 1]?.split(",")
+    : undefined;
+  if (!(await onPath("socat"))) await installPackages(["socat"]);
+  await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });
+  const scene = await deployShop(cluster);
+  await spreadOut(cluster.rig, cluster.rig.hosts, ROUND_TRIP_MS);
+  const peakBeforeMib = cluster.daemons.map(peakMib);
+  const up = parts?.includes("up") === false ? undefined : await compareUp(scene, rounds);
+  const rates: Record<string, number[]> = {};
+  for (let round = 1; round <= rounds; round++) {
+    for (const [name, measure] of Object.entries(STREAMS)) {
+      if (parts?.includes(name) === false) continue;
+      const { rate, slowestPingMs } = await whilePinging(scene, measure);
+      (rates[name] ??= []).push(rate);
+      const { name: leader } = await cluster.leader();
+      print(`${name}: ${rate} MB/s, slowest ping ${slowestPingMs} ms, ${leader} leads`);
+    }
+  }
+  const medians = Object.entries(rates).map(([name, each]) => [name, exactMedian(each)] as const);
+  return {
+    up,
+    megabytesPerSecond: Object.fromEntries(medians),
+    hasSameLeader: (await cluster.leader()) === scene.leader,
+    peakBeforeMib,
+    peakAfterMib: cluster.daemons.map(peakMib),
+  };
+}
+
+async function deployShop(cluster: Cluster): Promise<Scene> {
+  const [leader, home, other] = [cluster.daemon(1), cluster.daemon(2), cluster.daemon(3)];
+  const image = (await leader.must("image", "push", IMAGE)).split("\n").at(-1);
+  const base = { image, init: true, restart: "always", command: ["sleep", "9999"] };
+  const talk = `yes ${"x".repeat(999)} | head -n ${LOG_MEGABYTES}000; exec sleep 9999`;
+  const db = {
+    ...base,
+    command: ["sh", "-c", talk],
+    volumes: ["data:/data"],
+    logging: { driver: "json-file", options: { "max-size": "100m" } },
+    deploy: { placement: { constraints: [`node.hostname==${home.name}`] } },
+  };
+  const web = { ...base, ports: ["8080:80"], depends_on: ["db"], deploy: { replicas: 2 } };
+  const file = JSON.stringify({ services: { db, web, cache: base }, volumes: { data: {} } });
+  const folder = await ProjectFolder.create(other, "shop");
+  await folder.write("compose.yaml", file);
+  await folder.run("skein up");
+  await home.host.docker("volume", "create", "spare");
+  for (const volume of ["shop_data", "spare"])
+    await home.host.exec(["sh", "-c", `head -c ${MEGABYTES}000000 /dev/urandom > file`], {
+      cwd: volumeDirectory(home.host, volume),
+    });
+  return { leader, home, other, folder };
+}
+
+async function compareUp({ leader, other, folder }: Scene, rounds: number): Promise<object> {
+  const medianMs = async ({ socket }: Daemon): Promise<number> => {
+    const times: number[] = [];
+    while (times.length < rounds)
+      times.push(await timeOf(() => folder.run(`skein -H unix://${socket} up`)));
+    return exactMedian(times);
+  };
+  const [leaderMs, followerMs] = [await medianMs(leader), await medianMs(other)];
+  const moreRoundTrips = Math.round((followerMs - leaderMs) / ROUND_TRIP_MS);
+  return { leaderMs, followerMs, moreRoundTrips };
+}
+
+/** Raft's heartbeats wait as long as the pings. */
+async function whilePinging(
+  scene: Scene,
+  measure: (scene: Scene) => Promise<number>,
+): Promise<{ readonly rate: number; readonly slowestPingMs: number }> {
+  const command = ["busybox", "ping", "-i", "0.1", scene.other.host.address];
+  const ping = await scene.leader.host.spawn(command, { stdio: ["ignore", "pipe", "ignore"] });
+  const printed = text(must(ping.stdout, "a pipe"));
+  const rate = await measure(scene).finally(() => ping.kill("SIGINT"));
+  return { rate, slowestPingMs: Math.round(Number(/([\d.]+) ms\s*$/.exec(await printed)?.[1])) };
+}
+
+async function rateOf(megabytes: number, transfer: () => Promise<unknown>): Promise<number> {
+  return Number(((megabytes * 1000) / (await timeOf(transfer))).toFixed(1));
+}
