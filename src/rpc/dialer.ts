@@ -1,10 +1,12 @@
 import grpc from "@grpc/grpc-js";
 import { CA_SERVER_NAME, MANAGER_SERVER_NAME } from "../security/roles.ts";
 import type { Channel, Dialer } from "../system/rpc.ts";
+import { separateBulkStreams, withWindow } from "./client/bulk-streams.ts";
 import { callUnary, readStream, writeStream } from "./client/calls.ts";
 import type { NodeCredentials } from "./credentials.ts";
 import { PeerClient } from "./client/peer-client.ts";
 import { multiplexChannel } from "./multiplex/multiplex-channel.ts";
+import { BULK_WINDOW_BYTES } from "./windows.ts";
 
 const OPTIONS: grpc.ClientOptions = {
   "grpc.max_receive_message_length": -1,
@@ -26,18 +28,21 @@ const OPTIONS: grpc.ClientOptions = {
   "grpc.keepalive_timeout_ms": 10_000,
 };
 
-/** A peer sends one window per round trip, so the default of 64 KiB allows only 6 MB/s at 10 ms. */
-const BULK_WINDOW_BYTES = 1 << 20;
+/** A connection for bulk streams is closed after this long without one. */
+const BULK_IDLE_MS = 60_000;
 
 /** Dials over TLS. Reads `credentials` on every call to pick up renewed certificates. */
 export function grpcDialer(credentials: () => NodeCredentials, { multiplex = false } = {}): Dialer {
   const toChannelCredentials = credentialsCache();
   return {
-    certified: (address, { isBulk = false } = {}) =>
-      open(address, () => toChannelCredentials(credentials()), MANAGER_SERVER_NAME, {
-        multiplex,
-        isBulk,
-      }),
+    certified: (address, { isBulk = false } = {}) => {
+      const current = (): grpc.ChannelCredentials => toChannelCredentials(credentials());
+      const openBulk = (windowBytes: number): Channel =>
+        withWindow(open(address, current, MANAGER_SERVER_NAME, { windowBytes }), windowBytes);
+      if (isBulk) return openBulk(BULK_WINDOW_BYTES);
+      const shared = open(address, current, MANAGER_SERVER_NAME, { multiplex });
+      return separateBulkStreams(shared, openBulk);
+    },
     anonymous: dialAnonymously,
   };
 }
@@ -81,11 +86,14 @@ function open(
   address: string,
   credentials: () => grpc.ChannelCredentials,
   serverName: string,
-  { multiplex = false, isBulk = false } = {},
+  { multiplex = false, windowBytes = 0 } = {},
 ): Channel {
   const options = {
     ...OPTIONS,
-    ...(isBulk && { "grpc-node.flow_control_window": BULK_WINDOW_BYTES }),
+    ...(windowBytes > 0 && {
+      "grpc-node.flow_control_window": windowBytes,
+      "grpc.client_idle_timeout_ms": BULK_IDLE_MS,
+    }),
     "grpc.ssl_target_name_override": serverName,
     "grpc.default_authority": serverName,
   };

@@ -21,7 +21,7 @@ import { Peers } from "./server/peers.ts";
 import { addRoute, type ServeDeps } from "./server/serve.ts";
 import { AnonymousLimit } from "./server/anonymous-limit.ts";
 import { OpenCalls, callLimitsOf } from "./server/open-calls.ts";
-import { widenRaftWindows } from "./server/widen-raft-windows.ts";
+import { widenWindows } from "./server/widen-windows.ts";
 
 export interface RpcServerOptions extends AuthorizationRule {
   readonly credentials: NodeCredentials;
@@ -83,7 +83,7 @@ export class RpcServer {
     this.#deps = { calls, peers: this.#peers, log };
     const members = createGrpc(
       { "grpc.max_receive_message_length": MAX_REQUEST_BYTES },
-      widenRaftWindows,
+      widenWindows,
     );
     const anonymous = createGrpc({
       "grpc.max_receive_message_length": MAX_ANONYMOUS_REQUEST_BYTES,

@@ -141,6 +141,6 @@ export interface Dialer {
 }
 
 export interface DialOptions {
-  /** For large responses. It raises the flow-control window, so the channel must carry no heartbeats. */
+  /** Sends all calls over one connection with a wide flow-control window, so it must carry no heartbeats. */
   readonly isBulk?: boolean;
 }

@@ -24,8 +24,8 @@ export function newestClusterOnly(deps: NewestClusterDeps): NewestClusterDialer 
   const dockerManagers = new Set<string>();
   return {
     isDockerManager: (address) => dockerManagers.has(address),
-    certified: (address) => {
-      const channel = deps.dialer.certified(address);
+    certified: (address, dialOptions) => {
+      const channel = deps.dialer.certified(address, dialOptions);
       let isChecked = false;
       const check = async (signal: AbortSignal): Promise<void> => {
         if (isChecked) return;

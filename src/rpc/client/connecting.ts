@@ -1,6 +1,8 @@
+import type { Http2Session } from "node:http2";
 import { connect, type Socket, type TcpSocketConnectOpts } from "node:net";
 import { Http2SubchannelConnector } from "@grpc/grpc-js/build/src/transport.js";
 import { assert } from "../../base/assert.ts";
+import { paceWindow } from "../pace-window.ts";
 
 /**
  * The kernel would retry for two minutes with backoff, and notice a recovered peer up to a minute
@@ -25,14 +27,15 @@ interface Connector {
     this: Connector,
     address: TcpSocketConnectOpts,
     secureConnector: SecureConnector,
-    options: object,
-  ) => Promise<unknown>;
+    options: { readonly "grpc-node.flow_control_window"?: number },
+  ) => Promise<{ readonly session: Http2Session }>;
 }
 
 /**
  * Patches grpc-js to abort connection attempts on timeout or channel close. Otherwise a peer that
  * accepts but never responds blocks the channel permanently, and closed channels leak sockets.
  * Upstream: https://github.com/grpc/grpc-node/issues/2785
+ * It also paces connections with a wide window, whose session grpc-js exposes nowhere else.
  */
 export function limitConnecting(): void {
   // Private API; the assertion detects changes in grpc-js.
@@ -69,7 +72,11 @@ export function limitConnecting(): void {
       connectSession
         .call(attempt, address, secureConnector, options)
         .finally(settle)
-        .then(resolve, reject);
+        .then((transport) => {
+          const maxBytes = options["grpc-node.flow_control_window"];
+          if (maxBytes !== undefined) paceWindow(transport.session, maxBytes);
+          resolve(transport);
+        }, reject);
     });
   };
 }

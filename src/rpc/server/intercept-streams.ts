@@ -11,14 +11,24 @@ type StreamHandler = (
 /** Passes each new HTTP/2 stream to `intercept` before grpc-js. The last one added runs first. */
 export function interceptStreams(
   server: grpc.Server,
-  intercept: (stream: ServerHttp2Stream, path: string | undefined, next: () => void) => void,
+  intercept: (
+    stream: ServerHttp2Stream,
+    path: string | undefined,
+    next: () => void,
+    headers: IncomingHttpHeaders,
+  ) => void,
 ): void {
   // Private API; the assertion detects changes in grpc-js.
   const internals = server as unknown as { _streamHandler: StreamHandler };
   const handle = internals._streamHandler;
   assert(typeof handle === "function", "grpc-js no longer has _streamHandler");
   internals._streamHandler = (interceptors, stream, headers) =>
-    intercept(stream, headers[":path"], () => handle.call(server, interceptors, stream, headers));
+    intercept(
+      stream,
+      headers[":path"],
+      () => handle.call(server, interceptors, stream, headers),
+      headers,
+    );
 }
 
 /** Listener for stream errors. "close" follows, and ends the call. */

@@ -1,0 +1,36 @@
+// A sender has at most one HTTP/2 flow-control window in flight, and the receiver renews it when half
+// is used. The default of 64 KiB therefore allows only 0.4 MB/s at a round trip of 80 ms.
+
+import {
+  BlobsService,
+  LogBrokerService,
+  LogsService,
+  PassagesService,
+  VolumeOrdersService,
+  VolumesService,
+} from "../wire/generated/services.ts";
+
+/** Also the most that a receiver buffers for a stream whose reader has stalled. */
+export const BULK_WINDOW_BYTES = 4 << 20;
+/** One subscription receives a stream from every node. */
+const LOG_WINDOW_BYTES = 1 << 20;
+
+/** Metadata with the widest window that a client asks for. It promises that the connection carries no heartbeats. */
+export const WINDOW_HEADER = "skein-window";
+
+/** The streams that may carry gigabytes, with their widest windows, by path. */
+export const BULK_STREAMS: ReadonlyMap<string, number> = new Map([
+  ...[
+    BlobsService.Read,
+    LogsService.SubscribeLogs,
+    PassagesService.Answer,
+    PassagesService.Open,
+    PassagesService.Receive,
+    PassagesService.Send,
+    VolumeOrdersService.Fetch,
+    VolumeOrdersService.Reply,
+    VolumesService.Export,
+    VolumesService.Import,
+  ].map(({ path }) => [path, BULK_WINDOW_BYTES] as const),
+  [LogBrokerService.PublishLogs.path, LOG_WINDOW_BYTES],
+]);
