@@ -44,7 +44,7 @@ export const config = defineCommand({
     const document = mapPaths(merged, (path) =>
       isRelativePath(path) ? resolve(folder, path) : expandHome(path, context),
     );
-    const plain = printedProject(document, typedValues);
+    const plain = printedProject(document, typedValues, model.jobs);
     // Quote `yes` and `22:22`, which YAML 1.1 parsers do not read as strings.
     context.stdout.write(
       flags.format === "json"

@@ -53,7 +53,11 @@ export interface Syntax<Service> {
 const STACK_SYNTAX = {
   header: { version: text, name: text },
   service: readService,
-  refused: { include: "pass each file with -c", models: "run the model as a separate service" },
+  refused: {
+    include: "pass each file with -c",
+    jobs: "use a service with deploy.mode: replicated-job",
+    models: "run the model as a separate service",
+  },
 };
 
 /** Interpolates one document, and brings it into the form that the dialect merges. */

@@ -1,4 +1,5 @@
 import { parseComposeCommand } from "./project/compose-command.ts";
+import { parseDuration } from "../../../base/notation/duration.ts";
 import { cut } from "../../../cli/notation/key-value.ts";
 import { ports } from "./fields/read-port.ts";
 import { extraHosts } from "./fields/read-service.ts";
@@ -30,6 +31,12 @@ const PAIRS = [
   "{networks,volumes,secrets,configs}.*.labels",
 ].join(" ");
 
+export const DURATIONS = [
+  "services.*.stop_grace_period services.*.pre_start.*.stop_grace_period",
+  "services.*.healthcheck.{interval,timeout,start_period,start_interval}",
+  "services.*.deploy.{update_config,rollback_config,restart_policy}.{delay,monitor,window}",
+].join(" ");
+
 /**
  * Rewrites the short syntax of one file in the long syntax, so that merging, path resolution and
  * printing see only one form. Source: Compose Specification, services.
@@ -43,6 +50,9 @@ export function withLongForms(document: LocatedMap, report: Report): LocatedMap 
   const values = PAIRS.replaceAll(" ", ".* ") + ".* services.*.logging.options.*";
   return editAll(document, [
     ["services.*.{dns,dns_search,tmpfs,env_file,label_file} services.*.pre_start.*.tmpfs", asList],
+    ["services.*.build.no_cache_filter services.*.triggers.schedule", asList],
+    ["services.*.triggers.schedule.*", keyed("cron")],
+    [DURATIONS, onText(withoutDays)],
     ["services.*.env_file.* include.*", keyed("path")],
     ["include.*.{path,env_file}", asList],
     ["services.*.build", keyed("context")],
@@ -69,6 +79,15 @@ export function withLongForms(document: LocatedMap, report: Report): LocatedMap 
 export const STARTED = { condition: "service_started", required: true };
 
 const asList: Edit = (node) => (node.kind === "scalar" ? listAt(node.at, [node]) : node);
+
+/** Compose adds days and weeks to Go's units. An invalid text stays, so that its error quotes it. */
+function withoutDays(text: string): string {
+  const hours = text.replace(
+    /(?<![\d.])(\d+(?:\.\d+)?)([dw])/g,
+    (_, count: string, unit) => `${Number(count) * (unit === "d" ? 24 : 168)}h`,
+  );
+  return parseDuration(hours).ok ? hours : text;
+}
 
 const octalIfQuoted: Edit = (node) =>
   node.kind === "scalar" && typeof node.value === "string" && /^[1-7][0-7]*$/.test(node.text)

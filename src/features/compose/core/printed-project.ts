@@ -1,6 +1,8 @@
 import { formatDuration, parseDuration } from "../../../base/notation/duration.ts";
 import { parseBytes } from "../../../cli/notation/numbers.ts";
 import { isNull, plainOf, type Located, type LocatedMap, type LocatedScalar } from "./located.ts";
+import { withJobSection } from "./job-section.ts";
+import { DURATIONS } from "./long-forms.ts";
 import type { TypedValues } from "./report.ts";
 import {
   addDefaults,
@@ -70,11 +72,7 @@ const SPELLINGS: EditTable = [
       "services.*.deploy.resources.*.memory services.*.volumes.*.tmpfs.size",
     bytes,
   ],
-  [
-    "services.*.stop_grace_period services.*.healthcheck.{interval,timeout,start_period,start_interval} " +
-      "services.*.deploy.{update_config,rollback_config,restart_policy}.{delay,monitor,window}",
-    duration,
-  ],
+  [DURATIONS, duration],
   ["services.*.cpus services.*.deploy.resources.*.cpus", onText(Number)],
   ["services.*.{secrets,configs}.*.mode", octalMode],
   ["services.*.extra_hosts services.*.build.extra_hosts", sorted],
@@ -111,12 +109,16 @@ const SPELLINGS: EditTable = [
 ];
 
 /** Converts a valid project to plain values, spelled as `docker compose config` spells them. */
-export function printedProject(document: LocatedMap, typedValues: TypedValues): unknown {
+export function printedProject(
+  document: LocatedMap,
+  typedValues: TypedValues,
+  jobs: ReadonlySet<string>,
+): unknown {
   const typed = mapScalars(document, [], (node, path) => {
     if (path.some((key, depth) => key.startsWith("x-") && depth !== 1)) return node.value;
     return typedValues.get(path.join(".")) ?? node.text;
   });
-  const spelled = typed.kind === "map" ? editAll(typed, SPELLINGS) : typed;
+  const spelled = typed.kind === "map" ? withJobSection(editAll(typed, SPELLINGS), jobs) : typed;
   // Escaped, so that the output can be read again.
   return plainOf(
     mapScalars(spelled, [], ({ value }) =>

@@ -29,6 +29,11 @@ export class Report {
     this.#warned.add(key);
   }
 
+  /** Reports a valid setting with which its service cannot be deployed. */
+  undeployable(at: Position, path: string, message: string): void {
+    this.error(at, path, message);
+  }
+
   /** Reports a setting that has no effect on a cluster. */
   unsupported(at: Position, path: string, remedy: string): void {
     this.warn(at, path, `is ignored: ${remedy}`);
@@ -37,8 +42,19 @@ export class Report {
 
 /** A project runs as it is written or not at all, so an unsupported setting is an error. */
 export class ProjectReport extends Report {
+  #isDeployed: (path: string) => boolean = () => true;
+
+  /** From now on, a field that the command does not deploy only has to be valid. */
+  limitTo(isDeployed: (path: string) => boolean): void {
+    this.#isDeployed = isDeployed;
+  }
+
+  override undeployable(at: Position, path: string, message: string): void {
+    if (this.#isDeployed(path)) this.error(at, path, message);
+  }
+
   override unsupported(at: Position, path: string, remedy: string): void {
-    this.error(at, path, `is not supported: ${remedy}`);
+    this.undeployable(at, path, `is not supported: ${remedy}`);
   }
 }
 

@@ -1,3 +1,4 @@
+import { asciiName } from "../../../base/notation/international-name.ts";
 import { defineCommand, entryOf, type CommandGroup } from "../../../cli/command.ts";
 import { switchFlag } from "../../../cli/flags/flag.ts";
 import { printListing, type ListingStyle, type Row } from "../../../cli/format/listing.ts";
@@ -83,7 +84,7 @@ const remove = defineCommand({
   arity: { least: 1, most: 1 },
   flags: {},
   run: async ({ client, stdout }, _, [reference = ""]) => {
-    await client.delete(`${PATH}/${encodeURIComponent(reference)}`);
+    await client.delete(`${PATH}/${encodeURIComponent(asciiName(reference))}`);
     stdout.write(`${reference}\n`);
   },
 });
@@ -98,7 +99,7 @@ const renew = defineCommand({
   arity: { least: 1, most: 1 },
   flags: {},
   run: async ({ client, stdout }, _, [reference = ""]) => {
-    await client.post(`${PATH}/${encodeURIComponent(reference)}/renew`, {});
+    await client.post(`${PATH}/${encodeURIComponent(asciiName(reference))}/renew`, {});
     stdout.write(
       `Requested a certificate for ${reference}. Follow it with 'skein cert ls --watch'.\n`,
     );

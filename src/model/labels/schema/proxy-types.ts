@@ -1,5 +1,6 @@
 // The values of the proxy's labels. Their alphabets have no braces, which Caddy reads as placeholders.
 
+import { asciiName, isAscii } from "../../../base/notation/international-name.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import { parseConstraint } from "../../constraint.ts";
 import { listOf } from "./container-types.ts";
@@ -25,7 +26,10 @@ const PATH_SEGMENT = /^(?!\.\.?$)[\w.~@+=-]+$/;
 function hostError(host: string): string | undefined {
   const labels = host.replace(/^\*\./, "").split(".");
   if (host.length > MAX_HOST_LENGTH) return `has more than ${MAX_HOST_LENGTH} characters`;
-  if (/[^\0-\x7f]/.test(host)) return "is not ASCII: write it in its xn-- form";
+  if (!isAscii(host)) {
+    const ascii = asciiName(host);
+    return `is not ASCII: write ${ascii === host ? "it in its xn-- form" : ascii}`;
+  }
   if (!labels.every((each) => HOST_LABEL.test(each))) {
     return "must consist of letters, digits and hyphens, with dots between its parts";
   }
@@ -53,7 +57,20 @@ function parseRoute(text: string): Result<Route, string> {
   return ok({ host: name.toLowerCase(), path, port: Number(port) });
 }
 
-export const ROUTES = listOf<Route>("routes", ",", {
+/** Flags and Compose keys convert international names, because earlier managers read only ASCII. */
+function hostList<T>(
+  name: string,
+  item: Pick<ValueType<T>, "parse" | "format">,
+): ValueType<readonly T[]> {
+  // A path is matched as a whole, so that it stays as it is.
+  const convert = (part: string): string => (part.startsWith("/") ? part : asciiName(part));
+  return {
+    ...listOf(name, ",", item),
+    normalize: (text) => text.replace(/\/[^,]*|[^\s,:/=]+/g, convert),
+  };
+}
+
+export const ROUTES = hostList<Route>("routes", {
   parse: parseRoute,
   format: ({ host, port, path }) => `${host}:${port}${path}`,
 });
@@ -64,7 +81,7 @@ export interface Redirect {
   readonly to: string;
 }
 
-export const REDIRECTS = listOf<Redirect>("names", ",", {
+export const REDIRECTS = hostList<Redirect>("names", {
   parse: (text) => {
     const [, from, to] = /^(?:([^=/:]+)=)?([^=/:*]+)$/.exec(text.toLowerCase()) ?? [];
     if (to === undefined)
@@ -92,7 +109,7 @@ export const CONSTRAINTS = listOf<string>("constraints", ",", {
   format: (text) => text,
 });
 
-export const DOMAINS = listOf<string>("domains", ",", {
+export const DOMAINS = hostList<string>("domains", {
   parse: (text) =>
     text.length <= MAX_HOST_LENGTH && text.split(".").every((each) => HOST_LABEL.test(each))
       ? ok(text)

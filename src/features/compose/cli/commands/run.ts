@@ -115,6 +115,8 @@ async function checkRequest(
     refuse("--publish and --service-ports conflict: use only one");
   const project = await readProject(context, request, [key]);
   selectServices(project, { services: [key], noDeps: true });
+  if (project.model.services.get(key)?.triggers?.manual === false)
+    refuse(`job ${key} runs only on its schedule: remove "manual: false" to run it now`);
   if (request.name !== undefined) checkName(project.model, request.name);
   await checkFeatureSupport(context.client, {
     Labels: { [LABELS.oneOff.key]: "attached" },

@@ -1,31 +1,42 @@
 import { resolve } from "node:path";
 import type { CliEnvironment } from "../../../../cli/cli-environment.ts";
-import type { ComposeSecretOrConfig } from "../../core/fields/read-resources.ts";
+import { isExternal, type ComposeSecretOrConfig } from "../../core/fields/read-resources.ts";
 import type { ProjectModel } from "../../core/project/project-service.ts";
 import { expandHome } from "./stack-data.ts";
-import type { Scope } from "./project-loader.ts";
+import type { DataKind, Scope } from "./project-loader.ts";
 
 /** Managers reject a secret or config without data, but a template can expand to an empty file. */
 const EMPTY = { data: new TextEncoder().encode('{{""}}'), template_driver: "golang" };
 
 /**
  * Makes empty secrets and configs deployable: projects use them as placeholders. Keeps the data of
- * the others, because a file can be a pipe that is readable only once.
+ * the others, because a file can be a pipe that is readable only once. One without a source is
+ * left out, unless a deployed service uses it.
  */
 export async function withEmptyData(
   cli: CliEnvironment,
   model: ProjectModel,
-  scope: Scope,
+  deployed: ReadonlySet<string>,
+  scopeOf: (kind: DataKind, key: string) => Scope,
 ): Promise<ProjectModel> {
-  const convert = async (objects: ProjectModel["secrets"]): Promise<ProjectModel["secrets"]> => {
-    const converted = new Map(objects);
-    for (const [key, object] of objects) {
-      const data = await dataOf(cli, object, scope);
+  const convert = async (kind: DataKind): Promise<ProjectModel["secrets"]> => {
+    const converted = new Map(model[kind]);
+    const uses = [...deployed].flatMap((name) => model.services.get(name)?.[kind] ?? []);
+    for (const [key, object] of model[kind]) {
+      const data = await dataOf(cli, object, scopeOf(kind, key));
       if (data) converted.set(key, { ...object, ...(data.length > 0 ? { data } : EMPTY) });
+      else if (!isExternal(object) && uses.every(({ source }) => source !== key))
+        converted.delete(key);
     }
     return converted;
   };
-  return { ...model, secrets: await convert(model.secrets), configs: await convert(model.configs) };
+  const buildSecrets = new Map(model.buildSecrets);
+  for (const [key, secret] of model.buildSecrets) {
+    const content = secret.environment && scopeOf("secrets", key).lookup(secret.environment);
+    if (content !== undefined) buildSecrets.set(key, { ...secret, content });
+  }
+  const [secrets, configs] = [await convert("secrets"), await convert("configs")];
+  return { ...model, secrets, configs, buildSecrets };
 }
 
 /** Returns undefined for a missing file or variable, which the deployment reports. */

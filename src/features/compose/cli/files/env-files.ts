@@ -75,7 +75,7 @@ async function readFiles(
       format === "raw"
         ? ok(parseEnvironmentFile(text, cli.env, path).map((line) => cut(line, "=")))
         : parseDotEnvAs("project", text, { environment: lookup, earlier: variables, warn });
-    if (!parsed.ok) report.error(at, context.path, `${path}: ${parsed.error}`);
+    if (!parsed.ok) report.undeployable(at, context.path, `${path}: ${parsed.error}`);
     for (const [name, value = ""] of parsed.ok ? parsed.value : []) {
       variables.set(name, value);
       entries.set(name, { keyAt: at, value: nodeAt(at, value) });

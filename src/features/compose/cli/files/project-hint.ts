@@ -7,9 +7,12 @@ import { findingText, type Finding } from "../../core/report.ts";
 /** Keys that work in a project, but not in a stack. */
 const PROJECT_KEYS = new Set([
   "include",
+  "jobs",
   "extends",
   "deploy.resources.reservations.devices",
-  ...keysOf(projectService).filter((key) => !(key in SERVICE_FIELDS || key in UNSUPPORTED_KEYS)),
+  ...keysOf(projectService).filter(
+    (key) => !(key === "triggers" || key in SERVICE_FIELDS || key in UNSUPPORTED_KEYS),
+  ),
 ]);
 
 /** Formats a finding about a stack file, and recommends `skein up` if that supports the key. */

@@ -5,6 +5,7 @@ import { entriesOf, fieldOf, withFields } from "../../core/edit.ts";
 import { isRelativePath, mapPaths, withBuildContexts } from "../../core/paths.ts";
 import { list, record, text } from "../../core/fields/read.ts";
 import type { Lookup } from "../../core/interpolate.ts";
+import { JobSection } from "../../core/job-section.ts";
 import type { Located, LocatedMap, Position } from "../../core/located.ts";
 import { mergeAs, withoutResets } from "../../core/merge.ts";
 import { findingText, type Report } from "../../core/report.ts";
@@ -27,6 +28,10 @@ export interface Scope {
   readonly lookup: Lookup;
 }
 
+const DATA_KINDS = ["secrets", "configs"] as const;
+
+export type DataKind = (typeof DATA_KINDS)[number];
+
 /** The field that names a file. */
 interface Reference {
   readonly at: Position;
@@ -35,10 +40,13 @@ interface Reference {
 
 /** Reads a project's files, and those that they include or extend, for the steps of `core/load.ts`. */
 export class ProjectLoader {
+  readonly jobs = new JobSection();
   readonly #cli: CliEnvironment;
   readonly #folder: string;
   readonly #report: Report;
   readonly #parsed = new Map<string, readonly LocatedMap[]>();
+  /** The variables of the included project that defines a secret or config, by its path. */
+  readonly #dataLookups = new Map<string, Lookup>();
   #includeCount = 0;
 
   /** Relative paths in the result are relative to `folder`. */
@@ -67,6 +75,7 @@ export class ProjectLoader {
     const documents: LocatedMap[] = [];
     for (const path of paths) {
       for (const written of await this.parse(path, reference)) {
+        this.jobs.record(written, this.#report);
         const document = this.#prepare(written, scope);
         const included = await this.#loadIncluded(document, scope);
         const own = withFields(document, { include: undefined });
@@ -74,6 +83,11 @@ export class ProjectLoader {
       }
     }
     return mergeDocuments("project", documents, this.#nameOf(paths[0] ?? ""));
+  }
+
+  /** Returns the variables for a secret or config of an included project. They include the parent's. */
+  lookupOf(kind: DataKind, key: string): Lookup | undefined {
+    return this.#dataLookups.get(`${kind}.${key}`);
   }
 
   /** Returns a file's name for messages. */
@@ -84,7 +98,12 @@ export class ProjectLoader {
   }
 
   #prepare(written: LocatedMap, { folder, lookup }: Scope): LocatedMap {
-    const document = prepareDocument("project", written, lookup, this.#report);
+    const document = prepareDocument(
+      "project",
+      this.jobs.moveToServices(written),
+      lookup,
+      this.#report,
+    );
     return folder === this.#folder
       ? document
       : mapPaths(document, (path) => this.#rebase(folder, path));
@@ -122,6 +141,10 @@ export class ProjectLoader {
         entry.env_file?.map(inParent),
       );
       const project = withoutResets(await this.load(paths, { folder, lookup }, reference));
+      for (const kind of DATA_KINDS) {
+        for (const key of entriesOf(fieldOf(project, kind)).keys())
+          this.#dataLookups.set(`${kind}.${key}`, this.lookupOf(kind, key) ?? lookup);
+      }
       const complete = withBuildContexts(project, this.#rebase(folder, "."));
       projects.unshift(withFields(complete, { name: undefined }));
     }

@@ -2,6 +2,8 @@ import { basename } from "node:path";
 import type { CliEnvironment } from "../../../../cli/cli-environment.ts";
 import { refuse } from "../../../../cli/command.ts";
 import { fieldOf, textOf } from "../../core/edit.ts";
+import type { LocatedMap } from "../../core/located.ts";
+import { deployedServices, isDeployedField } from "../../core/selection.ts";
 import { normalize } from "../../core/normalize.ts";
 import { normalizeProjectName, parseProjectName } from "../../core/project-name.ts";
 import { interpolateNode, type Lookup } from "../../core/interpolate.ts";
@@ -28,10 +30,22 @@ export interface Project extends StackFiles {
  * Reads a project by Compose's rules. `targets` are the services named on the command line.
  * Prints warnings to stderr and rejects with all errors.
  */
-export async function readProject(
+export function readProject(
+  cli: CliEnvironment,
+  flags: ProjectFlags & { readonly noDeps?: boolean | undefined },
+  targets: readonly string[] = [],
+): Promise<Project> {
+  return readSelection(cli, flags, targets, (document) =>
+    deployedServices(document, targets, flags.noDeps === true),
+  );
+}
+
+/** Services that `select` omits may have missing files and unsupported keys, so never deploy them. */
+async function readSelection(
   cli: CliEnvironment,
   flags: ProjectFlags,
-  targets: readonly string[] = [],
+  targets: readonly string[],
+  select: (document: LocatedMap) => ReadonlySet<string>,
 ): Promise<Project> {
   const location = await locateProject(cli, flags);
   const { folder } = location;
@@ -45,10 +59,15 @@ export async function readProject(
     flags.profile ?? (lookup("COMPOSE_PROFILES") ?? "").split(",").map((each) => each.trim());
   const loaded = await loader.load(requirePaths(location), scope);
   const { document, disabledServices } = normalize(loaded, { name, profiles, targets });
+  const deployed = select(document);
+  report.limitTo((path) => isDeployedField(document, deployed, path));
   const merged = await withEnvFiles(cli, document, scope, report);
-  const project = loadProject(merged, { name, disabledServices, report });
-  printFindings(cli, report);
-  const model = await withEmptyData(cli, project.model, scope);
+  const project = loadProject(merged, { name, disabledServices, jobs: loader.jobs.names, report });
+  printFindings(cli, report, (finding) => findingText(loader.jobs.located(finding)));
+  const model = await withEmptyData(cli, project.model, deployed, (kind, key) => ({
+    folder,
+    lookup: loader.lookupOf(kind, key) ?? lookup,
+  }));
   return { ...project, model, name, merged, ...scope, typedValues: report.typedValues };
 }
 
@@ -58,7 +77,10 @@ export async function readProjectName(cli: CliEnvironment, flags: ProjectFlags):
   return nameOf(flags, location, new ProjectLoader(cli, location.folder, new Report()));
 }
 
-/** With `-p` and no `-f`, reads no file. Invalid files must not keep a project from being stopped. */
+/**
+ * For commands that deploy nothing from the files. With `-p` and no `-f`, reads none. Invalid files
+ * must not keep a project from being stopped.
+ */
 export async function readProjectOrName(
   cli: CliEnvironment,
   flags: ProjectFlags,
@@ -68,7 +90,7 @@ export async function readProjectOrName(
   if (flags.projectName !== undefined && !flags.file)
     return { stack: await readProjectName(cli, flags) };
   try {
-    const project = await readProject(cli, flags, targets);
+    const project = await readSelection(cli, flags, targets, () => new Set());
     return { stack: project.name, project };
   } catch (error) {
     if (!(error instanceof ExitError)) throw error;

@@ -148,5 +148,9 @@ async function environmentOf(
 }
 
 export function reportMissing(report: Report, at: Position, field: string, path: string): void {
-  report.error(at, field, `cannot read ${path}: check that it exists, or set required: false`);
+  report.undeployable(
+    at,
+    field,
+    `cannot read ${path}: check that it exists, or set required: false`,
+  );
 }

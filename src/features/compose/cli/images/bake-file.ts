@@ -115,17 +115,17 @@ function entitlementsOf({ entitlements = [], privileged, network }: Build): read
 
 /** A value reaches the builder in its environment, never in a file or an argument. */
 function secretOf(
-  { model, folder, lookup }: Project,
+  { model, folder }: Project,
   source: string,
   id: string | undefined,
   env: Record<string, string>,
 ): string {
-  const { file, environment = "" } = model.buildSecrets.get(source) ?? {};
+  const { file, content = "" } = model.buildSecrets.get(source) ?? {};
   const field = (text: string): string => `"${text.replaceAll('"', '""')}"`;
   if (file !== undefined)
     return `${field(`id=${id ?? source}`)},type=file,${field(`src=${resolve(folder, file)}`)}`;
   const variable = `SKEIN_BUILD_SECRET_${[...model.buildSecrets.keys()].indexOf(source)}`;
-  env[variable] = lookup(environment) ?? "";
+  env[variable] = content;
   return `${field(`id=${id ?? source}`)},type=env,env=${variable}`;
 }
 

@@ -265,7 +265,11 @@ export function record<const F extends Fields>(
       } else if (Object.hasOwn(ignored, key)) {
         context.report.unsupported(keyAt, fieldContext.path, ignored[key] ?? "");
       } else if (Object.hasOwn(refused, key)) {
-        context.report.error(keyAt, fieldContext.path, `is not supported: ${refused[key] ?? ""}`);
+        context.report.undeployable(
+          keyAt,
+          fieldContext.path,
+          `is not supported: ${refused[key] ?? ""}`,
+        );
       } else if (!key.startsWith("x-")) {
         const closest = nearest(key, known);
         const remedy = closest === undefined ? "remove it" : `did you mean ${closest}?`;

@@ -1,5 +1,5 @@
 import { entriesOf, fieldOf } from "../edit.ts";
-import { text } from "../fields/read.ts";
+import { mapOf, text } from "../fields/read.ts";
 import { readModel } from "../load.ts";
 import { positionOf, type Located, type LocatedMap } from "../located.ts";
 import { checkReferences } from "../references.ts";
@@ -18,6 +18,8 @@ export interface ProjectOptions {
   readonly name: string;
   /** Services that `normalize` removed, because no profile enables them. */
   readonly disabledServices: ReadonlySet<string>;
+  /** The services that the files define under `jobs`. */
+  readonly jobs: ReadonlySet<string>;
   readonly report: Report;
 }
 
@@ -29,7 +31,8 @@ export interface LoadedProject {
 }
 
 const PROJECT_SYNTAX = {
-  header: { name: text },
+  // Valid jobs have moved to the services.
+  header: { name: text, jobs: mapOf(() => undefined) },
   service: projectService,
   refused: { models: UNSUPPORTED_KEYS.models },
 };
@@ -72,7 +75,7 @@ export function loadProject(merged: LocatedMap, options: ProjectOptions): Loaded
 
 function writtenModel(
   merged: LocatedMap,
-  { disabledServices, report }: ProjectOptions,
+  { disabledServices, jobs, report }: ProjectOptions,
 ): ProjectModel {
   const model = readModel(PROJECT_SYNTAX, merged, report);
   if (entriesOf(fieldOf(merged, "services")).size === 0 && report.errors.length === 0) {
@@ -90,6 +93,7 @@ function writtenModel(
   return {
     ...model,
     disabledServices,
+    jobs,
     secrets: secretsOf(services.flatMap((service) => service.secrets ?? [])),
     buildSecrets: secretsOf(services.flatMap(({ build }) => build?.secrets ?? [])),
   };

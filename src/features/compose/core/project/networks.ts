@@ -14,7 +14,7 @@ export const translateNetworkMode: Translation = (service, { name, path, report 
   if (mode === undefined) return service;
   const at = keyAt(service, "network_mode");
   const refuse = (message: string): ProjectService => {
-    report.error(at, `${path}.network_mode`, message);
+    report.undeployable(at, `${path}.network_mode`, message);
     return service;
   };
   if (service.networks?.size) return refuse("cannot be set with networks: remove one of them");

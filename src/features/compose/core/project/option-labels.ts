@@ -40,7 +40,11 @@ export const translateContainerOptions: Translation = (service, { path, report }
     else {
       // Without `gpus`, the requests come from a reservation.
       const field = key in service ? key : "deploy";
-      report.error(keyAt(service, field), `${path}.${field}`, sharingError(value) ?? parsed.error);
+      report.undeployable(
+        keyAt(service, field),
+        `${path}.${field}`,
+        sharingError(value) ?? parsed.error,
+      );
     }
   }
   return { ...service, "x-skein": { ...labels, ...service["x-skein"] } };

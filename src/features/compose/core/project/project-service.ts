@@ -22,6 +22,7 @@ import type { ComposeModel } from "../model.ts";
 import { build } from "./build.ts";
 import { CONTAINER_OPTION_FIELDS, deviceRequests } from "./container-options.ts";
 import { dependsOn } from "./depends-on.ts";
+import { triggers } from "./triggers.ts";
 import { MOUNT_FIELDS } from "./mounts.ts";
 import { projectPorts } from "./ports.ts";
 import { preStart } from "./pre-start.ts";
@@ -68,6 +69,7 @@ export const projectService = record(
     build,
     depends_on: dependsOn,
     pre_start: preStart,
+    triggers,
     pull_policy: text,
     pull_refresh_after: text,
     ports: projectPorts,
@@ -89,6 +91,11 @@ export interface ProjectModel extends ComposeModel {
   /** Only the services that the profiles enable. */
   readonly services: ReadonlyMap<string, ProjectService>;
   readonly disabledServices: ReadonlySet<string>;
-  /** Secrets that builds use. They are in `secrets` only if a container uses them too. */
+  /** The services that the files define under `jobs`. */
+  readonly jobs: ReadonlySet<string>;
+  /**
+   * Secrets that builds use. They are in `secrets` only if a container uses them too.
+   * `content` is the value of the variable.
+   */
   readonly buildSecrets: ComposeModel["secrets"];
 }

@@ -1,4 +1,5 @@
 import { translateBuild } from "./image.ts";
+import { translateJob } from "./jobs.ts";
 import { translateAliases, translateNetworkMode } from "./networks.ts";
 import { escapeTemplates, translateEntrypoint, translateHealthcheck } from "./process.ts";
 import { translatePlatform, translateResources, translateSwap } from "./resources.ts";
@@ -7,6 +8,7 @@ import { translateContainerOptions, translateSelinuxOptions } from "./option-lab
 import type { Translation } from "./translation.ts";
 
 const TRANSLATIONS: readonly Translation[] = [
+  translateJob,
   translateBuild,
   translateContainerOptions,
   translateSelinuxOptions,

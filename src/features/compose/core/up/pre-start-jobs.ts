@@ -31,13 +31,13 @@ export function checkPreStart(model: ProjectModel, report: Report): void {
 function checkStep(model: ProjectModel, step: PreStartStep, path: string, report: Report): void {
   if (step.per_replica === true) {
     const message = "a step runs once for all replicas: move this one into the entrypoint";
-    report.error(keyAt(step, "per_replica"), `${path}.per_replica`, message);
+    report.undeployable(keyAt(step, "per_replica"), `${path}.per_replica`, message);
   }
   for (const { at, type, source = "" } of step.volumes ?? []) {
     if (type === "tmpfs" || (type === "volume" && model.volumes.has(source))) continue;
     const message =
       "a step's own mount must be one of the top-level volumes: add it there, or mount it in the service";
-    report.error(at, `${path}.volumes`, message);
+    report.undeployable(at, `${path}.volumes`, message);
   }
 }
 

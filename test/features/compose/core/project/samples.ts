@@ -136,6 +136,12 @@ const one = (text: string, others: Sample["files"] = {}): Sample => ({
 });
 
 export const SYNTAX = {
+  "days, weeks and one cache filter": one(
+    web(
+      "stop_grace_period: 1w2d3h, healthcheck: {interval: 1d, timeout: 0.5d}, " +
+        "deploy: {restart_policy: {window: 2w}}, build: {no_cache_filter: assets}",
+    ),
+  ),
   "short forms": one(
     String.raw`version: "3.8"
 x-log: &log {driver: json-file, options: {max-file: 3}}

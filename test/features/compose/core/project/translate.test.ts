@@ -214,3 +214,15 @@ test("docs/reference/compose-keys.md: documents every service key", (t) => {
     [],
   );
 });
+
+test("loadProject: routes and redirects take international names", async (t) => {
+  const route = "Bücher.example.org:8080/a, www.bücher.example.org";
+  const settings = `{route: "${route}", route_redirect: www.bücher.example.org=bücher.example.org}`;
+
+  const { spec } = await translate(`services: {web: {image: web, x-skein: ${settings}}}`);
+
+  t.like(spec().Labels, {
+    "skein.route": "xn--bcher-kva.example.org:8080/a, www.xn--bcher-kva.example.org",
+    "skein.route.redirect": "www.xn--bcher-kva.example.org=xn--bcher-kva.example.org",
+  });
+});
