@@ -109,3 +109,56 @@ rigTest("compose pull and build: change no service, and the next up deploys them
   t.is(await after("skein compose build --no-cache --build-arg V=2"), "16,1");
   t.is(await after("skein up --no-build"), "17,2");
 });
+
+rigTest("up: keeps the image of build --build-arg until it is told to build", async (t) => {
+  const { folder, image, after } = await project("args", { web: "build: ." });
+  await folder.write("Dockerfile", `FROM ${image}\nARG V=dev\nLABEL version=$V`);
+  await folder.write(".env", "V=1.4");
+
+  await after("skein compose build --build-arg V");
+  t.is(await after("skein up"), "1.4");
+  t.regex(await folder.run("skein up"), /ready, unchanged/);
+  await after("skein down -v");
+  t.is(await after("skein up"), "1.4");
+  t.is(await after("skein up --build"), "dev");
+
+  await after("skein compose build --build-arg V=2");
+  await after("skein compose build");
+  await folder.replace("Dockerfile", "V=dev", "V=edited");
+  t.is(await after("skein up"), "edited");
+});
+
+rigTest("compose pull: pull_policy: missing keeps every tag but latest", async (t) => {
+  const { folder, image, after } = await project("missing", {
+    db: "image: $IMAGE, pull_policy: missing",
+    web: "image: $LATEST, pull_policy: missing",
+  });
+  const latest = image.replace(/:release$/, "");
+  await folder.write(".env", `IMAGE=${image}\nLATEST=${latest}`);
+  await publish(`${latest}:latest`, "16");
+  await after("skein compose pull");
+  await publish(image, "17");
+  t.is(await after("skein up"), "16,16");
+  await publish(`${latest}:latest`, "17");
+
+  await after("skein compose pull");
+  t.is(await after("skein up"), "16,17");
+  await after("skein compose pull --policy always");
+  t.is(await after("skein up"), "17,17");
+});
+
+rigTest("up: an image that is named by its ID reaches the store", async (t) => {
+  const { folder, image, host, after } = await project("ids", { web: "image: $IMAGE" });
+  await host.docker("pull", image);
+  const id = (await host.docker("image", "inspect", "--format", "{{.Id}}", image)).trim();
+
+  for (const spelling of [id, id.slice(7), id.slice(7, 19)]) {
+    await folder.write(".env", `IMAGE=${spelling}`);
+    await after("skein compose pull");
+    t.is(await after("skein up"), "16");
+  }
+  t.regex(await folder.run("skein image ls"), /ids-image/);
+
+  await folder.write(".env", "IMAGE=0123456789ab");
+  t.regex((await folder.attempt("skein up")).stderr, /No such image: 0123456789ab/);
+});

@@ -68,6 +68,11 @@ export function pinsToRecord(pins: ReadonlyMap<string, ProjectImage>): readonly 
     .slice(-MAX_PINS);
 }
 
+/** True if `compose pull` leaves a tag that is present. As in Compose, it always pulls `latest`. */
+export function keepsPresent(tag: string, policy = ""): boolean {
+  return ["missing", "if_not_present"].includes(policy) && splitReference(tag).tag !== "latest";
+}
+
 /** Every `up` counts as due for a periodic policy. */
 export function pullsAlways(policy = ""): boolean {
   return /^(always|daily|weekly|every_)/.test(policy);

@@ -35,6 +35,11 @@ export function isDigest(digest: string): boolean {
   return DIGEST.test(digest);
 }
 
+/** Returns the first 12 digits if `image` is an engine's ID of an image, or the start of one. */
+export function shortImageId(image: string): string | undefined {
+  return /^(?:sha256:)?([0-9a-f]{12})[0-9a-f]{0,52}$/.exec(image)?.[1];
+}
+
 export function isStoredImage(image: string): boolean {
   return image.startsWith(`${STORE_HOST}/`);
 }

@@ -10,7 +10,7 @@ const ACCEPTED = { heading: "Accepted for docker compose's command lines, and al
 
 /** Flags of `up` and `run`. */
 export const IMAGE_FLAGS = {
-  build: switchFlag("build", "Also build the images that pull_policy takes from a registry"),
+  build: switchFlag("build", "Also build images that have --build-arg values or a pull_policy"),
   noBuild: switchFlag(
     "no-build",
     "Deploy the images that were built last, or else the published ones",

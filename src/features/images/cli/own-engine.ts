@@ -8,7 +8,11 @@ export interface ImageInspection {
   readonly Id?: string;
   readonly RepoDigests?: readonly string[] | null;
   readonly RootFS?: { readonly Layers?: readonly string[] };
-  readonly Config?: { readonly Volumes?: object | null } | null;
+  readonly Config?: {
+    readonly Volumes?: object | null;
+    readonly Labels?: Readonly<Record<string, string>> | null;
+    readonly Healthcheck?: { readonly Test?: readonly string[] | null } | null;
+  } | null;
 }
 
 /** A deployer may not use the manager's engine, and Docker's builder would not send a token. */

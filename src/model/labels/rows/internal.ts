@@ -130,6 +130,11 @@ export const INTERNAL_LABELS = {
     "service",
     "Present if a service of `skein up` may be a script; a failure early in its first run is not restarted",
   ),
+  builtWithArgs: internalLabel(
+    "app.skein-compose.built-with-args",
+    "image",
+    "Tag under which `compose build --build-arg` built it; `skein up` builds that tag again only with `--build`",
+  ),
   unreadImage: internalLabel(
     "app.skein-compose.unread-image",
     "service",

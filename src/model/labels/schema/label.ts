@@ -15,6 +15,7 @@ export const SCOPES = {
   config: "a config",
   network: "a network",
   volume: "a volume",
+  image: "an image",
   networkOption: "a network's driver",
   endpointOption: "an endpoint's driver",
 } as const;

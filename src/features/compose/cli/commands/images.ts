@@ -1,23 +1,26 @@
 import { ok } from "../../../../base/result.ts";
 import { defineCommand, refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { listFlag, switchFlag } from "../../../../cli/flags/flag.ts";
+import { choiceFlag, listFlag, switchFlag } from "../../../../cli/flags/flag.ts";
 import { cut } from "../../../../cli/notation/key-value.ts";
-import { newEnvironment } from "../../../../cli/spec/environment.ts";
+import { passedVariables } from "./passed-variables.ts";
 import { readProject, type Project } from "../files/read-project.ts";
 import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { selectServices, withServices } from "../up/up-project.ts";
-import { buildProject, localImages } from "../images/build-project.ts";
+import { withBuildArgs } from "../images/build-args.ts";
+import { buildProject, findStored, localImages } from "../images/build-project.ts";
 import { withProject } from "../releases/project-lock.ts";
 import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
 import { defaultImageName } from "../../core/project/image.ts";
 import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
 import { planBuild } from "../images/bake-file.ts";
 import { pullAndInspect } from "../../../images/cli/inspect-image.ts";
+import { storeNameOf } from "../../../images/cli/own-engine.ts";
+import { listImages } from "../../../images/cli/push-image.ts";
 import { ProjectPins } from "../images/project-pins.ts";
-import { canonicalImage } from "../../../../model/images/pins.ts";
-import { isStoredImage } from "../../../../model/images/reference.ts";
+import { canonicalImage, keepsPresent } from "../../../../model/images/pins.ts";
+import { isStoredImage, shortImageId } from "../../../../model/images/reference.ts";
 
 const SHARED = { usage: "[OPTIONS] [SERVICE...]", arity: { least: 0, most: Infinity } };
 const quiet = switchFlag("quiet", "Print nothing to stdout", { short: "q" });
@@ -26,7 +29,8 @@ export const build = defineCommand({
   ...SHARED,
   name: "build",
   summary: "Build the project's images into the cluster's store",
-  details: "Changes no service.",
+  details:
+    "Changes no service. After --build-arg, up deploys these images until the next build or up --build.",
   examples: [["skein compose build --pull web", "Build one image on the latest base image"]],
   seeAlso: ["skein compose up --no-build   deploy the images that were built last"],
   flags: {
@@ -45,17 +49,20 @@ export const build = defineCommand({
   run: async (context, flags, keys) => {
     const project = await readProject(context, flags, keys);
     const named = selectServices(project, { services: keys, noDeps: !flags.withDependencies });
-    const args = newEnvironment([], flags.buildArg ?? [], context.env)
-      .map((each) => cut(each, "="))
-      .flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
+    const args = new Map(
+      passedVariables(flags.buildArg, project.lookup)
+        .map((each) => cut(each, "="))
+        .map(([name, value = ""]) => [name, value]),
+    );
     const overrides = {
       ...(flags.noCache && { no_cache: true }),
       ...(flags.pull && { pull: true }),
     };
     const services = new Map(project.model.services);
+    const { images } = planBuild(project);
     for (const [key, { build: old, ...service }] of services) {
       if (!old) continue;
-      const settings = { ...old, ...overrides, args: new Map([...(old.args ?? []), ...args]) };
+      const settings = withBuildArgs({ ...old, ...overrides }, images.get(key) ?? "", args);
       services.set(key, { ...service, build: settings });
     }
     const selected = new Set([...named].filter((key) => services.get(key)?.build));
@@ -65,12 +72,12 @@ export const build = defineCommand({
       project.name,
       { command: "build", takeLock: flags.takeLock },
       (_held, inner) =>
-        buildProject(inner, withServices(project, services), { selected, noBuild: false }),
+        buildProject(inner, withServices(project, services), {
+          selected,
+          noBuild: false,
+          build: true,
+        }),
     );
-    if (args.length > 0)
-      context.stderr.write(
-        "To deploy these images, use 'skein up --no-build': otherwise they are built again without --build-arg\n",
-      );
   },
 });
 
@@ -78,7 +85,9 @@ export const pull = defineCommand({
   ...SHARED,
   name: "pull",
   summary: "Fetch the latest images for the next up",
-  details: "Looks up each tag again, and pulls it on the manager. Changes no service.",
+  details:
+    "Looks up each tag again, and pulls it on the manager. With pull_policy: missing, a tag other " +
+    "than latest keeps the image that the project has. Changes no service.",
   examples: [["skein compose pull db", "Let the next up update the database's image"]],
   seeAlso: ["skein compose up --pull always   pull and deploy"],
   flags: {
@@ -89,6 +98,10 @@ export const pull = defineCommand({
       "Exit with 0 if an image cannot be pulled",
     ),
     includeDeps: switchFlag("include-deps", "Include the services' dependencies"),
+    policy: choiceFlag("policy", "When to look up a tag again; overrides pull_policy", [
+      "always",
+      "missing",
+    ]),
     quiet,
     takeLock: TAKE_LOCK_FLAG,
     withRegistryAuth: switchFlag(
@@ -114,9 +127,17 @@ export const pull = defineCommand({
           withRegistryAuth,
           trust: held.trust,
         });
-        for (const [tag, isBuildable] of pullableTags(project, named)) {
+        for (const [tag, { isBuildable, isKept }] of pullableTags(project, named, flags.policy)) {
           if (isBuildable && flags.ignoreBuildable === true) continue;
-          const pin = (await pins.pull(tag)) ? pins.get(tag) : undefined;
+          // A pin of the registry's image would take the place of the built one.
+          if (
+            isKept &&
+            (pins.get(tag) ?? (isBuildable && (await isBuilt(context, project, tag))))
+          ) {
+            context.stdout.write(`Keeping ${tag}: to update it, add --policy always\n`);
+            continue;
+          }
+          const pin = (await (isKept ? pins.add(tag) : pins.pull(tag))) ? pins.get(tag) : undefined;
           const problem = `cannot pull ${tag}: check its name, or add --with-registry-auth`;
           if (pin) {
             await pullAndInspect(context, pin.reference, withRegistryAuth);
@@ -132,21 +153,38 @@ export const pull = defineCommand({
   },
 });
 
-/** Maps each tag that a registry may have to true if the project can also build it. */
-function pullableTags(project: Project, named: ReadonlySet<string>): ReadonlyMap<string, boolean> {
+interface Pullable {
+  readonly isBuildable: boolean;
+  /** True if no service with this tag wants a present image replaced. */
+  readonly isKept: boolean;
+}
+
+/** Returns the tags that a registry may have. */
+function pullableTags(
+  project: Project,
+  named: ReadonlySet<string>,
+  override: string | undefined,
+): ReadonlyMap<string, Pullable> {
   const local = localImages(project, planBuild(project));
   const defaults = [...project.model.services.keys()].map((key) =>
     defaultImageName(project.name, key),
   );
-  const tags = new Map<string, boolean>();
+  const tags = new Map<string, Pullable>();
   for (const [key, { image = "", pull_policy: policy = "" }] of withPreStartJobs(
     project.model.services,
   )) {
     const isOwn =
       isStoredImage(image) || defaults.includes(image) || ["never", "build"].includes(policy);
-    if (named.has(ownerOf(key)) && !isOwn) tags.set(canonicalImage(image), local.has(key));
+    if (!named.has(ownerOf(key)) || isOwn || shortImageId(image) !== undefined) continue;
+    const tag = canonicalImage(image);
+    const isKept = keepsPresent(tag, override ?? policy) && tags.get(tag)?.isKept !== false;
+    tags.set(tag, { isBuildable: local.has(key), isKept });
   }
   return tags;
+}
+
+async function isBuilt(context: CommandContext, { name }: Project, tag: string): Promise<boolean> {
+  return findStored(await listImages(context), await storeNameOf(context, name, tag)) !== undefined;
 }
 
 function quieted(context: CommandContext, flags: { readonly quiet?: boolean }): CommandContext {

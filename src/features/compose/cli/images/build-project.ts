@@ -9,6 +9,7 @@ import type { Image, PushedImage } from "../../../../model/images/image-types.ts
 import type { Project } from "../files/read-project.ts";
 import { planBuild, type BuildPlan } from "./bake-file.ts";
 import { withBuiltImages } from "./bake.ts";
+import { builtWithArgs } from "./build-args.ts";
 import { inspectOnBuilder, inspectOnManager } from "../../../images/cli/inspect-image.ts";
 import {
   uploadImage,
@@ -33,6 +34,8 @@ export interface BuildOptions {
   readonly selected: ReadonlySet<string>;
   /** Uses the images that were pushed last. */
   readonly noBuild: boolean;
+  /** Builds also the images of `--build-arg`, and those that `pull_policy` takes from a registry. */
+  readonly build?: boolean | undefined;
   /** Builds, but pushes nothing. */
   readonly plan?: boolean;
 }
@@ -59,7 +62,7 @@ interface LocalImage {
 export async function buildProject(
   context: CommandContext,
   project: Project,
-  { selected, noBuild, plan: isPlan = false }: BuildOptions,
+  { selected, noBuild, build = false, plan: isPlan = false }: BuildOptions,
 ): Promise<BuiltProject> {
   const plan = planBuild(project);
   const sources = [...localImages(project, plan)].filter(([key]) => selected.has(key));
@@ -67,7 +70,9 @@ export async function buildProject(
   if (sources.length === 0) return { project, inspections };
   const stored = await listImages(context);
   const images = [...new Set(sources.map(([, image]) => image))];
-  const fresh = images.filter((image) => !noBuild && plan.targets.has(image));
+  const buildable = images.filter((image) => !noBuild && plan.targets.has(image));
+  const kept = await builtWithArgs(context, project, plan, build ? [] : buildable);
+  const fresh = buildable.filter((image) => !kept.has(image));
   const foreign = await builtElsewhere(context, stored, fresh);
   const services = new Map(project.model.services);
   const pushed: PushedImage[] = [];

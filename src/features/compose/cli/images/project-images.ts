@@ -16,12 +16,12 @@ import { buildProject, findStored, localImages, type BuildOptions } from "./buil
 import { digestWarning } from "../../../images/cli/image-digest.ts";
 import { pullAndInspect } from "../../../images/cli/inspect-image.ts";
 import { storeNameOf } from "../../../images/cli/own-engine.ts";
+import { withTaggedIds } from "./image-ids.ts";
 import { ProjectPins } from "./project-pins.ts";
 import { listImages } from "../../../images/cli/push-image.ts";
 
 export interface ImageOptions extends BuildOptions {
-  /** Builds also the images that `pull_policy` takes from a registry. */
-  readonly build?: boolean | undefined;
+  readonly forceRecreate?: boolean;
   /** Overrides each service's `pull_policy`. */
   readonly pull: string | undefined;
   readonly withRegistryAuth: boolean;
@@ -45,9 +45,10 @@ export interface PreparedImages {
 /** Builds or looks up the images of the selected services. No later step asks a registry. */
 export async function prepareImages(
   context: CommandContext,
-  project: Project,
+  given: Project,
   options: ImageOptions,
 ): Promise<PreparedImages> {
+  const project = await withTaggedIds(context, given, options);
   const { selected, written, recorded, withRegistryAuth, trust } = options;
   const pins = new ProjectPins(context, recorded, options.existing, options);
   const existing = options.existing.filter((each) => trust?.keeps(each) !== false);
