@@ -4,7 +4,8 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import { ExitError } from "../../../../cli/exit.ts";
 import { switchFlag } from "../../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../../cli/flags/parse-flags.ts";
-import { newEnvironment } from "../../../../cli/spec/environment.ts";
+import { ownValue } from "../../../../base/object/own-value.ts";
+import { locateProject } from "../files/locate-project.ts";
 import { PROJECT_FLAGS } from "../project-flags.ts";
 import {
   PROCESS_FLAGS,
@@ -15,6 +16,7 @@ import {
   streamsOf,
 } from "./attach.ts";
 import { INDEX_FLAG, deployedService, runningContainers } from "./containers.ts";
+import { passedVariables } from "./passed-variables.ts";
 
 /** An engine can close the output shortly before it records the exit code. */
 const EXIT_POLLS = 20;
@@ -43,8 +45,13 @@ export const composeExec = defineCommand({
   ],
   seeAlso: ["skein compose run   use a new container"],
   flags: { ...PROJECT_FLAGS, ...FLAGS },
-  run: async (context, flags, [key = "", ...command]) =>
-    execute(context, await deployedService(context, flags, key), flags, command),
+  run: async (context, flags, [key = "", ...command]) => {
+    const service = await deployedService(context, flags, key);
+    const env = flags.env
+      ? passedVariables(flags.env, (await locateProject(context, flags)).lookup)
+      : [];
+    await execute(context, service, { ...flags, env }, command);
+  },
 });
 
 export const exec = defineCommand({
@@ -55,8 +62,11 @@ export const exec = defineCommand({
   ],
   seeAlso: ["skein compose exec   use a service's name in the Compose files"],
   flags: FLAGS,
-  run: async (context, flags, [name = "", ...command]) =>
-    execute(context, await context.client.get<Service>(servicePath(name)), flags, command),
+  run: async (context, flags, [name = "", ...command]) => {
+    const service = await context.client.get<Service>(servicePath(name));
+    const env = passedVariables(flags.env, (each) => ownValue(context.env, each));
+    await execute(context, service, { ...flags, env }, command);
+  },
 });
 
 async function execute(
@@ -74,7 +84,7 @@ async function execute(
   const tty = streams.hasTty && { Tty: true, ConsoleSize: [stdout.rows ?? 24, stdout.columns] };
   const { Id: id } = await client.post<{ Id: string }>(`/containers/${container}/exec`, {
     Cmd: command,
-    Env: newEnvironment([], flags.env ?? [], context.env).filter((each) => each.includes("=")),
+    Env: flags.env ?? [],
     User: flags.user ?? "",
     WorkingDir: flags.workdir ?? "",
     Privileged: flags.privileged ?? false,

@@ -19,6 +19,7 @@ export interface OneOff extends Streams {
   readonly command: readonly string[];
   readonly env: readonly string[];
   readonly detach?: boolean;
+  readonly interactive?: boolean;
   readonly entrypoint?: readonly string[];
   readonly label?: readonly (readonly [string, string])[];
   readonly servicePorts?: boolean;
@@ -108,7 +109,8 @@ function containerOf(
     },
     Healthcheck: { Test: ["NONE"] },
     TTY: run.hasTty,
-    OpenStdin: run.hasInput,
+    // Also without a client, so that a detached shell keeps running.
+    OpenStdin: run.interactive ?? true,
     Configs: (container.Configs ?? []).filter(({ File: file }) => isFree(file?.Name)),
     Secrets: (container.Secrets ?? []).filter(({ File: file }) => isFree(file?.Name)),
     Mounts: (container.Mounts ?? [])

@@ -6,7 +6,6 @@ import { listFlag, switchFlag, textFlag, valueFlag } from "../../../../cli/flags
 import type { FlagValues } from "../../../../cli/flags/parse-flags.ts";
 import { parseLabel } from "../../../../cli/notation/key-value.ts";
 import { parseShellWords } from "../../../../cli/notation/shell-words.ts";
-import { newEnvironment } from "../../../../cli/spec/environment.ts";
 import { IMAGE_FLAGS } from "../compose-up.ts";
 import { readProject, type Project } from "../files/read-project.ts";
 import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
@@ -15,6 +14,7 @@ import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
 import { containerIdOf } from "./containers.ts";
 import { attachToJob, untilStarted } from "./one-off-session.ts";
 import { oneOffSpec } from "./one-off-spec.ts";
+import { passedVariables } from "./passed-variables.ts";
 import { checkFeatureSupport } from "../../../../cli/spec/feature-support.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { planService } from "../stack/service-change.ts";
@@ -153,9 +153,7 @@ async function createJob(
   const { project, current, pathNodeId } = await checkRequest(context, key, request);
   const { name = `${key}-run-${randomBytes(4).toString("hex")}`, publish, volume = [] } = request;
   const published = publish && orRefuse(labelPorts(publish.flat(), {}));
-  const env = newEnvironment([], request.env ?? [], context.env).filter((each) =>
-    each.includes("="),
-  );
+  const env = passedVariables(request.env, project.lookup);
   const hasHostname = project.model.services.get(key)?.hostname !== undefined;
   let id = "";
   await upProject(context, project, {

@@ -176,3 +176,22 @@ test.serial("up: failure_action rolls back a service that was stopped", async (t
     t.regex(await scene.run(`compose ps ${mode}`), /running/i);
   }
 });
+
+test.serial("run: -e NAME reads the project's variables, and -d keeps stdin open", async (t) => {
+  const scene = await ProjectScene.open(t);
+  scene.write({ web: server("1") });
+  scene.files[scene.path(".env")] = "A=file\nB=file";
+  scene.files[scene.path("other.env")] = "A=other";
+  scene.env["B"] = "shell";
+  const containerOf = async (name: string, flags: string): Promise<unknown> => {
+    await scene.run(`compose run -d --name ${name} ${flags} -e A -e B -e V web`);
+    const { Env = [], OpenStdin } = (await scene.service(name)).Spec.TaskTemplate.ContainerSpec!;
+    return [Env.toSorted().join(), OpenStdin];
+  };
+
+  t.deepEqual(await containerOf("one", "--no-deps"), ["A=file,B=shell,V=1", true]);
+  t.deepEqual(await containerOf("two", "--env-file other.env --interactive=false"), [
+    "A=other,B=shell,V=1",
+    undefined,
+  ]);
+});

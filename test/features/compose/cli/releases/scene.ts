@@ -35,6 +35,8 @@ export class ProjectScene {
   readonly name: string;
   readonly folder: string;
   readonly env: Record<string, string> = { USER: "anna", PATH: process.env["PATH"] ?? "" };
+  /** Further files that commands can read, by path. */
+  readonly files: Record<string, string> = {};
 
   constructor(roles: RoleScene, name: string) {
     this.roles = roles;
@@ -72,7 +74,7 @@ export class ProjectScene {
       host: `unix://${socket}`,
       folder: this.folder,
       env: this.env,
-      files,
+      files: { ...this.files, ...files },
     });
     const controller = new AbortController();
     return {
