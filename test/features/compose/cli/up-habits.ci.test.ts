@@ -158,3 +158,15 @@ test("compose up: on Windows it names WSL before it reads a file", async (t) => 
   t.is(await runSkein(["up"], { ...cli, isWindows: true }), 1);
   t.regex(cli.stderr.text, /inside WSL/);
 });
+
+test("compose up: it names the changes that an existing network does not get", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const up = (network: string): Promise<string> =>
+    must(swarm, `services: {web: {${IDLE}}}\nnetworks: {default: {${network}}}`, "up");
+  await up("labels: {a: one}");
+
+  t.notRegex(await up("labels: {a: one}"), /not applied/);
+  for (const changed of ["labels: {a: two}", "labels: {a: one, b: ''}", ""])
+    t.regex(await up(changed), /networks.default.labels.*not applied.*skein down/);
+  t.regex(await up("labels: {a: one}, attachable: true"), /default.attachable.*not applied/);
+});

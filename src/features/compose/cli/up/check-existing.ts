@@ -1,5 +1,6 @@
 import { ignoreNotFound } from "../../../../base/errors.ts";
 import type { EngineClient } from "../../../../cli/client/client.ts";
+import type { CommandContext } from "../../../../cli/command.ts";
 import { listVolumes } from "../../../volumes/cli/volume-client.ts";
 import { isExternal, type ComposeNetwork } from "../../core/fields/read-resources.ts";
 import { keyAt } from "../../core/fields/read.ts";
@@ -8,26 +9,32 @@ import { Report } from "../../core/report.ts";
 import type { Labels } from "../../../../cli/engine-api/common.ts";
 import type { NetworkResource } from "../../../../cli/engine-api/network.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { throwErrors } from "../stack/check-stack.ts";
+import { printFindings } from "../files/read-files.ts";
 import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
+import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { mountsAny } from "./project-volumes.ts";
 
+/** Labels that the files do not set. */
+const ADDED_LABEL = /^(?:com\.docker|(?:io\.)?skein)\./;
+
 interface StoredNetwork extends NetworkResource {
+  readonly Attachable?: boolean;
   readonly Options?: Labels | null;
   readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
 }
 
 /** Rejects networks and external volumes that would not be what the files ask for. */
 export async function checkExisting(
-  client: EngineClient,
+  context: CommandContext,
   project: Project,
   selected: ReadonlySet<string>,
 ): Promise<void> {
+  const { client } = context;
   const report = new Report();
   await checkNetworks(client, project, report);
   await checkExternalVolumes(client, project, selected, report);
-  throwErrors(report.errors);
+  printFindings(context, report);
 }
 
 async function checkNetworks(
@@ -44,6 +51,10 @@ async function checkNetworks(
     if (changed !== undefined) {
       const message = `differs from the existing network ${name}, which cannot change: run skein down first`;
       report.error(keyAt(network, changed), `networks.${key}.${changed}`, message);
+    }
+    for (const field of stored && !isExternal(network) ? ignoredKeys(network, stored) : []) {
+      const message = `is not applied, because the existing network ${name} cannot change: to apply it, run skein down first`;
+      report.warn(keyAt(network, field), `networks.${key}.${field}`, message);
     }
     if (!stored && isExternal(network) && name !== "bridge" && namesakes[0]?.Driver === "bridge") {
       const message =
@@ -73,6 +84,18 @@ function changedKey(network: ComposeNetwork, stored: StoredNetwork): string | un
   const isStored = (subnet: string): boolean =>
     stored.IPAM?.Config?.some(({ Subnet }) => Subnet === subnet) === true;
   return subnets.every(isStored) ? undefined : "ipam";
+}
+
+/** Returns the changed keys that do not affect the services, and so do not justify stopping them. */
+function ignoredKeys(network: ComposeNetwork, stored: StoredNetwork): readonly string[] {
+  const { labels = new Map<string, string>(), attachable = stored.Attachable } = network;
+  const hasOtherLabels =
+    [...labels].some(([key, value]) => key !== STACK_LABEL && stored.Labels?.[key] !== value) ||
+    Object.keys(stored.Labels ?? {}).some((key) => !labels.has(key) && !ADDED_LABEL.test(key));
+  return [
+    hasOtherLabels ? "labels" : [],
+    attachable === stored.Attachable ? [] : "attachable",
+  ].flat();
 }
 
 /** An engine would create a missing volume, and the service would start without its data. */

@@ -157,7 +157,7 @@ async function resolveProject(
     listStackObjects<Service>(context.client, "services", written.name),
     checkComposeContainers(context, written.name),
   ]);
-  await checkExisting(context.client, written, selected);
+  await checkExisting(context, written, selected);
   // `compose run` deploys only the dependencies of its service.
   const deployed = new Set(
     [...selected].filter((key) => !options.runInstead || !options.services.includes(key)),
