@@ -1,11 +1,14 @@
 import test from "ava";
 import {
   NodeSpec_Availability,
+  RestartPolicy_RestartCondition,
   TaskState,
   UpdateConfig_FailureAction,
   UpdateConfig_UpdateOrder,
   UpdateStatus_UpdateState,
+  makeAnnotations,
   makeGlobalService,
+  makeRestartPolicy,
   makeServiceSpec,
   makeTaskSpec,
   makeUpdateConfig,
@@ -15,6 +18,7 @@ import {
   type Task,
   type UpdateConfig,
 } from "../../../src/model/generated/types.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
 import { durationOf, timestampOf } from "../../../src/model/time.ts";
 import { planUpdate, type UpdatePlan } from "../../../src/manager/orchestrator/update/update.ts";
 import { node } from "../../support/build.ts";
@@ -250,4 +254,21 @@ test("planUpdate: a task that does not run within the limit has failed", (t) => 
     message:
       "update paused due to failure or early termination of task new1: it did not run within 10 min: it is pending",
   });
+});
+
+test("planUpdate: a project's task may exit with 0 if its predecessor did", (t) => {
+  const restart = makeRestartPolicy({ condition: RestartPolicy_RestartCondition.ON_FAILURE });
+  const ended = { state: TaskState.COMPLETE, desired: SHUTDOWN };
+  const after = (predecessor: Task, labels: Record<string, string>): string => {
+    const finished = {
+      ...fresh(1, { ...ended, spec: { ...NEW_SPEC, restart } }),
+      serviceAnnotations: makeAnnotations({ labels }),
+    };
+    return plan(updated(2), [predecessor, finished, old(2)]).verdict.kind;
+  };
+  const ofProject = { [LABELS.composeService.key]: "worker" };
+
+  t.is(after(old(1, ended), ofProject), "goOn");
+  t.is(after(stopped(1), ofProject), "pause");
+  t.is(after(old(1, ended), {}), "pause");
 });

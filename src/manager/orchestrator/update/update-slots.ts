@@ -7,12 +7,14 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { earlyPullOf, hasOtherImage } from "../../../model/labels/early-pull.ts";
+import { isOfProject } from "../../../model/task/project-habits.ts";
 import { hasStop } from "../../../model/task/stopped.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { heldTaskOf } from "../../../model/node/hold.ts";
 import { dependsOnNode, isDirty } from "../dirty.ts";
 import { availabilityOf, isInvalidNode } from "../node-fitness.ts";
 import { tasksFillingSlot } from "../modes/replicated.ts";
+import { mayRestart } from "../restart.ts";
 import { byAge, createdAtMs, hasSpecVersion, isWanted, newestOf, stateOf } from "../task-order.ts";
 
 /** An update's first task may be timestamped up to this long before the update's start. */
@@ -26,6 +28,8 @@ export interface UpdateSlot {
   readonly dirty: readonly Task[];
   /** The first task that this update created in the slot. It is monitored for failure. */
   readonly fresh: Task | undefined;
+  /** True if `fresh` has exited with code 0, as its predecessor did. In a project, that is no failure. */
+  readonly hasFinished: boolean;
   /** The task that the update waits for: `fresh`, or its successor if it was moved. */
   readonly awaited: Task | undefined;
   /** The tasks with another image, or with the label of an early pull. */
@@ -168,7 +172,18 @@ function slotOf(
     (task) => hasOtherImage(task, service) || earlyPullOf(task),
   );
   const nodeId = isGlobal ? first.nodeId : "";
-  return { slot: first.slot, nodeId, clean, dirty, fresh, awaited, pullTasks };
+  const hasFinished = fresh !== undefined && finishedAgain(fresh, group);
+  return { slot: first.slot, nodeId, clean, dirty, fresh, hasFinished, awaited, pullTasks };
+}
+
+function finishedAgain(task: Task, group: readonly Task[]): boolean {
+  if (stateOf(task) !== TaskState.COMPLETE || !isOfProject(task.serviceAnnotations)) return false;
+  const predecessor = newestOf(group.filter((other) => byAge(other, task) < 0));
+  return (
+    predecessor !== undefined &&
+    stateOf(predecessor) === TaskState.COMPLETE &&
+    !mayRestart(task, group)
+  );
 }
 
 function isNotFromHold(task: Task): boolean {

@@ -208,11 +208,11 @@ function pause(service: Service, cause: string): UpdateVerdict {
 
 /** Returns the id of the slot's failed task, with the cause appended if it timed out. */
 function failureAt(
-  { fresh, awaited }: UpdateSlot,
+  { fresh, hasFinished, awaited }: UpdateSlot,
   monitorMs: number,
   view: UpdateView,
 ): string | undefined {
-  if (fresh !== undefined && completedOrFailed(fresh)) {
+  if (fresh !== undefined && completedOrFailed(fresh) && !hasFinished) {
     const sinceMs = view.runningSinceMs(fresh.id);
     if (sinceMs === undefined || reachedAtMs(fresh) - sinceMs <= monitorMs) return fresh.id;
   }

@@ -6,6 +6,7 @@ import type { ServiceChange } from "../stack/service-change.ts";
 import { isJobService } from "../up/project-services.ts";
 import { hasExited, needsRetry } from "../up/service-state.ts";
 import {
+  keepsTasks,
   planRollout,
   type Decision,
   type RolloutPlan,
@@ -58,7 +59,9 @@ export function withDueJobs(
 ): ProjectPlan {
   const { steps, observed } = plan;
   const pending = new Map(plan.pending.map((each) => [each.service, each]));
-  const changed = new Set(steps.flatMap(({ key, action }) => (action === "keep" ? [] : key)));
+  const changed = new Set(
+    steps.flatMap(({ key, state, force }) => (keepsTasks(state) && !force ? [] : key)),
+  );
   const markDue = (key: string): boolean => {
     const job = observed.get(serviceNameOf(stack, key))?.service;
     if (!job || !isJobService(job) || steps.some((each) => each.key === key)) return false;
@@ -90,13 +93,13 @@ export function projectChanges({ steps }: ProjectPlan): readonly OrderedChange[]
 }
 
 function compare(wanted: WantedService, all: ReadonlyMap<string, Observation>): ComparedService {
-  const { spec, current, isSame } = wanted.change;
+  const { spec, current, isSame, onlyScales = false } = wanted.change;
   const name = spec.Name ?? "";
   const before = current && all.get(name);
   const jobKind = LABELS.schedule.isSet(spec.Labels) ? "scheduled" : "job";
   const kind = isJobService({ Spec: spec }) ? jobKind : "server";
   const stateOf = (observation: Observation): ServiceFacts["state"] => {
-    if (!isSame) return "different";
+    if (!isSame) return onlyScales ? "scaled" : "different";
     if (kind === "scheduled" || !needsRetry(observation)) return "same";
     return hasExited(observation) ? "exited" : "failed";
   };

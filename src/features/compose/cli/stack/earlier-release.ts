@@ -45,6 +45,16 @@ export function asEarlierRelease(
   return { ...spec, Labels, TaskTemplate };
 }
 
+/** Returns `spec` with the policy `always`, if `current` has that. It was the default for replicas and `expose`. */
+export function withEarlierRestart(
+  spec: ServiceSpec,
+  current: ServiceSpec,
+): ServiceSpec | undefined {
+  const { RestartPolicy } = current.TaskTemplate;
+  if (!deepEqual(withoutEmpty(RestartPolicy), { Condition: "any" })) return undefined;
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, RestartPolicy: { Condition: "any" } } };
+}
+
 function isSameBind(...mounts: readonly [Mount, Mount]): boolean {
   const [one, other] = mounts.map((each) => ({
     ...each,

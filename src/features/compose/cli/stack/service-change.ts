@@ -10,9 +10,15 @@ import { stackServiceSpec } from "./service-spec.ts";
 import type { PreparedStack } from "./stack-objects.ts";
 import { effectiveReplicas } from "../../../../model/labels/autoscaling.ts";
 import { IMAGE_LABEL, isAutomaticAlias } from "../../../../model/labels/stack-labels.ts";
-import { asEarlierRelease } from "./earlier-release.ts";
+import { asEarlierRelease, withEarlierRestart } from "./earlier-release.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import type { ComposeService } from "../../core/fields/read-service.ts";
+import type { EarlierDefaults } from "../../core/up/lifecycle.ts";
 import { pinOfSpec, taggedPinOf } from "../../core/spec-image.ts";
 import type { StackTrust } from "../../core/up/stack-trust.ts";
+
+const KEPT_POLICY =
+  "keeps restart: always until its tasks are replaced. To choose now, set restart: always or on-failure";
 
 /** When to ask the registry for an image's digest. */
 export type ResolveImage = "always" | "changed" | "never";
@@ -22,6 +28,8 @@ export interface ServiceChange {
   readonly spec: ServiceSpec;
   readonly current: Service | undefined;
   readonly isSame: boolean;
+  /** True if only the number of replicas differs, and some are deployed. */
+  readonly onlyScales?: boolean;
   readonly headers: Readonly<Record<string, string>>;
 }
 
@@ -36,6 +44,7 @@ interface PlanOptions {
   /** Set for an admin's command in a stack that deployers change too. */
   readonly trust: StackTrust | undefined;
   readonly isRunning?: boolean;
+  readonly isRecreated?: boolean;
 }
 
 /** Builds the spec of the service with this Compose key, and compares it with `current`. */
@@ -43,9 +52,12 @@ export async function planService(
   context: CommandContext,
   { stackContext, existing, logins, namesOfNetworks }: SpecInputs,
   key: string,
-  { current, resolveImage, trust, isRunning = false }: PlanOptions,
+  { current, resolveImage, trust, isRunning = false, isRecreated = false }: PlanOptions,
 ): Promise<ServiceChange> {
-  const service = must(stackContext.model.services.get(key), "the stack has this service");
+  const service: ComposeService & EarlierDefaults = must(
+    stackContext.model.services.get(key),
+    "the stack has this service",
+  );
   const spec = stackServiceSpec(key, service, stackContext);
   const headers = logins.get(key) ?? {};
   // A service that is removed and created again keeps its digest.
@@ -69,9 +81,32 @@ export async function planService(
   const isDeployer = await context.client.isDeployer();
   const compared = (each: ServiceSpec): ServiceSpec =>
     isDeployer ? withoutAutomaticAliases(stackContext.stack, each) : each;
-  const earlier = asEarlierRelease(next, current.Spec, isRunning);
-  const isSame = isSameSpec(compared(earlier), compared(current.Spec), namesOfNetworks);
-  return { spec: next, current, isSame, headers };
+  const compare = (wanted: ServiceSpec): ServiceChange => {
+    const earlier = compared(asEarlierRelease(wanted, current.Spec, isRunning));
+    const deployed = compared(current.Spec);
+    const isSame = isSameSpec(earlier, deployed, namesOfNetworks);
+    const onlyScales =
+      replicasOf(deployed) > 0 &&
+      replicasOf(deployed) !== replicasOf(earlier) &&
+      isSameSpec(withoutScale(earlier), withoutScale(deployed), namesOfNetworks);
+    return { spec: wanted, current, isSame, onlyScales, headers };
+  };
+  const mayKeepPolicy = service.hadRestartAlways === true && !isRecreated;
+  const withPolicy = mayKeepPolicy ? withEarlierRestart(next, current.Spec) : undefined;
+  const change = withPolicy && compare(withPolicy);
+  if (!change || !(change.isSame || change.onlyScales)) return compare(next);
+  context.stderr.write(`${key} ${KEPT_POLICY}\n`);
+  return change;
+}
+
+function replicasOf({ Mode: mode }: ServiceSpec): number {
+  return mode?.Replicated ? Number(mode.Replicated.Replicas ?? 1) : 0;
+}
+
+/** Omits the number of replicas, and the label that depends on it. */
+function withoutScale(spec: ServiceSpec): ServiceSpec {
+  const { [LABELS.composeScript.key]: _script, ...Labels } = spec.Labels ?? {};
+  return { ...spec, Labels, ...(spec.Mode?.Replicated && { Mode: { Replicated: {} } }) };
 }
 
 function warnOfLostImage({ stderr }: CommandContext, { Spec: spec }: Service): void {

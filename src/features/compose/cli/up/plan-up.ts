@@ -41,14 +41,16 @@ export async function planUp(
     const { service: stored, assessment } = observed.get(serviceNameOf(project.name, key)) ?? {};
     const current = removed.some(({ ID: id }) => id === stored?.ID) ? undefined : stored;
     const isRunning = assessment?.converged === true;
+    const isRecreated = recreated.has(key);
     const change = await planService(context, inputs, key, {
       current,
       resolveImage: "never",
       trust: held.trust,
       isRunning,
+      isRecreated,
     });
     const dependencies = dependenciesOf(deployed, key);
-    wanted.push({ key, change, dependencies, isRecreated: recreated.has(key) });
+    wanted.push({ key, change, dependencies, isRecreated });
   }
   const plan = planProject(wanted, held.record, observed);
   return withDueJobs(plan, project.name, allDependencies(project.model.services));

@@ -1,4 +1,5 @@
 import { canaryOf, type Service } from "../../../../cli/engine-api/service.ts";
+import type { Task } from "../../../../cli/engine-api/task.ts";
 import { describeDownNodes } from "../../../../cli/progress/assess.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { isCurrent, lastFailure } from "../../../../cli/progress/task-failure.ts";
@@ -29,17 +30,37 @@ export function startTracker(): (observation: Observation, nowMs: number) => boo
 }
 
 /** True if a service that is not a job has finished its work with exit code 0, and is not restarted. */
-export function hasExited({ service, tasks, assessment }: Observation): boolean {
-  if (assessment.isJob || alwaysRestarts(service) || tasks.some(isCurrent)) return false;
+export function hasExited(observation: Observation): boolean {
+  const { tasks, assessment } = observation;
+  if (assessment.converged || tasks.some(isCurrent)) return false;
+  return exitedCount(observation) >= Math.max(1, assessment.wanted ?? 1);
+}
+
+/** True if some replicas have finished their work, all others run, and no update is left to do or has failed. */
+export function hasPartlyExited(observation: Observation): boolean {
+  const { service, assessment } = observation;
+  const { done, wanted = 0, converged } = assessment;
+  const isSettled = (service.UpdateStatus?.State ?? "completed") === "completed";
+  return isSettled && !converged && done > 0 && done + exitedCount(observation) === wanted;
+}
+
+/** Counts the replicas that have exited with code 0, and are not restarted. */
+function exitedCount({ service, tasks, assessment }: Observation): number {
+  if (assessment.isJob || alwaysRestarts(service)) return 0;
+  const slotOf = ({ Slot: slot, NodeID: node }: Task): unknown => slot ?? node;
+  const live = new Set(tasks.filter(isCurrent).map(slotOf));
   const complete = tasks.filter(({ Status: status }) => status.State === "complete");
-  const slots = new Set(complete.map(({ Slot: slot, NodeID: node }) => slot ?? node));
-  return !assessment.converged && slots.size >= (assessment.wanted ?? 1);
+  return new Set(complete.map(slotOf).filter((slot) => !live.has(slot))).size;
 }
 
 /** True if a service with an unchanged spec will not become ready without new tasks. */
-export function needsRetry({ service, tasks, assessment }: Observation): boolean {
+export function needsRetry(observation: Observation): boolean {
+  const { service, tasks, assessment } = observation;
   const { converged, isJob, done, wanted = 0 } = assessment;
   const state = service.UpdateStatus?.State ?? "";
+  if (hasExited(observation) && state === "updating") return true;
+  // New tasks would also replace the replicas that still work.
+  if (hasPartlyExited(observation)) return false;
   if (converged || state === "updating" || state === "rollback_started") return false;
   if (canaryOf(service.UpdateStatus) === "ready") return false;
   const live = tasks.filter(isCurrent).length;

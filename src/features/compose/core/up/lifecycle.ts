@@ -81,26 +81,39 @@ function withOwnName(name: string, service: ProjectService): ProjectService {
   return hostname === undefined && used !== undefined ? { ...service, hostname: used } : service;
 }
 
-function asServer(service: ProjectService, dependents: readonly Dependency[]): ProjectService {
+export interface EarlierDefaults {
+  /** True if earlier releases chose `restart: always` where this one chooses `on-failure`. */
+  readonly hadRestartAlways?: boolean;
+}
+
+function asServer(
+  service: ProjectService,
+  dependents: readonly Dependency[],
+): ProjectService & EarlierDefaults {
   const { at, deploy, ports = [], expose = [], healthcheck } = service;
-  const listens = ports.length + expose.length > 0 || LABELS.route.isSet(serviceLabelsOf(service));
-  const takesRequests = dependents.length > 0 || listens || healthcheck !== undefined;
+  const isPublished = ports.length > 0 || LABELS.route.isSet(serviceLabelsOf(service));
+  const takesRequests =
+    dependents.length > 0 || isPublished || expose.length > 0 || healthcheck !== undefined;
+  // The number of replicas must not count: scaling would change the spec, and replace the tasks.
   const isLasting =
-    listens ||
-    (deploy?.replicas ?? 1) > 1 ||
-    dependents.some(({ condition }) => condition === "service_healthy");
+    isPublished || dependents.some(({ condition }) => condition === "service_healthy");
+  const hasReplicas = (deploy?.replicas ?? 1) > 1;
+  const hasPolicy = (service.restart ?? deploy?.restart_policy) !== undefined;
   const startsFirst =
     takesRequests && deploy?.update_config?.order !== "stop-first" && canOverlap(service);
   return {
     ...service,
     // Without `restart`, a crash or a lost node is healed. Only a server is restarted after exit code 0.
     restart: service.restart ?? (isLasting ? "always" : "on-failure"),
+    ...(!hasPolicy &&
+      !isLasting &&
+      (hasReplicas || expose.length > 0) && { hadRestartAlways: true }),
     deploy: {
       at,
       ...(service.restart === "no" && { restart_policy: { at, condition: "none" } }),
       ...deploy,
       ...(!takesRequests &&
-        !isLasting &&
+        !hasReplicas &&
         mayBeScript(service) && {
           labels: new Map(deploy?.labels).set(LABELS.composeScript.key, "true"),
         }),

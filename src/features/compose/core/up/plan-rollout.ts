@@ -11,8 +11,8 @@ export interface ServiceFacts {
   readonly dependencies: ReadonlyMap<string, Requirement>;
   /** Every update runs a job, but none runs a scheduled one. */
   readonly kind: "server" | "job" | "scheduled";
-  /** The last two have the wanted spec, but will not run without new tasks. */
-  readonly state: "absent" | "different" | "same" | "failed" | "exited";
+  /** "scaled" keeps its tasks. The last two have the wanted spec, but will not run without new ones. */
+  readonly state: "absent" | "different" | "scaled" | "same" | "failed" | "exited";
   /** Changes in the same write that restarts the service. */
   readonly generation: string;
   /** Identifies the stored version together with the wanted spec. */
@@ -68,10 +68,15 @@ export function planRollout<T extends ServiceFacts>(
 const ACTIONS = {
   absent: "create",
   different: "update",
+  scaled: "update",
   same: "keep",
   failed: "restart",
   exited: "restart",
 } as const;
+
+export function keepsTasks(state: ServiceFacts["state"]): boolean {
+  return state === "same" || state === "scaled";
+}
 
 /** Returns the services that need new tasks whatever their specs. `ordered` has dependencies first. */
 function staleServices(
@@ -83,11 +88,11 @@ function staleServices(
   for (const { key, kind, state, dependencies, isRecreated } of ordered) {
     const follows = [...dependencies].some(([other, { restart }]) => restart && changed.has(other));
     if ((isRecreated || follows) && kind !== "scheduled") stale.add(key);
-    if (stale.has(key) || state !== "same") changed.add(key);
+    if (stale.has(key) || !keepsTasks(state)) changed.add(key);
   }
   // A job can read new migrations from a directory, which no spec shows. Such a run restarts nothing else.
   for (const { key, state, dependencies, fingerprint } of ordered.toReversed()) {
-    if (!stale.has(key) && (state === "same" || state === "exited")) continue;
+    if (!stale.has(key) && (keepsTasks(state) || state === "exited")) continue;
     const isResumed = recorded.get(key)?.fingerprint === fingerprint;
     for (const [job, { condition }] of dependencies) {
       if (condition === "service_completed_successfully" && !(isResumed && recorded.has(job)))

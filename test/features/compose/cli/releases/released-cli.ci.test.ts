@@ -80,3 +80,24 @@ test.serial(`rollback: undoes the first up after the skein of ${SOURCE}`, async 
 
   t.deepEqual((await scene.service("app")).Spec, before);
 });
+
+test.serial(`up: replicas keep the tasks and restart policy of ${SOURCE}`, async (t) => {
+  const scene = await ProjectScene.open(t);
+  const write = (version: string): void =>
+    scene.write({ web: server(version, { scale: 2 }), api: server(version, { expose: [80] }) });
+  write("1");
+  const flags = ["-H", `unix://${scene.roles.adminSocket}`, "up", "-f", scene.path("compose.yaml")];
+  await run([process.execPath, join(BIN, "skein.js"), ...flags]);
+  const taskIds = async (): Promise<string[]> =>
+    (await scene.run("compose ps --format {{.ID}}")).split("\n");
+  const before = await taskIds();
+
+  t.notRegex(await scene.run("up"), /updating|restarting/);
+  await scene.run("up --scale web=3");
+  const after = await taskIds();
+  t.true(before.every((id) => after.includes(id)));
+
+  write("2");
+  await scene.run("up");
+  t.is((await scene.service("api")).Spec.TaskTemplate.RestartPolicy?.Condition, "on-failure");
+});
