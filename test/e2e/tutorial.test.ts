@@ -23,8 +23,8 @@ const STEPS = PAGE.split(/^## /m).slice(2);
 const BLOCK = /^```(\w*)\n([^]*?)^```/gm;
 const NAMES = ["host1", "host2", "host3"];
 /**
- * Shortens the waits of each deployment. `web` keeps its monitor period: a replaced task serves
- * until the nodes have withdrawn it, which may take 2 s, and the page expects the new version.
+ * Shortens the waits of each deployment. `web` sets no monitor period, so `up` waits for its
+ * replaced tasks. They serve until the nodes have withdrawn them, and the page expects the new version.
  */
 const OVERRIDE = `services:
   web:

@@ -1,4 +1,6 @@
 import { ENDED_STATES, type Task } from "../engine-api/task.ts";
+import type { Labels } from "../engine-api/common.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import { timeOrder } from "../format/ago.ts";
 import { isHealthOverdue } from "../../model/status/stored-texts.ts";
 
@@ -12,9 +14,14 @@ export function lastFailure(tasks: readonly Task[]): Task | undefined {
   return tasks.filter(hasFailed).sort((a, b) => timeOrder(endOf(b), endOf(a)))[0];
 }
 
-export function describeFailure({ Status: status }: Task): string {
+/** `labels` are those of the task's service. */
+export function describeFailure({ Status: status, Spec: spec }: Task, labels?: Labels): string {
   if (status.State === "complete") {
-    return "A task exited with code 0. A service needs a command that keeps running; to run a command once, use --mode replicated-job.";
+    const restarts = (spec.RestartPolicy?.Condition ?? "any") === "any";
+    const remedy = LABELS.composeService.isSet(labels)
+      ? `set ${restarts ? 'restart: "no" or ' : ""}deploy.mode: replicated-job`
+      : "use --mode replicated-job";
+    return `A task exited with code 0. A service needs a command that keeps running; to run a command once, ${remedy}.`;
   }
   const code = status.ContainerStatus?.ExitCode ?? 0;
   const outcome = code > 0 ? `exited with code ${code}` : "failed";
@@ -22,12 +29,12 @@ export function describeFailure({ Status: status }: Task): string {
 }
 
 /** Lists the distinct errors of waiting tasks, then the most recent failure. */
-export function describeCauses(tasks: readonly Task[]): readonly string[] {
+export function describeCauses(tasks: readonly Task[], labels?: Labels): readonly string[] {
   const errors = new Set(tasks.filter(isBlocked).map(({ Status: status }) => status.Err));
   const failure = lastFailure(tasks);
   return [
     ...[...errors].slice(0, MAX_CAUSES).map((error = "") => `A task is waiting: ${error}`),
-    ...(failure ? [describeFailure(failure)] : []),
+    ...(failure ? [describeFailure(failure, labels)] : []),
   ];
 }
 

@@ -20,7 +20,7 @@ export function stalledError(
     [
       `service ${name} has made no progress for ${limitMs / 1000}s: ${count}`,
       ...(down === undefined ? [] : [`A task is waiting for its node: ${down}`]),
-      ...describeCauses(tasks),
+      ...describeCauses(tasks, service.Spec.Labels),
       "The change stays in effect. Use --timeout to wait longer.",
       "Find the cause, then correct the service:",
       `  skein explain ${name}`,
@@ -35,7 +35,7 @@ export function pausedError({ service, tasks }: Observation): ExitError {
   const { State: state, Message: message = "" } = service.UpdateStatus ?? {};
   const isUpdate = state === "paused";
   const headline = `service ${isUpdate ? "update" : "rollback"} paused: ${message}`;
-  const causes = describeCauses(tasks);
+  const causes = describeCauses(tasks, service.Spec.Labels);
   if (causes.length === 0) return new ExitError(headline);
   return new ExitError(
     [

@@ -250,7 +250,7 @@ export async function withPulls(
   return { service, tasks, assessment: { ...assessment, pulls } };
 }
 
-function monitorMs({ Spec: { UpdateConfig: policy } }: Service): number {
+export function monitorMs({ Spec: { UpdateConfig: policy } }: Service): number {
   const monitor = Number(policy?.Monitor ?? 0);
   return monitor === 0 ? DEFAULT_MONITOR_MS : monitor / NS_PER_MS;
 }

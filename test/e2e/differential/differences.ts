@@ -24,13 +24,15 @@ type Adapter = (command: Invocation, run: Run, oracle: Oracle, skein: Outcome) =
 
 /**
  * The intended differences, by the first cell of their row in docs/deploy/compose.md. The generated
- * projects have no jobs.
+ * projects have no jobs, conditions or network settings.
  */
 export const DIFFERENCES: Readonly<Record<string, Adapter | undefined>> = {
   "`up`": (command, run) =>
     run(command.verb === "up" ? { ...command, flags: ["--detach", ...command.flags] } : command),
   "a completed job": undefined,
   "no `restart`": withDefaultRestart,
+  "`service_healthy` without a check": undefined,
+  "a changed network": undefined,
   "an edited read-only file": ({ files, ...command }, run) =>
     run({ ...command, files: { ...files, configName: `app.${files.config}.conf` } }),
   "a renamed service with data": refuseSecondWriter,
@@ -45,10 +47,10 @@ export const DIFFERENCES: Readonly<Record<string, Adapter | undefined>> = {
 function withDefaultRestart(
   ...[{ files, ...command }, run]: Parameters<Adapter>
 ): Promise<Outcome> {
-  const services = files.services.map((each) => {
-    const isScaled = each.scale > 1 || command.flags.includes(`--scale=${each.name}=2`);
-    return { ...each, restart: each.restart ?? (isScaled ? "always" : "on-failure") };
-  });
+  const services = files.services.map((each) => ({
+    ...each,
+    restart: each.restart ?? "on-failure",
+  }));
   return run({ ...command, files: { ...files, services } });
 }
 

@@ -125,8 +125,7 @@ class Rollout {
       observer.changed(name);
       state = await this.#wait(step, context);
     }
-    const dependents = this.#requirementsOn(key);
-    if (state === EXITED && dependents.some((each) => each.condition === "service_healthy")) {
+    if (state.endsWith(EXITED) && this.#isAwaitedHealthy(key)) {
       throw new ExitError(
         `service ${name} ${EXITED}, but others wait for it to be healthy: ` +
           "keep it running, or use condition: service_completed_successfully",
@@ -148,11 +147,8 @@ class Rollout {
       startMs: this.#startMs,
       stalls: this.#stalls,
       observe: (mustBeNew) => this.#options.observer.next(name, mustBeNew),
-      mayRecover: () =>
-        this.#steps.some(
-          (each) => each !== step && each.action !== "keep" && this.#stages.has(each.key),
-        ),
-      onProgress: (observation) => {
+      mayRecover: () => this.#mayRecover(step),
+      onProgress: (observation, isHealthy) => {
         const { converged } = observation.assessment;
         const text = unchanged && converged ? undefined : describeProgress(observation);
         if (text !== undefined) this.#say(key, text);
@@ -161,7 +157,8 @@ class Rollout {
         if (!unchanged && status?.State?.startsWith("rollback") === true)
           this.#advance(key, "deployed");
         else if (canaryOf(status) !== undefined) this.#advance(key, "trying");
-        else if (converged) this.#advance(key, "ready");
+        // Without a health check, only the monitor period shows that a task does not exit at once.
+        else if (isHealthy) this.#advance(key, "ready");
         else
           this.#advance(
             key,
@@ -169,6 +166,23 @@ class Rollout {
           );
       },
     });
+  }
+
+  /**
+   * True if a crash may be due to another changed service, which can initialize for long after it is
+   * ready. A service that holds others back gets that patience only for its own dependencies.
+   */
+  #mayRecover(step: Step): boolean {
+    const isAwaited = this.#isAwaitedHealthy(step.key);
+    return this.#steps.some(({ key, action }) => {
+      const stage = this.#stages.get(key);
+      if (key === step.key || action === "keep" || stage === undefined) return false;
+      return !isAwaited || step.after.has(key) || stage === "deployed" || stage === "started";
+    });
+  }
+
+  #isAwaitedHealthy(key: string): boolean {
+    return this.#requirementsOn(key).some(({ condition }) => condition === "service_healthy");
   }
 
   #isMet(key: string, { condition }: Requirement): boolean {

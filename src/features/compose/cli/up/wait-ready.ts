@@ -5,9 +5,10 @@ import { EXIT, ExitError, exitCodeOf } from "../../../../cli/exit.ts";
 import { pollPauseMs } from "../../../../cli/progress/poll.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { describeCauses, hasFailed } from "../../../../cli/progress/task-failure.ts";
-import { waitForService, type WaitOptions } from "../../../../cli/progress/wait.ts";
+import { monitorMs, waitForService, type WaitOptions } from "../../../../cli/progress/wait.ts";
 import { checkImageVolumes } from "./unnamed-volumes.ts";
-import { hasExited } from "./service-state.ts";
+import { HealthWatch } from "./health-watch.ts";
+import { alwaysRestarts, hasExited, hasPartlyExited } from "./service-state.ts";
 import { canaryOf } from "../../../../cli/engine-api/service.ts";
 import { failureIn } from "../../../../model/status/stored-texts.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
@@ -23,7 +24,8 @@ const MISSING_IMAGE =
 export const EXITED = "exited with code 0";
 
 export interface ReadyOptions extends Omit<WaitOptions, "quiet" | "isDone"> {
-  readonly onProgress: (observation: Observation) => void;
+  readonly observe: NonNullable<WaitOptions["observe"]>;
+  readonly onProgress: (observation: Observation, isHealthy: boolean) => void;
   /** True if the service may crash only because another one is still initializing. */
   readonly mayRecover: () => boolean;
   /** Ends the wait at a ready canary, also if it would be promoted automatically. */
@@ -39,27 +41,23 @@ export async function waitUntilReady(
   const failures = new TaskFailures();
   let last: Observation | undefined;
   let firstOutput: Promise<void> | undefined;
+  const health = new HealthWatch(context);
+  const hasSettled = partialExitTracker(context, options);
+  const observe = async (mustBeNew: boolean): Promise<Observation> => {
+    const observation = await options.observe(mustBeNew);
+    // Otherwise the wait ends at once.
+    if (options.isStable !== true || observation.service.UpdateStatus?.State === "updating")
+      await health.record(observation);
+    return observation;
+  };
   const isDone = (observation: Observation): boolean => {
     last = observation;
-    if (hasExited(observation)) return true;
-    failures.record(observation);
-    const { service, tasks, assessment } = observation;
+    if (hasExited(observation) || hasSettled(observation)) return true;
+    failures.record(observation, options.mayRecover());
+    checkFailures(name, observation, failures);
+    const { service, assessment } = observation;
     const isPaused = service.UpdateStatus?.State === "paused";
-    const isScript = LABELS.composeScript.isSet(service.Spec.Labels);
-    const isOver = tasks.length > 0 && tasks.every((task) => task.DesiredState === "shutdown");
-    const hasEnded = isPaused && (assessment.isJob || (isScript && isOver));
-    if (hasEnded || failures.isHopeless(observation, options.mayRecover())) {
-      const outcome = hasEnded
-        ? "failed, and is not restarted: it has no restart key"
-        : "keeps failing";
-      const headline = assessment.isJob ? `job ${name} failed` : `service ${name} ${outcome}`;
-      const causes = describeCauses(tasks);
-      const advice = causes.some((cause) => failureIn(cause) === "missingImage")
-        ? [MISSING_IMAGE]
-        : [];
-      throw new ExitError([headline, ...causes, ...advice].join("\n"));
-    }
-    options.onProgress(observation);
+    options.onProgress(observation, health.isHealthy(observation));
     // The wait may continue for minutes, so the cause is shown at once.
     if (failures.crashCount > 0 && !assessment.isJob && !isPaused) {
       firstOutput ??= outputOf(context, observation).then(
@@ -67,10 +65,19 @@ export async function waitUntilReady(
         () => undefined, // The wait reports an interruption.
       );
     }
+    // After a crash, a passed check does not show that the service stays up.
+    const isSuspect = failures.crashCount > 0 || (!!options.unchanged && options.isStable !== true);
+    if (health.isReady && !isSuspect) return true;
     return options.promotes && canaryOf(service.UpdateStatus) === "ready";
   };
   try {
-    await waitForService(context, name, { ...options, quiet: true, isDone, pauseMs: pollPauseMs });
+    await waitForService(context, name, {
+      ...options,
+      quiet: true,
+      observe,
+      isDone,
+      pauseMs: pollPauseMs,
+    });
     if (!last) return "scheduled"; // Only the wait for a scheduled job ends without a look at its tasks.
     const state = finalState(name, last);
     if (options.isStable !== true) await checkImageVolumes(context, last);
@@ -84,29 +91,65 @@ export async function waitUntilReady(
   }
 }
 
+/** Returns a function that tells if some replicas have finished, and the others have lasted the monitor period. */
+function partialExitTracker(
+  { clock }: CommandContext,
+  { unchanged }: ReadyOptions,
+): (observation: Observation) => boolean {
+  let sinceMs: number | undefined;
+  return (observation) => {
+    const nowMs = clock.monotonicMs();
+    sinceMs = hasPartlyExited(observation) ? (sinceMs ?? nowMs) : undefined;
+    const waitMs = unchanged ? 0 : monitorMs(observation.service);
+    return sinceMs !== undefined && nowMs - sinceMs >= waitMs;
+  };
+}
+
+/** Throws if the service will not become ready. */
+function checkFailures(name: string, observation: Observation, failures: TaskFailures): void {
+  const { service, tasks, assessment } = observation;
+  const isScript = LABELS.composeScript.isSet(service.Spec.Labels);
+  const isOver = tasks.length > 0 && tasks.every((task) => task.DesiredState === "shutdown");
+  const isPaused = service.UpdateStatus?.State === "paused";
+  const hasEnded = isPaused && (assessment.isJob || (isScript && isOver));
+  if (!hasEnded && !failures.isHopeless(observation)) return;
+  const outcome = hasEnded
+    ? "failed, and is not restarted: it has no restart key"
+    : "keeps failing";
+  const headline = assessment.isJob ? `job ${name} failed` : `service ${name} ${outcome}`;
+  const causes = describeCauses(tasks, service.Spec.Labels);
+  const advice = causes.some((cause) => failureIn(cause) === "missingImage") ? [MISSING_IMAGE] : [];
+  throw new ExitError([headline, ...causes, ...advice].join("\n"));
+}
+
 /** Counts the tasks that fail during a wait. The manager retains only the last few. */
 class TaskFailures {
   #earlierIds: ReadonlySet<string> | undefined;
   readonly #crashedIds = new Set<string>();
   readonly #rejectedIds = new Set<string>();
+  /** Crashes up to the last time at which another service may have caused them. */
+  #excusedCount = 0;
 
   get crashCount(): number {
     return this.#crashedIds.size;
   }
 
-  record({ tasks }: Observation): void {
-    const failed = tasks.filter(hasFailed);
+  record({ service, tasks }: Observation, mayRecover: boolean): void {
+    const failed = tasks.filter(
+      (task) => hasFailed(task) && (task.Status.State !== "complete" || alwaysRestarts(service)),
+    );
     this.#earlierIds ??= new Set(failed.map(({ ID: id }) => id));
     for (const { ID: id, Status: status } of failed) {
       if (this.#earlierIds.has(id)) continue;
       (status.State === "rejected" ? this.#rejectedIds : this.#crashedIds).add(id);
     }
+    if (mayRecover) this.#excusedCount = this.crashCount;
   }
 
   /** A node rejects a task for reasons that no other service changes, such as a missing image. */
-  isHopeless({ assessment }: Observation, mayRecover: boolean): boolean {
-    const count = this.#rejectedIds.size + (mayRecover ? 0 : this.#crashedIds.size);
-    return !assessment.converged && count >= MAX_FAILURES * (assessment.wanted ?? 1);
+  isHopeless({ assessment }: Observation): boolean {
+    const count = this.#rejectedIds.size + this.crashCount - this.#excusedCount;
+    return !assessment.converged && count >= MAX_FAILURES * Math.max(1, assessment.wanted ?? 1);
   }
 }
 
@@ -124,13 +167,18 @@ async function outputOf(
 
 function finalState(name: string, observation: Observation): string {
   if (hasExited(observation)) return EXITED;
+  const { done, wanted = 0 } = observation.assessment;
+  if (hasPartlyExited(observation)) return `${done} of ${wanted} running, the rest ${EXITED}`;
   const message = observation.service.UpdateStatus?.Message ?? "";
   if (canaryOf(observation.service.UpdateStatus) === "ready") return message;
   const { converged, isJob } = observation.assessment;
   // An update with `failure_action: continue` completes although its tasks fail.
   if (!converged) {
     throw new ExitError(
-      [`service ${name} is not ready`, ...describeCauses(observation.tasks)].join("\n"),
+      [
+        `service ${name} is not ready`,
+        ...describeCauses(observation.tasks, observation.service.Spec.Labels),
+      ].join("\n"),
     );
   }
   return isJob ? "completed" : "ready";

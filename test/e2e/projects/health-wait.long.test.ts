@@ -1,0 +1,57 @@
+import { IMAGE } from "../rig/engine-image.ts";
+import { rigTests } from "../rig/guard.ts";
+import { shareCluster } from "../skein/shared-cluster.ts";
+import { ProjectFolder } from "./project-folder.ts";
+
+const rigTest = await rigTests();
+
+const sharedCluster = shareCluster({ hosts: [{ engine: "newer" }] }, { managers: 1, nodes: 1 });
+
+const CHECK = { healthcheck: { test: "true", interval: "200ms" } };
+const ROLLBACK = { deploy: { update_config: { failure_action: "rollback" } } };
+
+async function project(name: string) {
+  const folder = await ProjectFolder.create((await sharedCluster()).daemon(1), name);
+  let version = 0;
+  const write = (more: object): Promise<void> => {
+    const environment = { V: String(++version) };
+    const web = { image: IMAGE, init: true, command: "sleep 999", environment, ...more };
+    return folder.write("compose.yaml", JSON.stringify({ services: { web } }));
+  };
+  /** Returns the state in which `up` leaves an update. */
+  const update = async (more: object): Promise<string> => {
+    await write(more);
+    await folder.run("skein up");
+    const format = "{{.UpdateStatus.State}}";
+    return (await folder.run(`skein service inspect --format ${format} ${name}_web`)).trim();
+  };
+  await write(CHECK);
+  await folder.run("skein up");
+  return { folder, write, update };
+}
+
+rigTest(
+  "up: with a health check, it returns before the leader's monitor period ends",
+  async (t) => {
+    const { folder, update } = await project("healthy");
+
+    t.is(await update(CHECK), "updating");
+    t.regex(await folder.run("docker ps -q --filter name=healthy_web"), /^\w+\n$/);
+
+    await folder.write("Dockerfile", `FROM ${IMAGE}\nHEALTHCHECK --interval=200ms CMD true`);
+    t.is(await update({ image: undefined, build: "." }), "updating");
+  },
+);
+
+rigTest("up: it waits without a check, for a monitor period, and for a rollback", async (t) => {
+  const { folder, write, update } = await project("monitored");
+
+  t.is(await update({}), "completed");
+  t.is(await update({ ...CHECK, deploy: { update_config: { monitor: "3s" } } }), "completed");
+  t.is(await update({ ...CHECK, ...ROLLBACK }), "completed");
+
+  await write({ ...CHECK, ...ROLLBACK, command: "sh -c 'sleep 3; exit 1'" });
+  const { code, stderr } = await folder.attempt("skein up");
+  t.regex(stderr, /rolled back/);
+  t.is(code, 1);
+});
