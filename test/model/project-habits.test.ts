@@ -1,15 +1,23 @@
 import test from "ava";
 import {
+  EndpointSpec_ResolutionMode,
   Mount_Type,
   makeAnnotations,
   makeContainerSpec,
+  makeEndpointSpec,
   makeMount,
+  makeServiceSpec,
   makeTask,
   makeTaskSpec,
+  type ServiceSpec,
   type Task,
 } from "../../src/model/generated/types.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
-import { awaitsFirstHealth, stableHostnameOf } from "../../src/model/task/project-habits.ts";
+import {
+  awaitsFirstHealth,
+  hasOneAddress,
+  stableHostnameOf,
+} from "../../src/model/task/project-habits.ts";
 
 function taskWith(...paths: string[]): Task {
   const mounts = paths.map((source) => makeMount({ type: Mount_Type.BIND, source }));
@@ -42,4 +50,20 @@ test("project tasks: plain services and jobs stay as in Swarm", (t) => {
     t.false(awaitsFirstHealth(task));
     t.is(stableHostnameOf(task), undefined);
   }
+});
+
+test("project services: only a single replica without an endpoint mode has one address", (t) => {
+  const annotations = taskWith().serviceAnnotations;
+  const single = makeServiceSpec({ annotations, replicated: { replicas: 1 } });
+  const labels = { ...annotations.labels, [LABELS.composeVirtualIp.key]: "true" };
+  const others: readonly Partial<ServiceSpec>[] = [
+    { replicated: { replicas: 2 } },
+    { replicated: undefined, global: {} },
+    { annotations: makeAnnotations() },
+    { annotations: makeAnnotations({ labels }) },
+    { endpoint: makeEndpointSpec({ mode: EndpointSpec_ResolutionMode.DNSRR }) },
+  ];
+
+  t.true(hasOneAddress(single));
+  for (const change of others) t.false(hasOneAddress({ ...single, ...change }));
 });

@@ -113,7 +113,7 @@ function addRule(table: Table, chain: string, rule: string, line: string): void 
 function addElement(table: Table, set: string, words: readonly string[], line: string): void {
   const elements = table.sets.get(set) ?? fail(line, "no such set");
   const [key = "", value = ""] = words.slice(1, -1).join(" ").split(" : ");
-  const target = value.replace("goto ", "");
+  const target = /^goto (.*)/.exec(value)?.[1] ?? "";
   if (target !== "" && !table.chains.has(target)) fail(line, "no such target");
   if ((elements.get(key) ?? value) !== value) fail(line, "exists with another value");
   elements.set(key, value);

@@ -38,7 +38,7 @@ import {
   requestFinder,
   requestedPort,
 } from "../../model/labels/restricted-ports.ts";
-import { isOfProject, stableHostnameOf } from "../../model/task/project-habits.ts";
+import { hasOneAddress, isOfProject, stableHostnameOf } from "../../model/task/project-habits.ts";
 import { hasStopped, isShutDown, servesWithFailedDisk } from "../../model/status/stored-texts.ts";
 
 // Converts store objects to the overlay entries sent to nodes. Each `describe…` function returns
@@ -175,6 +175,11 @@ export function describeService(
     restrictedPorts: ports.filter(({ addresses }) => addresses.length > 0),
     affinitySeconds: affinitySeconds(service),
     ofProject: isOfProject(spec.annotations),
+    ...(hasOneAddress(spec) &&
+      !isIngress(network) && {
+        hasOneAddress: true,
+        hostname: spec.task.container?.hostname ?? "",
+      }),
     localFirst: servesLocalFirst(service),
     proxyProtocol: mesh ? proxyProtocol(service) : 0,
   });

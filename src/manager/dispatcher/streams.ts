@@ -177,7 +177,8 @@ function applyTaskChanges(
 function withDeferredStop(task: Task, stops: StopGate | undefined): Task {
   if (stops?.isStopDeferred(task.id) !== true) return task;
   const { READY, RUNNING, COMPLETE } = TaskState;
-  if (task.spec.attachment && task.status.state <= READY) return { ...task, desiredState: READY };
+  if (task.status.state <= READY)
+    return task.desiredState === RUNNING ? { ...task, desiredState: READY } : task;
   return { ...task, desiredState: task.jobIteration ? COMPLETE : RUNNING };
 }
 

@@ -2,6 +2,7 @@ import { OperationalError } from "../../base/errors.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { unsupportedNetworkReason } from "../../model/node/network-support.ts";
 import { isReservation } from "../../model/labels/reservation.ts";
+import { hasOneAddress } from "../../model/task/project-habits.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { routesOf } from "../../model/proxy/routes.ts";
 import { isEncrypted } from "../../model/overlay-options.ts";
@@ -218,17 +219,21 @@ export class LeadingOverlays {
 
   /**
    * Defers stopping tasks until the nodes on their networks no longer route to them, and starting
-   * standalone containers until those nodes can route replies to them.
+   * containers until those nodes know their addresses.
    */
   #deferStops(changes: readonly Change[]): void {
     const groups = new Map<string, Deferral>();
     for (const change of changes) {
-      if (change.kind !== "task" || !(isStopRequest(change) || isNewReservation(change))) continue;
+      if (change.kind !== "task") continue;
+      const isStop = isStopRequest(change);
+      if (!isStop && !this.#mustBeKnownFirst(change)) continue;
       const { id, nodeId, networks } = change.object;
-      const networkIds = networks.map(({ network }) => network.id);
+      const networkIds = networks.flatMap(({ network }) =>
+        isStop || !network.spec.ingress ? network.id : [],
+      );
       // An engine withdraws its own tasks from the other engines, and waits for them itself.
-      const awaitsEngines = isStopRequest(change) && !this.#isLiveEngine(nodeId);
-      const awaitsProxies = this.#isRouted(change.object);
+      const awaitsEngines = isStop && !this.#isLiveEngine(nodeId);
+      const awaitsProxies = isStop && this.#isRouted(change.object);
       const key = `${awaitsEngines} ${awaitsProxies} ${networkIds.join(" ")}`;
       const group = groups.get(key) ?? { networkIds, awaitsEngines, awaitsProxies, taskIds: [] };
       group.taskIds.push(id);
@@ -239,6 +244,18 @@ export class LeadingOverlays {
       if (awaitsProxies) nodeIds.push(PROXIES);
       this.#withdrawals.deferStops(taskIds, nodeIds, this.#version);
     }
+  }
+
+  /**
+   * True for a new standalone container, whose first replies would be lost, and for a new task whose
+   * first connections would keep the wrong source address.
+   */
+  #mustBeKnownFirst(change: ChangeOf<"task">): boolean {
+    if (change.action !== "update") return false;
+    const { object: task, previous } = change;
+    if (!isOnNetwork(task) || isOnNetwork(previous)) return false;
+    const service = this.#store.view((tx) => tx.services.get(task.serviceId));
+    return service ? hasOneAddress(service.spec) : isReservation(task);
   }
 
   /** Engines acknowledge nothing, so a deferral that awaits one lasts until its time limit. */
@@ -275,11 +292,6 @@ function isStopRequest(change: ChangeOf<"task">): boolean {
   return (
     hasAddress(task) && isServing(previous) && !isServing(task) && hasSameState(task, previous)
   );
-}
-
-function isNewReservation(change: ChangeOf<"task">): boolean {
-  if (change.action !== "update" || !isReservation(change.object)) return false;
-  return isOnNetwork(change.object) && !isOnNetwork(change.previous);
 }
 
 function hasAddress({ networks }: Task): boolean {

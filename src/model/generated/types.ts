@@ -2933,6 +2933,8 @@ export interface OverlayService {
   readonly proxyProtocol: number;
   readonly restrictedPorts: readonly OverlayPort[];
   readonly ofProject: boolean;
+  readonly hasOneAddress: boolean;
+  readonly hostname: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2951,6 +2953,8 @@ export function makeOverlayService(fields: Partial<OverlayService> = {}): Overla
     proxyProtocol: 0,
     restrictedPorts: NOTHING,
     ofProject: false,
+    hasOneAddress: false,
+    hostname: "",
     ...fields,
   };
 }

@@ -1,7 +1,13 @@
 // Differences between the services of `skein up` and those of Swarm. They follow from a service label
 // and not from the task's spec, so a release that adds one replaces no task.
 import { fnv1a } from "../../base/bytes/fnv.ts";
-import { Mount_Type, type Annotations, type Task } from "../generated/types.ts";
+import {
+  Mount_Type,
+  EndpointSpec_ResolutionMode,
+  type Annotations,
+  type ServiceSpec,
+  type Task,
+} from "../generated/types.ts";
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { sharedStorageOf } from "./shared-storage.ts";
@@ -12,6 +18,17 @@ const TRAEFIK_NETWORK = "traefik.docker.network";
 
 export function isOfProject({ labels }: Annotations): boolean {
   return LABELS.composeService.isSet(labels);
+}
+
+/** True if peers see the service's virtual IP as the source of its connections. */
+export function hasOneAddress({ annotations, replicated, endpoint }: ServiceSpec): boolean {
+  return (
+    isOfProject(annotations) &&
+    replicated !== undefined &&
+    replicated.replicas <= 1 &&
+    endpoint?.mode !== EndpointSpec_ResolutionMode.DNSRR &&
+    !LABELS.composeVirtualIp.isSet(annotations.labels)
+  );
 }
 
 export function isEngineSocket(path: string): boolean {

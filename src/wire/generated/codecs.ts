@@ -9748,6 +9748,14 @@ export function writeOverlayService(w: Writer, m: model.OverlayService): Writer 
     w.uint32(88);
     w.bool(m.ofProject);
   }
+  if (m.hasOneAddress) {
+    w.uint32(96);
+    w.bool(m.hasOneAddress);
+  }
+  if (m.hostname !== "") {
+    w.uint32(106);
+    w.string(m.hostname);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9765,6 +9773,8 @@ export function readOverlayService(r: Reader, end: number, depth: number): model
   let proxyProtocol: model.OverlayService["proxyProtocol"] = 0;
   let restrictedPorts: model.OverlayService["restrictedPorts"] = rt.NOTHING;
   let ofProject: model.OverlayService["ofProject"] = false;
+  let hasOneAddress: model.OverlayService["hasOneAddress"] = false;
+  let hostname: model.OverlayService["hostname"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9825,6 +9835,16 @@ export function readOverlayService(r: Reader, end: number, depth: number): model
         ofProject = r.bool();
         break;
       }
+      case 12: {
+        rt.checkWire(tag, 0);
+        hasOneAddress = r.bool();
+        break;
+      }
+      case 13: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9843,6 +9863,8 @@ export function readOverlayService(r: Reader, end: number, depth: number): model
     proxyProtocol,
     restrictedPorts,
     ofProject,
+    hasOneAddress,
+    hostname,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -16,6 +16,8 @@ export interface Balancer {
   readonly backends: readonly string[];
   /** Set if the backends have not passed their health checks yet. */
   readonly isStarting?: true;
+  /** Sorted addresses of the tasks whose connections seem to come from the virtual addresses. */
+  readonly sources?: readonly string[];
   readonly affinitySeconds: number;
 }
 
@@ -39,6 +41,12 @@ export function backendsGone(
 ): readonly string[] {
   const left = new Set(after?.backends);
   return before?.backends.filter((each) => !left.has(each)) ?? [];
+}
+
+/** Returns the task addresses that the rules for `before` translate, and those for `after` do not. */
+export function translationsGone(before: Balancer, after: Balancer | undefined): readonly string[] {
+  const sources = before.sources?.filter((each) => after?.sources?.includes(each) !== true) ?? [];
+  return [...backendsGone(before, after), ...sources];
 }
 
 /** True if the rules for `before` still lead every client of `after` to a serving task. */
@@ -97,11 +105,12 @@ export function relayedPorts(services: readonly MeshService[]): readonly number[
     .map(({ published }) => published);
 }
 
-/** Undefined for a service without a virtual address. */
+/** Undefined for a service without a virtual address. `isShared` finds an address with two owners. */
 export function balancerOf(
   { id, vxlanId }: NetworkPlan,
   service: OverlayService,
   endpoints: readonly OverlayEndpoint[],
+  isShared: (address: string) => boolean,
 ): Balancer | undefined {
   const { serviceId, virtualAddresses, affinitySeconds } = service;
   if (virtualAddresses.length === 0) return undefined;
@@ -114,6 +123,9 @@ export function balancerOf(
     addresses: virtualAddresses.map(bareAddress),
     backends: backendsOf(endpoints, isStarting ? "starting" : "serving"),
     ...(isStarting && { isStarting }),
+    ...(service.hasOneAddress && {
+      sources: sourcesOf(endpoints).filter((each) => !isShared(each)),
+    }),
     affinitySeconds,
   };
 }
@@ -131,6 +143,12 @@ export function meshServiceOf(
   const backends = backendsOf(keepsClient ? local : endpoints);
   const direct = service.ofProject && { directBackends: backendsOf(local) };
   return { serviceId, ports, backends, affinitySeconds, keepsClient, proxyProtocol, ...direct };
+}
+
+/** A task that was given up may still run behind a partition. It must not pass for its replacement. */
+function sourcesOf(endpoints: readonly OverlayEndpoint[]): readonly string[] {
+  const current = endpoints.filter(({ givenUp }) => !givenUp);
+  return current.flatMap(({ addresses }) => addresses.map(bareAddress)).toSorted();
 }
 
 function backendsOf(

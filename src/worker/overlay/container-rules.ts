@@ -9,6 +9,20 @@ import { tableScript } from "./firewall/table-script.ts";
 export const CONTAINER_TABLE = "inet skein";
 
 /**
+ * Shows a service's virtual address as the source of its task. The receiver translates, so the
+ * network carries only task addresses, and an old and a new task can both keep their connections.
+ * A TCP connection that is older than these rules would break if it were translated.
+ */
+const SOURCE_RULES: readonly string[] = [
+  "add map inet skein source4 { type ipv4_addr : ipv4_addr; }",
+  "add map inet skein source6 { type ipv6_addr : ipv6_addr; }",
+  "add chain inet skein sources { type nat hook input priority 100; }",
+  "add rule inet skein sources tcp flags & (syn | ack) != syn return",
+  "add rule inet skein sources snat ip to ip saddr map @source4",
+  "add rule inet skein sources snat ip6 to ip6 saddr map @source6",
+];
+
+/**
  * Translates each virtual address to one of the service's tasks. The conntrack zone makes a retry
  * of a connection attempt from before these rules count as a new connection. Connections to a
  * service without tasks are rejected immediately.
@@ -48,7 +62,11 @@ function pathRules(prefix: string, first: string, last: string): readonly string
 
 /** Returns a script that replaces the whole table. */
 export function containerScript(balancers: readonly Balancer[]): readonly string[] {
-  return tableScript(CONTAINER_TABLE, [...BASE, ...balancersScript([], balancers)]);
+  return tableScript(CONTAINER_TABLE, [
+    ...BASE,
+    ...SOURCE_RULES,
+    ...balancersScript([], balancers),
+  ]);
 }
 
 /** Returns a script that updates the table incrementally. */
@@ -59,13 +77,22 @@ export function balancersScript(
   return chainsScript(CONTAINER_TABLE, before.map(chainOf), after.map(chainOf));
 }
 
-function chainOf({ chain, addresses, backends, affinitySeconds }: Balancer): BalancedChain {
+function chainOf({
+  chain,
+  addresses,
+  backends,
+  sources = [],
+  affinitySeconds,
+}: Balancer): BalancedChain {
   const families = new Set(backends.map(isIpv6));
   const elements = addresses.flatMap((key) => {
     const family = isIpv6(key) ? 6 : 4;
     const known = { set: `all${family}`, key, leads: false };
     const leads = { set: `virtual${family}`, key, leads: true };
-    return families.has(isIpv6(key)) ? [known, leads] : [known];
+    const translated = sources
+      .filter((each) => isIpv6(each) === isIpv6(key))
+      .map((each) => ({ set: `source${family}`, key: each, value: key, leads: false }));
+    return [known, ...(families.has(isIpv6(key)) ? [leads] : []), ...translated];
   });
   return { name: chain, elements, backends, affinitySeconds };
 }

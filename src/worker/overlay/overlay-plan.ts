@@ -156,8 +156,8 @@ export class OverlayPlan {
     const networks = differences.networks.map((each) => this.#replan(each));
     const changedNetworks = new Set(networks.map(({ key }) => key));
     this.#claimEntries(differences, changedNetworks);
-    const services = this.#touchedServices(differences, changedNetworks);
     this.names.apply(this.#tables, differences);
+    const services = this.#touchedServices(differences, changedNetworks);
     this.addresses.apply(differences);
     const dead = deadEndpoints(differences.endpoints);
     const meshPeers = differences.peers.some(
@@ -271,9 +271,14 @@ export class OverlayPlan {
     changedNetworks: ReadonlySet<string>,
   ): readonly string[] {
     const keys = new Set(services.map(({ key }) => key));
-    for (const { before, after } of endpoints) {
-      if (before) keys.add(serviceKey(before));
-      if (after) keys.add(serviceKey(after));
+    for (const endpoint of endpoints.flatMap(({ before, after }) =>
+      [before ?? [], after ?? []].flat(),
+    )) {
+      // Another owner of an address may gain or lose its source translation.
+      const owners = endpoint.addresses.flatMap((each) =>
+        this.names.endpointsAt(endpoint.networkId, bareAddress(each)),
+      );
+      for (const each of [endpoint, ...owners]) keys.add(serviceKey(each));
     }
     for (const id of changedNetworks) {
       for (const member of this.#byNetwork.get(id)) {
@@ -287,7 +292,9 @@ export class OverlayPlan {
   #updateBalancer(key: string): readonly Difference<Balancer>[] {
     const service = this.#tables.services.get(key);
     const network = service && this.#networks.get(service.networkId);
-    const after = network && balancerOf(network, service, this.#endpointsOf(key));
+    const isShared = (address: string): boolean =>
+      this.names.endpointsAt(network?.id ?? "", address).length > 1;
+    const after = network && balancerOf(network, service, this.#endpointsOf(key), isShared);
     return replaceEntry(this.#balancers, key, after);
   }
 

@@ -103,6 +103,32 @@ test.serial("dispatcher: batches assignment changes up to the message limit", as
   );
 });
 
+test.serial(
+  "dispatcher: a task with a deferred start is only prepared, and can be stopped",
+  async (t) => {
+    const scene = await Scene.begin();
+    scene.lead();
+    await scene.addNode("n1");
+    scene.held.add("t1");
+    await scene.addTask("t1", "n1", TaskState.ASSIGNED);
+    const agent = scene.worker("n1");
+    await agent.register();
+    agent.listen();
+    await scene.sim.advance(20);
+
+    await scene.store.write((tx) => {
+      tx.update("task", { ...tx.tasks.get("t1")!, desiredState: TaskState.SHUTDOWN });
+    });
+    await scene.sim.advance(100);
+
+    const sent = agent.assignments.flatMap(({ changes }) => changes);
+    t.deepEqual(
+      sent.map(({ assignment }) => assignment?.task?.desiredState),
+      [TaskState.READY, TaskState.SHUTDOWN],
+    );
+  },
+);
+
 test.serial("dispatcher: defers a stop request until the task is released", async (t) => {
   const scene = await Scene.begin();
   scene.lead();

@@ -4,6 +4,7 @@ import { LeadingOverlays } from "../../../src/manager/overlays/leading-overlays.
 import {
   NodeStatus_State,
   TaskState,
+  makeAnnotations,
   makeEndpointSpec,
   makeNetworkAttachmentConfig,
   makeNodeStatus,
@@ -11,6 +12,7 @@ import {
   makeTaskStatus,
   type OverlayChange,
 } from "../../../src/model/generated/types.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
 import { timestampOf } from "../../../src/model/time.ts";
 import {
   CONTAINER_TABLE,
@@ -32,6 +34,7 @@ import { TestCluster, webService, withImage, withReplicas } from "../support/clu
 
 const NODES = ["n1", "n2", "n3"];
 const BASE_REPLICAS = 3;
+const OF_PROJECT = { [LABELS.composeService.key]: "web" };
 const present = <T>(items: readonly (T | undefined)[]): T[] => items.flatMap((item) => item ?? []);
 
 /** Models one node's kernel state and DNS names by applying its overlay changes. */
@@ -85,6 +88,12 @@ class NodeModel {
     };
   }
 
+  /** Addresses that the containers' rules show as the virtual IP. */
+  get translated(): readonly string[] {
+    const listing = JSON.stringify(this.#rules.listing(CONTAINER_TABLE));
+    return [...listing.matchAll(/\["([\d.]+)","[\d.]+"\]/g)].map(([, address = ""]) => address);
+  }
+
   get tasks(): readonly string[] {
     return this.#plan.names.find(["back"], "tasks.web")?.addresses.toSorted() ?? [];
   }
@@ -93,10 +102,11 @@ class NodeModel {
 interface Scene {
   readonly cluster: TestCluster;
   readonly models: readonly NodeModel[];
+  readonly overlays: LeadingOverlays;
 }
 
 /** Uses small subnets, so that even a few leaked addresses would block allocation. */
-async function newScene(seed: number): Promise<Scene> {
+async function newScene(seed: number, labels: Record<string, string> = {}): Promise<Scene> {
   const cluster = new TestCluster(
     seed,
     NODES.map((id) => node(id)),
@@ -118,9 +128,10 @@ async function newScene(seed: number): Promise<Scene> {
   const { task } = webService(1).spec;
   const networks = [makeNetworkAttachmentConfig({ target: "back" })];
   const ports = [makePortConfig({ targetPort: 80, publishedPort: 8080 })];
-  const spec = { task: { ...task, networks }, endpoint: makeEndpointSpec({ ports }) };
+  const annotations = makeAnnotations({ name: "web", labels });
+  const spec = { annotations, task: { ...task, networks }, endpoint: makeEndpointSpec({ ports }) };
   await cluster.createService(webService(BASE_REPLICAS, { spec }));
-  return { cluster, models };
+  return { cluster, models, overlays };
 }
 
 async function randomEvent({ cluster }: Scene): Promise<number> {
@@ -187,4 +198,56 @@ test.serial(
       }
       await scene.cluster.depose();
     }),
+);
+
+test.serial("overlays: only the task of a project's single replica has its virtual IP", (t) =>
+  forSeeds(t, 3, async (seed) => {
+    const scene = await newScene(seed, OF_PROJECT);
+    const { cluster, models } = scene;
+    const before = await settle(scene);
+    for (let cycle = 0; cycle < 10; cycle++) {
+      await cluster.updateService("web", withReplicas(1));
+      await randomEvent(scene);
+    }
+    await cluster.updateService("web", withReplicas(1));
+    await cluster.sim.advance(60_000);
+
+    const hosts = models.filter(({ tasks }) => tasks.length > 0);
+    t.is(hosts.length, 1);
+    t.deepEqual(hosts[0]?.translated, hosts[0]?.tasks);
+    t.deepEqual(await settle(scene), before);
+    t.deepEqual(
+      models.flatMap(({ translated }) => translated),
+      [],
+    );
+    await cluster.depose();
+  }),
+);
+
+test.serial(
+  "overlays: a single replica of a project starts only once the nodes translate it",
+  async (t) => {
+    for (const labels of [OF_PROJECT, {}]) {
+      const { cluster, models, overlays } = await newScene(1, labels);
+      await cluster.updateService("web", withReplicas(1));
+      await cluster.sim.advance(60_000);
+      const deferred = new Set<string>();
+      cluster.store.onCommit(({ changes }) => {
+        for (const { kind, object } of changes)
+          if (kind === "task" && overlays.isStopDeferred(object.id)) deferred.add(object.id);
+      });
+
+      await failTask(cluster, cluster.running("web")[0]!.id);
+      await cluster.sim.advance(60_000);
+
+      const [{ id } = { id: "" }] = cluster.running("web");
+      const isOfProject = labels === OF_PROJECT;
+      t.deepEqual([deferred.has(id), overlays.isStopDeferred(id)], [isOfProject, false]);
+      t.is(
+        models.some(({ translated }) => translated.length > 0),
+        isOfProject,
+      );
+      await cluster.depose();
+    }
+  },
 );

@@ -86,8 +86,9 @@ const service: fc.Arbitrary<OverlayService> = fc
     published: someOf([80, 443]),
     affinitySeconds: fc.constantFrom(0, 60),
     localFirst: fc.boolean(),
+    hasOneAddress: fc.boolean(),
   })
-  .map(({ at, service: which, virtual, published, affinitySeconds, localFirst }) =>
+  .map(({ at, service: which, virtual, published, ...options }) =>
     makeOverlayService({
       networkId: `net${at}`,
       serviceId: `svc${which}`,
@@ -102,8 +103,7 @@ const service: fc.Arbitrary<OverlayService> = fc
           target: 8080,
         }),
       ),
-      affinitySeconds,
-      localFirst,
+      ...options,
     }),
   );
 

@@ -135,6 +135,11 @@ export const INTERNAL_LABELS = {
     "image",
     "Tag under which `compose build --build-arg` built it; `skein up` builds that tag again only with `--build`",
   ),
+  composeVirtualIp: internalLabel(
+    "app.skein-compose.virtual-ip",
+    "service",
+    "Present if a service of `skein up` has `endpoint_mode: vip`; peers see its tasks' own addresses",
+  ),
   unreadImage: internalLabel(
     "app.skein-compose.unread-image",
     "service",

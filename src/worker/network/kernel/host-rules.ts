@@ -111,9 +111,15 @@ export class HostRules implements Netfilter {
       if (stale.length === 0) continue;
       // List first: most namespaces have no matching flows, and each deletion spawns a process.
       const list = [...prefix, "conntrack", "-L", "-f", family, "-p", "udp"];
-      const replySources = parseReplySources(await outputOf(this.#run, list, "", signal));
-      for (const address of stale.filter((each) => replySources.has(each)))
-        await this.#run([...remove, "-f", family, "--reply-src", address], "", signal);
+      const { receivers, translatedSenders } = parseUdpFlows(
+        await outputOf(this.#run, list, "", signal),
+      );
+      for (const address of stale) {
+        if (receivers.has(address))
+          await this.#run([...remove, "-f", family, "--reply-src", address], "", signal);
+        if (namespace !== "host" && translatedSenders.has(address))
+          await this.#run([...remove, "-f", family, "--orig-src", address], "", signal);
+      }
     }
   }
 
@@ -221,8 +227,15 @@ function canonicalRules(listing: string): string {
   });
 }
 
-/** Parses `conntrack -L`. The second `src=` on each line belongs to the reply direction. */
-function parseReplySources(flows: string): ReadonlySet<string> {
-  const sources = flows.split("\n").map((line) => [...line.matchAll(/\bsrc=(\S+)/g)].at(1)?.[1]);
-  return new Set(sources.filter((each) => each !== undefined));
+/** Parses `conntrack -L`. The second pair of addresses on each line belongs to the reply direction. */
+function parseUdpFlows(
+  listing: string,
+): Record<"receivers" | "translatedSenders", ReadonlySet<string>> {
+  const [receivers, translatedSenders] = [new Set<string>(), new Set<string>()];
+  const flows = listing.matchAll(/\bsrc=(\S+) .*\bsrc=(\S+) dst=(\S+)/g);
+  for (const [, sender = "", receiver = "", shownSender] of flows) {
+    receivers.add(receiver);
+    if (sender !== shownSender) translatedSenders.add(sender);
+  }
+  return { receivers, translatedSenders };
 }

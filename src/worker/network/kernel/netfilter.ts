@@ -24,7 +24,8 @@ export interface Netfilter {
   ): Promise<string | undefined>;
   /**
    * Deletes UDP conntrack entries for these backends, so that each flow's next packet is
-   * rebalanced. Does nothing if conntrack is not installed.
+   * rebalanced. In a container, that includes the flows which they began under a virtual address.
+   * Does nothing if conntrack is not installed.
    */
   forgetFlows(
     namespace: NetworkNamespace,

@@ -2,7 +2,7 @@ import { messageOf } from "../../../base/errors.ts";
 import type { Log } from "../../../system/log.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import type { AttachedContainer } from "../../engine/engine-networks.ts";
-import { backendsGone } from "../../overlay/balancers.ts";
+import { backendsGone, translationsGone } from "../../overlay/balancers.ts";
 import type { PlanChange } from "../../overlay/overlay-plan.ts";
 import type { Kernel, NetworkNamespace } from "../kernel/kernel.ts";
 
@@ -39,9 +39,9 @@ export class ConntrackCleaner {
       if (usesUdp) this.#enqueue("host", backendsGone(before, after));
     }
     for (const { before, after } of balancers) {
-      const staleBackends = backendsGone(before, after);
-      if (before === undefined || staleBackends.length === 0) continue;
-      for (const { pid } of containersOn(before.networkId)) this.#enqueue({ pid }, staleBackends);
+      const stale = before ? translationsGone(before, after) : [];
+      if (before === undefined || stale.length === 0) continue;
+      for (const { pid } of containersOn(before.networkId)) this.#enqueue({ pid }, stale);
     }
   }
 

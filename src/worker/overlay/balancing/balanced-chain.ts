@@ -7,6 +7,8 @@ export interface ChainElement {
   readonly set: string;
   readonly key: string;
   readonly leads: boolean;
+  /** Set for an element of a map that is not a verdict map. */
+  readonly value?: string;
 }
 
 /**
@@ -58,8 +60,8 @@ function elementLines(
   return new Map(
     [...chains.values()].flatMap(({ name, elements }) =>
       elements.map((element) => {
-        const { set, key, leads } = element;
-        return [`${set} { ${leads ? `${key} : goto ${name}` : key} }`, element];
+        const { set, key, leads, value = leads ? `goto ${name}` : undefined } = element;
+        return [`${set} { ${value === undefined ? key : `${key} : ${value}`} }`, element];
       }),
     ),
   );

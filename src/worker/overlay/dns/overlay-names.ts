@@ -88,7 +88,7 @@ export class OverlayNames {
   /** Returns all networks of the local container that has `address` on `networkId`. */
   networksOf(networkId: string, address: string): readonly string[] {
     const networks = new Set<string>();
-    for (const { taskId, nodeId } of this.#endpointsAt(networkId, address)) {
+    for (const { taskId, nodeId } of this.endpointsAt(networkId, address)) {
       if (nodeId !== this.#nodeId) continue;
       for (const key of this.#tasks.get(taskId)) {
         const endpoint = this.#tables?.endpoints.get(key);
@@ -100,10 +100,15 @@ export class OverlayNames {
 
   /** Returns the id of the local task with this address, if its service belongs to a project. */
   projectTaskAt(networkId: string, address: string): string | undefined {
-    return this.#endpointsAt(networkId, address).find(
+    return this.endpointsAt(networkId, address).find(
       (each) =>
         each.nodeId === this.#nodeId && this.#tables?.services.get(serviceKey(each))?.ofProject,
     )?.taskId;
+  }
+
+  endpointsAt(networkId: string, address: string): readonly OverlayEndpoint[] {
+    const owners = this.#addresses.get(`${networkId} ${address}`);
+    return [...owners].flatMap((owner) => this.#endpointOf(owner) ?? []);
   }
 
   /** True also for an unknown network. */
@@ -198,7 +203,20 @@ export class OverlayNames {
       .flatMap((owner) => this.#endpointOf(owner) ?? [])
       .filter(({ serviceId }) => services.length === 0 || serviceId === "");
     if (services.length + endpoints.length === 0) return undefined;
-    return { networkId, name: shortName, isTaskList, services, endpoints };
+    const named = (endpoint: OverlayEndpoint): OverlayService | undefined => {
+      const service = this.#tables?.services.get(serviceKey(endpoint));
+      return service?.hasOneAddress && service.hostname.toLowerCase() === name
+        ? service
+        : undefined;
+    };
+    return {
+      networkId,
+      name: shortName,
+      isTaskList,
+      // The hostname of a service with one address stands for that address.
+      services: [...new Set([...services, ...endpoints.flatMap((each) => named(each) ?? [])])],
+      endpoints: endpoints.filter((each) => named(each) === undefined),
+    };
   }
 
   /**
@@ -269,11 +287,6 @@ export class OverlayNames {
   #withoutNetwork(networkId: string, name: string): string | undefined {
     const suffix = `.${this.#networkNames.get(networkId) ?? ""}`;
     return name.endsWith(suffix) ? name.slice(0, -suffix.length) : undefined;
-  }
-
-  #endpointsAt(networkId: string, address: string): readonly OverlayEndpoint[] {
-    const owners = this.#addresses.get(`${networkId} ${address}`);
-    return [...owners].flatMap((owner) => this.#endpointOf(owner) ?? []);
   }
 
   #serviceOf(owner: string): OverlayService | undefined {

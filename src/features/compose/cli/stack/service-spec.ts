@@ -35,6 +35,7 @@ export function stackServiceSpec(
       ...labels,
       [IMAGE_LABEL]: image,
       ...(isProject && { [LABELS.composeService.key]: name }),
+      ...(isProject && choosesVirtualIp(deploy) && { [LABELS.composeVirtualIp.key]: "true" }),
     },
     TaskTemplate: taskSpec(name, service, context),
     Mode: serviceMode(deploy),
@@ -47,6 +48,14 @@ export function stackServiceSpec(
       Ports: ports.length > 0 ? ports : undefined,
     }),
   };
+}
+
+/** A spec cannot tell this choice from the default. */
+function choosesVirtualIp({
+  endpoint_mode: choice,
+  mode = "replicated",
+}: Partial<Deploy> = {}): boolean {
+  return choice === "vip" && mode === "replicated";
 }
 
 function taskSpec(name: string, service: ComposeService, context: StackContext): TaskSpec {
