@@ -41,7 +41,7 @@ export class HealthWatch {
     if (!assessment.converged || assessment.isJob) return;
     this.#hasCheck ??= await hasHealthCheck(this.#context, observation);
     if (!this.#hasCheck || needsMonitor(service)) return;
-    const all = service.UpdateStatus ? await tasksOf(this.#context, service.ID) : [];
+    const all = await tasksOf(this.#context, service.ID);
     const old = all.filter(({ ID: id }) => tasks.every((task) => task.ID !== id));
     if (old.some(isCurrent)) return;
     const nowMs = this.#context.clock.monotonicMs();
@@ -56,7 +56,7 @@ export class HealthWatch {
 function needsMonitor({ Spec: { UpdateConfig: policy }, UpdateStatus: status }: Service): boolean {
   return (
     Number(policy?.Monitor ?? 0) > 0 ||
-    (status?.State === "updating" && policy?.FailureAction === "rollback") ||
+    policy?.FailureAction === "rollback" ||
     canaryOf(status) !== undefined ||
     !["updating", "completed"].includes(status?.State ?? "completed")
   );
