@@ -15,6 +15,13 @@ interface Recipe {
   readonly config: object;
 }
 
+const POSTGRES_FILES =
+  "usr/lib/postgresql/*/bin/postgres usr/lib/postgresql/*/bin/initdb usr/lib/postgresql/*/bin/p[gs]* " +
+  "usr/lib/postgresql/*/lib/plpgsql.so usr/lib/postgresql/*/lib/dict_snowball.so usr/share/postgresql";
+const MARIADB_FILES =
+  "usr/sbin/mariadbd usr/bin/mariadb usr/bin/mariadb-install-db usr/bin/my_print_defaults usr/share/m[ya][sr]*";
+const PYTHON_FILES = "usr/bin/python3* usr/lib/python3*";
+
 /** Small images that behave like the official ones. Each has more files in `EXTRAS`. */
 const RECIPES = {
   nginx: {
@@ -33,9 +40,7 @@ const RECIPES = {
   },
   postgres: {
     packages: ["postgresql"],
-    files:
-      "usr/lib/postgresql/*/bin/postgres usr/lib/postgresql/*/bin/initdb usr/lib/postgresql/*/bin/p[gs]* " +
-      "usr/lib/postgresql/*/lib/plpgsql.so usr/lib/postgresql/*/lib/dict_snowball.so usr/share/postgresql",
+    files: POSTGRES_FILES,
     config: {
       Cmd: ["sh", "/entrypoint.sh"],
       Volumes: { "/var/lib/postgresql/data": {} },
@@ -44,8 +49,7 @@ const RECIPES = {
   },
   mariadb: {
     packages: ["mariadb-server"],
-    files:
-      "usr/sbin/mariadbd usr/bin/mariadb usr/bin/mariadb-install-db usr/bin/my_print_defaults usr/share/m[ya][sr]*",
+    files: MARIADB_FILES,
     config: { Cmd: ["sh", "/entrypoint.sh"], Volumes: { "/var/lib/mysql": {} } },
   },
   php: {
@@ -56,8 +60,19 @@ const RECIPES = {
   },
   python: {
     packages: ["python3", "python3-psycopg2", "python3-redis"],
-    files: "usr/bin/python3* usr/lib/python3*",
+    files: PYTHON_FILES,
     config: { Cmd: ["python3"] },
+  },
+  etcd: {
+    packages: ["etcd-server", "etcd-client"],
+    files: "usr/bin/etcd usr/bin/etcdctl",
+    config: { Cmd: ["etcd"] },
+  },
+  galera: {
+    packages: ["mariadb-server", "galera-4", "bash", "grep"],
+    // The programs after the library copy a donor's files to a new member.
+    files: `${MARIADB_FILES} usr/lib/libgalera_smm.so usr/bin/wsrep_sst_* usr/bin/rsync usr/bin/bash usr/bin/grep usr/bin/ps usr/bin/ss`,
+    config: { Cmd: ["mariadbd"], User: "mysql", Volumes: { "/var/lib/mysql": {} } },
   },
 } satisfies Record<string, Recipe>;
 
@@ -72,6 +87,7 @@ const UNUSED = /llvm|libz3|perl|galera|locales|systemd$/;
 const BUILD_SCRIPT = `umask 022
 mkdir packages root
 for each in *.deb; do dpkg --extract "$each" packages; done
+[ ! -d packages/bin ] || cp -a --remove-destination packages/bin packages/usr
 tar -xf busybox.tar -C root
 (cd packages && cp -a --parents $2 ../root)
 cp -r "$1"/. root
@@ -144,5 +160,5 @@ async function withDependencies(packages: readonly string[]): Promise<readonly s
   await aptGet([...options, ...install]); // Fetches the package lists if they are missing.
   const plan = await run(["apt-get", ...options, ...install], { env: { LC_ALL: "C" } });
   const names = Array.from(plan.matchAll(/^Inst (\S+)/gm), ([, each = ""]) => each);
-  return names.filter((each) => !UNUSED.test(each));
+  return names.filter((each) => packages.includes(each) || !UNUSED.test(each));
 }

@@ -7,14 +7,15 @@ import type { NodeJson } from "../skein/cluster.ts";
 import type { Daemon } from "../skein/daemon.ts";
 import type { RecoveryScene } from "./scene.ts";
 
-/** Returns the `sh` blocks between a heading and the next one. */
-export function blocksOf(page: string, heading: string): readonly string[] {
+/** Returns the code blocks between a heading and the next one. */
+export function blocksOf(page: string, heading: string, language = "sh"): readonly string[] {
   const sections = readFileSync(join("docs", page), "utf8").split(/^##+ /m);
   const section = must(
     sections.find((each) => each.startsWith(`${heading}\n`)),
     `${page} has no section "${heading}"`,
   );
-  return Array.from(section.matchAll(/^```sh\n([^]*?)\n```/gm), ([, text = ""]) => text);
+  const blocks = [...section.matchAll(/^```(\w+)\n([^]*?)\n```/gm)];
+  return blocks.flatMap(([, each, text = ""]) => (each === language ? text : []));
 }
 
 /** Runs a block line by line. Its comments name the hosts and the waits, as test/e2e/README.md describes. */

@@ -1,0 +1,46 @@
+import { readFileSync } from "node:fs";
+import type { ImageName } from "../projects/debian-images.ts";
+import { blocksOf } from "../recovery/page.ts";
+
+/** Software that forms its own cluster. The scripts run in a member's container. */
+export interface Program {
+  /** Compose files. They name each image by a variable such as ETCD_IMAGE. */
+  readonly files: readonly string[];
+  readonly images: readonly ImageName[];
+  /** Each role has the services ROLE1 to ROLE3. Those of the first run the scripts. */
+  readonly roles: readonly [string, ...string[]];
+  /** Succeeds if this member sees a cluster of three that can lose any one. */
+  readonly isWhole: string;
+  /** Runs once, on the new cluster. */
+  readonly prepare?: string;
+  /** Succeeds only if the cluster has acknowledged the write of the key $1. */
+  readonly write: string;
+  /** Prints all keys, from this member's own copy where the program allows that. */
+  readonly read: string;
+}
+
+const [ETCD = ""] = blocksOf("deploy/databases.md", "Replicated databases", "yaml");
+
+function fixture(name: string): string {
+  return readFileSync(`test/fixtures/clustered/${name}.yaml`, "utf8");
+}
+
+export const PROGRAMS = {
+  etcd: {
+    files: [ETCD],
+    images: ["etcd"],
+    roles: ["etcd"],
+    isWhole: "etcdctl endpoint health --cluster",
+    write: "etcdctl --command-timeout 2s put $1 1",
+    read: "etcdctl get --prefix --keys-only --consistency s key",
+  },
+  galera: {
+    files: [fixture("galera")],
+    images: ["galera"],
+    roles: ["galera"],
+    isWhole: `mariadb -Ne "show status where variable_name in ('wsrep_cluster_size', 'wsrep_local_state_comment')" | cut -f2 | sort | xargs | grep -x '3 Synced'`,
+    prepare: `mariadb -e "create database shop; create table shop.item (name char(20) primary key)"`,
+    write: `mariadb -e "insert into shop.item values ('$1')"`,
+    read: `mariadb -Ne "select name from shop.item"`,
+  },
+} satisfies Record<string, Program>;
