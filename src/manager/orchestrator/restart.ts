@@ -6,6 +6,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { isRetriedSuccessor } from "../../model/node/hold.ts";
+import { hookLimitMs } from "../../model/task/hooks.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
 import { startsFirst } from "../../model/task/start-order.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
@@ -214,7 +215,8 @@ export function isStoppingWriter(task: Task): boolean {
 /** A start-first service tolerates overlap, and its grace period may be hours. */
 function stopLimitMs(task: Task, predecessor: Task): number {
   const graceMs = durationMs(predecessor.spec.container?.stopGracePeriod, 0);
-  return Math.max(OLD_TASK_TIMEOUT_MS, startsFirst(task) ? 0 : graceMs + STOP_MARGIN_MS);
+  const stopMs = hookLimitMs(predecessor, "pre_stop") + graceMs;
+  return Math.max(OLD_TASK_TIMEOUT_MS, startsFirst(task) ? 0 : stopMs + STOP_MARGIN_MS);
 }
 
 function delayOf(task: Task, predecessor: Task | undefined): number {

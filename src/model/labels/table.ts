@@ -6,6 +6,7 @@ import { BALANCING_LABELS } from "./rows/balancing.ts";
 import { CLUSTER_LABELS } from "./rows/cluster.ts";
 import { CONTAINER_OPTIONS, MOUNT_LABELS } from "./rows/containers.ts";
 import { COPY_LABELS } from "./rows/copies.ts";
+import { HOOK_LABELS } from "./rows/hooks.ts";
 import { INTERNAL_LABELS } from "./rows/internal.ts";
 import { NETWORKING_LABELS } from "./rows/networking.ts";
 import { ORCHESTRATION_LABELS } from "./rows/orchestration.ts";
@@ -33,6 +34,7 @@ export const LABELS = {
   ...ACCESS_LABELS,
   ...MOUNT_LABELS,
   ...CONTAINER_OPTIONS,
+  ...HOOK_LABELS,
   ...TAKEOVER_LABELS,
   ...INTERNAL_LABELS,
 };

@@ -13,6 +13,7 @@ import { LISTENER_SETTINGS, ROUTE_SETTINGS } from "../labels/rows/proxy.ts";
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS, usesContainerOptions } from "../labels/table.ts";
 import { isProxy } from "../proxy/proxy-service.ts";
+import { hasHooks } from "../task/hooks.ts";
 import { recordsHomes } from "../task/named-volumes.ts";
 import { tokenNames } from "../access/api-token.ts";
 import { FEATURES, announces, type Feature } from "./features.ts";
@@ -87,6 +88,13 @@ export const GATES = {
     feature: FEATURES.containerOptions,
     includesWorkers: false,
     isAddedBy: (spec, before) => needsContainerOptions(spec) && !needsContainerOptions(before),
+  },
+  hooks: {
+    // An older leader would place the tasks on nodes that ignore their hooks.
+    feature: FEATURES.hooks,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      hasHooks(spec?.task.container?.labels) && !hasHooks(before?.task.container?.labels),
   },
   schedules: {
     // An older leader would run the job at once, and never again.

@@ -118,6 +118,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  hooks: {
+    title: "post_start and pre_stop hooks",
+    label: LABELS.hookSupport.key,
+    requirement: "the latest skeind",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   schedules: {
     title: "scheduled jobs",
     label: LABELS.scheduleSupport.key,

@@ -106,6 +106,16 @@ export function failedBeforeRunning({ message }: TaskStatus): boolean {
   return message === "accepted" || message === "preparing" || message === "starting";
 }
 
+/** Begins the error of a hook. `index` starts at 0. */
+export function hookName(kind: string, index: number): string {
+  return `${kind} hook ${index + 1}`;
+}
+
+/** Returns the part of a task's error that describes a failed `pre_stop` hook. */
+export function preStopFailureIn(error = ""): string | undefined {
+  return /(?:^|; )(pre_stop hook \d+ .*)/.exec(error)?.[1];
+}
+
 /** What follows this in an error may come from the container. */
 export function backupCommandFailure(volume: string): string {
   return `the backup command of volume ${volume} failed`;

@@ -1,4 +1,4 @@
-import { graceMsOf } from "../../model/node/leases.ts";
+import { stopMsOf } from "../../model/task/hooks.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Context } from "../../system/context.ts";
 import { isStoppedWithHost } from "../task/host-shutdown.ts";
@@ -46,7 +46,7 @@ export async function shutDown(
   // Not earlier: nodes receive no withdrawal while they look for the new leader.
   await hooks.transferLeadership();
 
-  const limitMs = Math.max(0, ...started.map(graceMsOf)) + KILL_MS;
+  const limitMs = Math.max(0, ...started.map(stopMsOf)) + KILL_MS;
   await hooks.extendTimeout(limitMs);
   tasks.enterShutdown("stopping");
   await within(clock, limitMs, () => !tasks.delaysShutdown, signal);

@@ -274,6 +274,8 @@ export interface RunStatus {
   readonly container: ContainerStatus;
   /** Bound host ports. */
   readonly ports?: PortStatus | undefined;
+  /** The failure of a `pre_stop` hook, which does not keep the container from stopping. */
+  readonly stopError?: string;
 }
 
 export type RunListener = (status: RunStatus) => void;

@@ -7,6 +7,7 @@ import {
   mkdir,
   open,
   readdir,
+  readFile,
   rename,
   rm,
   rmdir,
@@ -85,6 +86,23 @@ export class MemoryFiles {
     } finally {
       await file.close();
     }
+  }
+
+  /** Keeps a note with a task's files, for the next daemon. Creates their directory if needed. */
+  async writeNote(taskId: string, name: string, text: string): Promise<void> {
+    await this.provide(taskId, []);
+    // The directory's owner may have put a symlink there, which "wx" and `rename` do not follow.
+    const path = this.pathOf(taskId, name);
+    await rm(`${path}.new`, { force: true });
+    await writeFile(`${path}.new`, text, { flag: "wx", mode: 0o600 });
+    await rename(`${path}.new`, path);
+  }
+
+  /** Returns "" without a note. */
+  async readNote(taskId: string, name: string): Promise<string> {
+    const path = join(await this.#chooseParent(taskId, []), taskId, name);
+    const flag = constants.O_RDONLY | constants.O_NOFOLLOW;
+    return readFile(path, { encoding: "utf8", flag }).catch(unlessExhausted(""));
   }
 
   async withdraw(taskId: string): Promise<void> {

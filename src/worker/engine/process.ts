@@ -19,6 +19,7 @@ import type {
   Task,
 } from "../../model/generated/types.ts";
 import { fileMounts, type TaskFile } from "../../model/task/task-file.ts";
+import { hasHooks } from "../../model/task/hooks.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";
@@ -334,6 +335,7 @@ function refuseUnsupported(task: Task, spec: ContainerSpec): void {
       `${kind} "${objectName}" cannot be at "${name}" without a container: give it a relative target, which the program finds in the directory $${FILE_VARIABLES[kind]}; or run skeind --engine docker`,
     );
   }
+  if (hasHooks(spec.labels)) refuse("hooks need skeind --engine docker");
   const [test = "NONE"] = spec.healthcheck?.test ?? [];
   if (test !== "NONE") refuse("health checks need skeind --engine docker");
 }

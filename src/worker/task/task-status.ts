@@ -15,6 +15,7 @@ export interface Observation {
   readonly prepared?: ContainerStatus | undefined;
   readonly ports?: PortStatus | undefined;
   readonly reload?: ReloadReport | undefined;
+  readonly stopError?: string;
   /** Added to the status error, the only free text that `service ps` shows. */
   readonly warnings?: readonly string[];
 }
@@ -68,7 +69,7 @@ export function isIntermediate(status: TaskStatus, desiredState: TaskState): boo
 }
 
 function applyOutcome(before: TaskStatus, step: Step, outcome: StepOutcome): TaskStatus {
-  const { warnings = [] } = outcome;
+  const warnings = (outcome.warnings ?? []).concat(outcome.stopError ?? []);
   switch (outcome.kind) {
     case "done": {
       const state = stateAfter(before.state, step);

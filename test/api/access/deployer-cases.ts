@@ -32,6 +32,9 @@ export const HOST_ACCESS: readonly (readonly [part: object, field: string])[] = 
   [container({ Sysctls: { "net.ipv4.ip_forward": "1" } }), "Sysctls"],
   [container({ Ulimits: [{ Name: "rtprio", Soft: 99, Hard: 99 }] }), "Ulimits"],
   [container({ OomScoreAdj: -1000 }), "OomScoreAdj"],
+  ...["skein.post-start", "skein.pre-stop"].map(
+    (key) => [container(label(key, '[{"command":["a"],"privileged":true}]')), key] as const,
+  ),
   [task({ LogDriver: { Name: "syslog" } }), "LogDriver"],
   ...Object.entries({
     "skein.privileged": "true",

@@ -92,6 +92,8 @@ const VALUES: Readonly<Record<string, string>> = {
   "skein.directories": '{"data":"/srv/data"}',
   "skein.volumes.group": '{"names":["data"]}',
   "skein.relabel": "/data:z",
+  "skein.post-start": '[{"command":["a"]}]',
+  "skein.pre-stop": '[{"command":["a"]}]',
 };
 
 const endpoint = makeEndpointSpec({

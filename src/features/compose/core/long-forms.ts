@@ -27,7 +27,7 @@ const PAIRS = [
   "services.*.{environment,labels,sysctls,annotations}",
   "services.*.build.{args,labels,additional_contexts}",
   "services.*.deploy.labels",
-  "services.*.pre_start.*.environment",
+  "services.*.{pre_start,post_start,pre_stop}.*.environment",
   "{networks,volumes,secrets,configs}.*.labels",
 ].join(" ");
 
@@ -60,7 +60,7 @@ export function withLongForms(document: LocatedMap, report: Report): LocatedMap 
     ["services.*.{secrets,configs}.* services.*.build.secrets.*", keyed("source")],
     ["services.*.{secrets,configs}.*.mode", octalIfQuoted],
     [
-      "services.*.{command,entrypoint} services.*.pre_start.*.{command,entrypoint}",
+      "services.*.{command,entrypoint} services.*.{pre_start,post_start,pre_stop}.*.{command,entrypoint}",
       reporting(commandWords),
     ],
     ["services.*.healthcheck.test", onText((line, at) => listAt(at, ["CMD-SHELL", line]))],

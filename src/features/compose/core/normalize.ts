@@ -81,7 +81,10 @@ export function withInheritedValues(document: LocatedMap, lookup: Lookup): Locat
     ),
   );
   return editAll(document, [
-    ["services.*.environment services.*.build.args services.*.pre_start.*.environment", inherit],
+    [
+      "services.*.environment services.*.build.args services.*.{pre_start,post_start,pre_stop}.*.environment",
+      inherit,
+    ],
   ]);
 }
 

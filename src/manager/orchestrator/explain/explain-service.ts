@@ -22,6 +22,7 @@ import {
   isWanted,
   stateOf,
 } from "../task-order.ts";
+import { explainHooks } from "./explain-hooks.ts";
 import { explainPulls } from "./explain-pulls.ts";
 import { explainRestarts } from "./explain-restarts.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
@@ -38,6 +39,7 @@ export function explainProgress(
   return [
     ...(isJob ? jobText(service, tasks) : [runningText(view, service, tasks)]),
     ...explainRestarts(view, service, tasks, nowMs),
+    ...explainHooks(view, tasks, nowMs),
     ...updateText(view, service, tasks, nowMs),
     ...explainPulls(view, service, tasks, nowMs),
     ...waitingText(tasks),

@@ -10,7 +10,8 @@ import type { MoveStep, MoveView } from "./replacement.ts";
 import { isHalted } from "../update/canary-specs.ts";
 import type { ClusterView } from "../explain/cluster-view.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { graceMsOf, needsLease } from "../../../model/node/leases.ts";
+import { needsLease } from "../../../model/node/leases.ts";
+import { stopMsOf } from "../../../model/task/hooks.ts";
 import { hasStopped, isShutDown } from "../../../model/status/stored-texts.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
 
@@ -38,7 +39,7 @@ export function downPatienceMs(view: ClusterView, task: Task): number {
   const patienceMs = patienceOf(view, task);
   if (!isShutDown(view.nodes.get(task.nodeId)?.status)) return patienceMs;
   const hasData = writesStorage(task.spec) || needsLease(task);
-  if (hasData) return patienceMs + REBOOT_MS + (hasStopped(task.status) ? 0 : graceMsOf(task));
+  if (hasData) return patienceMs + REBOOT_MS + (hasStopped(task.status) ? 0 : stopMsOf(task));
   if (!hasStopped(task.status)) return patienceMs;
   const labels = view.services.get(task.serviceId)?.spec.annotations.labels;
   return LABELS.patience.find(labels) ?? 0;

@@ -31,6 +31,7 @@ const SETTINGS = [
 const SERVICE_LABELS = ALL_LABELS.filter(
   ({ key, scopes }) => scopes.includes("service") && SETTINGS.includes(key.split(".")[1] ?? ""),
 );
+const HOOK_ROWS = [LABELS.postStart, LABELS.preStop];
 const NO_NEW_PRIVILEGES = /^no-new-privileges([:=]true)?$/;
 /** Other drivers connect from the host, to any address or socket. */
 const LOG_DRIVERS = ["json-file", "local", "none"];
@@ -121,7 +122,12 @@ function checkContainer(scope: StackScope, container: ContainerSpec): void {
     LABELS.archives,
     LABELS.relabel,
     LABELS.sentFiles,
+    ...HOOK_ROWS,
   ]);
+  for (const row of HOOK_ROWS) {
+    if (row.read(container.labels)?.some(({ privileged }) => privileged))
+      deny(`${CONTAINER}Labels[${row.key}]`, "a deployer cannot run a privileged hook");
+  }
   checkNames(`${CONTAINER}Sysctls`, Object.keys(container.sysctls), SYSCTLS);
   for (const { name } of container.ulimits) checkNames(`${CONTAINER}Ulimits`, [name], ULIMITS);
   if (container.oomScoreAdj < 0) deny(`${CONTAINER}OomScoreAdj`, "a deployer cannot lower it");

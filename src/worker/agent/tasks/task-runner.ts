@@ -312,8 +312,7 @@ export class TaskRunner {
   /** Inspects the container. Returns an empty observation on failure. */
   async #observe(task: Task, signal: AbortSignal): Promise<Observation> {
     try {
-      const observation = await this.#deps.engine.inspect(task, signal);
-      return { container: observation?.container, ports: observation?.ports };
+      return (await this.#deps.engine.inspect(task, signal)) ?? {};
     } catch (error) {
       if (error instanceof InvariantError) throw error;
       return {}; // Report the status anyway, without container details.

@@ -39,6 +39,7 @@ import { listenAddresses, subnetText } from "../../../model/labels/schema/host-s
 import { optionsConfig } from "../create/container-options.ts";
 import { ownAddresses } from "../create/host-ports.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { isHookVariable } from "../../../model/task/hooks.ts";
 import { hasClient } from "../../../model/task/one-off.ts";
 import { discoveryLabelsOf, stableHostnameOf } from "../../../model/task/project-habits.ts";
 
@@ -71,7 +72,10 @@ export function containerConfig(
     Image: spec.image,
     Entrypoint: omitEmpty(spec.command),
     Cmd: omitEmpty(spec.args),
-    Env: omitEmpty([...spec.env, ...resourceEnv(task.assignedGenericResources)]),
+    Env: omitEmpty([
+      ...spec.env.filter((entry) => !isHookVariable(entry)),
+      ...resourceEnv(task.assignedGenericResources),
+    ]),
     Hostname: omitZero(spec.hostname) ?? stableHostnameOf(task),
     User: omitZero(spec.user),
     WorkingDir: omitZero(spec.dir),

@@ -42,6 +42,7 @@ import { DockerVolumes } from "../volumes/docker-volumes.ts";
 import { checkNoForeignWriter } from "../create/foreign-writers.ts";
 import { Interruptions } from "./interruptions.ts";
 import { MemoryFiles } from "../memory-files.ts";
+import { ContainerHooks } from "./container-hooks.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { createContainer, pullEarly, type CreateDeps } from "../create/create-container.ts";
 import { volumeWarnings } from "../volumes/volume-warnings.ts";
@@ -79,6 +80,7 @@ export class DockerEngine implements Engine {
   readonly #attached: AttachedContainers;
   readonly #containers: ContainerWatch;
   readonly #starts: ContainerStarts;
+  readonly #hooks: ContainerHooks;
   readonly #interruptions: Interruptions;
   readonly #loopback: LoopbackGuard | undefined;
   readonly #lifetime = new AbortController();
@@ -129,6 +131,7 @@ export class DockerEngine implements Engine {
       log: this.#log,
     };
     this.#files = new MemoryFiles(memoryDirectory, options.preferredMemoryDirectory);
+    this.#hooks = new ContainerHooks({ ...this.#createDeps, files: this.#files, clock });
     this.#starts = new ContainerStarts({
       ...this.#createDeps,
       create: (task, signal) =>
@@ -224,6 +227,11 @@ export class DockerEngine implements Engine {
     const startedId = await this.#starts.start(task, signal);
     if (startedId !== undefined && overlaysOf(task).length > 0)
       await this.#onStarted?.(startedId, signal);
+    const hookError = await this.#hooks.run(task, "post_start", signal);
+    if (hookError !== undefined) {
+      await this.shutDown(task, signal);
+      throw new OperationalError("failedPrecondition", hookError);
+    }
     const now = await this.#containers.awaitHealth(task, signal, onUnchecked);
     if (now.phase === "running" || now.health === "none") return; // `wait` reports an early exit.
     const { error } = exitOf(now.exitCode, now.cause);
@@ -261,6 +269,7 @@ export class DockerEngine implements Engine {
     if (attachedId !== undefined) return this.#attached.leave(attachedId, task, signal);
     this.#containers.forget(task.id);
     const container = await this.#containers.find(task, signal);
+    if (container?.phase === "running") await this.#hooks.run(task, "pre_stop", signal);
     // Stop a created container too: a crashed daemon may have left a start request in flight.
     if (container !== undefined && container.phase !== "ended") {
       await this.#stop(container.id, graceSeconds(containerSpecOf(task)), signal);
@@ -272,6 +281,7 @@ export class DockerEngine implements Engine {
     this.#createDeps.pulls.forget(taskId);
     await this.#removeContainers(taskId, signal);
     this.#interruptions.forget(taskId);
+    this.#hooks.progress.forget(taskId);
     await this.#files.withdraw(taskId);
   }
 
@@ -296,8 +306,10 @@ export class DockerEngine implements Engine {
     }
   }
 
-  inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined> {
-    return this.#containers.status(task, signal);
+  async inspect(task: Task, signal: AbortSignal): Promise<RunStatus | undefined> {
+    const status = await this.#containers.status(task, signal);
+    const stopError = this.#hooks.progress.errorOf(task.id, "pre_stop");
+    return status && stopError !== undefined ? { ...status, stopError } : status;
   }
 
   cachedStatus(taskId: string): RunStatus | undefined {

@@ -15,6 +15,7 @@ import type { Project } from "../files/read-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { planService, type SpecInputs } from "../stack/service-change.ts";
 import { StackObserver } from "./stack-observer.ts";
+import { reportFailedHooks } from "./report-hooks.ts";
 import { reportRoutes } from "./report-routes.ts";
 import { reportSharedNodes } from "./report-shared-nodes.ts";
 
@@ -73,6 +74,7 @@ export async function executeUp(
   const release = { commit, restored: 0, inherited, dependencies: allDependencies(services) };
   await deployRelease(context, held, { ...request, ...release, observer, plan, prepare });
   if (request.isRelease === false) return;
+  await reportFailedHooks(context, project.name, plan.steps);
   await reportRoutes(context, plan.steps);
   await reportSharedNodes(context, observer);
 }

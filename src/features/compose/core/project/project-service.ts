@@ -22,6 +22,7 @@ import type { ComposeModel } from "../model.ts";
 import { build } from "./build.ts";
 import { CONTAINER_OPTION_FIELDS, deviceRequests } from "./container-options.ts";
 import { dependsOn } from "./depends-on.ts";
+import { HOOK_FIELDS } from "./hook-keys.ts";
 import { triggers } from "./triggers.ts";
 import { MOUNT_FIELDS } from "./mounts.ts";
 import { projectPorts } from "./ports.ts";
@@ -59,6 +60,7 @@ export const projectService = record(
   {
     ...SERVICE_FIELDS,
     ...CONTAINER_OPTION_FIELDS,
+    ...HOOK_FIELDS,
     ...MOUNT_FIELDS,
     ...RESOURCE_FIELDS,
     deploy: record({

@@ -1,4 +1,5 @@
 import { translateBuild } from "./image.ts";
+import { translateHooks } from "./hooks.ts";
 import { translateJob } from "./jobs.ts";
 import { translateAliases, translateNetworkMode } from "./networks.ts";
 import { escapeTemplates, translateEntrypoint, translateHealthcheck } from "./process.ts";
@@ -21,6 +22,7 @@ const TRANSLATIONS: readonly Translation[] = [
   translateEntrypoint,
   translateHealthcheck,
   escapeTemplates,
+  translateHooks,
 ];
 
 export const translateService: Translation = (service, context) =>

@@ -1,6 +1,5 @@
 const CPU_HINT =
   "use cpus to limit the service, or deploy.resources.reservations.cpus to reserve CPUs";
-const ENTRYPOINT_HINT = "run the command from the image's entrypoint";
 
 /** Service keys that cannot work on a cluster, each with an alternative. */
 export const UNSUPPORTED_KEYS = {
@@ -19,8 +18,6 @@ export const UNSUPPORTED_KEYS = {
   mac_address: "addresses are assigned by the cluster. Remove it, or use network_mode: host",
   models: "run the model as a separate service",
   oom_kill_disable: "use oom_score_adj",
-  post_start: `${ENTRYPOINT_HINT}, or as a pre_start step`,
-  pre_stop: `${ENTRYPOINT_HINT} when it receives stop_signal`,
   provider: "run it as a separate service",
   storage_opt: "keep large data in a volume",
   use_api_socket: "mount /var/run/docker.sock under volumes",

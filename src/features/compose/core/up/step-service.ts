@@ -1,5 +1,6 @@
 import { omitUndefined } from "../../../../base/object/omit-undefined.ts";
 import { LABELS, usesContainerOptions } from "../../../../model/labels/table.ts";
+import { HOOK_KINDS, isHookVariable } from "../../../../model/task/hooks.ts";
 import type { VolumeUse } from "../fields/read-volume.ts";
 import { LIST_KEYS, MAP_KEYS, REPLACING_KEYS, type PreStartStep } from "../project/pre-start.ts";
 import type { ProjectService } from "../project/project-service.ts";
@@ -15,12 +16,15 @@ const DATA_LABELS = [LABELS.volumes, LABELS.backupMethod].map(({ key }) => key);
 const NOT_INHERITED: readonly (keyof ProjectService)[] = [
   ...(["ports", "expose", "container_name", "hostname", "links", "labels", "healthcheck"] as const),
   ...(["build", "pre_start", "restart", "scale", "tty", "stdin_open"] as const),
+  ...HOOK_KINDS,
 ];
 /** These name the users and programs of the service's image. */
 const OF_THE_IMAGE: readonly (keyof ProjectService)[] = ["user", "entrypoint", "command"];
 
 /** Returns the job of a step: the service's container, with the step's settings merged over it. */
-export function stepService(service: ProjectService, step: PreStartStep): ProjectService {
+export function stepService(owner: ProjectService, step: PreStartStep): ProjectService {
+  const variables = [...(owner.environment ?? [])].filter(([name]) => !isHookVariable(`${name}=`));
+  const service = owner.environment ? { ...owner, environment: new Map(variables) } : owner;
   const { at } = step;
   const omitted: readonly string[] = [
     ...NOT_INHERITED,

@@ -136,6 +136,12 @@ const one = (text: string, others: Sample["files"] = {}): Sample => ({
 });
 
 export const SYNTAX = {
+  hooks: one(
+    web(
+      "post_start: [{command: \"a 'b c'\", user: root, privileged: true, environment: [A=1]}], " +
+        "pre_stop: [{command: [d], working_dir: /e}]",
+    ),
+  ),
   "days, weeks and one cache filter": one(
     web(
       "stop_grace_period: 1w2d3h, healthcheck: {interval: 1d, timeout: 0.5d}, " +

@@ -1,0 +1,30 @@
+import type { CommandContext } from "../../../../cli/command.ts";
+import type { Task } from "../../../../cli/engine-api/task.ts";
+import { escapeControls } from "../../../../cli/format/terminal-text.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { preStopFailureIn } from "../../../../model/status/stored-texts.ts";
+import type { Step } from "../plan/plan-project.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+
+/** Warns of `pre_stop` hooks that have failed in the tasks which a deployment has stopped. */
+export async function reportFailedHooks(
+  { client, stderr }: CommandContext,
+  stack: string,
+  steps: readonly Step[],
+): Promise<void> {
+  const hooked = steps.flatMap(({ name, action, before }) =>
+    (action === "keep" ? [] : (before?.tasks ?? []))
+      .filter(({ Spec: spec }) => LABELS.preStop.isSet(spec.ContainerSpec?.Labels))
+      .filter(({ Status: status }) => preStopFailureIn(status.Err) === undefined)
+      .map(({ ID: id }) => [id, name] as const),
+  );
+  if (hooked.length === 0) return;
+  const names = new Map(hooked);
+  // The deployment has succeeded, even if the manager does not answer this request.
+  const tasks = await listStackObjects<Task>(client, "tasks", stack).catch(() => []);
+  const warnings = tasks.flatMap(({ ID: id, Status: status }) => {
+    const [name, failure] = [names.get(id), preStopFailureIn(status.Err)];
+    return name && failure ? `a task of ${name} was stopped, although ${failure}` : [];
+  });
+  for (const text of new Set(warnings)) stderr.write(`WARNING: ${escapeControls(text)}\n`);
+}
