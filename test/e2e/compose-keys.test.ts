@@ -18,6 +18,7 @@ services:
     env_file: web.env
     secrets: [empty]
     tmpfs: /scratch:uid=7,exec,size=1m
+    post_start: [{ command: touch /scratch/started }]
     platform: linux/${process.arch === "x64" ? "amd64" : process.arch}
   db:
     <<: *idle
@@ -48,6 +49,7 @@ rigTest("up: aliases, network modes, mounts and limits behave as under Compose",
   await folder.run("skein up");
 
   for (const name of ["pg", "database", "keys-web-1"]) await inside("web", `ping -c1 ${name}`);
+  t.is(await inside("web", "ls /scratch"), "started");
   t.is(await inside("web", "stat -c%s /run/secrets/empty"), "0");
   t.regex(await inside("web", "env"), /^TEMPLATE=\{\{ user \}\}$/m);
   t.regex(
