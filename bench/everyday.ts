@@ -6,7 +6,8 @@ import { measureLoneManagers, measureRoles } from "./everyday/idle.ts";
 import { measureLookups } from "./everyday/lookups.ts";
 import { Results } from "./everyday/results.ts";
 import { VARIANTS, Workload, type Variant } from "./everyday/workload.ts";
-import { upDocker, upSkein, type Contender } from "./swarm/contender.ts";
+import { select } from "./select.ts";
+import { upDocker, upSkein, withClusters, type Contender } from "./swarm/contender.ts";
 
 const PARTS = ["lone", "idle", "dns", "create", "update", "crowded"] as const;
 type Part = (typeof PARTS)[number];
@@ -62,18 +63,6 @@ export async function benchEveryday(
   };
 }
 
-/** Takes the clusters down afterwards, also if one of them fails to start. */
-async function withClusters(
-  starting: readonly Promise<Contender>[],
-  work: (clusters: readonly Contender[]) => Promise<void>,
-): Promise<void> {
-  try {
-    await work(await Promise.all(starting));
-  } finally {
-    await Promise.allSettled(starting.map(async (cluster) => (await cluster).down()));
-  }
-}
-
 async function takeTurn(
   workload: Workload,
   parts: readonly Part[],
@@ -106,16 +95,4 @@ async function takeTurn(
 
 function contenderOf(variant: Variant): Contender["name"] {
   return variant === "docker" ? "docker" : "skein";
-}
-
-function select<Name extends string>(
-  flag: string,
-  known: readonly Name[],
-  list = known.join(),
-): readonly Name[] {
-  const names = list.split(",");
-  const unknown = names.find((name) => !known.some((each) => each === name));
-  if (unknown !== undefined)
-    throw new Error(`${flag}: "${unknown}" is unknown. Choose from ${known.join(", ")}`);
-  return known.filter((name) => names.includes(name));
 }

@@ -19,6 +19,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   distance: async (...args) => (await import("./distance.ts")).benchDistance(...args),
   everyday: async (...args) => (await import("./everyday.ts")).benchEveryday(...args),
   failover: benchFailover,
+  healing: async (_rounds, print) => (await import("./healing.ts")).benchHealing(print),
   idle: benchIdle,
   images: async (...args) => (await import("./images.ts")).benchImages(...args),
   large: async (_rounds, print) => (await import("./large.ts")).benchLarge(print),

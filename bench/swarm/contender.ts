@@ -1,4 +1,4 @@
-import { Rig } from "../../test/e2e/rig/rig.ts";
+import { Rig, type HostSpec } from "../../test/e2e/rig/rig.ts";
 import { Daemon } from "../../test/e2e/skein/daemon.ts";
 import { get, timeUntil, type NodeSummary } from "./api.ts";
 
@@ -6,7 +6,7 @@ import { get, timeUntil, type NodeSummary } from "./api.ts";
 export interface Contender {
   readonly name: "skein" | "docker";
   readonly rig: Rig;
-  /** One member per host. The first three are managers. */
+  /** One member per host with an engine. The managers come first. */
   readonly members: readonly ClusterMember[];
   down(): Promise<void>;
 }
@@ -18,19 +18,31 @@ export interface ClusterMember {
   enginePid(): Promise<number | undefined>;
   pid(): Promise<number>;
   kill(): Promise<void>;
+  /** Ends the daemon with SIGTERM. */
+  stop(): Promise<void>;
   restart(): Promise<void>;
 }
 
 const HOSTS = 5;
 export const MANAGERS = 3;
 
-export async function upDocker({ hosts = HOSTS } = {}): Promise<Contender> {
-  const rig = await Rig.up({ hosts });
-  const [first, ...others] = rig.hosts;
+/** The spare hosts come last, and have no engine. */
+function upRig(hosts: number, spares: number): Promise<Rig> {
+  const specOf = (index: number): HostSpec => (index < hosts ? {} : { engine: "none" });
+  return Rig.up({ hosts: Array.from({ length: hosts + spares }, (_, index) => specOf(index)) });
+}
+
+export async function upDocker({
+  hosts = HOSTS,
+  managers = MANAGERS,
+  spares = 0,
+} = {}): Promise<Contender> {
+  const rig = await upRig(hosts, spares);
+  const [first, ...others] = rig.hosts.slice(0, hosts);
   if (!first) throw new Error("no host");
   await first.docker("swarm", "init", "--advertise-addr", first.address);
   for (const [index, host] of others.entries()) {
-    const role = index + 2 <= MANAGERS ? "manager" : "worker";
+    const role = index + 2 <= managers ? "manager" : "worker";
     const token = await first.docker("swarm", "join-token", "-q", role);
     await host.docker(
       "swarm",
@@ -42,13 +54,14 @@ export async function upDocker({ hosts = HOSTS } = {}): Promise<Contender> {
       `${first.address}:2377`,
     );
   }
-  const members = rig.hosts.map((host): ClusterMember => ({
+  const members = [first, ...others].map((host): ClusterMember => ({
     host: host.name,
     socket: host.socketPath,
     engineSocket: host.socketPath,
     enginePid: () => host.enginePid(),
     pid: async () => (await host.enginePid()) ?? 0,
     kill: () => host.killEngine(),
+    stop: () => host.stopEngine(),
     restart: () => host.startEngine(),
   }));
   await untilReady(members, hosts);
@@ -58,11 +71,11 @@ export async function upDocker({ hosts = HOSTS } = {}): Promise<Contender> {
 /** The daemons run on the program `node`, with `nodeOptions`. */
 export async function upSkein(
   nodeOptions: readonly string[] = [],
-  { hosts = HOSTS, node = process.execPath } = {},
+  { hosts = HOSTS, managers = MANAGERS, spares = 0, node = process.execPath } = {},
 ): Promise<Contender> {
-  const rig = await Rig.up({ hosts });
+  const rig = await upRig(hosts, spares);
   // At the priority of Docker's daemons.
-  const daemons = rig.hosts.map((host) => new Daemon(host, [], 0));
+  const daemons = rig.hosts.slice(0, hosts).map((host) => new Daemon(host, [], 0));
   for (const daemon of daemons) {
     const { skein, skeind } = daemon.installation;
     daemon.installation = { skein, skeind: skeind.toSpliced(0, 1, node, ...nodeOptions) };
@@ -75,7 +88,7 @@ export async function upSkein(
     const token = await first.must(
       "join-token",
       "-q",
-      index + 2 <= MANAGERS ? "manager" : "worker",
+      index + 2 <= managers ? "manager" : "worker",
     );
     await daemon.must(
       "join",
@@ -93,6 +106,7 @@ export async function upSkein(
     enginePid: () => daemon.host.enginePid(),
     pid: async () => daemon.pid,
     kill: () => daemon.kill(),
+    stop: () => daemon.kill("SIGTERM"),
     restart: () => daemon.start(),
   }));
   await untilReady(members, hosts);
@@ -133,4 +147,16 @@ export function managersWithout(
   dead: ClusterMember,
 ): readonly ClusterMember[] {
   return members.slice(0, MANAGERS).filter((member) => member !== dead);
+}
+
+/** Takes the clusters down afterwards, also if one of them fails to start. */
+export async function withClusters(
+  starting: readonly Promise<Contender>[],
+  work: (clusters: readonly Contender[]) => Promise<void>,
+): Promise<void> {
+  try {
+    await work(await Promise.all(starting));
+  } finally {
+    await Promise.allSettled(starting.map(async (cluster) => (await cluster).down()));
+  }
 }

@@ -1,0 +1,104 @@
+/** `npm run bench -- healing [--events follower,leader,all-off,two-off,manager,in-turn]` */
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { NODE_VERSION } from "../tools/release/node-binary.ts";
+import { cachedNode } from "../tools/test/cached-node.ts";
+import { EVENTS, type HealingEvent, type Phase } from "./healing/events.ts";
+import { Site } from "./healing/site.ts";
+import { rowText, tableText, type Row } from "./healing/table.ts";
+import { Visitor } from "./healing/visitor.ts";
+import { select } from "./select.ts";
+import { upDocker, upSkein, withClusters, type Contender } from "./swarm/contender.ts";
+
+const POLL_MS = 250;
+const FIRST_VISIT_MS = 60_000;
+
+/**
+ * Measures the seconds for which a visitor misses each part of a site while hosts fail. Each event
+ * gets two new clusters, and hits Skein's and Docker's at the same time.
+ */
+export async function benchHealing(print: (text: string) => void): Promise<unknown> {
+  const { values } = parseArgs({ options: { events: { type: "string" } }, allowPositionals: true });
+  const names = select(
+    "--events",
+    EVENTS.map(({ name }) => name),
+    values.events,
+  );
+  const node = process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION);
+  const rows: Row[] = [];
+  const failures: string[] = [];
+  for (const event of EVENTS.filter(({ name }) => names.includes(name))) {
+    const size = { hosts: event.hosts, managers: event.managers, spares: 1 };
+    const onRow = (row: Row): void => {
+      rows.push(row);
+      print(rowText(row));
+    };
+    print(`${event.name}: starting both clusters, after ${Math.round(process.uptime())} s`);
+    await withClusters([upSkein([], { ...size, node }), upDocker(size)], (clusters) =>
+      runEvent(event, clusters, onRow),
+    ).catch((error: unknown) => {
+      failures.push(event.name);
+      print(`${event.name} failed: ${String(error)}`);
+    });
+  }
+  print(`\n${tableText(rows)}\n`);
+  if (failures.length > 0) print(`Incomplete. Repeat with --events ${failures.join()}`);
+  return { bench: "healing", seconds: Math.round(process.uptime()), rows, failures };
+}
+
+async function runEvent(
+  { layout, phases }: HealingEvent,
+  clusters: readonly Contender[],
+  onRow: (row: Row) => void,
+): Promise<void> {
+  const sites = await Promise.all(clusters.map((cluster) => Site.deploy(cluster, layout)));
+  const visitors = sites.map((site) => new Visitor(site));
+  try {
+    if (!(await untilServed(visitors, performance.now(), FIRST_VISIT_MS)))
+      throw new Error(`a site never worked: ${visitors.map((each) => each.describe()).join("; ")}`);
+    await Promise.all(sites.map((site) => site.release(layout)));
+    // A visit's answers arrive late, so they are counted while the next phase runs.
+    const counted: Promise<void>[] = [];
+    for (const phase of phases) {
+      const [fromMs, toMs] = await runPhase(phase, sites, visitors);
+      const { title } = phase;
+      if (title === undefined) continue;
+      const seconds = Math.round((toMs - fromMs) / 1000);
+      const results = Promise.all(visitors.map((visitor) => visitor.result(fromMs, toMs)));
+      counted.push(
+        results.then(
+          ([skein, docker]) => skein && docker && onRow({ title, seconds, skein, docker }),
+        ),
+      );
+    }
+    await Promise.all(counted);
+  } finally {
+    for (const visitor of visitors) visitor.stop();
+  }
+}
+
+/** Returns its start and end, which are the same for both sides. */
+async function runPhase(
+  { act, seconds, endsWhenServed = false }: Phase,
+  sites: readonly Site[],
+  visitors: readonly Visitor[],
+): Promise<readonly [number, number]> {
+  const fromMs = performance.now();
+  const waiting = endsWhenServed
+    ? untilServed(visitors, fromMs, seconds * 1000)
+    : sleep(seconds * 1000);
+  await Promise.all([waiting, ...sites.map(act)]);
+  return [fromMs, performance.now()];
+}
+
+async function untilServed(
+  visitors: readonly Visitor[],
+  fromMs: number,
+  limitMs: number,
+): Promise<boolean> {
+  while (performance.now() - fromMs < limitMs) {
+    if (visitors.every((visitor) => visitor.isServedSince(fromMs))) return true;
+    await sleep(POLL_MS);
+  }
+  return false;
+}
