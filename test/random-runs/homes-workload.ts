@@ -65,6 +65,8 @@ export function watchHomes({ machines }: Pick<SimCluster, "machines">): () => vo
     engine.onStart = (task) => {
       onStart(task);
       for (const { name, path } of namedVolumesOf(task)) {
+        // A volume with options has no home, and its storage is not modelled.
+        if (engine.volumes.get(name)?.isPlain === false) continue;
         const found = path ? engine.volumes.paths.get(path) : engine.volumes.get(name)?.data;
         const expected = latest.get(name) ?? "";
         assert(

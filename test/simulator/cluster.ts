@@ -9,7 +9,7 @@ import type { Prng } from "../../src/base/prng.ts";
 import { epochOf } from "../../src/raft/core/epoch.ts";
 import type { RaftLimits } from "../../src/raft/options.ts";
 import type { Channel } from "../../src/system/rpc.ts";
-import { ContainerChecker } from "./checkers/containers.ts";
+import { ContainerChecker, checkRestart } from "./checkers/containers.ts";
 import { DataChecker } from "./checkers/data.ts";
 import { HistoryChecker, type CommitListener } from "./checkers/history.ts";
 import { JobChecker } from "./checkers/jobs.ts";
@@ -202,6 +202,7 @@ export class SimCluster implements FaultTarget {
     const machine = new SimMachine(sim, network.links, name, daemon, this.#engine);
     const running = (): readonly Task[] => machine.engine.running.map(({ task }) => task);
     machine.engine.onStart = (task) => this.#containers.checkStart(name, task, running());
+    machine.engine.onRestart = (container) => checkRestart(name, container);
     this.machines.push(machine);
     this.#blank.add(machine);
     return machine;

@@ -18,12 +18,14 @@ import type { TaskFile } from "../../src/model/task/task-file.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import {
   checkLease,
+  checkPermit,
   exitOf,
   type Engine,
   type Exit,
   type EngineTask,
   type EngineVolumes,
   type LogLine,
+  type RestartPermits,
   type RunListener,
   type RunStatus,
   type Watchdog,
@@ -45,6 +47,7 @@ const POLL_MS = 100;
 export class SimEngine implements Engine {
   readonly volumes: EngineVolumes;
   readonly watchdog: Watchdog;
+  readonly restartPermits: RestartPermits;
   readonly #host: SimEngineHost;
   readonly #process: SimProcess;
   readonly #busy = new Set<string>();
@@ -53,6 +56,17 @@ export class SimEngine implements Engine {
     this.#host = host;
     this.#process = process;
     this.watchdog = host.watchdog;
+    const permits = host.restartPermits;
+    // A continuation that was queued before the process died still runs.
+    this.restartPermits = {
+      get: (taskId) => permits.get(taskId),
+      set(taskId, permit) {
+        if (process.isAlive) permits.set(taskId, permit);
+      },
+      clear(taskId) {
+        if (process.isAlive) permits.delete(taskId);
+      },
+    };
     this.volumes = host.volumes.connect(process, (signal, work, ms = 0) =>
       this.#request(ms, signal, work),
     );
@@ -104,14 +118,32 @@ export class SimEngine implements Engine {
     );
   }
 
-  async start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void> {
-    const begin = (): void => {
-      this.#host.begin(task);
+  start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void> {
+    return this.#start(task, "created", signal, onUnchecked);
+  }
+
+  async restart(task: Task, signal: AbortSignal): Promise<void> {
+    const phase = await this.#request(0, signal, () => this.#host.get(task.id).phase);
+    if (phase === "ended") checkPermit(this.restartPermits, task);
+    await this.#start(task, phase === "ended" ? phase : "created", signal);
+  }
+
+  async #start(
+    task: Task,
+    from: SimContainer["phase"],
+    signal: AbortSignal,
+    onUnchecked?: RunListener,
+  ): Promise<void> {
+    const check = (): void => {
       const { phase, exitCode, cause } = this.#host.get(task.id);
       const { error } = exitOf(exitCode, cause);
       if (phase === "ended" && error !== undefined) {
         throw new OperationalError("failedPrecondition", error);
       }
+    };
+    const begin = (): void => {
+      this.#host.begin(task, from);
+      check();
     };
     const { startMs } = this.#host.options;
     await this.#exclusively(task.id, async () => {
@@ -123,7 +155,7 @@ export class SimEngine implements Engine {
       const container = makeContainerStatus({ containerId: this.#host.get(task.id).id, pid: 1 });
       onUnchecked?.({ container });
       await this.#process.clock.sleep(healthInMs, signal);
-      await this.#request(0, signal, begin); // Throws if the container has failed since.
+      await this.#request(0, signal, check); // Throws if the container has failed since.
     });
   }
 

@@ -2,6 +2,7 @@ import { assert } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import { makeContainerSpec, LogStream, type Task } from "../../src/model/generated/types.ts";
+import type { RestartPermit } from "../../src/model/task/restart-policy.ts";
 import { fileMounts, type TaskFile } from "../../src/model/task/task-file.ts";
 import { durationMs, timestampOf } from "../../src/model/time.ts";
 import type { Engine, LogLine } from "../../src/worker/engine/engine.ts";
@@ -48,7 +49,9 @@ export interface SimContainer {
   readonly phase: "created" | "running" | "ended";
   readonly exitCode: number;
   /** Reason for the exit, such as a failed health check. */
-  readonly cause?: string;
+  readonly cause?: string | undefined;
+  /** True if a stop has ended its last run, or the host has lost power since. */
+  readonly wasStopped?: boolean;
 }
 
 interface ContainerState {
@@ -56,7 +59,8 @@ interface ContainerState {
   task: Task;
   phase: SimContainer["phase"];
   exitCode: number;
-  cause?: string;
+  cause?: string | undefined;
+  wasStopped?: boolean;
   /** Simulation time, unaffected by clock skew. */
   beganMs: number;
   readonly lines: LogLine[];
@@ -75,6 +79,8 @@ export class SimEngineHost {
   fateOf: (task: Task) => Fate = fateByCommand;
   /** Called just before a container starts. */
   onStart: (task: Task) => void = () => undefined;
+  /** Called just before a container that has ended starts again. */
+  onRestart: (container: SimContainer) => void = () => undefined;
   /** Returns the time that a pull takes, or its error. Without it, every image exists locally. */
   registry: ((image: string, registryAuth: string) => number | string) | undefined;
   readonly images = new Set<string>();
@@ -85,6 +91,8 @@ export class SimEngineHost {
   readonly #containers = new Map<string, ContainerState>();
   /** Secret and config files by task id. They are kept in memory, so a power loss clears them. */
   readonly files = new Map<string, readonly TaskFile[]>();
+  /** Kept in memory too. */
+  readonly restartPermits = new Map<string, RestartPermit>();
   readonly watchdog: SimWatchdog;
   readonly volumes = new SimVolumes(() => this.running.map(({ task }) => task));
   /** Ids of the tasks whose container exited with 0 without being stopped. */
@@ -143,9 +151,11 @@ export class SimEngineHost {
     this.#busyUntilMs.clear();
     if (this.#blockedRequests !== undefined) this.#blockedRequests = [];
     for (const container of this.#containers.values()) {
+      container.wasStopped = true;
       if (container.phase === "running") this.#end(container, KILLED_EXIT_CODE);
     }
     this.files.clear();
+    this.restartPermits.clear();
   }
 
   /** Removes all containers, volumes and files, as after a reinstall. */
@@ -153,6 +163,7 @@ export class SimEngineHost {
     for (const container of this.#containers.values()) container.cancelEnd();
     this.#containers.clear();
     this.volumes.clear();
+    this.restartPermits.clear();
     this.files.clear();
   }
 
@@ -224,9 +235,10 @@ export class SimEngineHost {
     this.#note("create", task);
   }
 
-  begin(task: Task): void {
+  /** Starts the container if it is in the phase `from`. */
+  begin(task: Task, from: SimContainer["phase"] = "created"): void {
     const container = this.get(task.id);
-    if (container.phase !== "created") return;
+    if (container.phase !== from) return;
     const { startError, runsMs, exitCode = 0, prints = [] } = this.fateOf(task);
     // Mounted files must exist before the container starts.
     const mounts = fileMounts(container.task.spec?.container ?? makeContainerSpec());
@@ -235,8 +247,14 @@ export class SimEngineHost {
       `Task ${task.id} is started without its files`,
     );
     if (startError !== undefined) throw new OperationalError("failedPrecondition", startError);
+    if (from === "ended") this.onRestart(container);
     this.onStart(task);
-    container.phase = "running";
+    Object.assign(container, {
+      phase: "running",
+      exitCode: 0,
+      cause: undefined,
+      wasStopped: false,
+    });
     container.beganMs = this.#sim.nowMs;
     this.#note("start", task);
     for (const [stream, text] of prints) this.print(task.id, text, stream);
@@ -277,6 +295,7 @@ export class SimEngineHost {
     const container = this.#containers.get(taskId);
     if (container?.phase !== "running") return;
     const { stubborn, stopCode = 0 } = this.fateOf(container.task);
+    container.wasStopped = true;
     this.#end(container, stubborn === true ? KILLED_EXIT_CODE : stopCode);
   }
 

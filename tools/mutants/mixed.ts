@@ -20,4 +20,37 @@ export const MIXED_MUTANTS: readonly Mutant[] = [
     replace: 'if (change.kind !== "automaticRollback") checkSpec(tx,',
     ...PROFILE_ONLY,
   },
+  {
+    name: "mixed: restart in place on shared storage",
+    bug: "A node that is cut off restarts a writer beside its replacement.",
+    file: "src/worker/task/in-place-restart.ts",
+    find: "if (isPinned(task)) return undefined;",
+    replace: "return undefined;",
+    ...PROFILE_ONLY,
+  },
+  {
+    name: "mixed: restart in place on a hand-made NFS volume",
+    bug: "A volume counts as local because the task's mount names no driver.",
+    file: "src/worker/agent/tasks/in-place-restarts.ts",
+    find: "this.#decide(task.id, external)",
+    replace: "this.#decide(task.id, [])",
+    ...PROFILE_ONLY,
+  },
+  {
+    name: "mixed: restart in place after a reboot",
+    bug: "A node trusts its journal, and restarts tasks whose data may have been superseded.",
+    file: "src/worker/agent/tasks/task-set.ts",
+    find: "for (const task of tasks) this.#runner(task.id).assign(task);",
+    replace:
+      "for (const task of tasks) { this.#runner(task.id).assign(task); this.restarts.foundRunning(task.id); }",
+    ...PROFILE_ONLY,
+  },
+  {
+    name: "mixed: at-most-one task restarted in place",
+    bug: "A task that has given up its lease runs again.",
+    file: "src/worker/task/in-place-restart.ts",
+    find: " && !needsLease(task)",
+    replace: "",
+    ...PROFILE_ONLY,
+  },
 ];

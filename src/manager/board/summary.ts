@@ -43,7 +43,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
   const cluster = LABELS.boardTitle.read(tx.clusters.all()[0]?.spec.annotations.labels);
   if (!managers.some(({ isLeader }) => isLeader)) {
     const detail =
-      "Running tasks keep running, but nothing can be changed or restarted. This is the last known state.";
+      "Running tasks keep running, but nothing can be changed or replaced. This is the last known state.";
     const problems = [...quorum, ...services, ...others].map(withoutRemedy);
     return { cluster, headline: "There is no leader", detail, managers, problems };
   }

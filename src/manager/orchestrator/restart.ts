@@ -28,19 +28,12 @@ import {
 } from "./task-order.ts";
 import { hasStopped, isShutDown, wasEvicted } from "../../model/status/stored-texts.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import { LABELS } from "../../model/labels/table.ts";
-
-/** Source of the defaults: swarmkit api/defaults/service.go. */
-export const DEFAULT_RESTART_DELAY_MS = 5000;
+import { failsLikeScript, restartDelayMs } from "../../model/task/restart-policy.ts";
 
 /** Shortest limit on the wait for the old task to stop. Source: swarmkit defaultOldTaskTimeout. */
 const OLD_TASK_TIMEOUT_MS = 60_000;
 /** Added to the old task's grace period, for delivering the stop and killing the container. */
 const STOP_MARGIN_MS = 30_000;
-/** A program that has lasted this long counts as a server. */
-const MAX_SCRIPT_MS = 600_000;
-/** From here on, an exit code reports a signal or a lost engine. */
-const SIGNAL_EXIT_CODE = 128;
 
 /** "retire" stops the task; "replace" also creates a successor, and "retry" one on the same node. */
 export type RestartDecision = "nothing" | "retire" | "replace" | "retry";
@@ -95,17 +88,9 @@ export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
 
 /** Only the first run of a spec counts: after a reboot or a move, a worker may start before its database. */
 export function isFailedScript(task: Task, slotTasks: readonly Task[]): boolean {
-  if (!LABELS.composeScript.isSet(task.serviceAnnotations.labels)) return false;
-  const code = task.status.container?.exitCode ?? 0;
+  if (!failsLikeScript(task, reachedAtMs(task))) return false;
   const predecessor = newestOf(slotTasks.filter((other) => byAge(other, task) < 0));
-  return (
-    stateOf(task) === TaskState.FAILED &&
-    code > 0 &&
-    code < SIGNAL_EXIT_CODE &&
-    reachedAtMs(task) - createdAtMs(task) < MAX_SCRIPT_MS &&
-    !LABELS.restartOf.isSet(task.annotations.labels) &&
-    !deepEqual(predecessor?.spec, task.spec)
-  );
+  return !deepEqual(predecessor?.spec, task.spec);
 }
 
 /**
@@ -220,7 +205,7 @@ function stopLimitMs(task: Task, predecessor: Task): number {
 }
 
 function delayOf(task: Task, predecessor: Task | undefined): number {
-  const delayMs = durationMs(task.spec.restart?.delay, DEFAULT_RESTART_DELAY_MS);
+  const delayMs = restartDelayMs(task);
   if (predecessor === undefined) return delayMs; // No history: delay, to avoid a tight loop.
   const restarted =
     hasSpecVersion(predecessor, task.specVersion) &&

@@ -12,6 +12,8 @@ export const NOT_HEALTHY_YET =
   "its health check has not passed yet. It keeps running, because it may be upgrading or recovering its data: read its logs, and correct the check or raise its start_period";
 /** Error of a running task whose end the agent cannot report yet. */
 export const CONTAINER_STOPPED = "its container has stopped";
+/** Starts the message of a task that its node restarts in place. The rest becomes its error. */
+export const RESTARTING = "restarting: ";
 /** Status message of a down node that stops its own tasks, or has stopped them. */
 export const HOST_SHUTDOWN = "the host is shutting down or rebooting";
 /** Starts the fault of a node that cannot write to its state directory. */
@@ -87,6 +89,13 @@ export function pullFailureIn(message: string): string | undefined {
   return at < 0 ? undefined : message.slice(at);
 }
 
+/** Returns undefined unless the task's node is restarting its container. */
+export function restartNoteIn({ state, message }: TaskStatus): string | undefined {
+  const hasNote = state === TaskState.RUNNING && message.startsWith(RESTARTING);
+  return hasNote ? message.slice(RESTARTING.length) : undefined;
+}
+
+export const isRestarting = (status: TaskStatus): boolean => restartNoteIn(status) !== undefined;
 export const isHealthOverdue = (error = ""): boolean => error === NOT_HEALTHY_YET;
 export const isVolumeInUse = (error: string): boolean => error.includes("volume is in use");
 export const namesSkeinMethod = (error: string): boolean => error.includes("skein.v1.");

@@ -158,9 +158,14 @@ export function mountsOf({ container }: TaskSpec): readonly Mount[] {
   return container?.mounts ?? [];
 }
 
-export function isNamedVolume({ type, source, volumeOptions }: Mount): boolean {
+export function isNamedVolume(mount: Mount): boolean {
+  const { type, source } = mount;
   if (type !== Mount_Type.VOLUME || source === "") return false;
-  if (PER_TASK.test(source) || PER_NODE.test(source)) return false;
+  return !PER_TASK.test(source) && !PER_NODE.test(source) && hasLocalDriver(mount);
+}
+
+/** True if a volume that this mount creates is on the node's own disk. */
+export function hasLocalDriver({ volumeOptions }: Mount): boolean {
   const driver = volumeOptions?.driverConfig;
   return (
     !driver || (["", "local"].includes(driver.name) && Object.keys(driver.options).length === 0)

@@ -11,10 +11,15 @@ export function writesStorage(spec: TaskSpec | undefined): boolean {
  */
 export function sharedStorageOf(spec: TaskSpec | undefined): readonly string[] {
   return (spec?.container?.mounts ?? [])
-    .filter((mount) => isWritable(mount) && mount.source !== "" && !isSocket(mount))
+    .filter((mount) => writesData(mount) && mount.source !== "")
     .map(({ type, source }) =>
       type === Mount_Type.BIND ? `path ${withoutExtraSlashes(source)}` : `volume ${source}`,
     );
+}
+
+/** False for read-only mounts, tmpfs, pipes and sockets. */
+export function writesData(mount: Mount): boolean {
+  return isWritable(mount) && !isSocket(mount);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { errorCodeOf } from "../../base/errors.ts";
 import { retry } from "../../system/async/retry.ts";
-import { openEngine } from "./engine-choice.ts";
+import { openEngine, permitFilesOf } from "./engine-choice.ts";
 import { openNetworks } from "./host-networks.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
@@ -25,6 +25,7 @@ const NETWORKS_MS = 60_000;
 export async function clearEngine(nodeId: string, deps: Deps, signal: AbortSignal): Promise<void> {
   const { clock, engineKind, networkLack, options } = deps;
   overlayFileOf(options, nodeId).remove();
+  permitFilesOf(options, nodeId, deps.log).clearAll();
   const engine = openEngine(engineKind, nodeId, options, deps);
   const host =
     networkLack === undefined

@@ -12,6 +12,7 @@ import type { Log } from "../../system/log.ts";
 import { DockerEngine, type DockerOptions } from "../../worker/engine/docker/docker.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import { ProcessEngine } from "../../worker/engine/process.ts";
+import { PermitFiles } from "../../worker/engine/docker/permit-files.ts";
 import { HostWatchdog } from "../../worker/watchdog/host-watchdog.ts";
 import type { DaemonOptions } from "../config/daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
@@ -74,10 +75,16 @@ export function openEngine(
         return reloadProxy({ ...deps, kernel, run }, reload, signal);
       },
       watchdog,
+      restartPermits: permitFilesOf(options, nodeId, deps.log),
     });
   }
   const directory = join(options.stateDirectory, "processes");
   return new ProcessEngine({ ...deps, ...directories, directory });
+}
+
+export function permitFilesOf(options: DaemonOptions, nodeId: string, log: Log): PermitFiles {
+  const directory = options.preferredMemoryDirectory ?? options.memoryDirectory;
+  return new PermitFiles(join(directory, `${nodeId}.restarts`), log);
 }
 
 export interface NetworkSupport {

@@ -1,5 +1,5 @@
 import { backoffMs } from "../../base/backoff.ts";
-import { OperationalError, messageOf } from "../../base/errors.ts";
+import { OperationalError, messageOf, reasonOf } from "../../base/errors.ts";
 import type { Prng } from "../../base/prng.ts";
 import type {
   NodeDescription,
@@ -59,6 +59,7 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   const { volumes } = deps.engine;
   const mayRead = deps.keepsVolumesPrivate !== true;
   const orders = volumes && new VolumeOrders({ ...deps, volumes, mayRead, log });
+  if (orders) orders.onCount = (count) => tasks.restarts.setVolumeOrders(count);
   const managers = new KnownManagers([...(await journal.readManagers()), ...deps.managers]);
   deps.onManagersLoaded((address) => {
     if (managers.add(address)) journal.putManagers(managers.addresses);
@@ -118,6 +119,7 @@ async function removeLeftoverFiles(
   const existing = hasUnknownTask ? await containerTaskIds(engine, signal) : undefined;
   for (const taskId of taskIds) {
     if (alive.get(taskId) ?? existing?.has(taskId) ?? true) continue;
+    if (alive.has(taskId) && engine.restartPermits?.get(taskId)) continue;
     log.info("removed the files of a finished task", { taskId });
     await engine.withdraw(taskId);
   }
@@ -198,6 +200,7 @@ class Sessions {
         await this.#runSession(this.#description, signal);
       } catch (error) {
         if (signal.aborted) return;
+        this.#components.tasks.restarts.setLeader(false);
         if (error instanceof DescriptionChanged) {
           this.#description = error.description;
           this.#lastAddress = undefined;
@@ -205,7 +208,7 @@ class Sessions {
           continue;
         }
         this.#recordFailure();
-        this.#deps.onNoSession?.(error);
+        this.#onNoSession(error);
         const retryInMs = Math.round(this.#backoff.nextMs());
         const { log, clock } = this.#deps;
         const fields = { address: this.#lastAddress, retryInMs, reason: messageOf(error) };
@@ -226,7 +229,7 @@ class Sessions {
     const { managers, reporter, tasks, pulls, logs, passages, orders } = this.#components;
     this.#openedAtMs = undefined;
     const [lostAtMs, justTried] = [this.#lostAtMs, this.#lastAddress];
-    const search = { ...this.#deps, managers, prng: this.#prng };
+    const search = { ...this.#deps, managers, prng: this.#prng, onNoSession: this.#onNoSession };
     const target = await findLeader(search, { lostAtMs, justTried }, signal);
     if (target === undefined) throw new Error("No manager is known");
     const { channel, address } = target;
@@ -235,6 +238,7 @@ class Sessions {
       if (this.#openedAtMs === undefined) {
         this.#openedAtMs = clock.monotonicMs();
         managers.observe(address, "success");
+        tasks.restarts.setLeader(true);
         log.info("session opened", { sessionId: message.sessionId, address });
       }
       this.#onMessage(message, channel);
@@ -279,6 +283,11 @@ class Sessions {
       channel.close();
     }
   }
+
+  readonly #onNoSession = (error: unknown): void => {
+    if (reasonOf(error) === "nodeRemoved") this.#components.tasks.restarts.revokeAll();
+    this.#deps.onNoSession?.(error);
+  };
 
   /** Opens a second connection. This node's own manager is called in process, and needs none. */
   #dialAgain({ channel, address }: Target): Channel {

@@ -25,3 +25,9 @@ export function hasProcess({ id, status }: ContainerView): boolean | undefined {
     return errnoOf(error) === "ENOENT" ? false : undefined;
   }
 }
+
+/** An unexplained SIGKILL of a task with a memory limit may be an OOM kill. */
+export function mayBeOutOfMemory({ spec }: Task, { exitCode, cause }: ContainerView): boolean {
+  const limited = (spec.resources?.limits?.memoryBytes ?? 0) > 0;
+  return limited && exitCode === 137 && cause === undefined;
+}

@@ -16,6 +16,7 @@ import type {
 
 import { needsLease, type Deadline } from "../../model/node/leases.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
+import type { RestartPermit } from "../../model/task/restart-policy.ts";
 import type { TaskFile } from "../../model/task/task-file.ts";
 import type { MeasuredDisk } from "./disks/measure.ts";
 
@@ -56,6 +57,11 @@ export interface Engine {
    * and has yet to pass its health check.
    */
   start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void>;
+  /**
+   * Like `start`, for a container that has ended. It keeps its files and addresses. Throws unless
+   * the task has a permit or its container runs.
+   */
+  restart?(task: Task, signal: AbortSignal): Promise<void>;
   /**
    * Gives a running proxy the configuration and the networks of its spec. Resolves once the earlier
    * configuration accepts no more requests. Returns false if this proxy cannot reload.
@@ -98,6 +104,21 @@ export interface Engine {
   readonly volumes?: EngineVolumes | undefined;
   /** Absent if nothing could stop a task while this daemon is dead. */
   readonly watchdog?: Watchdog | undefined;
+  /** Absent if this engine has no `restart`. */
+  readonly restartPermits?: RestartPermits | undefined;
+}
+
+/** By task id. A change takes effect at once, and lasts until the host reboots. */
+export interface RestartPermits {
+  get(taskId: string): RestartPermit | undefined;
+  set(taskId: string, permit: RestartPermit): void;
+  clear(taskId: string): void;
+}
+
+/** Throws if the task's container must not run again. */
+export function checkPermit(permits: RestartPermits | undefined, task: Task): void {
+  if (!permits?.get(task.id))
+    throw new OperationalError("failedPrecondition", "not restarted: it waits for a leader");
 }
 
 /**

@@ -1,4 +1,5 @@
 import { TaskState, type Task } from "../../model/generated/types.ts";
+import { isRestarting } from "../../model/status/stored-texts.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 
 /** The agent's record of a container's task. */
@@ -24,6 +25,7 @@ export function classifyContainer(
   if (record?.task === undefined) return isRunning ? "stray" : "tracked";
   const state = record.task.status.state;
   if (isRunning) return isTerminal(state) ? "stray" : "tracked";
-  // In an earlier state, a start may still be in flight.
-  return record.dropped && state === TaskState.RUNNING ? "vacated" : "tracked";
+  // Otherwise, a start may still be in flight.
+  const hasStarted = state === TaskState.RUNNING && !isRestarting(record.task.status);
+  return record.dropped && hasStarted ? "vacated" : "tracked";
 }

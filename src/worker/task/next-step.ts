@@ -1,3 +1,4 @@
+import { isRestarting } from "../../model/status/stored-texts.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { TaskState, type Task } from "../../model/generated/types.ts";
 
@@ -9,7 +10,7 @@ export type Step =
   | { readonly do: Work };
 
 /** Steps that call the engine. */
-export type Work = "prepare" | "start" | "wait" | "reload" | "shutDown";
+export type Work = "prepare" | "start" | "restart" | "wait" | "reload" | "shutDown";
 
 const NOTHING: Step = { do: "nothing" };
 
@@ -30,7 +31,7 @@ export function nextStep(task: Pick<Task, "desiredState" | "status">): Step {
     case TaskState.STARTING:
       return { do: "start" };
     case TaskState.RUNNING:
-      return { do: "wait" };
+      return { do: isRestarting(task.status) ? "restart" : "wait" };
     case TaskState.NEW:
     case TaskState.PENDING:
     case TaskState.ASSIGNED:

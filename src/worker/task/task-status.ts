@@ -5,7 +5,7 @@ import type { ContainerStatus, PortStatus, Task, TaskStatus } from "../../model/
 import { awaitsHealth } from "../../model/task/task-state.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Step } from "./next-step.ts";
-import { hasStopped } from "../../model/status/stored-texts.ts";
+import { hasStopped, restartNoteIn } from "../../model/status/stored-texts.ts";
 import { withReloadReport, type ReloadReport } from "../../model/proxy/reload.ts";
 
 /** Container details read from the engine after a step. */
@@ -73,8 +73,10 @@ function applyOutcome(before: TaskStatus, step: Step, outcome: StepOutcome): Tas
   switch (outcome.kind) {
     case "done": {
       const state = stateAfter(before.state, step);
-      if (state === before.state) return before;
-      return { ...before, state, message: MESSAGES.get(state) ?? "", err: warnings.join("; ") };
+      const note = step.do === "restart" ? restartNoteIn(before) : undefined;
+      if (state === before.state && note === undefined) return before;
+      const err = note ?? warnings.join("; ");
+      return { ...before, state, message: MESSAGES.get(state) ?? "", err };
     }
     case "postponed":
       // Another error would send traffic to the stopped container again.
@@ -105,6 +107,7 @@ function stateAfter(state: TaskState, step: Step): TaskState {
     case "prepare":
       return TaskState.READY;
     case "start":
+    case "restart":
       return TaskState.RUNNING;
     case "wait":
       return TaskState.COMPLETE;

@@ -7,6 +7,7 @@ import { REBOOTS, REBOOT_HOLDS } from "./reboots.ts";
 import { FULL_DISKS } from "./full-disks.ts";
 import { BACKUPS } from "./backups.ts";
 import { ROUTES } from "./routes.ts";
+import { QUORUM_LOSSES } from "./quorum-losses.ts";
 import { ENCRYPTION } from "./encryption.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
@@ -32,4 +33,5 @@ export const FEATURES: readonly Feature[] = [
   BACKUPS,
   ENCRYPTION,
   REBOOT_HOLDS,
+  QUORUM_LOSSES,
 ];

@@ -1,6 +1,8 @@
 import { assert } from "../../../src/base/assert.ts";
 import type { Commit } from "../../../src/manager/store/store.ts";
 import { UpdateConfig_UpdateOrder, type Task } from "../../../src/model/generated/types.ts";
+import { needsLease } from "../../../src/model/node/leases.ts";
+import type { SimContainer } from "../engine.ts";
 
 /** A workload gives a volume with this prefix to one replica at a time. */
 export const EXCLUSIVE_VOLUME = "exclusive-";
@@ -30,6 +32,14 @@ export class ContainerChecker {
       assert(volume === undefined || volume !== exclusiveVolumeOf(other), `${start} on ${volume}`);
     }
   }
+}
+
+/** Only a container that would still run but for its own exit may start again. */
+export function checkRestart(host: string, { task, wasStopped }: SimContainer): void {
+  const restart = `${host} restarts ${task.id} in place`;
+  assert(wasStopped !== true, `${restart} after a stop or a reboot`);
+  assert(task.jobIteration === undefined, `${restart}, although it is a job`);
+  assert(!needsLease(task), `${restart}, although at most one may run`);
 }
 
 function exclusiveVolumeOf({ spec }: Task): string | undefined {

@@ -14,7 +14,9 @@ import type {
   Engine,
   Exit,
   EngineTask,
+  EngineVolumes,
   LogLine,
+  RestartPermits,
   RunListener,
   RunStatus,
   StartListener,
@@ -31,8 +33,8 @@ import { keptNetworks } from "../../../model/proxy/reload.ts";
 
 /**
  * Wraps an engine. Before a task is prepared or started, it waits for the task's networks, expands
- * its templates and writes its secrets and configs. It removes those files when the task ends.
- * Reservations never reach the engine: they run until they are released.
+ * its templates and writes its secrets and configs. It removes those files when the task ends,
+ * unless it may restart in place. Reservations never reach the engine: they run until they are released.
  */
 export class ExpandingEngine implements Engine {
   readonly #engine: Engine;
@@ -63,6 +65,14 @@ export class ExpandingEngine implements Engine {
     return this.#engine.watchdog;
   }
 
+  get volumes(): EngineVolumes | undefined {
+    return this.#engine.volumes;
+  }
+
+  get restartPermits(): RestartPermits | undefined {
+    return this.#engine.restartPermits;
+  }
+
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     await this.#withFiles(task, signal, (expanded) => this.#engine.prepare(expanded, signal));
   }
@@ -70,6 +80,17 @@ export class ExpandingEngine implements Engine {
   async start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void> {
     await this.#withFiles(task, signal, (expanded) =>
       this.#engine.start(expanded, signal, onUnchecked),
+    );
+  }
+
+  /** Uses the files of the last run, because a restarted daemon has no secrets without a leader. */
+  async restart(task: Task, signal: AbortSignal): Promise<void> {
+    await this.#networks?.ready(networkIdsOf({ ...task, networks: keptNetworks(task) }), signal);
+    const node = await this.#readNode(signal);
+    await checkVolumes(this.volumes, task, signal);
+    await this.#engine.restart?.(
+      valueOrThrow(expandTask(task, node, new TemplateBudget())),
+      signal,
     );
   }
 
@@ -90,14 +111,14 @@ export class ExpandingEngine implements Engine {
     const exit = await this.#engine.wait(task, signal);
     // A program may exit with 0 on the watchdog's signal, but it has not finished its work.
     const hasExpired = needsLease(task) && !holdsLease(this.watchdog, task.id);
-    await this.#engine.withdraw(task.id);
+    await this.#release(task);
     return hasExpired ? { ...exit, error: `stopped: ${LEASE_EXPIRED}` } : exit;
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {
     if (isReservation(task)) return;
     await this.#engine.shutDown(task, signal);
-    await this.#engine.withdraw(task.id);
+    await this.#release(task);
   }
 
   remove(taskId: string, signal: AbortSignal): Promise<void> {
@@ -151,6 +172,14 @@ export class ExpandingEngine implements Engine {
     return this.#engine.close();
   }
 
+  async #release({ id }: Task): Promise<void> {
+    if (!this.restartPermits?.get(id)) await this.#engine.withdraw(id);
+  }
+
+  #readNode(signal: AbortSignal): Promise<NodeDescription> {
+    return this.#describing.run(signal, async () => (this.#node ??= await this.#describe(signal)));
+  }
+
   /** Runs `step` on the expanded task. Removes the task's files if the step fails permanently. */
   async #withFiles(
     task: Task,
@@ -160,14 +189,11 @@ export class ExpandingEngine implements Engine {
     try {
       await this.#networks?.ready(networkIdsOf(task), signal);
       if (isReservation(task)) return;
-      this.#node ??= await this.#describing.run(
-        signal,
-        async () => (this.#node ??= await this.#describe(signal)),
-      );
+      const node = this.#node ?? (await this.#readNode(signal));
       // All templates of the task share one budget, because expansion blocks the event loop.
       const budget = new TemplateBudget();
-      const expanded = valueOrThrow(expandTask(task, this.#node, budget));
-      const files = valueOrThrow(taskFiles(expanded, this.#node, this.#dependencies, budget));
+      const expanded = valueOrThrow(expandTask(task, node, budget));
+      const files = valueOrThrow(taskFiles(expanded, node, this.#dependencies, budget));
       if (files.length > 0) await this.#engine.provide(expanded, files, signal);
       await checkVolumes(this.#engine.volumes, task, signal);
       await step(expanded);

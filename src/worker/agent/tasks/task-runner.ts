@@ -12,7 +12,7 @@ import { stepRetryMs } from "../../../system/async/retry.ts";
 import type { Semaphore } from "../../../system/async/semaphore.ts";
 import type { Context } from "../../../system/context.ts";
 import { hasClient } from "../../../model/task/one-off.ts";
-import { CONTAINER_STOPPED, hasStopped } from "../../../model/status/stored-texts.ts";
+import { CONTAINER_STOPPED, hasStopped, isRestarting } from "../../../model/status/stored-texts.ts";
 import {
   isEndDeferred,
   isStoppedWithHost,
@@ -28,6 +28,7 @@ import {
 } from "../../../model/proxy/reload.ts";
 import { isOfProject } from "../../../model/task/project-habits.ts";
 import { isProxy } from "../../../model/proxy/proxy-service.ts";
+import { observe, observeCached } from "./observe.ts";
 
 export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Engine;
@@ -87,6 +88,12 @@ export class TaskRunner {
     return this.#dropped;
   }
 
+  /** True if the task should run, and nothing has asked it to stop. */
+  get isWanted(): boolean {
+    const isAskedToStop = this.#dropped || !!this.#managerFinalStatus || !!this.#shutdownPhase;
+    return !isAskedToStop && this.#task?.desiredState === TaskState.RUNNING;
+  }
+
   /** True while the host's shutdown must wait for this task. It does not wait for a failing engine. */
   get delaysShutdown(): boolean {
     return this.#task !== undefined && isStoppedWithHost(this.#task) && this.#failures === 0;
@@ -100,8 +107,17 @@ export class TaskRunner {
   /** Reports whether a running task's container has stopped, ahead of its exit code. */
   setStopped(isStopped: boolean): void {
     const status = this.#task?.status;
-    if (status?.state === TaskState.RUNNING && hasStopped(status) !== isStopped)
-      this.reportWait(isStopped ? CONTAINER_STOPPED : "");
+    if (status?.state !== TaskState.RUNNING || isRestarting(status)) return;
+    if (hasStopped(status) !== isStopped) this.reportWait(isStopped ? CONTAINER_STOPPED : "");
+  }
+
+  /** Resumes a task that has ended. Only here does its local state decrease. */
+  restart(status: TaskStatus): void {
+    assert(this.#task !== undefined && this.isWanted, "only a wanted task restarts");
+    this.#task = { ...this.#task, status };
+    this.#deps.keep(this.#task);
+    this.#deps.report(this.#task);
+    this.#replan();
   }
 
   /** Adopts the manager's version of the task, but keeps the local status. */
@@ -117,7 +133,9 @@ export class TaskRunner {
     if (hasEnded(managerStatus) && !hasEnded(status)) this.#managerFinalStatus = managerStatus;
     this.#deps.keep(this.#task);
     // Report again if the manager's copy of the status is out of date.
-    if (managerStatus.state !== status.state) this.#report(this.#task, managerStatus);
+    const hasOtherNote = status.state === TaskState.RUNNING && managerStatus.err !== status.err;
+    if (managerStatus.state !== status.state || hasOtherNote)
+      this.#report(this.#task, managerStatus);
     this.#replan();
   }
 
@@ -202,7 +220,9 @@ export class TaskRunner {
       case "enter": {
         // A task stays in `starting` until it is healthy, and clients need its container's id by then.
         const observation =
-          step.state === TaskState.STARTING ? await this.#observeCached(task, signal) : {};
+          step.state === TaskState.STARTING
+            ? await observeCached(this.#deps.engine, task, signal)
+            : {};
         if (!this.#dropped) this.#recordOutcome(step, { kind: "done", ...observation });
         return;
       }
@@ -214,6 +234,7 @@ export class TaskRunner {
         }
         await this.#perform(step, step.do, task, signal);
         return;
+      case "restart":
       case "wait":
       case "reload":
       case "shutDown":
@@ -250,8 +271,8 @@ export class TaskRunner {
       }
       const observation =
         work === "start"
-          ? await this.#observeCached(task, controller.signal)
-          : await this.#observe(task, controller.signal);
+          ? await observeCached(this.#deps.engine, task, controller.signal)
+          : await observe(this.#deps.engine, task, controller.signal);
       if (work === "start" && isProxy(task.serviceAnnotations))
         return {
           kind: "done",
@@ -264,7 +285,7 @@ export class TaskRunner {
       if (error instanceof InvariantError) throw error;
       if (controller.signal.aborted) return undefined;
       const kind = isTemporary(error) ? "postponed" : "failed";
-      return { kind, error: messageOf(error), ...(await this.#observe(task, signal)) };
+      return { kind, error: messageOf(error), ...(await observe(this.#deps.engine, task, signal)) };
     } finally {
       this.#currentWork = undefined;
       release();
@@ -287,6 +308,9 @@ export class TaskRunner {
         this.#mustPrepareAgain = false;
         await permits.run(signal, () => engine.start(task, signal, this.#uncheckedListener(task)));
         return undefined;
+      case "restart":
+        await permits.run(signal, async () => engine.restart?.(task, signal));
+        return undefined;
       case "shutDown":
         // A proxy that reloads has a shorter shutdown delay, but slow nodes still send it connections.
         if (reloadReportOf(task.status)) await this.#deps.clock.sleep(RELOAD_OVERLAP_MS, signal);
@@ -303,20 +327,6 @@ export class TaskRunner {
   #uncheckedListener({ serviceAnnotations }: Task): RunListener | undefined {
     if (!isOfProject(serviceAnnotations)) return undefined;
     return ({ container }) => this.reportWait(this.#task?.status.err ?? "", { container });
-  }
-
-  async #observeCached(task: Task, signal: AbortSignal): Promise<Observation> {
-    return this.#deps.engine.cachedStatus?.(task.id) ?? this.#observe(task, signal);
-  }
-
-  /** Inspects the container. Returns an empty observation on failure. */
-  async #observe(task: Task, signal: AbortSignal): Promise<Observation> {
-    try {
-      return (await this.#deps.engine.inspect(task, signal)) ?? {};
-    } catch (error) {
-      if (error instanceof InvariantError) throw error;
-      return {}; // Report the status anyway, without container details.
-    }
   }
 
   #recordOutcome(step: Step, outcome: StepOutcome): void {

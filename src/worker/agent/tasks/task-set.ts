@@ -21,6 +21,7 @@ import { awaitsCredentials, type TaskJournal } from "./task-journal.ts";
 import { TaskLeases } from "./task-leases.ts";
 import { TaskRunner, type TaskRunnerDeps } from "./task-runner.ts";
 import type { ShutdownPhase } from "../../task/host-shutdown.ts";
+import { InPlaceRestarts } from "./in-place-restarts.ts";
 import { attemptReload } from "./proxy-reloads.ts";
 
 export interface TaskSetDeps extends Pick<Context, "clock" | "log"> {
@@ -44,6 +45,7 @@ const SWEEP_RETRY_MS = 1_000;
 /** Runs all tasks assigned to this node, and removes the containers of unassigned tasks. */
 export class TaskSet {
   readonly leases: TaskLeases;
+  readonly restarts: InPlaceRestarts;
   readonly #deps: TaskSetDeps;
   readonly #runnerDeps: TaskRunnerDeps;
   readonly #runners = new Map<string, TaskRunner>();
@@ -62,6 +64,13 @@ export class TaskSet {
     const onResponse = (taskId: string, refusal: string): void =>
       this.#runners.get(taskId)?.explainWait(refusal);
     this.leases = new TaskLeases({ engine, clock, log, onResponse });
+    this.restarts = new InPlaceRestarts({
+      ...{ engine, clock, log, runners: this.#runners },
+      restart: (runner, status) => {
+        deps.reporter.forget(runner.taskId);
+        runner.restart(status);
+      },
+    });
     this.#runnerDeps = {
       engine,
       clock,
@@ -80,6 +89,7 @@ export class TaskSet {
         deps.journal.put(task);
         this.#gate.onChanged(task);
         this.leases.onChanged(task);
+        this.restarts.onChanged(task.id);
       },
       report: ({ id, status, desiredState }) =>
         deps.reporter.report(id, status, { mayWait: isIntermediate(status, desiredState) }),
@@ -101,6 +111,7 @@ export class TaskSet {
 
   enterShutdown(phase: ShutdownPhase): void {
     this.#shutdownPhase = phase;
+    this.restarts.revokeAll();
     for (const runner of this.#runners.values()) runner.enterShutdown(phase);
   }
 
@@ -174,6 +185,7 @@ export class TaskSet {
       (inner) => this.#runAll(inner),
       (inner) => this.#sweepAll(inner),
       (inner) => this.leases.run(inner),
+      (inner) => this.restarts.run(inner),
     ])
       .finally(unsubscribe)
       .finally(unwatch);
@@ -224,6 +236,7 @@ export class TaskSet {
     this.#deps.reporter.forget(taskId);
     const runner = this.#runner(taskId);
     runner.drop();
+    this.restarts.onChanged(taskId);
     if (runner.task === undefined || hasEnded(runner.task)) return;
     this.#gate.setAbandoned(runner.task, true);
     this.#sweepWake.set();
@@ -260,6 +273,7 @@ export class TaskSet {
       const runner = this.#runners.get(taskId);
       if (runner === undefined) this.#drop(taskId);
       else if (running) runner.foundRunning();
+      if (running) this.restarts.foundRunning(taskId);
       const kind = classifyContainer(running, runner);
       if (kind === "stray") strays.set(taskId, runner?.task);
       else if (kind === "vacated") this.#gate.onRemoved(taskId);

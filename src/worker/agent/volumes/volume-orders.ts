@@ -35,6 +35,8 @@ export class VolumeOrders {
   /** Names of the staging volumes that running orders may use. */
   readonly #stagings = new Set<string>();
   readonly #hasLeftovers = new Wake();
+  /** Called with the number of orders in progress whenever it changes. */
+  onCount: (count: number) => void = () => undefined;
 
   constructor(deps: VolumeOrdersDeps) {
     this.#deps = deps;
@@ -78,11 +80,13 @@ export class VolumeOrders {
   async #serve(order: VolumeOrder, channel: Channel): Promise<void> {
     const staging = STAGING_PREFIX + order.id;
     this.#stagings.add(staging);
+    this.onCount(this.#stagings.size);
     try {
       await this.#answer(order, staging, channel);
     } finally {
       channel.close();
       this.#stagings.delete(staging);
+      this.onCount(this.#stagings.size);
       if (["write", "receive", "update", "backup", "restore"].includes(order.action))
         this.#hasLeftovers.set();
     }

@@ -4,6 +4,7 @@ import type { Log } from "../../../system/log.ts";
 import type { ContainerWatch } from "../docker/container-watch.ts";
 import type { DockerHttp } from "../docker/docker-http.ts";
 import type { ContainerView } from "../docker/docker-views.ts";
+import { checkPermit, type RestartPermits } from "../engine.ts";
 import { HostsFiles } from "./hosts-file.ts";
 
 export interface ContainerStartsDeps {
@@ -14,8 +15,9 @@ export interface ContainerStartsDeps {
   readonly create: (task: Task, signal: AbortSignal) => Promise<void>;
   /** Removes the task's container, but not its files. */
   readonly discard: (taskId: string, signal: AbortSignal) => Promise<void>;
-  /** Throws if a container that has not run yet must not start now. */
+  /** Throws if the container must not start now. */
   readonly checkStart: (task: Task, signal: AbortSignal) => Promise<void>;
+  readonly restartPermits: RestartPermits | undefined;
   /** Returns the current host paths of the task's secrets and configs. */
   readonly filesOf: (task: Task) => readonly string[];
 }
@@ -61,6 +63,18 @@ export class ContainerStarts {
       await this.#requestStart(task, container, signal);
       return container.id;
     });
+  }
+
+  /** Starts a container that has ended, and returns its id. It is never created again. */
+  async restart(task: Task, signal: AbortSignal): Promise<string> {
+    const { containers, checkStart, restartPermits } = this.#deps;
+    const container = await containers.get(task, signal);
+    containers.forget(task.id);
+    if (container.phase === "running") return container.id;
+    await checkStart(task, signal);
+    checkPermit(restartPermits, task);
+    await this.#requestStart(task, container, signal).finally(() => this.forget(task.id));
+    return container.id;
   }
 
   forget(taskId: string): void {

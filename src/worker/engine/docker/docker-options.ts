@@ -3,7 +3,7 @@ import type { Context } from "../../../system/context.ts";
 import type { CreateDeps } from "../create/create-container.ts";
 import type { RunRules } from "../create/host-ports.ts";
 import type { ImageStoreAccess } from "../create/image-pulls.ts";
-import type { Watchdog } from "../engine.ts";
+import type { RestartPermits, Watchdog } from "../engine.ts";
 import type { MemoryFiles, PreferredDirectory } from "../memory-files.ts";
 import type { DockerHttp } from "./docker-http.ts";
 import type { DockerNetworks } from "./docker-networks.ts";
@@ -26,6 +26,7 @@ export interface DockerOptions extends Pick<Context, "clock" | "log"> {
   readonly reloadProxy?:
     ((reload: ProxyReload, signal: AbortSignal) => Promise<boolean>) | undefined;
   readonly watchdog?: Watchdog | undefined;
+  readonly restartPermits?: RestartPermits | undefined;
   /** Absent outside a cluster. */
   readonly imageStore?: ImageStoreAccess | undefined;
   readonly cleanup?: CreateDeps["cleanup"];

@@ -1,4 +1,4 @@
-import { OperationalError, errorCodeOf, ignoreNotFound } from "../../../base/errors.ts";
+import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
 import { TaskState } from "../../../model/generated/types.ts";
 import type {
   ImagePull,
@@ -15,7 +15,7 @@ import { logLines, logsQuery } from "../docker-logs.ts";
 import { engineSecurity, type EngineSecurity } from "../create/docker-security.ts";
 import { DockerHttp, pathOf } from "./docker-http.ts";
 import { DockerNetworks } from "./docker-networks.ts";
-import { nodeDescription, type ContainerView } from "./docker-views.ts";
+import { nodeDescription } from "./docker-views.ts";
 import {
   checkLease,
   containerSpecOf,
@@ -36,12 +36,13 @@ import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./join
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
 import { withSupportLabels } from "../create/container-options.ts";
 import { memoryFilesOf } from "../create/mounted-files.ts";
-import { needsPromptExit } from "../container-process.ts";
+import { mayBeOutOfMemory, needsPromptExit } from "../container-process.ts";
 import { ContainerStarts } from "../create/container-starts.ts";
 import { DockerVolumes } from "../volumes/docker-volumes.ts";
 import { checkNoForeignWriter } from "../create/foreign-writers.ts";
 import { Interruptions } from "./interruptions.ts";
 import { MemoryFiles } from "../memory-files.ts";
+import { discardContainer } from "./discard-container.ts";
 import { ContainerHooks } from "./container-hooks.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { createContainer, pullEarly, type CreateDeps } from "../create/create-container.ts";
@@ -76,6 +77,7 @@ export class DockerEngine implements Engine {
   readonly networks: DockerNetworks;
   readonly volumes: DockerVolumes;
   readonly watchdog: Watchdog | undefined;
+  readonly restartPermits: DockerOptions["restartPermits"];
   readonly #nodeLocal: NodeLocalNetworks;
   readonly #attached: AttachedContainers;
   readonly #containers: ContainerWatch;
@@ -93,6 +95,7 @@ export class DockerEngine implements Engine {
     const { socketPath, owner, memoryDirectory, clock, log, runRules, cleanup } = options;
     this.#owner = owner;
     this.watchdog = options.watchdog;
+    this.restartPermits = options.restartPermits;
     this.#onStarted = options.onStarted;
     this.#reloadProxy = options.reloadProxy;
     this.#log = log.child("engine");
@@ -141,6 +144,7 @@ export class DockerEngine implements Engine {
         await checkNoForeignWriter({ http: this.#http, owner }, task, signal);
         await checkLease(this.watchdog, task);
       },
+      restartPermits: this.restartPermits,
       filesOf: (task) => this.#filePathsOf(task),
     });
     this.#loopback =
@@ -224,9 +228,21 @@ export class DockerEngine implements Engine {
       return;
     }
     await this.#loopback?.install(task, signal);
-    const startedId = await this.#starts.start(task, signal);
-    if (startedId !== undefined && overlaysOf(task).length > 0)
-      await this.#onStarted?.(startedId, signal);
+    await this.#awaitServing(task, await this.#starts.start(task, signal), signal, onUnchecked);
+  }
+
+  async restart(task: Task, signal: AbortSignal): Promise<void> {
+    await this.#loopback?.install(task, signal);
+    await this.#awaitServing(task, await this.#starts.restart(task, signal), signal);
+  }
+
+  async #awaitServing(
+    task: Task,
+    id: string | undefined,
+    signal: AbortSignal,
+    onUnchecked?: RunListener,
+  ): Promise<void> {
+    if (id !== undefined && overlaysOf(task).length > 0) await this.#onStarted?.(id, signal);
     const hookError = await this.#hooks.run(task, "post_start", signal);
     if (hookError !== undefined) {
       await this.shutDown(task, signal);
@@ -294,7 +310,7 @@ export class DockerEngine implements Engine {
         let allGone = true;
         for (const { id, running, labels } of containers) {
           if (running) await this.#stop(id, undefined, signal);
-          allGone = (await this.#discard(id, signal)) && allGone;
+          allGone = (await discardContainer(this.#http, id, signal)) && allGone;
           await this.#nodeLocal.release(createdNetworksOf(labels), signal);
         }
         if (allGone) return;
@@ -376,22 +392,4 @@ export class DockerEngine implements Engine {
     const extraMs = seconds === undefined ? UNKNOWN_GRACE_MS : seconds * 1000 + STOP_SLACK_MS;
     await this.#http.call({ method: "POST", path, extraMs }, signal).catch(ignoreNotFound);
   }
-
-  /** Removes the container. Returns false if another removal is in progress. */
-  async #discard(id: string, signal: AbortSignal): Promise<boolean> {
-    const path = pathOf(`/containers/${id}`, { v: "true", force: "true" });
-    try {
-      await this.#http.change({ method: "DELETE", path }, signal).catch(ignoreNotFound);
-      return true;
-    } catch (error) {
-      if (errorCodeOf(error) === "alreadyExists") return false;
-      throw error;
-    }
-  }
-}
-
-/** An unexplained SIGKILL of a task with a memory limit may be an OOM kill. */
-function mayBeOutOfMemory({ spec }: Task, { exitCode, cause }: ContainerView): boolean {
-  const limited = (spec.resources?.limits?.memoryBytes ?? 0) > 0;
-  return limited && exitCode === 137 && cause === undefined;
 }
