@@ -7,6 +7,7 @@ import {
   type VolumeHome,
   type VolumeInventory,
 } from "../../../model/generated/types.ts";
+import { isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { needsHome } from "../../../model/task/named-volumes.ts";
 import { isInUse, nodesWithCopy, type VolumeUse } from "./copies.ts";
@@ -18,7 +19,7 @@ import { directoryPath } from "./directories.ts";
 
 export interface HomeChange {
   readonly home: VolumeHome;
-  /** The tasks that use a copy which is now superseded. */
+  /** The tasks that use a copy which is now superseded, or that a hold keeps for its node. */
   readonly displaced: readonly Task[];
 }
 
@@ -51,9 +52,14 @@ export function planHomeChange(
         unfinishedNodeId: "",
       };
   const displaced = uses.filter(
-    (use) => isInUse(use) && use.task.nodeId !== home.nodeId && follows(view, use, home),
+    (use) =>
+      (isInUse(use) || isWaitingSuccessor(use.task)) &&
+      use.task.nodeId !== home.nodeId &&
+      follows(view, use, home),
   );
-  const [refusal] = node ? [] : displaced.flatMap((use) => inUseText(view, use) ?? []);
+  const [refusal] = node
+    ? []
+    : displaced.filter(isInUse).flatMap((use) => inUseText(view, use) ?? []);
   if (refusal !== undefined) return err(refusal);
   const otherIds = [...home.supersededNodeIds, former.nodeId, ...nodesWithCopy(view, name, uses)];
   const supersededNodeIds = [...new Set(otherIds)].filter(
