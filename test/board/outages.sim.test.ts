@@ -119,6 +119,8 @@ test.serial("board: a database on a full disk still serves, and the cure is spac
     "host-n2 cannot write to its state directory",
   ]);
   for (const { advice } of problems) t.regex(advice!, /^Free space on host-n2/);
+  const { summary } = await scene.sim.finish(scene.board.overview(new AbortController().signal));
+  t.regex(summary.detail, /^1 task runs on \d nodes/);
 });
 
 const POWER_CUT = "task: non-zero exit (255)";

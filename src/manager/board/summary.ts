@@ -2,6 +2,8 @@ import type { BoardService, Problem, Summary } from "../../model/board/messages.
 import { capitalized, counted, figure, spelled } from "../../model/board/text.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
+import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
+import { isServing } from "../orchestrator/task-order.ts";
 import {
   exposureProblems,
   networkProblems,
@@ -48,8 +50,13 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     return { cluster, headline: "There is no leader", detail, managers, problems };
   }
   const problems = [...services, ...quorum, ...others];
-  const running = nodes.reduce((sum, node) => sum + node.running, 0);
-  const up = nodes.filter(({ state }) => state !== "down").length;
+  // Such a node is down, so its row counts no tasks.
+  const diskFailures = nodes.filter(({ id }) => servesWithFailedDisk(tx.nodes.get(id)?.status));
+  const serving = diskFailures
+    .flatMap(({ id }) => tx.tasks.onNode(id))
+    .filter((task) => task.serviceId !== "" && isServing(task));
+  const running = nodes.reduce((sum, node) => sum + node.running, serving.length);
+  const up = nodes.filter(({ state }) => state !== "down").length + diskFailures.length;
   const spare = spareManagers(managers);
   const tolerance = spare > 0 ? `can lose ${spelled(spare, "manager")}` : "has no spare manager";
   return {
