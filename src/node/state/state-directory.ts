@@ -19,6 +19,7 @@ import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
 import { readCredentials, writeCredentials } from "./credential-files.ts";
 import { DataKeys, RAFT_LOG, TASK_JOURNAL, type DataKeysOptions } from "./data-keys.ts";
+import { DiskReserve } from "./disk-reserve.ts";
 import { openEncrypted, type EncryptedStore } from "./encrypted-store.ts";
 import { KeyVault } from "./key-vault.ts";
 import { LOG_KEYS, ReplacedLogs } from "./replaced-logs.ts";
@@ -59,12 +60,14 @@ export class StateDirectory {
   /** Serializes key changes, so that a stale read cannot overwrite new credentials. */
   readonly #keyChanges = new SerialQueue();
   readonly #replaced: ReplacedLogs;
+  readonly #reserve: DiskReserve;
   /** Worker credentials that are stored once the unlock key has been removed. */
   #deferredCredentials: NodeCredentials | undefined;
 
   private constructor(path: string) {
     this.path = path;
     this.#replaced = new ReplacedLogs(path);
+    this.#reserve = new DiskReserve(join(path, TASKS, "reserve")); // LevelDB ignores this file.
   }
 
   /** Locks the directory for this process. Throws if another daemon holds the lock. */
@@ -86,7 +89,7 @@ export class StateDirectory {
   async #takeLock(): Promise<void> {
     if (this.#lock) return;
     await ensurePrivateDirectory(this.path);
-    this.#lock = await lockDirectory(this.path);
+    [this.#lock] = await this.#reserve.lend(() => lockDirectory(this.path));
   }
 
   async close(): Promise<void> {
@@ -351,11 +354,9 @@ export class StateDirectory {
 
   async openTasks(): Promise<Storage> {
     const options = await this.#keysOptions(TASK_KEYS);
-    const storage = await openLevelStorage(join(this.path, TASKS), {
-      create: true,
-      remedy: TASK_JOURNAL.remedy,
-      incompressible: true,
-    });
+    const settings = { create: true, remedy: TASK_JOURNAL.remedy, incompressible: true };
+    const open = (): Promise<Storage> => openLevelStorage(join(this.path, TASKS), settings);
+    const storage = await this.#reserve.openStorage(open);
     this.#tasks = await openEncrypted(storage, options);
     return this.#tasks.storage;
   }

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
 import { until } from "../rig/shell.ts";
@@ -81,6 +82,14 @@ for (const [role, managers, number] of [
       t.regex(board, new RegExp(`${full.name} cannot write to its state directory`));
       t.notRegex(board, /restore its network|systemctl restart|start again/);
     }
+
+    await full.kill();
+    await full.host.attempt(words(`dd if=/dev/zero of=${full.stateDirectory}/more bs=4k`));
+    await full.start();
+    // The duration is the subject: a node without an agent would be withdrawn by then.
+    await sleep(20_000);
+    t.deepEqual(await fetchAll(), answers);
+    t.regex(await full.must("info"), /No space left on device/);
 
     await full.host.exec(["rm", `${full.stateDirectory}/filler`]);
     await until(
