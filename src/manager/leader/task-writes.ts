@@ -9,6 +9,7 @@ import {
 import { stoppedBecause, withTaskLabel } from "../../model/labels/task-cause.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { attemptOf, isRetriedSuccessor } from "../../model/node/hold.ts";
+import { hasStop, stopTimeoutOf } from "../../model/task/stopped.ts";
 import { timestampOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
@@ -132,7 +133,9 @@ export function requestStop(
         message: "shutdown",
       })
     : task.status;
-  const changed = { ...task, desiredState, status };
+  const spec = tx.services.get(task.serviceId)?.spec;
+  const timeout = hasStop(spec) ? stopTimeoutOf(spec?.annotations.labels)?.toString() : undefined;
+  const changed = withTaskLabel({ ...task, desiredState, status }, LABELS.stopTimeout.key, timeout);
   // Keep the first reason: it is more useful than that of the removal that often follows.
   const firstReason = stoppedBecause(task) === undefined ? reason : undefined;
   updateTask(tx, withTaskLabel(changed, LABELS.stoppedBecause.key, firstReason));

@@ -1,5 +1,6 @@
 import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { keepsStoppedTasks } from "../../model/task/stopped.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { completedOrFailed } from "./restart.ts";
 import {
@@ -16,7 +17,7 @@ import { isScheduledJob } from "../../model/task/service-mode.ts";
 /**
  * Returns the stopped tasks to delete from a slot: tasks marked for removal, tasks of a deleted
  * service, and the oldest tasks beyond `historyLimit`. Retains tasks that count as restart
- * attempts, and the predecessor of a task that is waiting to start.
+ * attempts, the predecessor of a task that is waiting to start, and those that `compose stop` ended.
  * Source: swarmkit manager/orchestrator/taskreaper.
  */
 export function reapable(
@@ -47,8 +48,12 @@ function hasStopped(task: Task): boolean {
   return isTerminal(stateOf(task)) || neverRuns;
 }
 
-function isUnwanted({ desiredState }: Task, service: Service | undefined): boolean {
-  return service === undefined || desiredState >= TaskState.REMOVE;
+function isUnwanted(task: Task, service: Service | undefined): boolean {
+  if (service === undefined) return true;
+  return (
+    task.desiredState >= TaskState.REMOVE &&
+    (task.nodeId === "" || !keepsStoppedTasks(service.spec))
+  );
 }
 
 function oldest(tasks: readonly Task[], count: number, maxAttempts: number): readonly Task[] {

@@ -9,6 +9,7 @@ import { isRetriedSuccessor } from "../../model/node/hold.ts";
 import { hookLimitMs } from "../../model/task/hooks.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
 import { startsFirst } from "../../model/task/start-order.ts";
+import { stopTimeoutOf } from "../../model/task/stopped.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { durationMs, timestampMs } from "../../model/time.ts";
 import { patienceMs as servicePatienceMs } from "../../model/labels/service-options.ts";
@@ -89,7 +90,9 @@ export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
 /** Only the first run of a spec counts: after a reboot or a move, a worker may start before its database. */
 export function isFailedScript(task: Task, slotTasks: readonly Task[]): boolean {
   if (!failsLikeScript(task, reachedAtMs(task))) return false;
-  const predecessor = newestOf(slotTasks.filter((other) => byAge(other, task) < 0));
+  const predecessor = newestOf(
+    slotTasks.filter((other) => byAge(other, task) < 0 && other.desiredState < TaskState.REMOVE),
+  );
   return !deepEqual(predecessor?.spec, task.spec);
 }
 
@@ -199,7 +202,10 @@ export function isStoppingWriter(task: Task): boolean {
 
 /** A start-first service tolerates overlap, and its grace period may be hours. */
 function stopLimitMs(task: Task, predecessor: Task): number {
-  const graceMs = durationMs(predecessor.spec.container?.stopGracePeriod, 0);
+  const graceMs = Math.max(
+    durationMs(predecessor.spec.container?.stopGracePeriod, 0),
+    (stopTimeoutOf(predecessor.annotations.labels) ?? 0) * 1000,
+  );
   const stopMs = hookLimitMs(predecessor, "pre_stop") + graceMs;
   return Math.max(OLD_TASK_TIMEOUT_MS, startsFirst(task) ? 0 : stopMs + STOP_MARGIN_MS);
 }

@@ -2,6 +2,7 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { makePlacement, type ServiceSpec } from "../generated/types.ts";
 import { withReplicaCount } from "../labels/autoscaling.ts";
 import { SCHEDULE_OFF } from "../labels/schema/schedule-types.ts";
+import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 
 /** No node meets it. Only a replicated service has a count that can be 0. */
@@ -9,6 +10,19 @@ const NO_NODE = "node.id==stopped";
 
 export function hasStop(spec: ServiceSpec | undefined): boolean {
   return LABELS.stopped.isSet(spec?.annotations.labels);
+}
+
+/** True if the service's ended tasks stay, for their logs and exit codes, although it has no replicas. */
+export function keepsStoppedTasks(spec: ServiceSpec | undefined): boolean {
+  return hasStop(spec) && spec?.replicated?.replicas === 0;
+}
+
+export const MAX_STOP_TIMEOUT_S = 86_400;
+
+/** Returns the seconds that replace the grace period of a stopped service or its task, if valid. */
+export function stopTimeoutOf(labels: Labels | undefined): number | undefined {
+  const text = LABELS.stopTimeout.read(labels) ?? "";
+  return /^\d+$/.test(text) && Number(text) <= MAX_STOP_TIMEOUT_S ? Number(text) : undefined;
 }
 
 /** Returns a spec without tasks, for `compose stop`. A label keeps the count or the schedule. */
@@ -30,7 +44,11 @@ export function withStop(current: ServiceSpec): ServiceSpec {
 
 /** Undoes `withStop`, but keeps a count or a schedule that was set since. */
 export function withoutStop(stopped: ServiceSpec): ServiceSpec {
-  const { [LABELS.stopped.key]: saved, ...rest } = stopped.annotations.labels;
+  const {
+    [LABELS.stopped.key]: saved,
+    [LABELS.stopTimeout.key]: _timeout,
+    ...rest
+  } = stopped.annotations.labels;
   if (saved === undefined) return stopped;
   const labels =
     rest[LABELS.schedule.key] === SCHEDULE_OFF ? { ...rest, [LABELS.schedule.key]: saved } : rest;

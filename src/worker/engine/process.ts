@@ -20,6 +20,7 @@ import type {
 } from "../../model/generated/types.ts";
 import { fileMounts, type TaskFile } from "../../model/task/task-file.ts";
 import { hasHooks } from "../../model/task/hooks.ts";
+import { stopTimeoutOf } from "../../model/task/stopped.ts";
 import { durationMs } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import { childController, withDeadline } from "../../system/async/deadline.ts";
@@ -160,7 +161,7 @@ export class ProcessEngine implements Engine {
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {
-    await this.#stop(this.#filesOf(task.id), signal);
+    await this.#stop(this.#filesOf(task.id), signal, stopTimeoutOf(task.annotations.labels));
   }
 
   async remove(taskId: string, signal: AbortSignal): Promise<void> {
@@ -210,17 +211,23 @@ export class ProcessEngine implements Engine {
     // There is no background work to stop.
   }
 
-  async #stop(files: ProcessFiles, signal: AbortSignal): Promise<void> {
+  async #stop(files: ProcessFiles, signal: AbortSignal, timeoutS?: number): Promise<void> {
     const before = await files.state();
     const state = before.phase === "starting" ? await this.#waitForStart(files, signal) : before;
-    if (state.phase === "running") await this.#terminate(files, state.group, signal);
+    if (state.phase === "running") await this.#terminate(files, state.group, signal, timeoutS);
     if (state.phase === "ended") killRest(state);
   }
 
   /** Sends the stop signal, then SIGKILL after the grace period. */
-  async #terminate(files: ProcessFiles, group: number, signal: AbortSignal): Promise<void> {
-    const { signal: stopSignal, graceMs } = (await files.plan()) ?? DEFAULT_PLAN;
-    signalGroup(group, stopSignal);
+  async #terminate(
+    files: ProcessFiles,
+    group: number,
+    signal: AbortSignal,
+    timeoutS?: number,
+  ): Promise<void> {
+    const plan = (await files.plan()) ?? DEFAULT_PLAN;
+    const graceMs = timeoutS === undefined ? plan.graceMs : timeoutS * 1000;
+    signalGroup(group, plan.signal);
     const waitForExit = (deadline: AbortSignal): Promise<unknown> =>
       this.#observe(files, hasEnded, deadline);
     try {

@@ -1,4 +1,5 @@
 import { TaskState, type Task } from "../../../model/generated/types.ts";
+import { keepsStoppedTasks } from "../../../model/task/stopped.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { reapable } from "../../orchestrator/reap.ts";
@@ -19,6 +20,11 @@ export function reaping(): Reconciler {
     resyncKeyOf: (task, tx) => (isReapCandidate(task) ? historyKey(task, tx) : undefined),
 
     keysFor(change, tx) {
+      if (change.kind === "service") {
+        const before = change.action === "update" ? change.previous : change.object;
+        const kept = keepsStoppedTasks(before.spec) ? tx.tasks.ofService(before.id) : [];
+        return kept.map((task) => historyKey(task, tx));
+      }
       if (change.kind !== "task" || change.action === "remove") return [];
       const { object: task } = change;
       const hasHistory = change.action === "create" && tasksInSlotOf(tx, task).length > 1;

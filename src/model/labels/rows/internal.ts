@@ -92,6 +92,12 @@ export const INTERNAL_LABELS = {
     "service",
     "Replica count or schedule before `compose stop`",
   ),
+  stopTimeout: label({
+    key: "app.skein-compose.stop-timeout",
+    scopes: ["service", "task"],
+    type: TEXT,
+    description: "Seconds of `compose stop --timeout`, which replace the grace period",
+  }),
   containerName: internalLabel(
     "app.skein-compose.container-name",
     "service",

@@ -9,6 +9,7 @@ import type {
 import { mountedPaths, type TaskFile } from "../../../model/task/task-file.ts";
 import type { Log } from "../../../system/log.ts";
 import { AttachedContainers } from "./attached-containers.ts";
+import { stopTimeoutOf } from "../../../model/task/stopped.ts";
 import { containerConfig, graceSeconds } from "./container-config.ts";
 import { DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { logLines, logsQuery } from "../docker-logs.ts";
@@ -288,7 +289,8 @@ export class DockerEngine implements Engine {
     if (container?.phase === "running") await this.#hooks.run(task, "pre_stop", signal);
     // Stop a created container too: a crashed daemon may have left a start request in flight.
     if (container !== undefined && container.phase !== "ended") {
-      await this.#stop(container.id, graceSeconds(containerSpecOf(task)), signal);
+      const seconds = stopTimeoutOf(task.annotations.labels) ?? graceSeconds(containerSpecOf(task));
+      await this.#stop(container.id, seconds, signal);
     }
   }
 

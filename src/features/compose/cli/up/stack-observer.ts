@@ -2,7 +2,7 @@ import { OperationalError } from "../../../../base/errors.ts";
 import type { EngineClient } from "../../../../cli/client/client.ts";
 import type { Node } from "../../../../cli/engine-api/node.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import type { Task } from "../../../../cli/engine-api/task.ts";
+import { ENDED_STATES, type Task } from "../../../../cli/engine-api/task.ts";
 import { assess } from "../../../../cli/progress/assess.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { withPulls } from "../../../../cli/progress/wait.ts";
@@ -74,10 +74,15 @@ export class StackObserver {
     const all = await listStackObjects<Task>(this.#client, "tasks", this.stack, { filters });
     const byName = new Map<string, Observation>();
     for (const service of services) {
-      const tasks = all.filter(({ ServiceID: id }) => id === service.ID);
+      const tasks = all.filter((task) => task.ServiceID === service.ID && !isDiscarded(task));
       const assessment = assess(service, tasks, nodes);
       byName.set(service.Spec.Name ?? "", { service, tasks, assessment });
     }
     return { byName, nodes };
   }
+}
+
+/** The tasks from before a `stop` outlast the next start by a moment, and are not its result. */
+function isDiscarded({ DesiredState: desired, Status: status }: Task): boolean {
+  return desired === "remove" && ENDED_STATES.includes(status.State);
 }
