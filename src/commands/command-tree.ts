@@ -4,6 +4,7 @@ import { EXIT, ExitError } from "../cli/exit.ts";
 import type { Flag } from "../cli/flags/flag.ts";
 import { nearest } from "../base/notation/nearest.ts";
 import type { TextOutput } from "../cli/cli-environment.ts";
+import { unsupportedCommand } from "./advice/compose-equivalents.ts";
 import { equivalentOf } from "./advice/equivalents.ts";
 
 export interface Subcommand {
@@ -119,6 +120,8 @@ function passThroughCommand(subcommand: Subcommand, globalOptions: () => GlobalO
 }
 
 function unknownCommand(parent: ParentCommand, word: string): string {
+  const unsupported = unsupportedCommand(parent.path, word);
+  if (unsupported !== undefined) return unsupported;
   const problem = `skein: unknown command: ${parent.path} ${word}`;
   const equivalent = equivalentOf(parent.path, word);
   if (equivalent !== undefined) return `${problem}\n\n${equivalent}`;
@@ -128,7 +131,7 @@ function unknownCommand(parent: ParentCommand, word: string): string {
   return `${problem}${suggestion}\n\n${commandListHint(parent)}`;
 }
 
-function commandListHint(parent: ParentCommand): string {
+export function commandListHint(parent: Pick<ParentCommand, "path">): string {
   return `Run '${parent.path} --help' for the list of commands`;
 }
 

@@ -3,8 +3,16 @@ import { SKEIN_VERSION } from "../base/version.ts";
 import type { CliEnvironment } from "../cli/cli-environment.ts";
 import { DEFAULT_HOST } from "../cli/client/host.ts";
 import type { CommandGroup } from "../cli/command.ts";
+import { EXIT, ExitError } from "../cli/exit.ts";
+import { parseFlags } from "../cli/flags/parse-flags.ts";
+import { unsupportedFlag } from "./advice/compose-equivalents.ts";
 import { PROGRAM, runCommand } from "./run-command.ts";
-import { runSubcommand, type GlobalOptions, type ParentCommand } from "./command-tree.ts";
+import {
+  commandListHint,
+  runSubcommand,
+  type GlobalOptions,
+  type ParentCommand,
+} from "./command-tree.ts";
 import { ENTRIES, SERVICE_SHORTCUTS, withNameFirst, type Entry } from "./entries.ts";
 import { service } from "./service/service.ts";
 
@@ -84,13 +92,21 @@ async function runEntry(
 ): Promise<void> {
   const loaded = await entry.load();
   const path = `${PROGRAM} ${entry.name}`;
-  if ("commands" in loaded)
-    await runSubcommand(
-      groupCommand(path, loaded, cli, options),
-      withNameFirst(loaded, line),
-      cli.stdout,
-    );
-  else await runCommand(path, loaded, line, { cli, options });
+  if (!("commands" in loaded)) return runCommand(path, loaded, line, { cli, options });
+  const words = loaded.sharedFlags ? checkedLine(path, loaded, line) : line;
+  return runSubcommand(groupCommand(path, loaded, cli, options), words, cli.stdout);
+}
+
+/** Commander does not know a group's shared flags, and would blame the first for any mistake. */
+function checkedLine(
+  path: string,
+  group: CommandGroup,
+  line: readonly string[],
+): readonly string[] {
+  const parsed = parseFlags(group.sharedFlags ?? {}, line, { interspersed: false });
+  if (parsed.ok) return parsed.value.operands.length > 0 ? withNameFirst(group, line) : [];
+  const problem = unsupportedFlag(path, line) ?? parsed.error;
+  throw new ExitError(`${problem}\n\n${commandListHint({ path })}`, EXIT.usage);
 }
 
 function groupCommand(

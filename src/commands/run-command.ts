@@ -15,8 +15,10 @@ export async function runCommand(
   const prepared = definition.prepare(line);
   if (!prepared.ok) {
     const { usageHint } = await import("./command-tree.ts");
+    const { unsupportedFlag } = await import("./advice/compose-equivalents.ts");
     const { message, exitCode } = prepared.error;
-    throw new ExitError(`${message(path)}\n\n${usageHint(path, definition)}`, exitCode);
+    const problem = unsupportedFlag(path, line) ?? message(path);
+    throw new ExitError(`${problem}\n\n${usageHint(path, definition)}`, exitCode);
   }
   if (prepared.value === undefined) {
     const { commandHelp } = await import("./command-tree.ts");

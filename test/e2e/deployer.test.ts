@@ -194,6 +194,9 @@ rigTest(
       must("skein stack deploy -d --resolve-image never -c stack.yaml site"),
     ]);
     t.notRegex(await must("docker service inspect shop_web"), /PreviousSpec/);
+    t.is(await must("skein compose port web 80"), "0.0.0.0:8080\n");
+    await must("skein compose kill");
+    t.regex(await must("skein compose logs"), /started/);
     t.regex(await must("skein down -v"), /Removing volume shop_db_data/);
   },
 );

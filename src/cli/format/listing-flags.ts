@@ -1,6 +1,7 @@
+import { itemAt } from "../../base/assert.ts";
 import { WATCH_FLAG, type CommandContext } from "../command.ts";
 import { switchFlag, textFlag } from "../flags/flag.ts";
-import { JSON_ARRAY, printListing } from "./listing.ts";
+import { JSON_ARRAY, printListing, type ListingStyle, type Row } from "./listing.ts";
 import { sortTasks, taskRows, TASK_STYLE, type NamedTask } from "./objects/task-rows.ts";
 import { mixedFamiliesWarning } from "../client/mixed-families.ts";
 import { nameTasks } from "../client/task-names.ts";
@@ -29,6 +30,11 @@ interface TaskListingFlags {
   readonly quiet?: boolean;
   readonly format?: string;
   readonly noTrunc?: boolean;
+  /** Replaces the table, and adds fields to each row. */
+  readonly layout?: {
+    readonly style: ListingStyle;
+    readonly extend: (row: Row, task: Task) => Row;
+  };
 }
 
 /** Prints tasks with their names. Below the default table, warns about nodes that overlays cannot connect. */
@@ -55,7 +61,7 @@ export async function listTasks(
 export function printTasks(
   { stdout, stderr, clock }: CommandContext,
   tasks: readonly NamedTask[],
-  { quiet = false, format, noTrunc = false }: TaskListingFlags,
+  { quiet = false, format, noTrunc = false, layout }: TaskListingFlags,
 ): void {
   const sorted = sortTasks(tasks);
   const isTable = format === undefined || format === "" || format.startsWith("table");
@@ -63,8 +69,8 @@ export function printTasks(
     nowMs: clock.wallMs(),
     truncate: !noTrunc,
     indentHistory: isTable,
-  });
-  printListing(stdout, rows, TASK_STYLE, quiet ? "{{.ID}}" : format);
+  }).map((row, at) => layout?.extend(row, itemAt(sorted, at).task) ?? row);
+  printListing(stdout, rows, layout?.style ?? TASK_STYLE, quiet ? "{{.ID}}" : format);
   if (!isTable || quiet || noTrunc) return;
   for (const error of errorsWithFix(sorted)) stderr.write(`Pending: ${error}\n`);
 }

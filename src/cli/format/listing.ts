@@ -8,7 +8,9 @@ import { parseTemplate } from "../../base/template/parse.ts";
 import { renderYaml } from "./yaml.ts";
 
 /** One row of a listing. Field names match Docker's templates and JSON output. */
-export type Row = Readonly<Record<string, string | boolean | TemplateMethod>>;
+export type Row = Readonly<Record<string, Cell | TemplateMethod>>;
+
+type Cell = string | boolean | number | readonly Readonly<Record<string, string | number>>[];
 
 export interface ListingStyle {
   /** The template of the default table. */

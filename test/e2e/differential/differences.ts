@@ -76,13 +76,19 @@ async function keepAnonymousVolumes(
         .map((path) => [name + path, root + path] as const),
     );
   for (const [key, directory] of await mounted()) anonymous.set(key, filesIn(directory));
+  const names = command.service
+    ? [command.service]
+    : enabledServices(project).map(({ name }) => name);
+  const before = await Promise.all(names.map((name) => side.mountsOf(name)));
   const outcome = await run(command);
-  if (command.flags.includes("-v") || command.flags.includes("-V")) {
-    const names = command.service
-      ? [command.service]
-      : enabledServices(project).map(({ name }) => name);
-    for (const key of anonymous.keys())
-      if (names.some((name) => key.startsWith(`${name}.`))) anonymous.delete(key);
+  const isRenewed = command.flags.includes("-v") || command.flags.includes("-V");
+  for (const [index, name] of isRenewed ? names.entries() : []) {
+    // `rm` deletes only the volumes of the containers that it removes.
+    const removed = (await side.mountsOf(name)) ? [] : (before[index] ?? []);
+    for (const key of anonymous.keys()) {
+      const isReached = command.verb !== "rm" || removed.some((path) => key.endsWith(path));
+      if (key.startsWith(`${name}.`) && isReached) anonymous.delete(key);
+    }
   }
   for (const [key, directory] of await mounted())
     for (const file of anonymous.get(key) ?? []) await writeFile(`${directory}/${file}`, "");
@@ -118,7 +124,7 @@ async function downOwnVolumes(
   ...[command, run, { side, project }]: Parameters<Adapter>
 ): Promise<Outcome> {
   const { service, flags } = command;
-  if (!service || !flags.includes("-v")) return run(command);
+  if (command.verb !== "down" || !service || !flags.includes("-v")) return run(command);
   const paths = await side.mountsOf(service);
   const outcome = await run({ ...command, flags: flags.filter((flag) => flag !== "-v") });
   for (const path of paths ?? [])

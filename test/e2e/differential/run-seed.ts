@@ -1,7 +1,7 @@
 import { Prng } from "../../../src/base/prng.ts";
 import { ProjectFolder } from "../projects/project-folder.ts";
 import type { Host } from "../rig/host.ts";
-import { until } from "../rig/shell.ts";
+import { until, type Outcome } from "../rig/shell.ts";
 import type { Cluster } from "../skein/cluster.ts";
 import { Daemon } from "../skein/daemon.ts";
 import { DIFFERENCES, followAdvice, type Oracle, type Run } from "./differences.ts";
@@ -88,9 +88,14 @@ async function runBoth(
     differences: [
       ...difference("exit status", actual.code, expected.code),
       ...(command.program ? difference("output", actual.stdout, expected.stdout) : []),
+      ...(command.printsNames ? difference("names", namesIn(actual), namesIn(expected)) : []),
     ],
     output: `skein:\n${actual.stdout}${actual.stderr}docker compose:\n${expected.stderr}`,
   };
+}
+
+function namesIn({ stdout }: Outcome): string {
+  return stdout.split("\n").filter(Boolean).sort().join();
 }
 
 async function compare(sides: readonly Side[]): Promise<readonly string[]> {

@@ -9,6 +9,8 @@ export interface Command {
   readonly flags: readonly string[];
   readonly service?: string | undefined;
   readonly program?: string;
+  /** Both tools must print the same lines, in any order. */
+  readonly printsNames?: boolean;
 }
 
 export interface StepContext {
@@ -33,7 +35,7 @@ export const up = command("up", [
   "-V",
 ]);
 
-const down = command("down", ["-v", "--remove-orphans"], 2);
+const down = command("down", ["-v", "--remove-orphans", "--timeout=0", "--rmi=local"], 2);
 
 /** Exits with 1 unless all of them are mounted. */
 const LIST = "ls /one /two /data /app.conf";
@@ -52,7 +54,15 @@ const ROWS: readonly (readonly [weight: number, step: Step])[] = [
   [1, ({ service }) => ({ verb: "up", flags: [`--scale=${service.name}=2`] })],
   [1, ({ prng }) => ({ verb: prng.pick(["up", "down", "stop"]), flags: [], service: "unknown" })],
   [4, down],
-  [1, command("stop")],
+  [2, command("up", ["--no-deps", "--quiet-pull", "--remove-orphans"], 4, ["--no-recreate"])],
+  [
+    1,
+    ({ service, prng }) => ({ verb: "scale", flags: [`${service.name}=${prng.pick([0, 1, 2])}`] }),
+  ],
+  [1, command("stop", ["--timeout=1"], 2)],
+  [1, command("kill")],
+  [2, command("rm", ["--stop", "-v"], 2, ["--force"])],
+  [1, () => ({ verb: "ps", flags: ["--services", "--status=running"], printsNames: true })],
   [1, command("start")],
   [1, command("restart")],
   [1, command("pull")],
@@ -63,15 +73,16 @@ const ROWS: readonly (readonly [weight: number, step: Step])[] = [
 /** Has each step as often as its weight. */
 export const STEPS = ROWS.flatMap(([weight, step]) => Array<Step>(weight).fill(step));
 
-/** Each flag has a chance of one in `odds`. */
+/** Each of `flags` has a chance of one in `odds`. */
 function command(
   verb: string,
   flags: readonly string[] = [],
   odds = 4,
+  fixed: readonly string[] = [],
 ): (context: StepContext) => Command {
   return ({ prng, service }) => ({
     verb,
-    flags: flags.filter(() => prng.below(odds) === 0),
+    flags: [...fixed, ...flags.filter(() => prng.below(odds) === 0)],
     service: prng.below(3) === 0 ? service.name : undefined,
   });
 }

@@ -5,7 +5,9 @@ import { isRelativePath, mapPaths } from "../core/paths.ts";
 import { printedProject } from "../core/printed-project.ts";
 import { choiceFlag, switchFlag } from "../../../cli/flags/flag.ts";
 import { expandHome } from "./files/stack-data.ts";
-import { readProject } from "./files/read-project.ts";
+import { entriesOf, fieldOf } from "../core/edit.ts";
+import { plainOf } from "../core/located.ts";
+import { readProject, readUninterpolated } from "./files/read-project.ts";
 import { PROJECT_FLAGS } from "./project-flags.ts";
 import { checkProject } from "./files/check-project.ts";
 
@@ -29,8 +31,28 @@ export const config = defineCommand({
     quiet: switchFlag("quiet", "Only check the files", { short: "q" }),
     services: switchFlag("services", "Print only the names of the services"),
     images: switchFlag("images", "Print only the names of the images"),
+    networks: switchFlag("networks", "Print only the names of the networks"),
+    volumes: switchFlag("volumes", "Print only the names of the volumes"),
+    noInterpolate: switchFlag(
+      "no-interpolate",
+      "Only merge the files, with all profiles, and leave their variables in place",
+    ),
   },
   run: async (context, flags) => {
+    // Quote `yes` and `22:22`, which YAML 1.1 parsers do not read as strings.
+    const print = (plain: unknown): void =>
+      context.stdout.write(
+        flags.format === "json"
+          ? `${JSON.stringify(plain, null, 2)}\n`
+          : stringify(plain, { compat: "yaml-1.1", sortMapEntries: true }),
+      );
+    const section = (["volumes", "networks"] as const).find((each) => flags[each]);
+    const printsNames = flags.services === true || flags.images === true || section !== undefined;
+    if (flags.noInterpolate === true && !printsNames) {
+      const written = plainOf(await readUninterpolated(context, flags));
+      if (flags.quiet !== true) print(written);
+      return;
+    }
     const project = await readProject(context, flags);
     const { model, merged, folder, typedValues = new Map() } = project;
     await checkProject(context, project);
@@ -41,15 +63,14 @@ export const config = defineCommand({
       }
       return;
     }
+    if (section) {
+      for (const key of entriesOf(fieldOf(merged, section)).keys())
+        context.stdout.write(`${key}\n`);
+      return;
+    }
     const document = mapPaths(merged, (path) =>
       isRelativePath(path) ? resolve(folder, path) : expandHome(path, context),
     );
-    const plain = printedProject(document, typedValues, model.jobs);
-    // Quote `yes` and `22:22`, which YAML 1.1 parsers do not read as strings.
-    context.stdout.write(
-      flags.format === "json"
-        ? `${JSON.stringify(plain, null, 2)}\n`
-        : stringify(plain, { compat: "yaml-1.1", sortMapEntries: true }),
-    );
+    print(printedProject(document, typedValues, model.jobs));
   },
 });

@@ -1,8 +1,9 @@
 import { defineCommand, PLAN_FLAG } from "../../../cli/command.ts";
-import { switchFlag } from "../../../cli/flags/flag.ts";
+import { choiceFlag, switchFlag } from "../../../cli/flags/flag.ts";
 import { readProjectOrName } from "./files/read-project.ts";
 import { downProject } from "./up/down-project.ts";
-import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "./project-flags.ts";
+import { withProgress } from "./commands/output.ts";
+import { PROJECT_FLAGS, STOP_TIMEOUT_FLAG, TAKE_LOCK_FLAG } from "./project-flags.ts";
 
 export const down = defineCommand({
   name: "down",
@@ -30,6 +31,12 @@ export const down = defineCommand({
         short: "v",
       },
     ),
+    rmi: choiceFlag(
+      "rmi",
+      "Also delete the stored images built for services without image:, or for all",
+      ["local", "all"],
+    ),
+    timeout: STOP_TIMEOUT_FLAG,
     plan: PLAN_FLAG,
     takeLock: TAKE_LOCK_FLAG,
     yes: switchFlag("yes", "Do not ask", { short: "y" }),
@@ -43,8 +50,10 @@ export const down = defineCommand({
       takeLock = false,
     } = flags;
     const { stack, project } = await readProjectOrName(context, flags, "down", services);
-    await downProject(context, stack, project, {
+    await downProject(withProgress(context, flags), stack, project, {
       services,
+      rmi: flags.rmi,
+      timeout: flags.timeout,
       removeOrphans,
       volumes,
       plan,

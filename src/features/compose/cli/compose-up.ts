@@ -1,12 +1,65 @@
-import { defineCommand, orRefuse, PLAN_FLAG } from "../../../cli/command.ts";
-import { choiceFlag, listFlag, switchFlag } from "../../../cli/flags/flag.ts";
+import { ok } from "../../../base/result.ts";
+import { defineCommand, orRefuse, PLAN_FLAG, refuse } from "../../../cli/command.ts";
+import { choiceFlag, listFlag, switchFlag, textFlag } from "../../../cli/flags/flag.ts";
+import type { FlagTable, FlagValues } from "../../../cli/flags/parse-flags.ts";
+import { LINE_FLAGS } from "./commands/logs.ts";
+import { withProgress } from "./commands/output.ts";
 import { readProject } from "./files/read-project.ts";
 import { upProject, withServices } from "./up/up-project.ts";
-import { PROJECT_FLAGS, ROLLOUT_FLAGS, timeoutOf, TAKE_LOCK_FLAG } from "./project-flags.ts";
+import {
+  ACCEPTED,
+  PROJECT_FLAGS,
+  ROLLOUT_FLAGS,
+  STOP_TIMEOUT_FLAG,
+  timeoutOf,
+  TAKE_LOCK_FLAG,
+} from "./project-flags.ts";
 import { parseReplicas, withScales } from "../core/up/scale.ts";
 import { refuseWindows } from "./up/laptop-hints.ts";
 
-const ACCEPTED = { heading: "Accepted for docker compose's command lines, and always in effect" };
+const ATTACHED = { heading: "For tests" };
+
+const ATTACH_FLAGS = {
+  abortOnExit: switchFlag(
+    "abort-on-container-exit",
+    "Print the logs until a container exits, then stop the services and exit with its code",
+    ATTACHED,
+  ),
+  abortOnFailure: switchFlag(
+    "abort-on-container-failure",
+    "The same, but only for an exit code other than 0",
+    ATTACHED,
+  ),
+  exitCodeFrom: textFlag(
+    "exit-code-from",
+    "Like --abort-on-container-exit, but exit with this service's code",
+    { ...ATTACHED, takes: "service" },
+  ),
+  attach: listFlag("attach", "Print only this service's logs", ok<string>, ATTACHED),
+  attachDependencies: switchFlag(
+    "attach-dependencies",
+    "Also print the logs of the named services' dependencies",
+    ATTACHED,
+  ),
+  noAttach: listFlag("no-attach", "Do not print this service's logs", ok<string>, ATTACHED),
+  noColor: { ...LINE_FLAGS.noColor, ...ATTACHED },
+  raw: { ...LINE_FLAGS.raw, ...ATTACHED },
+  timestamps: switchFlag("timestamps", "Show timestamps", ATTACHED),
+  timeout: { ...STOP_TIMEOUT_FLAG, ...ATTACHED },
+} as const;
+
+const ABORTS = ["abortOnExit", "abortOnFailure", "exitCodeFrom"];
+/** No flag of a row's first list can be used with one of its second. */
+const CONFLICTS = [
+  [ABORTS, ["detach", "wait", "plan"]],
+  [["abortOnExit"], ["abortOnFailure"]],
+  [["noRecreate"], ["forceRecreate", "renewAnonVolumes"]],
+] as const;
+const NEED_ABORT = {
+  attach: "use 'skein compose logs --follow'",
+  attachDependencies: "use 'skein compose logs --follow'",
+  timeout: "set stop_grace_period in the files",
+};
 
 /** Flags of `up` and `run`. */
 export const IMAGE_FLAGS = {
@@ -20,6 +73,42 @@ export const IMAGE_FLAGS = {
     "missing",
   ]),
   withRegistryAuth: ROLLOUT_FLAGS.withRegistryAuth,
+} as const;
+
+const FLAGS = {
+  ...PROJECT_FLAGS,
+  ...IMAGE_FLAGS,
+  forceRecreate: switchFlag(
+    "force-recreate",
+    "Replace the tasks of the named services, or of all, and run such jobs again",
+  ),
+  noDeps: switchFlag("no-deps", "Do not deploy the dependencies of the named services"),
+  noRecreate: switchFlag(
+    "no-recreate",
+    "Keep the settings of deployed services, except their replica counts",
+  ),
+  plan: PLAN_FLAG,
+  quietBuild: switchFlag("quiet-build", "Print no output of successful builds"),
+  removeOrphans: switchFlag("remove-orphans", "Remove services that are no longer in the files"),
+  renewAnonVolumes: switchFlag(
+    "renew-anon-volumes",
+    "Restart the named services, or all, on empty anonymous volumes",
+    { short: "V" },
+  ),
+  scale: listFlag("scale", "Override a replica count: SERVICE=REPLICAS", parseReplicas),
+  ...ROLLOUT_FLAGS,
+  takeLock: TAKE_LOCK_FLAG,
+  yes: switchFlag(
+    "yes",
+    "Do not ask before a path starts without its data or changes, or a job runs without its schedule",
+    {
+      short: "y",
+    },
+  ),
+  ...ATTACH_FLAGS,
+  quietPull: switchFlag("quiet-pull", "Print no progress of pulls", ACCEPTED),
+  detach: switchFlag("detach", "Leave the services running", { short: "d", ...ACCEPTED }),
+  wait: switchFlag("wait", "Wait until the services are ready", ACCEPTED),
 } as const;
 
 export const up = defineCommand({
@@ -39,6 +128,7 @@ export const up = defineCommand({
       "skein compose up --remove-orphans --wait-timeout 300",
       "For a pipeline: exits with 1 if it fails",
     ],
+    ["skein compose up --exit-code-from tests", "Run the tests, then stop all services"],
   ],
   seeAlso: [
     "skein compose ps     see where the tasks run",
@@ -46,34 +136,7 @@ export const up = defineCommand({
     "skein compose down   remove the project",
   ],
   arity: { least: 0, most: Infinity },
-  flags: {
-    ...PROJECT_FLAGS,
-    ...IMAGE_FLAGS,
-    forceRecreate: switchFlag(
-      "force-recreate",
-      "Replace the tasks of the named services, or of all, and run such jobs again",
-    ),
-    noDeps: switchFlag("no-deps", "Do not deploy the dependencies of the named services"),
-    plan: PLAN_FLAG,
-    removeOrphans: switchFlag("remove-orphans", "Remove services that are no longer in the files"),
-    renewAnonVolumes: switchFlag(
-      "renew-anon-volumes",
-      "Restart the named services, or all, on empty anonymous volumes",
-      { short: "V" },
-    ),
-    scale: listFlag("scale", "Override a replica count: SERVICE=REPLICAS", parseReplicas),
-    ...ROLLOUT_FLAGS,
-    takeLock: TAKE_LOCK_FLAG,
-    yes: switchFlag(
-      "yes",
-      "Do not ask before a path starts without its data or changes, or a job runs without its schedule",
-      {
-        short: "y",
-      },
-    ),
-    detach: switchFlag("detach", "Leave the services running", { short: "d", ...ACCEPTED }),
-    wait: switchFlag("wait", "Wait until the services are ready", ACCEPTED),
-  },
+  flags: FLAGS,
   run: async (context, flags, services) => {
     const {
       forceRecreate = false,
@@ -81,11 +144,13 @@ export const up = defineCommand({
       removeOrphans = false,
       withRegistryAuth = false,
     } = flags;
+    const isAttached = checkFlags(flags);
     refuseWindows(context); // Before its paths cause other errors.
     const project = await readProject(context, flags, services);
     const scaled = orRefuse(withScales(project.model.services, flags.scale ?? []));
-    await upProject(context, withServices(project, scaled), {
+    const options = {
       services,
+      noRecreate: flags.noRecreate === true,
       forceRecreate,
       build: flags.build,
       noBuild: flags.noBuild ?? false,
@@ -98,6 +163,25 @@ export const up = defineCommand({
       takeLock: flags.takeLock === true,
       pull: flags.pull,
       timeout: timeoutOf(flags),
-    });
+    };
+    const wanted = withServices(project, scaled);
+    if (!isAttached) return upProject(withProgress(context, flags), wanted, options);
+    const { attachedUp } = await import("./commands/attached-up.ts");
+    return attachedUp(context, wanted, options, flags);
   },
 });
+
+/** Refuses flags that do not go together. Returns true if the command waits for a container's exit. */
+function checkFlags(values: FlagValues<FlagTable>): boolean {
+  const table: FlagTable = FLAGS;
+  const firstOf = (keys: readonly string[]): string | undefined =>
+    table[keys.find((key) => (values[key] ?? false) !== false) ?? ""]?.name;
+  for (const [one, other] of CONFLICTS.map((row) => row.map(firstOf)))
+    if (one && other) refuse(`--${one} and --${other} conflict: use only one`);
+  const isAttached = firstOf(ABORTS) !== undefined;
+  for (const [key, remedy] of isAttached ? [] : Object.entries(NEED_ABORT)) {
+    const name = firstOf([key]);
+    if (name) refuse(`up --${name} is supported only with --abort-on-container-exit: ${remedy}`);
+  }
+  return isAttached;
+}

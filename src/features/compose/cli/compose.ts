@@ -53,6 +53,36 @@ export const compose: CommandGroup = {
       load: async () => (await import("./commands/lifecycle.ts")).restart,
     },
     {
+      name: "kill",
+      summary: "Stop services without a grace period",
+      load: async () => (await import("./commands/lifecycle.ts")).kill,
+    },
+    {
+      name: "rm",
+      summary: "Remove stopped and finished services",
+      load: async () => (await import("./commands/rm.ts")).rm,
+    },
+    {
+      name: "scale",
+      summary: "Set the replica counts of services until the next up",
+      load: async () => (await import("./commands/scale.ts")).scale,
+    },
+    {
+      name: "wait",
+      summary: "Wait until the containers of services have exited",
+      load: async () => (await import("./commands/wait.ts")).wait,
+    },
+    {
+      name: "port",
+      summary: "Print the address at which a service's port is published",
+      load: async () => (await import("./commands/lookups.ts")).port,
+    },
+    {
+      name: "images",
+      summary: "List the image of each replica",
+      load: async () => (await import("./commands/lookups.ts")).images,
+    },
+    {
       name: "pull",
       summary: "Fetch the latest images for the next up",
       load: async () => (await import("./commands/images.ts")).pull,

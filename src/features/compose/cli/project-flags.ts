@@ -1,5 +1,18 @@
-import { ok } from "../../../base/result.ts";
-import { countFlag, listFlag, switchFlag, textFlag } from "../../../cli/flags/flag.ts";
+import { err, ok } from "../../../base/result.ts";
+import {
+  choiceFlag,
+  countFlag,
+  listFlag,
+  switchFlag,
+  textFlag,
+  valueFlag,
+} from "../../../cli/flags/flag.ts";
+import { parseCount } from "../../../cli/notation/numbers.ts";
+import { MAX_STOP_TIMEOUT_S } from "../../../model/task/stopped.ts";
+
+export const ACCEPTED = {
+  heading: "Accepted for docker compose's command lines, and always in effect",
+};
 
 /** Flags of commands that read a Compose project. */
 export const PROJECT_FLAGS = {
@@ -26,7 +39,25 @@ export const PROJECT_FLAGS = {
     { takes: "file" },
   ),
   profile: listFlag("profile", "Enable a profile (* for all)", ok<string>, { takes: "name" }),
+  ansi: choiceFlag("ansi", "With never, print no colours or redrawn lines", [
+    "auto",
+    "always",
+    "never",
+  ]),
+  progress: choiceFlag("progress", "Style of progress output", ["auto", "tty", "plain", "quiet"]),
 } as const;
+
+export const STOP_TIMEOUT_FLAG = valueFlag(
+  "timeout",
+  "Kill the containers after this time, instead of their stop_grace_period",
+  (text) => {
+    const count = parseCount(text);
+    return count.ok && count.value > MAX_STOP_TIMEOUT_S
+      ? err(`it must be at most ${MAX_STOP_TIMEOUT_S}`)
+      : count;
+  },
+  { short: "t", takes: "seconds" },
+);
 
 export const TAKE_LOCK_FLAG = switchFlag(
   "take-lock",

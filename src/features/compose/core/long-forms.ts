@@ -5,7 +5,13 @@ import { ports } from "./fields/read-port.ts";
 import { extraHosts } from "./fields/read-service.ts";
 import { splitPaths, volumeUse } from "./fields/read-volume.ts";
 import { pairs, type FieldContext } from "./fields/read.ts";
-import type { Located, LocatedEntry, LocatedMap, Position } from "./located.ts";
+import {
+  plainOf,
+  type Located,
+  type LocatedEntry,
+  type LocatedMap,
+  type Position,
+} from "./located.ts";
 import { Report } from "./report.ts";
 import {
   addDefaults,
@@ -39,13 +45,20 @@ export const DURATIONS = [
 
 /**
  * Rewrites the short syntax of one file in the long syntax, so that merging, path resolution and
- * printing see only one form. Source: Compose Specification, services.
+ * printing see only one form. If it `hasVariables`, values with one stay as they are written.
+ * Source: Compose Specification, services.
  */
-export function withLongForms(document: LocatedMap, report: Report): LocatedMap {
+export function withLongForms(
+  document: LocatedMap,
+  report: Report,
+  hasVariables = false,
+): LocatedMap {
   const reporting =
     (expand: Expand): Edit =>
     (node, path) =>
-      expand(node, { path: path.join("."), report });
+      hasVariables && expand !== pairsAsMap && JSON.stringify(plainOf(node)).includes("$")
+        ? node
+        : expand(node, { path: path.join("."), report });
   const keyed = (key: string): Edit => onText((text, at) => mapAt(at, { [key]: text }));
   const values = PAIRS.replaceAll(" ", ".* ") + ".* services.*.logging.options.*";
   return editAll(document, [

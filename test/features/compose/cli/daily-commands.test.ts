@@ -55,7 +55,24 @@ test("compose: invalid operands of the daily commands change nothing", async (t)
 
   for (const [line, message] of [
     ["stop db wbe", /no deployed service wbe/],
-    ["stop -t 60", /stop_grace_period/],
+    ["restart -t 60", /stop_grace_period/],
+    ["stop -t 86401", /at most 86400/],
+    ["kill -s HUP web", /--signal HUP is not supported.*exec SERVICE kill -HUP 1/],
+    ["rm -f wbe", /no deployed service wbe/],
+    ["rm -s web", /add --force/],
+    ["scale web=1 wbe=1", /^scale: no such service: wbe/],
+    ["scale web", /invalid argument "web"/],
+    ["wait web", /no container to wait for/],
+    ["port web 80", /not running/],
+    ["ps --status up", /"running"/],
+    ["up --exit-code-from wbe", /wbe is not among those to start/],
+    ["up -d --exit-code-from web", /--exit-code-from and --detach conflict/],
+    ["up --no-recreate -V", /--no-recreate and --renew-anon-volumes conflict/],
+    ["up -t 5", /--timeout is supported only with/],
+    ["-f compose.yaml watch", /^compose watch is not supported: .*skein up/],
+    ["-f compose.yaml --dry-run up", /^compose --dry-run is not supported: use --plan/],
+    ["-f compose.yaml --progres=plain up", /^unknown flag: --progres\nDid you mean --progress/],
+    ["up --no-start", /^up --no-start is not supported/],
     ["down db wbe", /no such service: wbe/],
     ["up --scale wbe=1", /no such service: wbe/],
     ["up --scale web=x", /--scale/],
@@ -78,6 +95,51 @@ test("compose: invalid operands of the daily commands change nothing", async (t)
   t.deepEqual(await swarm.objects(), before);
 });
 
+test("compose: accepts the flags for output, before and after the command", async (t) => {
+  await using swarm = await SwarmFixture.open();
+
+  t.like(await compose(swarm, "--progress quiet up -d --quiet-pull"), { code: 0, stdout: "" });
+  for (const line of [
+    "-f compose.yaml --progress=plain up",
+    "--ansi never ps",
+    "-f compose.yaml ls",
+  ])
+    t.is((await compose(swarm, line)).code, 0, line);
+});
+
+test("compose down: COMPOSE_PROJECT_NAME needs no files", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  await compose(swarm, "up");
+
+  const { code, stdout } = await swarm.run(["down"], { env: { COMPOSE_PROJECT_NAME: "zz" } });
+
+  t.is(code, 0);
+  t.regex(stdout, /Removing service zz_web/);
+});
+
+test("compose config --no-interpolate: merges the files and keeps their variables", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const web = {
+    image: "a:${TAG:?}",
+    ports: ["${A}:80", "${B:-1}:81"],
+    volumes: ["${C}:/c", "$D:/d"],
+  };
+  const files = {
+    "/zz/compose.yaml": JSON.stringify({
+      services: { web: { ...web, environment: ["A=$$1", "B"] } },
+    }),
+    "/zz/compose.override.yaml": "services: {web: {environment: {C: $C}, ports: ['$E:82']}}",
+  };
+  const line = "compose config --no-interpolate --format json".split(" ");
+
+  const { stdout } = await swarm.run(line, { files, folder: "/zz", env: { B: "secret" } });
+
+  const environment = { A: "$$1", B: null, C: "$C" };
+  t.deepEqual(JSON.parse(stdout), {
+    services: { web: { ...web, environment, ports: [...web.ports, "$E:82"] } },
+  });
+});
+
 test("startedSpec: undoes one or two stops in every mode", (t) => {
   const base = { Labels: {}, TaskTemplate: { Placement: { Constraints: ["node.role==worker"] } } };
   for (const spec of [
@@ -85,7 +147,7 @@ test("startedSpec: undoes one or two stops in every mode", (t) => {
     { ...base, Mode: { Global: {} } },
     { ...base, Mode: { ReplicatedJob: {} }, Labels: { "skein.schedule": "@daily" } },
   ])
-    t.deepEqual(startedSpec(stoppedSpec(stoppedSpec(spec))), spec);
+    t.deepEqual(startedSpec(stoppedSpec(stoppedSpec(spec), 5)), spec);
 });
 
 test("oneOffSpec: keeps a service's data, but none of its traffic", (t) => {

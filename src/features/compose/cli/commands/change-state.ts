@@ -4,7 +4,6 @@ import { isScheduled } from "../../../../cli/progress/assess.ts";
 import { isCurrent } from "../../../../cli/progress/task-failure.ts";
 import { observe } from "../../../../cli/progress/wait.ts";
 import { readProjectOrName, type ProjectFlags } from "../files/read-project.ts";
-import { isLive, waitForTasks } from "../stack/remove-stack.ts";
 import type { ServiceChange } from "../stack/service-change.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { allDependencies } from "../up/plan-up.ts";
@@ -12,18 +11,21 @@ import { composeNameOf, isJobService } from "../up/project-services.ts";
 import { rollOut } from "../up/rollout.ts";
 import { hasExited } from "../up/service-state.ts";
 import { StackObserver } from "../up/stack-observer.ts";
-import { applyUnlessChanged } from "../up/start-service.ts";
-import { stopOrder, withDependencies, withDependents, type Services } from "../../core/up/order.ts";
+import { withDependencies, withDependents, type Services } from "../../core/up/order.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import { forced, planProject } from "../plan/plan-project.ts";
-import { runConcurrently } from "../../../../system/async/run-concurrently.ts";
 import { withProject } from "../releases/project-lock.ts";
 import { inOrder } from "../releases/release-services.ts";
 import { refuseUndeployed, tasksOf } from "./containers.ts";
-import { isStopped, startedSpec, stoppedSpec } from "./stopped-spec.ts";
+import { checkGracePeriod, stopServices } from "./stop-services.ts";
+import { isStopped, startedSpec } from "./stopped-spec.ts";
 
 const NS_PER_S = 1e9;
-const DEFAULT_GRACE_S = 10;
+
+const NEW_CONTAINERS = {
+  stop: "The next start creates new containers: only the files in volumes are kept\n",
+  restart: "A restart creates new containers: only the files in volumes are kept\n",
+} as const;
 
 type Command = "stop" | "start" | "restart";
 
@@ -58,7 +60,11 @@ export async function changeState(
     const isEnabled = (key: string): boolean => !project || graph.has(ownerOf(key));
     const targets = [...deployed].filter(([key]) => selected?.has(key) ?? isEnabled(key));
     for (const [, service] of targets) await checkService(context, command, flags, service);
-    if (command === "stop") return stopServices(context, stack, graph, new Map(targets));
+    const services = targets.map(([, service]) => service);
+    if (command !== "start" && services.some((each) => !isStopped(each.Spec)))
+      context.stderr.write(NEW_CONTAINERS[command]);
+    if (command === "stop")
+      return stopServices(context, services, { stack, graph, timeout: flags.timeout });
     const changes = new Map<string, ServiceChange>();
     for (const [key, service] of targets) {
       const change = await planStart(context, command, service, keys.includes(key));
@@ -99,15 +105,10 @@ async function checkService(
   service: Service,
 ): Promise<void> {
   const {
-    Spec: { Name: name = "", TaskTemplate: task },
+    Spec: { Name: name = "" },
     UpdateStatus: update,
   } = service;
-  const grace =
-    Number(task.ContainerSpec?.StopGracePeriod ?? DEFAULT_GRACE_S * NS_PER_S) / NS_PER_S;
-  if (timeout > grace)
-    refuse(
-      `--timeout: ${name} would be killed after ${grace} s: deploy a longer stop_grace_period, or omit the flag`,
-    );
+  if (command === "restart") checkGracePeriod(service, timeout);
   if (isJobService(service) || (update?.State !== "paused" && canaryOf(update) === undefined))
     return;
   // A script pauses its update by ending.
@@ -118,43 +119,6 @@ async function checkService(
   if (command === "stop") stderr.write(`WARNING: ${problem}\n`);
 }
 
-async function stopServices(
-  context: CommandContext,
-  stack: string,
-  graph: Services,
-  targets: ReadonlyMap<string, Service>,
-): Promise<void> {
-  for (const group of [[...targets.keys()].filter((key) => !graph.has(key)), ...stopOrder(graph)]) {
-    const members = group.flatMap((key) => targets.get(key) ?? []);
-    await runConcurrently(
-      context.interrupt,
-      members.map((each) => (interrupt) => stopService({ ...context, interrupt }, stack, each)),
-    );
-  }
-}
-
-async function stopService(
-  context: CommandContext,
-  stack: string,
-  service: Service,
-): Promise<void> {
-  const { ID: id, Spec: spec } = service;
-  const tasks = await tasksOf(context, id);
-  // Any update would run a finished job again.
-  if (isJobService(service) && !isScheduled(service) && !tasks.some(isLive)) return;
-  if (!isStopped(spec) || tasks.some(isCurrent)) {
-    context.stdout.write(`Stopping service ${spec.Name ?? id}\n`);
-    await applyUnlessChanged(context, changeOf(service, stoppedSpec(spec)));
-  }
-  // A task may have been replaced since the first list.
-  const running = (await tasksOf(context, id)).filter(({ NodeID: node }) => node);
-  if (isScheduled(service) && running.some(isLive))
-    context.stderr.write(
-      `Letting the current run finish: to end it, run 'skein down ${composeNameOf(stack, service)}' instead\n`,
-    );
-  await waitForTasks(context, stack, running, { timeout: undefined, command: "the same command" });
-}
-
 /** Returns undefined if the service is left as it is. */
 async function planStart(
   context: CommandContext,
@@ -162,7 +126,10 @@ async function planStart(
   service: Service,
   isNamed: boolean,
 ): Promise<ServiceChange | undefined> {
-  const tasks = await tasksOf(context, service.ID);
+  // The tasks from before a stop fill no slot.
+  const tasks = (await tasksOf(context, service.ID)).filter(
+    (each) => each.DesiredState !== "remove",
+  );
   const isIdle = !tasks.some(isCurrent);
   const isForced = isJobService(service)
     ? isNamed && isIdle && !isScheduled(service)

@@ -1,9 +1,11 @@
+import { basename, posix } from "node:path";
+import type { Service } from "../../../../cli/engine-api/service.ts";
 import { defineCommand, refuse } from "../../../../cli/command.ts";
 import { ExitError } from "../../../../cli/exit.ts";
 import { switchFlag } from "../../../../cli/flags/flag.ts";
 import { PROJECT_FLAGS } from "../project-flags.ts";
 import { startDocker, withDockerHost } from "../../../images/cli/docker-cli.ts";
-import { INDEX_FLAG, deployedService, runningContainers } from "./containers.ts";
+import { INDEX_FLAG, containerIdOf, deployedService, runningTasks } from "./containers.ts";
 
 /** A local path with a colon must begin with a dot or a slash. */
 const SERVICE_PREFIX = /^\w[\w.-]*(?=:)/;
@@ -34,7 +36,7 @@ export const cp = defineCommand({
     if (context.client.hasToken)
       refuse("cp does not work with SKEIN_TOKEN: pipe the files through 'skein compose exec'");
     const service = await deployedService(context, flags, from ?? to ?? "");
-    const containers = await runningContainers(context, service, flags.index);
+    const containers = (await runningTasks(context, service, flags.index)).map(containerIdOf);
     const isPiped = paths[0] === "-";
     if (isPiped && containers.length > 1)
       refuse("stdin can be copied to only one replica: choose it with --index");
@@ -55,5 +57,17 @@ export const cp = defineCommand({
         if (code !== 0) throw new ExitError("", code);
       }
     });
+    const [source = "", target = ""] = paths.map((path) => path.replace(/^\w[\w.-]*:/, ""));
+    if (to !== undefined && !isInVolume(service, posix.join("/", target, basename(source))))
+      context.stderr.write(
+        `${target} is not in a volume: the copy is lost when ${to} restarts, because it gets a new container\n`,
+      );
   },
 });
+
+function isInVolume({ Spec: spec }: Service, path: string): boolean {
+  return (spec.TaskTemplate.ContainerSpec?.Mounts ?? []).some(
+    ({ Type: type, Target: target }) =>
+      type !== "tmpfs" && `${path}/`.startsWith(posix.join(target, "/")),
+  );
+}

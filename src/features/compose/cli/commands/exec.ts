@@ -15,7 +15,7 @@ import {
   resize,
   streamsOf,
 } from "./attach.ts";
-import { INDEX_FLAG, deployedService, runningContainers } from "./containers.ts";
+import { INDEX_FLAG, containerIdOf, runningTasks, serviceOrOneOff } from "./containers.ts";
 import { passedVariables } from "./passed-variables.ts";
 
 /** An engine can close the output shortly before it records the exit code. */
@@ -46,7 +46,7 @@ export const composeExec = defineCommand({
   seeAlso: ["skein compose run   use a new container"],
   flags: { ...PROJECT_FLAGS, ...FLAGS },
   run: async (context, flags, [key = "", ...command]) => {
-    const service = await deployedService(context, flags, key);
+    const service = await serviceOrOneOff(context, flags, key);
     const env = flags.env
       ? passedVariables(flags.env, (await locateProject(context, flags)).lookup)
       : [];
@@ -78,7 +78,7 @@ async function execute(
   const { client, stdout } = context;
   const command = words[0] === "--" ? words.slice(1) : words;
   if (command.length === 0) refuse("the command is missing: add it after --");
-  const [container] = await runningContainers(context, service, flags.index);
+  const container = containerIdOf((await runningTasks(context, service, flags.index))[0]);
   const streams = streamsOf(context, flags);
   const { detach = false } = flags;
   const tty = streams.hasTty && { Tty: true, ConsoleSize: [stdout.rows ?? 24, stdout.columns] };

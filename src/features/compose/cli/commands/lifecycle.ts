@@ -1,34 +1,47 @@
-import { defineCommand } from "../../../../cli/command.ts";
-import { countFlag, switchFlag } from "../../../../cli/flags/flag.ts";
-import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
+import { defineCommand, refuse } from "../../../../cli/command.ts";
+import { countFlag, switchFlag, textFlag } from "../../../../cli/flags/flag.ts";
+import { ACCEPTED, PROJECT_FLAGS, STOP_TIMEOUT_FLAG, TAKE_LOCK_FLAG } from "../project-flags.ts";
 import { changeState } from "./change-state.ts";
+import { withProgress } from "./output.ts";
 
 const SHARED = { usage: "[OPTIONS] [SERVICE...]", arity: { least: 0, most: Infinity } };
 
 const FLAGS = { ...PROJECT_FLAGS, takeLock: TAKE_LOCK_FLAG };
-
-const timeout = countFlag(
-  "timeout",
-  "Refuse if a service's stop_grace_period is shorter than this",
-  {
-    short: "t",
-    takes: "seconds",
-  },
-);
 
 export const stop = defineCommand({
   ...SHARED,
   name: "stop",
   summary: "Stop services until the next start or up",
   details:
-    "Stops each service before those that it depends on. Volumes and settings remain, but the " +
-    "containers and their logs are removed. A scheduled job starts no further runs.",
+    "Stops each service before those that it depends on. Logs remain until the next start, which " +
+    "creates new containers with the same volumes. A scheduled job starts no further runs.",
   examples: [
     ["skein compose stop web worker", "Keep them away from the database during a restore"],
   ],
   seeAlso: ["skein compose start   start them again"],
-  flags: { ...FLAGS, timeout },
-  run: (context, flags, keys) => changeState(context, "stop", flags, keys),
+  flags: { ...FLAGS, timeout: STOP_TIMEOUT_FLAG },
+  run: (context, flags, keys) => changeState(withProgress(context, flags), "stop", flags, keys),
+});
+
+export const kill = defineCommand({
+  ...SHARED,
+  name: "kill",
+  summary: "Stop services without a grace period",
+  details: "Acts like stop --timeout 0, so the services stay stopped until the next start or up.",
+  examples: [["skein compose kill worker", "End a service that ignores its stop signal"]],
+  seeAlso: ["skein compose stop   let the programs finish"],
+  flags: {
+    ...FLAGS,
+    signal: textFlag("signal", "Only SIGKILL is supported", { short: "s", ...ACCEPTED }),
+  },
+  run: (context, { signal = "KILL", ...flags }, keys) => {
+    const name = signal.toUpperCase().replace(/^SIG/, "");
+    if (name !== "KILL" && name !== "9")
+      refuse(
+        `kill --signal ${signal} is not supported: use 'skein compose stop', or 'skein compose exec SERVICE kill -${name} 1'`,
+      );
+    return changeState(withProgress(context, flags), "stop", { ...flags, timeout: 0 }, keys);
+  },
 });
 
 export const start = defineCommand({
@@ -45,7 +58,7 @@ export const start = defineCommand({
       takes: "seconds",
     }),
   },
-  run: (context, flags, keys) => changeState(context, "start", flags, keys),
+  run: (context, flags, keys) => changeState(withProgress(context, flags), "start", flags, keys),
 });
 
 export const restart = defineCommand({
@@ -60,7 +73,10 @@ export const restart = defineCommand({
   flags: {
     ...FLAGS,
     noDeps: switchFlag("no-deps", "Do not restart dependent services"),
-    timeout,
+    timeout: {
+      ...STOP_TIMEOUT_FLAG,
+      describe: "Refuse if a service's stop_grace_period is shorter than this",
+    },
   },
-  run: (context, flags, keys) => changeState(context, "restart", flags, keys),
+  run: (context, flags, keys) => changeState(withProgress(context, flags), "restart", flags, keys),
 });

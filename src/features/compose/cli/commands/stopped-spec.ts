@@ -7,7 +7,12 @@ export function isStopped({ Labels: labels }: ServiceSpec): boolean {
   return LABELS.stopped.isSet(labels);
 }
 
-export const stoppedSpec = (spec: ServiceSpec): ServiceSpec => edited(spec, withStop);
+export function stoppedSpec(spec: ServiceSpec, timeoutS?: number): ServiceSpec {
+  const stopped = edited(spec, withStop);
+  if (timeoutS === undefined) return stopped;
+  return { ...stopped, Labels: { ...stopped.Labels, [LABELS.stopTimeout.key]: String(timeoutS) } };
+}
+
 export const startedSpec = (spec: ServiceSpec): ServiceSpec => edited(spec, withoutStop);
 
 /** Converts only the edited fields, so that those of a newer daemon survive. */

@@ -7,6 +7,7 @@ import { list, record, text } from "../../core/fields/read.ts";
 import type { Lookup } from "../../core/interpolate.ts";
 import { JobSection } from "../../core/job-section.ts";
 import type { Located, LocatedMap, Position } from "../../core/located.ts";
+import { withLongForms } from "../../core/long-forms.ts";
 import { mergeAs, withoutResets } from "../../core/merge.ts";
 import { findingText, type Report } from "../../core/report.ts";
 import { NOT_COMPOSE, mergeDocuments, prepareDocument } from "../../core/load.ts";
@@ -26,6 +27,8 @@ const base = record({ service: text, file: text });
 export interface Scope {
   readonly folder: string;
   readonly lookup: Lookup;
+  /** Leaves the variables in the files, for `config --no-interpolate`. */
+  readonly keepsVariables?: boolean | undefined;
 }
 
 const DATA_KINDS = ["secrets", "configs"] as const;
@@ -97,13 +100,10 @@ export class ProjectLoader {
     return name.length < path.length ? name : path;
   }
 
-  #prepare(written: LocatedMap, { folder, lookup }: Scope): LocatedMap {
-    const document = prepareDocument(
-      "project",
-      this.jobs.moveToServices(written),
-      lookup,
-      this.#report,
-    );
+  #prepare(written: LocatedMap, { folder, lookup, keepsVariables }: Scope): LocatedMap {
+    const document = keepsVariables
+      ? withLongForms(written, this.#report, true)
+      : prepareDocument("project", this.jobs.moveToServices(written), lookup, this.#report);
     return folder === this.#folder
       ? document
       : mapPaths(document, (path) => this.#rebase(folder, path));
@@ -140,7 +140,9 @@ export class ProjectLoader {
         folder,
         entry.env_file?.map(inParent),
       );
-      const project = withoutResets(await this.load(paths, { folder, lookup }, reference));
+      const project = withoutResets(
+        await this.load(paths, { ...parent, folder, lookup }, reference),
+      );
       for (const kind of DATA_KINDS) {
         for (const key of entriesOf(fieldOf(project, kind)).keys())
           this.#dataLookups.set(`${kind}.${key}`, this.lookupOf(kind, key) ?? lookup);

@@ -4,6 +4,7 @@ import { refuse } from "../../../../cli/command.ts";
 import { fieldOf, textOf } from "../../core/edit.ts";
 import type { LocatedMap } from "../../core/located.ts";
 import { deployedServices, isDeployedField } from "../../core/selection.ts";
+import { withoutResets } from "../../core/merge.ts";
 import { normalize } from "../../core/normalize.ts";
 import { normalizeProjectName, parseProjectName } from "../../core/project-name.ts";
 import { interpolateNode, type Lookup } from "../../core/interpolate.ts";
@@ -16,6 +17,7 @@ import { withEnvFiles } from "./env-files.ts";
 import { locateProject, type ProjectFlags, type ProjectLocation } from "./locate-project.ts";
 import { ProjectLoader } from "./project-loader.ts";
 import { printFindings } from "./read-files.ts";
+import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
 import { ExitError } from "../../../../cli/exit.ts";
 
 export type { ProjectFlags };
@@ -71,6 +73,19 @@ async function readSelection(
   return { ...project, model, name, merged, ...scope, typedValues: report.typedValues };
 }
 
+/** Merges a project's files, but neither replaces their variables nor checks the values. */
+export async function readUninterpolated(
+  cli: CliEnvironment,
+  flags: ProjectFlags,
+): Promise<LocatedMap> {
+  const location = await locateProject(cli, flags);
+  const report = new ProjectReport();
+  const loader = new ProjectLoader(cli, location.folder, report);
+  const loaded = await loader.load(requirePaths(location), { ...location, keepsVariables: true });
+  printFindings(cli, report);
+  return withoutResets(loaded);
+}
+
 /** Returns the project's name. Works with files that are invalid, and without any if it is given. */
 export async function readProjectName(cli: CliEnvironment, flags: ProjectFlags): Promise<string> {
   const location = await locateProject(cli, flags);
@@ -78,8 +93,8 @@ export async function readProjectName(cli: CliEnvironment, flags: ProjectFlags):
 }
 
 /**
- * For commands that deploy nothing from the files. With `-p` and no `-f`, reads none. Invalid files
- * must not keep a project from being stopped.
+ * For commands that deploy nothing from the files. With `-p` and no `-f`, or with a name and no
+ * files, reads none. Invalid files must not keep a project from being stopped.
  */
 export async function readProjectOrName(
   cli: CliEnvironment,
@@ -87,7 +102,9 @@ export async function readProjectOrName(
   command: string,
   targets: readonly string[],
 ): Promise<{ readonly stack: string; readonly project?: Project }> {
-  if (flags.projectName !== undefined && !flags.file)
+  const isNamed = flags.projectName !== undefined && !flags.file;
+  const silent = { ...cli, stderr: NULL_OUTPUT }; // Reading the project prints the warnings.
+  if (isNamed || (await locateProject(silent, flags)).paths.length === 0)
     return { stack: await readProjectName(cli, flags) };
   try {
     const project = await readSelection(cli, flags, targets, () => new Set());

@@ -13,6 +13,7 @@ import { timestampMs } from "../../../../model/time.ts";
 import { authorOf, changesOf, resultOf } from "../../../../model/projects/releases.ts";
 import { listProjects, readProjectRecord } from "./project-client.ts";
 
+const IGNORED = "Accepted for docker compose's command lines, and ignored";
 const NO_RECORDS = "the managers keep no record of projects: upgrade them";
 
 export const list = defineCommand({
@@ -27,6 +28,9 @@ export const list = defineCommand({
   seeAlso: ["skein compose history   list the releases of a project"],
   arity: { least: 0, most: 0 },
   flags: {
+    ...Object.fromEntries(
+      Object.entries(PROJECT_FLAGS).map(([key, flag]) => [key, { ...flag, heading: IGNORED }]),
+    ),
     all: switchFlag("all", "Also list projects without services", { short: "a" }),
     quiet: switchFlag("quiet", "Print only the names", { short: "q" }),
     format: LISTING_FLAGS.format,

@@ -19,13 +19,22 @@ import { mountsAny, removeVolumes } from "./project-volumes.ts";
 import { declaredVolumes, readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
 import { planRemoval } from "../plan/plan-removal.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
-import { volumesOfServices } from "../../core/up/deleted-volumes.ts";
+import { anonymousVolumesOf, volumesOfServices } from "../../core/up/deleted-volumes.ts";
+import { isScheduled } from "../../../../cli/progress/assess.ts";
+import { stopServices } from "../commands/stop-services.ts";
+import { chooseImages, removeImages } from "./down-images.ts";
 
 export interface DownOptions {
   /** Removes only these, unless it is empty. */
   readonly services?: readonly string[];
   readonly removeOrphans: boolean;
   readonly volumes: boolean;
+  /** Limits `volumes` to the anonymous ones of `services`. */
+  readonly keepsNamedVolumes?: boolean;
+  /** Also deletes the services' images from the cluster's store. */
+  readonly rmi?: "local" | "all" | undefined;
+  /** Replaces the grace periods. In seconds. */
+  readonly timeout?: number | undefined;
   /** Prints the changes instead of making them. */
   readonly plan?: boolean;
   readonly yes?: boolean;
@@ -42,12 +51,13 @@ export async function downProject(
   project: Project | undefined,
   options: DownOptions,
 ): Promise<void> {
-  await withProject(context, stack, { ...options, command: "down" }, (held, locked) =>
+  const { plan, takeLock } = options;
+  await withProject(context, stack, { plan, takeLock, command: "down" }, (held, locked) =>
     removeProject(locked, held, { stack, project }, options),
   );
 }
 
-async function removeProject(
+export async function removeProject(
   context: CommandContext,
   held: HeldProject,
   { stack, project }: { readonly stack: string; readonly project: Project | undefined },
@@ -68,10 +78,14 @@ async function removeProject(
   const pins = new ProjectPins(context, held.record?.images ?? [], existing, { trust: held.trust });
   const hasUnlistedData = held.record?.hasUnlistedData === true || mountsUnlistedData(stack, all);
   await held.update({ images: pins.recorded, volumes: recorded, hasUnlistedData });
-  const mounted = named && volumesOfServices(keys, named, recorded);
+  const volumesOf = options.keepsNamedVolumes === true ? anonymousVolumesOf : volumesOfServices;
+  const mounted = named && volumesOf(keys, named, recorded);
+  const images = await chooseImages(context, { stack, project, removed }, options);
   const scope = { stack, project, removed, recorded, named: mounted };
   if (options.plan === true) {
     const volumes = options.volumes ? await chooseVolumes(context, scope) : [];
+    for (const { Reference: name } of images)
+      context.stderr.write(`Would also remove image ${name}\n`);
     return planRemoval(context, {
       services: removed,
       stacks: named || kept.length > 0 ? [] : [stack],
@@ -79,6 +93,12 @@ async function removeProject(
     });
   }
   if (options.volumes && options.yes !== true) await confirmDeletion(context, scope);
+  if (options.timeout !== undefined) {
+    // A removed service cannot carry the timeout. A scheduled run would be left to finish.
+    const timed = removed.filter((each) => !isOneOff(each) && !isScheduled(each));
+    const graph = project?.model.services ?? new Map();
+    await stopServices(context, timed, { stack, graph, timeout: options.timeout });
+  }
   await removeInOrder(context, scope);
   if (project && kept.length > 0)
     warnOfOrphans(
@@ -93,6 +113,7 @@ async function removeProject(
   ) {
     context.stderr.write(`Nothing found in project: ${stack}\n`);
   }
+  await removeImages(context, images);
   if (!options.volumes) return;
   await held.confirm();
   await removeVolumes(context, await chooseVolumes(context, scope));

@@ -14,6 +14,7 @@ import { dependenciesOf, type Services } from "../../core/up/order.ts";
 import type { Project } from "../files/read-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { planService, type SpecInputs } from "../stack/service-change.ts";
+import { keepDeployed } from "./keep-deployed.ts";
 import { StackObserver } from "./stack-observer.ts";
 import { reportFailedHooks } from "./report-hooks.ts";
 import { reportRoutes } from "./report-routes.ts";
@@ -27,13 +28,15 @@ export interface UpRequest
   readonly deployed: Services;
   /** Services whose tasks are replaced even if they are unchanged. */
   readonly recreated: ReadonlySet<string>;
+  /** Deployed services keep their settings. */
+  readonly noRecreate?: boolean;
 }
 
 /** Reads the cluster's state once, and plans the services of the files. */
 export async function planUp(
   context: CommandContext,
   inputs: SpecInputs,
-  { held, project, deployed, removed, recreated }: UpRequest,
+  { held, project, deployed, removed, recreated, noRecreate }: UpRequest,
   observer = new StackObserver(context.client, project.name),
 ): Promise<ProjectPlan> {
   const observed = await observer.all();
@@ -53,7 +56,7 @@ export async function planUp(
     const dependencies = dependenciesOf(deployed, key);
     wanted.push({ key, change, dependencies, isRecreated });
   }
-  const plan = planProject(wanted, held.record, observed);
+  const plan = planProject(noRecreate ? wanted.map(keepDeployed) : wanted, held.record, observed);
   return withDueJobs(plan, project.name, allDependencies(project.model.services));
 }
 

@@ -4,6 +4,7 @@ import { isJob, withLifecycles } from "../../core/up/lifecycle.ts";
 import { withDependencies, type Services } from "../../core/up/order.ts";
 import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
+import type { VolumeSummary } from "../../../../model/generated/types.ts";
 import { checkStack, readInputs, type StackInputs } from "../stack/check-stack.ts";
 import { reviewFiles } from "../stack/review-stack.ts";
 import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
@@ -40,7 +41,7 @@ import { confirmOwnImages } from "./privileged-services.ts";
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them\n";
 
-export interface UpOptions extends Pick<UpRequest, "timeout"> {
+export interface UpOptions extends Pick<UpRequest, "timeout" | "isRelease" | "noRecreate"> {
   /** Overrides each service's `pull_policy`. */
   readonly pull: string | undefined;
   readonly withRegistryAuth: boolean;
@@ -56,6 +57,10 @@ export interface UpOptions extends Pick<UpRequest, "timeout"> {
   readonly takeLock?: boolean;
   /** Prints the changes instead of making them. */
   readonly plan?: boolean;
+  /** Jobs that run again even if they are unchanged. */
+  readonly repeated?: readonly string[];
+  /** Called with the lock, before the first change of a service. */
+  readonly beforeRollout?: () => Promise<void>;
   /** Replaces the rollout, for `run`. The named service is prepared, but never removed. */
   readonly runInstead?: (prepared: PreparedStack, request: UpRequest) => Promise<void>;
 }
@@ -92,7 +97,7 @@ async function deployProject(
   const renewed = renewedVolumes(written, project, renewing);
   const isReplaced = (service: Service): boolean => {
     const key = composeNameOf(written.name, service);
-    if (options.runInstead && targets.has(ownerOf(key))) return false;
+    if (options.noRecreate || (options.runInstead && targets.has(ownerOf(key)))) return false;
     if (named.has(key) && mountsAny(service, renewed)) return true;
     const next = deployed.get(key);
     // A service cannot become a job, or the reverse. A step can have left the files.
@@ -107,12 +112,9 @@ async function deployProject(
   if (options.removeOrphans) checkUnpulled(images.unpulled, checked, "--remove-orphans");
   else warnOfOrphans(context, written, checked.existing);
   const volumes = await existingVolumes(context, renewed);
-  for (const volume of volumes) {
-    const user = otherUserOf(volume, checked.removed);
-    if (user !== undefined)
-      refuse(`-V cannot renew volume ${volume.name}: remove it from service ${user} first`);
-  }
-  const recreated = new Set(options.forceRecreate || options.renewAnonVolumes ? named.keys() : []);
+  checkRenewable(volumes, checked.removed);
+  const isForced = options.forceRecreate || options.renewAnonVolumes;
+  const recreated = new Set(isForced ? named.keys() : options.repeated);
   const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
   if (options.plan === true) {
     return planStack(context, checked, {
@@ -130,10 +132,19 @@ async function deployProject(
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, { ...checked, removed: [] });
   if (options.runInstead) return options.runInstead(prepared, request);
+  await options.beforeRollout?.();
   await executeUp(context, prepared, request, async () =>
     removeVolumes(context, await existingVolumes(context, renewed)),
   );
   await removeOldVersions(context, prepared, options.removeOrphans);
+}
+
+function checkRenewable(volumes: readonly VolumeSummary[], removed: readonly Service[]): void {
+  for (const volume of volumes) {
+    const user = otherUserOf(volume, removed);
+    if (user !== undefined)
+      refuse(`-V cannot renew volume ${volume.name}: remove it from service ${user} first`);
+  }
 }
 
 interface ResolvedProject {

@@ -1,5 +1,7 @@
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { ProjectVolume, VolumeCopy } from "../../../../model/generated/types.ts";
+import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
+import { anonymousVolumeName, templateOf } from "../project/volumes.ts";
 
 /** True if `down -v` deletes a recorded volume that the files do not declare. Without files, `services` is undefined. */
 export function isInScope(
@@ -52,4 +54,20 @@ export function volumesOfServices(
     ...mounts.flatMap(({ Source }) => Source ?? []),
     ...recorded.flatMap(({ name, service }) => (keys.includes(service) ? name : [])),
   ]);
+}
+
+/** Returns the mounted volumes that stand for the anonymous ones of the services `keys`. */
+export function anonymousVolumesOf(
+  keys: readonly string[],
+  deployed: readonly Service[],
+): ReadonlySet<string> {
+  const names = deployed.flatMap(({ Spec: spec }) => {
+    const stack = spec.Labels?.[STACK_LABEL] ?? "";
+    return (spec.TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap(({ Source = "", Target }) =>
+      keys.some((key) => templateOf(Source) === anonymousVolumeName(stack, key, Target))
+        ? Source
+        : [],
+    );
+  });
+  return new Set(names);
 }

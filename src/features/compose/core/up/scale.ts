@@ -15,12 +15,18 @@ export function parseReplicas(text: string): Result<Scale, string> {
 }
 
 /** Applies `up --scale`. */
-export function withScales(services: Services, scales: readonly Scale[]): Result<Services, string> {
+export function withScales(
+  services: Services,
+  scales: readonly Scale[],
+  subject = "--scale",
+): Result<Services, string> {
   const scaled = new Map(services);
   for (const [key, replicas] of scales) {
     const service = services.get(key);
     if (!service)
-      return err(`--scale: no such service: ${key}: use one of ${[...services.keys()].join(", ")}`);
+      return err(
+        `${subject}: no such service: ${key}: use one of ${[...services.keys()].join(", ")}`,
+      );
     const { at, deploy, container_name: name } = service;
     const obstacle = [
       deploy?.mode?.startsWith("global") === true && "deploy.mode",
@@ -28,7 +34,7 @@ export function withScales(services: Services, scales: readonly Scale[]): Result
       replicas > 0 && LABELS.scale.isSet(serviceLabelsOf(service)) && "autoscaling",
     ].find((each) => each !== false);
     if (obstacle)
-      return err(`--scale: to give ${key} ${replicas} replicas, remove its ${obstacle}`);
+      return err(`${subject}: to give ${key} ${replicas} replicas, remove its ${obstacle}`);
     scaled.set(key, { ...service, deploy: { at, ...deploy, replicas } });
   }
   return ok(scaled);

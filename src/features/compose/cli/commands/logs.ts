@@ -1,0 +1,113 @@
+import { ignoreNotFound } from "../../../../base/errors.ts";
+import { servicePath } from "../../../../cli/client/services.ts";
+import { defineCommand, type CommandContext } from "../../../../cli/command.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import type { TaskSpec } from "../../../../cli/engine-api/task.ts";
+import { forEachItem } from "../../../../cli/exit.ts";
+import { switchFlag } from "../../../../cli/flags/flag.ts";
+import type { FlagValues } from "../../../../cli/flags/parse-flags.ts";
+import { LOG_FLAGS, printLogs } from "../../../../cli/logs/service-logs.ts";
+import { poll } from "../../../../cli/progress/poll.ts";
+import { childController } from "../../../../system/async/deadline.ts";
+import { WaitGroup } from "../../../../system/async/wait-group.ts";
+import { PROJECT_FLAGS } from "../project-flags.ts";
+import { findServices, listServices } from "./project-tasks.ts";
+
+/** How often `--follow` looks for new services. Their logs are read from the beginning. */
+const POLL = { intervalMs: 1000, maxOutageMs: Infinity, interrupted: "" };
+
+/** Flags of `logs` and `up`. */
+export const LINE_FLAGS = {
+  noColor: switchFlag("no-color", "Do not colour the prefixes"),
+  raw: switchFlag("no-log-prefix", "Print lines without a prefix"),
+} as const;
+
+const { short: _short, ...file } = PROJECT_FLAGS.file;
+
+const FLAGS = {
+  ...PROJECT_FLAGS,
+  file,
+  follow: LOG_FLAGS.follow,
+  ...LINE_FLAGS,
+  since: LOG_FLAGS.since,
+  tail: LOG_FLAGS.tail,
+  timestamps: LOG_FLAGS.timestamps,
+} as const;
+
+export type LogOptions = FlagValues<typeof FLAGS>;
+
+export const logs = defineCommand({
+  name: "logs",
+  usage: "[OPTIONS] [SERVICE...]",
+  summary: "Fetch the logs of the project's services",
+  details:
+    "Includes the output of jobs, of stopped services and of pre_start steps. --follow also " +
+    "prints that of services which are added later.",
+  examples: [
+    ["skein compose logs", "Logs of all services"],
+    ["skein compose logs -f --tail 10 web", "The last ten lines of each task, then the new ones"],
+  ],
+  seeAlso: ["skein service logs   fetch the logs of one task"],
+  arity: { least: 0, most: Infinity },
+  flags: FLAGS,
+  run: async (context, flags, keys) => {
+    const { stack, services } = await findServices(context, flags, keys);
+    if (services.length === 0) context.stderr.write(`Nothing found in project: ${stack}\n`);
+    else if (flags.follow === true)
+      await follow(context, flags, services, () => listServices(context, stack, keys));
+    else
+      await forEachItem(services, (each) =>
+        printLines(context, flags, each.ID, each.Spec.TaskTemplate),
+      );
+  },
+});
+
+/** `id` names a service or a task. */
+export function printLines(
+  context: CommandContext,
+  flags: LogOptions,
+  id: string,
+  spec: TaskSpec,
+): Promise<void> {
+  const isPlain = flags.noColor === true || flags.ansi === "never";
+  const env = isPlain ? { ...context.env, NO_COLOR: "1" } : context.env;
+  // A service with a terminal has only raw logs.
+  const raw = flags.raw === true || spec.ContainerSpec?.TTY === true;
+  return printLogs({ ...context, env }, { ...flags, noTaskIds: true, raw }, id);
+}
+
+/** Ends only with an error, such as that of Ctrl-C. */
+async function follow(
+  outer: CommandContext,
+  flags: LogOptions,
+  initial: readonly Service[],
+  list: () => Promise<readonly Service[]>,
+): Promise<void> {
+  const { controller, release } = childController(outer.interrupt);
+  const context = { ...outer, interrupt: controller.signal };
+  const readers = new WaitGroup((error) => controller.abort(error));
+  const followed = new Set<string>();
+  const add = (services: readonly Service[], options: LogOptions): boolean => {
+    for (const { ID: id, Spec: spec } of services.filter((each) => !followed.has(each.ID))) {
+      followed.add(id);
+      const reading = printLines(context, options, id, spec.TaskTemplate).catch(
+        async (error: unknown) => {
+          // The removal of one service does not end the logs of the others.
+          if (await context.client.get<Service>(servicePath(id)).catch(ignoreNotFound)) throw error;
+        },
+      );
+      readers.start(reading);
+    }
+    return false;
+  };
+  try {
+    add(initial, flags);
+    await poll(context, POLL, list, (services) => add(services, { ...flags, tail: "all" }));
+  } catch (error) {
+    throw controller.signal.aborted && !outer.interrupt.aborted ? controller.signal.reason : error;
+  } finally {
+    controller.abort();
+    release();
+    await readers.settled();
+  }
+}
