@@ -128,6 +128,7 @@ export const EDGE = {
     ...worker("agent", "engine"),
     "system/real",
     "security",
+    "security/backup",
     "raft",
     "api",
     "features/*/core",

@@ -96,8 +96,9 @@ export class SimRepositories {
     };
     return {
       snapshots: async (signal) => [...(await request("list", signal)).snapshots],
-      create: async (signal) => {
+      create: async (signal, derivedPassword) => {
         await request("create", signal);
+        if (derivedPassword) (await request("key", signal)).passwords.push(derivedPassword);
       },
       addPassword: async (added, signal) =>
         void (await request("key", signal)).passwords.push(added),

@@ -30,10 +30,17 @@ interface Relay {
 const STOP_MS = 5000;
 /** Omits RESTIC_* and AWS_*, which would override the settings. */
 const INHERITED = /^(PATH|HOME|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY)$/i;
+/** Spares each call of a run a second start of restic, for its version. */
+const REMEMBER_PROGRAM_MS = 10_000;
+
+let lastFound: { readonly program: string; readonly atMs: number } | undefined;
 
 async function resticProgram(): Promise<string> {
+  const atMs = realClock.monotonicMs();
+  if (lastFound && atMs < lastFound.atMs + REMEMBER_PROGRAM_MS) return lastFound.program;
   const found = await findRestic();
   if (!found.ok) throw new OperationalError("failedPrecondition", found.error);
+  lastFound = { program: found.value.program, atMs };
   return found.value.program;
 }
 
@@ -132,9 +139,17 @@ async function connectionFlags(
   { url, credentials }: RepositoryAccess,
   files: MemoryFiles,
 ): Promise<readonly string[]> {
-  const { privateKey, knownHosts, certificates } = parseCredentials(credentials);
-  if (!url.startsWith("sftp:"))
-    return certificates ? [`--cacert=${await files.add(certificates)}`] : [];
+  if (url.startsWith("sftp:"))
+    return [`--option=sftp.args=${(await sshOptions(credentials, files)).join(" ")}`];
+  const { certificates } = parseCredentials(credentials);
+  return certificates ? [`--cacert=${await files.add(certificates)}`] : [];
+}
+
+export async function sshOptions(
+  credentials: string,
+  files: MemoryFiles,
+): Promise<readonly string[]> {
+  const { privateKey, knownHosts } = parseCredentials(credentials);
   const options = ["BatchMode=yes", "ConnectTimeout=20", "ServerAliveInterval=20"];
   // A server's banner or a warning would take the place of the error.
   options.push("LogLevel=ERROR");
@@ -142,5 +157,5 @@ async function connectionFlags(
     options.push(`IdentityFile=${await files.add(privateKey)}`, "IdentitiesOnly=yes");
     options.push(`UserKnownHostsFile=${await files.add(knownHosts)}`, "StrictHostKeyChecking=yes");
   }
-  return [`--option=sftp.args=${options.map((each) => `-o${each}`).join(" ")}`];
+  return options.map((each) => `-o${each}`);
 }
