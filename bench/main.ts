@@ -23,6 +23,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   idle: benchIdle,
   images: async (...args) => (await import("./images.ts")).benchImages(...args),
   large: async (_rounds, print) => (await import("./large.ts")).benchLarge(print),
+  many: async (...args) => (await import("./many.ts")).benchMany(...args),
   metrics: benchMetrics,
   network: benchNetwork,
   orchestrate: benchOrchestrate,
