@@ -1,6 +1,7 @@
 // Source: restic's manual, "References: Design", sections "Repository Format" and "Keys, Encryption and MAC".
 
 import { createCipheriv, createHash, randomBytes, scryptSync } from "node:crypto";
+import { realClock } from "../../../../system/real/clock.ts";
 import { randomPolynomial } from "./polynomial.ts";
 
 export interface RepositoryFile {
@@ -42,7 +43,7 @@ function keyFile(master: Buffer, password: string): RepositoryFile {
     encrypt: encrypt.toString("base64"),
   };
   const file = {
-    created: new Date().toISOString(),
+    created: new Date(realClock.wallMs()).toISOString(),
     username: "skein",
     hostname: "",
     kdf: "scrypt",

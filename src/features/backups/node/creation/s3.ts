@@ -99,7 +99,7 @@ function signedHeaders(
   variables: Credentials["variables"],
 ): Readonly<Record<string, string>> {
   const sha256 = (data: string | Buffer): string => createHash("sha256").update(data).digest("hex");
-  const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, "");
+  const time = new Date(realClock.wallMs()).toISOString().replaceAll(/[-:]|\.\d+/g, "");
   const token = variables["AWS_SESSION_TOKEN"];
   // Sorted by name. A bucket with object lock requires the first.
   const headers = {

@@ -72,17 +72,23 @@ export async function* runRestic(
       RESTIC_PROGRESS_FPS: "1",
       TZ: "UTC",
     };
-    stdout = await startRelay();
-    stderr = await startRelay();
+    if (!call.args.includes("--no-lock")) {
+      stdout = await startRelay();
+      stderr = await startRelay();
+    }
     signal.throwIfAborted();
     const child = await startProgram("setpriv", command, {
       env,
       cwd: call.directory,
-      stdio: ["ignore", stdout.input, stderr.input],
+      stdio: ["ignore", stdout?.input ?? "pipe", stderr?.input ?? "pipe"],
     });
-    for (const relay of [stdout, stderr]) relay.input.destroy();
+    for (const relay of [stdout, stderr]) relay?.input.destroy();
+    const outputs = [
+      must(stdout?.output ?? child.stdout, "a pipe"),
+      must(stderr?.output ?? child.stderr, "a pipe"),
+    ] as const;
     const errors = new ResticErrors(access, call);
-    yield* outputOf(child, [stdout.output, stderr.output], errors, signal);
+    yield* outputOf(child, outputs, errors, signal);
   } finally {
     for (const relay of [stdout, stderr]) relay?.input.destroy();
     await files.close();
