@@ -123,6 +123,9 @@ export class SimVolumes {
       watch: (signal) => this.#watch(process, request, signal),
       measure: (name, signal) =>
         request(signal, () => makeVolumeFacts({ name, bytes: dataOf(name).length })),
+      async *sizes(names, signal) {
+        for (const name of names) yield await volumes.measure(name, signal);
+      },
       freeBytes: (signal, directory) =>
         request(signal, () => {
           if (directory) this.#checkFree(directory);

@@ -71,7 +71,9 @@ export async function explainProxy(
 ): Promise<readonly string[]> {
   const isOwn = isProxy(spec.annotations);
   if (!isOwn && routesOf(spec).length === 0 && !hasMisplacedRoute(spec)) return [];
-  const status = await control(ProxyService.GetStatus, {}, signal).catch(ignoreUnimplemented);
+  const status = await control(ProxyService.GetStatus, { serviceNames: [] }, signal).catch(
+    ignoreUnimplemented,
+  );
   return status ? explainProxyRoutes(status, isOwn ? undefined : id) : [];
 }
 

@@ -1904,6 +1904,7 @@ export interface VolumeOrder {
   readonly images: Readonly<Record<string, string>>;
   readonly path: string;
   readonly identity: string;
+  readonly onlySizes: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1922,6 +1923,7 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
     images: NO_ENTRIES,
     path: "",
     identity: "",
+    onlySizes: false,
     ...fields,
   };
 }
@@ -3674,6 +3676,7 @@ export function makeReleaseContents(fields: Partial<ReleaseContents> = {}): Rele
 }
 
 export interface ProxyStatusRequest {
+  readonly serviceNames: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3681,7 +3684,7 @@ export interface ProxyStatusRequest {
 /** Creates a ProxyStatusRequest. Omitted fields are absent or zero. */
 export function makeProxyStatusRequest(fields: Partial<ProxyStatusRequest> = {}): ProxyStatusRequest {
   return {
-
+    serviceNames: NOTHING,
     ...fields,
   };
 }

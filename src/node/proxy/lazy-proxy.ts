@@ -40,8 +40,8 @@ export async function runLazyProxy(deps: ProxyDeps, signal: AbortSignal): Promis
 type StatusDeps = Pick<LeaderDeps, "store" | "clock">;
 
 export function proxyCalls(deps: ProxyDeps, find?: Overlays["findListeners"]): readonly Route[] {
-  const status = serve(ProxyService.GetStatus, (_request, { signal }) =>
-    readProxyStatus(deps, find && ((request) => find(request, signal))),
+  const status = serve(ProxyService.GetStatus, ({ serviceNames }, { signal }) =>
+    readProxyStatus(deps, find && ((request) => find(request, signal)), serviceNames),
   );
   return [status, ...certificateCalls(deps)];
 }
@@ -50,12 +50,13 @@ export function proxyCalls(deps: ProxyDeps, find?: Overlays["findListeners"]): r
 export async function readProxyStatus(
   { store, clock }: StatusDeps,
   observe?: (request: FindListenersRequest) => Promise<FindListenersResponse | undefined>,
+  serviceNames: readonly string[] = [],
 ): Promise<ProxyStatus> {
   const settings = store.view((tx) => proxySettings(tx.clusters.all()[0]));
   if (settings) {
     const { listenerRequest, proxyStatus } =
       await import("../../features/proxy/manager/rollout/status.ts");
-    const observed = await observe?.(store.view(listenerRequest));
+    const observed = await observe?.(store.view((tx) => listenerRequest(tx, serviceNames)));
     return store.view((tx) => proxyStatus(tx, settings, clock.wallMs(), observed?.namespaces));
   }
   return store.view((tx) => findProxy(tx.services))

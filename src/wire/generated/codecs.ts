@@ -6257,6 +6257,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.uint32(82);
     w.string(m.identity);
   }
+  if (m.onlySizes) {
+    w.uint32(400);
+    w.bool(m.onlySizes);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6275,6 +6279,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let images: model.VolumeOrder["images"] = rt.NO_ENTRIES;
   let path: model.VolumeOrder["path"] = "";
   let identity: model.VolumeOrder["identity"] = "";
+  let onlySizes: model.VolumeOrder["onlySizes"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6340,6 +6345,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         identity = r.string();
         break;
       }
+      case 50: {
+        rt.checkWire(tag, 0);
+        onlySizes = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6359,6 +6369,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     images,
     path,
     identity,
+    onlySizes,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -12269,20 +12280,27 @@ export function readReleaseContents(r: Reader, end: number, depth: number): mode
 export const ReleaseContentsCodec: Codec<model.ReleaseContents> = rt.codec("ReleaseContents", writeReleaseContents, readReleaseContents);
 
 export function writeProxyStatusRequest(w: Writer, m: model.ProxyStatusRequest): Writer {
-
+  for (const item of m.serviceNames) {
+    w.uint32(10);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
 
 export function readProxyStatusRequest(r: Reader, end: number, depth: number): model.ProxyStatusRequest {
   rt.checkDepth(depth);
-
+  let serviceNames: model.ProxyStatusRequest["serviceNames"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
     const tag = r.uint32();
     switch (tag >>> 3) {
-
+      case 1: {
+        rt.checkWire(tag, 2);
+        (serviceNames = rt.grown(serviceNames)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -12290,7 +12308,7 @@ export function readProxyStatusRequest(r: Reader, end: number, depth: number): m
   }
   rt.checkEnd(r, end);
   return {
-
+    serviceNames,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -161,6 +161,11 @@ export interface EngineVolumes {
   /** Yields all complete volumes, at once and after every change. Ends if the engine is lost. */
   watch(signal: AbortSignal): AsyncIterable<readonly EngineVolume[]>;
   measure(name: string, signal: AbortSignal): Promise<VolumeFacts>;
+  /** Yields each size as soon as it is known. Omits volumes that are missing or unreadable. */
+  sizes(
+    names: readonly string[],
+    signal: AbortSignal,
+  ): AsyncIterable<Pick<VolumeFacts, "name" | "bytes">>;
   /** Returns the space that a new volume may use, which leaves a reserve for the host. */
   freeBytes(signal: AbortSignal, directory?: DirectoryTarget): Promise<number>;
   /** Throws if a running container mounts the volume. */

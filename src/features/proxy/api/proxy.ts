@@ -15,7 +15,7 @@ import {
   type ApiResponse,
 } from "../../../api/http/request.ts";
 import { adviseUpgrade } from "../../../api/swarm/old-leader.ts";
-import { returns, arrayOf, DONE } from "../../../api/description/operation.ts";
+import { returns, arrayOf, DONE, stringParameter } from "../../../api/description/operation.ts";
 import { objectOf, TEXT } from "../../../api/json/codec/schema.ts";
 import {
   CERTIFICATE,
@@ -32,8 +32,14 @@ export const PROXY_ROUTES: readonly ApiRoute[] = [
     access: "read service",
     summary: "Get the state of the HTTPS proxy and its routes.",
     answers: returns("The state.", () => PROXY_STATUS),
-    handle: async ({ control, signal }: ApiRequest): Promise<ApiResponse> => {
-      const status = control(ProxyService.GetStatus, {}, signal);
+    query: {
+      services: stringParameter(
+        "Names, separated by commas. Check only that these services listen, and not the hosts' ports.",
+      ),
+    },
+    handle: async ({ control, query, signal }: ApiRequest): Promise<ApiResponse> => {
+      const serviceNames = query.get("services")?.split(",").filter(Boolean) ?? [];
+      const status = control(ProxyService.GetStatus, { serviceNames }, signal);
       return json(statusJson(await status.catch(adviseUpgrade("run the proxy"))));
     },
   },

@@ -133,7 +133,8 @@ export async function measureCopies(
     names: readonly string[],
     deadline: AbortSignal,
   ): Promise<void> => {
-    for await (const { facts } of relay.stream(node, { action: "measure", names }, deadline))
+    const order = { action: "measure", names, onlySizes: true };
+    for await (const { facts } of relay.stream(node, order, deadline))
       if (facts && names.includes(facts.name))
         sizes.push({ name: facts.name, nodeId: node.id, bytes: facts.bytes });
   };

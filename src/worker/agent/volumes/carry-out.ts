@@ -38,8 +38,7 @@ export async function* carryOut(call: OrderCall): Replies {
   }
   switch (order.action) {
     case "measure":
-      if (order.verify) checkReadable(call);
-      for (const each of order.names) yield { facts: await volumes.measure(each, signal) };
+      yield* measure(call);
       return;
     case "space":
       yield { freeBytes: await volumes.freeBytes(signal, directoryOf(order)) };
@@ -78,6 +77,15 @@ export async function* carryOut(call: OrderCall): Replies {
     default:
       throw new OperationalError("unimplemented", `it cannot ${order.action} volumes: upgrade it`);
   }
+}
+
+async function* measure(call: OrderCall): Replies {
+  const { volumes, order, signal } = call;
+  if (order.verify) checkReadable(call);
+  if (order.onlySizes)
+    for await (const size of volumes.sizes(order.names, signal))
+      yield { facts: makeVolumeFacts(size) };
+  else for (const name of order.names) yield { facts: await volumes.measure(name, signal) };
 }
 
 function directoryOf(order: VolumeOrder): DirectoryTarget | undefined {

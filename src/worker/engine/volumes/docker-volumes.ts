@@ -21,6 +21,7 @@ import type {
 import type { JsonView } from "../json-view.ts";
 import { checkTar, pack, unpack } from "./archives.ts";
 import { diskUsage, freeBytes, syncFileSystem } from "./disk.ts";
+import { sizesOf } from "./sizes.ts";
 import { updateFiles } from "./update-files.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import {
@@ -103,6 +104,12 @@ export class DockerVolumes implements EngineVolumes {
         .filter((each) => each.at("Labels", LABELS.owner.key).text() !== this.#owner)
         .map(containerName),
     });
+  }
+
+  sizes(names: readonly string[], signal: AbortSignal): ReturnType<EngineVolumes["sizes"]> {
+    const wanted = new Set(names);
+    const volumes = this.#watch.latest.filter((each) => wanted.has(nameOf(each)));
+    return sizesOf(volumes, signal);
   }
 
   async freeBytes(signal: AbortSignal, directory?: DirectoryTarget): Promise<number> {

@@ -26,6 +26,8 @@ interface Deps {
 export class VolumeWatch {
   /** The volumes' file systems at the latest poll. A mount that hangs then blocks no reader. */
   disks: readonly MeasuredDisk[] = [];
+  /** The engine's complete volumes, as last listed. */
+  latest: readonly JsonView[] = [];
   readonly #deps: Deps;
   readonly #condition = new Condition();
   #version = 0;
@@ -57,6 +59,7 @@ export class VolumeWatch {
   async *#untilChanged(signal: AbortSignal): AsyncGenerator<readonly EngineVolume[]> {
     const [{ http, guard, clock }, version] = [this.#deps, this.#version];
     const volumes = complete((await http.call({ path: "/volumes" }, signal)).at("Volumes").items());
+    this.latest = volumes;
     const poll = { clock, ms: Math.max(POLL_MS, volumes.length * POLL_MS_PER_VOLUME) };
     const paths = volumes
       .filter(isPlain)

@@ -1,8 +1,6 @@
-import { readFile } from "node:fs/promises";
-import { endianness } from "node:os";
+import { readdir, readlink } from "node:fs/promises";
 import { pid as ownPid } from "node:process";
 import {
-  makeListener,
   makeNetworkFinding,
   type Listener,
   type ListenerQuery,
@@ -10,30 +8,35 @@ import {
 } from "../../../model/generated/types.ts";
 import { canonicalIp } from "../../../model/ip-address.ts";
 import { LISTENERS } from "../../../model/node/listeners.ts";
-import type { EngineNetworks } from "../../engine/engine-networks.ts";
+import { nsenterPrefix } from "../kernel/namespaces.ts";
+import type { NetworkNamespace } from "../kernel/netfilter.ts";
 import { outputOf, type Run } from "../kernel/programs.ts";
 
-/** Rows of /proc/net/tcp and udp without a peer, in the state LISTEN or CLOSE. */
-const ROWS = { tcp: /: (\w+):(\w+) 0+:0000 0A /g, udp: /: (\w+):(\w+) 0+:0000 07 /g };
 /** The engine's resolver listens here in every container. */
 const ENGINE_RESOLVER = "127.0.0.11";
+
+interface Socket {
+  readonly listener: Listener;
+  readonly pid: number;
+  readonly inode: string;
+}
 
 /** Reads the kernel's socket tables, and opens no connection. Omits containers that have ended. */
 export async function findListeners(
   run: Run,
-  engine: Pick<EngineNetworks, "container">,
+  pidOf: (containerId: string) => number | undefined,
   { hostPorts, containerIds }: ListenerQuery,
   signal: AbortSignal,
 ): Promise<readonly NetworkFinding[]> {
   const found = new Map([["", await hostListeners(run, new Set(hostPorts), signal)]]);
+  const isOwn = ({ protocol, address }: Listener): boolean =>
+    protocol === "tcp" && address !== ENGINE_RESOLVER;
   for (const id of containerIds) {
-    const container = await engine.container(id, signal);
-    const all = container && (await readListeners(container.pid, "tcp").catch(() => undefined));
-    if (all)
-      found.set(
-        id,
-        all.filter(({ address }) => address !== ENGINE_RESOLVER),
-      );
+    const pid = pidOf(id);
+    if (pid === undefined) continue;
+    const sockets = await listSockets(run, { pid }, [], signal).catch(() => undefined);
+    signal.throwIfAborted();
+    if (sockets) found.set(id, sockets.map(({ listener }) => listener).filter(isOwn));
   }
   return [...found].map(([subject, listeners]) =>
     makeNetworkFinding({ kind: LISTENERS, subject, listeners }),
@@ -47,35 +50,40 @@ async function hostListeners(
   signal: AbortSignal,
 ): Promise<readonly Listener[]> {
   if (ports.size === 0) return [];
-  const all = [...(await readListeners("self", "tcp")), ...(await readListeners("self", "udp"))];
-  // ss reads the descriptors of every process.
-  if (!all.some(({ port }) => ports.has(port))) return [];
-  const rows = (await outputOf(run, ["ss", "-Hlnptu"], "", signal)).split("\n");
-  return rows.flatMap((row) => {
-    const [protocol = "", , , , local = ""] = row.split(/\s+/);
-    const port = Number(local.split(":").at(-1));
-    const [, program = "", pid] = /\("([ -~]+?)",pid=(\d+)/.exec(row) ?? [];
-    if (!ports.has(port) || Number(pid) === ownPid) return [];
-    const address = canonicalIp(local.replaceAll(/[[\]]|%.*|:\d+$/g, "")) ?? "::";
-    return { protocol, address, port, program };
-  });
-}
-
-async function readListeners(
-  pid: number | "self",
-  protocol: keyof typeof ROWS,
-): Promise<readonly Listener[]> {
-  const path = `/proc/${pid}/net/${protocol}`;
-  const ipv6 = await readFile(`${path}6`, "utf8").catch(() => ""); // IPv6 may be disabled.
-  const rows = ((await readFile(path, "utf8")) + ipv6).matchAll(ROWS[protocol]);
-  return [...rows].map(([, address = "", port = ""]) =>
-    makeListener({ protocol, address: addressOf(address), port: parseInt(port, 16) }),
+  const list = async (flag: string): Promise<readonly Socket[]> =>
+    (await listSockets(run, "host", [flag], signal)).filter(({ listener }) =>
+      ports.has(listener.port),
+    );
+  const sockets = await list("--extended");
+  const own = sockets.length === 0 ? [] : await ownDescriptors();
+  // To name programs, ss reads the descriptors of every process.
+  if (sockets.every(({ inode }) => own.includes(`socket:[${inode}]`))) return [];
+  return (await list("--processes")).flatMap(({ listener, pid }) =>
+    pid === ownPid ? [] : listener,
   );
 }
 
-function addressOf(hex: string): string {
-  const bytes = Buffer.from(hex, "hex");
-  if (endianness() === "LE") bytes.swap32();
-  if (bytes.length === 4) return bytes.join(".");
-  return canonicalIp(bytes.toString("hex").replaceAll(/.{4}(?!$)/g, "$&:")) ?? "::";
+/** Unlike ss, /proc/net/tcp would scan the connections of all namespaces. */
+async function listSockets(
+  run: Run,
+  namespace: NetworkNamespace,
+  flags: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly Socket[]> {
+  const argv = [...(await nsenterPrefix(namespace)), "ss", "-Hlntu", ...flags];
+  const rows = (await outputOf(run, argv, "", signal)).split("\n");
+  return rows.flatMap((row) => {
+    const [protocol = "", , , , local] = row.split(/\s+/);
+    if (local === undefined) return [];
+    const port = Number(local.split(":").at(-1));
+    const [, program = "", pid] = /\("([ -~]+?)",pid=(\d+)/.exec(row) ?? [];
+    const address = canonicalIp(local.replaceAll(/[[\]]|%.*|:\d+$/g, "")) ?? "::";
+    const inode = / ino:(\d+)/.exec(row)?.[1] ?? "";
+    return { listener: { protocol, address, port, program }, pid: Number(pid), inode };
+  });
+}
+
+async function ownDescriptors(): Promise<readonly string[]> {
+  const names = await readdir("/proc/self/fd");
+  return Promise.all(names.map((name) => readlink(`/proc/self/fd/${name}`).catch(() => "")));
 }

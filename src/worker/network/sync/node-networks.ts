@@ -224,6 +224,7 @@ export class NodeNetworks {
     return this.#plan.members(networkId);
   }
 
+  readonly pidOf: RulesSync["pidOf"] = (containerId) => this.#rules.pidOf(containerId);
   readonly starting: ContainerWaits["starting"] = (...args) => this.#waits.starting(...args);
 
   /** Waits briefly until a newly started container has its rules. */

@@ -95,6 +95,10 @@ export class RulesSync {
     return key === undefined ? undefined : [...this.#byName.get(key)];
   }
 
+  pidOf(containerId: string): number | undefined {
+    return this.#byContainer.get(containerId)?.container.pid;
+  }
+
   /** False also for a container that has exited or is on no overlay. */
   awaitsRules(containerId: string): boolean {
     return this.#byContainer.get(containerId)?.isApplied === false;

@@ -16,7 +16,7 @@ export async function reportRoutes(context: CommandContext, steps: readonly Step
   const endMs = clock.monotonicMs() + LISTEN_WAIT_MS;
   while (names.length > 0 && !interrupt.aborted) {
     // The deployment has succeeded, even if the manager has no such status.
-    const status = await readProxyStatus(context).catch(() => undefined);
+    const status = await readProxyStatus(context, names).catch(() => undefined);
     const problems = (status?.Routes ?? [])
       .filter((route) => route.Broken && names.includes(route.ServiceName))
       .flatMap((route) => route.Problem ?? []);

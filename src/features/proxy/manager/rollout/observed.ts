@@ -23,10 +23,15 @@ import { servingTasks } from "../../core/plan/proxy-state.ts";
 import type { PlannedRoute } from "../../core/plan/route-table.ts";
 import { contentsOf } from "./revisions.ts";
 
-export function listenerRequest(tx: ReadTx): FindListenersRequest {
-  const routed = tx.services.all().filter(({ spec }) => routesOf(spec).length > 0);
+/** Without names, it covers all services and the hosts. */
+export function listenerRequest(tx: ReadTx, names: readonly string[]): FindListenersRequest {
+  const isAll = names.length === 0;
+  const services = isAll
+    ? tx.services.all()
+    : names.flatMap((name) => tx.services.byName(name) ?? []);
+  const routed = [...new Set(services)].filter(({ spec }) => routesOf(spec).length > 0);
   const taskIds = routed.flatMap((service) => sampleOf(tx, service)).map(({ id }) => id);
-  return { hostPorts: Object.values(PUBLISHED_PORTS), taskIds };
+  return { hostPorts: isAll ? Object.values(PUBLISHED_PORTS) : [], taskIds };
 }
 
 /** The oldest and the newest task cover both specs of an update. */
