@@ -22,6 +22,8 @@ const COMMANDS = ["up -d", "volume ls", "proxy ls"];
 /** /proc counts CPU time in steps of 10 ms. */
 const COMMANDS_PER_ROUND = 2;
 const SETTLE_MS = 10_000;
+/** After this long without a change, the nodes wait for events instead of listing each container's rules. */
+const QUIET_MS = 45_000;
 /** A multiple of most resync intervals. */
 const IDLE_MS = 30_000;
 
@@ -66,6 +68,7 @@ export async function benchMany(rounds: number, print: (text: string) => void): 
         await profile(cluster.daemons, join(values.profile, row.replace(/\W+/g, "-")), work);
     };
     await projects.growTo(size);
+    const quiet = sleep(QUIET_MS);
     await sleep(SETTLE_MS);
     const folder = must(projects.folders[0], "a project");
     for (const line of parts.includes("commands") ? COMMANDS : []) {
@@ -74,8 +77,10 @@ export async function benchMany(rounds: number, print: (text: string) => void): 
       };
       await measure(line, repeat, { count: COMMANDS_PER_ROUND, rounds });
     }
-    if (parts.includes("idle"))
-      await measure("idle host, 30 s", () => sleep(IDLE_MS), { count: HOSTS });
+    if (parts.includes("idle")) {
+      await quiet;
+      await measure("three idle hosts, 30 s", () => sleep(IDLE_MS), { count: 1 });
+    }
     if (!storage) continue;
     // A key of the user's own gets restic's full key derivation, which would take minutes for all.
     const keyFile = join(folder.path, "backup.key");

@@ -241,8 +241,12 @@ export class SimKernel extends UnmodelledKernel implements Kernel {
     });
   }
 
-  entries(device: string): Promise<readonly TunnelEntry[]> {
-    return this.#call(() => [...(this.#host.entries.get(device)?.values() ?? [])]);
+  entries(only: string | undefined): Promise<readonly TunnelEntry[]> {
+    return this.#call(() =>
+      [...this.#host.entries].flatMap(([device, entries]) =>
+        device === (only ?? device) ? [...entries.values()] : [],
+      ),
+    );
   }
 
   changeEntries({ put, removed }: EntryChange): Promise<void> {

@@ -16,6 +16,7 @@ import { machineAddresses } from "../addresses/machine.ts";
 import { hasOwnIpv6 } from "../addresses/resolve.ts";
 import type { NodeNetworksDeps } from "../../worker/network/sync/node-networks-deps.ts";
 import type { ListenerFinder } from "../../worker/agent/agent-networks.ts";
+import { RuleMonitors } from "../../worker/network/kernel/rule-monitors.ts";
 import { findListeners } from "../../worker/network/check/listeners.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { OperationalError } from "../../base/errors.ts";
@@ -83,12 +84,13 @@ export function openNetworks(
   if (!(engine instanceof DockerEngine)) return undefined;
   const { clock, log } = deps;
   const run = realPrograms(clock);
+  const monitors = new RuleMonitors(clock);
   const proxy = new MeshProxy(log);
   const proxied = new ProxyProtocolMesh({ clock, log });
   const names = createNameServer(deps, () => networks);
   const networks: NodeNetworks = new NodeNetworks({
     ...deps,
-    kernel: new HostKernel(run),
+    kernel: new HostKernel(run, monitors),
     engine: engine.networks,
     engineFirewall: (signal) => engine.networks.firewall(signal),
     hasIpv6: () => hasOwnIpv6(machineAddresses()),
@@ -100,10 +102,11 @@ export function openNetworks(
   });
   return {
     networks,
-    findListeners: (query, signal) => findListeners(run, engine.networks, query, signal),
+    findListeners: (query, signal) => findListeners(run, networks.pidOf, query, signal),
     bridges: (signal) => engine.networks.list(signal),
     dnsCacheStats: () => names.cacheStats(),
     close: async () => {
+      monitors.close();
       await names.close();
       await proxy.close();
       proxied.close();

@@ -24,6 +24,7 @@ import { readNameservers, readSearchDomains } from "../dns/nameservers.ts";
 import { addRoutes, enableHairpin, redirectResolver, replaceMac, setMtu } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
 import { HostRules } from "./host-rules.ts";
+import type { RuleMonitors } from "./rule-monitors.ts";
 import { keepAdvertisedRoutes } from "../links/router-advertisements.ts";
 import type { ProbeTarget } from "../../overlay/failures/probed-peers.ts";
 import { probeFrom } from "../check/namespace-probe.ts";
@@ -44,8 +45,8 @@ export class HostKernel extends HostRules implements Kernel {
   readonly #run: Run;
   readonly #links: HostLinks;
 
-  constructor(run: Run) {
-    super(run);
+  constructor(run: Run, monitors?: RuleMonitors) {
+    super(run, monitors);
     this.#run = run;
     this.#links = new HostLinks(run);
     this.policy = new HostPolicy(run);
@@ -176,7 +177,7 @@ export class HostKernel extends HostRules implements Kernel {
     await this.#run(["sh", "-c", script], "", signal);
   }
 
-  entries(device: string, signal: AbortSignal): Promise<readonly TunnelEntry[]> {
+  entries(device: string | undefined, signal: AbortSignal): Promise<readonly TunnelEntry[]> {
     return listEntries(this.#run, device, signal);
   }
 

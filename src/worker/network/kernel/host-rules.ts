@@ -10,8 +10,9 @@ import {
 import { isIpv6 } from "../../overlay/addresses.ts";
 import { syncFirewalld } from "../links/firewalld.ts";
 import type { Netfilter, NetworkNamespace } from "./netfilter.ts";
-import { countFlows, nsenterPrefix } from "./namespaces.ts";
+import { countFlows, findNamespace, nsenterPrefix } from "./namespaces.ts";
 import { outputOf, type Run } from "./programs.ts";
+import type { RuleMonitors } from "./rule-monitors.ts";
 import { resetConnections } from "./tcp-reset.ts";
 import {
   firewallCommands,
@@ -53,11 +54,13 @@ const NO_IPTABLES = /ENOENT|No such file|not supported|can't initialize|does not
 /** The netfilter part of `HostKernel`: nftables, conntrack and iptables. */
 export class HostRules implements Netfilter {
   readonly #run: Run;
+  readonly #monitors: RuleMonitors | undefined;
   #hasConntrack: boolean | undefined;
   #hasCtTimeout = false;
 
-  constructor(run: Run) {
+  constructor(run: Run, monitors?: RuleMonitors) {
     this.#run = run;
+    this.#monitors = monitors;
   }
 
   async forgetsSoon(signal: AbortSignal): Promise<boolean> {
@@ -75,7 +78,9 @@ export class HostRules implements Netfilter {
     signal: AbortSignal,
   ): Promise<void> {
     const nft = namespace === "host" ? ["nft", "-f", "-"] : ["sh", "-c", CONTAINER_NFT];
-    const argv = [...(await nsenterPrefix(namespace)), ...nft];
+    const container = namespace === "host" ? undefined : await findNamespace(namespace.pid);
+    if (container) this.#monitors?.forget(container.id);
+    const argv = [...(container?.prefix ?? []), ...nft];
     await outputOf(this.#run, argv, `${lines.join("\n")}\n`, signal);
   }
 
@@ -84,18 +89,15 @@ export class HostRules implements Netfilter {
     table: string,
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    const argv = [
-      ...(await nsenterPrefix(namespace)),
-      "nft",
-      "-j",
-      "-s",
-      "list",
-      "table",
-      ...table.split(" "),
-    ];
-    const stdout = await this.#outputUnless(NO_TABLE, argv, signal);
-    if (stdout === undefined) return undefined;
-    return createHash("sha256").update(canonicalRules(stdout)).digest("hex");
+    const container = namespace === "host" ? undefined : await findNamespace(namespace.pid);
+    const list = ["nft", "-j", "-s", "list", "table", ...table.split(" ")];
+    const read = async (): Promise<string | undefined> => {
+      const argv = [...(container?.prefix ?? []), ...list];
+      const stdout = await this.#outputUnless(NO_TABLE, argv, signal);
+      if (stdout === undefined) return undefined;
+      return createHash("sha256").update(canonicalRules(stdout)).digest("hex");
+    };
+    return container && this.#monitors ? this.#monitors.read(container, table, read) : read();
   }
 
   async forgetFlows(

@@ -128,8 +128,8 @@ export interface Kernel extends Netfilter {
    * routing mesh needs.
    */
   configureBridge(spec: BridgeSpec, signal: AbortSignal): Promise<void>;
-  /** Returns the permanent FDB and neighbour entries of a tunnel. */
-  entries(device: string, signal: AbortSignal): Promise<readonly TunnelEntry[]>;
+  /** Returns the permanent FDB and neighbour entries of a tunnel, or of all interfaces. */
+  entries(device: string | undefined, signal: AbortSignal): Promise<readonly TunnelEntry[]>;
   /** Removing a missing entry is not an error. */
   changeEntries(change: EntryChange, signal: AbortSignal): Promise<void>;
   /**

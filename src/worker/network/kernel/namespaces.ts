@@ -16,18 +16,28 @@ exec ip link set dev "$1" address "$2"`;
 const REDIRECT = `setting=/proc/sys/net/ipv4/conf/all/route_localnet
 [ ! -w $setting ] || { nft -f - && echo 1 > $setting; }`;
 
-/** Rejects a pid in the host's own namespace, because the container's pid may have been reused. */
+export interface FoundNamespace {
+  /** Differs between all namespaces that exist at one time. */
+  readonly id: string;
+  /** Words that run a program in it. */
+  readonly prefix: readonly string[];
+}
+
 export async function nsenterPrefix(namespace: NetworkNamespace): Promise<readonly string[]> {
-  if (namespace === "host") return [];
-  const path = `/proc/${namespace.pid}/ns/net`;
+  return namespace === "host" ? [] : (await findNamespace(namespace.pid)).prefix;
+}
+
+/** Rejects a pid in the host's own namespace, because the container's pid may have been reused. */
+export async function findNamespace(pid: number): Promise<FoundNamespace> {
+  const path = `/proc/${pid}/ns/net`;
   const [own, target] = await Promise.all([
     readlink("/proc/self/ns/net"),
     readlink(path).catch(() => undefined),
   ]);
   if (target === undefined || target === own) {
-    throw new OperationalError("notFound", `Process ${namespace.pid} has no network of its own`);
+    throw new OperationalError("notFound", `Process ${pid} has no network of its own`);
   }
-  return ["nsenter", `--net=${path}`];
+  return { id: target, prefix: ["nsenter", `--net=${path}`] };
 }
 
 /** Counts conntrack entries. Undefined on a kernel without CONFIG_NF_CONNTRACK_PROCFS. */

@@ -7,16 +7,23 @@ import { listingOf } from "./listing.ts";
 /** See `Kernel.entries`. */
 export async function listEntries(
   run: Run,
-  device: string,
+  only: string | undefined,
   signal: AbortSignal,
 ): Promise<readonly TunnelEntry[]> {
-  const forwarding = await listingOf(run, ["bridge", "-j", "fdb", "show", "dev", device], signal);
-  const argv = ["ip", "-j", "neigh", "show", "dev", device, "nud", "permanent"];
+  const filter = only === undefined ? [] : ["dev", only];
+  const forwarding = await listingOf(run, ["bridge", "-j", "fdb", "show", ...filter], signal);
+  const argv = ["ip", "-j", "neigh", "show", ...filter, "nud", "permanent"];
   const neighbours = await listingOf(run, argv, signal);
+  // The listing of one interface omits its name.
+  const byDevice = new Map<string, JsonView[]>();
+  for (const json of forwarding) {
+    const device = only ?? json.at("ifname").text();
+    if (!byDevice.get(device)?.push(json)) byDevice.set(device, [json]);
+  }
   return [
-    ...forwardingEntries(device, forwarding),
+    ...[...byDevice].flatMap(([device, listing]) => forwardingEntries(device, listing)),
     ...neighbours.map((each): TunnelEntry => {
-      const address = bareAddress(each.at("dst").text());
+      const [device, address] = [only ?? each.at("dev").text(), bareAddress(each.at("dst").text())];
       return { kind: "neighbour", device, address, mac: each.at("lladdr").text() };
     }),
   ];

@@ -119,8 +119,11 @@ export class LinkSync {
       due = [...this.#plan.networks.values()].filter(
         (each) => (isRecreated && each.encryption !== undefined) || isDue(each),
       );
+      // After a failure, each network lists its own entries, and reports the error.
+      const listAll = () => this.#deps.kernel.entries(undefined, signal).catch(() => undefined);
+      const state = { ...host, entries: isResync && due.length > 1 ? await listAll() : undefined };
       for (const plan of due)
-        await this.#syncNetwork(plan, host, pending.networks.has(plan.id), signal);
+        await this.#syncNetwork(plan, state, pending.networks.has(plan.id), signal);
       if (isUsed) await this.#routes.sync([...this.#up.values()], isResync, signal);
       if (isUsed) await this.#firewall.admit([...this.#up.values()], isResync, signal);
       this.#isEmpty = !isUsed && this.#wireGuard.failure === undefined;

@@ -26,6 +26,8 @@ export interface HostState {
   readonly local: string | undefined;
   /** Reason why encryption is unavailable, if it is. */
   readonly unencrypted?: string | undefined;
+  /** The entries of all tunnels. Without them, each network lists its own. */
+  readonly entries?: readonly TunnelEntry[] | undefined;
 }
 
 const MIN_MTU = 576;
@@ -66,7 +68,8 @@ export async function syncNetwork(
     await kernel.putTunnel(desired, signal);
     if (wasUp && !created) repairs.add("tunnels", 1, { network });
   }
-  const actual = isNew ? [] : await kernel.entries(plan.tunnel, signal);
+  const listed = host.entries?.filter(({ device }) => device === plan.tunnel);
+  const actual = isNew ? [] : (listed ?? (await kernel.entries(plan.tunnel, signal)));
   const change = entryDifference(actual, reachableEntries(desiredEntries, desired));
   const count = change.put.length + change.removed.length;
   if (count > 0) await kernel.changeEntries(change, signal);

@@ -126,6 +126,25 @@ test("HostKernel: lists a forwarding entry that only the tunnel or only the brid
   ]);
 });
 
+test("HostKernel: the entries of all interfaces keep their interface", async (t) => {
+  const kernel = kernelWith({
+    "bridge -j fdb": printing(
+      JSON.stringify([
+        { mac: "m", ifname: "skv7", dst: "192.0.2.2", state: "permanent" },
+        { mac: "m", ifname: "skv8", master: "skb8", state: "static" },
+        { mac: "port", ifname: "veth1", master: "skb7", state: "permanent" },
+      ]),
+    ),
+    "ip -j neigh": printing(JSON.stringify([{ dst: "10.0.1.2", dev: "skv8", lladdr: "m" }])),
+  });
+
+  t.deepEqual(await kernel.entries(undefined, NEVER), [
+    { kind: "forwarding", device: "skv7", mac: "m", node: "192.0.2.2", isFlooded: true },
+    { kind: "forwarding", device: "skv8", mac: "m", node: "" },
+    { kind: "neighbour", device: "skv8", address: "10.0.1.2", mac: "m" },
+  ]);
+});
+
 test("parseFlows: a truncated entry is an error", (t) => {
   t.throws(() => parseFlows("tcp 6 9 ESTABLISHED src=10.0.1.7", new Set()), {
     code: "unavailable",
