@@ -57,21 +57,15 @@ async function runEvent(
     if (!(await untilServed(visitors, performance.now(), FIRST_VISIT_MS)))
       throw new Error(`a site never worked: ${visitors.map((each) => each.describe()).join("; ")}`);
     await Promise.all(sites.map((site) => site.release(layout)));
-    // A visit's answers arrive late, so they are counted while the next phase runs.
-    const counted: Promise<void>[] = [];
     for (const phase of phases) {
       const [fromMs, toMs] = await runPhase(phase, sites, visitors);
       const { title } = phase;
       if (title === undefined) continue;
+      // Waits for the last answers, which the next fault would cut off.
+      const [skein, docker] = await Promise.all(visitors.map((each) => each.result(fromMs, toMs)));
       const seconds = Math.round((toMs - fromMs) / 1000);
-      const results = Promise.all(visitors.map((visitor) => visitor.result(fromMs, toMs)));
-      counted.push(
-        results.then(
-          ([skein, docker]) => skein && docker && onRow({ title, seconds, skein, docker }),
-        ),
-      );
+      if (skein && docker) onRow({ title, seconds, skein, docker });
     }
-    await Promise.all(counted);
   } finally {
     for (const visitor of visitors) visitor.stop();
   }

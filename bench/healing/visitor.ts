@@ -74,7 +74,7 @@ export class Visitor {
     const secondsOf = (count: number): number => Math.round(count) * (PERIOD_MS / 1000);
     const absence = (part: Part): Absence => ({
       seconds: secondsOf(answers.filter(({ served }) => !served[part]).length),
-      // The last visit may already have met the next phase's fault.
+      // A single failure may be one turn of the round robin.
       isOpen: answers.slice(-2).every(({ served }) => !served[part]),
     });
     return {
