@@ -127,13 +127,8 @@ export class DockerEngine implements Engine {
     this.#nodeLocal = new NodeLocalNetworks(this.#http);
     this.#attached = new AttachedContainers(this.#http, this.networks);
     const pulls = new ImagePulls(this.#http, clock, options.imageStore, cleanup);
-    this.#createDeps = {
-      http: this.#http,
-      pulls,
-      cleanup,
-      containers: this.#containers,
-      log: this.#log,
-    };
+    const shared = { http: this.#http, containers: this.#containers, log: this.#log };
+    this.#createDeps = { ...shared, pulls, cleanup };
     this.#files = new MemoryFiles(memoryDirectory, options.preferredMemoryDirectory);
     this.#hooks = new ContainerHooks({ ...this.#createDeps, files: this.#files, clock });
     this.#starts = new ContainerStarts({
