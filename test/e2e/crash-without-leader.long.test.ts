@@ -71,6 +71,8 @@ rigTest("no leader: a crashed database restarts in place, but not after a reboot
   const [db = "", client = "", ...others] = (await Promise.all(names.map(running))).flat();
   await host.docker("kill", db, client, ...others);
   await untilRuns(2);
+  const health = ["inspect", "--format", "{{.State.Health.Status}}", db];
+  await until("the restart is complete", async () => (await host.docker(...health)) === "healthy");
   await untilRefused("may write the storage of /data");
   await until("the client runs", async () => (await running("client")).length === 1, PATIENT);
   const reachesDb = async (): Promise<boolean> =>
