@@ -43,4 +43,23 @@ export const PROGRAMS = {
     write: `mariadb -e "insert into shop.item values ('$1')"`,
     read: `mariadb -Ne "select name from shop.item"`,
   },
+  patroni: {
+    files: [ETCD, fixture("patroni")],
+    images: ["etcd", "patroni"],
+    roles: ["pg", "etcd"],
+    isWhole: `wget -qO- http://127.0.0.1:8008/cluster >/tmp/cluster
+      grep sync_standby /tmp/cluster
+      [ $(grep -oE '"lag": [0-9]' /tmp/cluster | wc -l) = 2 ]
+      for n in 1 2 3; do wget -qO- http://etcd$n:2379/health | grep true; done
+      [ $(${psql("select count(*) from pg_stat_replication where state = 'streaming'")}) = 2 ]`,
+    prepare: psql("create table item (name text)"),
+    write: psql("insert into item values ('$1')"),
+    read: `psql -h /var/run/postgresql -Atc "select name from item"`,
+  },
 } satisfies Record<string, Program>;
+
+/** Runs a statement on the primary, which the client finds among the members. */
+function psql(statement: string): string {
+  const primary = "host=pg1,pg2,pg3 target_session_attrs=read-write connect_timeout=2";
+  return `psql '${primary} password=example' -Atc "${statement}"`;
+}

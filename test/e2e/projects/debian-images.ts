@@ -74,6 +74,11 @@ const RECIPES = {
     files: `${MARIADB_FILES} usr/lib/libgalera_smm.so usr/bin/wsrep_sst_* usr/bin/rsync usr/bin/bash usr/bin/grep usr/bin/ps usr/bin/ss`,
     config: { Cmd: ["mariadbd"], User: "mysql", Volumes: { "/var/lib/mysql": {} } },
   },
+  patroni: {
+    packages: ["postgresql", "python3-etcd", "patroni"],
+    files: `${POSTGRES_FILES} usr/lib/postgresql/*/lib/libpqwalreceiver.so ${PYTHON_FILES} usr/bin/patroni`,
+    config: { Cmd: ["patroni", "/etc/patroni.yml"], User: "postgres" },
+  },
 } satisfies Record<string, Recipe>;
 
 export type ImageName = keyof typeof RECIPES;
