@@ -6,6 +6,7 @@ import { cut } from "../../../../cli/notation/key-value.ts";
 import { passedVariables } from "./passed-variables.ts";
 import { readProject, type Project } from "../files/read-project.ts";
 import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
+import { withProgress, type OutputFlags } from "./output.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { selectServices, withServices } from "../up/up-project.ts";
 import { withBuildArgs } from "../images/build-args.ts";
@@ -187,6 +188,10 @@ async function isBuilt(context: CommandContext, { name }: Project, tag: string):
   return findStored(await listImages(context), await storeNameOf(context, name, tag)) !== undefined;
 }
 
-function quieted(context: CommandContext, flags: { readonly quiet?: boolean }): CommandContext {
+function quieted(
+  outer: CommandContext,
+  flags: OutputFlags & { readonly quiet?: boolean },
+): CommandContext {
+  const context = withProgress(outer, flags);
   return flags.quiet === true ? { ...context, stdout: NULL_OUTPUT } : context;
 }
