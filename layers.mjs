@@ -128,7 +128,6 @@ export const EDGE = {
     ...worker("agent", "engine"),
     "system/real",
     "security",
-    "security/backup",
     "raft",
     "api",
     "features/*/core",

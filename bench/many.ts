@@ -1,5 +1,4 @@
 /** `npm run bench -- many [--parts commands,idle,backups] [--projects 30] [--checkout DIRECTORY] [--profile DIRECTORY]` */
-import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -82,10 +81,7 @@ export async function benchMany(rounds: number, print: (text: string) => void): 
       await measure("three idle hosts, 30 s", () => sleep(IDLE_MS), { count: 1 });
     }
     if (!storage) continue;
-    // A key of the user's own gets restic's full key derivation, which would take minutes for all.
-    const keyFile = join(folder.path, "backup.key");
-    await writeFile(keyFile, "a passphrase that a user has chosen");
-    const args = [...storage.args.slice(1), ...(size === most ? [] : ["--key-file", keyFile])];
+    const args = storage.args.slice(1);
     await cluster.daemon(1).must("backups", "enable", `${storage.location}/${size}`, ...args);
     for (const row of ["first backup, per repository", "next backup, per repository"])
       await measure(row, () => folder.run("skein backups run"), { count: size + 1 });

@@ -96,9 +96,8 @@ export class SimRepositories {
     };
     return {
       snapshots: async (signal) => [...(await request("list", signal)).snapshots],
-      create: async (signal, derivedPassword) => {
+      create: async (signal) => {
         await request("create", signal);
-        if (derivedPassword) (await request("key", signal)).passwords.push(derivedPassword);
       },
       addPassword: async (added, signal) =>
         void (await request("key", signal)).passwords.push(added),

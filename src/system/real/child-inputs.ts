@@ -11,12 +11,12 @@ export class MemoryFiles {
   readonly #files: FileHandle[] = [];
 
   /** Returns a path that is valid until `close`. */
-  async add(contents: string | Uint8Array): Promise<string> {
+  async add(text: string): Promise<string> {
     const path = `/dev/shm/skein-${randomUUID()}`;
     const file = await open(path, "wx", 0o600);
     this.#files.push(file);
     await unlink(path);
-    await file.writeFile(contents);
+    await file.writeFile(text);
     return `/proc/${process.pid}/fd/${file.fd}`;
   }
 

@@ -65,11 +65,8 @@ export class FaultScene {
     await this.must("node update --availability active h3");
     await this.onHome("head -c 16M /dev/urandom > shop_data/_data/table");
     await this.write("saved");
-    // With a passphrase, restic creates the repositories, and runs long enough for each breakpoint.
-    writeFileSync(this.keyFile, "a passphrase of the user's own");
-    await this.must(
-      `backups enable ${this.store} --key-file ${this.keyFile} --schedule off --keep last=99`,
-    );
+    const key = await this.must(`backups enable ${this.store} --schedule off --keep last=99`);
+    writeFileSync(this.keyFile, key);
     await this.must("backups run shop_data");
     this.#firstId = await this.must("backups ls -q shop_data");
   }

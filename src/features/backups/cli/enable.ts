@@ -1,13 +1,15 @@
+import { randomBytes } from "node:crypto";
 import { resolve } from "node:path";
 import { backupOverview } from "../../../api/json/backups-json.ts";
 import { errorCodeOf } from "../../../base/errors.ts";
 import { defineCommand, refuse, type CommandContext } from "../../../cli/command.ts";
 import { switchFlag, textFlag } from "../../../cli/flags/flag.ts";
-import { generateKey } from "../../../security/backup/generated-key.ts";
 import { readKeyFile } from "../../../security/backup/passphrase.ts";
 import { DEFAULT_KEEP } from "../../../model/backups/retention.ts";
 import { BACKUPS_PATH, fetchOverview } from "./follow.ts";
 import { printNotes } from "./list.ts";
+
+const KEY_BYTES = 32;
 
 export const enable = defineCommand({
   name: "enable",
@@ -41,7 +43,7 @@ export const enable = defineCommand({
     if ([location, ...Object.values(flags)].includes(""))
       refuse("an argument is empty: give a value, or omit it");
     const { settings } = await fetchOverview(client);
-    const newKey = (settings ?? flags.keyFile) ? undefined : generateKey();
+    const newKey = (settings ?? flags.keyFile) ? undefined : randomBytes(KEY_BYTES).toString("hex");
     const printKey = (note: string): void => {
       if (newKey === undefined) return;
       stderr.write(`${note}\n`);

@@ -126,11 +126,11 @@ async function prepareRepository(call: BackupCall, name: string): Promise<void> 
     await listBackups(call, access);
   } catch (error) {
     const repository = seams.open({ ...access, password: store.view(destinationOf).key });
-    if (errorCodeOf(error) === "permissionDenied")
-      return repository.addPassword(access.password, signal);
-    if (errorCodeOf(error) !== "notFound") throw error;
-    if (record?.last)
-      await call.update((tx) => changeRecord(tx, name, () => ({ last: undefined })));
-    await repository.create(signal, access.password);
+    if (errorCodeOf(error) === "notFound") {
+      await repository.create(signal);
+      if (record?.last)
+        await call.update((tx) => changeRecord(tx, name, () => ({ last: undefined })));
+    } else if (errorCodeOf(error) !== "permissionDenied") throw error;
+    await repository.addPassword(access.password, signal);
   }
 }

@@ -15,8 +15,7 @@ export type SparedTimes = (snapshots: readonly BackupSnapshot[]) => readonly num
 export interface Repository {
   /** Oldest first. */
   snapshots(signal: AbortSignal): Promise<readonly BackupSnapshot[]>;
-  /** `derivedPassword` opens it too, and must be derived from the first password. */
-  create(signal: AbortSignal, derivedPassword?: string): Promise<void>;
+  create(signal: AbortSignal): Promise<void>;
   addPassword(password: string, signal: AbortSignal): Promise<void>;
   /**
    * Deletes the backups that neither `keep` nor a time from `spare` selects, and their data. `spare`

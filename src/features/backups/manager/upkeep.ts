@@ -44,7 +44,7 @@ export async function maintainGroup(call: BackupCall, group: readonly Saved[]): 
     store.view((tx) => BACKUP_RECORDS.get(tx, name)?.last?.id) === last.id;
   if (turns.isTaken(names) || !group.every(isLatest)) return;
   await turns.during(names, signal, async () => {
-    // A first backup leaves nothing to prune.
+    // A first backup leaves nothing to prune, and each start of restic derives a key for half a second.
     for (const { name, isFirst } of group.toReversed())
       if (!isFirst) await maintain(call, name, names.at(-1));
   });

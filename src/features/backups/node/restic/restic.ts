@@ -1,17 +1,10 @@
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
-import {
-  OperationalError,
-  errorCodeOf,
-  ignoreNotFound,
-  messageOf,
-} from "../../../../base/errors.ts";
+import { OperationalError, errorCodeOf, messageOf } from "../../../../base/errors.ts";
 import type { BackupSnapshot, RepositoryAccess } from "../../../../model/generated/types.ts";
-import { isGeneratedKey } from "../../../../security/backup/generated-key.ts";
 import { MemoryFiles } from "../../../../system/real/child-inputs.ts";
 import { JsonView } from "../../../../worker/engine/json-view.ts";
 import type { OnProgress, Repository, SaveOptions, SparedTimes } from "../../manager/seams.ts";
-import { tryToWriteRepository } from "../creation/write-repository.ts";
 import { KILLED } from "./restic-errors.ts";
 import { runRestic, type ResticCall } from "./run-restic.ts";
 
@@ -43,17 +36,8 @@ export class Restic implements Repository {
     return snapshotsOf(listed);
   }
 
-  async create(signal: AbortSignal, derivedPassword?: string): Promise<void> {
-    const { password } = this.#access;
-    const derived = derivedPassword === undefined ? [] : [derivedPassword];
-    // A guess at a passphrase could be tested against a derived password, so both need the slow derivation.
-    if (isGeneratedKey(password)) {
-      await tryToWriteRepository(this.#access, [password, ...derived], signal);
-      const access = { ...this.#access, password: derivedPassword ?? password };
-      if (await new Restic(access).snapshots(signal).catch(ignoreNotFound)) return;
-    }
-    await this.#run({ args: ["init"] }, signal);
-    for (const each of derived) await this.addPassword(each, signal);
+  create(signal: AbortSignal): Promise<void> {
+    return this.#run({ args: ["init"] }, signal);
   }
 
   async addPassword(password: string, signal: AbortSignal): Promise<void> {

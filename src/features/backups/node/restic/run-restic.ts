@@ -30,17 +30,10 @@ interface Relay {
 const STOP_MS = 5000;
 /** Omits RESTIC_* and AWS_*, which would override the settings. */
 const INHERITED = /^(PATH|HOME|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY)$/i;
-/** Spares each call of a run a second start of restic, for its version. */
-const REMEMBER_PROGRAM_MS = 10_000;
-
-let lastFound: { readonly program: string; readonly atMs: number } | undefined;
 
 async function resticProgram(): Promise<string> {
-  const atMs = realClock.monotonicMs();
-  if (lastFound && atMs < lastFound.atMs + REMEMBER_PROGRAM_MS) return lastFound.program;
   const found = await findRestic();
   if (!found.ok) throw new OperationalError("failedPrecondition", found.error);
-  lastFound = { program: found.value.program, atMs };
   return found.value.program;
 }
 
@@ -72,23 +65,17 @@ export async function* runRestic(
       RESTIC_PROGRESS_FPS: "1",
       TZ: "UTC",
     };
-    if (!call.args.includes("--no-lock")) {
-      stdout = await startRelay();
-      stderr = await startRelay();
-    }
+    stdout = await startRelay();
+    stderr = await startRelay();
     signal.throwIfAborted();
     const child = await startProgram("setpriv", command, {
       env,
       cwd: call.directory,
-      stdio: ["ignore", stdout?.input ?? "pipe", stderr?.input ?? "pipe"],
+      stdio: ["ignore", stdout.input, stderr.input],
     });
-    for (const relay of [stdout, stderr]) relay?.input.destroy();
-    const outputs = [
-      must(stdout?.output ?? child.stdout, "a pipe"),
-      must(stderr?.output ?? child.stderr, "a pipe"),
-    ] as const;
+    for (const relay of [stdout, stderr]) relay.input.destroy();
     const errors = new ResticErrors(access, call);
-    yield* outputOf(child, outputs, errors, signal);
+    yield* outputOf(child, [stdout.output, stderr.output], errors, signal);
   } finally {
     for (const relay of [stdout, stderr]) relay?.input.destroy();
     await files.close();
@@ -145,17 +132,9 @@ async function connectionFlags(
   { url, credentials }: RepositoryAccess,
   files: MemoryFiles,
 ): Promise<readonly string[]> {
-  if (url.startsWith("sftp:"))
-    return [`--option=sftp.args=${(await sshOptions(credentials, files)).join(" ")}`];
-  const { certificates } = parseCredentials(credentials);
-  return certificates ? [`--cacert=${await files.add(certificates)}`] : [];
-}
-
-export async function sshOptions(
-  credentials: string,
-  files: MemoryFiles,
-): Promise<readonly string[]> {
-  const { privateKey, knownHosts } = parseCredentials(credentials);
+  const { privateKey, knownHosts, certificates } = parseCredentials(credentials);
+  if (!url.startsWith("sftp:"))
+    return certificates ? [`--cacert=${await files.add(certificates)}`] : [];
   const options = ["BatchMode=yes", "ConnectTimeout=20", "ServerAliveInterval=20"];
   // A server's banner or a warning would take the place of the error.
   options.push("LogLevel=ERROR");
@@ -163,5 +142,5 @@ export async function sshOptions(
     options.push(`IdentityFile=${await files.add(privateKey)}`, "IdentitiesOnly=yes");
     options.push(`UserKnownHostsFile=${await files.add(knownHosts)}`, "StrictHostKeyChecking=yes");
   }
-  return options.map((each) => `-o${each}`);
+  return [`--option=sftp.args=${options.map((each) => `-o${each}`).join(" ")}`];
 }
