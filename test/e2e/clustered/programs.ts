@@ -43,6 +43,23 @@ export const PROGRAMS = {
     write: `mariadb -e "insert into shop.item values ('$1')"`,
     read: `mariadb -Ne "select name from shop.item"`,
   },
+  sentinel: {
+    files: [fixture("sentinel")],
+    images: ["redis"],
+    roles: ["redis", "sentinel"],
+    isWhole: `redis-cli info replication | grep -E 'master_link_status:up|connected_slaves:2'
+      for n in 1 2 3; do
+        redis-cli -h sentinel$n -p 26379 info sentinel | grep 'status=ok.*slaves=2,sentinels=3'
+        [ $(redis-cli -h sentinel$n -p 26379 sentinel replicas main | grep -cxE 'slave|ok') = 6 ]
+      done`,
+    // Redis replicates after it has answered, so only WAIT acknowledges a write.
+    write: `for n in 1 2 3; do
+        master=$(timeout 1 redis-cli -h sentinel$n -p 26379 sentinel get-master-addr-by-name main | head -1)
+        [ -z "$master" ] || break
+      done
+      printf 'set %s 1\\nwait 1 2000\\n' $1 | timeout 4 redis-cli -h $master | xargs | grep -x 'OK [12]'`,
+    read: "redis-cli keys '*'",
+  },
   patroni: {
     files: [ETCD, fixture("patroni")],
     images: ["etcd", "patroni"],

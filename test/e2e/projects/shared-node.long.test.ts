@@ -42,3 +42,35 @@ rigTest("up: in an older cluster, replicas on one node get advice that spreads t
   t.notRegex(await up(), /rebalance/);
   t.notRegex(await manager.must("top", "--no-stream"), /All replicas/);
 });
+
+rigTest("up: members that had to share a node get advice that parts them", async (t) => {
+  await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
+  const manager = cluster.daemon(1);
+  const folder = await ProjectFolder.create(manager, "shop");
+  await folder.write(
+    "compose.yaml",
+    `x-member: &member { image: ${IMAGE}, command: sleep 9999, stop_signal: KILL, restart: always }
+services:
+  db1: { <<: *member, volumes: ["db1:/data"] }
+  db2: { <<: *member, volumes: ["db2:/data"] }
+volumes: { db1: {}, db2: {} }
+`,
+  );
+  const up = async (): Promise<string> => {
+    const { code, stderr } = await folder.attempt("skein up");
+    t.is(code, 0, stderr);
+    return stderr;
+  };
+  const warning = /shop_db1, shop_db2 have the same image and share h1.*"(.*) NODE"/;
+  await manager.must("node", "update", "--availability", "pause", "h2");
+  t.regex(await up(), warning);
+  const before = await cluster.containersOn(manager, "shop_db2");
+
+  await manager.must("node", "update", "--availability", "active", "h2");
+  const [, advice = ""] = warning.exec(await up()) ?? [];
+  t.deepEqual(await cluster.containersOn(manager, "shop_db2"), before);
+
+  await folder.run(`${advice} h2`);
+  t.notRegex(await up(), /same image/);
+  t.deepEqual(await cluster.spread(manager, "shop_db2"), { h2: 1 });
+});

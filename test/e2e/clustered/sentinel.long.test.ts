@@ -1,0 +1,10 @@
+import { rigTests } from "../rig/guard.ts";
+import { PROGRAMS } from "./programs.ts";
+import { surviveEachHost } from "./scene.ts";
+
+const rigTest = await rigTests();
+
+rigTest(
+  "clustered: Redis with Sentinel forms on three hosts, and keeps its writes while each is off",
+  (t) => surviveEachHost(t, PROGRAMS.sentinel),
+);
