@@ -25,6 +25,18 @@ function fixture(name: string): string {
   return readFileSync(`test/fixtures/clustered/${name}.yaml`, "utf8");
 }
 
+/** Calls RabbitMQ's HTTP API, with a POST if there is a body. */
+function rabbit(path: string, body?: object): string {
+  const data = body
+    ? `--header Content-Type:application/json --post-data ${JSON.stringify(JSON.stringify(body))}`
+    : "";
+  const login = `--header "Authorization: Basic ${btoa("guest:guest")}"`;
+  return `wget -qO- ${login} ${data} http://127.0.0.1:15672/api/${path}`;
+}
+
+const QUEUE = { name: "keys", vhost: "/", durable: true, auto_delete: false };
+const MESSAGE = { routing_key: "keys", payload: "$1", payload_encoding: "string" };
+
 export const PROGRAMS = {
   etcd: {
     files: [ETCD],
@@ -33,6 +45,21 @@ export const PROGRAMS = {
     isWhole: "etcdctl endpoint health --cluster",
     write: "etcdctl --command-timeout 2s put $1 1",
     read: "etcdctl get --prefix --keys-only --consistency s key",
+  },
+  rabbitmq: {
+    files: [fixture("rabbitmq")],
+    images: ["rabbitmq"],
+    roles: ["rabbit"],
+    isWhole: `[ $(${rabbit("nodes?columns=running")} | grep -o true | wc -l) = 3 ]`,
+    prepare: rabbit("definitions", {
+      queues: [{ ...QUEUE, arguments: { "x-queue-type": "quorum" } }],
+    }),
+    write: `${rabbit("exchanges/%2f/amq.default/publish", { ...MESSAGE, properties: { delivery_mode: 2 } })} | grep '"routed":true'`,
+    read: rabbit("queues/%2f/keys/get", {
+      count: 10_000,
+      ackmode: "ack_requeue_true",
+      encoding: "auto",
+    }),
   },
   galera: {
     files: [fixture("galera")],

@@ -68,6 +68,11 @@ const RECIPES = {
     files: "usr/bin/etcd usr/bin/etcdctl",
     config: { Cmd: ["etcd"] },
   },
+  rabbitmq: {
+    packages: ["rabbitmq-server"],
+    files: "usr/lib/erlang usr/lib/rabbitmq",
+    config: { Cmd: ["rabbitmq-server"], User: "rabbitmq", Volumes: { "/var/lib/rabbitmq": {} } },
+  },
   galera: {
     packages: ["mariadb-server", "galera-4", "bash", "grep"],
     // The programs after the library copy a donor's files to a new member.
