@@ -143,7 +143,11 @@ export function grown<T>(list: readonly T[]): T[] {
 /** Copies the bytes unless the reader owns its buffer, because the transport reuses buffers. */
 export function readBytes(reader: ViewReader): Uint8Array {
   const bytes = reader.bytes();
-  return reader.isView ? bytes : new Uint8Array(bytes);
+  if (!reader.isView) return new Uint8Array(bytes);
+  // A decoded message has the same types, whichever array it came from.
+  return Buffer.isBuffer(bytes)
+    ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
+    : bytes;
 }
 
 export function readInt64(reader: Reader): number {
