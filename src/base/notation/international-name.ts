@@ -6,7 +6,8 @@ const DIGITS = "abcdefghijklmnopqrstuvwxyz0123456789";
 /** The longest name. It bounds the time, which is quadratic. */
 const MAX_LENGTH = 253;
 /** Browsers keep ß and ς, and replace or drop the other characters of these two classes. */
-const AMBIGUOUS = /(?![ßς])[\p{Changes_When_Casefolded}\p{Default_Ignorable_Code_Point}]/u;
+const AMBIGUOUS =
+  /(?![\u00df\u03c2])[\p{Changes_When_Casefolded}\p{Default_Ignorable_Code_Point}]/u;
 const LETTERS = /^(?!\p{M})[\p{L}\p{M}\p{Nd}-]+$/u;
 
 export function isAscii(text: string): boolean {
@@ -21,11 +22,11 @@ export function asciiName(name: string): string {
   if (isAscii(name) || name.length > MAX_LENGTH) return name;
   // One character at a time, because a final Σ would become ς.
   const lower = name.normalize("NFKC").replace(/[^]/gu, (character) => character.toLowerCase());
-  const labels = lower.normalize("NFC").split(/[.。]/);
+  const labels = lower.normalize("NFC").split(/[.\u3002]/);
   const isPlain = (label: string): boolean =>
     label === "*" || (LETTERS.test(label) && !AMBIGUOUS.test(label));
   // Browsers disagree about characters that become ß or ς, such as ẞ.
-  const kept = (text: string): string => text.replace(/[^ßς]/g, "");
+  const kept = (text: string): string => text.replace(/[^\u00df\u03c2]/g, "");
   if (!labels.every(isPlain) || kept(lower) !== kept(name)) return name;
   return labels.map((label) => (isAscii(label) ? label : `xn--${punycode(label)}`)).join(".");
 }
