@@ -76,7 +76,7 @@ export function printLines(
   return printLogs({ ...context, env }, { ...flags, noTaskIds: true, raw }, id);
 }
 
-/** Ends only with an error, such as that of Ctrl-C. */
+/** Ends when the logs of all services have ended, as they do at their removal. */
 async function follow(
   outer: CommandContext,
   flags: LogOptions,
@@ -87,6 +87,10 @@ async function follow(
   const context = { ...outer, interrupt: controller.signal };
   const readers = new WaitGroup((error) => controller.abort(error));
   const followed = new Set<string>();
+  let openCount = 0;
+  const onEnd = (): void => {
+    openCount--;
+  };
   const add = (services: readonly Service[], options: LogOptions): boolean => {
     for (const { ID: id, Spec: spec } of services.filter((each) => !followed.has(each.ID))) {
       followed.add(id);
@@ -96,9 +100,10 @@ async function follow(
           if (await context.client.get<Service>(servicePath(id)).catch(ignoreNotFound)) throw error;
         },
       );
-      readers.start(reading);
+      openCount++;
+      readers.start(reading.then(onEnd));
     }
-    return false;
+    return openCount === 0;
   };
   try {
     add(initial, flags);
