@@ -52,7 +52,6 @@ const FLAGS: readonly (readonly [commands: string, flags: string, alternative: s
   ],
   ["build", "--push", "omit it: the images are stored in the cluster"],
   ["build", "--ssh", "set build.ssh in the files"],
-  ["pull", "--policy", "set pull_policy in the files"],
   ["run", "--cap-add --cap-drop", "set cap_add or cap_drop in the files"],
   ["run", "--env-from-file", "use --env, or env_file in the files"],
   ["run", "--quiet -q --quiet-build --quiet-pull", "redirect stderr, which has the progress"],
