@@ -37,9 +37,10 @@ export function grpcDialer(credentials: () => NodeCredentials, { multiplex = fal
   return {
     certified: (address, { isBulk = false } = {}) => {
       const current = (): grpc.ChannelCredentials => toChannelCredentials(credentials());
-      const openBulk = (windowBytes: number): Channel =>
+      const windowBytes = BULK_WINDOW_BYTES;
+      const openBulk = (): Channel =>
         withWindow(open(address, current, MANAGER_SERVER_NAME, { windowBytes }), windowBytes);
-      if (isBulk) return openBulk(BULK_WINDOW_BYTES);
+      if (isBulk) return openBulk();
       const shared = open(address, current, MANAGER_SERVER_NAME, { multiplex });
       return separateBulkStreams(shared, openBulk);
     },

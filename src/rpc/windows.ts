@@ -10,18 +10,20 @@ import {
   VolumesService,
 } from "../wire/generated/services.ts";
 
-/** Also the most that a receiver buffers for a stream whose reader has stalled. */
-export const BULK_WINDOW_BYTES = 4 << 20;
-/** One subscription receives a stream from every node. */
-const LOG_WINDOW_BYTES = 1 << 20;
+/**
+ * With 4 MiB, bursts made a distant link drop so many of Raft's packets that the leader lost its term.
+ * It is also the most that a receiver buffers for a stream whose reader has stalled.
+ */
+export const BULK_WINDOW_BYTES = 1 << 20;
 
 /** Metadata with the widest window that a client asks for. It promises that the connection carries no heartbeats. */
 export const WINDOW_HEADER = "skein-window";
 
-/** The streams that may carry gigabytes, with their widest windows, by path. */
-export const BULK_STREAMS: ReadonlyMap<string, number> = new Map([
-  ...[
+/** The paths of the streams that may carry gigabytes. */
+export const BULK_STREAMS: ReadonlySet<string> = new Set(
+  [
     BlobsService.Read,
+    LogBrokerService.PublishLogs,
     LogsService.SubscribeLogs,
     PassagesService.Answer,
     PassagesService.Open,
@@ -31,6 +33,5 @@ export const BULK_STREAMS: ReadonlyMap<string, number> = new Map([
     VolumeOrdersService.Reply,
     VolumesService.Export,
     VolumesService.Import,
-  ].map(({ path }) => [path, BULK_WINDOW_BYTES] as const),
-  [LogBrokerService.PublishLogs.path, LOG_WINDOW_BYTES],
-]);
+  ].map(({ path }) => path),
+);

@@ -105,7 +105,7 @@ test("bulk streams: both directions continue after a pause has shrunk the window
   t.is(receivedBytes, totalBytes);
 });
 
-test("windowFor: fills a fast path, and queues at most a quarter of a second on a slow one", (t) => {
+test("windowFor: reaches its limit on a fast path, and queues at most a quarter of a second on a slow one", (t) => {
   const at = (bytesPerMs: number, lastPingMs = 80): number =>
     windowFor({ bytesPerMs: [bytesPerMs], fastestPingMs: 80, lastPingMs }, BULK_WINDOW_BYTES);
   t.is(at(0), MIN_WINDOW_BYTES);

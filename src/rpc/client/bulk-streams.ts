@@ -14,22 +14,14 @@ export function withWindow(channel: Channel, windowBytes: number): Channel {
 }
 
 /**
- * Sends the `BULK_STREAMS` over connections of their own, so that no heartbeat waits behind their
- * data. `openBulk` is called at the first such stream, once for each size of window.
+ * Sends the `BULK_STREAMS` over a second connection, so that no heartbeat waits behind their data.
+ * `openBulk` is called at the first such stream.
  */
-export function separateBulkStreams(
-  shared: Channel,
-  openBulk: (windowBytes: number) => Channel,
-): Channel {
-  const bulk = new Map<number, Channel>();
+export function separateBulkStreams(shared: Channel, openBulk: () => Channel): Channel {
+  let bulk: Channel | undefined;
   let isClosed = false;
-  const channelFor = (path: string): Channel => {
-    const windowBytes = BULK_STREAMS.get(path);
-    if (windowBytes === undefined || isClosed) return shared;
-    const channel = bulk.get(windowBytes) ?? openBulk(windowBytes);
-    bulk.set(windowBytes, channel);
-    return channel;
-  };
+  const channelFor = (path: string): Channel =>
+    BULK_STREAMS.has(path) && !isClosed ? (bulk ??= openBulk()) : shared;
   return {
     unary: (method, request, options) => shared.unary(method, request, options),
     serverStream: (method, request, options) =>
@@ -37,7 +29,8 @@ export function separateBulkStreams(
     clientStream: (method, options) => channelFor(method.path).clientStream(method, options),
     close: () => {
       isClosed = true;
-      for (const channel of [shared, ...bulk.values()]) channel.close();
+      shared.close();
+      bulk?.close();
     },
   };
 }
