@@ -38,7 +38,7 @@ export class ExitWatch {
     return this.#before.tasks.some((task) => task.ID === id);
   }
 
-  /** Returns the exits so far, oldest first. A task that an update or a drain replaces is none. */
+  /** Returns the exits so far, oldest first. Omits tasks that an update or a drain replaces. */
   exits({ services, tasks }: ProjectView, isDeployed: boolean): readonly Exit[] {
     const found = [...services].flatMap(([key, service]) => {
       const old = this.#before.services.get(key);
