@@ -1,5 +1,5 @@
 // A window that is wider than the path needs only fills the queue of its slowest link. Raft's heartbeats
-// wait in the same queue, and half a second of delay costs the leader its term. So the receiver of a
+// wait in the same queue, and 300 ms of silence cost the leader its term. So the receiver of a
 // bulk stream keeps the window at a small multiple of what the path holds, as BBR does.
 
 import type { Http2Session } from "node:http2";
