@@ -106,7 +106,7 @@ test.serial("webhook: retries, sends a lasting problem once, and skips a short o
     {
       clock: process.clock,
       log: process.log,
-      read: async () => ({ cluster: "eu", problems }),
+      read: async () => ({ cluster: "eu", problems, covers: () => true }),
       send,
     },
     never,
@@ -123,8 +123,9 @@ test.serial("webhook: retries, sends a lasting problem once, and skips a short o
   t.notRegex(JSON.stringify(bodies), /secret/);
   await hold([], 20_000);
   t.is(await hold(["long"], 20_000), 2);
-  await hold([], 310_000);
-  t.is(await hold(["long"], 20_000), 3);
+  t.is(await hold([], 310_000 + 30_000), 3);
+  t.like(bodies[2], { text: "eu: Ended: long. It lasted 1 min.", key: "long", state: "ended" });
+  t.is(await hold(["long"], 20_000), 4);
 });
 
 test.serial("webhook: Retry-After defers all problems, for at most an hour", async (t) => {
@@ -142,7 +143,10 @@ test.serial("webhook: Retry-After defers all problems, for at most an hour", asy
     const header = headers[sentMs.push(clock.monotonicMs()) - 1];
     if (header !== undefined) throw new WebhookRefusal("status 429", header);
   };
-  void runWebhook({ clock, log, read: async () => ({ cluster: "eu", problems }), send }, never);
+  void runWebhook(
+    { clock, log, read: async () => ({ cluster: "eu", problems, covers: () => true }), send },
+    never,
+  );
   await sim.advance(3_800_000);
 
   t.deepEqual(

@@ -47,8 +47,11 @@ test.serial("board: a database pinned to a down node waits for that node", async
   await scene.killNode("n2");
   const [problem] = await scene.problems();
 
-  t.like(problem, { title: "db runs 0 of 1 replica", command: "skein doctor" });
-  t.regex(problem!.detail, /^db.1 is on host-n2, which is down. It can run on no other node/);
+  t.like(problem, {
+    title: "host-n2 is down",
+    consequences: [{ title: "db runs 0 of 1 replica" }],
+  });
+  t.regex(problem!.consequences![0]!.detail, /^db.1 is on host-n2. It can run on no other node/);
   t.like(scene.board.service("db").lanes, [{ waitsFor: "waits for host-n2, which is down" }]);
 });
 
@@ -56,7 +59,10 @@ test.serial("board: a database that may move names its patience and its volumes"
   const [scene, task] = await withDatabase([]);
   await scene.killNode(task.nodeId);
 
-  t.regex((await scene.problems())[0]!.detail, /patience of 30 s. Local volumes stay on host-n/);
+  t.regex(
+    (await scene.problems())[0]!.consequences![0]!.detail,
+    /patience of 30 s. Local volumes stay on host-n/,
+  );
 });
 
 test.serial(
@@ -68,8 +74,9 @@ test.serial(
     await createDatabase(scene, ["node.hostname==host-n2"]);
     const [problem] = await scene.problems();
 
-    t.is(problem?.key, "waiting/db");
-    t.regex(problem!.advice!, /^Start host-n2/);
+    t.like(problem, { key: "down/n2", consequences: [{ key: "waiting/db" }] });
+    t.regex(problem!.procedures![0]!.steps[0]!.text, /^Start host-n2/);
+    t.notRegex(JSON.stringify(problem), /node add|join-token/);
   },
 );
 
@@ -114,13 +121,25 @@ test.serial("board: a database on a full disk still serves, and the cure is spac
   }));
   const problems = await scene.problems();
 
-  t.deepEqual(problems.map(({ title }) => title).sort(), [
-    "db depends on the disk of host-n2",
-    "host-n2 cannot write to its state directory",
-  ]);
+  t.is(problems.length, 1);
+  t.like(problems[0], {
+    title: "host-n2 cannot write to its state directory",
+    consequences: [{ title: "db depends on the disk of host-n2" }],
+  });
   for (const { advice } of problems) t.regex(advice!, /^Free space on host-n2/);
   const { summary } = await scene.sim.finish(scene.board.overview(new AbortController().signal));
   t.regex(summary.detail, /^1 task runs on \d nodes/);
+  const viewer = scene.view();
+  await scene.sim.advance(1000);
+  t.deepEqual(
+    [viewer.state.nodes.get("n2")?.running, viewer.state.services.get("db")?.running],
+    [1, 1],
+  );
+  t.like(scene.board.service("db").lanes, [{ waitsFor: "" }]);
+
+  await scene.killNode("n2");
+  await scene.sim.advance(1000);
+  t.is(viewer.state.services.get("db")?.running, 0);
 });
 
 const POWER_CUT = "task: non-zero exit (255)";
@@ -180,10 +199,14 @@ test.serial("board: a held node that is down is not offered for removal", async 
   scene.lead();
   await hold(scene, nodeId);
   await scene.killNode(nodeId);
-  const [service, host] = await scene.problems();
+  const [host] = await scene.problems();
 
-  t.regex(service!.detail, /^One task has waited .* for host-n., which is held\.$/);
-  t.like(host, { title: `host-${nodeId} is held and down`, command: undefined });
+  t.regex(host!.consequences![0]!.detail, /^One task has waited .* for host-n., which is held\.$/);
+  t.like(host, {
+    title: `host-${nodeId} is held and down`,
+    command: undefined,
+    procedures: undefined,
+  });
 });
 
 test.serial(

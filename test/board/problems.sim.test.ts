@@ -167,7 +167,9 @@ test.serial("board: counts spare managers, and offers no command without a leade
 
   scene.members[2] = member("n3", { reachable: false });
   await scene.killNode("n3");
-  t.like(await scene.problems(), [{ title: "The cluster cannot lose another manager" }]);
+  t.like(await scene.problems(), [
+    { key: "down/n3", consequences: [{ title: "The cluster cannot lose another manager" }] },
+  ]);
 
   scene.members[0] = member("n1");
   t.like(await scene.problems(), [{ key: "no-leader" }, { key: "down/n3", command: undefined }]);

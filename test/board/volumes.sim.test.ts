@@ -31,12 +31,12 @@ test.serial("board: a database waits for its home, before and after the patience
   t.deepEqual(await scene.problems(), []);
 
   await scene.killNode(home);
-  t.regex((await scene.problems())[0]!.detail, /It can run on no other node/);
+  t.regex((await scene.problems())[0]!.consequences![0]!.detail, /It can run on no other node/);
   await scene.sim.advance(40_000);
 
   const [problem] = await scene.problems();
-  t.regex(problem!.detail, /Volume data is on host-n\d, which is down: start that node/);
-  t.is(problem!.command, "skein volume ls");
+  t.regex(problem!.consequences![0]!.detail, /^One task has waited .* for the data on host-n\d\.$/);
+  t.like(problem!.procedures, [{ condition: "If it will return" }, { condition: "If it is lost" }]);
 });
 
 test.serial("board: the plan of a drain does not move a database off its home", async (t) => {

@@ -12,6 +12,7 @@ export async function webhookBody(detail: string): Promise<object> {
       log: SILENT_LOG,
       read: async () => ({
         cluster: "eu",
+        covers: () => true,
         problems: [{ key: "down/w1", tone: "lost", title: "w1 is down", detail }],
       }),
       send: async (body) => {

@@ -1,5 +1,6 @@
 import type { VNode } from "preact";
 import type { BoardTask, Health } from "../../model/board/messages.ts";
+import { affects } from "../../model/board/problem-text.ts";
 import type { BoardState } from "../../model/board/state.ts";
 import { ageText, figure, taskLabel } from "../../model/board/text.ts";
 import { nodeName, type Scene } from "../data/scene.ts";
@@ -36,7 +37,7 @@ function emphasize(looping: readonly BoardTask[], highlight: Scene["highlight"])
   const healthOf = (task: BoardTask): Health => (looping.includes(task) ? "failed" : task.health);
   const isDim = ({ serviceId, nodeId }: BoardTask): boolean =>
     highlight !== undefined &&
-    highlight.serviceId !== serviceId &&
+    !affects(highlight, serviceId) &&
     highlight.nodeIds?.includes(nodeId) !== true;
   return {
     key: looping.map(({ id }) => id).join(),

@@ -58,7 +58,7 @@ export function Logs({
             <pre key={line}>
               <time>{clockText(line.atMs)}</time>
               <small>{labelOf(line.taskId)}</small>
-              <span class={line.isError ? "error" : ""}>{line.text}</span>
+              <span>{line.text}</span>
             </pre>
           ))}
           <small>

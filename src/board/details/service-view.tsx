@@ -2,6 +2,7 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import type { ServiceDetails } from "../../model/board/details.ts";
 import type { BoardService } from "../../model/board/messages.ts";
+import { affects } from "../../model/board/problem-text.ts";
 import { NOT_SET, bytesText, cpusText, figure, serviceHeadline } from "../../model/board/text.ts";
 import { PHONE_PX } from "../cluster/layout.ts";
 import { usePolled } from "../data/hooks.ts";
@@ -39,7 +40,7 @@ export function ServiceView({ scene, service }: ServiceProps): VNode {
   const spec = details.spec.filter(({ value }) => value !== NOT_SET);
   const changes = details.spec.filter(({ previous }) => previous !== undefined);
   const problems = scene.state.summary.problems
-    .filter(({ serviceId }) => serviceId === service.id)
+    .filter((problem) => affects(problem, service.id))
     .map((problem) =>
       problem.key.startsWith("waiting/")
         ? { ...problem, title: "Not every task has a node" }

@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import type { Problem } from "../../model/board/messages.ts";
+import type { Consequence, Problem, Procedure } from "../../model/board/messages.ts";
+import { MAX_CONSEQUENCES } from "../../model/board/problem-text.ts";
 import type { ViewProps } from "../data/scene.ts";
 import { ActionButton } from "./action-button.tsx";
 
@@ -24,6 +25,8 @@ function Item({ scene, problem }: ViewProps & { problem: Problem }): VNode {
     advice,
     command,
     action,
+    consequences,
+    procedures,
     serviceId,
     nodeIds: [nodeId] = [],
   } = problem;
@@ -46,14 +49,54 @@ function Item({ scene, problem }: ViewProps & { problem: Problem }): VNode {
         {output.length > 0 && " Its last output:"}
       </p>
       {output.length > 0 && <pre>{output.join("\n")}</pre>}
-      {scene.isLive && advice && <p>{withUnbrokenUnits(advice)}</p>}
-      {scene.isLive && command && <Command text={command} />}
+      {consequences && <Consequences items={consequences} />}
+      {scene.isLive && procedures?.map((each) => <Steps key={each.condition} {...each} />)}
+      {scene.isLive && !procedures && <Advice text={advice} command={command} />}
       {action && <ActionButton scene={scene} action={action} label="Run" />}
     </article>
   );
 }
 
-function withUnbrokenUnits(text: string): string {
+function Consequences({ items }: { items: readonly Consequence[] }): VNode {
+  return (
+    <ul class="consequences">
+      {items.slice(0, MAX_CONSEQUENCES).map(({ key, title, detail, serviceId }) => (
+        <li key={key}>
+          <b>{serviceId ? <a href={`#/services/${serviceId}`}>{title}</a> : title}.</b>{" "}
+          {withUnbrokenUnits(detail)}
+        </li>
+      ))}
+      {items.length > MAX_CONSEQUENCES && <li>and {items.length - MAX_CONSEQUENCES} more</li>}
+    </ul>
+  );
+}
+
+function Steps({ condition, steps }: Procedure): VNode {
+  return (
+    <>
+      <h3>{condition}</h3>
+      <ol class={steps.length > 1 ? "steps numbered" : "steps"}>
+        {steps.map(({ text, command }) => (
+          <li key={command ?? text}>
+            <Advice text={text} command={command} />
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}
+
+export function Advice(props: Record<"text" | "command", string | undefined>): VNode {
+  const { text, command } = props;
+  return (
+    <>
+      {text && <p>{withUnbrokenUnits(text)}</p>}
+      {command && <Command text={command} />}
+    </>
+  );
+}
+
+export function withUnbrokenUnits(text: string): string {
   return text.replace(/(\d) (?=([KMGT]iB|s|min|h|waits?)\b)/g, "$1\u00A0");
 }
 

@@ -1,6 +1,7 @@
 import { text } from "node:stream/consumers";
 import { errorCodeOf } from "../../base/errors.ts";
 import type { Overview, Problem } from "../../model/board/messages.ts";
+import { adviceLines } from "../../model/board/problem-text.ts";
 import { bytesText, cpusText } from "../../model/board/text.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { TextOutput } from "../../cli/cli-environment.ts";
@@ -100,13 +101,13 @@ function nodeTable({ summary, nodes }: Overview): readonly string[] {
   return aligned.trimEnd().split("\n");
 }
 
-function problemText({ title, detail, output = [], advice, command }: Problem): string {
+function problemText(problem: Problem): string {
+  const { title, detail, output = [] } = problem;
   const lines = [
     `! ${title}`,
     detail,
     ...output.map((line) => `  | ${line}`),
-    advice,
-    command && `  ${command}`,
+    ...adviceLines(problem, "  "),
   ];
   return lines.filter(Boolean).join("\n");
 }

@@ -11,11 +11,10 @@ import { isDirty } from "../orchestrator/dirty.ts";
 import { nodeName, slotName, tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { explainPulls } from "../orchestrator/explain/explain-pulls.ts";
 import { isPerNode } from "../orchestrator/mode.ts";
-import { isDown } from "../orchestrator/node-fitness.ts";
 import { stoppingPredecessor } from "../orchestrator/restart.ts";
 import { byAge, createdAtMs, isWanted, reachedAtMs, stateOf } from "../orchestrator/task-order.ts";
 import type { ReadTx } from "../store/store.ts";
-import { currentOf, hasFailed, healthOf } from "./tiles.ts";
+import { currentOf, hasFailed, healthOf, isLost } from "./tiles.ts";
 import { hasClient } from "../../model/task/one-off.ts";
 
 /** In larger services, replicas that are not running take precedence. */
@@ -37,7 +36,7 @@ export function lanesOf(
     left.slot - right.slot || (left.nodeId < right.nodeId ? -1 : 1);
   const current = [...newest.values()].sort(bySlot);
   const isRunning = (task: Task): boolean =>
-    stateOf(task) === TaskState.RUNNING && !isOnDownNode(tx, task);
+    stateOf(task) === TaskState.RUNNING && !isLost(tx, task);
   const running = current.filter(isRunning);
   const others = current.filter((task) => !isRunning(task));
   const shown = [...others, ...running].slice(0, MAX_LANES).sort(bySlot);
@@ -74,7 +73,7 @@ function waitsFor(tx: ReadTx, service: Service, task: Task, slotTasks: readonly 
   if (error !== "") return error;
   if (isTerminal(state)) return taskStateName(state);
   if (!isWanted(task)) return "is not replaced";
-  if (isOnDownNode(tx, task)) return `waits for ${nodeName(tx, task.nodeId)}, which is down`;
+  if (isLost(tx, task)) return `waits for ${nodeName(tx, task.nodeId)}, which is down`;
   if (state < TaskState.ASSIGNED) return "waits for a node";
   if (state < TaskState.READY) return "waits for its image and container";
   if (task.desiredState === TaskState.READY) {
@@ -86,9 +85,4 @@ function waitsFor(tx: ReadTx, service: Service, task: Task, slotTasks: readonly 
   if (!isDirty(service, task, tx.nodes.get(task.nodeId))) return "";
   const isPaused = service.updateStatus?.state === UpdateStatus_UpdateState.PAUSED;
   return isPaused ? "old spec; the update is paused" : "old spec; waits for its turn";
-}
-
-function isOnDownNode(tx: ReadTx, { nodeId }: Task): boolean {
-  const node = tx.nodes.get(nodeId);
-  return node !== undefined && isDown(node);
 }

@@ -5,7 +5,9 @@ import type {
   BoardTask,
   BoardUpdate,
 } from "../../model/board/messages.ts";
-import type { Task } from "../../model/generated/types.ts";
+import type { Node, Service, Task } from "../../model/generated/types.ts";
+import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
+import { isScheduledJob } from "../../model/task/service-mode.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { isDown } from "../orchestrator/node-fitness.ts";
 import type { Change, ReadTx } from "../store/store.ts";
@@ -13,6 +15,9 @@ import { Totals, nodeRow, serviceRow } from "./rows.ts";
 import { tileOf } from "./tiles.ts";
 
 export type Delta = Required<Pick<BoardUpdate, "nodes" | "services" | "tasks" | "removedIds">>;
+
+/** Returns the time of the last change to the service's spec. */
+type RevisedMs = (tx: ReadTx, service: Service) => number;
 
 /** Keeps one `flush` short enough not to delay heartbeats. */
 const TASKS_PER_FLUSH = 2000;
@@ -26,8 +31,10 @@ export class Projection {
   readonly #totals = new Map<string, Totals>();
   readonly #dirtyTasks = new Map<string, Task>();
   readonly #dirtyOwners = new Set<string>();
+  readonly #revisedMs: RevisedMs;
 
-  constructor(tx: ReadTx) {
+  constructor(tx: ReadTx, revisedMs: RevisedMs) {
+    this.#revisedMs = revisedMs;
     for (const { id } of [...tx.nodes.all(), ...tx.services.all()]) this.#dirtyOwners.add(id);
     for (const task of tx.tasks.all()) this.#mark(task);
   }
@@ -51,7 +58,7 @@ export class Projection {
     if (change.kind === "service" || change.kind === "node")
       this.#dirtyOwners.add(change.object.id);
     if (change.kind !== "node") return;
-    if (change.action === "update" && isDown(change.previous) === isDown(change.object)) return;
+    if (change.action === "update" && hasSameTiles(change.previous, change.object)) return;
     for (const task of tx.tasks.onNode(change.object.id)) this.#mark(task);
   }
 
@@ -85,10 +92,17 @@ export class Projection {
     }
     for (const id of this.#dirtyOwners) {
       put(this.nodes, nodes, id, nodeRow(tx, id, this.#totals.get(id)));
-      put(this.services, services, id, serviceRow(tx, id, this.#totals.get(id)));
+      put(this.services, services, id, this.#serviceRow(tx, id));
     }
     this.#dirtyOwners.clear();
     return { nodes, services, tasks, removedIds };
+  }
+
+  /** Each run of a scheduled job writes the service, so its own times do not date its spec. */
+  #serviceRow(tx: ReadTx, id: string): BoardService | undefined {
+    const [row, service] = [serviceRow(tx, id, this.#totals.get(id)), tx.services.get(id)];
+    if (!row || !service || !isScheduledJob(service.spec)) return row;
+    return { ...row, changedMs: Math.round(this.#revisedMs(tx, service)) };
   }
 
   #mark(task: Task): void {
@@ -118,4 +132,11 @@ export class Projection {
       this.#dirtyOwners.add(id);
     }
   }
+}
+
+function hasSameTiles(before: Node, after: Node): boolean {
+  return (
+    isDown(before) === isDown(after) &&
+    servesWithFailedDisk(before.status) === servesWithFailedDisk(after.status)
+  );
 }

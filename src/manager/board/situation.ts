@@ -28,6 +28,12 @@ export function isLow({ free, total }: Capacity): boolean {
 
 export type Remedy = Pick<Problem, "advice" | "command" | "action">;
 
+/** A problem before those with one cause are joined. */
+export interface Finding extends Problem {
+  /** The node whose outage, hold or removal causes it. */
+  readonly causeId?: string | undefined;
+}
+
 export interface Validity {
   readonly fromMs: number;
   readonly toMs: number;

@@ -3,7 +3,6 @@ import { capitalized, counted, figure, spelled } from "../../model/board/text.ts
 import { LABELS } from "../../model/labels/table.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
-import { isServing } from "../orchestrator/task-order.ts";
 import {
   exposureProblems,
   networkProblems,
@@ -13,7 +12,10 @@ import {
   rootProblems,
   spareManagers,
 } from "./problems/cluster-problems.ts";
+import { joinByCause } from "./problems/causes.ts";
+import { strandedProblems } from "./problems/down-node-problems.ts";
 import { serviceProblems } from "./problems/service-problems.ts";
+import type { ReadTx } from "../store/store.ts";
 import type { Situation } from "./situation.ts";
 import { volumeRiskProblems, volumeDrainProblems } from "./problems/volume-problems.ts";
 import { rebalanceProblems } from "./problems/balancing-problems.ts";
@@ -25,9 +27,12 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
   const managers = facts.managers();
   const nodes = [...projection.nodes.values()];
   const quorum = quorumProblems(situation, managers);
-  const services = [...projection.services.values()]
-    .sort((left, right) => severity(right) - severity(left))
-    .flatMap((service) => serviceProblems(situation, service));
+  const severityOf = ({ serviceId = "" }: Problem): number =>
+    severity(projection.services.get(serviceId));
+  const services = [
+    ...nodes.flatMap((node) => strandedProblems(situation, node)),
+    ...[...projection.services.values()].flatMap((row) => serviceProblems(situation, row)),
+  ].sort((left, right) => severityOf(right) - severityOf(left));
   const others = [
     ...nodes
       .flatMap((node) => nodeProblems(situation, node))
@@ -42,21 +47,18 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...exposureProblems(situation),
     ...rootProblems(situation),
   ];
-  const cluster = LABELS.boardTitle.read(tx.clusters.all()[0]?.spec.annotations.labels);
+  const cluster = clusterTitle(tx);
   if (!managers.some(({ isLeader }) => isLeader)) {
     const detail =
       "Running tasks keep running, but nothing can be changed or replaced. This is the last known state.";
-    const problems = [...quorum, ...services, ...others].map(withoutRemedy);
+    const problems = joinByCause(situation, [...quorum, ...services, ...others]).map(withoutRemedy);
     return { cluster, headline: "There is no leader", detail, managers, problems };
   }
-  const problems = [...services, ...quorum, ...others];
-  // Such a node is down, so its row counts no tasks.
-  const diskFailures = nodes.filter(({ id }) => servesWithFailedDisk(tx.nodes.get(id)?.status));
-  const serving = diskFailures
-    .flatMap(({ id }) => tx.tasks.onNode(id))
-    .filter((task) => task.serviceId !== "" && isServing(task));
-  const running = nodes.reduce((sum, node) => sum + node.running, serving.length);
-  const up = nodes.filter(({ state }) => state !== "down").length + diskFailures.length;
+  const problems = joinByCause(situation, [...services, ...quorum, ...others]);
+  const running = nodes.reduce((sum, node) => sum + node.running, 0);
+  const up = nodes.filter(
+    ({ id, state }) => state !== "down" || servesWithFailedDisk(tx.nodes.get(id)?.status),
+  ).length;
   const spare = spareManagers(managers);
   const tolerance = spare > 0 ? `can lose ${spelled(spare, "manager")}` : "has no spare manager";
   return {
@@ -69,6 +71,10 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     managers,
     problems,
   };
+}
+
+export function clusterTitle(tx: ReadTx): string {
+  return LABELS.boardTitle.read(tx.clusters.all()[0]?.spec.annotations.labels);
 }
 
 function proxyProblems({ tx, facts }: Situation): readonly Problem[] {
@@ -87,11 +93,18 @@ function proxyProblems({ tx, facts }: Situation): readonly Problem[] {
 }
 
 /** Coarse, so that a single restarting task rarely reorders the list. */
-function severity({ running, desired }: BoardService): number {
-  return running === 0 ? 2 : Number(desired - running > 1);
+function severity(row: BoardService | undefined): number {
+  if (!row) return 0;
+  return row.running === 0 ? 2 : Number(row.desired - row.running > 1);
 }
 
 function withoutRemedy(problem: Problem): Problem {
-  const { advice: _advice, command: _command, action: _action, ...rest } = problem;
+  const {
+    advice: _advice,
+    command: _command,
+    action: _action,
+    procedures: _procedures,
+    ...rest
+  } = problem;
   return rest;
 }

@@ -1,5 +1,6 @@
 import type { BoardTask, Health } from "../../model/board/messages.ts";
 import { TaskState, type Task } from "../../model/generated/types.ts";
+import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
 import { NO_RESOURCES, reservedBy } from "../../model/task/requirements.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { ClusterView } from "../orchestrator/explain/cluster-view.ts";
@@ -11,6 +12,7 @@ import {
   createdAtMs,
   hasSpecVersion,
   isOfIteration,
+  isServing,
   isUnassigned,
   isWanted,
   newestOf,
@@ -66,6 +68,13 @@ export function hasFailed(task: Task): boolean {
   return completedOrFailed(task) && stateOf(task) !== TaskState.COMPLETE;
 }
 
+/** A node that cannot write to its disk is down, but its running tasks keep their traffic. */
+export function isLost(view: ClusterView, task: Task): boolean {
+  const node = view.nodes.get(task.nodeId);
+  if (node === undefined || !isDown(node)) return false;
+  return !(servesWithFailedDisk(node.status) && isServing(task));
+}
+
 export function healthOf(
   view: ClusterView,
   task: Task,
@@ -76,9 +85,8 @@ export function healthOf(
     return isCurrent && hasFailed(task) ? "failed" : undefined;
   }
   if (isUnassigned(task)) return isWanted(task) ? "waiting" : undefined;
-  const node = view.nodes.get(task.nodeId);
-  if (node === undefined) return undefined;
-  if (isDown(node)) return "lost";
+  if (view.nodes.get(task.nodeId) === undefined) return undefined;
+  if (isLost(view, task)) return "lost";
   if (!isWanted(task)) return "stopping";
   if (stateOf(task) === TaskState.RUNNING) return "running";
   const previous = newestOf(slotTasks.filter((other) => other !== task));

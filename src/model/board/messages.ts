@@ -61,6 +61,18 @@ export const ACTION = object(
 );
 export type BoardAction = TypeOf<typeof ACTION>;
 
+const STEP = object({ text }, { command: text });
+export type Step = TypeOf<typeof STEP>;
+
+const PROCEDURE = object({
+  condition: described(text, 'Such as "If it is lost".'),
+  steps: described(list(STEP), "In the order in which to take them."),
+});
+export type Procedure = TypeOf<typeof PROCEDURE>;
+
+const CONSEQUENCE = object({ key: text, title: text, detail: text }, { serviceId: text });
+export type Consequence = TypeOf<typeof CONSEQUENCE>;
+
 const PROBLEM = object(
   {
     key: described(text, "Stays the same while the cause lasts."),
@@ -73,6 +85,8 @@ const PROBLEM = object(
     advice: text,
     command: text,
     action: ACTION,
+    consequences: described(list(CONSEQUENCE), "Other trouble that has this cause."),
+    procedures: described(list(PROCEDURE), "If present, shown in place of advice and command."),
     serviceId: text,
     nodeIds: list(text),
     taskIds: list(text),

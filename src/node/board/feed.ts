@@ -3,6 +3,7 @@ import { OperationalError } from "../../base/errors.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { Projection } from "../../manager/board/projection.ts";
 import { summarize } from "../../manager/board/summary.ts";
+import { revisedMs } from "../../manager/replicated-store/records/revision-records.ts";
 import type { BoardUpdate, Overview } from "../../model/board/messages.ts";
 import { EMPTY_STATE, compareNodes } from "../../model/board/state.ts";
 import { Condition } from "../../system/async/condition.ts";
@@ -41,7 +42,7 @@ export class Feed {
     this.#deps = deps;
     const { store } = deps.manager;
     this.#readAtMs = deps.clock.monotonicMs();
-    this.#projection = store.view((tx) => new Projection(tx));
+    this.#projection = store.view((tx) => new Projection(tx, revisedMs));
     const unsubscribe = store.onCommit(({ changes }) => {
       this.#commitCount++;
       store.view((tx) => changes.forEach((change) => this.#projection.record(change, tx)));

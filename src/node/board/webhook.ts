@@ -1,17 +1,15 @@
 import { OperationalError, messageOf } from "../../base/errors.ts";
 import { retryAfterMs } from "../../base/notation/retry-after.ts";
 import { shortened } from "../../base/text.ts";
-import type { Problem, Summary } from "../../model/board/messages.ts";
+import type { Summary } from "../../model/board/messages.ts";
+import { adviceLines } from "../../model/board/problem-text.ts";
+import { ageText } from "../../model/board/text.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
+import { Notices, RETRY_MS, type Notice } from "./notices.ts";
 
 const POLL_MS = 1000;
-/** Shorter problems, such as an election, are not sent. */
-const SETTLE_MS = 5000;
-/** A problem that returns within this time is not sent again. */
-const REPEAT_MS = 5 * 60_000;
 const TIMEOUT_MS = 10_000;
-const RETRY_MS = 15_000;
 /** A mistaken `Retry-After` must not silence the webhook permanently. */
 const MAX_PAUSE_MS = 3_600_000;
 /** Discord refuses more than 2,000 characters. */
@@ -28,38 +26,35 @@ export class WebhookRefusal extends OperationalError {
   }
 }
 
+export interface Reading extends Pick<Summary, "cluster" | "problems"> {
+  /** True for the problems that this manager is responsible for. Only their absence means an end. */
+  readonly covers: (key: string) => boolean;
+}
+
 export interface WebhookDeps extends Pick<Context, "clock" | "log"> {
   /** Returns the problems that this manager is responsible for sending. */
-  readonly read: (signal: AbortSignal) => Promise<Pick<Summary, "cluster" | "problems">>;
+  readonly read: (signal: AbortSignal) => Promise<Reading>;
   readonly send: (body: object, signal: AbortSignal) => Promise<void>;
 }
 
-/** Sends each new problem, at most one per second, and retries while the problem lasts. */
+/** Sends the beginning and the end of each problem, at most one per second, and retries failures. */
 export async function runWebhook(
   { clock, log, read, send }: WebhookDeps,
   signal: AbortSignal,
 ): Promise<void> {
-  /** Earliest time for sending each open problem. */
-  let dueMs = new Map<string, number>();
-  /** Last time at which each sent problem was still open. */
-  const sent = new Map<string, number>();
+  const notices = new Notices();
   while (!signal.aborted) {
     let pauseMs = 0;
     try {
-      const { cluster, problems } = await read(signal);
+      const { cluster, problems, covers } = await read(signal);
       const nowMs = clock.monotonicMs();
-      dueMs = new Map(problems.map(({ key }) => [key, dueMs.get(key) ?? nowMs + SETTLE_MS]));
-      for (const [key, seenMs] of sent) {
-        if (dueMs.has(key)) sent.set(key, nowMs);
-        else if (nowMs - seenMs > REPEAT_MS) sent.delete(key);
-      }
-      const next = problems.find(({ key }) => !sent.has(key) && (dueMs.get(key) ?? 0) <= nowMs);
+      notices.observe(problems, covers, nowMs);
+      const next = notices.take(nowMs);
       if (next) {
-        dueMs.set(next.key, nowMs + RETRY_MS);
         await withDeadline(clock, TIMEOUT_MS, signal, (deadline) =>
           send(bodyOf(cluster, next), deadline),
         );
-        sent.set(next.key, nowMs);
+        notices.confirm(next, nowMs);
       }
     } catch (error) {
       // The receiver's limit applies to all problems, not only to the refused one.
@@ -73,13 +68,25 @@ export async function runWebhook(
 }
 
 /** Leaves out the task's output, which may contain secrets. */
-function bodyOf(cluster: string, { key, title, detail, advice, command }: Problem): object {
-  const text = [`${cluster}: ${title}. ${detail}`, advice, command].filter(Boolean).join("\n");
+function bodyOf(cluster: string, { problem, lastedMs }: Notice): object {
+  const { key, command, consequences, procedures } = problem;
+  if (lastedMs !== undefined) {
+    const [title, detail] = [`Ended: ${problem.title}`, `It lasted ${ageText(lastedMs)}.`];
+    const text = chatText([`${cluster}: ${title}. ${detail}`]);
+    return { text, cluster, key, state: "ended", title, detail };
+  }
+  const { title, detail } = problem;
+  const text = chatText([`${cluster}: ${title}. ${detail}`, ...adviceLines(problem, "")]);
+  return { text, cluster, key, state: "open", title, detail, command, consequences, procedures };
+}
+
+function chatText(lines: readonly string[]): string {
+  const text = lines.filter(Boolean).join("\n");
   // Chats read angle brackets as mentions and links.
   const escaped = text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
   // Discord notifies everybody for these words, which a task's error could contain.
   const quiet = escaped.replace(/@(?=everyone|here)/g, "@ ");
-  return { text: shortened(quiet, MAX_TEXT_LENGTH), cluster, key, title, detail, command };
+  return shortened(quiet, MAX_TEXT_LENGTH);
 }
 
 /** Errors name only the host, because the rest of a webhook's URL is a secret. */

@@ -1,19 +1,22 @@
 import { listNames, textBefore } from "../../../base/text.ts";
-import type { Problem } from "../../../model/board/messages.ts";
 import { backupProblem } from "../../../model/status/backup-status.ts";
-import type { Situation } from "../situation.ts";
+import type { Finding, Situation } from "../situation.ts";
+import { isDown } from "../../orchestrator/node-fitness.ts";
 import { splitCommandOutput } from "../../../model/status/stored-texts.ts";
 
 /** Backups with the same cause, such as a store that is down, are one problem. */
-export function backupProblems({ tx, facts }: Situation): readonly Problem[] {
+export function backupProblems({ tx, facts }: Situation): readonly Finding[] {
   const byCause = new Map<string, readonly string[]>();
   for (const record of facts.backups(tx)) {
     const cause = backupProblem(record);
     if (cause !== undefined) byCause.set(cause, [...(byCause.get(cause) ?? []), record.name]);
   }
+  const view = facts.volumes(tx);
   return [...byCause].map(([cause, names]) => {
     // The webhook gets the detail, but not the output.
     const [own, output] = splitCommandOutput(cause);
+    const [homeId, ...others] = new Set(names.map((name) => view.homes.get(name)?.nodeId));
+    const home = others.length === 0 ? tx.nodes.get(homeId ?? "") : undefined;
     return {
       key: `backup/${names[0] ?? ""}`,
       tone: "waiting",
@@ -22,6 +25,7 @@ export function backupProblems({ tx, facts }: Situation): readonly Problem[] {
       ...(output !== "" && { output: [output] }),
       advice: "To try again now:",
       command: "skein backups run",
+      causeId: home && isDown(home) ? home.id : undefined,
     };
   });
 }

@@ -7,13 +7,15 @@ import { timestampMs } from "../../../model/time.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { largestUser, networkRemedy } from "./network-remedy.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
-import { isLow, type Situation } from "../situation.ts";
+import { isLow, type Finding, type Situation } from "../situation.ts";
 import { featureConflicts } from "../../../model/node/feature-gate.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { isShutDown, servesWithFailedDisk } from "../../../model/status/stored-texts.ts";
 import { prematureNodeProblems, prematureRootProblem } from "./premature-certificates.ts";
-import { diskProblems, repairDisk } from "./disk-problems.ts";
+import { diskProblems } from "./disk-problems.ts";
+import { repairStep } from "../../recovery/procedures.ts";
+import { isDown } from "../../orchestrator/node-fitness.ts";
 import { PLAIN_OVERLAYS_RISK, exposedNodes } from "../../../model/labels/encryption.ts";
 
 export const NO_LEADER_KEY = "no-leader";
@@ -31,7 +33,7 @@ export function spareManagers(managers: readonly BoardManager[]): number {
 export function quorumProblems(
   situation: Situation,
   managers: readonly BoardManager[],
-): readonly Problem[] {
+): readonly Finding[] {
   if (!managers.some(({ isLeader }) => isLeader)) {
     const detail = `An election needs ${Math.floor(managers.length / 2) + 1} of ${counted(managers.length, "manager")}. Start the others, or restore the network between them.`;
     return [{ key: NO_LEADER_KEY, tone: "failed", title: "This manager has no quorum", detail }];
@@ -69,12 +71,12 @@ function addressProblem(
   };
 }
 
-/** A restart does not help the managers in `movedIds`, or those with a failed disk. */
+/** A restart does not help the managers in `movedIds`, or those that are down. */
 function spareProblems(
   { tx }: Situation,
   managers: readonly BoardManager[],
   movedIds: readonly string[],
-): readonly Problem[] {
+): readonly Finding[] {
   if (managers.length === 1 || spareManagers(managers) > 0) return [];
   const nodeIds = managers.flatMap(({ nodeId, isReachable }) => (isReachable ? [] : nodeId));
   const problem = {
@@ -95,8 +97,14 @@ function spareProblems(
   }
   const names = nodeIds.map((id) => nodeName(tx, id)).join(", ");
   const detail = `${names} cannot be reached. After one more failure, no task could be started or moved.`;
+  const downIds = nodeIds.filter((id) => {
+    const node = tx.nodes.get(id);
+    return node !== undefined && isDown(node);
+  });
+  if (downIds.length === nodeIds.length)
+    return [{ ...problem, detail, nodeIds, causeId: downIds[0] }];
   const silent = nodeIds
-    .filter((id) => !movedIds.includes(id) && !servesWithFailedDisk(tx.nodes.get(id)?.status))
+    .filter((id) => !movedIds.includes(id) && !downIds.includes(id))
     .map((id) => nodeName(tx, id));
   if (silent.length === 0) return [{ ...problem, detail, nodeIds }];
   const advice = `On ${silent.join(", ")}:`;
@@ -186,7 +194,10 @@ function downProblem(
 ): Problem {
   const targets = projection.suspectsOf(id).flatMap(({ movedTo }) => movedTo ?? []);
   const waiting = targets.filter((nodeId) => nodeId === "").length;
-  const moved = ` ${figure(targets.length - waiting)} of its tasks moved${waiting > 0 ? `, ${counted(waiting, "waits", "wait")}` : " to other nodes"}.`;
+  const moved =
+    targets.length === 0
+      ? ""
+      : ` ${figure(targets.length - waiting)} of its tasks moved${waiting > 0 ? `, ${counted(waiting, "waits", "wait")}` : " to other nodes"}.`;
   // The store has only the time of the node's latest change.
   const age = ageText(nowMs - timestampMs(tx.nodes.get(id)?.meta?.updatedAt));
   const argument = nodeArgument(tx, id);
@@ -196,23 +207,25 @@ function downProblem(
     nodeIds: [id],
     title: `${name} is down`,
   } as const;
-  const fault = LABELS.engineMissing.read(tx.nodes.get(id)?.description?.engine?.labels);
-  const isPlanned = isShutDown(tx.nodes.get(id)?.status);
-  if (fault !== undefined && servesWithFailedDisk(tx.nodes.get(id)?.status)) {
-    const title = `${name} cannot write to its state directory`;
-    const detail = `It counts as down, but its tasks keep their traffic until they are replaced. It reports a ${fault}.${targets.length > 0 ? moved : ""}`;
-    return { ...problem, title, detail, ...repairDisk(name) };
+  const node = tx.nodes.get(id);
+  const [fault, repair] = [
+    LABELS.engineMissing.read(node?.description?.engine?.labels),
+    node && repairStep(node),
+  ];
+  if (fault === undefined || !repair) {
+    return {
+      ...problem,
+      detail: `${isShutDown(node?.status) ? "Shut down or rebooting" : "Silent"} for at least ${age}.${moved}`,
+      advice: "If the machine will not return:",
+      command: `skein node ${isManager ? "demote" : "rm"} ${argument}`,
+    };
   }
-  if (fault !== undefined && !isPlanned) {
-    const detail = `Its last report: ${fault}.${targets.length > 0 ? moved : ""}`;
-    return { ...problem, detail, advice: `On ${name}:`, command: "skein doctor" };
-  }
-  return {
-    ...problem,
-    detail: `${isPlanned ? "Shut down or rebooting" : "Silent"} for at least ${age}.${targets.length > 0 ? moved : ""}`,
-    advice: "If the machine will not return:",
-    command: `skein node ${isManager ? "demote" : "rm"} ${argument}`,
-  };
+  const remedy = { advice: repair.text, command: repair.command };
+  if (!servesWithFailedDisk(node?.status))
+    return { ...problem, detail: `Its last report: ${fault}.${moved}`, ...remedy };
+  const title = `${name} cannot write to its state directory`;
+  const detail = `It counts as down, but its tasks keep their traffic until they are replaced. It reports a ${fault}.${moved}`;
+  return { ...problem, title, detail, ...remedy };
 }
 
 export function rootProblems({ tx, facts, nowMs }: Situation): readonly Problem[] {

@@ -36,14 +36,6 @@ export function diskProblems(
   });
 }
 
-/** A restart of the daemon on that disk would take the traffic from its containers. */
-export function repairDisk(name: string): Remedy {
-  return {
-    advice: `Free space on ${name}, or repair its disk. It then resumes without a restart. On ${name}:`,
-    command: "skein doctor",
-  };
-}
-
 function remedyFor({ use }: Disk, name: string): Remedy {
   return use === "data" || use === "volumes"
     ? {

@@ -15,9 +15,8 @@ import {
 } from "../../../model/generated/types.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { isWanted, reachedAtMs } from "../../orchestrator/task-order.ts";
-import { downNodeProblems } from "./down-node-problems.ts";
 import { mayBeInterrupted, withoutInterruptions } from "../interruptions.ts";
-import type { Remedy, Situation } from "../situation.ts";
+import type { Finding, Remedy, Situation } from "../situation.ts";
 import { failuresOf, hasFailed } from "../tiles.ts";
 import { volumeCopyProblems } from "./volume-problems.ts";
 import { leaseProblems, rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
@@ -51,14 +50,13 @@ interface FailingSlot {
   readonly mayBeOutages?: boolean;
 }
 
-export function serviceProblems(situation: Situation, row: BoardService): readonly Problem[] {
+export function serviceProblems(situation: Situation, row: BoardService): readonly Finding[] {
   const service = situation.tx.services.get(row.id);
   if (!service) return [];
   const problems = [
     ...unmatchedProblems(situation, service, row),
     ...waitingProblems(situation, service, row),
     ...leaseProblems(situation, row),
-    ...downNodeProblems(situation, service, row),
     ...imageProblems(situation, service, row),
     ...failureProblems(situation, service, row),
     ...jobProblems(situation, service, row),

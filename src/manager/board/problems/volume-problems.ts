@@ -1,6 +1,6 @@
 import type { BoardService, Problem } from "../../../model/board/messages.ts";
 import { counted } from "../../../model/board/text.ts";
-import type { Service } from "../../../model/generated/types.ts";
+import { NodeSpec_Availability, type Service, type Task } from "../../../model/generated/types.ts";
 import {
   TURN_ON_HOMES,
   fullDiskNotes,
@@ -8,7 +8,13 @@ import {
   volumesAtRisk,
 } from "../../volumes/core/notes.ts";
 import { serviceName } from "../rows.ts";
-import type { Situation } from "../situation.ts";
+import type { Remedy, Situation } from "../situation.ts";
+import { isHeld } from "../../../model/node/hold.ts";
+import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { availabilityOf } from "../../orchestrator/node-fitness.ts";
+import { isLost, restoreOf } from "../../volumes/core/backup-advice.ts";
+import { homeLabelCommand } from "../../volumes/core/label-advice.ts";
+import { currentHome, type VolumeView } from "../../volumes/core/volume-view.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isMovingVolumes } from "../../volumes/core/drain.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
@@ -35,6 +41,28 @@ export function volumeRiskProblems({ tx, facts }: Situation): readonly Problem[]
       command: TURN_ON_HOMES,
     },
   ];
+}
+
+/** Returns the likeliest remedy for a task that waits for a volume. Its error lists the others. */
+export function volumeRemedy(view: VolumeView, task: Task, nowMs: number): Remedy {
+  const label = homeLabelCommand(view, task);
+  if (label !== undefined) return { advice: "To start it beside its data:", command: label };
+  const names = namedVolumesOf(task).map(({ name }) => name);
+  const restore = restoreOf(
+    view,
+    names.filter((name) => isLost(view, name)),
+    nowMs,
+  );
+  if (restore) return { advice: `${restore.ages}. To return to it:`, command: restore.command };
+  const [home] = names.flatMap(
+    (name) => view.nodes.get(currentHome(view, name)?.nodeId ?? "") ?? [],
+  );
+  if (!home || isHeld(home) || availabilityOf(home) === NodeSpec_Availability.ACTIVE)
+    return { advice: "To see its copies:", command: "skein volume ls" };
+  return {
+    advice: `To use ${displayName(home)} again:`,
+    command: `skein node update --availability active ${nodeArgument(view, home.id)}`,
+  };
 }
 
 /** Reports a volume with a full disk, or with other copies that may be the right one. */

@@ -1,5 +1,5 @@
 import { deepEqual } from "../../../base/object/deep-equal.ts";
-import type { BoardNode, BoardService, Problem } from "../../../model/board/messages.ts";
+import type { BoardNode, BoardService } from "../../../model/board/messages.ts";
 import {
   ageText,
   bytesText,
@@ -23,10 +23,12 @@ import { acceptsNewTasks } from "../../orchestrator/modes/global.ts";
 import { stateOf } from "../../orchestrator/task-order.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { closestText, missingShare } from "./closest-node.ts";
-import { recoverNode } from "./down-node-problems.ts";
+import { awaitedNodeId } from "../../recovery/awaited-node.ts";
+import { hostName } from "../../recovery/procedures.ts";
+import { volumeRemedy } from "./volume-problems.ts";
 import { isAttached, networkRemedy } from "./network-remedy.ts";
 import { serviceName } from "../rows.ts";
-import { isLow, type Remedy, type Situation } from "../situation.ts";
+import { isLow, type Finding, type Remedy, type Situation } from "../situation.ts";
 import { waitReason } from "../../../model/status/reasons.ts";
 
 /** A constraint that no new node could satisfy. */
@@ -37,8 +39,8 @@ export function waitingProblems(
   situation: Situation,
   service: Service,
   row: BoardService,
-): readonly Problem[] {
-  const { tx, projection, nowMs } = situation;
+): readonly Finding[] {
+  const { tx, projection, facts, nowMs } = situation;
   const waiting = projection.suspectsOf(row.id).filter(({ id, health }) => {
     const status = tx.tasks.get(id)?.status;
     return health === "waiting" && status && status.err !== "" && waitReason(status) !== "lease";
@@ -54,42 +56,54 @@ export function waitingProblems(
     title: serviceHeadline(row),
     serviceId: row.id,
   } as const;
-  if (isHeld(tx.nodes.get(task.nodeId)))
-    return [{ ...problem, detail: `${waited} for ${nodeName(tx, task.nodeId)}, which is held.` }];
+  if (isHeld(tx.nodes.get(task.nodeId))) {
+    const detail = `${waited} for ${nodeName(tx, task.nodeId)}, which is held.`;
+    return [{ ...problem, detail, causeId: task.nodeId }];
+  }
+  const view = facts.volumes(tx);
+  const causeId = awaitedNodeId(view, task);
+  const error = `${waited}. ${capitalized(task.status.err)}.`;
+  if (waitReason(task.status) === "volume") {
+    if (causeId === undefined)
+      return [{ ...problem, detail: error, ...volumeRemedy(view, task, nowMs) }];
+    return [
+      { ...problem, detail: `${waited} for the data on ${hostName(view, causeId)}.`, causeId },
+    ];
+  }
   const isUnallocated = stateOf(task) === TaskState.NEW;
-  const awaitsVolume = waitReason(task.status) === "volume";
-  const closest =
-    isUnallocated || awaitsVolume
-      ? undefined
-      : closestText(eligibleNodes(situation, task.spec, task.nodeId), oldest);
-  return [
-    {
-      ...problem,
-      detail:
-        closest !== undefined
-          ? `${waited} for ${closest}`
-          : `${waited}. ${capitalized(task.status.err)}.`,
-      // The error has the ways out. Any other remedy would not bring the task to its data.
-      ...((awaitsVolume ? { command: "skein volume ls" } : undefined) ??
-        awaitedNode(situation, task.spec) ??
-        earlierSpec(situation, service) ??
-        waitingRemedy(situation, service, row, task)),
-    },
-  ];
+  const closest = isUnallocated
+    ? undefined
+    : closestText(eligibleNodes(situation, task.spec, task.nodeId), oldest);
+  const detail = closest === undefined ? error : `${waited} for ${closest}`;
+  // If all matching nodes are down, any other remedy would start the task without its data.
+  const downId = onlyDownNodeId(situation, task.spec);
+  if (downId !== undefined) return [{ ...problem, detail, causeId: causeId ?? downId }];
+  const remedy = earlierSpec(situation, service) ?? waitingRemedy(situation, service, row, task);
+  // A change of the spec, or a drained node, is a cause of its own.
+  const hasOwnCause =
+    isUnallocated || (remedy.action ?? idleNode(situation, task.spec, row)) !== undefined;
+  return [{ ...problem, detail, ...remedy, ...(!hasOwnCause && { causeId }) }];
 }
 
 /** Reports a task that waits for its lease. Its error has the holder and the time. */
 export function leaseProblems(
-  { tx, projection }: Situation,
+  { tx, projection, facts }: Situation,
   row: BoardService,
-): readonly Problem[] {
+): readonly Finding[] {
   for (const tile of projection.suspectsOf(row.id)) {
-    const status = tx.tasks.get(tile.id)?.status;
-    if (tile.health === "lost" || !status || waitReason(status) !== "lease") continue;
-    const detail = `${taskLabel(tile)} has not started, because ${status.err}.`;
-    const title = serviceHeadline(row);
-    const command = `skein explain ${row.name}`;
-    return [{ key: `lease/${row.id}`, tone: "waiting", title, detail, command, serviceId: row.id }];
+    const task = tx.tasks.get(tile.id);
+    if (tile.health === "lost" || !task || waitReason(task.status) !== "lease") continue;
+    return [
+      {
+        key: `lease/${row.id}`,
+        tone: "waiting",
+        title: serviceHeadline(row),
+        detail: `${taskLabel(tile)} has not started, because ${task.status.err}.`,
+        command: `skein explain ${row.name}`,
+        serviceId: row.id,
+        causeId: awaitedNodeId(facts.volumes(tx), task),
+      },
+    ];
   }
   return [];
 }
@@ -99,7 +113,7 @@ export function unmatchedProblems(
   situation: Situation,
   service: Service,
   row: BoardService,
-): readonly Problem[] {
+): readonly Finding[] {
   if (row.mode !== "global" || row.desired > 0) return [];
   const spec = service.spec.task;
   const constraints = constraintsOf(spec);
@@ -115,7 +129,8 @@ export function unmatchedProblems(
           ? `No node satisfies ${constraints.join(" and ")}.`
           : "Every matching node is down, drained or paused.",
       serviceId: row.id,
-      ...(awaitedNode(situation, spec) ?? moreNodes(situation, spec, row)),
+      ...moreNodes(situation, spec, row),
+      causeId: onlyDownNodeId(situation, spec),
     },
   ];
 }
@@ -138,13 +153,17 @@ function eligibleNodes(
     .flatMap(({ id }) => projection.nodes.get(id) ?? []);
 }
 
-/** If all matching nodes are down, any other remedy would start the task without its data. */
-function awaitedNode(situation: Situation, spec: TaskSpec): Remedy | undefined {
+/** Returns the first matching node if all of them are down. */
+function onlyDownNodeId(situation: Situation, spec: TaskSpec): string | undefined {
   const nodes = eligibleNodes(situation, spec);
-  const [first] = nodes;
-  return first && nodes.every(({ state }) => state === "down")
-    ? recoverNode(situation, first.id)
-    : undefined;
+  return nodes.every(({ state }) => state === "down") ? nodes[0]?.id : undefined;
+}
+
+/** Returns a drained or paused node that could take a task. */
+function idleNode(situation: Situation, spec: TaskSpec, row: BoardService): BoardNode | undefined {
+  return eligibleNodes(situation, spec).find(
+    (node) => ["drained", "paused"].includes(node.state) && missingShare(node, row) === 0,
+  );
 }
 
 function earlierSpec({ facts }: Situation, service: Service): Remedy | undefined {
@@ -202,15 +221,14 @@ function moreNodes(situation: Situation, spec: TaskSpec, row: BoardService): Rem
     const data = writesStorage(spec) ? "Local volumes do not move to another node. " : "";
     return { advice: `${data}Label a node to match, or remove the constraint:`, command };
   }
-  const eligible = eligibleNodes(situation, spec);
-  const idle = eligible.find(
-    (node) => ["drained", "paused"].includes(node.state) && missingShare(node, row) === 0,
-  );
+  const idle = idleNode(situation, spec, row);
   if (idle) {
     const command = `skein node update --availability active ${nodeArgument(situation.tx, idle.id)}`;
     return { advice: `${idle.name} is ${idle.state}. To use it again:`, command };
   }
-  const [pinned] = constraints.some((each) => NAMES_NODE.test(each)) ? eligible : [];
+  const [pinned] = constraints.some((each) => NAMES_NODE.test(each))
+    ? eligibleNodes(situation, spec)
+    : [];
   if (pinned) {
     const command = `skein node ps ${nodeArgument(situation.tx, pinned.id)}`;
     return {

@@ -25,7 +25,7 @@ import { explainRebalance } from "../../orchestrator/explain/explain-rebalance.t
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import { explainSchedule } from "../../orchestrator/schedules/run-text.ts";
-import { backupAdvice } from "../../volumes/core/backup-advice.ts";
+import { explainRecovery } from "../../recovery/explain-recovery.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
 
 /** Keeps the explanation short for a service with a volume per slot. */
@@ -49,7 +49,7 @@ export function explanationCalls({ store, clock }: ControlDeps): readonly Route[
               ...explainService(viewOf(tx), serviceId, nowMs),
               ...explainBalancing(tx, serviceId, nowMs),
               ...explainVolumes(tx, serviceId),
-              ...backupAdvice(
+              ...explainRecovery(
                 volumeView(tx),
                 tx.tasks.ofService(serviceId).filter(isWanted),
                 nowMs,
@@ -59,7 +59,7 @@ export function explanationCalls({ store, clock }: ControlDeps): readonly Route[
             ]
           : [
               ...explainTask(viewOf(tx), taskId, nowMs),
-              ...backupAdvice(volumeView(tx), [tx.tasks.get(taskId) ?? []].flat(), nowMs),
+              ...explainRecovery(volumeView(tx), [tx.tasks.get(taskId) ?? []].flat(), nowMs),
             ],
       );
       if (sentences.length > 0) return makeExplainResponse({ sentences });

@@ -8,6 +8,7 @@ import {
   type Timestamp,
 } from "../../../model/generated/types.ts";
 import { withAutoscaledCount } from "../../../model/labels/autoscaling.ts";
+import { timestampMs } from "../../../model/time.ts";
 import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
 import {
   RevisionIndexCodec,
@@ -74,6 +75,11 @@ export function revisionsOf(tx: ReadTx, service: Service): readonly FullRevision
   else if (previousSpec) add(previousSpec);
   if (!deepEqual(known.at(-1)?.spec, spec)) add(spec);
   return known.slice(-MAX_REVISIONS);
+}
+
+/** Returns the time of the last recorded change to the spec, or else of the service's creation. */
+export function revisedMs(tx: ReadTx, { id, meta }: Service): number {
+  return timestampMs(REVISIONS.get(tx, id)?.revisions.at(-1)?.at ?? meta.createdAt);
 }
 
 /** Call it after updating the service. */

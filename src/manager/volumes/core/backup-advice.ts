@@ -27,29 +27,39 @@ export function backupAdvice(
   tasks: readonly Task[],
   nowMs: number,
 ): readonly string[] {
-  const names = new Set(tasks.flatMap((task) => namedVolumesOf(task).map(({ name }) => name)));
-  const records = [
-    ...new Set(
-      [...names]
-        .filter((name) => isLost(view, name))
-        .flatMap((name) => backupWith(view, name) ?? []),
-    ),
-  ];
-  const saved = records.flatMap(({ name, last }) =>
-    last ? { name, ageMs: nowMs - last.timeMs } : [],
+  const names = tasks.flatMap((task) => namedVolumesOf(task).map(({ name }) => name));
+  const restore = restoreOf(
+    view,
+    names.filter((name) => isLost(view, name)),
+    nowMs,
   );
-  if (saved.length === 0) return [];
+  return restore
+    ? [`${restore.ages}: "${restore.command}" returns to it, without the later writes.`]
+    : [];
+}
+
+/** Returns the age of the volumes' backups as a clause, and the command. Undefined without any backup. */
+export function restoreOf(
+  view: VolumeView,
+  names: readonly string[],
+  nowMs: number,
+): Readonly<Record<"ages" | "command", string>> | undefined {
+  const saved = [...new Set(names.flatMap((name) => backupWith(view, name) ?? []))].flatMap(
+    ({ name, last }) => (last ? { name, ageMs: nowMs - last.timeMs } : []),
+  );
+  if (saved.length === 0) return undefined;
   const ages = saved
     .slice(0, MAX_NAMES)
     .map(({ name, ageMs }) => `of ${name} is ${ageText(ageMs)} old`);
   const selection = saved.length > MAX_NAMES ? "--lost" : saved.map(({ name }) => name).join(" ");
-  return [
-    `The last backup ${ages.join(", and that ")}: "skein volume restore ${selection}" returns to it, without the later writes.`,
-  ];
+  return {
+    ages: `The last backup ${ages.join(", and that ")}`,
+    command: `skein volume restore ${selection}`,
+  };
 }
 
 /** A directory inside another is a part of that one's backup. */
-function backupWith(view: VolumeView, name: string): BackupRecord | undefined {
+export function backupWith(view: VolumeView, name: string): BackupRecord | undefined {
   const record = view.backupOf?.(name);
   return record?.parent ? view.backupOf?.(record.parent) : record;
 }

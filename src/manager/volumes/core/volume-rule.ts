@@ -45,6 +45,7 @@ import { listNames } from "../../../base/text.ts";
 import { pathProblem } from "./directories.ts";
 import { excludedIds, groupOf, located } from "./groups.ts";
 import { dataBeside, keptNodeId } from "./anchors.ts";
+import { homeLabelCommand } from "./label-advice.ts";
 import { peerHomesOf } from "./peer-homes.ts";
 import { memoize } from "../../../base/object/memoize.ts";
 
@@ -297,6 +298,9 @@ function conflictOf(view: VolumeView, bound: Demand, all: readonly Demand[]): st
 
 function explainUnfit(view: VolumeView, demands: readonly Demand[], unfit: string): string {
   const bound = demands.find(({ nodeId }) => nodeId !== undefined);
+  const label = bound && homeLabelCommand(view, bound.use.task);
+  if (bound && label !== undefined)
+    return `${location(view, bound)}, which cannot take the task: ${unfit}. No other node can either. To give it the label, run "${label}"`;
   if (bound?.use.path !== undefined)
     return `${location(view, bound)}, which cannot take the task: ${unfit}. To change the node, run "skein volume move ${bound.use.name}"`;
   if (bound)

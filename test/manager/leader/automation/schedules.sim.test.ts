@@ -53,6 +53,19 @@ test.serial("schedule: the last runs keep their tasks, and leave with the job", 
   t.deepEqual([scene.jobTasks(), scene.store.view((tx) => JOB_HISTORIES.keys(tx))], [[], []]);
 });
 
+test.serial("schedule: the board counts an edit as a change, but not a run", async (t) => {
+  const scene = new JobScene();
+  await scene.create(EVERY_MINUTE);
+  const viewer = scene.view();
+  const ageMs = (): number => viewer.state.nowMs - viewer.state.services.get(scene.id)!.changedMs;
+  await scene.sim.advance(3 * MINUTE);
+  t.true(ageMs() > 2 * MINUTE);
+
+  await scene.edit(withImage("app:2"));
+  await scene.sim.advance(2000);
+  t.true(ageMs() < MINUTE);
+});
+
 test.serial("schedule: a failed run is a problem until a later one succeeds", async (t) => {
   const scene = new JobScene();
   const failing = (): unknown => scene.store.view((tx) => jobMetrics(tx, 9)[0]?.samples[0]?.[1]);

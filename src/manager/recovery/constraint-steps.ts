@@ -1,0 +1,65 @@
+import { groupBy } from "../../base/object/group-by.ts";
+import { listNames } from "../../base/text.ts";
+import type { Step } from "../../model/board/messages.ts";
+import { satisfiesAll } from "../../model/constraint.ts";
+import type { Node, Service, Task } from "../../model/generated/types.ts";
+import { labelCommand } from "../../model/node/missing-labels.ts";
+import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
+import { constraintsOf } from "../../model/task/requirements.ts";
+import { sharedStorageOf } from "../../model/task/shared-storage.ts";
+import { isReady } from "../../scheduler/filters.ts";
+import { isDown } from "../orchestrator/node-fitness.ts";
+import { settingOf, type VolumeView } from "../volumes/core/volume-view.ts";
+
+/** Returns the steps that let another node take the tasks whose constraints match only down nodes. */
+export function constraintSteps(
+  view: VolumeView,
+  host: string,
+  tasks: readonly Task[],
+): readonly Step[] {
+  const living = view.nodes.all().filter((node) => !isDown(node));
+  const fixes = [...new Set(tasks.map(({ serviceId }) => serviceId))]
+    .flatMap((id) => view.services.get(id) ?? [])
+    .flatMap((service) => {
+      const command = constraintFix(view, service, living);
+      return command === undefined ? [] : { service, command };
+    });
+  return [...groupBy(fixes, ({ command }) => command)].map(([command, same]) => {
+    const services = same.map(({ service }) => service);
+    const names = listNames(services.map(({ spec }) => spec.annotations.name));
+    const files = services.some((each) => leavesFiles(view, each))
+      ? `, without the files on ${host}`
+      : "";
+    return { text: `Let ${names} run on another node${files}:`, command };
+  });
+}
+
+/**
+ * Returns the command after which one of `nodes` satisfies the service's constraints: a new label,
+ * or else their removal. Undefined if one does already.
+ */
+export function constraintFix(
+  view: VolumeView,
+  { spec }: Service,
+  nodes: readonly Node[],
+): string | undefined {
+  const constraints = constraintsOf(spec.task);
+  if (constraints.length === 0 || nodes.some((node) => satisfiesAll(node, constraints)))
+    return undefined;
+  const loadOf = (node: Node): number => view.tasks.onNode(node.id).length;
+  const candidates = nodes.filter(isReady).sort((left, right) => loadOf(left) - loadOf(right));
+  const label = candidates.map((node) => labelCommand(view, node, constraints)).find(Boolean);
+  if (label !== undefined) return label;
+  const [unmet] = candidates
+    .map((node) => constraints.filter((one) => !satisfiesAll(node, [one])))
+    .sort((left, right) => left.length - right.length);
+  const flags = unmet?.map((one) => `--constraint-rm '${one.replaceAll("'", "'\\''")}'`);
+  return flags && `skein service update ${flags.join(" ")} ${spec.annotations.name}`;
+}
+
+/** True if the service writes files that no home keeps it with. */
+function leavesFiles(view: VolumeView, service: Service): boolean {
+  const { task } = service.spec;
+  const hasHome = mountsNamedVolume(task) && settingOf(view, service) === "home";
+  return sharedStorageOf(task).length > 0 && !hasHome;
+}

@@ -1,0 +1,34 @@
+import type { Problem, Procedure } from "./messages.ts";
+
+/** Further consequences are only counted. */
+export const MAX_CONSEQUENCES = 6;
+
+/** True if the problem or one of its consequences is about the service. */
+export function affects(problem: Problem, serviceId: string): boolean {
+  return [problem, ...(problem.consequences ?? [])].some((each) => each.serviceId === serviceId);
+}
+
+/** Returns the lines below a problem's detail, for a terminal or a chat. Commands follow `indent`. */
+export function adviceLines(problem: Problem, indent: string): readonly string[] {
+  const { consequences = [], procedures, advice, command } = problem;
+  const rest = consequences.length - MAX_CONSEQUENCES;
+  const lines = [
+    ...consequences.slice(0, MAX_CONSEQUENCES).map(({ title, detail }) => `- ${title}. ${detail}`),
+    rest > 0 ? `- and ${rest} more` : undefined,
+    ...(procedures?.flatMap((each) => procedureLines(each, indent)) ?? [
+      advice,
+      command && indent + command,
+    ]),
+  ];
+  return lines.flatMap((line) => line ?? []);
+}
+
+function procedureLines({ condition, steps }: Procedure, indent: string): readonly string[] {
+  return [
+    `${condition}:`,
+    ...steps.flatMap(({ text, command }, at) => [
+      `${steps.length > 1 ? `${at + 1}. ` : ""}${text}`,
+      ...(command === undefined ? [] : [indent + command]),
+    ]),
+  ];
+}

@@ -1,0 +1,77 @@
+import type { Problem } from "../../model/board/messages.ts";
+
+/** Shorter problems, such as an election, are not sent. */
+const SETTLE_MS = 5000;
+/** A problem has ended once it has been absent for this long. */
+const END_MS = 30_000;
+/** A problem that returns within this time must then be absent for as long, so it cannot flood the receiver. */
+const RELAPSE_MS = 5 * 60_000;
+export const RETRY_MS = 15_000;
+
+export interface Notice {
+  readonly problem: Problem;
+  /** Present if the problem has ended. */
+  readonly lastedMs?: number;
+}
+
+interface Entry {
+  problem: Problem;
+  readonly sinceMs: number;
+  seenMs: number;
+  /** Earliest time of the next attempt. */
+  dueMs: number;
+  isSent: boolean;
+  readonly endAfterMs: number;
+}
+
+/** Decides which problems the webhook has to announce, and which it has to call ended. */
+export class Notices {
+  readonly #entries = new Map<string, Entry>();
+  /** Times of the ends within `RELAPSE_MS`, by key. */
+  readonly #endedMs = new Map<string, number>();
+
+  /** `covers` is true for the keys that `problems` would have if they were open. */
+  observe(problems: readonly Problem[], covers: (key: string) => boolean, nowMs: number): void {
+    for (const [key, atMs] of this.#endedMs)
+      if (nowMs - atMs > RELAPSE_MS) this.#endedMs.delete(key);
+    for (const problem of problems) {
+      const entry = this.#entries.get(problem.key) ?? this.#add(problem, nowMs);
+      Object.assign(entry, { problem, seenMs: nowMs });
+      // A problem that was announced on its own lasts while it is the consequence of another.
+      for (const { key } of problem.consequences ?? []) {
+        const announced = this.#entries.get(key);
+        if (announced?.isSent === true) announced.seenMs = nowMs;
+      }
+    }
+    for (const [key, { seenMs, isSent }] of this.#entries)
+      if (seenMs < nowMs && !(isSent && covers(key))) this.#entries.delete(key);
+  }
+
+  /** Returns the next notice to send. Unless it is confirmed, it is due again after `RETRY_MS`. */
+  take(nowMs: number): Notice | undefined {
+    const due = [...this.#entries.values()].filter(({ dueMs }) => dueMs <= nowMs);
+    const entry =
+      due.find(({ isSent }) => !isSent) ??
+      due.find(({ seenMs, endAfterMs }) => nowMs - seenMs >= endAfterMs);
+    if (!entry) return undefined;
+    entry.dueMs = nowMs + RETRY_MS;
+    const { problem, isSent, sinceMs, seenMs } = entry;
+    return isSent ? { problem, lastedMs: seenMs - sinceMs } : { problem };
+  }
+
+  confirm({ problem: { key }, lastedMs }: Notice, nowMs: number): void {
+    const entry = this.#entries.get(key);
+    if (entry) entry.isSent = true;
+    if (lastedMs === undefined) return;
+    this.#entries.delete(key);
+    this.#endedMs.set(key, nowMs);
+  }
+
+  #add(problem: Problem, nowMs: number): Entry {
+    const endAfterMs = this.#endedMs.has(problem.key) ? RELAPSE_MS : END_MS;
+    const times = { sinceMs: nowMs, seenMs: nowMs, dueMs: nowMs + SETTLE_MS };
+    const entry = { problem, isSent: false, endAfterMs, ...times };
+    this.#entries.set(problem.key, entry);
+    return entry;
+  }
+}

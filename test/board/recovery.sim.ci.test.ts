@@ -1,0 +1,96 @@
+import test, { type ExecutionContext } from "ava";
+import { backedUp } from "../features/backups/backed-up.ts";
+import { runLine } from "../features/volumes/command-line.ts";
+import { withDatabase } from "../features/volumes/data-problems.ts";
+import type { VolumeScene } from "../features/volumes/scene.ts";
+import { problemsOf } from "./cluster-board.ts";
+
+/** Returns the commands for a lost host, which the only problem and `explain` must both have. */
+async function lostCommands(t: ExecutionContext, scene: VolumeScene): Promise<readonly string[]> {
+  const problems = await problemsOf(scene.cluster);
+  t.is(problems.length, 1, JSON.stringify(problems));
+  const steps = problems[0]!.procedures!.at(-1)!.steps;
+  const commands = steps.flatMap(({ command }) => command ?? []);
+  const explained = (await scene.explain("db")).matchAll(/^(?:\d\.|If .* lost:) .*"(skein .*)"$/gm);
+  t.deepEqual(
+    Array.from(explained, ([, command]) => command),
+    commands,
+  );
+  return commands;
+}
+
+async function follow(scene: VolumeScene, commands: readonly string[]): Promise<void> {
+  for (const command of commands) {
+    await runLine(scene.cluster, command.replaceAll("'", ""));
+    await scene.cluster.sim.advance(2000);
+  }
+  await scene.cluster.sim.advance(40_000);
+}
+
+/** Runs a backed-up db on w1, and then ties it to that node. */
+async function constrained(constraint: string): ReturnType<typeof backedUp> {
+  const all = await backedUp();
+  await all.scene.labelNode("w1", { db: "true" });
+  await all.skein(`service update --detach --constraint-add ${constraint} db`);
+  return all;
+}
+
+for (const [constraint, first] of [
+  ["node.role==worker", []],
+  ["node.labels.db==true", [/^skein node update --label-add db=true w[23]$/]],
+  ["node.hostname==w1", [/^skein service update --constraint-rm 'node.hostname==w1' db$/]],
+] as const) {
+  test.serial(`lost host: the steps bring back a database with ${constraint}`, async (t) => {
+    const { scene, contents } = await constrained(constraint);
+    await scene.lose("w1");
+
+    const commands = await lostCommands(t, scene);
+    const expected = [...first, /^skein volume restore data wal$/, /^skein node rm w1$/];
+    t.is(commands.length, expected.length, commands.join("\n"));
+    expected.forEach((pattern, at) => t.regex(commands[at]!, pattern));
+    t.regex(await scene.explain("db"), /The last backup of data is \d+ (s|min) old/);
+    await follow(scene, commands.with(0, commands[0]!.replace("service update", "$& --detach")));
+
+    t.is(contents(), "data=old wal=old");
+    t.deepEqual(await problemsOf(scene.cluster), []);
+  });
+}
+
+test.serial("lost host: after its removal, the remaining steps are still shown", async (t) => {
+  const { scene, contents } = await constrained("node.labels.db==true");
+  await scene.lose("w1");
+  await follow(scene, ["skein node rm w1"]);
+
+  t.like(await problemsOf(scene.cluster), [{ title: "The data of w1 is missing" }]);
+  await follow(scene, await lostCommands(t, scene));
+
+  t.is(contents(), "data=old wal=old");
+});
+
+test.serial("lost host: a volume without a backup is named as such", async (t) => {
+  const scene = await withDatabase();
+  await scene.lose("w1");
+
+  const commands = await lostCommands(t, scene);
+  t.deepEqual(commands, ["skein volume forget data", "skein node rm w1"]);
+  await follow(scene, commands);
+
+  t.not(scene.hostOf("db"), "w1");
+});
+
+test.serial("lost host: data that was restored on a node without the label gets it", async (t) => {
+  const { scene, contents } = await constrained("node.labels.db==true");
+  await scene.lose("w1");
+  await follow(scene, ["skein volume restore --lost"]);
+
+  const command = `skein node update --label-add db=true ${scene.hostsWith("data").at(-1)!}`;
+  t.like(await problemsOf(scene.cluster), [
+    { key: `waiting/${scene.cluster.view((tx) => tx.services.byName("db")!.id)}`, command },
+  ]);
+  const explanation = await scene.explain("db");
+  t.true(explanation.includes(`"${command}"`), explanation);
+  t.notRegex(explanation, /volume move|skein\.volumes=any/);
+  await follow(scene, [command]);
+
+  t.is(contents(), "data=old wal=old");
+});
