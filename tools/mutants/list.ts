@@ -152,9 +152,8 @@ export const MUTANTS: readonly Mutant[] = [
     {
       name: "no quorum check",
       bug: "A leader without a quorum never steps down.",
-      find: "if (this.replicator.checkQuorum((isActive) => isJointQuorum(configuration, isActive)))",
-      replace:
-        "if (this.replicator.checkQuorum((isActive) => isJointQuorum(configuration, isActive)) || true)",
+      find: "if (this.#quorumElapsed < (options.quorumGraceTicks ?? 0)) return true;",
+      replace: "if (true) return true;",
     },
     {
       name: "hand over to a stale successor",

@@ -54,7 +54,7 @@ export async function forceNewCluster(
   if (changes) await applyChanges(changes, supervisor.running?.member, signal);
 }
 
-/** A manager still reports a leader for an election timeout after the quorum is lost. */
+/** A manager still reports a leader for a short time after the quorum is lost. */
 async function confirmQuorumLost(
   manager: Manager,
   { clock }: DaemonDeps,

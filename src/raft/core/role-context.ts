@@ -37,6 +37,11 @@ export interface RaftOptions {
   readonly preVote: boolean;
   /** A leader without a quorum steps down, and followers of a live leader ignore candidates. */
   readonly checkQuorum: boolean;
+  /**
+   * A leader steps down only once its quorum checks have failed for this long. A raised election
+   * timeout does not stretch it. With the default, 0, the first failed check suffices.
+   */
+  readonly quorumGraceTicks?: number;
   readonly maxMessageBytes: number;
   readonly inflight: InflightLimits;
   /**
@@ -75,7 +80,12 @@ export interface RaftOptions {
 /** The options that can change while a member runs. */
 export type TimingOptions = Pick<
   RaftOptions,
-  "electionTicks" | "heartbeatTicks" | "preVote" | "snapshotTimeoutTicks" | "hasDockerMember"
+  | "electionTicks"
+  | "heartbeatTicks"
+  | "preVote"
+  | "quorumGraceTicks"
+  | "snapshotTimeoutTicks"
+  | "hasDockerMember"
 >;
 
 export type TraceRecord =

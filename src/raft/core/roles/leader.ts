@@ -50,6 +50,8 @@ export class Leader implements RoleBehaviour {
   #removal: LeaderRemoval | undefined;
   #heartbeatElapsed = 0;
   #electionElapsed = 0;
+  /** Ticks since the last successful quorum check. */
+  #quorumElapsed = 0;
 
   constructor(ctx: RoleContext, reason: CampaignReason) {
     this.#ctx = ctx;
@@ -110,17 +112,21 @@ export class Leader implements RoleBehaviour {
 
   /** Keeps heartbeats at the normal rate while the election timeout is raised. */
   tickHeartbeat(): void {
+    this.#quorumElapsed++;
     this.#heartbeatElapsed++;
     if (this.#heartbeatElapsed >= this.#ctx.options.heartbeatTicks) this.sendHeartbeats();
   }
 
-  /** Steps down and returns false unless a majority has responded since the last check. */
+  /** Steps down and returns false if no check has found a majority for the whole grace period. */
   checkQuorum(): boolean {
     this.#electionElapsed = 0;
-    if (!this.#ctx.options.checkQuorum) return true;
-    const { configuration } = this.#ctx;
-    if (this.replicator.checkQuorum((isActive) => isJointQuorum(configuration, isActive)))
+    const { configuration, options } = this.#ctx;
+    if (!options.checkQuorum) return true;
+    if (this.replicator.checkQuorum((isActive) => isJointQuorum(configuration, isActive))) {
+      this.#quorumElapsed = 0;
       return true;
+    }
+    if (this.#quorumElapsed < (options.quorumGraceTicks ?? 0)) return true;
     this.#ctx.options.trace?.({ kind: "quorumLost", term: this.#ctx.term });
     this.#ctx.becomeFollower(this.#ctx.term, undefined);
     return false;
@@ -133,6 +139,7 @@ export class Leader implements RoleBehaviour {
   recheckQuorum(): void {
     const { electionTicks } = this.#ctx.options;
     this.replicator.resetRecentlyActive();
+    this.#quorumElapsed = Infinity;
     this.#electionElapsed = Math.floor(electionTicks / 2);
     this.sendHeartbeats();
   }
