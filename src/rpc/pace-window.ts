@@ -1,5 +1,5 @@
 // A window that is wider than the path needs only fills the queue of its slowest link. Raft's heartbeats
-// wait in the same queue, and 300 ms of silence cost the leader its term. So the receiver of a
+// wait in the same queue, and 300 ms of silence start an election. So the receiver of a
 // bulk stream keeps the window at a small multiple of what the path holds, as BBR does.
 
 import type { Http2Session } from "node:http2";
@@ -7,12 +7,16 @@ import { setTimeout } from "node:timers/promises";
 
 /** Takes 100 ms at 20 Mbit/s. */
 export const MIN_WINDOW_BYTES = 256 << 10;
+/** Lets the link's queue run empty. */
+const DRAIN_WINDOW_BYTES = 16 << 10;
+/** The round trip is measured again after this many samples, because a route can change. */
+const ROUND_TRIP_SAMPLES = 100;
 /** Added to the round trip, because a busy process reads in bursts. */
 const TURN_MS = 25;
 /** The pause between two pings. */
 const SAMPLE_MS = 50;
-/** A quiet connection, such as that of a followed log, is checked less often and never pinged. */
-const QUIET_SAMPLE_MS = 500;
+/** A connection that receives fewer bytes in this time, as that of a followed log does, is never pinged. */
+const QUIET_MS = 500;
 const QUIET_BYTES = 32 << 10;
 /** The best of this many samples counts, because the window is renewed in halves. */
 const SAMPLES = 4;
@@ -36,36 +40,75 @@ export function windowFor(path: PathSamples, maxBytes: number): number {
 /** Adjusts the receive window of the session's streams to the path, until the session closes. */
 export function paceWindow(session: Http2Session, maxBytes: number): void {
   // A closed session throws at its next use. Its streams report that.
-  followRate(session, maxBytes).catch(() => undefined);
+  new WindowPacer(session, maxBytes).run().catch(() => undefined);
 }
 
-async function followRate(session: Http2Session, maxBytes: number): Promise<void> {
-  let windowBytes = MIN_WINDOW_BYTES;
-  session.settings({ initialWindowSize: windowBytes });
-  session.setLocalWindowSize(maxBytes);
-  let fastestPingMs = await ping(session);
-  let rates: readonly number[] = [];
-  let isActive = false;
-  const { socket } = session;
-  while (!session.destroyed) {
-    const startBytes = socket.bytesRead;
-    await setTimeout(rates.length > 0 ? SAMPLE_MS : QUIET_SAMPLE_MS, undefined, { ref: false });
-    const pingBytes = socket.bytesRead;
-    // Data arrives in bursts, so one empty pause does not show that it has ended.
-    const isQuiet: boolean = pingBytes - startBytes < QUIET_BYTES && !isActive;
-    const lastPingMs = isQuiet ? fastestPingMs : await ping(session);
-    const rate = (socket.bytesRead - pingBytes) / lastPingMs;
-    isActive = socket.bytesRead - startBytes >= QUIET_BYTES;
-    fastestPingMs = Math.min(fastestPingMs, lastPingMs);
-    rates = isQuiet ? [] : [...rates, rate].slice(-SAMPLES);
-    const nextBytes = windowFor({ bytesPerMs: rates, fastestPingMs, lastPingMs }, maxBytes);
-    if (nextBytes !== windowBytes) session.settings({ initialWindowSize: nextBytes });
-    windowBytes = nextBytes;
+class WindowPacer {
+  readonly #session: Http2Session;
+  readonly #maxBytes: number;
+  readonly #closed = new AbortController();
+  #windowBytes = 0;
+
+  constructor(session: Http2Session, maxBytes: number) {
+    this.#session = session;
+    this.#maxBytes = maxBytes;
+    session.once("close", () => this.#closed.abort());
   }
-}
 
-function ping(session: Http2Session): Promise<number> {
-  return new Promise((resolve, reject) => {
-    session.ping((error, ms) => (error ? reject(error) : resolve(ms)));
-  });
+  async run(): Promise<void> {
+    this.#setWindow(MIN_WINDOW_BYTES);
+    this.#session.setLocalWindowSize(this.#maxBytes);
+    while (!this.#closed.signal.aborted) {
+      if (await this.#receivesData(QUIET_MS)) await this.#followTransfer();
+      this.#setWindow(MIN_WINDOW_BYTES);
+    }
+  }
+
+  /** Returns once the connection is quiet. */
+  async #followTransfer(): Promise<void> {
+    let bytesPerMs: readonly number[] = [];
+    let [fastestPingMs, count] = [Infinity, 0];
+    do {
+      if (count++ % ROUND_TRIP_SAMPLES === 0) fastestPingMs = await this.#pingWithoutQueue();
+      const startBytes = this.#bytesRead;
+      const lastPingMs = await this.#ping();
+      bytesPerMs = [...bytesPerMs, (this.#bytesRead - startBytes) / lastPingMs].slice(-SAMPLES);
+      fastestPingMs = Math.min(fastestPingMs, lastPingMs);
+      this.#setWindow(windowFor({ bytesPerMs, fastestPingMs, lastPingMs }, this.#maxBytes));
+    } while (await this.#receivesData(SAMPLE_MS));
+  }
+
+  /** Docker's managers close a connection after the fourth ping in a row without data. */
+  async #receivesData(pollMs: number): Promise<boolean> {
+    const startBytes = this.#bytesRead;
+    for (let waitedMs = 0; waitedMs < QUIET_MS; waitedMs += pollMs) {
+      await setTimeout(pollMs, undefined, { ref: false, signal: this.#closed.signal });
+      if (this.#bytesRead - startBytes >= QUIET_BYTES) return true;
+    }
+    return false;
+  }
+
+  async #pingWithoutQueue(): Promise<number> {
+    const windowBytes = this.#windowBytes;
+    this.#setWindow(DRAIN_WINDOW_BYTES);
+    await this.#ping(); // Its response follows all that was sent with the wider window.
+    const ms = await this.#ping();
+    this.#setWindow(windowBytes);
+    return ms;
+  }
+
+  #ping(): Promise<number> {
+    return new Promise((resolve, reject) => {
+      this.#session.ping((error, ms) => (error ? reject(error) : resolve(ms)));
+    });
+  }
+
+  get #bytesRead(): number {
+    return this.#session.socket.bytesRead;
+  }
+
+  #setWindow(bytes: number): void {
+    if (bytes !== this.#windowBytes) this.#session.settings({ initialWindowSize: bytes });
+    this.#windowBytes = bytes;
+  }
 }

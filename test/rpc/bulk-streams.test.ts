@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import type { Settings } from "node:http2";
-import test from "ava";
+import { connect, createServer, type AddressInfo, type Socket } from "node:net";
+import test, { type ExecutionContext } from "ava";
 import {
   makeHeartbeatResponse,
   makeVolumeChunk,
@@ -9,11 +10,13 @@ import {
 import { newestClusterOnly } from "../../src/node/lifecycle/newest-cluster.ts";
 import { grpcDialer } from "../../src/rpc/dialer.ts";
 import { MIN_WINDOW_BYTES, windowFor } from "../../src/rpc/pace-window.ts";
+import { splitAddress } from "../../src/rpc/server.ts";
 import { BULK_WINDOW_BYTES, WINDOW_HEADER } from "../../src/rpc/windows.ts";
 import { realClock } from "../../src/system/real/clock.ts";
 import { serve, type Channel, type Route } from "../../src/system/rpc.ts";
+import { VolumeReplyCodec } from "../../src/wire/generated/codecs.ts";
 import { DispatcherService, VolumeOrdersService } from "../../src/wire/generated/services.ts";
-import { dial, listen, never, rawSession, worker } from "./lab.ts";
+import { dial, framed, listen, never, rawSession, until, worker } from "./lab.ts";
 import { heartbeat } from "./routes.ts";
 
 const { Fetch, Reply } = VolumeOrdersService;
@@ -48,6 +51,26 @@ async function* twoBursts(): AsyncGenerator<typeof CHUNK> {
     if (count === BURST_CHUNKS) await realClock.sleep(QUIET_MS, never);
     yield CHUNK;
   }
+}
+
+/** Relays connections to `address`. Each direction takes `link.delayMs`, which may only grow. */
+async function delayed(
+  t: ExecutionContext,
+  address: string,
+  link: { readonly delayMs: number },
+): Promise<string> {
+  const relay = (from: Socket, to: Socket): void => {
+    from.on("data", (data) => realClock.after(link.delayMs, () => void to.write(data)));
+    from.on("error", () => undefined).on("close", () => to.destroy());
+  };
+  const server = createServer({ noDelay: true }, (near) => {
+    const far = connect({ ...splitAddress(address), noDelay: true });
+    relay(near, far);
+    relay(far, near);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => void server.close());
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 test("bulk streams: they share a connection that carries no heartbeats, and close with the channel", async (t) => {
@@ -103,6 +126,38 @@ test("bulk streams: both directions continue after a pause has shrunk the window
   for await (const chunk of twoBursts()) await stream.send(makeVolumeReply({ chunk }));
   await stream.finish();
   t.is(receivedBytes, totalBytes);
+});
+
+test("bulk streams: the window grows to its limit on a path that has become longer, and shrinks after the transfer", async (t) => {
+  const receive = serve(Reply, async (replies) => {
+    for await (const _ of replies);
+    return {};
+  });
+  const [link, limit] = [{ delayMs: 0 }, 3 * MIN_WINDOW_BYTES];
+  const { address } = await listen(t, { routes: [receive] });
+  const session = rawSession(t, await delayed(t, address, link), worker);
+  const windows: number[] = [];
+  session.on("remoteSettings", ({ initialWindowSize: bytes = 0 }: Settings) => windows.push(bytes));
+  const stream = session.request({
+    ":method": "POST",
+    ":path": Reply.path,
+    "content-type": "application/grpc",
+    [WINDOW_HEADER]: String(limit),
+  });
+  stream.on("error", () => undefined);
+  await until(() => windows.includes(MIN_WINDOW_BYTES), "the first window");
+  await new Promise((resolve) => session.ping(resolve));
+
+  link.delayMs = 100;
+  const message = framed(VolumeReplyCodec.encode(makeVolumeReply({ chunk: CHUNK })));
+  const send = (): void => {
+    if (!windows.includes(limit) && !stream.destroyed) stream.write(message, send);
+  };
+  send();
+
+  await until(() => windows.includes(limit), "the widest window");
+  await until(() => windows.at(-1) === MIN_WINDOW_BYTES, "the narrow window");
+  t.is(Math.max(...windows), limit);
 });
 
 test("windowFor: reaches its limit on a fast path, and queues at most a quarter of a second on a slow one", (t) => {
