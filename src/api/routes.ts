@@ -25,6 +25,7 @@ import type { Client } from "./access/admit.ts";
 import { REBALANCE_ROUTES } from "./automation/rebalance.ts";
 import type { Context } from "../system/context.ts";
 import { returns, anyObject } from "./description/operation.ts";
+import { ENTRY_ROUTE } from "./automation/entry.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -74,6 +75,7 @@ export function apiRoutes(
     ...backupRoutes(node),
     ...serviceRoutes({ entropy, engine }),
     ...JOB_ROUTES,
+    ENTRY_ROUTE,
     ...taskRoutes(clock),
     ...nodeRoutes(),
     ...networkRoutes({ engine, node }),

@@ -171,6 +171,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./objects/node.ts")).node,
   },
   {
+    name: "entry",
+    summary: "List the addresses to which visitors should be sent",
+    heading: NODES,
+    load: async () => (await import("./operations/entry.ts")).entry,
+  },
+  {
     name: "rebalance",
     summary: "Move tasks to emptier nodes, after a node has joined or returned",
     heading: NODES,

@@ -53,5 +53,17 @@ rigTest(
     t.regex(await manager.must("up", "--file", file), /report +scheduled/);
     t.regex(await manager.must("job", "ls"), /shop_report +0 0 29 2 \* +UTC +in .* never/);
     t.is(await manager.must("up", "--file", file, "--force-recreate", "--plan"), "No changes.");
+
+    const [stored] = /127\.0\.0\.1:2378\S+/.exec(await manager.must("image", "push", IMAGE))!;
+    await manager.must(...create, "dns", "--run-on", "entry", stored, "printenv", "SKEIN_ENTRY");
+    const appliedBy = async (number: number): Promise<string> => {
+      await until(`run ${number} has applied the list`, async () =>
+        (await manager.must("entry")).includes(`dns has applied the list: run ${number} succ`),
+      );
+      return (await manager.must("job", "logs", "--raw", "dns")).trim();
+    };
+    t.is(await appliedBy(1), manager.host.address);
+    await manager.must("node", "update", "--label-add", "skein.entry=192.0.2.1,2001:db8::1", "h1");
+    t.is(await appliedBy(2), "192.0.2.1 2001:db8::1");
   },
 );

@@ -14,6 +14,7 @@ import {
   BackupsService,
   ChangesService,
   ControlService,
+  EntryService,
   ExplanationsService,
   ImagesService,
   JobsService,
@@ -43,7 +44,7 @@ const { GetNode, ListNodes, GetNetwork, ListNetworks, ListServiceStatuses } = Co
 const PUBLIC = [
   ...[GetNode, ListNodes, GetNetwork, ListNetworks, ListServiceStatuses],
   ...[ExplanationsService.Explain, ImagesService.List, ProxyService.GetStatus],
-  ...[VolumesService.Measure, JobsService.List],
+  ...[VolumesService.Measure, JobsService.List, EntryService.GetStatus],
   ...[RebalancingService.GetStatus, RebalancingService.Plan],
   ...[SiteCertificatesService.List, SiteCertificatesService.Root],
   ...[ChangesService.ListRevisions, ChangesService.ListDataUses, OverlaysService.FindListeners],

@@ -10,6 +10,7 @@ import {
   type SchemaBuilder,
   objectOf,
   TEXT,
+  TEXTS,
   COUNT,
 } from "../json/codec/schema.ts";
 
@@ -23,6 +24,7 @@ const RUN: JsonSchema = {
     EndedAt: TEXT,
     RequestedBy: TEXT,
     Reason: TEXT,
+    Entry: TEXTS,
   },
 };
 
@@ -33,6 +35,7 @@ const JOB: SchemaBuilder = () => ({
     Name: TEXT,
     Schedule: TEXT,
     TimeZone: TEXT,
+    RunOn: TEXT,
     NextAt: TEXT,
     Error: TEXT,
     Runs: { type: "array", items: RUN },
@@ -107,12 +110,13 @@ async function listJobs(request: ApiRequest, serviceId: string): Promise<readonl
   return jobs;
 }
 
-function jobJson({ serviceId, name, schedule, timeZone, history }: ScheduledJob): object {
+function jobJson({ serviceId, name, schedule, timeZone, runOn, history }: ScheduledJob): object {
   return {
     ID: serviceId,
     Name: name,
     Schedule: schedule,
     TimeZone: timeZone,
+    RunOn: runOn || undefined,
     NextAt: timeJson(history?.nextMs ?? 0),
     Error: history?.error ?? "",
     Runs: history?.runs.map(runJson) ?? [],
@@ -130,6 +134,7 @@ function runJson(run: JobRun): object {
     EndedAt: timeJson(run.endedMs),
     RequestedBy: run.requestedBy,
     Reason: run.reason,
+    Entry: run.entry?.addresses,
   };
 }
 

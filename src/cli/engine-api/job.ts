@@ -4,6 +4,7 @@ export interface Job {
   readonly Name: string;
   readonly Schedule: string;
   readonly TimeZone: string;
+  readonly RunOn?: string;
   readonly NextAt?: string;
   readonly Error: string;
   /** Oldest first. */
@@ -19,6 +20,8 @@ export interface JobRun {
   readonly EndedAt?: string;
   readonly RequestedBy: string;
   readonly Reason: string;
+  /** The addresses that a run of an entry job got. */
+  readonly Entry?: readonly string[];
 }
 
 export const JOBS_PATH = "/skein/jobs";

@@ -6,6 +6,7 @@ import type { Task } from "../engine-api/task.ts";
 import { timeOrder } from "../format/ago.ts";
 import { isCurrent } from "./task-failure.ts";
 import { listNames } from "../../base/text.ts";
+import { hasTrigger } from "../../model/task/service-mode.ts";
 
 /** Longest list of node names in a message. */
 const MAX_NAMES = 3;
@@ -121,7 +122,7 @@ export function assess(
 
 /** True for a job that creating or updating does not run, so that there is nothing to wait for. */
 export function isScheduled({ Spec: spec, JobStatus: job }: Service): boolean {
-  return job !== undefined && LABELS.schedule.isSet(spec.Labels);
+  return job !== undefined && hasTrigger(spec.Labels);
 }
 
 function lostTasks(

@@ -13,7 +13,7 @@ import { withDefaultTag } from "./spec-image.ts";
 import { newMode } from "./mode.ts";
 import { healthcheck, resources, restartPolicy, rollbackPolicy, updatePolicy } from "./policies.ts";
 import { labelPorts } from "./publish-labels.ts";
-import { LABELS } from "../../model/labels/table.ts";
+import { hasTrigger } from "../../model/task/service-mode.ts";
 
 export type CreateFlags = FlagValues<typeof CREATE_FLAGS>;
 
@@ -28,7 +28,7 @@ export interface CreateRequest {
 /** Builds the same spec that the Docker CLI sends for these flags. */
 export function newServiceSpec(request: CreateRequest): Result<ServiceSpec, string> {
   const { flags } = request;
-  const isScheduled = LABELS.schedule.isSet(withLabelFlags(labelsOf(flags.label ?? []), flags));
+  const isScheduled = hasTrigger(withLabelFlags(labelsOf(flags.label ?? []), flags));
   const mode = newMode(isScheduled ? { ...flags, mode: flags.mode ?? "replicated-job" } : flags);
   if (!mode.ok) return mode;
   const container = containerSpec(request);

@@ -72,15 +72,16 @@ function jobRow(job: Job, nowMs: number): Row {
     Name: job.Name,
     Schedule: job.Schedule,
     TimeZone: job.TimeZone,
-    Next: job.Error === "" ? nextText(parseTime(job.NextAt), nowMs) : "invalid schedule",
+    Next: job.Error === "" ? nextText(job, nowMs) : "invalid schedule",
     NextAt: job.NextAt ?? "",
     Last: last ? ago(last.StartedAt ?? last.ScheduledAt, nowMs) : "never",
     State: last?.State ?? "",
   };
 }
 
-function nextText(nextMs: number | undefined, nowMs: number): string {
-  if (nextMs === undefined) return "on request";
+function nextText({ NextAt, RunOn = "request" }: Job, nowMs: number): string {
+  const nextMs = parseTime(NextAt);
+  if (nextMs === undefined) return `on ${RunOn}`;
   return nextMs > nowMs ? `in ${humanDuration(nextMs - nowMs).toLowerCase()}` : "due";
 }
 
@@ -89,11 +90,15 @@ function runRow(run: JobRun, nowMs: number): Row {
   const endedMs = parseTime(run.EndedAt) ?? nowMs;
   return {
     Run: String(run.Number ?? "-"),
-    Trigger: run.ScheduledAt?.replace(".000", "") ?? run.RequestedBy,
+    Trigger: run.ScheduledAt?.replace(".000", "") ?? (run.RequestedBy || entryText(run)),
     Started: startedMs === undefined ? "" : ago(run.StartedAt, nowMs),
     StartedAt: run.StartedAt ?? "",
     Duration: startedMs === undefined ? "" : durationText(Math.max(0, endedMs - startedMs)),
     State: run.State,
     Reason: run.Reason,
   };
+}
+
+function entryText({ Entry: addresses }: JobRun): string {
+  return addresses ? `entry ${addresses.join(" ")}` : "";
 }

@@ -35,8 +35,10 @@ import { INSPECT_FLAGS, inspection } from "../../cli/objects/inspection.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { untilGuarded } from "../../features/volumes/cli/drained-homes.ts";
 import { confirmActivation } from "../advice/rehearsal.ts";
+import { SKIP_ENTRY_FLAG, afterWithdrawal } from "../../features/hosts/cli/withdraw.ts";
 
 const ANY_NUMBER = Infinity;
+const NS_PER_MS = 1e6;
 const ROLES = ["worker", "manager"] as const;
 
 const list = defineCommand({
@@ -122,6 +124,7 @@ const update = defineCommand({
     ),
     wait: switchFlag("wait", "With --availability drain: wait until no task is left on the node"),
     timeout: durationFlag("timeout", "With --wait: stop waiting after this time and exit with 1"),
+    skipEntry: SKIP_ENTRY_FLAG,
     plan: PLAN_FLAG,
   },
   run: async (context, flags, [name = ""]) => {
@@ -132,6 +135,8 @@ const update = defineCommand({
     if (flags.timeout !== undefined && flags.wait !== true) refuse("--timeout needs --wait");
     if (flags.moveVolumes === true && !isDrain)
       refuse("--move-volumes can only be used with --availability drain");
+    if (flags.skipEntry === true && !isDrain)
+      refuse("--skip-entry can only be used with --availability drain");
     const change = ({ Spec: spec }: Node): NodeSpec => ({
       ...spec,
       ...(flags.role !== undefined && { Role: flags.role }),
@@ -143,14 +148,20 @@ const update = defineCommand({
     });
     if (flags.plan === true) return planUpdates(context, [name], change, flags);
     if (flags.availability === "active") await confirmActivation(context, name);
-    if (flags.moveVolumes === true) {
-      change(await client.get<Node>(nodePath(name))); // Refuses an unknown label before anything moves.
-      await moveVolumesOff(context, name);
-    }
-    const volumes = isDrain ? await volumesAt(client, name) : [];
-    await (flags.role === "worker"
-      ? demoteNode(context, name, change)
-      : updateNode(client, name, change));
+    let volumes: Awaited<ReturnType<typeof volumesAt>> = [];
+    const apply = async (): Promise<void> => {
+      if (flags.moveVolumes === true) await moveVolumesOff(context, name);
+      if (isDrain) volumes = await volumesAt(client, name);
+      await (flags.role === "worker"
+        ? demoteNode(context, name, change)
+        : updateNode(client, name, change));
+    };
+    if (isDrain) {
+      const current = await client.get<Node>(nodePath(name));
+      change(current); // Refuses an unknown label before anything moves.
+      const limitMs = (flags.timeout ?? Infinity) / NS_PER_MS;
+      await afterWithdrawal(context, current, { ...flags, limitMs }, apply);
+    } else await apply();
     warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));
     stdout.write(`${name}\n`);
     for (const { name: volume, services: users } of escapeForTerminal(stderr, volumes)) {
@@ -284,9 +295,9 @@ export const node: CommandGroup = {
   ],
 };
 
-/** Setting the availability cancels `--move-volumes`, and clears its failure. An active node is no rehearsal. */
+/** Setting the availability cancels `--move-volumes` and a withdrawal, and clears a failure. An active node is no rehearsal. */
 function endedLabelsOf({ Labels: labels }: NodeSpec, availability: string): readonly string[] {
-  const rows = [LABELS.movingVolumes, LABELS.moveFailure];
+  const rows = [LABELS.movingVolumes, LABELS.moveFailure, LABELS.entryWithdrawn];
   if (availability === "active") rows.push(LABELS.rehearsal);
   return rows.flatMap((row) => (row.isSet(labels) ? row.key : []));
 }

@@ -13,6 +13,7 @@ import { taskCalls } from "./services/tasks.ts";
 import { volumeListCalls } from "./volumes.ts";
 import { jobCalls } from "./services/jobs.ts";
 import { rolloutCalls } from "./services/rollouts.ts";
+import { entryCalls } from "./services/entry.ts";
 
 /**
  * The core's calls of the Control API. Writes succeed only on the leader. Source of the behaviour:
@@ -23,6 +24,7 @@ export function controlCalls(deps: ControlDeps): readonly Route[] {
     ...nodeCalls(deps),
     ...serviceCalls(deps),
     ...jobCalls(deps),
+    ...entryCalls(deps),
     ...rolloutCalls(deps),
     ...taskCalls(deps),
     ...clusterCalls(deps),

@@ -32,6 +32,7 @@ import { checkImagesKept } from "../images/image-use.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 import { labelledDirectories } from "../volumes/core/directories.ts";
 import { adoptDirectories } from "../volumes/directory-homes.ts";
+import { validateNodeLabels } from "../validation/validate-entry.ts";
 
 /** Keeps log entries small when a node with many tasks is removed. */
 const TASKS_PER_WRITE = 200;
@@ -74,6 +75,7 @@ export function applyNodeSpec(
   spec: NodeSpec,
   members: readonly ManagerMember[],
 ): void {
+  validateNodeLabels(spec, node);
   if (isDemotion(node, spec)) checkDemotion(tx, node, members);
   checkPromotion(tx, node, spec);
   tx.update("node", { ...node, spec });

@@ -26,6 +26,7 @@ import { oneOffJobs } from "./upkeep/one-off-jobs.ts";
 import { anchoredTasks } from "./volumes/anchored-tasks.ts";
 import { returningHosts } from "./volumes/returning-hosts.ts";
 import { encryption } from "./loops/encryption.ts";
+import { entryList } from "./automation/entry-list.ts";
 
 /** Delay before `lead` restarts after a failure. */
 const RESTART_MS = 500;
@@ -102,6 +103,7 @@ const CORE_LOOPS: readonly CreateReconciler[] = [
   holds,
   schedules,
   oneOffJobs,
+  entryList,
 ];
 
 /** Runs the control loops until `signal` aborts. A failed loop restarts alone. */

@@ -29,6 +29,10 @@ import { finalState } from "../orchestrator/mode.ts";
 import { updateTask } from "../store/update-task.ts";
 import type { LoopDeps } from "./loop-deps.ts";
 import { successorTask, type TaskTarget } from "../specs/successor.ts";
+import { isEntryJob } from "../../model/task/service-mode.ts";
+import { withEntryVariable } from "../orchestrator/entry/runs.ts";
+import { lastRun } from "../orchestrator/schedules/runs.ts";
+import { JOB_HISTORIES } from "../replicated-store/records/job-histories.ts";
 
 interface LabelledTarget extends TaskTarget {
   /** Task labels that tie a replacement to the task that it replaces. */
@@ -46,6 +50,8 @@ export function createTask(
 ): Task {
   const at = timestampOf(clock.wallMs());
   let task = successorTask(tx, service, target, { id: newId(entropy), at, desiredState }, reason);
+  if (isEntryJob(service.spec))
+    task = withEntryVariable(task, lastRun(JOB_HISTORIES.get(tx, service.id)));
   // Tasks in a slot are ordered by creation time, so the new task must be the newest.
   const predecessor = newestOf(tasksInSlotOf(tx, task));
   const mayOverlap = predecessor !== undefined && updatesStartFirst(service);

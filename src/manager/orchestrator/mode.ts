@@ -1,7 +1,6 @@
 import { TaskState, type Service, type Task } from "../../model/generated/types.ts";
-import { isJobSpec } from "../../model/task/service-mode.ts";
+import { hasTrigger, isJobSpec } from "../../model/task/service-mode.ts";
 import { stateOf } from "./task-order.ts";
-import { LABELS } from "../../model/labels/table.ts";
 
 export function isJob({ spec }: Service): boolean {
   return isJobSpec(spec);
@@ -17,7 +16,7 @@ export function isJobTask({ jobIteration }: Task): boolean {
 }
 
 export function isScheduledTask(task: Task): boolean {
-  return isJobTask(task) && LABELS.schedule.isSet(task.serviceAnnotations.labels);
+  return isJobTask(task) && hasTrigger(task.serviceAnnotations.labels);
 }
 
 /** Completed job tasks are retained as the record of the job's progress. */

@@ -2193,6 +2193,109 @@ export function makeRecoveryAge(fields: Partial<RecoveryAge> = {}): RecoveryAge 
   };
 }
 
+export interface EntryList {
+  readonly nodes: readonly EntryNode[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a EntryList. Omitted fields are absent or zero. */
+export function makeEntryList(fields: Partial<EntryList> = {}): EntryList {
+  return {
+    nodes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface EntryNode {
+  readonly nodeId: string;
+  readonly addresses: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a EntryNode. Omitted fields are absent or zero. */
+export function makeEntryNode(fields: Partial<EntryNode> = {}): EntryNode {
+  return {
+    nodeId: "",
+    addresses: NOTHING,
+    ...fields,
+  };
+}
+
+export interface GetEntryStatusRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a GetEntryStatusRequest. Omitted fields are absent or zero. */
+export function makeGetEntryStatusRequest(fields: Partial<GetEntryStatusRequest> = {}): GetEntryStatusRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface EntryStatus {
+  readonly addresses: readonly string[];
+  readonly nodes: readonly EntryNodeStatus[];
+  readonly jobs: readonly EntryJobStatus[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a EntryStatus. Omitted fields are absent or zero. */
+export function makeEntryStatus(fields: Partial<EntryStatus> = {}): EntryStatus {
+  return {
+    addresses: NOTHING,
+    nodes: NOTHING,
+    jobs: NOTHING,
+    ...fields,
+  };
+}
+
+export interface EntryNodeStatus {
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly addresses: readonly string[];
+  readonly isListed: boolean;
+  readonly reason: string;
+  readonly wait: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a EntryNodeStatus. Omitted fields are absent or zero. */
+export function makeEntryNodeStatus(fields: Partial<EntryNodeStatus> = {}): EntryNodeStatus {
+  return {
+    nodeId: "",
+    hostname: "",
+    addresses: NOTHING,
+    isListed: false,
+    reason: "",
+    wait: "",
+    ...fields,
+  };
+}
+
+export interface EntryJobStatus {
+  readonly name: string;
+  readonly isApplied: boolean;
+  readonly detail: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a EntryJobStatus. Omitted fields are absent or zero. */
+export function makeEntryJobStatus(fields: Partial<EntryJobStatus> = {}): EntryJobStatus {
+  return {
+    name: "",
+    isApplied: false,
+    detail: "",
+    ...fields,
+  };
+}
+
 export interface ExplainRequest {
   readonly taskId: string;
   readonly serviceId: string;
@@ -2535,6 +2638,7 @@ export interface JobRun {
   readonly endedMs: number;
   readonly requestedBy: string;
   readonly reason: string;
+  readonly entry?: EntryInput | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2562,6 +2666,26 @@ export const JobRun_State = {
   MISSED: 5,
 } as const;
 export type JobRun_State = (typeof JobRun_State)[keyof typeof JobRun_State];
+
+export interface EntryInput {
+  readonly addresses: readonly string[];
+  readonly specVersion: number;
+  readonly unconfirmedTasks: number;
+  readonly failures: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a EntryInput. Omitted fields are absent or zero. */
+export function makeEntryInput(fields: Partial<EntryInput> = {}): EntryInput {
+  return {
+    addresses: NOTHING,
+    specVersion: 0,
+    unconfirmedTasks: 0,
+    failures: 0,
+    ...fields,
+  };
+}
 
 export interface ListJobsRequest {
   readonly serviceId: string;
@@ -2597,6 +2721,7 @@ export interface ScheduledJob {
   readonly schedule: string;
   readonly timeZone: string;
   readonly history?: JobHistory | undefined;
+  readonly runOn: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2608,6 +2733,7 @@ export function makeScheduledJob(fields: Partial<ScheduledJob> = {}): ScheduledJ
     name: "",
     schedule: "",
     timeZone: "",
+    runOn: "",
     ...fields,
   };
 }

@@ -6,6 +6,7 @@ import { BALANCING_LABELS } from "./rows/balancing.ts";
 import { CLUSTER_LABELS } from "./rows/cluster.ts";
 import { CONTAINER_OPTIONS, MOUNT_LABELS } from "./rows/containers.ts";
 import { COPY_LABELS } from "./rows/copies.ts";
+import { ENTRY_LABELS } from "./rows/entry.ts";
 import { HOOK_LABELS } from "./rows/hooks.ts";
 import { INTERNAL_LABELS } from "./rows/internal.ts";
 import { NETWORKING_LABELS } from "./rows/networking.ts";
@@ -28,6 +29,7 @@ export const LABELS = {
   ...COPY_LABELS,
   ...BALANCING_LABELS,
   ...SCHEDULE_LABELS,
+  ...ENTRY_LABELS,
   ...NETWORKING_LABELS,
   ...CLUSTER_LABELS,
   ...PROXY_LABELS,

@@ -109,6 +109,15 @@ export const GATES = {
       LABELS.scheduleTimeout.isSet(spec?.annotations.labels) &&
       !LABELS.scheduleTimeout.isSet(before?.annotations.labels),
   },
+  entry: {
+    // An older leader would run the job once without addresses, and leave dead hosts in DNS.
+    feature: FEATURES.entry,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      [LABELS.runOn, LABELS.entryWait].some(
+        (row) => row.isSet(spec?.annotations.labels) && !row.isSet(before?.annotations.labels),
+      ),
+  },
   oneOffJobs: {
     // An older leader would start the job before its client reads the output, and never remove it.
     feature: FEATURES.oneOffJobs,

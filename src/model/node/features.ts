@@ -139,6 +139,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  entry: {
+    title: "jobs for the entry list",
+    label: LABELS.entrySupport.key,
+    requirement: "the latest skeind",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   oneOffJobs: {
     title: "one-off jobs",
     label: LABELS.oneOffSupport.key,

@@ -25,6 +25,7 @@ import { jobMetrics } from "./job-metrics.ts";
 import { canaryPhase } from "../../model/status/reasons.ts";
 import { CANARY_PHASES } from "../../model/status/stored-texts.ts";
 import { projectMetrics } from "../../features/compose/manager/project-metrics.ts";
+import { entryMetrics } from "./entry-metrics.ts";
 
 /** Limit of series per metric with a service or network label. The most alarming are kept. */
 const MAX_SERIES = 1000;
@@ -132,6 +133,7 @@ export class StoreMetrics {
     );
     return [
       ...jobMetrics(tx, MAX_SERIES),
+      ...entryMetrics(tx, MAX_SERIES),
       projectMetrics(tx),
       counter("skein_service_restarts_total", "Ended tasks that this manager replaced.", restarts),
       gauge("skein_network_free_addresses", "Free addresses in the fuller IP family.", free),

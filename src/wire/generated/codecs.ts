@@ -7333,6 +7333,325 @@ export function readRecoveryAge(r: Reader, end: number, depth: number): model.Re
 
 export const RecoveryAgeCodec: Codec<model.RecoveryAge> = rt.codec("RecoveryAge", writeRecoveryAge, readRecoveryAge);
 
+export function writeEntryList(w: Writer, m: model.EntryList): Writer {
+  for (const item of m.nodes) {
+    w.uint32(10);
+    writeEntryNode(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readEntryList(r: Reader, end: number, depth: number): model.EntryList {
+  rt.checkDepth(depth);
+  let nodes: model.EntryList["nodes"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (nodes = rt.grown(nodes)).push(readEntryNode(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const EntryListCodec: Codec<model.EntryList> = rt.codec("EntryList", writeEntryList, readEntryList);
+
+export function writeEntryNode(w: Writer, m: model.EntryNode): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  for (const item of m.addresses) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readEntryNode(r: Reader, end: number, depth: number): model.EntryNode {
+  rt.checkDepth(depth);
+  let nodeId: model.EntryNode["nodeId"] = "";
+  let addresses: model.EntryNode["addresses"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (addresses = rt.grown(addresses)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    addresses,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const EntryNodeCodec: Codec<model.EntryNode> = rt.codec("EntryNode", writeEntryNode, readEntryNode);
+
+export function writeGetEntryStatusRequest(w: Writer, m: model.GetEntryStatusRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readGetEntryStatusRequest(r: Reader, end: number, depth: number): model.GetEntryStatusRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const GetEntryStatusRequestCodec: Codec<model.GetEntryStatusRequest> = rt.codec("GetEntryStatusRequest", writeGetEntryStatusRequest, readGetEntryStatusRequest);
+
+export function writeEntryStatus(w: Writer, m: model.EntryStatus): Writer {
+  for (const item of m.addresses) {
+    w.uint32(10);
+    w.string(item);
+  }
+  for (const item of m.nodes) {
+    w.uint32(18);
+    writeEntryNodeStatus(w.fork(), item).ldelim();
+  }
+  for (const item of m.jobs) {
+    w.uint32(26);
+    writeEntryJobStatus(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readEntryStatus(r: Reader, end: number, depth: number): model.EntryStatus {
+  rt.checkDepth(depth);
+  let addresses: model.EntryStatus["addresses"] = rt.NOTHING;
+  let nodes: model.EntryStatus["nodes"] = rt.NOTHING;
+  let jobs: model.EntryStatus["jobs"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (addresses = rt.grown(addresses)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (nodes = rt.grown(nodes)).push(readEntryNodeStatus(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (jobs = rt.grown(jobs)).push(readEntryJobStatus(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    addresses,
+    nodes,
+    jobs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const EntryStatusCodec: Codec<model.EntryStatus> = rt.codec("EntryStatus", writeEntryStatus, readEntryStatus);
+
+export function writeEntryNodeStatus(w: Writer, m: model.EntryNodeStatus): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  if (m.hostname !== "") {
+    w.uint32(18);
+    w.string(m.hostname);
+  }
+  for (const item of m.addresses) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.isListed) {
+    w.uint32(32);
+    w.bool(m.isListed);
+  }
+  if (m.reason !== "") {
+    w.uint32(42);
+    w.string(m.reason);
+  }
+  if (m.wait !== "") {
+    w.uint32(50);
+    w.string(m.wait);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readEntryNodeStatus(r: Reader, end: number, depth: number): model.EntryNodeStatus {
+  rt.checkDepth(depth);
+  let nodeId: model.EntryNodeStatus["nodeId"] = "";
+  let hostname: model.EntryNodeStatus["hostname"] = "";
+  let addresses: model.EntryNodeStatus["addresses"] = rt.NOTHING;
+  let isListed: model.EntryNodeStatus["isListed"] = false;
+  let reason: model.EntryNodeStatus["reason"] = "";
+  let wait: model.EntryNodeStatus["wait"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (addresses = rt.grown(addresses)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        isListed = r.bool();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        reason = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        wait = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    hostname,
+    addresses,
+    isListed,
+    reason,
+    wait,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const EntryNodeStatusCodec: Codec<model.EntryNodeStatus> = rt.codec("EntryNodeStatus", writeEntryNodeStatus, readEntryNodeStatus);
+
+export function writeEntryJobStatus(w: Writer, m: model.EntryJobStatus): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.isApplied) {
+    w.uint32(16);
+    w.bool(m.isApplied);
+  }
+  if (m.detail !== "") {
+    w.uint32(26);
+    w.string(m.detail);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readEntryJobStatus(r: Reader, end: number, depth: number): model.EntryJobStatus {
+  rt.checkDepth(depth);
+  let name: model.EntryJobStatus["name"] = "";
+  let isApplied: model.EntryJobStatus["isApplied"] = false;
+  let detail: model.EntryJobStatus["detail"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        isApplied = r.bool();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        detail = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    isApplied,
+    detail,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const EntryJobStatusCodec: Codec<model.EntryJobStatus> = rt.codec("EntryJobStatus", writeEntryJobStatus, readEntryJobStatus);
+
 export function writeExplainRequest(w: Writer, m: model.ExplainRequest): Writer {
   if (m.taskId !== "") {
     w.uint32(10);
@@ -8357,6 +8676,10 @@ export function writeJobRun(w: Writer, m: model.JobRun): Writer {
     w.uint32(58);
     w.string(m.reason);
   }
+  if (m.entry !== undefined) {
+    w.uint32(66);
+    writeEntryInput(w.fork(), m.entry).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8370,6 +8693,7 @@ export function readJobRun(r: Reader, end: number, depth: number): model.JobRun 
   let endedMs: model.JobRun["endedMs"] = 0;
   let requestedBy: model.JobRun["requestedBy"] = "";
   let reason: model.JobRun["reason"] = "";
+  let entry: model.JobRun["entry"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8410,6 +8734,11 @@ export function readJobRun(r: Reader, end: number, depth: number): model.JobRun 
         reason = r.string();
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 2);
+        entry = readEntryInput(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8424,11 +8753,81 @@ export function readJobRun(r: Reader, end: number, depth: number): model.JobRun 
     endedMs,
     requestedBy,
     reason,
+    entry,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const JobRunCodec: Codec<model.JobRun> = rt.codec("JobRun", writeJobRun, readJobRun);
+
+export function writeEntryInput(w: Writer, m: model.EntryInput): Writer {
+  for (const item of m.addresses) {
+    w.uint32(10);
+    w.string(item);
+  }
+  if (m.specVersion !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.specVersion);
+  }
+  if (m.unconfirmedTasks !== 0) {
+    w.uint32(24);
+    w.uint32(m.unconfirmedTasks);
+  }
+  if (m.failures !== 0) {
+    w.uint32(32);
+    w.uint32(m.failures);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readEntryInput(r: Reader, end: number, depth: number): model.EntryInput {
+  rt.checkDepth(depth);
+  let addresses: model.EntryInput["addresses"] = rt.NOTHING;
+  let specVersion: model.EntryInput["specVersion"] = 0;
+  let unconfirmedTasks: model.EntryInput["unconfirmedTasks"] = 0;
+  let failures: model.EntryInput["failures"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (addresses = rt.grown(addresses)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        specVersion = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        unconfirmedTasks = r.uint32();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        failures = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    addresses,
+    specVersion,
+    unconfirmedTasks,
+    failures,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const EntryInputCodec: Codec<model.EntryInput> = rt.codec("EntryInput", writeEntryInput, readEntryInput);
 
 export function writeListJobsRequest(w: Writer, m: model.ListJobsRequest): Writer {
   if (m.serviceId !== "") {
@@ -8523,6 +8922,10 @@ export function writeScheduledJob(w: Writer, m: model.ScheduledJob): Writer {
     w.uint32(42);
     writeJobHistory(w.fork(), m.history).ldelim();
   }
+  if (m.runOn !== "") {
+    w.uint32(50);
+    w.string(m.runOn);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8534,6 +8937,7 @@ export function readScheduledJob(r: Reader, end: number, depth: number): model.S
   let schedule: model.ScheduledJob["schedule"] = "";
   let timeZone: model.ScheduledJob["timeZone"] = "";
   let history: model.ScheduledJob["history"] = undefined;
+  let runOn: model.ScheduledJob["runOn"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8564,6 +8968,11 @@ export function readScheduledJob(r: Reader, end: number, depth: number): model.S
         history = readJobHistory(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 2);
+        runOn = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8576,6 +8985,7 @@ export function readScheduledJob(r: Reader, end: number, depth: number): model.S
     schedule,
     timeZone,
     history,
+    runOn,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

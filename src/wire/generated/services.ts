@@ -331,6 +331,16 @@ export const VolumeOrdersService = {
   } satisfies ClientStreamMethod<model.VolumeReply, model.VolumeReplyEnd>,
 } as const;
 
+export const EntryService = {
+  GetStatus: {
+    path: "/skein.v1.Entry/GetStatus",
+    kind: "unary",
+    request: codecs.GetEntryStatusRequestCodec,
+    response: codecs.EntryStatusCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.GetEntryStatusRequest, model.EntryStatus>,
+} as const;
+
 export const ExplanationsService = {
   Explain: {
     path: "/skein.v1.Explanations/Explain",

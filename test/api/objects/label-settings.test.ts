@@ -9,6 +9,7 @@ import {
 import { RELEASE_FEATURES, featureLabels } from "../../../src/model/node/features.ts";
 import { skein, type Outcome } from "../../cli/run-in-process.ts";
 import { ApiScene } from "../support/api-scene.ts";
+import { ENTRY_JOB, storeEntryImage } from "../../support/entry.ts";
 
 const CREATE = "service create -d --no-resolve-image --name web";
 const DEPLOY = "stack deploy -d --resolve-image never -c - shop";
@@ -46,11 +47,17 @@ async function labelsAt(scene: ApiScene, path: string): Promise<Record<string, s
 /** At-most-one excludes the example of `--drain`. */
 const STOP_FIRST = { example: ["stop-first", ""] as const };
 
-/** A schedule needs a job, which excludes autoscaling and canaries. */
-function optionsOf(kind: "service" | "job" | "cluster") {
-  const rows = settingsOf(kind === "job" ? "service" : kind).filter(
-    ({ key }) => key.startsWith(LABELS.schedule.key) === (kind === "job"),
-  );
+type Kind = "service" | "job" | "entry job" | "cluster";
+
+/** A schedule needs a job, which excludes autoscaling and canaries. An entry job also needs a stored image. */
+function jobKindOf(key: string): Kind | undefined {
+  if (key === LABELS.runOn.key || key === LABELS.entryWait.key) return "entry job";
+  return key.startsWith(LABELS.schedule.key) ? "job" : undefined;
+}
+
+function optionsOf(kind: Kind) {
+  const scope = kind === "cluster" ? kind : "service";
+  const rows = settingsOf(scope).filter(({ key }) => (jobKindOf(key) ?? scope) === kind);
   const options = rows.flatMap(({ key, setting: { option, title } }) =>
     option ? { key, title, ...option, ...(key === LABELS.drain.key && STOP_FIRST) } : [],
   );
@@ -126,6 +133,20 @@ test("swarm settings: each flag sets and removes its label, and inspect --pretty
   t.regex(stderr, /did you mean skein.placement\?/);
   await run(scene, "swarm update --label-rm skein.placment --label-add name=Lab");
   t.deepEqual(await labelsAt(scene, "/swarm"), { name: "Lab" });
+});
+
+test("entry job settings: the flags create a job, and skein entry lists it", async (t) => {
+  await using scene = await managing();
+  const { labels, set } = optionsOf("entry job");
+  await scene.node.write(storeEntryImage);
+
+  t.like(await run(scene, `${CREATE} ${set} ${ENTRY_JOB.task.container!.image}`), { code: 0 });
+  t.deepEqual(await labelsAt(scene, "/services/web"), labels);
+  t.regex((await run(scene, "entry")).stdout, /\nweb has not applied the list: /);
+  t.regex(
+    (await run(scene, "node update --label-add skein.entry=example.org m1")).stderr,
+    /label skein.entry=example.org: it must be off, or up to 4 IP addresses/,
+  );
 });
 
 test("job settings: each flag and each key of x-skein sets its label", async (t) => {

@@ -45,6 +45,7 @@ function usesOf(
     containerOptions: [create("--shm-size 8M"), REMOVE],
     schedules: [create("--mode replicated-job --schedule @yearly"), REMOVE, "schedules"],
     runTimeouts: [create("--mode replicated-job --schedule @yearly --schedule-timeout 1h"), REMOVE],
+    entry: [create("--run-on entry", stored), REMOVE],
     hooks: [create("--container-label skein.pre-stop=[]"), REMOVE],
     oneOffJobs: [create("--mode replicated-job --label skein.one-off=detached"), REMOVE],
     imageStore: [create("", stored), REMOVE, "image store"],

@@ -38,11 +38,13 @@ import {
 import type { Service } from "../../../cli/engine-api/service.ts";
 import { changePlan } from "../../../api/json/plan-json.ts";
 import type { ChangePlan } from "../../../model/generated/types.ts";
+import { SKIP_ENTRY_FLAG, afterWithdrawal, readEntry } from "./withdraw.ts";
 
 /** `ufw limit` blocks the sixth login in 30 s. */
 const LOGIN_PAUSES = { firstMs: 2_000, maxMs: 7_000 };
 const BOOT_ID = "/proc/sys/kernel/random/boot_id";
 const NOTE = "A host's own addresses do not answer during its reboot. Its tasks wait for it.";
+const ENTRY_NOTE = "Each host first leaves the entry list, and waits until its visitors have left.";
 
 const FLAGS = {
   all: switchFlag("all", "Reboot every node"),
@@ -54,6 +56,7 @@ const FLAGS = {
     "renew-anon-volumes",
     "Accept that services outside projects restart on empty anonymous volumes",
   ),
+  skipEntry: SKIP_ENTRY_FLAG,
   ...ROLLING_FLAGS,
 };
 
@@ -84,7 +87,8 @@ export const reboot = defineCommand({
       const steps = await checkEach(targets, [UNCHANGED], (target) =>
         planStep(context, flags, target, workload),
       );
-      if (!(await roll(context, flags, steps, NOTE))) return;
+      const withdraws = flags.skipEntry !== true && (await readEntry(context)) !== undefined;
+      if (!(await roll(context, flags, steps, withdraws ? `${NOTE}\n${ENTRY_NOTE}` : NOTE))) return;
       for (const { ID } of await client.get<Node[]>("/nodes"))
         await updateNode(client, ID, ({ Spec }) => withoutRebootLabel(Spec));
       const skipped = steps.flatMap(({ restart, shell }) => (restart ? [] : shell.name));
@@ -149,23 +153,38 @@ async function planHold(
   return changePlan.read(plan, "");
 }
 
-async function rebootHost(
+async function holdNode(
   context: CommandContext,
   flags: FlagValues<typeof FLAGS>,
   { node, shell, facts: { bootId } }: Target,
   down: readonly string[],
 ): Promise<void> {
   const { client, clock } = context;
-  const advice = `${shell.name} stays held. To give up, run 'skein node update --availability active ${shell.name}'.`;
-  const wait = { limitMs: limitMsOf(flags), advice };
-  if (flags.force !== true) await waitForJobs(context, node, wait.limitMs);
+  if (flags.force !== true) await waitForJobs(context, node, limitMsOf(flags));
   // Another operator may have begun a reboot.
   await checkHolds(context, [node], []);
   const kept =
     flags.force === true ? [] : servicesToKeep(await readWorkload(context), node.ID, down);
-  let cancellation: string | undefined;
   shell.say("Stopping its tasks");
   await updateNode(client, node.ID, ({ Spec }) => withHold(Spec, bootId, clock.wallMs(), kept));
+}
+
+async function rebootHost(
+  context: CommandContext,
+  flags: FlagValues<typeof FLAGS>,
+  target: Target,
+  down: readonly string[],
+): Promise<void> {
+  const { client } = context;
+  const { node, shell } = target;
+  const { bootId } = target.facts;
+  const advice = `${shell.name} stays held. To give up, run 'skein node update --availability active ${shell.name}'.`;
+  const wait = { limitMs: limitMsOf(flags), advice };
+  const current = await client.get<Node>(`/nodes/${node.ID}`);
+  await afterWithdrawal(context, current, { ...flags, limitMs: wait.limitMs }, () =>
+    holdNode(context, flags, target, down),
+  );
+  let cancellation: string | undefined;
   await waitFor(context, { ...wait, what: "its tasks to stop" }, async () => {
     const { Status, Spec } = await client.get<Node>(`/nodes/${node.ID}`);
     cancellation = cancellationOf(Spec);

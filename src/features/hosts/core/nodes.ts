@@ -1,6 +1,6 @@
 import { hostOf } from "../../../base/notation/host-port.ts";
 import type { NodeFindings } from "../../../cli/engine-api/network.ts";
-import type { Node } from "../../../cli/engine-api/node.ts";
+import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 
 export function nameOf(node: Node): string {
@@ -21,6 +21,14 @@ export function isReady(node: Node): boolean {
 
 export function isVoting(node: Node): boolean {
   return node.ManagerStatus?.Reachability === "reachable";
+}
+
+/** Sets or removes the label that keeps a node off the entry list. Returns undefined if nothing changes. */
+export function withWithdrawal(spec: NodeSpec, isWithdrawn: boolean): NodeSpec | undefined {
+  const { key } = LABELS.entryWithdrawn;
+  const { [key]: value, ...others } = spec.Labels ?? {};
+  if ((value !== undefined) === isWithdrawn) return undefined;
+  return { ...spec, Labels: isWithdrawn ? { ...others, [key]: "true" } : others };
 }
 
 export function removalCommands(node: Node, reference = node.ID): string {

@@ -133,7 +133,12 @@ export function withHold(
   keptIds: readonly string[] = [],
 ): NodeSpec {
   const held = spec.Availability === "drain" ? spec : changedBy(heldSpec, spec);
-  const { [LABELS.rebootFailure.key]: _former, ...labels } = held.Labels ?? {};
+  const {
+    [LABELS.rebootFailure.key]: _former,
+    // From now on, the hold keeps the node off the entry list.
+    [LABELS.entryWithdrawn.key]: _withdrawn,
+    ...labels
+  } = held.Labels ?? {};
   const reboot = [bootId, Math.round(nowMs), ...keptIds].join(" ");
   return { ...held, Labels: { ...labels, [LABELS.reboot.key]: reboot } };
 }

@@ -22,11 +22,13 @@ import {
   rebalanceStateOf,
 } from "../../replicated-store/records/balancing-records.ts";
 import { explainRebalance } from "../../orchestrator/explain/explain-rebalance.ts";
-import { isScheduledJob } from "../../../model/task/service-mode.ts";
+import { isEntryJob, isScheduledJob } from "../../../model/task/service-mode.ts";
 import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import { explainSchedule } from "../../orchestrator/schedules/run-text.ts";
 import { explainRecovery } from "../../recovery/explain-recovery.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
+import { explainEntry } from "../../orchestrator/entry/status.ts";
+import { readEntryStatus } from "./entry.ts";
 
 /** Keeps the explanation short for a service with a volume per slot. */
 const MAX_VOLUME_NOTES = 10;
@@ -86,7 +88,11 @@ export function explainBalancing(tx: ReadTx, serviceId: string, nowMs: number): 
 function explainRuns(tx: ReadTx, serviceId: string, nowMs: number): readonly string[] {
   const service = tx.services.get(serviceId);
   if (!service || !isScheduledJob(service.spec)) return [];
-  return explainSchedule(service, JOB_HISTORIES.get(tx, serviceId), nowMs);
+  const { spec } = service;
+  return [
+    ...explainSchedule(service, JOB_HISTORIES.get(tx, serviceId), nowMs),
+    ...(isEntryJob(spec) ? explainEntry(readEntryStatus(tx, nowMs), spec.annotations.name) : []),
+  ];
 }
 
 function explainVolumes(tx: ReadTx, serviceId: string): readonly string[] {

@@ -106,5 +106,6 @@ function summaryOf(tx: ReadTx, { id, spec: { annotations } }: Service): Schedule
     schedule: LABELS.schedule.read(annotations.labels) ?? "",
     timeZone: LABELS.scheduleTimeZone.read(annotations.labels),
     history: JOB_HISTORIES.get(tx, id),
+    runOn: LABELS.runOn.read(annotations.labels) ?? "",
   };
 }

@@ -13,12 +13,12 @@ import {
   type Service,
   type ServiceSpec,
 } from "../../../model/generated/types.ts";
-import type { Timetable } from "../../../model/labels/schema/schedule-types.ts";
+import { SCHEDULE_OFF, type Timetable } from "../../../model/labels/schema/schedule-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isScheduledJob } from "../../../model/task/service-mode.ts";
+import { isEntryJob, isScheduledJob } from "../../../model/task/service-mode.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
-import { nextScheduleStep, runDeadlineMs } from "../../orchestrator/schedules/next-step.ts";
+import { nextScheduleStep, nextStepMs } from "../../orchestrator/schedules/next-step.ts";
 import { runText } from "../../orchestrator/schedules/run-text.ts";
 import { iterationOf } from "../../orchestrator/schedules/runs.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
@@ -26,6 +26,8 @@ import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
+import { addressesIn } from "../../orchestrator/entry/next-list.ts";
+import { ENTRY_LISTS, storedEntryList } from "../../replicated-store/records/entry-records.ts";
 
 /** Timers follow the monotonic clock, so a jump of the wall clock is noticed only this late. */
 const MAX_SLEEP_MS = 30_000;
@@ -54,17 +56,21 @@ export function schedules({ clock }: LoopDeps): Reconciler {
       const timetable = cachedTimetableOf(service.spec);
       const nowMs = Math.floor(clock.wallMs());
       const stored = JOB_HISTORIES.get(tx, serviceId) ?? makeJobHistory();
-      const { history, run } = nextScheduleStep({
+      const view = {
         service,
         history: { ...stored, error: timetable.ok ? "" : timetable.error },
         timetable: timetable.ok ? timetable.value : () => undefined,
         tasks: tx.tasks.ofService(serviceId),
         nodes: tx.nodes.all(),
+        addresses: isEntryJob(service.spec)
+          ? addressesIn(storedEntryList(tx) ?? { nodes: [] })
+          : undefined,
         nowMs,
-      });
+      };
+      const { history, run } = nextScheduleStep(view);
       if (!deepEqual(history, stored)) JOB_HISTORIES.put(tx, serviceId, history);
       if (run ?? !service.updateStatus) publish(tx, service, run ?? history.runs.at(-1), nowMs);
-      const dueMs = Math.min(history.nextMs || Infinity, runDeadlineMs(service, history));
+      const dueMs = nextStepMs({ ...view, history });
       if (dueMs === Infinity) return undefined;
       return dueMs > nowMs ? Math.min(dueMs - nowMs, MAX_SLEEP_MS) : BLOCKED_RECHECK_MS;
     },
@@ -94,12 +100,22 @@ function affectedJobs(change: Change, tx: ReadTx): readonly string[] {
     const isOver = task.jobIteration && (isTerminal(stateOf(task)) || !isWanted(task));
     return isOver && isScheduledJob(tx.services.get(task.serviceId)?.spec) ? [task.serviceId] : [];
   }
+  if (ENTRY_LISTS.isChangedBy(change) || (change.kind === "node" && storedEntryList(tx)))
+    return entryJobIds(tx.services.all());
   const serviceId = JOB_HISTORIES.keyChangedBy(change);
   return serviceId === undefined ? [] : [serviceId];
 }
 
+/** Keyed by the store's list of services, so that a burst of node changes scans it once. */
+const entryJobIds = memoize((services: readonly Service[]): readonly string[] =>
+  services.flatMap(({ id, spec }) => (isEntryJob(spec) ? id : [])),
+);
+
 function timetableOf({ annotations: { labels } }: ServiceSpec): Result<Timetable, string> {
-  return parseTimetable(LABELS.schedule.read(labels) ?? "", LABELS.scheduleTimeZone.read(labels));
+  return parseTimetable(
+    LABELS.schedule.read(labels) ?? SCHEDULE_OFF,
+    LABELS.scheduleTimeZone.read(labels),
+  );
 }
 
 /**

@@ -16,9 +16,13 @@ import { isLive, isOfIteration, isUnassigned, isWanted } from "../task-order.ts"
 import { firstUnhandledMs, handledUntilMs, latestTimeMs, withSpan } from "./handled-times.ts";
 import { timeText } from "./run-text.ts";
 import { iterationOf, lastRun, lastRuns, openRun, resultOf, type RunResult } from "./runs.ts";
+import { isEntryJob } from "../../../model/task/service-mode.ts";
+import { entryDueMs, entryInput, interruptionOf } from "../entry/runs.ts";
 
 /** A shorter catch-up window would lose runs to an election or a busy leader. */
 const MIN_CATCH_UP_MS = 10_000;
+/** Default time limit of an entry job. A run that hangs would otherwise never be retried. */
+const ENTRY_TIMEOUT_MS = 120_000;
 
 export interface ScheduleView {
   readonly service: Service;
@@ -26,6 +30,8 @@ export interface ScheduleView {
   readonly timetable: Timetable;
   readonly tasks: readonly Task[];
   readonly nodes: readonly Node[];
+  /** The entry addresses, if the job runs when they change. */
+  readonly addresses?: readonly string[] | undefined;
   /** A whole number. */
   readonly nowMs: number;
 }
@@ -49,7 +55,11 @@ export function timetableKey({ spec }: Service): string {
 export function nextScheduleStep(view: ScheduleView): ScheduleStep {
   const { service, timetable, nowMs } = view;
   const step =
-    adoptTimetable(view) ?? endRun(view) ?? startRequestedRun(view) ?? handleDueTime(view);
+    adoptTimetable(view) ??
+    endRun(view) ??
+    startRequestedRun(view) ??
+    handleDueTime(view) ??
+    startEntryRun(view);
   const history = step?.history ?? view.history;
   const afterMs = handledUntilMs(history.handled, nowMs) ?? nowMs;
   const nextMs = firstUnhandledMs(timetable, history.handled, afterMs) ?? 0;
@@ -57,9 +67,18 @@ export function nextScheduleStep(view: ScheduleView): ScheduleStep {
   return { ...step, history: { ...history, nextMs, runs } };
 }
 
+/** Returns the time of the next step if nothing else changes, or Infinity. */
+export function nextStepMs(view: ScheduleView): number {
+  const { service, history, addresses } = view;
+  const entryMs = addresses && !openRun(history) ? entryDueMs(view, addresses) : Infinity;
+  return Math.min(history.nextMs || Infinity, runDeadlineMs(service, history), entryMs);
+}
+
 /** Returns the time at which the run in progress is stopped, or Infinity. */
-export function runDeadlineMs({ spec }: Service, history: JobHistory): number {
-  const limitMs = LABELS.scheduleTimeout.read(spec.annotations.labels);
+function runDeadlineMs({ spec }: Service, history: JobHistory): number {
+  const limitMs =
+    LABELS.scheduleTimeout.find(spec.annotations.labels) ??
+    (isEntryJob(spec) ? ENTRY_TIMEOUT_MS : 0);
   const run = openRun(history);
   return run && limitMs > 0 ? run.startedMs + limitMs : Infinity;
 }
@@ -89,12 +108,12 @@ function adoptTimetable({
 }
 
 function endRun(view: ScheduleView): ScheduleStep | undefined {
-  const { service, history, tasks, nodes } = view;
+  const { service, history, tasks, nodes, addresses } = view;
   const run = openRun(history);
   if (!run) return undefined;
   const result =
     run.number === iterationOf(service)
-      ? resultOf(service, tasks, nodes)
+      ? (resultOf(service, tasks, nodes) ?? (addresses && interruptionOf(view, run, addresses)))
       : replaced("a leader without schedules restarted the job");
   if (result) return ended(view, run, result);
   const deadlineMs = runDeadlineMs(service, history);
@@ -110,6 +129,12 @@ function startRequestedRun(view: ScheduleView): ScheduleStep | undefined {
   const { history } = view;
   if (history.requestedBy === "" || isBusy(view)) return undefined;
   return started(view, { ...history, requestedBy: "" }, { requestedBy: history.requestedBy });
+}
+
+function startEntryRun(view: ScheduleView): ScheduleStep | undefined {
+  const { history, addresses, nowMs } = view;
+  if (!addresses || isBusy(view) || entryDueMs(view, addresses) > nowMs) return undefined;
+  return started(view, history, {});
 }
 
 function handleDueTime(view: ScheduleView): ScheduleStep | undefined {
@@ -154,8 +179,12 @@ function missTimes(view: ScheduleView, firstMs: number): ScheduleStep | undefine
   return added({ ...history, handled }, run);
 }
 
-/** True while a run is in progress or its tasks are stopping. A down node reports no end. */
-function isBusy({ history, tasks, nodes }: ScheduleView): boolean {
+/**
+ * True while a run is in progress or its tasks are stopping. A down node reports no end. An entry job
+ * also waits for its first addresses: without any, it might delete the site's records.
+ */
+function isBusy({ history, tasks, nodes, addresses }: ScheduleView): boolean {
+  if (addresses?.length === 0) return true;
   const isUp = (nodeId: string): boolean =>
     nodes.some((node) => node.id === nodeId && !isDown(node));
   const mayRun = (task: Task): boolean =>
@@ -168,7 +197,9 @@ function replaced(reason: string): RunResult {
 }
 
 function started(view: ScheduleView, history: JobHistory, cause: Partial<JobRun>): ScheduleStep {
-  return added(history, { ...cause, number: iterationOf(view.service) + 1, startedMs: view.nowMs });
+  const { service, addresses, nowMs } = view;
+  const entry = addresses && entryInput(view, addresses);
+  return added(history, { ...cause, entry, number: iterationOf(service) + 1, startedMs: nowMs });
 }
 
 function added(history: JobHistory, fields: Partial<JobRun>): ScheduleStep {

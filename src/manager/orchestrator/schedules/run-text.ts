@@ -7,17 +7,19 @@ import {
 } from "../../../model/generated/types.ts";
 import { SCHEDULE_OFF } from "../../../model/labels/schema/schedule-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isEntryJob } from "../../../model/task/service-mode.ts";
 
 export function timeText(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 }
 
 /** Says why the run started. */
-export function startText({ number, scheduledMs, requestedBy }: JobRun): string {
+export function startText({ number, scheduledMs, requestedBy, entry }: JobRun): string {
   if (scheduledMs > 0) return `run ${number} was due at ${timeText(scheduledMs)}`;
-  return requestedBy === ""
-    ? `run ${number} began before the job had a schedule`
-    : `run ${number} was requested by ${requestedBy}`;
+  if (requestedBy !== "") return `run ${number} was requested by ${requestedBy}`;
+  return entry
+    ? `run ${number} began for the entry addresses`
+    : `run ${number} began before the job had a schedule`;
 }
 
 /** Describes the run's state, for events, logs and explanations. */
@@ -48,12 +50,17 @@ export function explainSchedule(
   nowMs: number,
 ): readonly string[] {
   const { name, labels } = spec.annotations;
-  const schedule = LABELS.schedule.read(labels) ?? "";
+  const schedule = LABELS.schedule.read(labels) ?? SCHEDULE_OFF;
   const { runs = [], nextMs = 0, error = "", requestedBy = "" } = history ?? {};
+  const triggers = [
+    isEntryJob(spec) && "when the entry addresses change",
+    schedule !== SCHEDULE_OFF &&
+      `on the schedule "${schedule}" (${LABELS.scheduleTimeZone.read(labels)})`,
+  ].filter(Boolean);
   return [
-    schedule === SCHEDULE_OFF
+    triggers.length === 0
       ? `${name} runs only on request.`
-      : `${name} runs on the schedule "${schedule}" (${LABELS.scheduleTimeZone.read(labels)}).`,
+      : `${name} runs ${triggers.join(", and ")}.`,
     ...(error === "" ? [] : [`The schedule is invalid: ${error}.`]),
     ...(nextMs === 0 ? [] : [nextText(nextMs, nowMs)]),
     ...(requestedBy === "" ? [] : [`A run that ${requestedBy} requested waits to start.`]),

@@ -14,9 +14,9 @@ import {
 } from "../../core/up/plan-rollout.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import type { ProjectState, ReleaseDependency } from "../../../../model/generated/types.ts";
-import { LABELS } from "../../../../model/labels/table.ts";
 import type { OrderedChange } from "./plan-stack.ts";
 import { routeKeysOf } from "../../../../model/proxy/routes.ts";
+import { hasTrigger } from "../../../../model/task/service-mode.ts";
 
 /** A service as the files or a release define it. */
 export interface WantedService extends Pick<ServiceFacts, "key" | "dependencies" | "isRecreated"> {
@@ -96,7 +96,7 @@ function compare(wanted: WantedService, all: ReadonlyMap<string, Observation>): 
   const { spec, current, isSame, onlyScales = false } = wanted.change;
   const name = spec.Name ?? "";
   const before = current && all.get(name);
-  const jobKind = LABELS.schedule.isSet(spec.Labels) ? "scheduled" : "job";
+  const jobKind = hasTrigger(spec.Labels) ? "scheduled" : "job";
   const kind = isJobService({ Spec: spec }) ? jobKind : "server";
   const stateOf = (observation: Observation): ServiceFacts["state"] => {
     if (!isSame) return onlyScales ? "scaled" : "different";

@@ -18,7 +18,6 @@ import type {
   ReleaseContents,
 } from "../../../../model/generated/types.ts";
 import { serviceKeyOf } from "../../../../model/labels/stack-labels.ts";
-import { LABELS } from "../../../../model/labels/table.ts";
 import { planProject, projectChanges, type WantedService } from "../plan/plan-project.ts";
 import { plannedService } from "../plan/plan-stack.ts";
 import { showPlan } from "../../../../cli/plan/show-plan.ts";
@@ -30,6 +29,7 @@ import { readRelease } from "./project-client.ts";
 import { sentFilesNote } from "../../core/up/path-records.ts";
 import { inheritedServices, inOrder, isScript } from "./release-services.ts";
 import { reviewRelease } from "./review-release.ts";
+import { hasTrigger } from "../../../../model/task/service-mode.ts";
 
 export interface RollbackOptions {
   readonly name: string;
@@ -118,7 +118,7 @@ async function compare(
     const current =
       before && modeOf(before.service.Spec) === modeOf(released) ? before.service : undefined;
     if (current) removed.delete(current);
-    const isJob = isJobService({ Spec: released }) && !LABELS.schedule.isSet(labels);
+    const isJob = isJobService({ Spec: released }) && !hasTrigger(labels);
     if (
       isJob ||
       isScript(

@@ -2,10 +2,10 @@ import { listNames } from "../../../../base/text.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import { confirm, askOnTerminal } from "../../../../cli/prompts/confirm.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { LABELS } from "../../../../model/labels/table.ts";
 import { serviceLabelsOf } from "../../core/up/service-labels.ts";
 import type { Project } from "../files/read-project.ts";
 import { composeNameOf } from "./project-services.ts";
+import { hasTrigger } from "../../../../model/task/service-mode.ts";
 
 const QUESTION = "Run it now?";
 
@@ -39,11 +39,11 @@ function warnOfLostSchedules(
   existing: readonly Service[],
 ): boolean {
   const keys = existing
-    .filter(({ Spec: spec }) => LABELS.schedule.isSet(spec.Labels))
+    .filter(({ Spec: spec }) => hasTrigger(spec.Labels))
     .map((service) => composeNameOf(stack, service))
     .filter((key) => {
       const next = model.services.get(key);
-      return next && next.deploy?.replicas !== 0 && !LABELS.schedule.isSet(serviceLabelsOf(next));
+      return next && next.deploy?.replicas !== 0 && !hasTrigger(serviceLabelsOf(next));
     });
   if (keys.length === 0) return false;
   stderr.write(

@@ -10,6 +10,7 @@ import type { Project } from "../files/read-project.ts";
 import { declaredPaths, deployedPaths, isMounted } from "./image-volumes.ts";
 import { composeNameOf } from "./project-services.ts";
 import { containerOf } from "./unnamed-volumes.ts";
+import { hasTrigger } from "../../../../model/task/service-mode.ts";
 
 /**
  * `up` does not see a scheduled job run, so `checkImageVolumes` cannot check an image that could not
@@ -29,7 +30,7 @@ export async function readScheduledImages(
   const [services, inspections] = [new Map(model.services), new Map<string, ImageInspection>()];
   for (const [key, image] of unpulled) {
     const job = services.get(key);
-    if (!job || !LABELS.schedule.isSet(serviceLabelsOf(job))) continue;
+    if (!job || !hasTrigger(serviceLabelsOf(job))) continue;
     const warn = (text: string): void => {
       if (!runsAnywhere(job))
         context.stderr.write(`WARNING: ${escapeForTerminal(context.stderr, text)}\n`);

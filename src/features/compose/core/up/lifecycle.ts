@@ -5,6 +5,7 @@ import type { ProjectService } from "../project/project-service.ts";
 import { dependenciesOn, type Services } from "./order.ts";
 import { ownerOf } from "./pre-start-jobs.ts";
 import { serviceLabelsOf } from "./service-labels.ts";
+import { hasTrigger } from "../../../../model/task/service-mode.ts";
 
 /** Chooses each service's mode, restart policy and update order where the files leave them open. */
 export function withLifecycles(services: Services): Services {
@@ -39,11 +40,7 @@ function withContainerName(service: ProjectService): ProjectService {
 
 export function isJob(service: ProjectService): boolean {
   const mode = service.deploy?.mode;
-  return (
-    mode === "replicated-job" ||
-    mode === "global-job" ||
-    LABELS.schedule.isSet(serviceLabelsOf(service))
-  );
+  return mode === "replicated-job" || mode === "global-job" || hasTrigger(serviceLabelsOf(service));
 }
 
 function asJob(name: string, service: ProjectService): ProjectService {

@@ -3,8 +3,8 @@ import { nearest } from "../../../../base/notation/nearest.ts";
 import type { Dependency } from "../project/depends-on.ts";
 import type { ProjectModel } from "../project/project-service.ts";
 import type { Report } from "../report.ts";
-import { LABELS } from "../../../../model/labels/table.ts";
 import { serviceLabelsOf } from "./service-labels.ts";
+import { hasTrigger } from "../../../../model/task/service-mode.ts";
 
 export type Services = ProjectModel["services"];
 
@@ -25,11 +25,7 @@ export function checkOrder({ services, disabledServices }: ProjectModel, report:
     for (const [other, { at, required, condition }] of service.depends_on ?? []) {
       const path = `services.${name}.depends_on`;
       const target = services.get(other);
-      if (
-        target &&
-        condition !== "service_started" &&
-        LABELS.schedule.isSet(serviceLabelsOf(target))
-      ) {
+      if (target && condition !== "service_started" && hasTrigger(serviceLabelsOf(target))) {
         const remedy = "depend on a copy without the schedule";
         report.error(
           at,

@@ -1,0 +1,63 @@
+import { ENTRY_PATH, type EntryStatusJson } from "../../api/json/entry-json.ts";
+import { defineCommand } from "../../cli/command.ts";
+import { switchFlag } from "../../cli/flags/flag.ts";
+import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
+import { printListing, type ListingStyle } from "../../cli/format/listing.ts";
+import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
+
+const STYLE: ListingStyle = {
+  table: "{{.Hostname}}\t{{.Addresses}}\t{{.Listed}}\t{{.Reason}}",
+  headings: {
+    ID: "ID",
+    Hostname: "HOSTNAME",
+    Addresses: "ADDRESSES",
+    Listed: "LISTED",
+    Reason: "REASON",
+  },
+};
+
+const NO_JOB =
+  "No job applies these addresses. To keep DNS up to date, give one 'run_on: entry': see docs/deploy/host-loss.md.";
+
+export const entry = defineCommand({
+  name: "entry",
+  usage: "[OPTIONS]",
+  summary: "List the addresses to which visitors should be sent",
+  details:
+    "A node is listed while it is up, not drained or held, and runs the proxy if that is enabled. " +
+    "A job with --run-on entry runs at each change, for example to update DNS.",
+  examples: [
+    ["skein entry", "The nodes, and whether the jobs have applied the list"],
+    ["skein entry -q", "Only the addresses"],
+  ],
+  seeAlso: [
+    "skein node update   set a node's public address: --label-add skein.entry=203.0.113.7",
+    "skein job logs      show the output of a job's run",
+  ],
+  arity: { least: 0, most: 0 },
+  flags: {
+    ...LISTING_FLAGS,
+    quiet: switchFlag("quiet", "Print only the listed addresses", { short: "q" }),
+  },
+  run: async ({ client, stdout }, { quiet = false, format }) => {
+    const { Addresses, Nodes, Jobs } = await client.get<EntryStatusJson>(ENTRY_PATH);
+    if (quiet) {
+      stdout.write(Addresses.map((address) => `${address}\n`).join(""));
+      return;
+    }
+    const rows = Nodes.map(({ ID, Hostname, Addresses: own, Listed, Reason }) => ({
+      ID,
+      Hostname,
+      Addresses: own.join(", "),
+      Listed: Listed ? "yes" : "no",
+      Reason,
+    }));
+    printListing(stdout, rows, STYLE, format);
+    if (format !== undefined) return;
+    const lines = escapeForTerminal(stdout, Jobs).map(
+      ({ Name, Applied, Detail }) =>
+        `${Name} has ${Applied ? "" : "not "}applied the list: ${Detail}`,
+    );
+    stdout.write(`\n${lines.join("\n") || NO_JOB}\n`);
+  },
+});

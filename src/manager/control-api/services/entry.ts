@@ -1,0 +1,26 @@
+import type { EntryStatus } from "../../../model/generated/types.ts";
+import { isEntryJob } from "../../../model/task/service-mode.ts";
+import { serve, type Route } from "../../../system/rpc.ts";
+import { EntryService } from "../../../wire/generated/services.ts";
+import { entryCandidates } from "../../orchestrator/entry/candidates.ts";
+import { entryStatus } from "../../orchestrator/entry/status.ts";
+import { storedEntryList } from "../../replicated-store/records/entry-records.ts";
+import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
+import type { ReadTx } from "../../store/store.ts";
+import type { ControlDeps } from "../control-deps.ts";
+
+export function entryCalls({ store, clock }: ControlDeps): readonly Route[] {
+  return [
+    serve(EntryService.GetStatus, async () =>
+      store.view((tx) => readEntryStatus(tx, clock.wallMs())),
+    ),
+  ];
+}
+
+export function readEntryStatus(tx: ReadTx, nowMs: number): EntryStatus {
+  const jobs = tx.services
+    .all()
+    .filter(({ spec }) => isEntryJob(spec))
+    .map((service) => ({ service, history: JOB_HISTORIES.get(tx, service.id) }));
+  return entryStatus({ stored: storedEntryList(tx), candidates: entryCandidates(tx), jobs, nowMs });
+}

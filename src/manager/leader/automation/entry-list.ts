@@ -1,0 +1,78 @@
+import { deepEqual } from "../../../base/object/deep-equal.ts";
+import { isProxy } from "../../../model/proxy/proxy-service.ts";
+import { isEntryJob } from "../../../model/task/service-mode.ts";
+import { entryCandidates, type Candidate } from "../../orchestrator/entry/candidates.ts";
+import { hasFailed, nextEntryList } from "../../orchestrator/entry/next-list.ts";
+import {
+  ENTRY_KEY,
+  ENTRY_LISTS,
+  storedEntryList,
+} from "../../replicated-store/records/entry-records.ts";
+import type { Change, ReadTx } from "../../store/store.ts";
+import type { LoopDeps } from "../loop-deps.ts";
+import type { Reconciler } from "../reconciler.ts";
+
+/** Nodes often fail or return together, and each change of the list starts a run. */
+const BATCH_DELAY_MS = 200;
+
+/** Keeps the entry list while a job uses it. The loop "schedules" runs the jobs. */
+export function entryList({ clock }: LoopDeps): Reconciler {
+  const times = new SteadyTimes();
+  return {
+    name: "entry",
+    batchDelayMs: BATCH_DELAY_MS,
+
+    allKeys: (tx) => (storedEntryList(tx) || isUsed(tx) ? [ENTRY_KEY] : []),
+
+    keysFor: (change, tx) => (affectsList(change, tx) ? [ENTRY_KEY] : []),
+
+    reconcile(tx) {
+      if (!isUsed(tx)) {
+        ENTRY_LISTS.remove(tx, ENTRY_KEY);
+        times.observe([], 0);
+        return undefined;
+      }
+      const [stored, candidates] = [storedEntryList(tx), entryCandidates(tx)];
+      const steadyMs = times.observe(candidates, clock.monotonicMs());
+      const { list, inMs } = nextEntryList(stored ?? { nodes: [] }, candidates, steadyMs);
+      if (!deepEqual(list, stored)) ENTRY_LISTS.put(tx, ENTRY_KEY, list);
+      return inMs === Infinity ? undefined : Math.ceil(inMs);
+    },
+  };
+}
+
+function isUsed(tx: ReadTx): boolean {
+  return tx.services.all().some(({ spec }) => isEntryJob(spec));
+}
+
+function affectsList(change: Change, tx: ReadTx): boolean {
+  if (change.kind === "service") {
+    const before = change.action === "update" ? change.previous : change.object;
+    if (isEntryJob(change.object.spec) || isEntryJob(before.spec)) return true;
+  }
+  const isRelevant =
+    change.kind === "node" ||
+    (change.kind === "task" && isProxy(change.object.serviceAnnotations)) ||
+    (change.kind === "service" && isProxy(change.object.spec.annotations));
+  return isRelevant && storedEntryList(tx) !== undefined;
+}
+
+/**
+ * Measures for how long each node has been failed or healthy. A new leader starts at zero, because
+ * it does not know what happened while the cluster had none.
+ */
+class SteadyTimes {
+  #since = new Map<string, { readonly state: string; readonly atMs: number }>();
+
+  observe(candidates: readonly Candidate[], nowMs: number): (nodeId: string) => number {
+    const since = new Map(
+      candidates.map((each) => {
+        const state = hasFailed(each) ? "failed" : (each.obstacle ?? "healthy");
+        const last = this.#since.get(each.nodeId);
+        return [each.nodeId, last?.state === state ? last : { state, atMs: nowMs }];
+      }),
+    );
+    this.#since = since;
+    return (nodeId) => nowMs - (since.get(nodeId)?.atMs ?? nowMs);
+  }
+}

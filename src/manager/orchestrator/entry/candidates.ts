@@ -1,0 +1,87 @@
+import {
+  NodeRole,
+  NodeSpec_Availability,
+  NodeStatus_State,
+  type Node,
+  type Service,
+  type Task,
+} from "../../../model/generated/types.ts";
+import { entryAddress } from "../../../model/labels/schema/entry-types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { hasHoldLabel } from "../../../model/node/hold.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { isPublicAddress } from "../../../model/node/public-address.ts";
+import { findProxy } from "../../../model/proxy/proxy-service.ts";
+import { compareNames } from "../../../model/board/text.ts";
+import { availabilityOf, isDown } from "../node-fitness.ts";
+import { isServing } from "../task-order.ts";
+
+/** The parts of the store that decide which nodes should get visitors. */
+export interface EntryCluster {
+  readonly nodes: { all(): readonly Node[] };
+  readonly services: { byName(name: string): Service | undefined };
+  readonly tasks: { ofService(id: string): readonly Task[] };
+}
+
+/** Reasons why a node should get no visitors. A node has the first that applies. */
+export const OBSTACLES = {
+  off: `its label ${LABELS.entry.key} is off`,
+  drained: "it is drained",
+  held: "it is held",
+  down: "it is down",
+  noAddress: `it has no address for visitors: set its label ${LABELS.entry.key}`,
+  private: `its address is private, and other nodes have public ones: set its label ${LABELS.entry.key}`,
+  unknown: "it has not connected to the leader yet",
+  noProxy: "it runs no healthy proxy",
+  withdrawn: "a reboot or a drain has withdrawn it",
+} as const;
+
+export type Obstacle = keyof typeof OBSTACLES;
+
+export interface Candidate {
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly addresses: readonly string[];
+  readonly obstacle: Obstacle | undefined;
+}
+
+/** Returns all nodes, sorted by name. */
+export function entryCandidates({ nodes, services, tasks }: EntryCluster): readonly Candidate[] {
+  const proxy = findProxy(services);
+  const proxyNodeIds = new Set(
+    proxy ? tasks.ofService(proxy.id).flatMap((task) => (isServing(task) ? task.nodeId : [])) : [],
+  );
+  const isPublic = nodes.all().some(provesPublicEntry);
+  const obstacleOf = (node: Node, addresses: readonly string[]): Obstacle | undefined => {
+    const { labels } = node.spec.annotations;
+    const labelled = LABELS.entry.read(labels);
+    if (labelled?.length === 0) return "off";
+    if (availabilityOf(node) === NodeSpec_Availability.DRAIN) return "drained";
+    if (hasHoldLabel(node)) return "held";
+    if (isDown(node)) return "down";
+    if (addresses.length === 0) return "noAddress";
+    if (isPublic && !labelled && !addresses.some(isPublicAddress)) return "private";
+    if (node.status.state !== NodeStatus_State.READY) return "unknown";
+    if (proxy && !proxyNodeIds.has(node.id)) return "noProxy";
+    return LABELS.entryWithdrawn.isSet(labels) ? "withdrawn" : undefined;
+  };
+  return nodes
+    .all()
+    .map((node): Candidate => {
+      const [addresses, hostname] = [addressesOf(node), displayName(node)];
+      return { nodeId: node.id, hostname, addresses, obstacle: obstacleOf(node, addresses) };
+    })
+    .sort((a, b) => compareNames(a.hostname, b.hostname) || compareNames(a.nodeId, b.nodeId));
+}
+
+/** The status has the address from which the node connects, which a node cannot choose freely. */
+function addressesOf({ spec, status }: Node): readonly string[] {
+  return LABELS.entry.read(spec.annotations.labels) ?? [entryAddress(status.addr) ?? []].flat();
+}
+
+/** A worker's own address does not count: by connecting from outside, it would exclude a whole LAN. */
+function provesPublicEntry(node: Node): boolean {
+  const isTrusted =
+    node.role === NodeRole.MANAGER || LABELS.entry.isSet(node.spec.annotations.labels);
+  return isTrusted && addressesOf(node).some(isPublicAddress);
+}

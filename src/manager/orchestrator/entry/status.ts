@@ -1,0 +1,95 @@
+import { deepEqual } from "../../../base/object/deep-equal.ts";
+import { durationText } from "../../../model/duration-text.ts";
+import type {
+  EntryJobStatus,
+  EntryList,
+  EntryNodeStatus,
+  EntryStatus,
+  JobHistory,
+  Service,
+} from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { hasStop } from "../../../model/task/stopped.ts";
+import { runText } from "../schedules/run-text.ts";
+import { lastRun } from "../schedules/runs.ts";
+import { OBSTACLES, type Candidate } from "./candidates.ts";
+import { MAX_ENTRY_NODES, RETURN_MS, addressesIn, nextEntryList } from "./next-list.ts";
+import { firstSuccess } from "./runs.ts";
+
+export interface EntryJob {
+  readonly service: Service;
+  readonly history: JobHistory | undefined;
+}
+
+export interface EntryView {
+  /** Undefined while no job uses the list. */
+  readonly stored: EntryList | undefined;
+  readonly candidates: readonly Candidate[];
+  readonly jobs: readonly EntryJob[];
+  readonly nowMs: number;
+}
+
+/** Describes the list and its jobs. Without a job, the list is the one that a first job would get. */
+export function entryStatus(view: EntryView): EntryStatus {
+  const { stored, candidates, jobs } = view;
+  const list = stored ?? nextEntryList({ nodes: [] }, candidates, () => 0).list;
+  const addresses = addressesIn(list);
+  const byId = new Map(candidates.map((each) => [each.nodeId, each]));
+  const listedIds = new Set(list.nodes.map(({ nodeId }) => nodeId));
+  const hasOthers = candidates.some(({ obstacle }) => !obstacle || obstacle === "unknown");
+  const listed = list.nodes.map(({ nodeId, addresses: own }): EntryNodeStatus => {
+    const { hostname = nodeId, obstacle } = byId.get(nodeId) ?? {};
+    const cause = byId.has(nodeId) ? obstacle && OBSTACLES[obstacle] : "it was removed";
+    const reason = cause && !hasOthers ? `${cause}, but no other node qualifies` : (cause ?? "");
+    const wait = jobs.length > 0 && (hasOthers || !cause) ? "it is still on the entry list" : "";
+    return { nodeId, hostname, addresses: own, isListed: true, reason, wait };
+  });
+  const pending =
+    list.nodes.length < MAX_ENTRY_NODES
+      ? `it is added once it has been healthy for ${durationText(RETURN_MS)}`
+      : `the list has its limit of ${MAX_ENTRY_NODES} nodes`;
+  const others = candidates
+    .filter(({ nodeId }) => !listedIds.has(nodeId))
+    .map(({ obstacle, ...node }): EntryNodeStatus => {
+      const removed = node.addresses.filter((each) => !addresses.includes(each));
+      const wait = jobs.flatMap((job) => waitFor(job, removed, view.nowMs) ?? [])[0] ?? "";
+      return { ...node, isListed: false, reason: obstacle ? OBSTACLES[obstacle] : pending, wait };
+    });
+  return {
+    addresses,
+    nodes: [...listed, ...others],
+    jobs: jobs.map((job) => jobStatus(job, addresses)),
+  };
+}
+
+/** Returns the sentences that `skein explain` adds for such a job. */
+export function explainEntry({ addresses, jobs }: EntryStatus, name: string): readonly string[] {
+  if (addresses.length === 0)
+    return ['No node has qualified for the entry list yet. "skein entry" names the reasons.'];
+  const isApplied = jobs.some((job) => job.name === name && job.isApplied);
+  return [`It has ${isApplied ? "" : "not yet "}applied the addresses ${addresses.join(", ")}.`];
+}
+
+/** Returns the reason why the job's clients may still use one of the `removed` addresses. */
+function waitFor(job: EntryJob, removed: readonly string[], nowMs: number): string | undefined {
+  const { name, labels } = job.service.spec.annotations;
+  if (removed.length === 0) return undefined;
+  const run = firstSuccess(job.history, (each) => !removed.some((own) => each.includes(own)));
+  if (!run) return `${name} has not removed its address: ${detailOf(job)}`;
+  const [waitMs, ageMs] = [LABELS.entryWait.read(labels), nowMs - run.endedMs];
+  // A clock that was set back must not prolong the wait by more than its length.
+  return Math.abs(ageMs) < waitMs
+    ? `${name} has removed its address, which clients may use for up to ${durationText(waitMs)}`
+    : undefined;
+}
+
+function jobStatus(job: EntryJob, addresses: readonly string[]): EntryJobStatus {
+  const isApplied = firstSuccess(job.history, (each) => deepEqual(each, addresses)) !== undefined;
+  return { name: job.service.spec.annotations.name, isApplied, detail: detailOf(job) };
+}
+
+function detailOf({ service, history }: EntryJob): string {
+  if (hasStop(service.spec)) return "it is stopped";
+  const run = lastRun(history);
+  return run ? runText(run) : "it has not run yet";
+}

@@ -1,0 +1,84 @@
+import test from "ava";
+import { entryCandidates } from "../../../src/manager/orchestrator/entry/candidates.ts";
+import {
+  MAX_ENTRY_NODES,
+  addressesIn,
+  nextEntryList,
+} from "../../../src/manager/orchestrator/entry/next-list.ts";
+import { validateNodeLabels } from "../../../src/manager/validation/validate-entry.ts";
+import {
+  type EntryList,
+  NodeRole,
+  NodeStatus_State,
+  type Node,
+} from "../../../src/model/generated/types.ts";
+import { node } from "../../support/build.ts";
+
+function host(id: string, addr: string, options: Parameters<typeof node>[1] = {}): Node {
+  const built = node(id, options);
+  const role = id.startsWith("m") ? NodeRole.MANAGER : NodeRole.WORKER;
+  return { ...built, role, status: { ...built.status, addr } };
+}
+
+function candidatesOf(nodes: readonly Node[]) {
+  const [services, tasks] = [{ byName: () => undefined }, { ofService: () => [] }];
+  return entryCandidates({ nodes: { all: () => nodes }, services, tasks });
+}
+
+/** Returns the addresses after each state of the nodes has lasted. */
+function addressesAfter(...states: readonly (readonly Node[])[]): string {
+  const list = states.reduce<EntryList>(
+    (before, nodes) => nextEntryList(before, candidatesOf(nodes), () => Infinity).list,
+    { nodes: [] },
+  );
+  return addressesIn(list).join(" ");
+}
+
+const entry = (value: string) => ({ labels: { "skein.entry": value } });
+
+test("entry list: a private address is left out beside a label's or a manager's public one", (t) => {
+  const lan = host("w1", "10.0.0.2");
+  t.is(addressesAfter([host("m1", "10.0.0.1"), lan]), "10.0.0.1 10.0.0.2");
+  t.is(addressesAfter([host("m1", "203.0.113.1"), lan]), "203.0.113.1");
+  t.is(addressesAfter([host("w0", "10.0.0.1", entry("203.0.113.1")), lan]), "203.0.113.1");
+  t.is(addressesAfter([host("w0", "203.0.113.1"), lan]), "203.0.113.1 10.0.0.2");
+});
+
+test("entry list: loopback addresses, invalid labels and duplicates are left out", (t) => {
+  const nodes = [
+    host("w1", "127.0.0.1"),
+    host("w2", "203.0.113.2", entry("example.org")),
+    ...["w3", "w4"].map((id) => host(id, "203.0.113.3")),
+  ];
+  t.is(addressesAfter(nodes), "203.0.113.3");
+});
+
+test("entry list: a node that has not registered with a new leader neither leaves nor joins", (t) => {
+  const unknown = { state: NodeStatus_State.UNKNOWN };
+  const ready = [host("w1", "10.0.0.1"), host("w2", "10.0.0.2")];
+  const later = [host("w1", "10.0.0.1", unknown), ready[1]!, host("w3", "10.0.0.3", unknown)];
+  t.is(addressesAfter(ready, later), "10.0.0.1 10.0.0.2");
+});
+
+test("entry list: a withdrawn node takes the place of the last one if that fails", (t) => {
+  const withdrawn = host("w1", "10.0.0.1", { labels: { "skein.entry.withdrawn": "true" } });
+  const down = host("w2", "10.0.0.2", { state: NodeStatus_State.DOWN });
+  t.is(addressesAfter([withdrawn, host("w2", "10.0.0.2")]), "10.0.0.2");
+  t.is(addressesAfter([withdrawn, host("w2", "10.0.0.2")], [withdrawn, down]), "10.0.0.1");
+});
+
+test("entry list: at its limit, it keeps the nodes that it has", (t) => {
+  const full = Array.from({ length: MAX_ENTRY_NODES }, (_, at) => host(`w${at}`, `10.0.1.${at}`));
+  t.is(addressesAfter(full, [host("a", "10.0.0.1"), ...full]), addressesAfter(full));
+});
+
+test("entry label: a new invalid value is refused, and a stored one blocks no update", (t) => {
+  const five = "192.0.2.1,192.0.2.2,192.0.2.3,192.0.2.4,192.0.2.5";
+  for (const value of ["", "on", "example.org", "0.0.0.0", "::1", "192.0.2.0/24", five]) {
+    const labelled = node("n1", entry(value));
+    t.throws(() => validateNodeLabels(labelled.spec, node("n1")), {
+      message: /label skein.entry=.*: it must be off, or up to 4 IP addresses/,
+    });
+    t.notThrows(() => validateNodeLabels(labelled.spec, labelled));
+  }
+});
