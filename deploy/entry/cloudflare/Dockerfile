@@ -1,0 +1,4 @@
+FROM debian:13-slim
+RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates curl jq && rm -r /var/lib/apt/lists
+COPY update.sh /
+CMD ["sh", "/update.sh"]

@@ -1,0 +1,24 @@
+# Keeps the A and AAAA records of NAMES at Cloudflare equal to the entry list.
+# Put the variables into .env and a token that may edit the zone's DNS into token.txt, then run `skein up`.
+# It has run only against a mock of the API. See docs/deploy/host-loss.md.
+
+name: dns
+services:
+  update:
+    build: .
+    init: true
+    environment:
+      API: https://api.cloudflare.com/client/v4
+      TOKEN_FILE: /run/secrets/token
+      ZONE_ID: ${ZONE_ID:?the ID on the zone's overview page}
+      NAMES: ${NAMES:?full names, separated by spaces}
+      TTL: ${TTL:-60}
+      # With true, visitors connect to Cloudflare, which connects to the hosts.
+      PROXIED: ${PROXIED:-false}
+    secrets: [token]
+    x-skein:
+      run_on: entry
+      entry_wait: ${WAIT:-90s}
+
+secrets:
+  token: { file: ./token.txt }
