@@ -63,6 +63,7 @@ class PinnedAgent extends Agent {
     };
     const onError = (error: Error): void => {
       if (/^(ERR_SSL|EPROTO|ECONNRESET)/.test(errnoOf(error))) fail(`TLS failed. Use ${LISTENER}`);
+      else if (errnoOf(error) === "ECONNREFUSED") done(notListening(`${host}:${port}`, error));
       else done(error);
     };
     const name = isIP(host) === 0 ? { servername: host } : {};
@@ -78,6 +79,14 @@ class PinnedAgent extends Agent {
         );
     }).once("error", onError);
   }
+}
+
+function notListening(address: string, cause: unknown): OperationalError {
+  return new OperationalError(
+    "unavailable",
+    `Nothing listens at ${address}. On that manager, check that skeind runs, and that /etc/skein/skeind.yaml has this port with the option auth=token`,
+    { cause, reason: "unreachable" },
+  );
 }
 
 /** Host names do not matter: this CA signs only for the managers of one swarm. */

@@ -12,6 +12,11 @@ const PATH = "/skein/tokens";
 const DAY_SECONDS = 86_400;
 const DEFAULT_DAYS = 90;
 
+const LISTENER_NOTE =
+  "A manager accepts tokens only at an address for them, and has none by default. If you have not yet, add\n" +
+  '  host: ["tcp://0.0.0.0:2376,auth=token"]\n' +
+  "to /etc/skein/skeind.yaml on each manager, and restart skeind. Clients set SKEIN_HOST=tcp://MANAGER:2376.\n";
+
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Role}}\t{{.Stacks}}\t{{.Expires}}\t{{.Created}}\t{{.CreatedBy}}",
   headings: {
@@ -60,6 +65,7 @@ const create = defineCommand({
     const created = await client.post<CreatedTokenJson>(PATH, body);
     stdout.write(`${created.Token}\n`);
     stderr.write(`Token ${created.Name} expires at ${created.ExpiresAt}. It is not shown again.\n`);
+    if (!client.hasToken) stderr.write(LISTENER_NOTE);
   },
 });
 

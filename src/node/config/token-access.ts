@@ -36,6 +36,8 @@ export function tokenAccess(daemon: Daemon, clock: Clock, names: readonly string
   return {
     checker,
     keyPair: async () => {
+      // The manager opens its store after the listeners have started. That wait has its own limit.
+      await daemon.ready(new AbortController().signal);
       const root =
         (await checker().root()) ?? unavailable('There is no token yet: run "skein token create"');
       const nowMs = clock.wallMs();
