@@ -73,8 +73,14 @@ function stepText(progress: RestoreProgress, nowMs: number): string {
     case "planned":
       return `${name}: backup of ${time}, ${formatBytes(bytes)}, to ${hostname}${stops}\n`;
     case "restored":
-      return `Restored ${name} on ${hostname}.${keptAs && ` Its former data is kept as ${keptAs}`}\n`;
+      return `Restored ${name} on ${hostname}.${keptAs && keptText(keptAs)}\n`;
     default:
       return "";
   }
+}
+
+/** `keptAs` is a volume's name, or a directory's path. */
+function keptText(keptAs: string): string {
+  const removal = keptAs.startsWith("/") ? "" : ` until you run "skein volume rm ${keptAs}"`;
+  return ` Its former data is kept as ${keptAs}${removal}`;
 }

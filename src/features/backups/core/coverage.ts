@@ -25,6 +25,7 @@ import {
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isReplacedName } from "./replaced-name.ts";
 import { shortened } from "../../../base/text.ts";
 import { groupBy } from "../../../base/object/group-by.ts";
 
@@ -66,6 +67,8 @@ export function coverageOf(view: VolumeView, location: string): Coverage {
   for (const [name, uses] of usesOf) {
     // It has no data, and would put all of its services into one pause.
     if (isAnchor(name)) continue;
+    // A restore set this data aside. Listing it as a gap would hide the real ones.
+    if (isReplacedName(name) && uses.length === 0 && !currentHome(view, name)) continue;
     const target = targetOf(view, name, uses, services);
     const stack = uses[0]?.service.spec.annotations.labels[STACK_LABEL];
     if (typeof target === "string") omitted.push({ name, reason: target, stack });

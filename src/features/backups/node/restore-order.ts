@@ -8,6 +8,7 @@ import {
 import type { OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
 import type { OnProgress } from "../manager/seams.ts";
 import { repliesOf, type SendReply } from "./replies.ts";
+import { replacedName } from "../core/replaced-name.ts";
 
 /** Writes the entry at the root of the item's backup into `directory`. */
 export type Download = (
@@ -16,9 +17,6 @@ export type Download = (
   onProgress: OnProgress,
   signal: AbortSignal,
 ) => Promise<void>;
-
-/** Leaves room for the suffix in a volume name. */
-const MAX_KEPT_CHARS = 200;
 
 /** Downloads all items, and puts them in place once the leader has stopped their tasks. */
 export function carryOutRestore(
@@ -83,7 +81,7 @@ async function putInPlace(
     await volumes.publish(staging, name, labels, signal);
     return "";
   }
-  const kept = `${name.slice(0, MAX_KEPT_CHARS)}.replaced-${staging.slice(-8)}`;
+  const kept = replacedName(name, staging);
   await volumes.replace(staging, name, kept, signal);
   return kept;
 }

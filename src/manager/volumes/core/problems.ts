@@ -116,7 +116,9 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
 export function unreachableProblem(view: VolumeView, node: Node): string | undefined {
   const host = displayName(node);
   if (node.status.state !== NodeStatus_State.READY)
-    return `${host} is down: start it, or remove the node`;
+    return isHeld(node)
+      ? `${host} is held: try again when its reboot, takeover or hand-back has finished`
+      : `${host} is down: start it, or remove the node`;
   if (!hasFeature(node, FEATURES.volumeHomes))
     return `${host} does not run ${FEATURES.volumeHomes.requirement}: upgrade it, or use "docker volume" there`;
   return view.inventoryOf(node.id)
