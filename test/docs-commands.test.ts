@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
-import { findCommand } from "../src/commands/entries.ts";
+import { findCommand } from "../src/commands/find-command.ts";
 import { projectFiles } from "./support/project-files.ts";
 
 const CODE_BLOCK = /^ *```\w*\n([^]*?)^ *```/gm;
@@ -29,7 +29,7 @@ function commandsOf(page: string): string[][] {
 async function problemOf(words: readonly string[]): Promise<string | undefined> {
   const found = await findCommand(words);
   if (!found) return "no such command";
-  const prepared = found.definition.prepare(found.line);
+  const prepared = found.target.prepare(found.line);
   return prepared.ok ? undefined : prepared.error.message(found.path);
 }
 

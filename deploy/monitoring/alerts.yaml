@@ -109,13 +109,13 @@ groups:
         for: 1h
         labels: { severity: critical }
         annotations:
-          summary: "The certificate of {{ $labels.host }} expires within 10 days. Run skein cert ls."
+          summary: "The certificate of {{ $labels.host }} expires within 10 days. Run skein proxy cert ls."
       - alert: SkeinSiteCertificateProblem
         expr: skein_proxy_certificate_problem == 1
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.host }} needs a new certificate and gets none. Run skein cert ls."
+          summary: "{{ $labels.host }} needs a new certificate and gets none. Run skein proxy cert ls."
       - alert: SkeinProxyOutdated
         expr: skein_proxy_outdated == 1
         for: 15m
@@ -127,13 +127,13 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "The backup of {{ $labels.volume }} fails. Run: skein backups ls"
+          summary: "The backup of {{ $labels.volume }} fails. Run: skein backup ls"
       - alert: SkeinVolumeBackupOverdue
         expr: max by (job, volume) (skein_volume_backup_overdue) == 1
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.volume }} has no current backup. Run: skein backups ls"
+          summary: "{{ $labels.volume }} has no current backup. Run: skein backup ls"
       - alert: SkeinBackupFailing
         expr: skein_backup_failing == 1
         for: 15m

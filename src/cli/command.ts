@@ -10,6 +10,21 @@ export interface CommandContext extends CliEnvironment {
   /** Program name, for use in suggested commands. */
   readonly program: string;
   readonly client: EngineClient;
+  /** Name of the running command's flag for a longer wait, if it has one. */
+  readonly waitFlag?: string | undefined;
+  /** Returns the operands with the names that a project's short names stand for. */
+  readonly fullNames?: (
+    rule: ShortNames,
+    operands: readonly string[],
+  ) => Promise<readonly string[]>;
+}
+
+/** Operands for which `web` means `shop_web` in the folder of the project `shop`. */
+export interface ShortNames {
+  readonly of: "service" | "volume";
+  readonly in: "first" | "all";
+  /** The command deletes data, so it refuses a short name and suggests the full one. */
+  readonly deletes?: boolean;
 }
 
 /** Allowed number of operands. */
@@ -31,6 +46,7 @@ export interface CommandSpec<Table extends FlagTable> {
   /** Related commands, listed in the help. */
   readonly seeAlso?: readonly string[];
   readonly arity: Arity;
+  readonly shortNames?: ShortNames;
   /** If false, flag parsing stops at the first operand. Defaults to true. */
   readonly interspersed?: boolean;
   /** The command changes the daemon's own node, so no other manager may take its place. */
@@ -63,7 +79,7 @@ export interface CommandEntry {
   readonly name: string;
   readonly aliases?: readonly string[];
   readonly summary: string;
-  readonly load: () => Promise<CommandDefinition>;
+  readonly load: () => Promise<CommandDefinition | CommandGroup>;
 }
 
 /** A named set of commands: `skein node …`. */
@@ -71,8 +87,10 @@ export interface CommandGroup {
   readonly name: string;
   readonly summary: string;
   readonly commands: readonly CommandEntry[];
-  /** Text flags that all commands have, and that may also precede the command's name. */
+  /** Text flags and switches that may also precede the command's name. */
   readonly sharedFlags?: FlagTable;
+  /** Takes a line that names none of the commands, unless the group was reached by an alias. */
+  readonly fallback?: CommandDefinition;
 }
 
 /** Wraps a command that is already loaded. */
@@ -100,6 +118,7 @@ export function defineCommand<const Table extends FlagTable>(
   spec: CommandSpec<Table>,
 ): CommandDefinition {
   const { run, interspersed = true, ...rest } = spec;
+  const { shortNames } = spec;
   const flags: Table = "format" in spec.flags ? { ...spec.flags, output: OUTPUT_FLAG } : spec.flags;
   return {
     ...rest,
@@ -127,11 +146,12 @@ export function defineCommand<const Table extends FlagTable>(
       const usedFlags = Object.keys(values).flatMap((key) => flags[key] ?? []);
       return ok(async (context) => {
         await checkApiVersion(context.client, usedFlags);
-        if (watch !== true) return run(context, values, operands);
+        const names = (shortNames && (await context.fullNames?.(shortNames, operands))) ?? operands;
+        if (watch !== true) return run(context, values, names);
         const { watchOutput } = await import("./progress/watch-output.ts");
         const separator = (format ?? output) === "yaml" ? "---\n" : "\n";
         return watchOutput(context, separator, (stdout) =>
-          run({ ...context, stdout }, values, operands),
+          run({ ...context, stdout }, values, names),
         );
       });
     },

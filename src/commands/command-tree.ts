@@ -2,10 +2,12 @@ import { Command, CommanderError, Option } from "commander";
 import type { CommandDefinition } from "../cli/command.ts";
 import { EXIT, ExitError } from "../cli/exit.ts";
 import type { Flag } from "../cli/flags/flag.ts";
+import { SYNONYMS } from "../cli/flags/parse-flags.ts";
 import { nearest } from "../base/notation/nearest.ts";
 import type { TextOutput } from "../cli/cli-environment.ts";
 import { unsupportedCommand } from "./advice/compose-equivalents.ts";
-import { equivalentOf } from "./advice/equivalents.ts";
+import { equivalentsBelow } from "./advice/equivalents.ts";
+import { flagAdvice } from "./advice/flag-advice.ts";
 
 export interface Subcommand {
   readonly name: string;
@@ -13,6 +15,8 @@ export interface Subcommand {
   readonly summary: string;
   /** Section heading in the help. */
   readonly heading?: string;
+  /** The help and the completion omit it. */
+  readonly isHidden?: boolean;
   /** Runs the subcommand with the arguments after its name. */
   readonly enter: (line: readonly string[], options: GlobalOptions) => Promise<void>;
 }
@@ -49,7 +53,11 @@ export async function runSubcommand(
     .allowExcessArguments();
   for (const option of parent.options ?? []) command.addOption(option);
   for (const subcommand of parent.branches) {
-    command.addCommand(passThroughCommand(subcommand, () => command.opts()));
+    const hidden = subcommand.isHidden === true;
+    command.addCommand(
+      passThroughCommand(subcommand, () => command.opts()),
+      { hidden },
+    );
   }
   command.action(async () => {
     const [unknown] = command.args;
@@ -63,7 +71,8 @@ export async function runSubcommand(
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === EXIT.ok) return; // Commander has printed the help.
-    const problem = error.message.replace(/^error: /, "");
+    const flags = command.options.flatMap(({ long, short }) => [long ?? [], short ?? []].flat());
+    const problem = error.message.replace(/^error: /, "") + flagAdvice(parent.path, line, flags);
     throw new ExitError(`${problem}\n\n${commandListHint(parent)}`, EXIT.usage, { cause: error });
   }
 }
@@ -123,10 +132,11 @@ function unknownCommand(parent: ParentCommand, word: string): string {
   const unsupported = unsupportedCommand(parent.path, word);
   if (unsupported !== undefined) return unsupported;
   const problem = `skein: unknown command: ${parent.path} ${word}`;
-  const equivalent = equivalentOf(parent.path, word);
-  if (equivalent !== undefined) return `${problem}\n\n${equivalent}`;
   const names = parent.branches.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
-  const closest = nearest(word, names);
+  const equivalents = equivalentsBelow(parent.path);
+  const closest = nearest(word, [...names, ...equivalents.keys()]);
+  const equivalent = names.includes(closest ?? "") ? undefined : equivalents.get(closest ?? "");
+  if (equivalent !== undefined) return `${problem}\n\n${equivalent}`;
   const suggestion = closest === undefined ? "" : `\nDid you mean '${parent.path} ${closest}'?`;
   return `${problem}${suggestion}\n\n${commandListHint(parent)}`;
 }
@@ -137,7 +147,9 @@ export function commandListHint(parent: Pick<ParentCommand, "path">): string {
 
 function helpOption({ name, short, takes, describe, heading }: Flag<unknown>): Option {
   const long = takes === undefined ? `--${name}` : `--${name} ${takes}`;
-  const option = new Option(short === undefined ? long : `-${short}, ${long}`, describe);
+  const synonym = SYNONYMS.get(name);
+  const text = synonym === undefined ? describe : `${describe} (also --${synonym})`;
+  const option = new Option(short === undefined ? long : `-${short}, ${long}`, text);
   return heading === undefined ? option : option.helpGroup(`${heading}:`);
 }
 

@@ -1,90 +1,67 @@
-import type { CommandDefinition, CommandGroup } from "../cli/command.ts";
-import { parseFlags } from "../cli/flags/parse-flags.ts";
+import type { CommandEntry } from "../cli/command.ts";
 
 /** A top-level command or command group. */
-export interface Entry {
-  readonly name: string;
-  readonly summary: string;
+export interface Entry extends CommandEntry {
   readonly heading: string;
-  readonly load: () => Promise<CommandDefinition | CommandGroup>;
 }
 
-const START = "Set up a swarm:";
-const RUN = "Run services:";
-const NODES = "Manage nodes:";
-const RECOVER = "Back up and recover:";
+const DAILY = "Every day:";
+const RUN = "Services and their data:";
+const CLUSTER = "The cluster:";
 const OTHER = "About this installation:";
 
 /**
- * Top-level commands in help order, imported on demand. To add a group, add a file in commands/ and
- * an entry here.
+ * Top-level commands in help order, imported on demand. The help should fit one screen, so a rare
+ * command belongs in a group.
  */
 export const ENTRIES: readonly Entry[] = [
   {
-    name: "init",
-    summary: "Start a new swarm with this node as its first manager",
-    heading: START,
-    load: async () => (await import("./swarm/init.ts")).init,
-  },
-  {
-    name: "join",
-    summary: "Join a swarm as a worker or manager",
-    heading: START,
-    load: async () => (await import("./swarm/join.ts")).join,
-  },
-  {
-    name: "join-token",
-    summary: "Print or rotate the join tokens",
-    heading: START,
-    load: async () => (await import("./swarm/join-token.ts")).joinToken,
-  },
-  {
-    name: "token",
-    summary: "Give pipelines and dashboards limited access to the API",
-    heading: START,
-    load: async () => (await import("./swarm/token.ts")).token,
-  },
-  {
-    name: "leave",
-    summary: "Leave the swarm",
-    heading: START,
-    load: async () => (await import("./swarm/leave.ts")).leave,
-  },
-  {
-    name: "doctor",
-    summary: "Check that this host is ready to join a swarm",
-    heading: START,
-    load: async () => (await import("./operations/doctor.ts")).doctor,
-  },
-  {
     name: "up",
     summary: "Build and deploy the Compose project in this directory",
-    heading: RUN,
+    heading: DAILY,
     load: async () => (await import("../features/compose/cli/compose-up.ts")).up,
   },
   {
     name: "down",
     summary: "Remove the Compose project in this directory",
-    heading: RUN,
+    heading: DAILY,
     load: async () => (await import("../features/compose/cli/compose-down.ts")).down,
+  },
+  {
+    name: "ps",
+    summary: "List the tasks of the project, or of services",
+    heading: DAILY,
+    load: async () => (await import("./project-or-service.ts")).ps,
+  },
+  {
+    name: "logs",
+    summary: "Fetch the logs of the project, a service or a task",
+    heading: DAILY,
+    load: async () => (await import("./project-or-service.ts")).logs,
   },
   {
     name: "exec",
     summary: "Run a command in a running task of a service",
-    heading: RUN,
+    heading: DAILY,
     load: async () => (await import("../features/compose/cli/commands/exec.ts")).exec,
   },
   {
-    name: "service",
-    summary: "Create, change, scale and watch services",
-    heading: RUN,
-    load: async () => (await import("./service/service.ts")).service,
+    name: "explain",
+    summary: "Explain the current state of a service or task",
+    heading: DAILY,
+    load: async () => (await import("./advice/explain.ts")).explain,
   },
   {
-    name: "job",
-    summary: "List and run scheduled jobs, and read their logs",
-    heading: RUN,
-    load: async () => (await import("./job/job.ts")).job,
+    name: "board",
+    summary: "Open a live view of the cluster in the browser",
+    heading: DAILY,
+    load: async () => (await import("./operations/board.ts")).board,
+  },
+  {
+    name: "rollback",
+    summary: "Return the project or a service to an earlier version",
+    heading: DAILY,
+    load: async () => (await import("./project-or-service.ts")).rollback,
   },
   {
     name: "compose",
@@ -93,34 +70,28 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("../features/compose/cli/compose.ts")).compose,
   },
   {
+    name: "service",
+    summary: "Create, change, scale and watch services",
+    heading: RUN,
+    load: async () => (await import("./service/service.ts")).service,
+  },
+  {
     name: "stack",
     summary: "Deploy services together from Compose files",
     heading: RUN,
     load: async () => (await import("../features/compose/cli/stack.ts")).stack,
   },
   {
-    name: "explain",
-    summary: "Explain the current state of a service or task",
+    name: "job",
+    summary: "List and run scheduled jobs, and read their logs",
     heading: RUN,
-    load: async () => (await import("./advice/explain.ts")).explain,
+    load: async () => (await import("./job/job.ts")).job,
   },
   {
-    name: "events",
-    summary: "Follow changes of tasks, services and nodes",
+    name: "volume",
+    summary: "Find, move, back up and remove the services' data",
     heading: RUN,
-    load: async () => (await import("./operations/events.ts")).events,
-  },
-  {
-    name: "board",
-    summary: "Open a live view of the cluster in the browser",
-    heading: RUN,
-    load: async () => (await import("./operations/board.ts")).board,
-  },
-  {
-    name: "top",
-    summary: "Show the cluster's problems and nodes, live",
-    heading: RUN,
-    load: async () => (await import("./operations/top.ts")).top,
+    load: async () => (await import("./objects/volume.ts")).volume,
   },
   {
     name: "secret",
@@ -141,94 +112,58 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./objects/network.ts")).network,
   },
   {
-    name: "proxy",
-    summary: "Serve websites over HTTPS on every node",
-    heading: RUN,
-    load: async () => (await import("../features/proxy/cli/proxy.ts")).proxy,
-  },
-  {
-    name: "cert",
-    summary: "Manage the certificates of the HTTPS proxy",
-    heading: RUN,
-    load: async () => (await import("../features/proxy/cli/cert.ts")).cert,
-  },
-  {
     name: "image",
     summary: "Store images in the cluster, without a registry",
     heading: RUN,
     load: async () => (await import("../features/images/cli/image.ts")).image,
   },
   {
-    name: "volume",
-    summary: "Find, move, back up and remove the services' data",
+    name: "proxy",
+    summary: "Serve websites over HTTPS on every node",
     heading: RUN,
-    load: async () => (await import("./objects/volume.ts")).volume,
+    load: async () => (await import("../features/proxy/cli/proxy.ts")).proxy,
   },
   {
     name: "node",
-    summary: "Add, list, change, reboot and remove nodes",
-    heading: NODES,
+    summary: "Add, list, change, upgrade, reboot and remove nodes",
+    heading: CLUSTER,
     load: async () => (await import("./objects/node.ts")).node,
+  },
+  {
+    name: "swarm",
+    summary: "Create, join, change, export and restore the swarm",
+    heading: CLUSTER,
+    load: async () => (await import("./swarm/swarm.ts")).swarm,
+  },
+  {
+    name: "backup",
+    summary: "Back up the state, images and volumes on a schedule",
+    heading: CLUSTER,
+    load: async () => (await import("./operations/backups.ts")).backups,
   },
   {
     name: "entry",
     summary: "List the addresses to which visitors should be sent",
-    heading: NODES,
+    heading: CLUSTER,
     load: async () => (await import("./operations/entry.ts")).entry,
   },
   {
-    name: "rebalance",
-    summary: "Move tasks to emptier nodes, after a node has joined or returned",
-    heading: NODES,
-    load: async () => (await import("./operations/rebalance.ts")).rebalance,
+    name: "token",
+    summary: "Give pipelines and dashboards limited access to the API",
+    heading: CLUSTER,
+    load: async () => (await import("./swarm/token.ts")).token,
   },
   {
-    name: "swarm",
-    summary: "Manage the swarm, with the same subcommands as 'docker swarm'",
-    heading: START,
-    load: async () => (await import("./swarm/swarm.ts")).swarm,
+    name: "top",
+    summary: "Show the cluster's problems and nodes, live",
+    heading: CLUSTER,
+    load: async () => (await import("./operations/top.ts")).top,
   },
   {
-    name: "upgrade",
-    summary: "Upgrade Skein on the nodes in turn, over SSH",
-    heading: NODES,
-    load: async () => (await import("../features/hosts/cli/upgrade.ts")).upgrade,
-  },
-  {
-    name: "takeover",
-    summary: "Take over a running Docker swarm, host by host",
-    heading: NODES,
-    load: async () => (await import("../features/takeover/cli/takeover.ts")).takeover,
-  },
-  {
-    name: "handback",
-    summary: "Hand a swarm back to Docker, host by host",
-    heading: NODES,
-    load: async () => (await import("../features/takeover/cli/takeover.ts")).handback,
-  },
-  {
-    name: "backups",
-    summary: "Back up the state, images and volumes on a schedule",
-    heading: RECOVER,
-    load: async () => (await import("../features/backups/cli/backups.ts")).backups,
-  },
-  {
-    name: "backup",
-    summary: "Write or verify an encrypted backup of the swarm",
-    heading: RECOVER,
-    load: async () => (await import("./operations/backup.ts")).backup,
-  },
-  {
-    name: "restore",
-    summary: "Create a swarm from a backup",
-    heading: RECOVER,
-    load: async () => (await import("./operations/restore.ts")).restore,
-  },
-  {
-    name: "rejoin",
-    summary: "Give this node the new address of a manager",
-    heading: RECOVER,
-    load: async () => (await import("./operations/restore.ts")).rejoin,
+    name: "events",
+    summary: "Follow changes of tasks, services and nodes",
+    heading: CLUSTER,
+    load: async () => (await import("./operations/events.ts")).events,
   },
   {
     name: "info",
@@ -241,6 +176,12 @@ export const ENTRIES: readonly Entry[] = [
     summary: "Print the client and daemon versions",
     heading: OTHER,
     load: async () => (await import("./operations/version.ts")).version,
+  },
+  {
+    name: "doctor",
+    summary: "Check that this host is ready to join a swarm",
+    heading: OTHER,
+    load: async () => (await import("./operations/doctor.ts")).doctor,
   },
   {
     name: "socket",
@@ -262,45 +203,19 @@ export const ENTRIES: readonly Entry[] = [
   },
 ];
 
-/** Subcommands of `service` that work without that word. Not `rm`: Docker's removes a container. */
-export const SERVICE_SHORTCUTS: readonly string[] = ["ps", "logs", "scale"];
-
-export interface FoundCommand {
-  /** Such as "service ls". */
-  readonly path: string;
-  readonly definition: CommandDefinition;
-  /** Arguments after the command's name. */
-  readonly line: readonly string[];
-}
-
-/** Loads the command that `args` begins with. */
-export async function findCommand(args: readonly string[]): Promise<FoundCommand | undefined> {
-  const [first = ""] = args;
-  if (SERVICE_SHORTCUTS.includes(first)) return findCommand(["service", ...args]);
-  const loaded = await ENTRIES.find(({ name }) => name === first)?.load();
-  if (loaded === undefined) return undefined;
-  if (!("commands" in loaded)) return { path: first, definition: loaded, line: args.slice(1) };
-  const [second = "", ...line] = withNameFirst(loaded, args.slice(1));
-  const entry = loaded.commands.find(({ name, aliases = [] }) =>
-    [name, ...aliases].includes(second),
-  );
-  if (entry === undefined) return undefined;
-  return { path: `${first} ${entry.name}`, definition: await entry.load(), line };
-}
-
-/** Moves the group's shared flags behind the command's name: `-f a up` becomes `up --file=a`. */
-export function withNameFirst(
-  { sharedFlags = {} }: CommandGroup,
-  line: readonly string[],
-): readonly string[] {
-  const parsed = parseFlags(sharedFlags, line, { interspersed: false });
-  const [name, ...rest] = parsed.ok ? parsed.value.operands : [];
-  if (!parsed.ok || name === undefined) return line;
-  const moved = Object.entries(sharedFlags).flatMap(([key, flag]) =>
-    [parsed.value.flags[key] ?? []]
-      .flat()
-      .filter((value) => typeof value === "string")
-      .map((value) => `--${flag.name}=${value}`),
-  );
-  return [name, ...moved, ...rest];
-}
+/** Top-level names that the help omits, with the command that each stands for. */
+export const ALIASES: ReadonlyMap<string, string> = new Map([
+  ["backups", "backup"],
+  ["cert", "proxy cert"],
+  ["handback", "swarm handback"],
+  ["init", "swarm init"],
+  ["join", "swarm join"],
+  ["join-token", "swarm join-token"],
+  ["leave", "swarm leave"],
+  ["rebalance", "node rebalance"],
+  ["rejoin", "swarm rejoin"],
+  ["restore", "swarm restore"],
+  ["scale", "service scale"],
+  ["takeover", "swarm takeover"],
+  ["upgrade", "node upgrade"],
+]);

@@ -1,6 +1,6 @@
 import { messageOf } from "../base/errors.ts";
 import type { CliEnvironment } from "../cli/cli-environment.ts";
-import { findCommand } from "./entries.ts";
+import { findCommand } from "./find-command.ts";
 import { EXIT, exitCodeOf } from "../cli/exit.ts";
 import { safeOutput, wrapForTerminal } from "../cli/format/terminal-text.ts";
 import { PROGRAM, runCommand } from "./run-command.ts";
@@ -29,5 +29,5 @@ async function dispatch(args: readonly string[], cli: CliEnvironment): Promise<v
   }
   const found = await findCommand(args);
   if (!found) return (await import("./root-command.ts")).runRoot(args, cli);
-  return runCommand(`${PROGRAM} ${found.path}`, found.definition, found.line, { cli, options: {} });
+  return runCommand(`${PROGRAM} ${found.path}`, found.target, found.line, { cli, options: {} });
 }

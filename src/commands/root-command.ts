@@ -1,4 +1,5 @@
 import { Option } from "commander";
+import { must } from "../base/assert.ts";
 import { SKEIN_VERSION } from "../base/version.ts";
 import type { CliEnvironment } from "../cli/cli-environment.ts";
 import { DEFAULT_HOST } from "../cli/client/host.ts";
@@ -13,8 +14,8 @@ import {
   type GlobalOptions,
   type ParentCommand,
 } from "./command-tree.ts";
-import { ENTRIES, SERVICE_SHORTCUTS, withNameFirst, type Entry } from "./entries.ts";
-import { service } from "./service/service.ts";
+import { ALIASES, ENTRIES } from "./entries.ts";
+import { findTarget, isGroup, withNameFirst } from "./find-command.ts";
 
 const HOST_HELP =
   "Daemon address: unix:///PATH, tcp://HOST:PORT or ssh://USER@HOST " +
@@ -23,25 +24,23 @@ const HOST_HELP =
 const TLS_FOLDER = "(default: in DOCKER_CERT_PATH, then ~/.docker)";
 
 const FOOTER = `Start here:
-  skein node add root@HOST...            set up hosts over SSH
-  skein init                             or by hand: first machine
-  skein join --token TOKEN HOST:PORT     other machines
-  skein up                               run a Compose project
-  skein service create --name web nginx  run one image
-  skein service ps web                   see where it runs
+  skein node add root@HOST...   install Skein over SSH, and create a cluster
+  skein up                      run the Compose project in this directory
+  skein ps                      see where its tasks run
+  skein logs web                read the output of its service web
 
 Run 'skein COMMAND --help' for examples and all options
 `;
+
+const HIDDEN = { summary: "", isHidden: true };
 
 export function runRoot(args: readonly string[], cli: CliEnvironment): Promise<void> {
   return runSubcommand(rootCommand(cli), args, cli.stdout);
 }
 
 export function rootCommand(cli: CliEnvironment): ParentCommand {
-  const enter =
-    (entry: Entry, more: readonly string[] = []) =>
-    async (line: readonly string[], options: GlobalOptions): Promise<void> =>
-      runEntry(entry, [...line, ...more], cli, options);
+  const enter = (name: string) => (line: readonly string[], options: GlobalOptions) =>
+    runWords([name, ...line], cli, options);
   const help = async (line: readonly string[]): Promise<void> => runRoot([...line, "--help"], cli);
   return {
     path: PROGRAM,
@@ -57,24 +56,9 @@ export function rootCommand(cli: CliEnvironment): ParentCommand {
       new Option("-V").hideHelp().implies({ version: true }),
     ],
     branches: [
-      ...ENTRIES.map((entry) => ({ ...entry, enter: enter(entry) })),
-      ...SERVICE_SHORTCUTS.map((name) => ({
-        name,
-        summary: `Same as '${PROGRAM} service ${name}'`,
-        heading: "Shortcuts:",
-        enter: (line: readonly string[], options: GlobalOptions) =>
-          runSubcommand(
-            groupCommand(`${PROGRAM} service`, service, cli, options),
-            [name, ...line],
-            cli.stdout,
-          ),
-      })),
-      {
-        name: "help",
-        summary: "Print the help of a command",
-        heading: ENTRIES.at(-1)?.heading ?? "",
-        enter: help,
-      },
+      ...ENTRIES.map((entry) => ({ ...entry, enter: enter(entry.name) })),
+      ...[...ALIASES.keys()].map((name) => ({ ...HIDDEN, name, enter: enter(name) })),
+      { ...HIDDEN, name: "help", enter: help },
     ],
     footer: FOOTER,
     otherwise: async (options, printHelp) => {
@@ -84,17 +68,26 @@ export function rootCommand(cli: CliEnvironment): ParentCommand {
   };
 }
 
-async function runEntry(
-  entry: Entry,
-  line: readonly string[],
+/** Runs a command, or prints the help or an error for its group. The first word must be known. */
+async function runWords(
+  words: readonly string[],
   cli: CliEnvironment,
   options: GlobalOptions,
 ): Promise<void> {
-  const loaded = await entry.load();
-  const path = `${PROGRAM} ${entry.name}`;
-  if (!("commands" in loaded)) return runCommand(path, loaded, line, { cli, options });
-  const words = loaded.sharedFlags ? checkedLine(path, loaded, line) : line;
-  return runSubcommand(groupCommand(path, loaded, cli, options), words, cli.stdout);
+  const { target, line, path: name } = must(await findTarget(words), "Commander found the name");
+  const path = `${PROGRAM} ${name}`;
+  if (!isGroup(target)) return runCommand(path, target, line, { cli, options });
+  const parent: ParentCommand = {
+    path,
+    summary: target.summary,
+    branches: target.commands.map((entry) => ({
+      ...entry,
+      enter: (rest) => runWords([...name.split(" "), entry.name, ...rest], cli, options),
+    })),
+    footer: `Run '${path} COMMAND --help' for examples and all options of a command\n`,
+  };
+  const rest = target.sharedFlags ? checkedLine(path, target, line) : line;
+  return runSubcommand(parent, rest, cli.stdout);
 }
 
 /** Commander does not know a group's shared flags, and would blame the first for any mistake. */
@@ -107,22 +100,4 @@ function checkedLine(
   if (parsed.ok) return parsed.value.operands.length > 0 ? withNameFirst(group, line) : [];
   const problem = unsupportedFlag(path, line) ?? parsed.error;
   throw new ExitError(`${problem}\n\n${commandListHint({ path })}`, EXIT.usage);
-}
-
-function groupCommand(
-  path: string,
-  group: CommandGroup,
-  cli: CliEnvironment,
-  options: GlobalOptions,
-): ParentCommand {
-  return {
-    path,
-    summary: group.summary,
-    branches: group.commands.map(({ load, ...command }) => ({
-      ...command,
-      enter: async (line) =>
-        runCommand(`${path} ${command.name}`, await load(), line, { cli, options }),
-    })),
-    footer: `Run '${path} COMMAND --help' for examples and all options of a command\n`,
-  };
 }

@@ -1,6 +1,7 @@
 import type { CliEnvironment } from "../cli/cli-environment.ts";
 import { connect, followHost } from "../cli/client/connect.ts";
-import type { CommandDefinition } from "../cli/command.ts";
+import type { CommandContext, CommandDefinition } from "../cli/command.ts";
+import { spellingsOf } from "../cli/flags/flag.ts";
 import type { GlobalOptions } from "./command-tree.ts";
 import { ExitError } from "../cli/exit.ts";
 
@@ -16,8 +17,11 @@ export async function runCommand(
   if (!prepared.ok) {
     const { usageHint } = await import("./command-tree.ts");
     const { unsupportedFlag } = await import("./advice/compose-equivalents.ts");
+    const { flagAdvice } = await import("./advice/flag-advice.ts");
     const { message, exitCode } = prepared.error;
-    const problem = unsupportedFlag(path, line) ?? message(path);
+    const problem =
+      unsupportedFlag(path, line) ??
+      message(path) + flagAdvice(path, line, definition.flags.flatMap(spellingsOf));
     throw new ExitError(`${problem}\n\n${usageHint(path, definition)}`, exitCode);
   }
   if (prepared.value === undefined) {
@@ -27,13 +31,22 @@ export async function runCommand(
   }
   const { isForOneHost = false } = definition;
   const client = await connect(options, cli, { isForOneHost });
+  const context: CommandContext = {
+    ...cli,
+    program: PROGRAM,
+    client,
+    waitFlag: definition.flags.find(({ limitsWait }) => limitsWait)?.name,
+    fullNames: async (rule, operands) =>
+      (await import("./short-names/full-names.ts")).fullNames(context, rule, operands),
+  };
   try {
-    await prepared.value({ ...cli, program: PROGRAM, client });
+    await prepared.value(context);
     if (isForOneHost) await followHost(options, cli, client);
-  } catch (error) {
+  } catch (cause) {
+    const { withSetupAdvice, withNextCommand } = await import("./advice/next-command.ts");
+    const error = withSetupAdvice(cause, client.host, cli);
     if (!cli.stderr.isTerminal) throw error; // Scripts get one line per failure.
-    const { withNextCommand } = await import("./advice/next-command.ts");
-    throw withNextCommand(error, path, client.host);
+    throw withNextCommand(error, path, client.host, definition.shortNames?.of);
   } finally {
     client.close();
   }

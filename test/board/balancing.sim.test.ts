@@ -17,7 +17,7 @@ test.serial("board: a failed move is a problem, and the service's page explains 
   await scene.sim.advance(40_000);
 
   t.like(await scene.problems(), [
-    { title: "Rebalancing could not move web.2 to host-n2", command: "skein rebalance" },
+    { title: "Rebalancing could not move web.2 to host-n2", command: "skein node rebalance" },
   ]);
   t.regex(scene.board.service("web").balancing.join(), /because the new task ended/);
 });

@@ -1,7 +1,10 @@
 import test from "ava";
+import { messageOf, OperationalError } from "../../src/base/errors.ts";
+import { DEFAULT_HOST } from "../../src/cli/client/host.ts";
+import { withSetupAdvice } from "../../src/commands/advice/next-command.ts";
 import { ApiScene } from "../api/support/api-scene.ts";
 import { service } from "../cli/cluster.ts";
-import { skein } from "../cli/run-in-process.ts";
+import { inProcessCli, skein } from "../cli/run-in-process.ts";
 
 const CREATE = "service create -d --no-resolve-image";
 const BEFORE_INIT = ["service ls", "-H unix:///nonexistent node ls", "join m1:2377"];
@@ -58,6 +61,42 @@ for (const columns of [60, 120]) {
   });
 }
 
+test("mistakes: each answer names the right spelling, and nothing changes", async (t) => {
+  await using scene = await ApiScene.managing();
+  const run = (line: string) => skein(line.split(" "), { host: `unix://${scene.socket}` });
+
+  for (const [line, answer] of [
+    [`${CREATE} nginx -p 80:80 --name w --plan`, /without a plan\. Put the options before nginx/],
+    ["init", /already part of a swarm, and nothing was changed.*\n {2}skein node ls\n$/],
+    ["stack deploy compose.yaml", /\n {2}skein stack deploy -c compose\.yaml NAME\n$/],
+    ["secret create password hunter2", /^(?!.*hunter2).*\| skein secret create password -\n$/s],
+    ["-f compose.yaml up", /'skein up -f compose\.yaml'/],
+    ["stack deploy -f compose.yaml shop", /Name the file with -c/],
+    ["service create --name db -v data:/data redis", /--mount src=data,dst=\/data/],
+    ["build .", /\n {2}skein compose build\n$/],
+    ["stauts", /\n {2}skein service ls\n/],
+    ["up --watch", /not supported/],
+    ["node rm solo", /^node solo is a manager.*\n {2}skein node demote solo\n$/],
+    ["backup restore shop_db", /"skein volume restore" and "skein swarm restore"/],
+  ] as const) {
+    const { code, stderr } = await run(line);
+    t.not(code, 0, line);
+    t.regex(stderr, answer);
+  }
+
+  t.deepEqual((await scene.get("/services")).json(), []);
+  t.is((await run(`${CREATE} --plan=false nginx --plan`)).code, 0);
+});
+
+test("mistakes: only a machine that is no node is told to create or select a cluster", (t) => {
+  const error = new OperationalError("unavailable", "Cannot connect", { reason: "unreachable" });
+  const [laptop, node] = [inProcessCli({}), inProcessCli({ files: { "/var/lib/skein": "" } })];
+
+  t.regex(messageOf(withSetupAdvice(error, DEFAULT_HOST, laptop)), /node add.* -H ssh:/s);
+  t.is(withSetupAdvice(error, DEFAULT_HOST, node), error);
+  t.is(withSetupAdvice(error, "ssh://host1", laptop), error);
+});
+
 test("skein: -V prints the version", async (t) => {
   t.regex((await skein(["-V"])).stdout, /^skein version /);
 });
@@ -65,7 +104,7 @@ test("skein: -V prints the version", async (t) => {
 test("skein: shortcuts work after global options", async (t) => {
   const { stdout } = await skein(["-c", "prod", "logs", "--help"]);
 
-  t.regex(stdout, /^Usage: +skein service logs/);
+  t.regex(stdout, /^Usage: +skein logs .*Fetch the logs/s);
 });
 
 for (const [title, line, options, writes] of [

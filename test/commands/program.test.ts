@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
-import type { CommandDefinition } from "../../src/cli/command.ts";
-import { ENTRIES } from "../../src/commands/entries.ts";
+import type { CommandEntry } from "../../src/cli/command.ts";
+import { ALIASES, ENTRIES } from "../../src/commands/entries.ts";
+import { findCommand, findTarget, isGroup } from "../../src/commands/find-command.ts";
+import { allCommands } from "../../tools/cli-reference/render.ts";
 import { SKEIN_VERSION } from "../../src/base/version.ts";
 import { recorded } from "../cli/recorded-daemon.ts";
 import { skein } from "../cli/run-in-process.ts";
@@ -144,23 +146,7 @@ test("info: prints the node's swarm status", async (t) => {
 });
 
 test("help: every command has a summary, examples and links to commands that exist", async (t) => {
-  const loaded = await Promise.all(
-    ENTRIES.map(async ({ name, load }) => [`skein ${name}`, await load()] as const),
-  );
-  const commands: [string, CommandDefinition][] = [];
-  for (const [path, entry] of loaded) {
-    if (!("commands" in entry)) commands.push([path, entry]);
-    else {
-      for (const { load, ...listed } of entry.commands) {
-        const definition = await load();
-        t.like(definition, listed);
-        commands.push([`${path} ${listed.name}`, definition]);
-      }
-    }
-  }
-  const paths = commands.map(([path]) => path);
-
-  for (const [path, command] of commands) {
+  for (const [path, command] of await allCommands()) {
     const { code, stdout } = await skein([...path.split(" ").slice(1), "--help"]);
     t.is(code, 0, path);
     t.true(stdout.includes(`Usage:  ${path} ${command.usage}`), path);
@@ -168,23 +154,77 @@ test("help: every command has a summary, examples and links to commands that exi
     t.true(command.examples.length > 0, path);
     for (const [line] of command.examples) {
       // An example may show a different, follow-up command.
-      const [commandPath, exampleCommand] =
-        commands.findLast(([each]) => line.startsWith(`${each} `)) ?? [];
-      t.true(commandPath !== undefined || paths.includes(line), line);
-      if (!exampleCommand || commandPath === undefined || line.includes("'")) continue;
-      const words = line.slice(commandPath.length).split(" ");
-      t.true(exampleCommand.prepare(words.filter((word) => word !== "")).ok, line);
+      const found = await findCommand(line.split(" ").slice(1));
+      t.truthy(found, line);
+      if (!line.includes("'")) t.true(found?.target.prepare(found.line).ok, line);
     }
-    for (const link of command.seeAlso ?? []) {
-      t.true(
-        paths.some((commandPath) => link.startsWith(`${commandPath} `)),
-        `${path}: ${link}`,
-      );
-    }
+    for (const link of command.seeAlso ?? [])
+      t.truthy(await findCommand(link.split(" ").slice(1)), `${path}: ${link}`);
     for (const textLine of stdout.split("\n").filter((each) => each.startsWith("Usage:"))) {
       t.false(textLine.includes("undefined"));
     }
   }
+});
+
+test("help: each list repeats the names and summaries of its commands", async (t) => {
+  const check = async (entries: readonly CommandEntry[]): Promise<void> => {
+    for (const { load, name, aliases, summary } of entries) {
+      const loaded = await load();
+      t.like(loaded, { name, summary, ...(aliases && { aliases }) });
+      if (isGroup(loaded)) await check(loaded.commands);
+    }
+  };
+
+  await check(ENTRIES);
+});
+
+test("help: lists about 30 commands, the daily ones first, and no alias", async (t) => {
+  const names = (await skein([])).stdout.match(/(?<=^ {2})(?!skein)[a-z-]+(?= {2})/gm) ?? [];
+
+  t.is(names.slice(0, 7).join(" "), "up down ps logs exec explain board");
+  t.true(names.length <= 32, "put a rare command into a group");
+  t.false(names.some((name) => ALIASES.has(name)));
+});
+
+test("skein: every command of 0.3.0 keeps its spelling, also after a global option", async (t) => {
+  const released =
+    "init,join,join-token,token ls,leave,doctor,up,down,exec,service ls,job ls,compose ps,stack ls," +
+    "explain,events,board,top,secret ls,config ls,network ls,proxy ls,cert ls,cert add,image ls," +
+    "volume ls,node ls,rebalance,swarm init,upgrade,takeover,handback,backups enable,backups run," +
+    "backups ls,backups verify,backups disable,backup FILE,backup verify FILE,restore,rejoin,info," +
+    "version,socket take,support dump,completion,ps,logs,scale";
+  for (const line of released.split(",").flatMap((each) => [each, `-c prod ${each}`])) {
+    const { code, stdout, stderr } = await skein([...line.split(" "), "--help"]);
+
+    t.deepEqual({ code, stderr }, { code: 0, stderr: "" }, line);
+    t.regex(stdout, /\nExamples:\n/, line);
+  }
+});
+
+test("skein: each alias runs the command that it stands for", async (t) => {
+  for (const [alias, path] of ALIASES) {
+    const found = await findTarget(path.split(" "));
+
+    t.like(found, { path, line: [] });
+    t.is((await findTarget([alias]))?.target, found?.target);
+  }
+});
+
+test("skein backups: a mistyped subcommand is not taken for a file", async (t) => {
+  t.regex((await skein(["backups", "rnu"])).stderr, /Did you mean 'skein backups run'/);
+});
+
+test("skein: every command with --plan or --dry-run accepts both", async (t) => {
+  const planning = (await allCommands()).filter(([, { flags }]) =>
+    flags.some(({ name }) => name === "plan" || name === "dry-run"),
+  );
+  for (const [path, { arity, prepare }] of planning) {
+    const operands = Array.from({ length: arity.least }, () => "x");
+    for (const flag of ["--plan", "--dry-run"]) t.true(prepare([flag, ...operands]).ok, path);
+  }
+
+  t.true(planning.length > 20);
+  t.like(await findCommand(["compose", "--dry-run", "up"]), { line: ["--plan=true"] });
 });
 
 test("help: --help, -h and the help command print the same text", async (t) => {

@@ -72,7 +72,7 @@ async function replaceInternet({
       .replace(/(?<=FROM |image: )(\w+):\S+/g, (_, name: ImageName) => `${registry}/${tagOf(name)}`)
       .replace(/^RUN pip .*/m, "")
       .replace("skein proxy enable", `$& ${proxyFlags}`)
-      .replace(/(?<=skein backups enable ).*/, storage.args.join(" "))
+      .replace(/(?<=skein backup enable ).*/, storage.args.join(" "))
       .replace(/(?<=\/\/|::)host(\d)/g, (_, number) => rig.host(Number(number)).address);
 }
 

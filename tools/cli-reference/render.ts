@@ -1,6 +1,7 @@
 import { commandHelp } from "../../src/commands/command-tree.ts";
-import type { CommandDefinition } from "../../src/cli/command.ts";
-import { ENTRIES } from "../../src/commands/entries.ts";
+import type { CommandDefinition, CommandEntry } from "../../src/cli/command.ts";
+import { ALIASES, ENTRIES } from "../../src/commands/entries.ts";
+import { isGroup } from "../../src/commands/find-command.ts";
 
 const INTRODUCTION = [
   "# Command reference\n\n",
@@ -15,16 +16,15 @@ const SILENT_TERMINAL = {
 type NamedCommand = readonly [path: string, definition: CommandDefinition];
 
 /** Loads all commands, in the order of `skein --help`. */
-export async function allCommands(): Promise<NamedCommand[]> {
+export async function allCommands(
+  parent = "skein",
+  entries: readonly CommandEntry[] = ENTRIES,
+): Promise<NamedCommand[]> {
   const commands: NamedCommand[] = [];
-  for (const { name, load } of ENTRIES) {
-    const loaded = await load();
-    if (!("commands" in loaded)) commands.push([`skein ${name}`, loaded]);
-    else {
-      for (const entry of loaded.commands) {
-        commands.push([`skein ${name} ${entry.name}`, await entry.load()]);
-      }
-    }
+  for (const { name, load } of entries) {
+    const [path, loaded] = [`${parent} ${name}`, await load()];
+    if (isGroup(loaded)) commands.push(...(await allCommands(path, loaded.commands)));
+    else commands.push([path, loaded]);
   }
   return commands;
 }
@@ -39,7 +39,9 @@ export async function cliReference(): Promise<string> {
     ([path, { summary }]) => `- [${path}](#${path.replaceAll(" ", "-")}): ${summary}\n`,
   );
   const sections = commands.map(([path, definition]) => section(path, definition));
-  return `${INTRODUCTION}${list.join("")}\n${sections.join("\n")}`;
+  const aliases = [...ALIASES].map(([name, path]) => `- \`skein ${name}\` is \`skein ${path}\`\n`);
+  const others = `## Other spellings\n\n${aliases.join("")}- \`skein backup FILE\` is \`skein swarm export FILE\`\n`;
+  return `${INTRODUCTION}${list.join("")}\n${[others, ...sections].join("\n")}`;
 }
 
 function section(path: string, definition: CommandDefinition): string {

@@ -13,7 +13,7 @@ import {
 
 const onOldLeader = adviseUpgrade("rebalance tasks");
 
-/** Routes of `skein rebalance`. The moves continue in the background. */
+/** Routes of `skein node rebalance`. The moves continue in the background. */
 export const REBALANCE_ROUTES: readonly ApiRoute[] = [
   {
     method: "GET",

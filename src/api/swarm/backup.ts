@@ -56,7 +56,7 @@ const REPORT = objectOf({
   Tokens: TEXTS,
 });
 
-/** Routes of `skein backup`, `restore` and `rejoin`. All use POST, which read-only proxies block. */
+/** Routes of `skein swarm export`, `restore` and `rejoin`. All use POST, which read-only proxies block. */
 export function backupRoutes(node: NodeControl): readonly ApiRoute[] {
   return [
     {

@@ -14,6 +14,10 @@ export interface ConnectFlags extends TlsFlags {
 /** The default socket and state directory. One of them exists on a node, even if skeind is down. */
 const NODE_PATHS = [DEFAULT_HOST.slice("unix://".length), "/var/lib/skein"];
 
+export function isNode(cli: Pick<CliEnvironment, "exists">): boolean {
+  return NODE_PATHS.some((path) => cli.exists(path));
+}
+
 /** Creates the client for the daemon that the flags, the environment or a Docker context select. */
 export async function connect(
   flags: ConnectFlags,
@@ -71,6 +75,6 @@ export async function contextName(flags: ConnectFlags, cli: ContextEnvironment):
   if ([flags.host, env["SKEIN_HOST"], env["DOCKER_HOST"]].some(Boolean)) return "default";
   if (env["DOCKER_CONTEXT"]) return env["DOCKER_CONTEXT"];
   // On a node, `docker context use` must not redirect `skein leave` to another machine.
-  if (NODE_PATHS.some((path) => cli.exists(path))) return "default";
+  if (isNode(cli)) return "default";
   return (await import("./context.ts")).currentContext(cli);
 }

@@ -26,6 +26,8 @@ export interface Flag<T> {
   readonly since?: string;
   /** On a `--format` flag: the format that `--output json` selects, if it is not "json". */
   readonly jsonFormat?: string;
+  /** Replaces the limit of a wait without progress. The error of such a wait recommends it. */
+  readonly limitsWait?: boolean;
   /**
    * Parses one occurrence. Repeatable flags append to `before`. Declared as a method, whose
    * parameters are bivariant, so that any flag is assignable to `Flag<unknown>`.
@@ -39,6 +41,7 @@ export interface FlagOptions {
   readonly heading?: string;
   readonly since?: string;
   readonly jsonFormat?: string;
+  readonly limitsWait?: boolean;
 }
 
 /** Defines a boolean flag: `--force`, `--force=false`. */
@@ -131,6 +134,11 @@ export function choiceFlag<const T extends string>(
     ...options,
   });
   return { ...flag, choices };
+}
+
+/** Returns the ways to write a flag, such as `--file` and `-f`. */
+export function spellingsOf({ name, short }: Flag<unknown>): readonly string[] {
+  return short === undefined ? [`--${name}`] : [`--${name}`, `-${short}`];
 }
 
 /** Formats choices as `"a", "b" or "c"`. */

@@ -16,6 +16,12 @@ export interface ParsedLine<Table extends FlagTable> {
   readonly helpAsked: boolean;
 }
 
+/** A command that has one of these flags also accepts the other. */
+export const SYNONYMS: ReadonlyMap<string, string> = new Map([
+  ["plan", "dry-run"],
+  ["dry-run", "plan"],
+]);
+
 interface ParseOptions {
   /** If false, flag parsing stops at the first operand. */
   readonly interspersed: boolean;
@@ -69,7 +75,8 @@ function parseLongFlag(
 ): Result<void, string> {
   const equals = word.indexOf("=");
   const name = word.slice(2, equals === -1 ? undefined : equals);
-  const entry = Object.entries(table).find(([, flag]) => flag.name === name);
+  const names = [name, SYNONYMS.get(name)];
+  const entry = Object.entries(table).find(([, flag]) => names.includes(flag.name));
   if (!entry) return err(`unknown flag: --${name}${suggestion(table, name)}`);
 
   if (equals !== -1) return store(entry, word.slice(equals + 1), values);

@@ -49,7 +49,7 @@ export const WAIT_FLAGS = {
   timeout: durationFlag(
     "timeout",
     "Stop waiting after this time and exit with 1; the operation continues (default: wait while there is progress)",
-    WAIT,
+    { ...WAIT, limitsWait: true },
   ),
 } as const;
 

@@ -50,6 +50,7 @@ export const logs = defineCommand({
     "skein explain      find out why a task has no output",
   ],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "service", in: "first" },
   flags: LOG_FLAGS,
   run: (context, flags, [name = ""]) => printLogs(context, flags, name),
 });

@@ -116,7 +116,11 @@ export async function createData(
 }
 
 /** Reads `file`, or stdin if `file` is "-". */
-export async function readData(context: CommandContext, file: string): Promise<Uint8Array> {
+export async function readData(
+  context: CommandContext,
+  file: string,
+  unreadable = `error reading from ${file}: check that it exists and is readable`,
+): Promise<Uint8Array> {
   if (file === "-") {
     const data = await context.readInput();
     if (data.length === 0) refuse("error reading from STDIN: data is empty");
@@ -125,7 +129,7 @@ export async function readData(context: CommandContext, file: string): Promise<U
   try {
     return await context.readFile(file);
   } catch {
-    return refuse(`error reading from ${file}: check that it exists and is readable`);
+    return refuse(unreadable);
   }
 }
 

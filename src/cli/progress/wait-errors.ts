@@ -6,6 +6,7 @@ import { describeCauses, lastFailure } from "./task-failure.ts";
 export function stalledError(
   { service, tasks, assessment }: Observation,
   limitMs: number,
+  waitFlag: string | undefined,
 ): ExitError {
   const { done, wanted, isJob } = assessment;
   const down = describeDownNodes(assessment);
@@ -21,7 +22,7 @@ export function stalledError(
       `service ${name} has made no progress for ${limitMs / 1000}s: ${count}`,
       ...(down === undefined ? [] : [`A task is waiting for its node: ${down}`]),
       ...describeCauses(tasks, service.Spec.Labels),
-      "The change stays in effect. Use --timeout to wait longer.",
+      `The change stays in effect.${waitFlag ? ` Use --${waitFlag} to wait longer.` : ""}`,
       "Find the cause, then correct the service:",
       `  skein explain ${name}`,
       ...(hasOutput ? [`  skein service logs ${name}`] : []),

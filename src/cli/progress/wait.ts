@@ -158,7 +158,7 @@ class ServiceWatcher {
   #checkStalled(observation: Observation): void {
     if (this.#options.timeout !== undefined) return;
     if (this.#stalls.observe(observation, this.#context.clock.monotonicMs())) {
-      throw stalledError(observation, this.#stalls.limitMs);
+      throw stalledError(observation, this.#stalls.limitMs, this.#context.waitFlag);
     }
   }
 

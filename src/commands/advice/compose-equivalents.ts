@@ -20,7 +20,11 @@ const COMMANDS: readonly (readonly [names: string, alternative: string])[] = [
 
 /** The same for flags. No commands means all of them. */
 const FLAGS: readonly (readonly [commands: string, flags: string, alternative: string])[] = [
-  ["", "--dry-run", "use --plan with up, down or rollback"],
+  [
+    "build cp exec kill pull restart rm run scale start stop",
+    "--dry-run --plan",
+    "only up, down and rollback have a plan",
+  ],
   ["", "--parallel", "omit it, or order the services with depends_on"],
   ["", "--compatibility", "omit it: the keys of deploy always apply"],
   ["", "--all-resources", "create unused networks with 'skein network create'"],

@@ -3,11 +3,20 @@ const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...comman
   ["attach", "To enter a task on any node", "skein exec SERVICE sh"],
   ["rm remove delete", "To remove a service", "skein service rm SERVICE"],
   ["run create", "To run a service", "skein service create --name NAME IMAGE"],
-  ["stop kill", "To stop the tasks of a service", "skein service scale SERVICE=0"],
-  ["start", "To start a stopped service", "skein service scale SERVICE=1"],
-  ["restart", "To restart a service", "skein service update --force SERVICE"],
+  ["stop kill", "To stop services", "skein compose stop", "skein service scale SERVICE=0"],
+  ["start", "To start stopped services", "skein compose start", "skein service scale SERVICE=1"],
+  [
+    "restart",
+    "To restart services",
+    "skein compose restart",
+    "skein service update --force SERVICE",
+  ],
+  ["build", "To build the images of a project", "skein compose build"],
+  ["pull", "To fetch newer images for a project", "skein compose pull"],
+  ["push", "To store an image in the cluster", "skein image push IMAGE"],
+  ["cp", "To copy files from or to a service", "skein compose cp SERVICE:PATH PATH"],
+  ["history", "To list earlier versions", "skein compose history", "skein service history SERVICE"],
   ["update", "To change a service", "skein service update [OPTIONS] SERVICE"],
-  ["rollback", "To undo an update", "skein service rollback SERVICE"],
   ["inspect describe", "To examine a service", "skein service inspect --pretty SERVICE"],
   ["ls list get status", "To see the state of the swarm", "skein service ls", "skein node ls"],
   ["up deploy apply", "To deploy a Compose file", "skein up", "skein stack deploy -c FILE STACK"],
@@ -16,11 +25,13 @@ const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...comman
   ["context", "Skein uses Docker's contexts", "docker context ls", "skein --context NAME info"],
 ];
 
-/** Returns advice for an unknown subcommand of `path`. */
-export function equivalentOf(path: string, word: string): string | undefined {
-  const [, purpose, ...commands] =
-    EQUIVALENTS.find(([words]) => words.split(" ").includes(word)) ?? [];
-  if (purpose === undefined || !commands.some((line) => path === "skein" || line.startsWith(path)))
-    return undefined;
-  return [`${purpose}:`, ...commands].join("\n  ");
+/** Returns the advice for words that are no subcommand of `path`. */
+export function equivalentsBelow(path: string): ReadonlyMap<string, string> {
+  return new Map(
+    EQUIVALENTS.flatMap(([words, purpose, ...all]) => {
+      const commands = all.filter((line) => path === "skein" || line.startsWith(`${path} `));
+      const advice = [`${purpose}:`, ...commands].join("\n  ");
+      return commands.length === 0 ? [] : words.split(" ").map((word) => [word, advice] as const);
+    }),
+  );
 }

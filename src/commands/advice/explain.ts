@@ -31,6 +31,7 @@ export const explain = defineCommand({
     "skein service logs   show the containers' output",
   ],
   arity: { least: 1, most: Infinity },
+  shortNames: { of: "service", in: "all" },
   flags: {
     format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
     watch: WATCH_FLAG,

@@ -1,16 +1,43 @@
 import { errorCodeOf, messageOf, OperationalError, reasonOf } from "../../base/errors.ts";
+import type { CliEnvironment } from "../../cli/cli-environment.ts";
+import { isNode } from "../../cli/client/connect.ts";
+import { DEFAULT_HOST } from "../../cli/client/host.ts";
 import { EXIT, ExitError, exitCodeOf } from "../../cli/exit.ts";
 
-const LISTED_KINDS = ["service", "node", "stack", "network", "secret", "config"];
+const LISTED_KINDS = ["service", "node", "stack", "network", "secret", "config", "volume"];
 const SUGGESTED_COMMAND = /(^ +|["'`])skein [a-z]/m;
 
-/** Appends a command to try next, unless the message has one. `path` is such as "skein node rm". */
-export function withNextCommand(error: unknown, path: string, host: string): unknown {
+const NO_CLUSTER = `No cluster is selected, and this machine runs no skeind.
+
+To create a cluster on your servers:
+  skein node add root@HOST
+To use an existing one:
+  skein -H ssh://root@HOST node ls
+If this machine is to be a node:
+  systemctl start skeind`;
+
+/** Replaces a failure to reach the default socket on a machine that is no node, such as a laptop. */
+export function withSetupAdvice(error: unknown, host: string, cli: CliEnvironment): unknown {
+  const isUnreachable = reasonOf(operationalCause(error)) === "unreachable";
+  if (!isUnreachable || host !== DEFAULT_HOST || isNode(cli)) return error;
+  return new ExitError(NO_CLUSTER, EXIT.failed, { cause: error });
+}
+
+/**
+ * Appends a command to try next, unless the message has one. `path` is such as "skein node rm", and
+ * `kind` is that of its operands, if the path does not tell.
+ */
+export function withNextCommand(
+  error: unknown,
+  path: string,
+  host: string,
+  kind: string | undefined,
+): unknown {
   const message = messageOf(error);
   const exitCode = exitCodeOf(error);
   if (message === "" || exitCode === EXIT.interrupted || SUGGESTED_COMMAND.test(message))
     return error;
-  const next = nextCommand(operationalCause(error), path, host);
+  const next = nextCommand(operationalCause(error), path, host, kind);
   if (next === undefined) return error;
   return new ExitError(`${message}\n\n${next[0]}:\n  ${next[1]}`, exitCode, { cause: error });
 }
@@ -24,9 +51,10 @@ function nextCommand(
   error: OperationalError | undefined,
   path: string,
   host: string,
+  operandKind: string | undefined,
 ): readonly [purpose: string, command: string] | undefined {
   const [, group = "", verb = ""] = path.split(" ");
-  const kind = group === "explain" ? "service" : group;
+  const kind = operandKind ?? group;
   const [code, reason] = [errorCodeOf(error), reasonOf(error)];
   // Diagnostic commands print their own remedies.
   if (error === undefined && (group === "doctor" || verb === "check")) return undefined;

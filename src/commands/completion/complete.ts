@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import type { CliEnvironment } from "../../cli/cli-environment.ts";
-import { ENTRIES, findCommand, type FoundCommand } from "../entries.ts";
+import type { CommandDefinition } from "../../cli/command.ts";
+import { findTarget, isGroup } from "../find-command.ts";
 import { rootCommand } from "../root-command.ts";
 import { parseFlags } from "../../cli/flags/parse-flags.ts";
 import { objectNames } from "./object-names.ts";
@@ -30,20 +31,20 @@ async function candidates(
   const { operands } = parser.parseOptions([...before]);
   const args = operands[0] === "help" ? operands.slice(1) : operands;
   if (args.length === 0) {
-    return isFlag ? options.flatMap(({ long }) => long ?? []) : branches.map(({ name }) => name);
+    if (isFlag) return options.flatMap(({ long }) => long ?? []);
+    return branches.flatMap(({ name, isHidden }) => (isHidden ? [] : name));
   }
-  const found = await findCommand(args);
-  if (found === undefined) {
-    const group = await ENTRIES.find(({ name }) => name === args.join(" "))?.load();
-    return group && "commands" in group ? group.commands.map(({ name }) => name) : [];
-  }
-  if (isFlag) return [...found.definition.flags.map(({ name }) => `--${name}`), "--help"];
-  return argumentCandidates(found, (kind) => objectNames(kind, parser.opts(), cli));
+  const { target, line = [] } = (await findTarget(args)) ?? {};
+  if (target === undefined) return [];
+  if (isGroup(target)) return line.length > 0 ? [] : target.commands.map(({ name }) => name);
+  if (isFlag) return [...target.flags.map(({ name }) => `--${name}`), "--help"];
+  return argumentCandidates(target, line, (kind) => objectNames(kind, parser.opts(), cli));
 }
 
 /** Derives the expected argument from the preceding flag, or from the usage line. */
 async function argumentCandidates(
-  { definition: { flags, usage, arity, name: verb }, line }: FoundCommand,
+  { flags, usage, arity, name: verb }: CommandDefinition,
+  line: readonly string[],
   namesOf: (kind: string) => Promise<readonly string[]>,
 ): Promise<readonly string[]> {
   const last = line.at(-1);

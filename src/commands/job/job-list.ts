@@ -46,6 +46,7 @@ export const list = defineCommand({
   ],
   seeAlso: ["skein job logs   show the output of a run"],
   arity: { least: 0, most: 1 },
+  shortNames: { of: "service", in: "first" },
   flags: {
     ...LISTING_FLAGS,
     quiet: switchFlag("quiet", "Print only names, or the numbers of runs", { short: "q" }),

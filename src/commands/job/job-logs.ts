@@ -23,6 +23,7 @@ export const logs = defineCommand({
     "skein service logs --follow   follow the output of all runs",
   ],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "service", in: "first" },
   flags: { run: textFlag("run", "Number of the run (default: the last one)"), ...FLAGS },
   run: async (context, { run, ...flags }, [name = ""]) => {
     if (run !== undefined && !/^\d{1,15}$/.test(run))

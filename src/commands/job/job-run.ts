@@ -21,6 +21,7 @@ export const run = defineCommand({
   ],
   seeAlso: ["skein job logs   show the run's output"],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "service", in: "first" },
   flags: {
     detach: switchFlag("detach", "Print the run's number and exit without waiting", { short: "d" }),
     replace: switchFlag("replace", "Stop a run that is in progress, instead of failing"),

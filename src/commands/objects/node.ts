@@ -34,6 +34,7 @@ import type { PlannedNode } from "../../cli/plan/plan-types.ts";
 import { INSPECT_FLAGS, inspection } from "../../cli/objects/inspection.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { untilGuarded } from "../../features/volumes/cli/drained-homes.ts";
+import { adviseDemotion } from "../advice/demotion.ts";
 import { confirmActivation } from "../advice/rehearsal.ts";
 import { SKIP_ENTRY_FLAG, afterWithdrawal } from "../../features/hosts/cli/withdraw.ts";
 
@@ -264,7 +265,9 @@ const remove = defineCommand({
     if (plan) return showPlan(context, { Nodes: names.map((ID) => ({ ID, Force: force })) });
     await forEachItem(names, async (name) => {
       const volumes = await volumesAt(client, name);
-      await client.delete(nodePath(name), force ? { force: 1 } : {});
+      await client
+        .delete(nodePath(name), force ? { force: 1 } : {})
+        .catch((error: unknown) => adviseDemotion(client, name, error));
       stdout.write(`${name}\n`);
       for (const { name: volume, path, backup } of escapeForTerminal(stderr, volumes)) {
         stderr.write(
@@ -279,7 +282,7 @@ const remove = defineCommand({
 
 export const node: CommandGroup = {
   name: "node",
-  summary: "Add, list, change, reboot and remove nodes",
+  summary: "Add, list, change, upgrade, reboot and remove nodes",
   commands: [
     ...[list, inspect, ps, update, promote, demote, remove].map(entryOf),
     {
@@ -291,6 +294,16 @@ export const node: CommandGroup = {
       name: "reboot",
       summary: "Reboot hosts in turn, over SSH",
       load: async () => (await import("../../features/hosts/cli/node-reboot.ts")).reboot,
+    },
+    {
+      name: "upgrade",
+      summary: "Upgrade Skein on the nodes in turn, over SSH",
+      load: async () => (await import("../../features/hosts/cli/upgrade.ts")).upgrade,
+    },
+    {
+      name: "rebalance",
+      summary: "Move tasks to emptier nodes, after a node has joined or returned",
+      load: async () => (await import("../operations/rebalance.ts")).rebalance,
     },
   ],
 };

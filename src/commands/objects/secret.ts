@@ -66,12 +66,20 @@ const create = defineCommand({
     if (driver === undefined && file === undefined) {
       refuse('secret file is required: specify a file, or "-" for stdin');
     }
-    const data = file === undefined ? undefined : await readData(context, file);
+    const data = file === undefined ? undefined : await readData(context, file, unreadable(name));
     const request = { name, data, labels: label, templateDriver, driver };
     warnAboutLabels(context, "secret", Object.fromEntries(request.labels));
     context.stdout.write(`${await createData(context.client, "secret", request)}\n`);
   },
 });
+
+/** Does not repeat the argument, which is often the secret itself. */
+function unreadable(name: string): string {
+  return (
+    "cannot read the file of the second argument: check that it exists and is readable. " +
+    `To give the secret itself, send it to standard input:\n  printf %s "$VALUE" | skein secret create ${name} -`
+  );
+}
 
 export const secret: CommandGroup = {
   name: "secret",

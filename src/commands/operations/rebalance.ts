@@ -25,15 +25,15 @@ export const rebalance = defineCommand({
     "with a volume, a host port or no second replica stay, unless their service allows the move " +
     "with --rebalance-allow. Exits with 1 if a move failed.",
   examples: [
-    ["skein rebalance --plan", "List the moves, and why other tasks stay"],
-    ["skein rebalance", "Move the tasks and follow the progress"],
+    ["skein node rebalance --plan", "List the moves, and why other tasks stay"],
+    ["skein node rebalance", "Move the tasks and follow the progress"],
   ],
   seeAlso: ["skein swarm update --rebalance auto   rebalance whenever a node joins or returns"],
   arity: { least: 0, most: 0 },
   flags: {
     plan: switchFlag("plan", "Only list the moves; exit with 2 if there are any"),
     detach: switchFlag("detach", "Exit at once instead of following the moves", { short: "d" }),
-    stop: switchFlag("stop", "Start no further moves for an earlier 'skein rebalance'"),
+    stop: switchFlag("stop", "Start no further moves for an earlier 'skein node rebalance'"),
   },
   run: async (context, { plan = false, detach = false, stop = false }) => {
     const { client } = context;
@@ -63,7 +63,7 @@ async function follow(context: CommandContext): Promise<void> {
       stdout.write(`${escapeForTerminal(stdout, line)}\n`);
     printed.add(key + line);
   };
-  const interrupted = inBackground(`${program} rebalance --stop`, "end it");
+  const interrupted = inBackground(`${program} node rebalance --stop`, "end it");
   const options = { intervalMs: POLL_MS, maxOutageMs: MAX_OUTAGE_MS, interrupted };
   const read = () => client.get<RebalanceStatusJson>(PATH);
   const status = await poll(context, options, read, ({ Moves, Wait, Requested }) => {

@@ -37,13 +37,13 @@ export const restore = defineCommand({
     ["skein restore --availability drain swarm.backup", "Test a backup without starting tasks"],
   ],
   seeAlso: [
-    "skein backup   write or verify a backup",
-    "skein rejoin   give a worker the new manager's address",
+    "skein swarm export   write a state file",
+    "skein swarm rejoin   give a worker the new manager's address",
   ],
   isForOneHost: true,
   arity: { least: 0, most: 1 },
   flags: {
-    from: textFlag("from", 'Restore from this location of "skein backups" instead of a file'),
+    from: textFlag("from", 'Restore from this location of "skein backup" instead of a file'),
     keyFile: KEY_FILE_FLAG,
     credentialsFile: textFlag(
       "credentials-file",

@@ -36,6 +36,7 @@ export const scale = defineCommand({
     "skein service update   change anything else",
   ],
   arity: { least: 1, most: Infinity },
+  shortNames: { of: "service", in: "all" },
   flags: {
     yes: switchFlag("yes", `Do not ask before adding ${CONFIRMED_GROWTH} or more tasks`, {
       short: "y",
@@ -129,6 +130,7 @@ export const remove = defineCommand({
   examples: [["skein service rm web api", "Remove two services"]],
   seeAlso: ["skein service scale   web=0 stops the tasks and keeps the service"],
   arity: { least: 1, most: Infinity },
+  shortNames: { of: "service", in: "all", deletes: true },
   flags: { plan: PLAN_FLAG },
   run: async (context, { plan = false }, names) => {
     const { client, stdout } = context;

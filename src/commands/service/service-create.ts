@@ -1,5 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
-import { defineCommand, orRefuse } from "../../cli/command.ts";
+import { defineCommand, orRefuse, refuse } from "../../cli/command.ts";
 import { InvalidTextError } from "../../cli/format/decode-text.ts";
 import { CREATE_FLAGS } from "../../cli/flags/service-create-flags.ts";
 import { pinImage } from "../../features/images/cli/image-digest.ts";
@@ -13,7 +13,9 @@ import type { CliEnvironment } from "../../cli/cli-environment.ts";
 import { checkFeatureSupport } from "../../cli/spec/feature-support.ts";
 import { showPlan } from "../../cli/plan/show-plan.ts";
 import { textBefore } from "../../base/text.ts";
-import type { Flag } from "../../cli/flags/flag.ts";
+import { spellingsOf, type Flag } from "../../cli/flags/flag.ts";
+
+const PLAN_WORDS = ["--plan", "--dry-run"];
 
 export const create = defineCommand({
   name: "create",
@@ -61,6 +63,12 @@ export const create = defineCommand({
   run: async (context, flags, [image = "", ...args]) => {
     const { client, stdout, stderr, env } = context;
     const flag = ownFlagIn(args[0] ?? "");
+    const isPlan = flag !== undefined && args.some((word) => PLAN_WORDS.includes(word));
+    if (isPlan && flags.plan === undefined)
+      refuse(
+        `${flag} and all that follows it would go to the container, and the service would be created without a plan. ` +
+          `Put the options before ${image}. If they are meant for the container, put --plan=false there`,
+      );
     if (flag !== undefined)
       stderr.write(
         `WARNING: ${flag} follows the image, so the container gets it as an argument. If it is meant for the service, put it before ${image}\n`,
@@ -95,9 +103,8 @@ export const create = defineCommand({
 
 function ownFlagIn(word: string): string | undefined {
   const flag = textBefore(word, "=");
-  const isOwn = ({ name, short }: Flag<unknown>): boolean =>
-    flag === `--${name}` || (short !== undefined && flag === `-${short}`);
-  return Object.values<Flag<unknown>>(CREATE_FLAGS).some(isOwn) ? flag : undefined;
+  const own = Object.values<Flag<unknown>>(CREATE_FLAGS).flatMap(spellingsOf);
+  return own.includes(flag) ? flag : undefined;
 }
 
 interface CreateResponse {

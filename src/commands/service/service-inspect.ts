@@ -25,6 +25,7 @@ export const inspect = defineCommand({
     "skein service update   change the specification",
   ],
   arity: { least: 1, most: Infinity },
+  shortNames: { of: "service", in: "all" },
   flags: INSPECT_FLAGS,
   run: inspection(findService, async (found, { client, clock }) => {
     const context = { networkNames: await namesOfNetworks(client, found), nowMs: clock.wallMs() };

@@ -60,6 +60,7 @@ export const ps = defineCommand({
     "skein service inspect   show the specification",
   ],
   arity: { least: 1, most: Infinity },
+  shortNames: { of: "service", in: "all" },
   flags: {
     filter: filterFlag(["desired-state", "id", "name", "node"]),
     ...TASK_LISTING_FLAGS,

@@ -24,6 +24,7 @@ export const history = defineCommand({
   examples: [["skein service history web", "See who changed what, and when"]],
   seeAlso: ["skein service rollback   --to returns to a revision"],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "service", in: "first" },
   flags: { format: LISTING_FLAGS.format },
   run: async ({ client, stdout, clock }, { format }, [name = ""]) => {
     const revisions = await client.get(`${servicePath(name)}/revisions`);
@@ -54,6 +55,7 @@ export const promote = defineCommand({
   ],
   seeAlso: ["skein service rollback   give the canary up"],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "service", in: "first" },
   flags: { plan: PLAN_FLAG, ...WAIT_FLAGS },
   run: async (context, { plan = false, detach = false, quiet = false, timeout }, [name = ""]) => {
     if (plan) return showPlan(context, { Services: [{ Action: "promote", ID: name }] });

@@ -49,6 +49,7 @@ export const update = defineCommand({
     "skein service scale      change only the number of tasks",
   ],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "service", in: "first" },
   flags: UPDATE_FLAGS,
   run: async (context, flags, [name = ""]) => {
     const { client, env, stderr } = context;
@@ -88,6 +89,7 @@ export const rollback = defineCommand({
   ],
   seeAlso: ["skein service update   --rollback does the same"],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "service", in: "first" },
   flags: { to: countFlag("to", "Return to this revision", { takes: "revision" }), ...CHANGE_FLAGS },
   run: async (context, flags, [name = ""]) => {
     const { to: revision, quiet = false, timeout } = flags;

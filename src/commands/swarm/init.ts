@@ -1,3 +1,5 @@
+import { errorCodeOf, reasonOf } from "../../base/errors.ts";
+import { ExitError } from "../../cli/exit.ts";
 import { ok } from "../../base/result.ts";
 import type { EngineClient } from "../../cli/client/client.ts";
 import { defineCommand, refuse } from "../../cli/command.ts";
@@ -105,7 +107,7 @@ export const init = defineCommand({
       );
     const nodeId = await client
       .post<string>("/swarm/init", initRequest(flags, spec))
-      .catch(adviseAddress);
+      .catch((error: unknown) => (forced ? adviseAddress(error) : explainFailure(client, error)));
     if (forced) {
       stdout.write(forceNewClusterMessage(nodeId, program));
       if (flags.autolock === true) await printUnlockKey(context);
@@ -130,6 +132,19 @@ export const init = defineCommand({
       context.stderr.write(`\n${plainOverlaysWarning("this node")}\n`);
   },
 });
+
+/** Docker's text for a second `init` recommends `leave`, which would erase the cluster. */
+async function explainFailure(client: EngineClient, error: unknown): Promise<never> {
+  const isRefused = errorCodeOf(error) === "unavailable" && reasonOf(error) !== "unreachable";
+  const info = isRefused ? await client.get<Info>("/info").catch(() => undefined) : undefined;
+  if (info?.Swarm?.LocalNodeState !== "active") return adviseAddress(error);
+  const where = info.Swarm.ControlAvailable ? "" : " on a manager";
+  throw new ExitError(
+    `This node is already part of a swarm, and nothing was changed. To see its nodes${where}:\n  skein node ls`,
+    undefined,
+    { cause: error },
+  );
+}
 
 /** Docker and earlier releases accept the label and ignore it. */
 async function refusePlainIngress(client: EngineClient): Promise<void> {

@@ -8,9 +8,36 @@ import { inspect } from "./swarm-inspect.ts";
 import { update } from "./swarm-update.ts";
 import { unlock, unlockKey } from "./unlock-key.ts";
 
-/** Includes the top-level setup commands too, so that Docker's `swarm init` form works. */
+/** Has all subcommands of `docker swarm`. */
 export const swarm: CommandGroup = {
   name: "swarm",
-  summary: "Manage the swarm, with the same subcommands as 'docker swarm'",
-  commands: [ca, init, inspect, join, joinToken, leave, unlock, unlockKey, update].map(entryOf),
+  summary: "Create, join, change, export and restore the swarm",
+  commands: [
+    ...[init, join, joinToken, leave, inspect, update, ca, unlock, unlockKey].map(entryOf),
+    {
+      name: "export",
+      summary: "Write the swarm's state to an encrypted file",
+      load: async () => (await import("../operations/backup.ts")).exportState,
+    },
+    {
+      name: "restore",
+      summary: "Create a swarm from a backup",
+      load: async () => (await import("../operations/restore.ts")).restore,
+    },
+    {
+      name: "rejoin",
+      summary: "Give this node the new address of a manager",
+      load: async () => (await import("../operations/restore.ts")).rejoin,
+    },
+    {
+      name: "takeover",
+      summary: "Take over a running Docker swarm, host by host",
+      load: async () => (await import("../../features/takeover/cli/takeover.ts")).takeover,
+    },
+    {
+      name: "handback",
+      summary: "Hand a swarm back to Docker, host by host",
+      load: async () => (await import("../../features/takeover/cli/takeover.ts")).handback,
+    },
+  ],
 };

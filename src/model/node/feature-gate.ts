@@ -279,7 +279,7 @@ export function storedFeatureUses(store: {
     ...featureUses(store.services.all(), store.clusters.all()[0]),
     ...tokenUses(store.resources.all()),
     ...(hasBackups(store.resources.all())
-      ? [{ gate: GATES.backups, serviceNames: ["skein backups"] }]
+      ? [{ gate: GATES.backups, serviceNames: ["skein backup"] }]
       : []),
   ];
 }

@@ -91,7 +91,7 @@ export class LazyBackups {
   #enabled(call: CommandCall): Promise<Backups> {
     return isOn(call)
       ? this.#load()
-      : precondition('backups are off: run "skein backups enable LOCATION"');
+      : precondition('backups are off: run "skein backup enable LOCATION"');
   }
 
   #load(): Promise<Backups> {

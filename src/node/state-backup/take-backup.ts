@@ -33,7 +33,7 @@ export async function takeBackup(
     throw new OperationalError(
       "unavailable",
       "This manager cannot reach a leader, so its state may be out of date. " +
-        'Use another manager, or accept that with "skein backup --stale"',
+        'Use another manager, or accept that with "skein swarm export --stale"',
       { cause },
     );
   }

@@ -89,7 +89,7 @@ export function damagedBackup(problem: string): OperationalError {
 /** The checksum distinguishes a damaged header from a wrong passphrase. */
 async function keyFor(header: Buffer, passphrase: Uint8Array): Promise<Buffer> {
   if (!header.subarray(0, AT.version).equals(MAGIC)) {
-    throw invalid('The file is not a Skein backup. Use a file written by "skein backup"');
+    throw invalid('The file is not a Skein backup. Use a file written by "skein swarm export"');
   }
   if (header.length < AT.end) throw damagedBackup(`it is truncated after ${header.length} bytes`);
   if (header.readUInt32BE(AT.checksum) !== crc32c(header.subarray(0, AT.checksum))) {

@@ -32,7 +32,9 @@ for (const kind of ["secret", "config"] as const) {
     t.is(empty.code, 1);
     t.is(empty.stderr, "error reading from STDIN: data is empty\n");
     t.is(absent.code, 1);
-    t.regex(absent.stderr, /^error reading from \/nope: check that it exists/);
+    // A secret's argument may be the secret itself.
+    const start = kind === "secret" ? "cannot read the file" : "error reading from /nope";
+    t.regex(absent.stderr, new RegExp(`^${start}.*: check that it exists`));
     t.deepEqual(empty.daemon.requests, []);
   });
 

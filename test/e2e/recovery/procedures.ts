@@ -118,7 +118,7 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     heading: "Recover from the loss of all managers",
     async run(scene, [steps]) {
       await demote(scene, scene.hosts[1]);
-      await follow(scene, "skein backup swarm.backup");
+      await follow(scene, "skein swarm export swarm.backup");
       await replaceOthers(scene);
       await follow(scene, steps);
       await scene.promoteAll();

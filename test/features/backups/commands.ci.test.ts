@@ -112,7 +112,7 @@ test("restore --from --at: records its backup, and does not continue with anothe
   t.regex(await run(`${restore} ${time.trim()}`), /already restored/);
 });
 
-test("skein backup run: means backups run, unless it has a passphrase option", async (t) => {
+test("skein backup run: backs up, unless a passphrase option precedes it", async (t) => {
   const { folder, run } = await startManager(t);
   await run("backup run", 1, /backups are off/);
   writeFileSync(join(folder, "key"), await run(`backup enable ${folder}/store --schedule off`));

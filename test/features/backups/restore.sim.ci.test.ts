@@ -33,6 +33,7 @@ test.serial(
 
     t.is(contents(), "data.replaced=new data=old wal.replaced=new wal=old");
     t.is(contents("w2"), "copy=new");
+    t.notRegex(await skein("backup run"), /replaced/);
     t.is((await scene.volume("data"))?.problem, "");
   },
 );

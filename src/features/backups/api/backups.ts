@@ -30,7 +30,7 @@ const PROGRESS = {
   ),
 };
 
-/** Routes of `skein backups`. Those that wait for the storage have no deadline. */
+/** Routes of `skein backup`. Those that wait for the storage have no deadline. */
 export function scheduledBackupRoutes(node: Leader): readonly ApiRoute[] {
   return [
     {
@@ -125,6 +125,6 @@ async function* backupLines(steps: AsyncIterable<BackupProgress>): AsyncGenerato
     for await (const step of steps) yield backupProgress.write(step);
     yield { Name: "", Step: "done" };
   } catch (error) {
-    yield errorLine(error, '"skein backups ls" shows what is saved');
+    yield errorLine(error, '"skein backup ls" shows what is saved');
   }
 }

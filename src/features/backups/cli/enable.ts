@@ -22,12 +22,12 @@ export const enable = defineCommand({
     "a private key and the server's lines of known_hosts.",
   examples: [
     [
-      "skein backups enable s3:https://s3.example.com/shop --credentials-file s3.env",
+      "skein backup enable s3:https://s3.example.com/shop --credentials-file s3.env",
       "Back up every night",
     ],
-    ["skein backups enable --schedule @hourly --keep hourly=24,daily=30", "Back up more often"],
+    ["skein backup enable --schedule @hourly --keep hourly=24,daily=30", "Back up more often"],
   ],
-  seeAlso: ["skein backups run   take the first backup now"],
+  seeAlso: ["skein backup run   take the first backup now"],
   arity: { least: 0, most: 1 },
   flags: {
     credentials: textFlag("credentials", "Copy the storage's credentials from this secret"),
@@ -71,7 +71,7 @@ export const enable = defineCommand({
     const overview = backupOverview.read(response, "");
     printNotes(context, overview);
     if (!overview.records.some(({ last }) => last))
-      stderr.write('To back up now, run "skein backups run".\n');
+      stderr.write('To back up now, run "skein backup run".\n');
   },
 });
 

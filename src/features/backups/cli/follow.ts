@@ -85,7 +85,7 @@ async function printSteps(
   }
   throw new OperationalError(
     "unavailable",
-    'The daemon is stopping: "skein backups ls" shows what is saved',
+    'The daemon is stopping: "skein backup ls" shows what is saved',
   );
 }
 

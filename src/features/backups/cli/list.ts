@@ -36,11 +36,12 @@ export const list = defineCommand({
   usage: "[OPTIONS] [VOLUME]",
   summary: "Show each volume's last backup, or all backups of one",
   examples: [
-    ["skein backups ls", "What is saved, what has failed, and what is not covered"],
-    ["skein backups ls shop_db", "The times to which a volume can be restored"],
+    ["skein backup ls", "What is saved, what has failed, and what is not covered"],
+    ["skein backup ls shop_db", "The times to which a volume can be restored"],
   ],
-  seeAlso: ["skein backups verify   check the stored data"],
+  seeAlso: ["skein backup verify   check the stored data"],
   arity: { least: 0, most: 1 },
+  shortNames: { of: "volume", in: "first" },
   flags: {
     ...LISTING_FLAGS,
     quiet: switchFlag("quiet", "Print only names or IDs", { short: "q" }),
@@ -65,7 +66,7 @@ export const list = defineCommand({
 
 export function printNotes({ stderr }: CommandContext, overview: BackupOverview): void {
   const { settings, records, isReadOnly, nextRunMs } = escapeForTerminal(stderr, overview);
-  if (!settings) return stderr.write('Backups are off: run "skein backups enable LOCATION".\n');
+  if (!settings) return stderr.write('Backups are off: run "skein backup enable LOCATION".\n');
   const { location, schedule, timeZone, keep } = settings;
   const next =
     nextRunMs === 0 ? "" : ` (${timeZone}), next at ${new Date(nextRunMs).toISOString()}`;

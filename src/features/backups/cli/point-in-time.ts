@@ -4,7 +4,7 @@ import { sinceQuery } from "../../../cli/flags/since.ts";
 import type { PointInTime } from "../../../model/backups/point-in-time.ts";
 
 const FORMS =
-  '"yesterday", an age such as 36h, 2026-03-01, 2026-03-01T14:30, or an ID of "skein backups ls VOLUME"';
+  '"yesterday", an age such as 36h, 2026-03-01, 2026-03-01T14:30, or an ID of "skein backup ls VOLUME"';
 
 export const AT_FLAG = textFlag(
   "at",

@@ -52,7 +52,7 @@ export async function restoreFrom(
   }
   if ((await fetchOverview(context.client)).isReadOnly)
     stderr.write(
-      'WARNING: this cluster is a copy, and is not backed up. If the original is gone, run "skein backups enable --adopt"\n',
+      'WARNING: this cluster is a copy, and is not backed up. If the original is gone, run "skein backup enable --adopt"\n',
     );
   if (options.noVolumes) {
     stdout.write(

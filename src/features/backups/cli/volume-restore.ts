@@ -17,8 +17,9 @@ export const restoreCommand = defineCommand({
     ["skein volume restore db --as db-copy", "Look at a backup beside the running database"],
     ["skein volume restore --lost", "Restore the volumes of a lost node on the other nodes"],
   ],
-  seeAlso: ["skein backups ls   list a volume's backups"],
+  seeAlso: ["skein backup ls   list a volume's backups"],
   arity: { least: 0, most: Infinity },
+  shortNames: { of: "volume", in: "all" },
   flags: {
     at: AT_FLAG,
     newName: textFlag("as", "Create a volume of this name, and leave the original as it is"),
@@ -27,7 +28,7 @@ export const restoreCommand = defineCommand({
       "lost",
       "Restore all volumes whose node is down, was removed or has lost them",
     ),
-    dryRun: switchFlag("dry-run", "Print the backups and their nodes without changing anything"),
+    dryRun: switchFlag("plan", "Print the backups and their nodes without changing anything"),
     yes: switchFlag("yes", "Do not ask", { short: "y" }),
   },
   run: async (context, flags, names) => {

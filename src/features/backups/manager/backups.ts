@@ -121,7 +121,7 @@ export class Backups {
     return this.#startCommand(this.#extend(command, report), async (call) => {
       if (call.store.view(isReadOnly))
         precondition(
-          'this cluster is a copy, and only reads the backups: run "skein backups enable" with another location',
+          'this cluster is a copy, and only reads the backups: run "skein backup enable" with another location',
         );
       const covered = async (): Promise<readonly string[]> => {
         await syncRecords(call);
@@ -141,9 +141,9 @@ export class Backups {
   verify(command: CommandCall, names: readonly string[], report: Report): Promise<void> {
     return this.#startCommand(this.#extend(command, report), async (call) => {
       const selected = call.store.view((tx) =>
-        select(tx, names, ({ last }) => (last ? "" : 'run "skein backups run" first')),
+        select(tx, names, ({ last }) => (last ? "" : 'run "skein backup run" first')),
       );
-      if (selected.length === 0) precondition('there is no backup yet: run "skein backups run"');
+      if (selected.length === 0) precondition('there is no backup yet: run "skein backup run"');
       for (const name of selected) {
         if (call.turns.isTaken([name])) call.report({ step: "waiting" });
         await call.turns.during([name], call.signal, () => verifyBackup(call, name, 100));

@@ -124,7 +124,7 @@ async function checkStore(call: BackupCall): Promise<void> {
     newest?.tags.includes(clusterTag(settings)) === false
   )
     precondition(
-      `another cluster has adopted ${settings.location}: run "skein backups enable" with another location`,
+      `another cluster has adopted ${settings.location}: run "skein backup enable" with another location`,
     );
 }
 

@@ -12,7 +12,7 @@ import type { Destination } from "../../../model/backups/location.ts";
 export function settingsOf(tx: ReadTx): BackupSettings {
   return (
     BACKUP_SETTINGS.get(tx, "") ??
-    precondition('backups are off: run "skein backups enable LOCATION"')
+    precondition('backups are off: run "skein backup enable LOCATION"')
   );
 }
 
@@ -26,7 +26,7 @@ export function destinationOf(tx: ReadTx): Destination {
   const secret =
     tx.secrets.get(secretId) ??
     precondition(
-      'the key was deleted: run "skein backups disable", and enable them with --key-file',
+      'the key was deleted: run "skein backup disable", and enable them with --key-file',
     );
   const [key = "", ...lines] = new TextDecoder().decode(secret.spec.data).split("\n");
   return { location, key, credentials: lines.join("\n") };

@@ -24,7 +24,7 @@ export async function verifyBackup(
     const last = store.view((tx) => BACKUP_RECORDS.get(tx, name)?.last);
     const snapshots = await listBackups(inner, access);
     if (last && !snapshots.some(({ timeMs }) => timeMs >= last.timeMs))
-      precondition(`the latest backup is missing from ${access.url}: run "skein backups run"`);
+      precondition(`the latest backup is missing from ${access.url}: run "skein backup run"`);
     await seams.open(access).verify(percent, inner.signal);
   });
   const verifiedMs = Math.floor(clock.wallMs());

@@ -1,11 +1,11 @@
-import type { CommandGroup } from "../../../cli/command.ts";
+import { PLAN_FLAG, type CommandGroup } from "../../../cli/command.ts";
 import { PROJECT_FLAGS } from "./project-flags.ts";
 
 /** Commands on Compose projects. They follow `docker compose`. */
 export const compose: CommandGroup = {
   name: "compose",
   summary: "Run a Compose project as it is",
-  sharedFlags: PROJECT_FLAGS,
+  sharedFlags: { ...PROJECT_FLAGS, plan: PLAN_FLAG },
   commands: [
     {
       name: "up",

@@ -68,7 +68,7 @@ export const ROLLOUT_FLAGS = {
   waitTimeout: countFlag(
     "wait-timeout",
     "Stop waiting after this many seconds and exit with 1 (default: wait while there is progress)",
-    { takes: "seconds" },
+    { takes: "seconds", limitsWait: true },
   ),
   withRegistryAuth: switchFlag(
     "with-registry-auth",

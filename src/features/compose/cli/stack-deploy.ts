@@ -1,4 +1,4 @@
-import { defineCommand, PLAN_FLAG } from "../../../cli/command.ts";
+import { defineCommand, PLAN_FLAG, refuse } from "../../../cli/command.ts";
 import { choiceFlag, switchFlag } from "../../../cli/flags/flag.ts";
 import { WAIT_FLAGS } from "../../../cli/flags/service-create-flags.ts";
 import { deployStack } from "./stack/deploy-stack.ts";
@@ -57,6 +57,10 @@ export const deploy = defineCommand({
     ...WAIT_FLAGS,
   },
   run: async (context, flags, [stack = ""]) => {
+    if (/\.ya?ml$/i.test(stack))
+      refuse(
+        `${stack} is a file, but the argument is the stack's name. Write:\n  skein stack deploy -c ${stack} NAME`,
+      );
     checkStackName(stack);
     const files = await readStackFiles(context, flags);
     const {

@@ -29,8 +29,8 @@ const list = defineCommand({
   summary: "List the certificates, and the names that wait for one",
   details: "Problems and their fixes follow below the table, on stderr.",
   examples: [
-    ["skein cert ls", "All certificates"],
-    ["skein cert ls --format '{{.Names}} {{.RenewsAt}}'", "The times of renewal"],
+    ["skein proxy cert ls", "All certificates"],
+    ["skein proxy cert ls --format '{{.Names}} {{.RenewsAt}}'", "The times of renewal"],
   ],
   seeAlso: ["skein proxy ls   list the routes"],
   arity: { least: 0, most: 0 },
@@ -55,10 +55,10 @@ const add = defineCommand({
     "proxy uses it for every route that it covers, and Skein orders none for those. It replaces " +
     "the supplied certificates that have no other names.",
   examples: [
-    ["skein cert add fullchain.pem privkey.pem", "Add or replace a certificate"],
-    ["skein cert add combined.pem", "Read the chain and the key from one file"],
+    ["skein proxy cert add fullchain.pem privkey.pem", "Add or replace a certificate"],
+    ["skein proxy cert add combined.pem", "Read the chain and the key from one file"],
   ],
-  seeAlso: ["skein cert rm ID   return to automatic certificates"],
+  seeAlso: ["skein proxy cert rm ID   return to automatic certificates"],
   arity: { least: 1, most: 2 },
   flags: {},
   run: async (context, _, [chainFile = "", keyFile = chainFile]) => {
@@ -79,8 +79,8 @@ const remove = defineCommand({
   usage: "ID|NAME",
   summary: "Remove a supplied or unused certificate and its key",
   details: "Routes that used it have no HTTPS until Skein has obtained their certificates.",
-  examples: [["skein cert rm '*.example.org'", "Remove a wildcard"]],
-  seeAlso: ["skein cert ls   list the IDs and names"],
+  examples: [["skein proxy cert rm '*.example.org'", "Remove a wildcard"]],
+  seeAlso: ["skein proxy cert ls   list the IDs and names"],
   arity: { least: 1, most: 1 },
   flags: {},
   run: async ({ client, stdout }, _, [reference = ""]) => {
@@ -94,14 +94,16 @@ const renew = defineCommand({
   usage: "ID|NAME",
   summary: "Renew a certificate now, or retry a failed order",
   details: "Skein renews automatically. This command ends every wait except for a rate limit.",
-  examples: [["skein cert renew shop.example.org", "Try again after a fix of DNS or a firewall"]],
-  seeAlso: ["skein cert ls --watch   follow the order"],
+  examples: [
+    ["skein proxy cert renew shop.example.org", "Try again after a fix of DNS or a firewall"],
+  ],
+  seeAlso: ["skein proxy cert ls --watch   follow the order"],
   arity: { least: 1, most: 1 },
   flags: {},
   run: async ({ client, stdout }, _, [reference = ""]) => {
     await client.post(`${PATH}/${encodeURIComponent(asciiName(reference))}/renew`, {});
     stdout.write(
-      `Requested a certificate for ${reference}. Follow it with 'skein cert ls --watch'.\n`,
+      `Requested a certificate for ${reference}. Follow it with 'skein proxy cert ls --watch'.\n`,
     );
   },
 });
@@ -111,7 +113,7 @@ const root = defineCommand({
   usage: "",
   summary: "Print the root certificate of the cluster's CA for private names",
   details: "Clients must trust it to verify names such as shop.internal. It is not the nodes' CA.",
-  examples: [["skein cert root", "Print it in PEM, for a browser or for curl --cacert"]],
+  examples: [["skein proxy cert root", "Print it in PEM, for a browser or for curl --cacert"]],
   seeAlso: ["skein proxy enable --private-domain DOMAIN   use this CA for another domain"],
   arity: { least: 0, most: 0 },
   flags: {},

@@ -48,7 +48,14 @@ const list = defineCommand({
 export const proxy: CommandGroup = {
   name: "proxy",
   summary: "Serve websites over HTTPS on every node",
-  commands: [enable, disable, list].map(entryOf),
+  commands: [
+    ...[enable, disable, list].map(entryOf),
+    {
+      name: "cert",
+      summary: "Manage the certificates of the HTTPS proxy",
+      load: async () => (await import("./cert.ts")).cert,
+    },
+  ],
 };
 
 function routeRow(route: RouteJson): Row {

@@ -212,7 +212,7 @@ export function dockerManagerChecks({
       "Docker's managers do not support the HTTPS proxy",
       'Serve its routes with another proxy, and run "skein proxy disable".',
     ),
-    ...refuse(hasBackups, "Docker's managers take no backups", 'Run "skein backups disable".'),
+    ...refuse(hasBackups, "Docker's managers take no backups", 'Run "skein backup disable".'),
     ...refuse(
       tokenNames,
       "Docker's managers can neither check nor revoke these API tokens",

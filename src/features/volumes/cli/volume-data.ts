@@ -25,6 +25,7 @@ export const exportCommand = defineCommand({
   ],
   seeAlso: ["skein volume import   create a volume from the archive"],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "volume", in: "first" },
   flags: {
     output: textFlag("output", "Write to this file instead of standard output", { short: "o" }),
     node: textFlag("node", "Read the copy on this node instead of the home"),
@@ -67,6 +68,7 @@ export const importCommand = defineCommand({
   ],
   seeAlso: ["skein volume export   write such an archive"],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "volume", in: "first" },
   flags: {
     input: textFlag("input", "Read this file instead of standard input", { short: "i" }),
     node: textFlag("node", "Create the volume on this node"),

@@ -33,6 +33,7 @@ export const move = defineCommand({
   ],
   seeAlso: ["skein volume rm --superseded   delete the old copy"],
   arity: { least: 1, most: 2 },
+  shortNames: { of: "volume", in: "first" },
   flags: {
     replace: switchFlag(
       "replace",

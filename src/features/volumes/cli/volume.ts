@@ -67,6 +67,7 @@ const inspect = defineCommand({
   examples: [["skein volume inspect db", "The home, other copies and services of a volume"]],
   seeAlso: ["skein volume ls   list all volumes"],
   arity: { least: 1, most: Infinity },
+  shortNames: { of: "volume", in: "all" },
   flags: { format: INSPECT_FLAGS.format },
   run: inspection((client, name) => client.get<object>(volumePath(name), { size: true })),
 });
@@ -81,6 +82,7 @@ const choose = defineCommand({
   examples: [["skein volume choose db host2", "Use the copy on host2"]],
   seeAlso: ["skein volume forget   start with an empty volume instead"],
   arity: { least: 2, most: 2 },
+  shortNames: { of: "volume", in: "first" },
   flags: { yes: YES_FLAG },
   run: async (context, { yes = false }, [name = "", node = ""]) => {
     const { client, stdout } = context;
@@ -104,6 +106,7 @@ const forget = defineCommand({
   examples: [["skein volume forget db", "Let a database start empty, to restore a dump into it"]],
   seeAlso: ["skein volume choose   use another node's copy instead"],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "volume", in: "first", deletes: true },
   flags: { yes: YES_FLAG },
   run: async (context, { yes = false }, [name = ""]) => {
     const { client, stdout } = context;
@@ -135,6 +138,7 @@ const remove = defineCommand({
   ],
   seeAlso: ["skein volume export   save the data first"],
   arity: { least: 1, most: Infinity },
+  shortNames: { of: "volume", in: "all", deletes: true },
   flags: {
     node: textFlag("node", "Delete only the copy on this node"),
     superseded: switchFlag("superseded", "Delete only superseded copies"),

@@ -24,7 +24,7 @@ export function backupProblems({ tx, facts }: Situation): readonly Finding[] {
       detail: `It ${own}.`,
       ...(output !== "" && { output: [output] }),
       advice: "To try again now:",
-      command: "skein backups run",
+      command: "skein backup run",
       causeId: home && isDown(home) ? home.id : undefined,
     };
   });

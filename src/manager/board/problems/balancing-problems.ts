@@ -76,6 +76,6 @@ export function rebalanceProblems({ tx, facts, nowMs }: Situation): readonly Pro
       detail: `${capitalized(error)}. The old task was not stopped.`,
       serviceId,
       advice: "To try again:",
-      command: "skein rebalance",
+      command: "skein node rebalance",
     }));
 }

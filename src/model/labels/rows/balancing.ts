@@ -71,7 +71,7 @@ export const BALANCING_LABELS = {
     type: choice("auto", "manual", "off"),
     default: "manual",
     description:
-      "When tasks move to emptier nodes: also after a node joins or returns, only with `skein rebalance`, or never. New swarms set `auto`",
+      "When tasks move to emptier nodes: also after a node joins or returns, only with `skein node rebalance`, or never. New swarms set `auto`",
     setting: {
       ...setting("Rebalancing", "rebalance", ["auto", "Fill a node again after it returns"]),
       since: "0.2.0",

@@ -70,7 +70,7 @@ test("compose: invalid operands of the daily commands change nothing", async (t)
     ["up --no-recreate -V", /--no-recreate and --renew-anon-volumes conflict/],
     ["up -t 5", /--timeout is supported only with/],
     ["-f compose.yaml watch", /^compose watch is not supported: .*skein up/],
-    ["-f compose.yaml --dry-run up", /^compose --dry-run is not supported: use --plan/],
+    ["-f compose.yaml --dry-run stop", /^stop --plan is not supported: only up, down/],
     ["-f compose.yaml --progres=plain up", /^unknown flag: --progres\nDid you mean --progress/],
     ["up --no-start", /^up --no-start is not supported/],
     ["down db wbe", /no such service: wbe/],

@@ -60,7 +60,8 @@ export const exec = defineCommand({
     ["skein exec web sh", "Open a shell"],
     ["skein exec --index 2 web env", "Use the second replica"],
   ],
-  seeAlso: ["skein compose exec   use a service's name in the Compose files"],
+  seeAlso: ["skein compose exec   select the project with -p or -f"],
+  shortNames: { of: "service", in: "first" },
   flags: FLAGS,
   run: async (context, flags, [name = "", ...command]) => {
     const service = await context.client.get<Service>(servicePath(name));

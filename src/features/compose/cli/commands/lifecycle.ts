@@ -56,6 +56,7 @@ export const start = defineCommand({
     wait: switchFlag("wait", "Wait until the services are ready; always in effect"),
     waitTimeout: countFlag("wait-timeout", "Stop waiting after this many seconds", {
       takes: "seconds",
+      limitsWait: true,
     }),
   },
   run: (context, flags, keys) => changeState(withProgress(context, flags), "start", flags, keys),

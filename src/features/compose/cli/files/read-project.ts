@@ -22,6 +22,8 @@ import { ExitError } from "../../../../cli/exit.ts";
 
 export type { ProjectFlags };
 
+export class NoProjectError extends ExitError {}
+
 /** A Compose project, translated so that it deploys as the stack `name`. */
 export interface Project extends StackFiles {
   readonly name: string;
@@ -119,7 +121,7 @@ export async function readProjectOrName(
 
 function requirePaths({ paths }: ProjectLocation): readonly string[] {
   if (paths.length > 0) return paths;
-  return refuse(
+  throw new NoProjectError(
     "no Compose file found in this directory or its parents: create compose.yaml, or name a file with --file",
   );
 }

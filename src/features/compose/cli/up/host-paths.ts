@@ -112,7 +112,7 @@ function ancestryOf(
 }
 
 /** Volumes and node labels keep these names, so the rule must never change. */
-function clusterName(project: string, path: string): string {
+export function clusterName(project: string, path: string): string {
   // macOS and Linux spell the same accented name differently.
   const key = path.normalize("NFC");
   const hash = createHash("sha256").update(`${project}\0${key}`).digest("hex").slice(0, 8);

@@ -21,7 +21,7 @@ const POINT_DNS =
 const RATE_LIMIT: Remedy = {
   state: "rate limited",
   cause: "the ACME server's rate limit is reached",
-  fix: 'Wait, or supply a certificate with "skein cert add". One wildcard serves many names.',
+  fix: 'Wait, or supply a certificate with "skein proxy cert add". One wildcard serves many names.',
 };
 
 const REMEDIES: Readonly<Record<FailureKind, Remedy>> = {

@@ -16,7 +16,7 @@ import { listNames } from "../../../../base/text.ts";
 
 /** A user's certificate becomes a problem this long before it expires, or in its last third. */
 const OWN_WARNING_MS = 21 * DAY_MS;
-const SUPPLY = { advice: "To supply one:", command: "skein cert add CHAIN-FILE KEY-FILE" };
+const SUPPLY = { advice: "To supply one:", command: "skein proxy cert add CHAIN-FILE KEY-FILE" };
 
 export interface ReportInput extends CertificateState {
   readonly nodeAddresses: readonly NodeAddress[];
@@ -69,7 +69,7 @@ export function reportOwn(certificate: SiteCertificate, name: string, nowMs: num
   const trouble = {
     key: `certificate-expiry/${id}`,
     title: (names: string) => `The certificate of ${names} ${when}`,
-    detail: `Skein does not renew supplied certificates. Supply a new one, or remove it with "skein cert rm ${id}".`,
+    detail: `Skein does not renew supplied certificates. Supply a new one, or remove it with "skein proxy cert rm ${id}".`,
     ...SUPPLY,
   };
   return { ...base, trouble };
@@ -116,7 +116,7 @@ function failureTrouble(
     detail: sentences.join(" "),
     ...(!isRateLimit(failure) && {
       advice: "To try again at once:",
-      command: `skein cert renew ${record.name}`,
+      command: `skein proxy cert renew ${record.name}`,
     }),
   };
 }

@@ -1,4 +1,4 @@
-// The calls behind `skein cert`.
+// The calls behind `skein proxy cert`.
 
 import { OperationalError } from "../../../../base/errors.ts";
 import { shortened } from "../../../../base/text.ts";
@@ -59,7 +59,7 @@ export async function addCertificate(
     const { own } = inputOf(tx, deps);
     if (own.filter((each) => !isReplaced(each)).length >= MAX_OWN) {
       precondition(
-        `the cluster has ${MAX_OWN} supplied certificates: remove one with "skein cert rm"`,
+        `the cluster has ${MAX_OWN} supplied certificates: remove one with "skein proxy cert rm"`,
       );
     }
     for (const { id } of own.filter(isReplaced)) CERTIFICATES.write(tx, id, undefined);
@@ -89,7 +89,7 @@ export function removeCertificate(
     const { name } = findManaged(input, reference) ?? unknown(reference);
     if (wantedIssuers(input).has(name)) {
       precondition(
-        `a route uses ${name}: remove the route first, or run "skein cert renew ${name}"`,
+        `a route uses ${name}: remove the route first, or run "skein proxy cert renew ${name}"`,
       );
     }
     return MANAGED_NAMES.write(tx, name, undefined);
@@ -107,7 +107,7 @@ export function renewCertificate(
     const { nowMs, own } = input;
     if (own.some(({ id }) => id === reference) || isSupplied(own, reference.toLowerCase())) {
       precondition(
-        `the certificate of ${reference} was supplied: replace it with "skein cert add"`,
+        `the certificate of ${reference} was supplied: replace it with "skein proxy cert add"`,
       );
     }
     const record = findManaged(input, reference) ?? unknown(reference);
@@ -132,6 +132,6 @@ function findManaged({ managed }: ReportInput, reference: string): ManagedName |
 }
 
 function unknown(reference: string): never {
-  const message = `certificate ${shortened(reference, 300)} not found: "skein cert ls" lists the names and IDs`;
+  const message = `certificate ${shortened(reference, 300)} not found: "skein proxy cert ls" lists the names and IDs`;
   throw new OperationalError("notFound", message);
 }

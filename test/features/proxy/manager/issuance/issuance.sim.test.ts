@@ -212,7 +212,7 @@ test("issuance: a supplied wildcard prevents orders, warns before its expiry, an
   await add();
   await scene.route("web", `${SHOP},*.example.org`);
   await scene.skip(80 * DAY_MS);
-  t.regex(scene.explain("web"), /expires in 10 d.*skein cert add/);
+  t.regex(scene.explain("web"), /expires in 10 d.*skein proxy cert add/);
 
   await add();
   t.deepEqual([scene.states, scene.keyCount, acme.paths], [[VALID, VALID], 2, []]);
