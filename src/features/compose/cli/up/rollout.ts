@@ -3,12 +3,17 @@ import { servicePath } from "../../../../cli/client/services.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import { canaryOf } from "../../../../cli/engine-api/service.ts";
 import { EXIT, ExitError } from "../../../../cli/exit.ts";
-import { STACK_STALL_MS, StallDetector } from "../../../../cli/progress/stall-detector.ts";
+import {
+  STACK_STALL_MS,
+  StallDetector,
+  type Observation,
+} from "../../../../cli/progress/stall-detector.ts";
 import type { Step } from "../plan/plan-project.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { Condition } from "../../../../system/async/condition.ts";
 import { runConcurrently } from "../../../../system/async/run-concurrently.ts";
 import type { Requirement } from "../../core/up/plan-rollout.ts";
+import { checkPlacement } from "./check-placement.ts";
 import { describeProgress, isUnstable, startTracker } from "./service-state.ts";
 import type { StackObserver } from "./stack-observer.ts";
 import { applyStep } from "./start-service.ts";
@@ -146,7 +151,7 @@ class Rollout {
       isStable: !!unchanged && !step.isUnverified && !isUnstable(unchanged, context.clock.wallMs()),
       startMs: this.#startMs,
       stalls: this.#stalls,
-      observe: (mustBeNew) => this.#options.observer.next(name, mustBeNew),
+      observe: (mustBeNew) => this.#observe(name, mustBeNew),
       mayRecover: () => this.#mayRecover(step),
       onProgress: (observation, isHealthy) => {
         const { converged } = observation.assessment;
@@ -166,6 +171,13 @@ class Rollout {
           );
       },
     });
+  }
+
+  async #observe(name: string, mustBeNew: boolean): Promise<Observation> {
+    const { observer, timeout } = this.#options;
+    const observation = await observer.next(name, mustBeNew);
+    if (timeout === undefined) checkPlacement(this.#context, observation, observer.nodes);
+    return observation;
   }
 
   /**

@@ -16,6 +16,8 @@ interface Poll {
 /** Observes any number of a stack's services with three requests per poll. */
 export class StackObserver {
   readonly stack: string;
+  /** As of the last complete poll. */
+  nodes: readonly Node[] = [];
   readonly #client: EngineClient;
   #latest: Promise<Poll> | undefined;
   /** True until the latest poll sends its first request. */
@@ -78,6 +80,7 @@ export class StackObserver {
       const assessment = assess(service, tasks, nodes);
       byName.set(service.Spec.Name ?? "", { service, tasks, assessment });
     }
+    this.nodes = nodes;
     return { byName, nodes };
   }
 }
