@@ -24,3 +24,8 @@ export function durationMs(duration: Duration | undefined, fallbackMs: number): 
   if (duration === undefined) return fallbackMs;
   return duration.seconds * MS_PER_S + duration.nanos / NANOS_PER_MS;
 }
+
+/** Returns an ISO time in UTC, rounded down to a second. */
+export function instantText(ms: number): string {
+  return new Date(Math.floor(ms / 1000) * 1000).toISOString().replace(".000", "");
+}

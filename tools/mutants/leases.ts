@@ -28,7 +28,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
   {
     name: "lease without the grace period",
     bug: "The successor starts while the old container is still stopping.",
-    find: "(leaseMs + graceMsOf(task))",
+    find: "(leaseMs + expiryGraceMs(task))",
     replace: "leaseMs",
     ...TIMES,
   },

@@ -9,7 +9,7 @@ import {
 import { HIDDEN, always, named, omitEmpty, record, type JsonCodec } from "./codec/json-codec.ts";
 import { count, flag, listOf, text } from "./codec/values.ts";
 
-const time: JsonCodec<number> = {
+export const epochTime: JsonCodec<number> = {
   schema: text.schema,
   read: (value, path) => Date.parse(text.read(value, path)) || 0,
   write: (ms) => new Date(ms).toISOString(),
@@ -20,7 +20,7 @@ export const backupSnapshot = named(
   "BackupSnapshot",
   record(makeBackupSnapshot, {
     id: always("ID", text),
-    timeMs: always("Time", time),
+    timeMs: always("Time", epochTime),
     bytes: always("Size", count),
     tags: HIDDEN,
   }),
@@ -72,7 +72,7 @@ export const backupOverview = named(
     ),
     records: always("Records", listOf(backupRecord)),
     isReadOnly: omitEmpty("ReadOnly", flag),
-    nextRunMs: omitEmpty("NextRun", time),
+    nextRunMs: omitEmpty("NextRun", epochTime),
   }),
 );
 

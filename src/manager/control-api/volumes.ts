@@ -16,6 +16,7 @@ import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "../volumes/volume-
 import type { ReadTx, Store, WriteTx } from "../store/store.ts";
 import { invalid, notFound } from "../validation/refuse.ts";
 import { MAX_IDENTITY_CHARS } from "../../model/task/data-identity.ts";
+import { isPoolId } from "../../model/task/pools.ts";
 import { withReportedIdentity } from "../volumes/core/identity.ts";
 
 export function volumeListCalls({
@@ -41,8 +42,10 @@ export function inventoryCalls({ store }: { readonly store: Store }): readonly R
       const { otherNames, supersededNames, fullNames, guardedNames, identities } = inventory;
       if (Object.values(identities).some((each) => each.length > MAX_IDENTITY_CHARS))
         invalid(`identities: at most ${MAX_IDENTITY_CHARS} characters each`);
-      const lists = [otherNames, supersededNames, fullNames, guardedNames, Object.keys(identities)];
-      for (const names of [inventory.names, Object.keys(inventory.directories), ...lists]) {
+      if (!Object.values(inventory.pools).every(isPoolId)) invalid("pools: an ID is invalid");
+      const keys = [identities, inventory.directories, inventory.pools].map(Object.keys);
+      const lists = [otherNames, supersededNames, fullNames, guardedNames];
+      for (const names of [inventory.names, ...keys, ...lists]) {
         if (
           names.length > MAX_INVENTORY_NAMES ||
           names.some((each) => each.length > MAX_VOLUME_NAME_CHARS)

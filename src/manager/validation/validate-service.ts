@@ -1,3 +1,5 @@
+import { isAtMostOne } from "../../model/node/leases.ts";
+import { validateStandby } from "./validate-standby.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { parseConstraints } from "../../model/constraint.ts";
 import {
@@ -63,6 +65,7 @@ export function validateServiceSpec(
   validateMode(spec);
   validateUpdate(spec.update);
   validateUpdate(spec.rollback);
+  validateStandby(spec);
   validateAtMostOne(spec);
   validateScaling(spec);
   validateEntryJob(spec);
@@ -129,9 +132,9 @@ function validateUpdate(update: UpdateConfig | undefined): void {
 
 function validateAtMostOne(spec: ServiceSpec): void {
   const { labels } = spec.annotations;
-  if (!LABELS.atMostOne.read(labels)) return;
-  const refuse = (reason: string): never =>
-    invalid(`Annotations: ${LABELS.atMostOne.key} ${reason}`);
+  if (!isAtMostOne(labels)) return;
+  const label = LABELS.atMostOne.read(labels) ? LABELS.atMostOne.key : `${LABELS.standby.key}=auto`;
+  const refuse = (reason: string): never => invalid(`Annotations: ${label} ${reason}`);
   if (spec.global ?? spec.globalJob)
     refuse("needs a replicated mode: a global service runs a task on every node");
   const startsFirst = {

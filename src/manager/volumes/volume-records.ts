@@ -1,10 +1,15 @@
 import type { VolumeView } from "./core/volume-view.ts";
-import { VolumeHomeCodec, VolumeInventoryCodec } from "../../wire/generated/codecs.ts";
+import {
+  StandbyCodec,
+  VolumeHomeCodec,
+  VolumeInventoryCodec,
+} from "../../wire/generated/codecs.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
 import { ResourceKind } from "../replicated-store/resources.ts";
 import type { VolumeHome } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { BACKUP_RECORDS } from "./backup-records.ts";
+import { STANDBY_KIND } from "../../model/status/standby-status.ts";
 
 /** By volume name. */
 export const VOLUME_HOMES = new ResourceKind("skein.v1.VolumeHome", VolumeHomeCodec);
@@ -13,6 +18,9 @@ export const VOLUME_INVENTORIES = new ResourceKind(
   "skein.v1.VolumeInventory",
   VolumeInventoryCodec,
 );
+
+/** By ID. Each round of copying writes one. */
+export const STANDBYS = new ResourceKind(STANDBY_KIND, StandbyCodec);
 
 export function volumeView(tx: ReadTx): VolumeView {
   const { nodes, services, tasks, clusters } = tx;
@@ -27,6 +35,7 @@ export function volumeView(tx: ReadTx): VolumeView {
     },
     inventoryOf: (nodeId) => VOLUME_INVENTORIES.get(tx, nodeId),
     backupOf: (name) => BACKUP_RECORDS.get(tx, name),
+    standbyOf: (id) => STANDBYS.get(tx, id),
   };
 }
 

@@ -1641,6 +1641,8 @@ export interface VolumeSummary {
   readonly path: string;
   readonly identity: string;
   readonly backup?: BackupRecord | undefined;
+  readonly standby?: StandbyStatus | undefined;
+  readonly failover?: Failover | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1654,6 +1656,48 @@ export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSu
     problem: "",
     path: "",
     identity: "",
+    ...fields,
+  };
+}
+
+export interface StandbyStatus {
+  readonly mode: string;
+  readonly state: string;
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly copiedMs: number;
+  readonly lagMs: number;
+  readonly problem: string;
+  readonly volumes: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a StandbyStatus. Omitted fields are absent or zero. */
+export function makeStandbyStatus(fields: Partial<StandbyStatus> = {}): StandbyStatus {
+  return {
+    mode: "",
+    state: "",
+    nodeId: "",
+    hostname: "",
+    copiedMs: 0,
+    lagMs: 0,
+    problem: "",
+    volumes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface FailOverVolumeRequest {
+  readonly name: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a FailOverVolumeRequest. Omitted fields are absent or zero. */
+export function makeFailOverVolumeRequest(fields: Partial<FailOverVolumeRequest> = {}): FailOverVolumeRequest {
+  return {
+    name: "",
     ...fields,
   };
 }
@@ -1798,6 +1842,7 @@ export interface VolumeProgress {
   readonly copiedBytes: number;
   readonly totalBytes: number;
   readonly isLive: boolean;
+  readonly isSwapped: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1813,6 +1858,7 @@ export function makeVolumeProgress(fields: Partial<VolumeProgress> = {}): Volume
     copiedBytes: 0,
     totalBytes: 0,
     isLive: false,
+    isSwapped: false,
     ...fields,
   };
 }
@@ -1905,6 +1951,7 @@ export interface VolumeOrder {
   readonly path: string;
   readonly identity: string;
   readonly onlySizes: boolean;
+  readonly pool?: PoolOrder | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1924,6 +1971,54 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
     path: "",
     identity: "",
     onlySizes: false,
+    ...fields,
+  };
+}
+
+export interface PoolOrder {
+  readonly id: string;
+  readonly snapshot: string;
+  readonly base: string;
+  readonly isWhole: boolean;
+  readonly isFinal: boolean;
+  readonly bytes: number;
+  readonly identities: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a PoolOrder. Omitted fields are absent or zero. */
+export function makePoolOrder(fields: Partial<PoolOrder> = {}): PoolOrder {
+  return {
+    id: "",
+    snapshot: "",
+    base: "",
+    isWhole: false,
+    isFinal: false,
+    bytes: 0,
+    identities: NOTHING,
+    ...fields,
+  };
+}
+
+export interface PoolFacts {
+  readonly usedBytes: number;
+  readonly isWhole: boolean;
+  readonly spaceWarning: string;
+  readonly isLost: boolean;
+  readonly snapshot: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a PoolFacts. Omitted fields are absent or zero. */
+export function makePoolFacts(fields: Partial<PoolFacts> = {}): PoolFacts {
+  return {
+    usedBytes: 0,
+    isWhole: false,
+    spaceWarning: "",
+    isLost: false,
+    snapshot: "",
     ...fields,
   };
 }
@@ -1971,6 +2066,7 @@ export interface VolumeReply {
   readonly chunk?: VolumeChunk | undefined;
   readonly facts?: VolumeFacts | undefined;
   readonly backup?: BackupProgress | undefined;
+  readonly pool?: PoolFacts | undefined;
   readonly freeBytes: number;
   readonly isDone: boolean;
   readonly error: string;
@@ -2050,6 +2146,7 @@ export interface VolumeInventory {
   readonly supersededNames: readonly string[];
   readonly directories: Readonly<Record<string, string>>;
   readonly listsDirectories: boolean;
+  readonly pools: Readonly<Record<string, string>>;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2066,6 +2163,7 @@ export function makeVolumeInventory(fields: Partial<VolumeInventory> = {}): Volu
     supersededNames: NOTHING,
     directories: NO_ENTRIES,
     listsDirectories: false,
+    pools: NO_ENTRIES,
     ...fields,
   };
 }
@@ -2083,6 +2181,8 @@ export interface VolumeHome {
   readonly path: string;
   readonly unfinishedNodeId: string;
   readonly forgottenMs: number;
+  readonly standbyId: string;
+  readonly failover?: Failover | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2101,6 +2201,61 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
     path: "",
     unfinishedNodeId: "",
     forgottenMs: 0,
+    standbyId: "",
+    ...fields,
+  };
+}
+
+export interface Standby {
+  readonly id: string;
+  readonly nodeId: string;
+  readonly poolId: string;
+  readonly snapshot: string;
+  readonly names: readonly string[];
+  readonly copiedMs: number;
+  readonly seenMs: number;
+  readonly error: string;
+  readonly spaceWarning: string;
+  readonly failoverObstacle: string;
+  readonly mode: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Standby. Omitted fields are absent or zero. */
+export function makeStandby(fields: Partial<Standby> = {}): Standby {
+  return {
+    id: "",
+    nodeId: "",
+    poolId: "",
+    snapshot: "",
+    names: NOTHING,
+    copiedMs: 0,
+    seenMs: 0,
+    error: "",
+    spaceWarning: "",
+    failoverObstacle: "",
+    mode: "",
+    ...fields,
+  };
+}
+
+export interface Failover {
+  readonly atMs: number;
+  readonly lostSinceMs: number;
+  readonly nodeId: string;
+  readonly hostname: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Failover. Omitted fields are absent or zero. */
+export function makeFailover(fields: Partial<Failover> = {}): Failover {
+  return {
+    atMs: 0,
+    lostSinceMs: 0,
+    nodeId: "",
+    hostname: "",
     ...fields,
   };
 }

@@ -1,4 +1,5 @@
 import { UpdateConfig_UpdateOrder, type Cluster, type Service } from "../generated/types.ts";
+import { failsOverAlone } from "../node/leases.ts";
 import { writesStorage } from "../task/shared-storage.ts";
 import { LABELS } from "./table.ts";
 
@@ -19,6 +20,8 @@ export function updateLimitMs({ spec }: Service): number {
 
 /** Outlasts a brief interruption of the network, during which a replacement would run beside the task. */
 const SINGLE_REPLICA_PATIENCE_MS = 10_000;
+/** Outlasts an election or a restart of skeind, and lets a failover end within a minute. */
+const FAILOVER_PATIENCE_MS = 20_000;
 
 /**
  * Returns the service's label, else the cluster's, else the default for its kind of task.
@@ -28,6 +31,8 @@ export function patienceMs({ spec }: Service, cluster: Cluster | undefined): num
   const ownMs = LABELS.patience.find(spec.annotations.labels);
   if (ownMs !== undefined) return ownMs;
   const clusterLabels = cluster?.spec.annotations.labels;
+  if (failsOverAlone(spec.annotations.labels))
+    return LABELS.patience.find(clusterLabels) ?? FAILOVER_PATIENCE_MS;
   const hasData = writesStorage(spec.task) || LABELS.atMostOne.read(spec.annotations.labels);
   if (hasData || !spec.replicated) return LABELS.patience.read(clusterLabels);
   if (spec.replicated.replicas > 1) return 0;

@@ -20,6 +20,7 @@ import { FEATURES, announces, type Feature } from "./features.ts";
 import { isScheduledJob } from "../task/service-mode.ts";
 import { listNames } from "../../base/text.ts";
 import { hasBackups } from "../status/backup-status.ts";
+import { STANDBY_KIND } from "../status/standby-status.ts";
 
 /** Refuses a feature while a node would ignore or misread it. Released features are never gated. */
 export interface Gate {
@@ -76,6 +77,14 @@ export const GATES = {
     isAddedBy: (spec, before) =>
       LABELS.atMostOne.read(spec?.annotations.labels) &&
       !LABELS.atMostOne.read(before?.annotations.labels),
+  },
+  standby: {
+    // Under an older leader, the copies would age without an alert.
+    feature: FEATURES.standby,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      LABELS.standby.isSet(spec?.annotations.labels) &&
+      !LABELS.standby.isSet(before?.annotations.labels),
   },
   autoscaling: {
     feature: FEATURES.autoscaling,
@@ -278,6 +287,10 @@ export function storedFeatureUses(store: {
   return [
     ...featureUses(store.services.all(), store.clusters.all()[0]),
     ...tokenUses(store.resources.all()),
+    // A volume keeps its standby after its service is removed.
+    ...(store.resources.all().some(({ kind }) => kind === STANDBY_KIND)
+      ? [{ gate: GATES.standby, serviceNames: ["volumes"] }]
+      : []),
     ...(hasBackups(store.resources.all())
       ? [{ gate: GATES.backups, serviceNames: ["skein backup"] }]
       : []),

@@ -104,6 +104,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  standby: {
+    title: "standby copies",
+    label: LABELS.standbySupport.key,
+    requirement: "the latest skeind",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   autoscaling: {
     title: "autoscaling",
     label: LABELS.loadReports.key,

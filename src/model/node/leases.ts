@@ -3,6 +3,7 @@
 // renewal. So the node's count always ends first, and no two clocks are ever compared.
 
 import type { Task } from "../generated/types.ts";
+import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { durationMs } from "../time.ts";
 
@@ -25,17 +26,32 @@ export interface Deadline {
   readonly killAtMs: number;
 }
 
+/** True for `skein.standby=auto`, which implies `skein.at-most-one`. */
+export function failsOverAlone(serviceLabels: Labels | undefined): boolean {
+  return LABELS.standby.read(serviceLabels) === "auto";
+}
+
+export function isAtMostOne(serviceLabels: Labels | undefined): boolean {
+  return LABELS.atMostOne.read(serviceLabels) || failsOverAlone(serviceLabels);
+}
+
 export function needsLease({ serviceAnnotations }: Task): boolean {
-  return LABELS.atMostOne.read(serviceAnnotations.labels);
+  return isAtMostOne(serviceAnnotations.labels);
 }
 
 export function deadlineOf(task: Task, stopAtMs: number): Deadline {
-  return { stopAtMs, killAtMs: stopAtMs + graceMsOf(task) };
+  return { stopAtMs, killAtMs: stopAtMs + expiryGraceMs(task) };
 }
 
 /** Returns how long after a renewal the managers assume that the task may still run. */
 export function leaseLifetimeMs(task: Task, leaseMs: number): number {
-  return Math.ceil((leaseMs + graceMsOf(task)) * MAX_CLOCK_RATIO) + KILL_MARGIN_MS;
+  return Math.ceil((leaseMs + expiryGraceMs(task)) * MAX_CLOCK_RATIO) + KILL_MARGIN_MS;
+}
+
+/** A failover waits for the kill, so it limits the grace period after a lease has run out. */
+function expiryGraceMs(task: Task): number {
+  const limitMs = failsOverAlone(task.serviceAnnotations.labels) ? DEFAULT_GRACE_MS : Infinity;
+  return Math.min(graceMsOf(task), limitMs);
 }
 
 export function graceMsOf({ spec }: Task): number {

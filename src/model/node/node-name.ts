@@ -21,3 +21,8 @@ export function nodeArgument(
   const name = node ? displayName(node) : id;
   return /^\w[\w.-]*$/.test(name) && nodes.byHostname(name).length === 1 ? name : id;
 }
+
+/** Returns the label `zone` of the node or its engine, or "". */
+export function zoneOf({ spec, description }: Node): string {
+  return spec.annotations.labels["zone"] ?? description?.engine?.labels["zone"] ?? "";
+}

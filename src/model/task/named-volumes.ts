@@ -28,9 +28,9 @@ export const MAX_MOUNTS = 250;
 /** Starts the name of every volume that is still receiving its data. */
 export const STAGING_PREFIX = "skein-incoming-";
 
-/** An order's further staging volumes are named `STAGING-N`. Returns the name without the number. */
+/** An order's further staging volumes are named `STAGING-N` or `STAGING-N-M`. Returns `STAGING`. */
 export function mainStagingOf(name: string): string {
-  return name.replace(/(?<!incoming)-\d+$/, "");
+  return name.replace(/(?<!incoming)-\d+(?:-\d+)?$/, "");
 }
 
 /** Ends the name of an anchor: an empty volume that only keeps services on one node. */
@@ -119,10 +119,9 @@ export function volumeSetting(
   { annotations }: ServiceSpec,
   clusterLabels: Labels | undefined,
 ): "home" | "any" | undefined {
-  return (
-    LABELS.volumes.find(annotations.labels) ??
-    (LABELS.volumeGroup.isSet(annotations.labels) ? "home" : LABELS.volumes.find(clusterLabels))
-  );
+  const { labels } = annotations;
+  const impliesHome = LABELS.volumeGroup.isSet(labels) || LABELS.standby.isSet(labels);
+  return LABELS.volumes.find(labels) ?? (impliesHome ? "home" : LABELS.volumes.find(clusterLabels));
 }
 
 export function recordsHomes(spec: ServiceSpec, clusterLabels: Labels | undefined): boolean {

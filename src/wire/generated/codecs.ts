@@ -5368,6 +5368,14 @@ export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
     w.uint32(66);
     writeBackupRecord(w.fork(), m.backup).ldelim();
   }
+  if (m.standby !== undefined) {
+    w.uint32(74);
+    writeStandbyStatus(w.fork(), m.standby).ldelim();
+  }
+  if (m.failover !== undefined) {
+    w.uint32(82);
+    writeFailover(w.fork(), m.failover).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -5381,6 +5389,8 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
   let path: model.VolumeSummary["path"] = "";
   let identity: model.VolumeSummary["identity"] = "";
   let backup: model.VolumeSummary["backup"] = undefined;
+  let standby: model.VolumeSummary["standby"] = undefined;
+  let failover: model.VolumeSummary["failover"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -5421,6 +5431,16 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
         backup = readBackupRecord(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 9: {
+        rt.checkWire(tag, 2);
+        standby = readStandbyStatus(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 2);
+        failover = readFailover(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -5435,11 +5455,162 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
     path,
     identity,
     backup,
+    standby,
+    failover,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const VolumeSummaryCodec: Codec<model.VolumeSummary> = rt.codec("VolumeSummary", writeVolumeSummary, readVolumeSummary);
+
+export function writeStandbyStatus(w: Writer, m: model.StandbyStatus): Writer {
+  if (m.mode !== "") {
+    w.uint32(10);
+    w.string(m.mode);
+  }
+  if (m.state !== "") {
+    w.uint32(18);
+    w.string(m.state);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(26);
+    w.string(m.nodeId);
+  }
+  if (m.hostname !== "") {
+    w.uint32(34);
+    w.string(m.hostname);
+  }
+  if (m.copiedMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.copiedMs);
+  }
+  if (m.lagMs !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.lagMs);
+  }
+  if (m.problem !== "") {
+    w.uint32(58);
+    w.string(m.problem);
+  }
+  for (const item of m.volumes) {
+    w.uint32(66);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readStandbyStatus(r: Reader, end: number, depth: number): model.StandbyStatus {
+  rt.checkDepth(depth);
+  let mode: model.StandbyStatus["mode"] = "";
+  let state: model.StandbyStatus["state"] = "";
+  let nodeId: model.StandbyStatus["nodeId"] = "";
+  let hostname: model.StandbyStatus["hostname"] = "";
+  let copiedMs: model.StandbyStatus["copiedMs"] = 0;
+  let lagMs: model.StandbyStatus["lagMs"] = 0;
+  let problem: model.StandbyStatus["problem"] = "";
+  let volumes: model.StandbyStatus["volumes"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        mode = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        state = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        copiedMs = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        lagMs = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        problem = r.string();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    mode,
+    state,
+    nodeId,
+    hostname,
+    copiedMs,
+    lagMs,
+    problem,
+    volumes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const StandbyStatusCodec: Codec<model.StandbyStatus> = rt.codec("StandbyStatus", writeStandbyStatus, readStandbyStatus);
+
+export function writeFailOverVolumeRequest(w: Writer, m: model.FailOverVolumeRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readFailOverVolumeRequest(r: Reader, end: number, depth: number): model.FailOverVolumeRequest {
+  rt.checkDepth(depth);
+  let name: model.FailOverVolumeRequest["name"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const FailOverVolumeRequestCodec: Codec<model.FailOverVolumeRequest> = rt.codec("FailOverVolumeRequest", writeFailOverVolumeRequest, readFailOverVolumeRequest);
 
 export function writeVolumeCopy(w: Writer, m: model.VolumeCopy): Writer {
   if (m.nodeId !== "") {
@@ -5872,6 +6043,10 @@ export function writeVolumeProgress(w: Writer, m: model.VolumeProgress): Writer 
     w.uint32(64);
     w.bool(m.isLive);
   }
+  if (m.isSwapped) {
+    w.uint32(72);
+    w.bool(m.isSwapped);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -5886,6 +6061,7 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
   let copiedBytes: model.VolumeProgress["copiedBytes"] = 0;
   let totalBytes: model.VolumeProgress["totalBytes"] = 0;
   let isLive: model.VolumeProgress["isLive"] = false;
+  let isSwapped: model.VolumeProgress["isSwapped"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -5931,6 +6107,11 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
         isLive = r.bool();
         break;
       }
+      case 9: {
+        rt.checkWire(tag, 0);
+        isSwapped = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -5946,6 +6127,7 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
     copiedBytes,
     totalBytes,
     isLive,
+    isSwapped,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -6261,6 +6443,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.uint32(400);
     w.bool(m.onlySizes);
   }
+  if (m.pool !== undefined) {
+    w.uint32(482);
+    writePoolOrder(w.fork(), m.pool).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6280,6 +6466,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let path: model.VolumeOrder["path"] = "";
   let identity: model.VolumeOrder["identity"] = "";
   let onlySizes: model.VolumeOrder["onlySizes"] = false;
+  let pool: model.VolumeOrder["pool"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6350,6 +6537,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         onlySizes = r.bool();
         break;
       }
+      case 60: {
+        rt.checkWire(tag, 2);
+        pool = readPoolOrder(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6370,11 +6562,194 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     path,
     identity,
     onlySizes,
+    pool,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const VolumeOrderCodec: Codec<model.VolumeOrder> = rt.codec("VolumeOrder", writeVolumeOrder, readVolumeOrder);
+
+export function writePoolOrder(w: Writer, m: model.PoolOrder): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.snapshot !== "") {
+    w.uint32(18);
+    w.string(m.snapshot);
+  }
+  if (m.base !== "") {
+    w.uint32(26);
+    w.string(m.base);
+  }
+  if (m.isWhole) {
+    w.uint32(32);
+    w.bool(m.isWhole);
+  }
+  if (m.isFinal) {
+    w.uint32(40);
+    w.bool(m.isFinal);
+  }
+  if (m.bytes !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.bytes);
+  }
+  for (const item of m.identities) {
+    w.uint32(58);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPoolOrder(r: Reader, end: number, depth: number): model.PoolOrder {
+  rt.checkDepth(depth);
+  let id: model.PoolOrder["id"] = "";
+  let snapshot: model.PoolOrder["snapshot"] = "";
+  let base: model.PoolOrder["base"] = "";
+  let isWhole: model.PoolOrder["isWhole"] = false;
+  let isFinal: model.PoolOrder["isFinal"] = false;
+  let bytes: model.PoolOrder["bytes"] = 0;
+  let identities: model.PoolOrder["identities"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        snapshot = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        base = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        isWhole = r.bool();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        isFinal = r.bool();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        bytes = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        (identities = rt.grown(identities)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    snapshot,
+    base,
+    isWhole,
+    isFinal,
+    bytes,
+    identities,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PoolOrderCodec: Codec<model.PoolOrder> = rt.codec("PoolOrder", writePoolOrder, readPoolOrder);
+
+export function writePoolFacts(w: Writer, m: model.PoolFacts): Writer {
+  if (m.usedBytes !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.usedBytes);
+  }
+  if (m.isWhole) {
+    w.uint32(16);
+    w.bool(m.isWhole);
+  }
+  if (m.spaceWarning !== "") {
+    w.uint32(26);
+    w.string(m.spaceWarning);
+  }
+  if (m.isLost) {
+    w.uint32(32);
+    w.bool(m.isLost);
+  }
+  if (m.snapshot !== "") {
+    w.uint32(42);
+    w.string(m.snapshot);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPoolFacts(r: Reader, end: number, depth: number): model.PoolFacts {
+  rt.checkDepth(depth);
+  let usedBytes: model.PoolFacts["usedBytes"] = 0;
+  let isWhole: model.PoolFacts["isWhole"] = false;
+  let spaceWarning: model.PoolFacts["spaceWarning"] = "";
+  let isLost: model.PoolFacts["isLost"] = false;
+  let snapshot: model.PoolFacts["snapshot"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        usedBytes = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        isWhole = r.bool();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        spaceWarning = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        isLost = r.bool();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        snapshot = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    usedBytes,
+    isWhole,
+    spaceWarning,
+    isLost,
+    snapshot,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PoolFactsCodec: Codec<model.PoolFacts> = rt.codec("PoolFacts", writePoolFacts, readPoolFacts);
 
 export function writeCopySource(w: Writer, m: model.CopySource): Writer {
   if (m.name !== "") {
@@ -6520,6 +6895,10 @@ export function writeVolumeReply(w: Writer, m: model.VolumeReply): Writer {
     w.uint32(322);
     writeBackupProgress(w.fork(), m.backup).ldelim();
   }
+  if (m.pool !== undefined) {
+    w.uint32(482);
+    writePoolFacts(w.fork(), m.pool).ldelim();
+  }
   if (m.freeBytes !== 0) {
     w.uint32(32);
     rt.writeInt64(w, m.freeBytes);
@@ -6542,6 +6921,7 @@ export function readVolumeReply(r: Reader, end: number, depth: number): model.Vo
   let chunk: model.VolumeReply["chunk"] = undefined;
   let facts: model.VolumeReply["facts"] = undefined;
   let backup: model.VolumeReply["backup"] = undefined;
+  let pool: model.VolumeReply["pool"] = undefined;
   let freeBytes: model.VolumeReply["freeBytes"] = 0;
   let isDone: model.VolumeReply["isDone"] = false;
   let error: model.VolumeReply["error"] = "";
@@ -6570,6 +6950,11 @@ export function readVolumeReply(r: Reader, end: number, depth: number): model.Vo
         backup = readBackupProgress(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 60: {
+        rt.checkWire(tag, 2);
+        pool = readPoolFacts(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       case 4: {
         rt.checkWire(tag, 0);
         freeBytes = rt.readUint64(r);
@@ -6596,6 +6981,7 @@ export function readVolumeReply(r: Reader, end: number, depth: number): model.Vo
     chunk,
     facts,
     backup,
+    pool,
     freeBytes,
     isDone,
     error,
@@ -6807,6 +7193,13 @@ export function writeVolumeInventory(w: Writer, m: model.VolumeInventory): Write
     w.uint32(48);
     w.bool(m.listsDirectories);
   }
+  for (const key of Object.keys(m.pools).sort()) {
+    const item = m.pools[key];
+    if (item === undefined) continue;
+    w.uint32(266).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6822,6 +7215,7 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
   let supersededNames: model.VolumeInventory["supersededNames"] = rt.NOTHING;
   let directories: model.VolumeInventory["directories"] = rt.NO_ENTRIES;
   let listsDirectories: model.VolumeInventory["listsDirectories"] = false;
+  let pools: model.VolumeInventory["pools"] = rt.NO_ENTRIES;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6872,6 +7266,11 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
         listsDirectories = r.bool();
         break;
       }
+      case 33: {
+        rt.checkWire(tag, 2);
+        pools = rt.readEntry(r, pools, () => "", () => r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6888,6 +7287,7 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
     supersededNames,
     directories,
     listsDirectories,
+    pools,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -6946,6 +7346,14 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(248);
     rt.writeInt64(w, m.forgottenMs);
   }
+  if (m.standbyId !== "") {
+    w.uint32(258);
+    w.string(m.standbyId);
+  }
+  if (m.failover !== undefined) {
+    w.uint32(266);
+    writeFailover(w.fork(), m.failover).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6964,6 +7372,8 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let path: model.VolumeHome["path"] = "";
   let unfinishedNodeId: model.VolumeHome["unfinishedNodeId"] = "";
   let forgottenMs: model.VolumeHome["forgottenMs"] = 0;
+  let standbyId: model.VolumeHome["standbyId"] = "";
+  let failover: model.VolumeHome["failover"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7029,6 +7439,16 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         forgottenMs = rt.readUint64(r);
         break;
       }
+      case 32: {
+        rt.checkWire(tag, 2);
+        standbyId = r.string();
+        break;
+      }
+      case 33: {
+        rt.checkWire(tag, 2);
+        failover = readFailover(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7048,11 +7468,228 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     path,
     unfinishedNodeId,
     forgottenMs,
+    standbyId,
+    failover,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const VolumeHomeCodec: Codec<model.VolumeHome> = rt.codec("VolumeHome", writeVolumeHome, readVolumeHome);
+
+export function writeStandby(w: Writer, m: model.Standby): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.poolId !== "") {
+    w.uint32(26);
+    w.string(m.poolId);
+  }
+  if (m.snapshot !== "") {
+    w.uint32(34);
+    w.string(m.snapshot);
+  }
+  for (const item of m.names) {
+    w.uint32(42);
+    w.string(item);
+  }
+  if (m.copiedMs !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.copiedMs);
+  }
+  if (m.seenMs !== 0) {
+    w.uint32(56);
+    rt.writeInt64(w, m.seenMs);
+  }
+  if (m.error !== "") {
+    w.uint32(66);
+    w.string(m.error);
+  }
+  if (m.spaceWarning !== "") {
+    w.uint32(74);
+    w.string(m.spaceWarning);
+  }
+  if (m.failoverObstacle !== "") {
+    w.uint32(82);
+    w.string(m.failoverObstacle);
+  }
+  if (m.mode !== "") {
+    w.uint32(90);
+    w.string(m.mode);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readStandby(r: Reader, end: number, depth: number): model.Standby {
+  rt.checkDepth(depth);
+  let id: model.Standby["id"] = "";
+  let nodeId: model.Standby["nodeId"] = "";
+  let poolId: model.Standby["poolId"] = "";
+  let snapshot: model.Standby["snapshot"] = "";
+  let names: model.Standby["names"] = rt.NOTHING;
+  let copiedMs: model.Standby["copiedMs"] = 0;
+  let seenMs: model.Standby["seenMs"] = 0;
+  let error: model.Standby["error"] = "";
+  let spaceWarning: model.Standby["spaceWarning"] = "";
+  let failoverObstacle: model.Standby["failoverObstacle"] = "";
+  let mode: model.Standby["mode"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        poolId = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        snapshot = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        copiedMs = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        seenMs = rt.readUint64(r);
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 2);
+        spaceWarning = r.string();
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 2);
+        failoverObstacle = r.string();
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 2);
+        mode = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    nodeId,
+    poolId,
+    snapshot,
+    names,
+    copiedMs,
+    seenMs,
+    error,
+    spaceWarning,
+    failoverObstacle,
+    mode,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const StandbyCodec: Codec<model.Standby> = rt.codec("Standby", writeStandby, readStandby);
+
+export function writeFailover(w: Writer, m: model.Failover): Writer {
+  if (m.atMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.atMs);
+  }
+  if (m.lostSinceMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.lostSinceMs);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(26);
+    w.string(m.nodeId);
+  }
+  if (m.hostname !== "") {
+    w.uint32(34);
+    w.string(m.hostname);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readFailover(r: Reader, end: number, depth: number): model.Failover {
+  rt.checkDepth(depth);
+  let atMs: model.Failover["atMs"] = 0;
+  let lostSinceMs: model.Failover["lostSinceMs"] = 0;
+  let nodeId: model.Failover["nodeId"] = "";
+  let hostname: model.Failover["hostname"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        atMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        lostSinceMs = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    atMs,
+    lostSinceMs,
+    nodeId,
+    hostname,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const FailoverCodec: Codec<model.Failover> = rt.codec("Failover", writeFailover, readFailover);
 
 export function writeVolumeHold(w: Writer, m: model.VolumeHold): Writer {
   if (m.id !== "") {

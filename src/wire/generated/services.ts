@@ -291,6 +291,13 @@ export const VolumesService = {
     response: codecs.VolumeProgressCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies ServerStreamMethod<model.DrainVolumesRequest, model.VolumeProgress>,
+  FailOver: {
+    path: "/skein.v1.Volumes/FailOver",
+    kind: "unary",
+    request: codecs.FailOverVolumeRequestCodec,
+    response: codecs.VolumeSummaryCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.FailOverVolumeRequest, model.VolumeSummary>,
   Export: {
     path: "/skein.v1.Volumes/Export",
     kind: "serverStream",

@@ -10,7 +10,7 @@ import type { DependencyStore } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
 import type { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 import type { ShutDown } from "./shut-down.ts";
-import type { BackupOrders } from "./volumes/carry-out.ts";
+import type { AgentPools, BackupOrders } from "./volumes/carry-out.ts";
 
 export interface AgentOptions {
   /** Deadline of each call to a manager. Source: swarmkit agent. */
@@ -57,6 +57,7 @@ export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   /** True if managers must not read this host's volumes. */
   readonly keepsVolumesPrivate?: boolean | undefined;
   readonly backupOrders?: BackupOrders;
+  readonly pools?: AgentPools | undefined;
   /** Reports resource usage for the duration of a session. */
   readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
   readonly dependencies: DependencyStore;

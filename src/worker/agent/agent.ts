@@ -46,7 +46,8 @@ import { shutDown } from "./shut-down.ts";
 export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<void> {
   const { clock, storage, dependencies } = deps;
   const earlier = new EarlierTasks(clock, deps.onEarlierTasksRejected);
-  const engine = new ExpandingEngine(deps.engine, deps.describe, dependencies, deps.networks);
+  const { networks, pools } = deps;
+  const engine = new ExpandingEngine(deps.engine, deps.describe, dependencies, networks, pools);
   const log = deps.log.child("agent");
   const options = { ...AGENT_DEFAULTS, ...deps.options };
   const journal = new TaskJournal(storage, clock);
@@ -66,7 +67,6 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   });
   const journaledTasks = await journal.readTasks();
   await removeLeftoverFiles(engine, journaledTasks, log, signal);
-  const { networks } = deps;
   const endpoints = networks?.containers.endpoints;
   const replaced = new EndpointJournal(storage);
   if (endpoints) await replaced.load();

@@ -275,7 +275,9 @@ export interface EngineVolume {
   readonly isFull?: boolean;
   /** Set only by `watch`. */
   readonly isGuarded?: boolean;
-  /** True for the local driver without options. */
+  /** ID of the pool that holds the files, if any. */
+  readonly poolId?: string | undefined;
+  /** True for the local driver without options, and for Skein's own bindings of a directory or pool. */
   readonly isPlain: boolean;
   readonly isSuperseded: boolean;
 }

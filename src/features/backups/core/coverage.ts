@@ -25,7 +25,7 @@ import {
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isReplacedName } from "./replaced-name.ts";
+import { isReplacedName } from "../../../model/task/replaced-name.ts";
 import { shortened } from "../../../base/text.ts";
 import { groupBy } from "../../../base/object/group-by.ts";
 

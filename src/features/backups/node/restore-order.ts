@@ -8,7 +8,7 @@ import {
 import type { OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
 import type { OnProgress } from "../manager/seams.ts";
 import { repliesOf, type SendReply } from "./replies.ts";
-import { replacedName } from "../core/replaced-name.ts";
+import { replacedName } from "../../../model/task/replaced-name.ts";
 
 /** Writes the entry at the root of the item's backup into `directory`. */
 export type Download = (

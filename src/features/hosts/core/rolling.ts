@@ -1,5 +1,6 @@
 // Decisions that `upgrade` and `node reboot` share.
 
+import { isAtMostOne } from "../../../model/node/leases.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import { ENDED_STATES, type Task } from "../../../cli/engine-api/task.ts";
@@ -47,7 +48,7 @@ export function namesOf(
 
 /** Without a quorum, no node can renew the lease of an at-most-one task. */
 export function quorumWarning({ services, tasks }: Workload): string {
-  const leased = namesOf(services, tasks, ({ Spec }) => LABELS.atMostOne.read(Spec.Labels));
+  const leased = namesOf(services, tasks, ({ Spec }) => isAtMostOne(Spec.Labels));
   const warning = "the cluster loses its quorum, and cannot replace tasks until this host is back";
   if (leased.length === 0) return warning;
   return `${warning}; down on every host if that outlasts their patience: ${leased.join(", ")}`;

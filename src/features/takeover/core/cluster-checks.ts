@@ -188,6 +188,7 @@ export function dockerManagerChecks({
   services,
   tokenNames,
   hasBackups,
+  homes,
 }: ClusterFacts): readonly Finding[] {
   const checked: readonly Gate[] = [
     GATES.clusterEncryption,
@@ -211,6 +212,11 @@ export function dockerManagerChecks({
       GATES.proxy.cluster.isOn(cluster.spec.annotations.labels),
       "Docker's managers do not support the HTTPS proxy",
       'Serve its routes with another proxy, and run "skein proxy disable".',
+    ),
+    ...refuse(
+      homes.flatMap(({ name, standbyId }) => (standbyId === "" ? [] : name)),
+      "Docker cannot open these volumes, which have a standby",
+      'Deploy their services without it, and wait until "skein volume ls" shows none.',
     ),
     ...refuse(hasBackups, "Docker's managers take no backups", 'Run "skein backup disable".'),
     ...refuse(

@@ -25,7 +25,7 @@ export const move = defineCommand({
   summary: "Move a volume or directory and its services to another node",
   details:
     "Copies and verifies the files, stops the services for the last changes, and starts them on NODE. Other " +
-    "volumes that they mount go along. Without NODE, a node with room and few tasks is chosen. " +
+    "volumes that they mount go along. Without NODE, their standby is chosen, or else a node with room and few tasks. " +
     "The old copy stays, marked as superseded. After an interruption, the services start on the old node.",
   examples: [
     ["skein volume move db host3", "Move a database to host3"],
@@ -177,6 +177,8 @@ function stepText(progress: VolumeProgress, previous: string, hasFirstPass: bool
     case "waiting":
       return `Waiting for ${services.join(", ") || "nodes to reconnect, or another volume command to end"}\n`;
     case "moved":
+      if (progress.isSwapped)
+        return `Moved ${volumes} to ${target}. ${source} is now the standby.\n`;
       return (
         `Moved ${volumes} to ${target}. To delete the old data on ${source}: ` +
         `skein volume rm --superseded ${progress.volumes.join(" ")}\n`
@@ -186,7 +188,10 @@ function stepText(progress: VolumeProgress, previous: string, hasFirstPass: bool
   }
 }
 
-async function waitForAll(context: CommandContext, services: readonly string[]): Promise<void> {
+export async function waitForAll(
+  context: CommandContext,
+  services: readonly string[],
+): Promise<void> {
   for (const name of services) {
     const { service } = await observe(context.client, name);
     // The outcome of an earlier update says nothing about the move.

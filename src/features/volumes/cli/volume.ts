@@ -12,6 +12,7 @@ import { exportCommand, importCommand } from "./volume-data.ts";
 import { move } from "./volume-move.ts";
 import { humanDuration } from "../../../cli/format/ago.ts";
 import { lastBackupText } from "../../../model/status/backup-status.ts";
+import { failoverText, standbyText } from "../../../model/status/standby-status.ts";
 import type { VolumeSummary, VolumeCopy } from "../../../model/generated/types.ts";
 import { volumeSummary } from "../json/volume-json.ts";
 
@@ -25,6 +26,7 @@ const STYLE: ListingStyle = {
     Services: "SERVICES",
     Problem: "PROBLEM",
     Path: "DIRECTORY",
+    Standby: "STANDBY",
     Backup: "LAST BACKUP",
   },
 };
@@ -50,13 +52,14 @@ const list = defineCommand({
     const volumes = await getVolumes(client, { size: !quiet });
     const table =
       STYLE.table +
+      (volumes.some(({ standby }) => standby) ? "\t{{.Standby}}" : "") +
       (volumes.some(({ backup }) => backup) ? "\t{{.Backup}}" : "") +
       (volumes.some(({ path }) => path) ? "\t{{.Path}}" : "");
     const rows = volumes.map((each) => volumeRow(each, clock.wallMs()));
     printListing(stdout, rows, { ...STYLE, table }, quiet ? "{{.Name}}" : format);
     if (quiet || format !== undefined) return;
-    for (const { problem } of escapeForTerminal(stderr, volumes))
-      if (problem !== "") stderr.write(`WARNING: ${problem}\n`);
+    for (const problem of escapeForTerminal(stderr, volumes.flatMap(warningsOf)))
+      stderr.write(`WARNING: ${problem}\n`);
   },
 });
 
@@ -185,6 +188,18 @@ function choiceQuestion(chosen: VolumeSummary, node: string): string | undefined
   return `${warning}Use the data of ${chosen.name} on ${node} instead of that on ${home.hostname}?`;
 }
 
+function warningsOf({
+  name,
+  problem,
+  standby,
+  failover,
+  copies,
+}: VolumeSummary): readonly string[] {
+  const isKept = copies.some(({ nodeId }) => nodeId === failover?.nodeId);
+  const lost = failover && isKept ? failoverText(name, failover) : "";
+  return [problem, standby?.problem ?? "", lost].filter((text) => text !== "");
+}
+
 function volumeRow(each: VolumeSummary, nowMs: number): Row {
   const home = homeOf(each);
   const texts = new Map(
@@ -205,6 +220,7 @@ function volumeRow(each: VolumeSummary, nowMs: number): Row {
     Services: each.services.join(", "),
     Problem: each.problem,
     Path: each.path,
+    Standby: each.standby ? standbyText(each.standby, nowMs) : "",
     Backup: each.backup
       ? lastBackupText(each.backup, (ms) => `${humanDuration(nowMs - ms)} ago`)
       : "",

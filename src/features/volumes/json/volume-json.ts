@@ -1,4 +1,6 @@
 import {
+  makeFailover,
+  makeStandbyStatus,
   makeVolumeCopy,
   makeVolumeProgress,
   makeVolumeSize,
@@ -6,7 +8,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { HIDDEN, always, named, omitEmpty, record } from "../../../api/json/codec/json-codec.ts";
 import { count, flag, listOf, text } from "../../../api/json/codec/values.ts";
-import { backupRecord } from "../../../api/json/backups-json.ts";
+import { backupRecord, epochTime } from "../../../api/json/backups-json.ts";
 
 const volumeSize = record(makeVolumeSize, {
   name: HIDDEN,
@@ -22,6 +24,24 @@ export const volumeCopy = record(makeVolumeCopy, {
   isGuarded: omitEmpty("Guarded", flag),
 });
 
+const standbyStatus = record(makeStandbyStatus, {
+  mode: always("Mode", text),
+  state: always("State", text),
+  nodeId: always("NodeID", text),
+  hostname: always("Hostname", text),
+  copiedMs: omitEmpty("CopiedAt", epochTime),
+  lagMs: always("LagMs", count),
+  problem: always("Problem", text),
+  volumes: always("Volumes", listOf(text)),
+});
+
+const failover = record(makeFailover, {
+  atMs: always("At", epochTime),
+  lostSinceMs: always("LostSince", epochTime),
+  nodeId: always("NodeID", text),
+  hostname: always("Hostname", text),
+});
+
 export const volumeSummary = named(
   "VolumeSummary",
   record(makeVolumeSummary, {
@@ -32,6 +52,8 @@ export const volumeSummary = named(
     services: always("Services", listOf(text)),
     problem: always("Problem", text),
     backup: omitEmpty("Backup", backupRecord),
+    standby: omitEmpty("Standby", standbyStatus),
+    failover: omitEmpty("Failover", failover),
   }),
 );
 
@@ -44,4 +66,5 @@ export const volumeProgress = record(makeVolumeProgress, {
   copiedBytes: always("Copied", count),
   totalBytes: always("Total", count),
   isLive: always("Live", flag),
+  isSwapped: omitEmpty("Swapped", flag),
 });

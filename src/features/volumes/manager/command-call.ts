@@ -1,12 +1,14 @@
 import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
 import {
+  type MoveVolumeRequest,
   type Node,
+  type VolumeProgress,
   type VolumeReply,
   NodeStatus_State,
   type Task,
 } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { hasCopy, isMarked } from "../../../manager/volumes/core/volume-view.ts";
+import { hasCopy, isMarked, type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import type { Context } from "../../../system/context.ts";
@@ -29,7 +31,15 @@ export interface CommandCall extends Pick<Context, "clock" | "entropy" | "log"> 
   readonly locks: VolumeLocks;
   /** Aborts when the client disconnects or the leadership ends. */
   readonly signal: AbortSignal;
+  readonly moveToStandby?: MoveToStandby | undefined;
 }
+
+/** Carries out a move to the volume's standby. Returns false for any other move. */
+export type MoveToStandby = (
+  call: CommandCall,
+  request: MoveVolumeRequest,
+  onProgress: (progress: VolumeProgress) => void,
+) => Promise<boolean>;
 
 const INVENTORY_MS = 15_000;
 
@@ -57,24 +67,32 @@ export async function untilStored(
 }
 
 /** Waits until the node's inventory shows usable copies, or none, so that the next decision sees that. */
-export async function untilListed(
-  { store, clock, signal }: CommandCall,
+export function untilListed(
+  call: CommandCall,
   node: Node,
   names: readonly string[],
   state: "usable" | "gone",
   written: readonly VolumeReply[] = [],
 ): Promise<void> {
-  const isListed = (tx: ReadTx): boolean =>
+  return untilInventory(call, node, (view) =>
     names.every((name) => {
-      const view = volumeView(tx);
       const exists = hasCopy(view, node.id, name) === true;
       const identity = written.find(({ facts }) => facts?.name === name)?.facts?.identity;
       // The inventory may still show the copy that was overwritten.
       if (isOtherData(identity, identityOn(view, node.id, name))) return false;
       return state === "gone" ? !exists : exists && !isMarked(view, node.id, name);
-    });
+    }),
+  );
+}
+
+/** Waits for the node's report of a change that it has just made. */
+export async function untilInventory(
+  { store, clock, signal }: CommandCall,
+  node: Node,
+  isListed: (view: VolumeView) => boolean,
+): Promise<void> {
   await withDeadline(clock, INVENTORY_MS, signal, (inner) =>
-    untilStored(store, isListed, inner),
+    untilStored(store, (tx) => isListed(volumeView(tx)), inner),
   ).catch((error: unknown) => {
     if (errorCodeOf(error) !== "deadlineExceeded") throw error;
     const message = `${displayName(node)} has not listed its volumes: check its daemon, and try again`;

@@ -18,6 +18,7 @@ import {
   unwrittenProblem,
   volumesToMove,
 } from "../../../manager/volumes/core/drain.ts";
+import { standbyStatusOf } from "../../../manager/volumes/core/standby.ts";
 import { candidateTargets } from "./choose-target.ts";
 import type { CommandCall } from "./command-call.ts";
 import { movePlanOf, moveVolume } from "./move.ts";
@@ -87,6 +88,8 @@ function checkedMoves(tx: ReadTx, nodeId: string, nowMs: number): readonly strin
   for (const name of names) {
     const problem = unwrittenProblem(volumeView(tx), name);
     if (problem !== undefined) precondition(problem);
+    // A standby takes the volume even if its node has an older copy.
+    if (standbyStatusOf(volumeView(tx), name)?.copiedMs) continue;
     const request = makeMoveVolumeRequest({ name });
     candidateTargets(tx, { ...request, ...movePlanOf(tx, request), sourceId: nodeId }, nowMs);
   }

@@ -1,7 +1,6 @@
 import { OperationalError } from "../../../base/errors.ts";
 import {
   makeVolumeChunk,
-  makeVolumeProgress,
   type MoveVolumeRequest,
   type Node,
   type VolumeFacts,
@@ -24,6 +23,7 @@ import {
   recordHome,
   interruptUses,
 } from "../../../manager/volumes/locks.ts";
+import { moveReporter } from "./move-progress.ts";
 import { markCopies, linkDirectory } from "./tidy.ts";
 import { inheritedService } from "../../../manager/specs/successor.ts";
 import { hasCopy } from "../../../manager/volumes/core/volume-view.ts";
@@ -39,7 +39,6 @@ import {
   type Transfer,
 } from "./transfers.ts";
 
-const PROGRESS_MS = 250;
 /** Each keeps one of a node's 32 orders open. Further volumes of a group are copied after the stop. */
 const MAX_FIRST_PASSES = 8;
 
@@ -61,6 +60,7 @@ export async function moveVolume(
   onProgress: (progress: VolumeProgress) => void,
 ): Promise<void> {
   const { store, locks, entropy, log, signal } = call;
+  if (await call.moveToStandby?.(call, request, onProgress)) return;
   const plan = store.view((tx) => movePlanOf(tx, request));
   const { names, source } = plan;
   await locks.whileLocked(names, signal, async () => {
@@ -70,10 +70,10 @@ export async function moveVolume(
     const bytes = volumes.reduce((sum, each) => sum + each.bytes, 0);
     const needs = { ...request, ...plan, sourceId: source.id, copies: volumes };
     const target = await chooseTarget(call, needs, async (node) => {
-      reporter(call, plan, node, bytes, onProgress)("pulling");
+      moveReporter(call, plan, node, bytes, onProgress)("pulling");
       await call.relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
     });
-    const report = reporter(call, plan, target, bytes, onProgress);
+    const report = moveReporter(call, plan, target, bytes, onProgress);
     const lock = { id: newId(entropy), activity: `moved to ${displayName(target)}` };
     await copyAll(call, { request, plan, target, volumes, report }, async (inner) => {
       await call.update((tx) => begin(tx, call, request, plan, lock, target));
@@ -157,7 +157,8 @@ async function createMissing(call: CommandCall, { names, source }: MovePlan): Pr
   }
 }
 
-async function measure(
+/** Also throws if a container that is not a task uses a volume. */
+export async function measure(
   { relay, signal }: CommandCall,
   plan: MovePlan,
 ): Promise<readonly VolumeFacts[]> {
@@ -175,7 +176,9 @@ async function measure(
 }
 
 /** A target that cannot get the images would leave the services down after the move. */
-function imagesOf({ services }: MovePlan): Readonly<Record<string, string>> {
+export function imagesOf({
+  services,
+}: Pick<MovePlan, "services">): Readonly<Record<string, string>> {
   const containers = services.flatMap(({ spec }) => spec.task.container ?? []);
   return Object.fromEntries(
     containers.map(({ image, pullOptions }) => [image, pullOptions?.registryAuth ?? ""]),
@@ -204,33 +207,4 @@ function begin(
     putLock(tx, name, lock, target);
   }
   interruptUses(tx, call, running, `volume ${request.name} is being ${lock.activity}`);
-}
-
-/** Reports each new step at once, and its progress a few times a second. */
-function reporter(
-  { clock }: CommandCall,
-  { names, services, source }: MovePlan,
-  target: Node,
-  totalBytes: number,
-  onProgress: (progress: VolumeProgress) => void,
-): Report {
-  const fixed = {
-    volumes: names,
-    services: services.flatMap(({ spec }) => (spec.replicated ? spec.annotations.name : [])),
-    source: displayName(source),
-    target: displayName(target),
-    totalBytes,
-  };
-  let [copiedBytes, isLive] = [0, true];
-  let last = { step: "", atMs: 0 };
-  return (step, addedBytes = 0) => {
-    if (step === "stopping") [copiedBytes, isLive] = [0, false];
-    copiedBytes += addedBytes;
-    const atMs = clock.monotonicMs();
-    if (step === last.step && atMs - last.atMs < PROGRESS_MS) return;
-    last = { step, atMs };
-    onProgress(
-      makeVolumeProgress({ ...fixed, step, copiedBytes, isLive: isLive && step !== "pulling" }),
-    );
-  };
 }

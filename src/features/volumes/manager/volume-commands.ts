@@ -14,7 +14,7 @@ import type { Store } from "../../../manager/store/store.ts";
 import { invalid } from "../../../manager/validation/refuse.ts";
 import { onBehalfOf } from "../../../manager/control-api/control-deps.ts";
 import { exportVolume, importVolume } from "./archives.ts";
-import type { CommandCall } from "./command-call.ts";
+import type { CommandCall, MoveToStandby } from "./command-call.ts";
 import { measureCopies, removeCopies, setHome } from "./copies.ts";
 import { moveVolume } from "./move.ts";
 import { OrderRelay } from "./order-relay.ts";
@@ -26,6 +26,7 @@ import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 
 export interface VolumeCommandsDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly store: Store;
+  readonly moveToStandby?: MoveToStandby;
 }
 
 /** The `skein volume` commands that involve the nodes. They run on the leader, and end with its term. */
@@ -97,7 +98,7 @@ export class VolumeCommands {
     signal: AbortSignal,
     ...loops: readonly ((term: CommandCall) => Promise<void>)[]
   ): Promise<void> {
-    const { store, clock, entropy, log } = this.#deps;
+    const { store } = this.#deps;
     const [changed, lifetime, relay] = [
       new Wake(),
       new AbortController(),
@@ -105,7 +106,7 @@ export class VolumeCommands {
     ];
     const locks = new VolumeLocks(() => changed.set());
     const update: CommandCall["update"] = (change) => store.update(change);
-    const term = { store, clock, entropy, log, relay, locks, update, signal: lifetime.signal };
+    const term = { ...this.#deps, relay, locks, update, signal: lifetime.signal };
     this.#term = term;
     try {
       await runConcurrently(signal, [
@@ -116,7 +117,7 @@ export class VolumeCommands {
     } finally {
       this.#term = undefined;
       lifetime.abort(notLeading());
-      relay.calls.close(clock);
+      relay.calls.close(term.clock);
     }
   }
 

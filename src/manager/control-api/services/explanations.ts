@@ -9,6 +9,7 @@ import { featureConflicts } from "../../../model/node/feature-gate.ts";
 import {
   TURN_ON_HOMES,
   fullDiskNotes,
+  standbyNotes,
   volumeNotes,
   volumesAtRisk,
 } from "../../volumes/core/notes.ts";
@@ -103,9 +104,11 @@ function explainVolumes(tx: ReadTx, serviceId: string): readonly string[] {
     (name) =>
       `On another node, a task would get an empty volume ${name}. To keep tasks with their volumes, run "${TURN_ON_HOMES}".`,
   );
-  const notes = [...fullDiskNotes(view, service), ...volumeNotes(view, service)].toSorted(
-    (a, b) => Number(b.isWarning) - Number(a.isWarning),
-  );
+  const notes = [
+    ...fullDiskNotes(view, service),
+    ...volumeNotes(view, service),
+    ...standbyNotes(view, service),
+  ].toSorted((a, b) => Number(b.isWarning) - Number(a.isWarning));
   return [...risks, ...notes.slice(0, MAX_VOLUME_NOTES).map(({ text }) => text)];
 }
 

@@ -38,29 +38,26 @@ export interface LeaseDeps {
   readonly epoch: () => number;
 }
 
-/** The route that agents call. Create it when the manager starts, also on a follower. */
-export function leaseCalls(deps: LeaseDeps): readonly Route[] {
-  const leases = new Leases(deps);
-  return [
-    serve(AgentsService.RenewLeases, async (request, context) => {
-      if (Math.max(request.claims.length, request.releasedTaskIds.length) > MAX_LEASES_PER_CALL)
-        invalid(`claims, released_task_ids: at most ${MAX_LEASES_PER_CALL} each`);
-      const renew = (tx: WriteTx): readonly LeaseResult[] =>
-        leases.renew(tx, callerIdOf(context), request);
-      return { results: await deps.store.update(renew, { divisible: true }) };
-    }),
-  ];
-}
-
 /**
  * Grants, renews and releases leases. Every grant and renewal is a write, so a deposed leader cannot
- * make one, and each later leader knows of it.
+ * make one, and each later leader knows of it. Create it when the manager starts, also on a follower.
  */
-class Leases {
+export class Leases {
   readonly #deps: LeaseDeps;
   readonly #startedAtMs: number;
   /** Monotonic time at which this manager applied each lease. A renewal is a new object. */
   readonly #appliedAtMs = new WeakMap<TaskLease, number>();
+
+  /** The route that agents call. */
+  readonly routes: readonly Route[] = [
+    serve(AgentsService.RenewLeases, async (request, context) => {
+      if (Math.max(request.claims.length, request.releasedTaskIds.length) > MAX_LEASES_PER_CALL)
+        invalid(`claims, released_task_ids: at most ${MAX_LEASES_PER_CALL} each`);
+      const renew = (tx: WriteTx): readonly LeaseResult[] =>
+        this.#renew(tx, callerIdOf(context), request);
+      return { results: await this.#deps.store.update(renew, { divisible: true }) };
+    }),
+  ];
 
   constructor(deps: LeaseDeps) {
     const { store, clock } = deps;
@@ -75,7 +72,12 @@ class Leases {
     });
   }
 
-  renew(tx: WriteTx, nodeId: string, request: RenewLeasesRequest): readonly LeaseResult[] {
+  /** Returns the time until the task has certainly stopped. It is not positive once it has. */
+  remainingMs(tx: ReadTx, taskId: string): number {
+    return this.#find(tx, taskId)?.remainingMs ?? 0;
+  }
+
+  #renew(tx: WriteTx, nodeId: string, request: RenewLeasesRequest): readonly LeaseResult[] {
     if (!tx.nodes.get(nodeId)) notFound("node", nodeId);
     for (const taskId of request.releasedTaskIds) {
       const lease = TASK_LEASES.get(tx, taskId);

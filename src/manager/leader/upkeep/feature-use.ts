@@ -10,6 +10,7 @@ import type { Change, ReadTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { BACKUP_SETTINGS_KIND } from "../../../model/status/backup-status.ts";
+import { STANDBY_KIND } from "../../../model/status/standby-status.ts";
 
 const KEY = "cluster";
 /** Many nodes register at once after an election, and each pass reads all services. */
@@ -48,6 +49,8 @@ function isRelevant(change: Change, tx: ReadTx): boolean {
   if (change.kind === "node") {
     return change.action !== "update" || change.previous.description !== change.object.description;
   }
+  if (change.kind === "resource" && change.object.kind === STANDBY_KIND)
+    return change.action !== "update";
   if (change.kind === "resource")
     return [TOKEN_KIND, BACKUP_SETTINGS_KIND].includes(change.object.kind);
   if (change.kind !== "service") return change.kind === "cluster";

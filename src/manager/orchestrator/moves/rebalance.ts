@@ -1,3 +1,4 @@
+import { isAtMostOne } from "../../../model/node/leases.ts";
 import { shortened } from "../../../base/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import {
@@ -83,7 +84,7 @@ function settingObstacle(view: ClusterView, service: Service): string | undefine
   const { labels } = spec.annotations;
   const clusterLabels = view.clusters.all()[0]?.spec.annotations.labels;
   if (rebalanceModeOf(view, service) === "off") return `${LABELS.rebalance.key} is off`;
-  if (LABELS.atMostOne.read(labels)) return "at-most-one tasks cannot overlap";
+  if (isAtMostOne(labels)) return "at-most-one tasks cannot overlap";
   if ((LABELS.placement.find(labels) ?? LABELS.placement.read(clusterLabels)) === "binpack") {
     return "its placement is binpack";
   }

@@ -50,6 +50,8 @@ export function planHomeChange(
         isCreated: false,
         rivalNodeIds: [],
         unfinishedNodeId: "",
+        standbyId: "",
+        failover: undefined,
       };
   const displaced = uses.filter(
     (use) =>

@@ -31,6 +31,8 @@ export function homeOn(view: VolumeView, name: string, node: Node, owner?: Volum
     rivalNodeIds: [],
     path: directoryPath(view, name),
     unfinishedNodeId: "",
+    standbyId: "",
+    failover: undefined,
   };
 }
 

@@ -116,7 +116,7 @@ export function stoppableUses(
 }
 
 /** Returns each service that follows the volume, with the volumes that it mounts beside it. */
-function mountsBeside(
+export function mountsBeside(
   view: VolumeView,
   name: string,
   uses: readonly VolumeUse[],

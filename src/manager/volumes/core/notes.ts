@@ -19,6 +19,8 @@ import { fullDiskProblem, homeProblem } from "./problems.ts";
 import { claims, follows, volumeRuleOf, writerOf } from "./volume-rule.ts";
 import { currentHome, isExternal, settingOf, type VolumeView } from "./volume-view.ts";
 import { capitalized } from "../../../model/board/text.ts";
+import { failoverText, standbySentence } from "../../../model/status/standby-status.ts";
+import { openFailoverOf, standbyStatusOf } from "./standby.ts";
 
 export const TURN_ON_HOMES = "skein swarm update --volumes home";
 
@@ -60,6 +62,23 @@ export function fullDiskNotes(view: VolumeView, service: Service): readonly Volu
       : { volume: use.name, text: `${capitalized(problem)}.`, isWarning: true };
   });
   return [...new Map(notes.map((note) => [note.text, note])).values()];
+}
+
+/** Says where each of the service's volumes has its standby, and what a failover has lost. */
+export function standbyNotes(view: VolumeView, service: Service): readonly VolumeNote[] {
+  if (!mountsNamedVolume(service.spec.task)) return [];
+  const names = new Set(usesBy(service, view.tasks.ofService(service.id)).map(({ name }) => name));
+  return [...names].flatMap((volume) => {
+    const [status, failover] = [standbyStatusOf(view, volume), openFailoverOf(view, volume)];
+    const texts = [
+      status && (status.problem || standbySentence(volume, status)),
+      failover && failoverText(volume, failover),
+    ];
+    const isWarning = failover !== undefined || !!status?.problem;
+    return texts.flatMap((text) =>
+      text ? { volume, text: `${capitalized(text)}.`, isWarning } : [],
+    );
+  });
 }
 
 /** A service that had one replica was scaled up. */

@@ -20,6 +20,7 @@ import { listNames } from "../../../base/text.ts";
 import { isRecreated } from "./identity.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
 import { isShutDown } from "../../../model/status/stored-texts.ts";
+import { failoverAdviceOf } from "./standby.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
@@ -167,6 +168,8 @@ function owesInventory(view: VolumeView, node: Node): boolean {
 
 /** Never offers a superseded copy: the home may be only out of contact, with its tasks running. */
 function otherCopy(view: VolumeView, home: HomeName): string {
+  const failover = failoverAdviceOf(view, home.name);
+  if (failover !== undefined) return `${failover}, or `;
   const superseded = supersededIdsOf(view, home.name);
   const others = otherNodesWithCopy(view, home).filter(({ id }) => !superseded.includes(id));
   if (others.length === 0) return "";

@@ -12,6 +12,7 @@ import { choiceProblem, homeProblem } from "./problems.ts";
 import { claims } from "./volume-rule.ts";
 import { currentHome, hasCopy, supersededIdsOf, type VolumeView } from "./volume-view.ts";
 import { directoryPath } from "./directories.ts";
+import { standbyStatusOf } from "./standby.ts";
 import { isRecreated, recordedIdentity } from "./identity.ts";
 
 /** Returns the uses of every volume that is mounted, has a home or is on a node. */
@@ -54,6 +55,8 @@ export function summaryOf(
     name,
     path: directoryPath(view, name),
     backup: view.backupOf?.(name),
+    standby: standbyStatusOf(view, name),
+    failover: home?.failover,
     identity: home?.path ? recordedIdentity(home) : "",
     copies: home ? [homeCopy(view, home), ...others] : others,
     services: [...new Set(services.map(({ spec }) => spec.annotations.name))].sort(),

@@ -3,6 +3,7 @@ import type {
   Cluster,
   Node,
   Service,
+  Standby,
   Task,
   VolumeHome,
   VolumeInventory,
@@ -27,6 +28,7 @@ export interface VolumeView {
   /** Docker Engines and nodes of earlier releases have none. */
   readonly inventoryOf: (nodeId: string) => VolumeInventory | undefined;
   readonly backupOf?: (name: string) => BackupRecord | undefined;
+  readonly standbyOf?: (id: string) => Standby | undefined;
 }
 
 export function settingOf(view: VolumeView, { spec }: Service): "home" | "any" | undefined {

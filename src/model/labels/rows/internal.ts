@@ -241,6 +241,11 @@ export const INTERNAL_LABELS = {
     "engine",
     "`true` if the node lists its directories and, as a manager, gives them and groups of volumes a home",
   ),
+  standbySupport: internalLabel(
+    "io.skein.volumes.standby",
+    "engine",
+    "`true` if the node keeps volumes in pools and, as a manager, copies them to a standby",
+  ),
   leases: internalLabel(
     "io.skein.tasks.leases",
     "engine",
@@ -322,6 +327,16 @@ export const INTERNAL_LABELS = {
     "io.skein.directory",
     "volume",
     "Path of a directory with a home. The volume is only the node's record of it",
+  ),
+  pool: internalLabel(
+    "io.skein.pool",
+    "volume",
+    "ID of the Btrfs pool that holds the files of a volume with a standby",
+  ),
+  formerIdentity: internalLabel(
+    "io.skein.former-identity",
+    "volume",
+    "Identities of the data after and before it was moved into or out of a pool",
   ),
   staging: internalLabel(
     "io.skein.staging",

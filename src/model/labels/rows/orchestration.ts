@@ -154,6 +154,25 @@ export const ORCHESTRATION_LABELS = {
       },
     },
   }),
+  standby: label({
+    key: "skein.standby",
+    scopes: ["service"],
+    type: choice("auto", "manual"),
+    description:
+      "Copy the service's volumes to a second node every few seconds. When their home fails, " +
+      "`skein volume failover` starts the service there, and `auto` does so without a command",
+    setting: {
+      title: "Standby",
+      onInvalid: "reject",
+      replacesTasks: true,
+      support: { feature: "standby" },
+      option: {
+        flag: "standby",
+        composeKey: "standby",
+        example: ["auto", "Let a database survive the loss of its host"],
+      },
+    },
+  }),
   volumes: label({
     key: "skein.volumes",
     scopes: ["service", "cluster"],

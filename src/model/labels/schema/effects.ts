@@ -2,6 +2,7 @@ import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
 import { must } from "../../../base/assert.ts";
 import { FEATURES, type Feature } from "../../node/features.ts";
+import { failsOverAlone } from "../../node/leases.ts";
 import type { ServiceSpec, Task } from "../../generated/types.ts";
 import { publishRules } from "../port-addresses.ts";
 import {
@@ -24,6 +25,8 @@ export function hasSameSettings(task: Task, spec: ServiceSpec | undefined): bool
 }
 
 function meaningOf(row: Label, { labels, ports }: Publication): unknown {
+  // A task notices only the lease that an automatic failover needs.
+  if (row === LABELS.standby) return failsOverAlone(labels);
   if (row !== LABELS.publish) return row.read(labels);
   return ports.length > 0 && publishRules(labels).map(({ label, subnets }) => [label, subnets]);
 }

@@ -7,6 +7,7 @@ import type {
   Task,
 } from "../../../model/generated/types.ts";
 import { needsLease } from "../../../model/node/leases.ts";
+import type { AgentPools } from "../volumes/carry-out.ts";
 import { checkVolumes } from "../volumes/check-volumes.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
 import { LEASE_EXPIRED, holdsLease, isTemporary } from "../../engine/engine.ts";
@@ -41,6 +42,7 @@ export class ExpandingEngine implements Engine {
   readonly #describe: (signal: AbortSignal) => Promise<NodeDescription>;
   readonly #dependencies: DependencyReader;
   readonly #networks: Pick<AgentNetworks, "ready"> | undefined;
+  readonly #pools: Pick<AgentPools, "prepare"> | undefined;
   /** Tasks that start together wait for the first one's description. */
   readonly #describing = new Semaphore(1);
   #node: NodeDescription | undefined;
@@ -54,7 +56,9 @@ export class ExpandingEngine implements Engine {
     describe: (signal: AbortSignal) => Promise<NodeDescription>,
     dependencies: DependencyReader,
     networks?: Pick<AgentNetworks, "ready">,
+    pools?: Pick<AgentPools, "prepare">,
   ) {
+    this.#pools = pools;
     this.#engine = engine;
     this.#describe = describe;
     this.#dependencies = dependencies;
@@ -195,6 +199,7 @@ export class ExpandingEngine implements Engine {
       const expanded = valueOrThrow(expandTask(task, node, budget));
       const files = valueOrThrow(taskFiles(expanded, node, this.#dependencies, budget));
       if (files.length > 0) await this.#engine.provide(expanded, files, signal);
+      await this.#pools?.prepare(task, signal);
       await checkVolumes(this.#engine.volumes, task, signal);
       await step(expanded);
     } catch (error) {

@@ -3,6 +3,7 @@ import {
   makeImagePull,
   makeVolumeChunk,
   makeVolumeFacts,
+  type Task,
   type VolumeChunk,
   type VolumeFacts,
   type VolumeOrder,
@@ -14,15 +15,24 @@ import { isOtherData } from "../../../model/task/data-identity.ts";
 /** Carries out the orders that have a repository. */
 export type BackupOrders = (call: OrderCall) => AsyncIterable<Partial<VolumeReply>>;
 
+/** The agent's entry to src/features/standby. */
+export interface AgentPools {
+  /** Mounts the pools of the task's volumes. With a standby, it creates the new volumes in one. */
+  prepare(task: Task, signal: AbortSignal): Promise<void>;
+  carryOut(call: OrderCall): AsyncIterable<Partial<VolumeReply>>;
+}
+
 export interface OrderCall {
   readonly backupOrders?: BackupOrders;
+  readonly pools?: AgentPools | undefined;
   readonly volumes: EngineVolumes;
   readonly engine: Pick<Engine, "pull">;
   readonly mayRead: boolean;
   readonly order: VolumeOrder;
   /** Name of the volume that receives the data of a `write`. */
   readonly staging: string;
-  readonly input: () => AsyncIterable<VolumeChunk>;
+  /** Ends with the order, or with the given signal. */
+  readonly input: (signal?: AbortSignal) => AsyncIterable<VolumeChunk>;
   readonly signal: AbortSignal;
 }
 
@@ -32,8 +42,11 @@ type Replies = AsyncGenerator<Partial<VolumeReply>, void, undefined>;
 export async function* carryOut(call: OrderCall): Replies {
   const { volumes, order, signal } = call;
   const [name = ""] = order.names;
-  if (order.backup && call.backupOrders) {
-    yield* call.backupOrders(call);
+  const ofFeature = order.backup
+    ? call.backupOrders?.(call)
+    : order.pool && call.pools?.carryOut(call);
+  if (ofFeature) {
+    yield* ofFeature;
     return;
   }
   switch (order.action) {
@@ -158,7 +171,7 @@ async function* receive(call: OrderCall, name: string): Replies {
   await publish(call, name);
 }
 
-async function* partOf(bytes: AsyncIterable<Uint8Array> | readonly Uint8Array[]): Replies {
+export async function* partOf(bytes: AsyncIterable<Uint8Array> | readonly Uint8Array[]): Replies {
   for await (const data of bytes) yield { chunk: makeVolumeChunk({ data }) };
   yield { chunk: makeVolumeChunk({ isEnd: true }) };
 }
@@ -183,16 +196,16 @@ async function publish(
   await volumes.publish(staging, name, order.labels, signal);
 }
 
-async function identify({ volumes, signal }: OrderCall, name: string): Promise<VolumeFacts> {
+export async function identify({ volumes, signal }: OrderCall, name: string): Promise<VolumeFacts> {
   return makeVolumeFacts({ name, identity: (await volumes.inspect(name, signal))?.identity ?? "" });
 }
 
-async function* archiveIn(chunks: AsyncIterator<VolumeChunk>): AsyncGenerator<Uint8Array> {
+export async function* archiveIn(chunks: AsyncIterator<VolumeChunk>): AsyncGenerator<Uint8Array> {
   for (let chunk = await nextChunk(chunks); !chunk.isEnd; chunk = await nextChunk(chunks))
     yield chunk.data;
 }
 
-async function nextChunk(chunks: AsyncIterator<VolumeChunk>): Promise<VolumeChunk> {
+export async function nextChunk(chunks: AsyncIterator<VolumeChunk>): Promise<VolumeChunk> {
   const next = await chunks.next();
   if (next.done === true) throw new OperationalError("unavailable", "the data ended early");
   return next.value;

@@ -12,7 +12,7 @@ import type { Context } from "../../../system/context.ts";
 import type { Channel } from "../../../system/rpc.ts";
 import { VolumeOrdersService } from "../../../wire/generated/services.ts";
 import type { Engine, EngineVolumes } from "../../engine/engine.ts";
-import { carryOut, type BackupOrders } from "./carry-out.ts";
+import { carryOut, type AgentPools, type BackupOrders } from "./carry-out.ts";
 
 export interface VolumeOrdersDeps extends Pick<Context, "clock" | "log"> {
   readonly volumes: EngineVolumes;
@@ -20,12 +20,17 @@ export interface VolumeOrdersDeps extends Pick<Context, "clock" | "log"> {
   /** False with `--no-remote-containers`, which also keeps the volumes' data on this node. */
   readonly mayRead: boolean;
   readonly backupOrders?: BackupOrders;
+  readonly pools?: AgentPools | undefined;
 }
 
 const RETRY_MS = 500;
 const DISCARD_RETRY_MS = 5_000;
 /** Also the longest time for which an order continues after the leader has given it up. */
 const KEEPALIVE_MS = 2_000;
+const STAGING_ACTIONS = ["write", "receive", "update", "backup", "restore", "pool-relocate"];
+/** These come every few seconds, and use only snapshots. */
+const ROUND_ACTIONS = ["pool-send", "pool-receive"];
+const UNLOGGED_ACTIONS = ["measure", "space", "pool-measure", ...ROUND_ACTIONS];
 
 /** Carries out the leader's orders. They outlast the session in which they arrived. */
 export class VolumeOrders {
@@ -79,7 +84,7 @@ export class VolumeOrders {
 
   async #serve(order: VolumeOrder, channel: Channel): Promise<void> {
     const staging = STAGING_PREFIX + order.id;
-    this.#stagings.add(staging);
+    if (!ROUND_ACTIONS.includes(order.action)) this.#stagings.add(staging);
     this.onCount(this.#stagings.size);
     try {
       await this.#answer(order, staging, channel);
@@ -87,8 +92,7 @@ export class VolumeOrders {
       channel.close();
       this.#stagings.delete(staging);
       this.onCount(this.#stagings.size);
-      if (["write", "receive", "update", "backup", "restore"].includes(order.action))
-        this.#hasLeftovers.set();
+      if (STAGING_ACTIONS.includes(order.action)) this.#hasLeftovers.set();
     }
   }
 
@@ -107,14 +111,15 @@ export class VolumeOrders {
       }
     };
     const work = async (signal: AbortSignal): Promise<void> => {
-      const input = () => channel.serverStream(VolumeOrdersService.Fetch, { orderId }, { signal });
+      const input = (own = signal) =>
+        channel.serverStream(VolumeOrdersService.Fetch, { orderId }, { signal: own });
       for await (const reply of carryOut({ ...this.#deps, order, staging, input, signal }))
         await send(reply);
     };
     try {
       await runConcurrently(this.#lifetime.signal, [keepAlive, work], { untilFirst: true });
       this.#lifetime.signal.throwIfAborted();
-      if (action !== "measure" && action !== "space")
+      if (!UNLOGGED_ACTIONS.includes(action))
         log.info("carried out a volume order", { command: action, volume: names[0] });
       await send({ isDone: true });
     } catch (error) {

@@ -66,6 +66,9 @@ function inventoryOf(volumes: readonly EngineVolume[]): VolumeInventory {
   const identities = listed.flatMap(({ name, identity }) =>
     identity !== undefined && reported.has(name) ? [[name, identity] as const] : [],
   );
+  const pools = listed.flatMap(({ name, poolId }) =>
+    poolId !== undefined && reported.has(name) ? [[name, poolId] as const] : [],
+  );
   return makeVolumeInventory({
     names: names.slice(0, MAX_INVENTORY_NAMES),
     otherNames: otherNames.slice(0, MAX_INVENTORY_NAMES),
@@ -74,6 +77,7 @@ function inventoryOf(volumes: readonly EngineVolume[]): VolumeInventory {
     fullNames: flagged("isFull"),
     guardedNames: flagged("isGuarded"),
     identities: Object.fromEntries(identities),
+    pools: Object.fromEntries(pools),
     isPartial: names.length > MAX_INVENTORY_NAMES,
   });
 }

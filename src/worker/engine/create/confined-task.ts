@@ -5,6 +5,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { mountsOf } from "../../../model/task/named-volumes.ts";
 import type { DockerHttp } from "../docker/docker-http.ts";
 import { containerSpecOf } from "../engine.ts";
+import { poolOf } from "../volumes/volume-fields.ts";
 
 /** Applies the rules for a deployer's task that need the engine. Throws `notFound` without the image. */
 export async function checkConfinedTask(
@@ -46,7 +47,8 @@ async function checkVolumes(http: DockerHttp, task: Task, signal: AbortSignal): 
     const labelOf = (key: string): string => volume.at("Labels").at(key).text();
     const owner = labelOf(STACK_LABEL) || labelOf("com.docker.compose.project") || stack;
     const isPlain =
-      volume.at("Driver").text() === "local" && volume.at("Options").at("device").text() === "";
+      volume.at("Driver").text() === "local" &&
+      (volume.at("Options").at("device").text() === "" || poolOf(volume) !== "");
     if (isPlain && owner === stack) continue;
     throw new OperationalError(
       "failedPrecondition",

@@ -5,6 +5,7 @@ import type { RunRules } from "../create/host-ports.ts";
 import type { ImageStoreAccess } from "../create/image-pulls.ts";
 import type { RestartPermits, Watchdog } from "../engine.ts";
 import type { MemoryFiles, PreferredDirectory } from "../memory-files.ts";
+import type { VolumePools } from "../volumes/volume-pools.ts";
 import type { DockerHttp } from "./docker-http.ts";
 import type { DockerNetworks } from "./docker-networks.ts";
 import type { ContainerView } from "./docker-views.ts";
@@ -29,6 +30,7 @@ export interface DockerOptions extends Pick<Context, "clock" | "log"> {
   readonly restartPermits?: RestartPermits | undefined;
   /** Absent outside a cluster. */
   readonly imageStore?: ImageStoreAccess | undefined;
+  readonly pools?: VolumePools | undefined;
   readonly cleanup?: CreateDeps["cleanup"];
   /** Called when the connection to the engine breaks. */
   readonly onDisconnected?: (() => void) | undefined;

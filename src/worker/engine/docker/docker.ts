@@ -123,7 +123,7 @@ export class DockerEngine implements Engine {
       shutDown: (task, signal) => this.shutDown(task, signal),
     });
     this.networks = new DockerNetworks(this.#http, owner);
-    this.volumes = new DockerVolumes(this.#http, owner, clock);
+    this.volumes = new DockerVolumes(this.#http, owner, clock, options.pools);
     this.#nodeLocal = new NodeLocalNetworks(this.#http);
     this.#attached = new AttachedContainers(this.#http, this.networks);
     const pulls = new ImagePulls(this.#http, clock, options.imageStore, cleanup);

@@ -3,6 +3,8 @@ import { dirname, join } from "node:path";
 import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
 import type { CopySource } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isInside } from "../../../model/task/directories.ts";
+import { POOL_MOUNTS } from "../../../model/task/pools.ts";
 import type { SerialQueue } from "../../../system/async/serial-queue.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { DockerHttp } from "../docker/docker-http.ts";
@@ -13,6 +15,7 @@ import { refusal } from "../volumes/directories.ts";
 import { diskUsage, freeBytes } from "../volumes/disk.ts";
 import { runToEnd } from "../volumes/programs.ts";
 import { directoryOf } from "../volumes/volume-fields.ts";
+import type { InstantCopy } from "../volumes/volume-pools.ts";
 import { copyByCommand } from "./command-copy.ts";
 import { LocalCopy } from "./local-copy.ts";
 import { whilePaused } from "./pause.ts";
@@ -28,6 +31,8 @@ export interface BackupCopyDeps {
   pathOf(name: string): Promise<string>;
   /** Returns the running and paused containers that can write the volume. */
   writersOf(name: string): Promise<readonly JsonView[]>;
+  /** Returns undefined unless the volume is in a pool. */
+  snapshotOf(index: number, name: string): Promise<InstantCopy | undefined>;
   /** Creates a staging volume, if possible on the file system of `path`. */
   createScratch(index: number, path: string): Promise<JsonView>;
 }
@@ -35,7 +40,7 @@ export interface BackupCopyDeps {
 interface PausedCopy {
   readonly source: CopySource;
   readonly staging: JsonView;
-  readonly copy: LocalCopy;
+  readonly copy: InstantCopy;
 }
 
 export async function makeBackupCopies(
@@ -58,8 +63,9 @@ export async function makeBackupCopies(
       const scratch = await directoryOf(staging);
       const containerId = await commandContainer(deps, source);
       if (containerId === undefined) {
-        const copy = new LocalCopy(from, scratch, deps.clock);
-        await reserve(scratch, await copy.plan(signal));
+        const snapshot = await deps.snapshotOf(index, source.name);
+        const copy = snapshot ?? new LocalCopy(from, scratch, deps.clock);
+        if (copy instanceof LocalCopy) await reserve(scratch, await copy.plan(signal));
         paused.push({ source, staging, copy });
         paths.push(copy.path);
       } else {
@@ -71,9 +77,9 @@ export async function makeBackupCopies(
     }
     // Databases first, so that the files that their rows name exist in the other copies.
     for (const run of commands) await run();
-    for (const { copy } of paused) await copy.prepare(signal);
+    for (const { copy } of paused) await copy.prepare?.(signal);
     const pausedMs = await deps.pauses.run(() => capture(deps, paused, signal), signal);
-    for (const { copy } of paused) await copy.finish(signal);
+    for (const { copy } of paused) await copy.finish?.(signal);
     return { paths, pausedMs };
   } catch (error) {
     if (errorCodeOf(error) !== "resourceExhausted") throw error;
@@ -85,7 +91,7 @@ export async function makeBackupCopies(
 
 /**
  * Returns the path beside which the copy of `path` goes. The copy is never a plain volume: a prune would
- * delete that during the upload.
+ * delete that during the upload. Nor is it in a pool, whose standby would get it too.
  */
 export async function scratchNeighbour(
   path: string,
@@ -97,7 +103,7 @@ export async function scratchNeighbour(
     stat(dirname(path)),
     stat(volumesRoot),
   ]);
-  return own.dev !== engine.dev && own.dev === parent.dev
+  return own.dev !== engine.dev && own.dev === parent.dev && !isInside(path, POOL_MOUNTS)
     ? path
     : join(volumesRoot, staging, "_data");
 }
@@ -162,6 +168,8 @@ async function checkUnchanged(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<void> {
+  // A snapshot is atomic.
+  if (!(copy instanceof LocalCopy)) return;
   const after = (ms: number): readonly string[] => ["-newerct", `@${(ms / 1000).toFixed(3)}`];
   // Times far in the future are from a clock that has been corrected since.
   const isChanged = [...after(sinceMs), "!", ...after(clock.wallMs() + 60_000)];

@@ -1,6 +1,6 @@
 import { mkdir, realpath, rename } from "node:fs/promises";
 import { join } from "node:path";
-import { ignoreNotFound, messageOf } from "../../../base/errors.ts";
+import { ignoreNotFound } from "../../../base/errors.ts";
 import {
   makeVolumeFacts,
   type CopySource,
@@ -19,7 +19,7 @@ import type {
   BackupCopies,
 } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
-import { checkTar, pack, unpack } from "./archives.ts";
+import { checkTar, copyTree, pack, unpack } from "./archives.ts";
 import { diskUsage, freeBytes, syncFileSystem } from "./disk.ts";
 import { sizesOf } from "./sizes.ts";
 import { updateFiles } from "./update-files.ts";
@@ -38,11 +38,14 @@ import {
   directoryOf,
   isPlain,
   isStaging,
+  labelsOf,
   linkOf,
   nameOf,
+  poolOf,
   stagingOf,
   visible,
 } from "./volume-fields.ts";
+import type { VolumePools } from "./volume-pools.ts";
 import { VolumeWatch } from "./volume-watch.ts";
 import { PruneGuard } from "./prune-guard.ts";
 import type { Clock } from "../../../system/clock.ts";
@@ -57,7 +60,6 @@ import { VolumeMounts, checkNone, containerName } from "./volume-mounts.ts";
 
 /** Deleting many files takes long. */
 const REMOVE_MS = 3_600_000;
-const TASK_LABEL = "com.docker.swarm.task.id";
 
 /** The engine creates, lists and removes volumes. Their files are read and written directly. */
 export class DockerVolumes implements EngineVolumes {
@@ -68,8 +70,10 @@ export class DockerVolumes implements EngineVolumes {
   readonly #mounts: VolumeMounts;
   readonly #clock: Clock;
   readonly #pauses = new SerialQueue();
+  readonly #pools: VolumePools | undefined;
 
-  constructor(http: DockerHttp, owner: string, clock: Clock) {
+  constructor(http: DockerHttp, owner: string, clock: Clock, pools?: VolumePools) {
+    this.#pools = pools;
     this.#http = http;
     this.#owner = owner;
     this.#clock = clock;
@@ -94,12 +98,11 @@ export class DockerVolumes implements EngineVolumes {
 
   async measure(name: string, signal: AbortSignal): Promise<VolumeFacts> {
     const volume = await this.#get(name, signal);
-    const labels = volume.at("Labels").entries();
     const containers = await this.#users(name, signal);
     return makeVolumeFacts({
       name,
       bytes: await diskUsage(await directoryOf(volume), signal),
-      labels: Object.fromEntries(labels.map(([key, value]) => [key, value.text()])),
+      labels: labelsOf(volume),
       otherContainers: containers
         .filter((each) => each.at("Labels", LABELS.owner.key).text() !== this.#owner)
         .map(containerName),
@@ -114,7 +117,7 @@ export class DockerVolumes implements EngineVolumes {
 
   async freeBytes(signal: AbortSignal, directory?: DirectoryTarget): Promise<number> {
     await checkTar(signal);
-    const volumes = await this.#root(signal);
+    const volumes = await this.root(signal);
     if (directory?.replace === true)
       checkNone(await this.#mounts.binding(directory.path, signal), directory.path);
     return directory ? roomAt(directory) : freeBytes(volumes);
@@ -176,9 +179,15 @@ export class DockerVolumes implements EngineVolumes {
       pauses: this.#pauses,
       pathOf: (name: string) => this.#realPath(name, signal),
       writersOf: (name: string) => this.#writers(name, signal),
+      snapshotOf: async (index: number, name: string) => {
+        const poolId = await this.#poolOf(name, signal);
+        return poolId
+          ? this.#pools?.snapshotOf(poolId, name, `${staging}-${index}`, signal)
+          : undefined;
+      },
       createScratch: async (index: number, path: string) => {
         const name = `${staging}-${index}`;
-        const beside = await scratchNeighbour(path, await this.#root(signal), name);
+        const beside = await scratchNeighbour(path, await this.root(signal), name);
         return this.#createScratch(name, beside, signal);
       },
     };
@@ -197,6 +206,10 @@ export class DockerVolumes implements EngineVolumes {
 
   async replace(staging: string, name: string, kept: string, signal: AbortSignal): Promise<void> {
     const [staged, current] = [await this.#get(staging, signal), await this.#get(name, signal)];
+    if (this.#pools && poolOf(current) !== "") {
+      await this.#pools.setAside(name, kept, signal);
+      return this.publish(staging, name, labelsOf(current), signal);
+    }
     await swapFiles(staged, current, await this.#create(kept, {}, signal), signal);
     this.#watch.changed();
   }
@@ -241,11 +254,18 @@ export class DockerVolumes implements EngineVolumes {
   }
 
   async update(staging: string, name: string, signal: AbortSignal): Promise<void> {
-    const to = await directoryOf(await this.#get(name, signal));
-    await updateFiles(await directoryOf(await this.#get(staging, signal)), to, signal);
+    const volume = await this.#get(name, signal);
+    const to = await directoryOf(volume);
+    const staged = await directoryOf(await this.#get(staging, signal));
+    if (poolOf(volume) === "") return updateFiles(staged, to, signal);
+    // A rename cannot cross into the pool.
+    const near = await directoryOf(await this.#createScratch(`${staging}-0`, to, signal));
+    await copyTree(staged, near, "live", signal);
+    await updateFiles(near, to, signal);
   }
 
   async discardStaging(inUse: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
+    await this.#pools?.recover(signal);
     for (const staging of (await this.#list(signal)).map(nameOf).filter(isStaging)) {
       if (inUse.has(mainStagingOf(staging))) continue;
       // List again: its order may have published it since the first list.
@@ -285,11 +305,14 @@ export class DockerVolumes implements EngineVolumes {
   }
 
   async remove(name: string, signal: AbortSignal): Promise<void> {
-    checkNone(await this.#mounts.containers(name, { all: false }, signal), `volume ${name}`);
-    const containers = await this.#mounts.containers(name, { all: true }, signal);
-    const other = containers.find((each) => !each.at("Labels", TASK_LABEL).exists);
-    if (other) throw refusal(`container ${containerName(other)} mounts volume ${name}: remove it`);
-    for (const each of containers) await this.#removeContainer(each.at("Id").text(), signal);
+    const poolId = await this.#poolOf(name, signal);
+    await this.removeFromEngine(name, signal);
+    if (poolId !== "") await this.#pools?.deleteFiles(poolId, name, signal);
+  }
+
+  /** Like `remove`, but the files of a volume in a pool stay. */
+  async removeFromEngine(name: string, signal: AbortSignal): Promise<void> {
+    await this.#mounts.removeUsers(name, signal);
     const guarded = await this.#guard.names(signal);
     if (guarded.includes(name))
       await this.#guard.set(
@@ -299,21 +322,15 @@ export class DockerVolumes implements EngineVolumes {
     await this.#delete(name, signal);
   }
 
-  /** If the container stays, the engine refuses to remove its volume. */
-  async #removeContainer(id: string, signal: AbortSignal): Promise<void> {
-    try {
-      await this.#http.change({ method: "DELETE", path: `/containers/${id}?v=1` }, signal);
-    } catch (error) {
-      // The agent removes the containers of a removed service at the same time.
-      if (!messageOf(error).includes("already in progress")) return;
-      const path = `/containers/${id}/wait?condition=removed`;
-      await this.#http.call({ method: "POST", path }, signal).catch(() => undefined);
-    }
-  }
-
-  async #root(signal: AbortSignal): Promise<string> {
+  /** Returns the engine's directory of volumes. */
+  async root(signal: AbortSignal): Promise<string> {
     const info = await this.#http.call({ path: "/info" }, signal);
     return visible(join(info.at("DockerRootDir").text(), "volumes"));
+  }
+
+  async #poolOf(name: string, signal: AbortSignal): Promise<string> {
+    const volume = this.#pools && (await this.#find(name, signal));
+    return volume ? poolOf(volume) : "";
   }
 
   async #realPath(name: string, signal: AbortSignal): Promise<string> {

@@ -4,11 +4,14 @@
 import { open, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 
-export function isSuperseded(directory: string, nodeId: string): Promise<boolean> {
-  return readFile(markPath(directory), "utf8").then(
-    (exemptId) => exemptId !== nodeId,
-    () => false,
-  );
+export async function isSuperseded(directory: string, nodeId: string): Promise<boolean> {
+  const exemptId = await readMark(directory);
+  return exemptId !== undefined && exemptId !== nodeId;
+}
+
+/** Returns undefined without a mark. */
+export function readMark(directory: string): Promise<string | undefined> {
+  return readFile(markPath(directory), "utf8").catch(() => undefined);
 }
 
 /** Without `exemptId`, removes the mark. */

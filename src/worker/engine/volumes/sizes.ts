@@ -2,7 +2,7 @@ import type { VolumeFacts } from "../../../model/generated/types.ts";
 import type { JsonView } from "../json-view.ts";
 import { diskUsage } from "./disk.ts";
 import { startPiped } from "./programs.ts";
-import { isPlain, linkOf, nameOf } from "./volume-fields.ts";
+import { filesOf, isPlain, linkOf, nameOf } from "./volume-fields.ts";
 
 /** Keeps the command line well below the kernel's limit. */
 const PATHS_PER_CALL = 200;
@@ -29,7 +29,7 @@ async function* measureTogether(
   volumes: readonly JsonView[],
   signal: AbortSignal,
 ): AsyncGenerator<Size> {
-  const names = new Map(volumes.map((each) => [each.at("Mountpoint").text(), nameOf(each)]));
+  const names = new Map(volumes.map((each) => [filesOf(each), nameOf(each)]));
   const du = await startPiped("du", ["-skH", "--", ...names.keys()], signal);
   try {
     let rest = "";

@@ -1,7 +1,9 @@
 import { access } from "node:fs/promises";
 import { errnoOf } from "../../../base/errors.ts";
+import type { Labels } from "../../../model/labels/schema/label.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { STAGING_PREFIX } from "../../../model/task/named-volumes.ts";
+import { isPoolId, pooledPath } from "../../../model/task/pools.ts";
 import type { EngineVolume } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
 import { exists, refusal } from "./directories.ts";
@@ -15,23 +17,48 @@ export async function describe(volume: JsonView, nodeId: string): Promise<Engine
   const isLocal = isPlain(volume);
   const path = linkOf(volume);
   const isScratch = SCRATCH_PATH.test(path);
+  const poolId = poolOf(volume);
   const data =
-    isLocal &&
-    !isScratch &&
-    (await inspectData(path || volume.at("Mountpoint").text(), path ? "directory" : "volume"));
+    isLocal && !isScratch && (await inspectData(filesOf(volume), path ? "directory" : "volume"));
+  const [actual, former] = volume.at("Labels", LABELS.formerIdentity.key).text().split(" ");
   return {
     name: nameOf(volume),
     ...(path !== "" && { directory: { path, exists: isScratch || (await exists(path)) } }),
+    ...(poolId !== "" && { poolId }),
     ...data,
+    // A move into or out of a pool keeps the data, and so its identity.
+    ...(data && former && data.identity === actual && { identity: former }),
     isPlain: isLocal,
     isSuperseded: isLocal && (await isSuperseded(volume.at("Mountpoint").text(), nodeId)),
   };
 }
 
 export async function directoryOf(volume: JsonView): Promise<string> {
-  const [own, path] = [await visible(volume.at("Mountpoint").text()), linkOf(volume)];
-  if (path !== "" && !(await exists(path))) throw refusal(`${path} does not exist there`);
-  return path || own;
+  const [own, path] = [await visible(volume.at("Mountpoint").text()), filesOf(volume)];
+  if (path !== own && !(await exists(path))) throw refusal(`${path} does not exist there`);
+  return path;
+}
+
+/** Returns the path of a plain volume's files, which may be missing. */
+export function filesOf(volume: JsonView): string {
+  const isBound = linkOf(volume) !== "" || poolOf(volume) !== "";
+  return (isBound ? volume.at("Options", "device") : volume.at("Mountpoint")).text();
+}
+
+/** Returns the ID of the pool that holds the files, or "". As for `linkOf`, a label is not enough. */
+export function poolOf(volume: JsonView): string {
+  const id = volume.at("Labels", LABELS.pool.key).text();
+  const device = volume.at("Options", "device").text();
+  return isPoolId(id) && device === pooledPath(id, nameOf(volume)) ? id : "";
+}
+
+/** Returns the labels that a copy of the volume gets. */
+export function labelsOf(volume: JsonView): Labels {
+  const own = [LABELS.pool.key, LABELS.formerIdentity.key];
+  const entries = volume.at("Labels").entries();
+  return Object.fromEntries(
+    entries.flatMap(([key, value]) => (own.includes(key) ? [] : [[key, value.text()]])),
+  );
 }
 
 /** Returns the path of a directory's record, or "". A label alone is not enough: deployers can create volumes. */
@@ -50,7 +77,7 @@ export async function visible(path: string): Promise<string> {
 }
 
 export function isPlain(volume: JsonView): boolean {
-  if (linkOf(volume) !== "") return true;
+  if (linkOf(volume) !== "" || poolOf(volume) !== "") return true;
   return volume.at("Driver").text() === "local" && volume.at("Options").entries().length === 0;
 }
 

@@ -1,9 +1,12 @@
+import { messageOf } from "../../../base/errors.ts";
 import { isInside } from "../../../model/task/directories.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import type { JsonView } from "../json-view.ts";
 import { refusal } from "./directories.ts";
 import { isPruneGuard } from "./prune-guard.ts";
 import { nameOf } from "./volume-fields.ts";
+
+const TASK_LABEL = "com.docker.swarm.task.id";
 
 /** Finds the containers that mount a volume or a path. */
 export class VolumeMounts {
@@ -41,6 +44,33 @@ export class VolumeMounts {
     const query = { filters: JSON.stringify({ volume: [name] }), all: String(all) };
     const containers = await this.#http.call({ path: pathOf("/containers/json", query) }, signal);
     return containers.items().filter((each) => !isPruneGuard(each));
+  }
+
+  /** Removes the stopped tasks' containers that mount the volume. Throws if any other container does. */
+  async removeUsers(name: string, signal: AbortSignal): Promise<void> {
+    checkNone(await this.containers(name, { all: false }, signal), `volume ${name}`);
+    for (const each of await this.checkOnlyTasks(name, signal))
+      await this.#removeContainer(each.at("Id").text(), signal);
+  }
+
+  /** Returns the containers that mount the volume, running or not. Throws if one of them is not a task's. */
+  async checkOnlyTasks(name: string, signal: AbortSignal): Promise<readonly JsonView[]> {
+    const containers = await this.containers(name, { all: true }, signal);
+    const other = containers.find((each) => !each.at("Labels", TASK_LABEL).exists);
+    if (other) throw refusal(`container ${containerName(other)} mounts volume ${name}: remove it`);
+    return containers;
+  }
+
+  /** If the container stays, the engine refuses to remove its volume. */
+  async #removeContainer(id: string, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#http.change({ method: "DELETE", path: `/containers/${id}?v=1` }, signal);
+    } catch (error) {
+      // The agent removes the containers of a removed service at the same time.
+      if (!messageOf(error).includes("already in progress")) return;
+      const path = `/containers/${id}/wait?condition=removed`;
+      await this.#http.call({ method: "POST", path }, signal).catch(() => undefined);
+    }
   }
 }
 

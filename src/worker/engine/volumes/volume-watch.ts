@@ -6,7 +6,7 @@ import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import type { EngineVolume } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
 import type { PruneGuard } from "./prune-guard.ts";
-import { describe, isStaging, nameOf, stagingOf, isPlain, linkOf } from "./volume-fields.ts";
+import { describe, isStaging, nameOf, stagingOf, isPlain, filesOf } from "./volume-fields.ts";
 import { measureDisks, type MeasuredDisk } from "../disks/measure.ts";
 
 const EVENT_FILTERS = JSON.stringify({ type: ["volume"], event: ["create", "destroy", "prune"] });
@@ -61,9 +61,7 @@ export class VolumeWatch {
     const volumes = complete((await http.call({ path: "/volumes" }, signal)).at("Volumes").items());
     this.latest = volumes;
     const poll = { clock, ms: Math.max(POLL_MS, volumes.length * POLL_MS_PER_VOLUME) };
-    const paths = volumes
-      .filter(isPlain)
-      .map((each) => linkOf(each) || each.at("Mountpoint").text());
+    const paths = volumes.filter(isPlain).map(filesOf);
     let mayGuard = volumes.length > 0;
     do {
       const guarded = new Set(mayGuard ? await guard.names(signal) : []);

@@ -1,3 +1,4 @@
+import { isAtMostOne } from "../../../../model/node/leases.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import type { NetworkUse } from "../fields/read-service.ts";
 import type { Dependency } from "../project/depends-on.ts";
@@ -142,7 +143,7 @@ function canOverlap(service: ProjectService): boolean {
     ports.every(({ mode }) => mode !== "host") &&
     service.network_mode !== "host" &&
     networks?.has("host") !== true &&
-    !LABELS.atMostOne.read(serviceLabelsOf(service)) &&
+    !isAtMostOne(serviceLabelsOf(service)) &&
     devices.length + gpus.length === 0 &&
     placement?.max_replicas_per_node === undefined &&
     resources?.reservations === undefined

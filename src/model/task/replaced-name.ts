@@ -1,7 +1,7 @@
 /** Leaves room for the suffix in a volume name. */
 const MAX_KEPT_CHARS = 200;
 
-/** Returns the name under which a restore keeps a volume's former data. */
+/** Returns the name under which a restore or a failover keeps a volume's former data. */
 export function replacedName(name: string, orderId: string): string {
   return `${name.slice(0, MAX_KEPT_CHARS)}.replaced-${orderId.slice(-8)}`;
 }

@@ -1,0 +1,30 @@
+import type { ServiceSpec } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { directoriesOf } from "../../model/task/directories.ts";
+import { isAnchor, isNamedVolume, mountsOf, usesOneCopy } from "../../model/task/named-volumes.ts";
+import { invalid } from "./refuse.ts";
+
+/** Refuses a standby that could not bring the service back. A job inherits the label from its service. */
+export function validateStandby(spec: ServiceSpec): void {
+  const { labels } = spec.annotations;
+  if (!LABELS.standby.isSet(labels) || spec.replicatedJob) return;
+  const refuse = (reason: string): never => invalid(`Annotations: ${LABELS.standby.key} ${reason}`);
+  if (!spec.replicated) refuse("needs a replicated mode: a global service has data on every node");
+  if (LABELS.volumes.find(labels) === "any")
+    refuse(`needs a home to copy from: remove ${LABELS.volumes.key}=any`);
+  const [directory] = directoriesOf(spec.task);
+  if (directory)
+    refuse(
+      `copies only named volumes, and the service mounts ${directory.path} of its host: use a volume or a config for it`,
+    );
+  const written = mountsOf(spec.task).filter(
+    (mount) => isNamedVolume(mount) && !mount.readonly && !isAnchor(mount.source),
+  );
+  if (written.length === 0)
+    refuse("has nothing to copy: mount a writable named volume without a driver or options");
+  const spread = written.find((mount) => !usesOneCopy(spec, mount));
+  if (spread)
+    refuse(
+      `needs one copy of volume ${spread.source}, but each replica would have its own: use one replica, or set ${LABELS.sharedVolumes.key}=true`,
+    );
+}

@@ -1,0 +1,93 @@
+// Reads the records of src/features/standby, for the lists, the board and the advice of the core.
+
+import {
+  makeStandbyStatus,
+  type Failover,
+  type Standby,
+  type StandbyStatus,
+} from "../../../model/generated/types.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { wholeSeconds } from "../../../model/status/standby-status.ts";
+import { instantText } from "../../../model/time.ts";
+import { ownValue } from "../../../base/object/own-value.ts";
+import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
+
+/** A copy that lags more is reported, and not promoted without a command. */
+export const MAX_LAG_MS = 60_000;
+
+export function standbyRecordOf(view: VolumeView, name: string): Standby | undefined {
+  const id = currentHome(view, name)?.standbyId;
+  return id ? view.standbyOf?.(id) : undefined;
+}
+
+/** Returns the ID of the pool that holds the node's copy, or "". */
+export function poolOn(view: VolumeView, nodeId: string, name: string): string {
+  return ownValue(view.inventoryOf(nodeId)?.pools ?? {}, name) ?? "";
+}
+
+/** The time for which the home may have written since the copy. It stands still while the home is down. */
+export function lagMsOf({ seenMs, copiedMs }: Standby): number {
+  return copiedMs === 0 ? 0 : Math.max(0, seenMs - copiedMs);
+}
+
+/** Returns undefined for a volume without a standby. */
+export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus | undefined {
+  const record = standbyRecordOf(view, name);
+  if (!record) return undefined;
+  const { mode, names: volumes, error, spaceWarning, failoverObstacle } = record;
+  const node = view.nodes.get(record.nodeId);
+  const hostname = node ? displayName(node) : "";
+  const isCopied = node !== undefined && volumes.includes(name);
+  const lagMs = isCopied ? lagMsOf(record) : 0;
+  const copyState = lagMs > MAX_LAG_MS ? "behind" : "current";
+  const state = isCopied ? copyState : node ? "copying" : "missing";
+  const cause = error === "" ? "" : `: ${error}`;
+  const problems = {
+    missing: error && `volume ${name} has no standby${cause}`,
+    copying: error && `volume ${name} has no complete copy on ${hostname}${cause}`,
+    behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind${cause || ": the network or a disk is slower than the writes"}`,
+    current:
+      failoverObstacle && `volume ${name} cannot fail over without a command: ${failoverObstacle}`,
+  };
+  return makeStandbyStatus({
+    mode,
+    state,
+    nodeId: node?.id ?? "",
+    hostname,
+    copiedMs: isCopied ? record.copiedMs : 0,
+    lagMs,
+    problem: spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state],
+    volumes,
+  });
+}
+
+/** Returns the way out that a standby offers when the home is down or has lost the data. */
+export function failoverAdviceOf(view: VolumeView, name: string): string | undefined {
+  const { copiedMs = 0, hostname = "", mode, problem } = standbyStatusOf(view, name) ?? {};
+  if (copiedMs === 0) return undefined;
+  const command = `run "skein volume failover ${name}" to use the copy on ${hostname} from ${instantText(copiedMs)}`;
+  return mode === "auto" && problem === "" ? `wait for the failover, or ${command}` : command;
+}
+
+/** Returns each group's status under the name of its first volume. A volume that the copy lacks has its own. */
+export function standbyStatuses(view: VolumeView): ReadonlyMap<string, StandbyStatus> {
+  const byKey = new Map<string, readonly [string, StandbyStatus]>();
+  for (const { name, standbyId } of view.homes
+    .all()
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
+    const status = standbyId === "" ? undefined : standbyStatusOf(view, name);
+    const key = `${standbyId} ${status?.state}`;
+    if (status && !byKey.has(key)) byKey.set(key, [name, status]);
+  }
+  return new Map(byKey.values());
+}
+
+/** Returns the failover that made the home, while the former home still has the writes that it lost. */
+export function openFailoverOf(view: VolumeView, name: string): Failover | undefined {
+  const failover = currentHome(view, name)?.failover;
+  return failover &&
+    view.nodes.get(failover.nodeId) &&
+    hasCopy(view, failover.nodeId, name) === true
+    ? failover
+    : undefined;
+}

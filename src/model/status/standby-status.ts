@@ -1,0 +1,34 @@
+import { durationText } from "../duration-text.ts";
+import type { Failover, StandbyStatus } from "../generated/types.ts";
+import { instantText } from "../time.ts";
+
+export const STANDBY_KIND = "skein.v1.Standby";
+
+/** Names the standby's node and the age of its copy, as in "host2 (4s old)". */
+export function standbyText({ state, hostname, copiedMs }: StandbyStatus, nowMs: number): string {
+  if (state === "missing") return "none";
+  if (state === "copying") return `${hostname} (first copy)`;
+  return `${hostname} (${wholeSeconds(nowMs - copiedMs)} old)`;
+}
+
+/** Describes a standby that has no problem. */
+export function standbySentence(
+  name: string,
+  { state, mode, hostname, copiedMs }: StandbyStatus,
+): string {
+  if (state === "missing")
+    return `volume ${name} gets its standby once its services have run undisturbed for a moment`;
+  if (state === "copying")
+    return `volume ${name} is being copied to its standby on ${hostname} for the first time`;
+  const way =
+    mode === "auto" ? "takes over by itself" : `takes over with "skein volume failover ${name}"`;
+  return `volume ${name} has a standby on ${hostname} with the writes until ${instantText(copiedMs)}, which ${way}`;
+}
+
+export function failoverText(name: string, { atMs, lostSinceMs, hostname }: Failover): string {
+  return `volume ${name} failed over at ${instantText(atMs)}, and writes since ${instantText(lostSinceMs)} are only in its superseded copy on ${hostname}`;
+}
+
+export function wholeSeconds(ms: number): string {
+  return durationText(Math.max(1, Math.ceil(ms / 1000)) * 1000);
+}
