@@ -13,7 +13,7 @@ export const FLOORS = [
   ["api", "worker"],
   ["cli"],
   features("volumes", "images", "proxy", "hosts"),
-  features("compose", "backups", "plans", "takeover"),
+  features("compose", "backups", "standby", "plans", "takeover"),
   ["node", "commands"],
 ];
 
@@ -108,7 +108,7 @@ export const EDGE = {
   "worker/network": [...SYSTEM, ...worker("overlay", "diagnosis", "engine")],
   "worker/socket": ["base", "system/real", "rpc/engine-api", ...worker("engine", "socket/core")],
   "worker/doctor": [
-    "base",
+    ...MODEL,
     "system",
     "system/real",
     "rpc/engine-api",

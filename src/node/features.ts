@@ -9,6 +9,7 @@ import { planRoute } from "../features/plans/api/plan.ts";
 import { ROLLOUT_ROUTES } from "../features/plans/api/rollouts.ts";
 import { projectRoutes } from "../features/compose/api/projects.ts";
 import { CERTIFICATE_ROUTES, PROXY_ROUTES } from "../features/proxy/api/proxy.ts";
+import { failoverRoute } from "../features/standby/api/failover.ts";
 import type { Clock } from "../system/clock.ts";
 import { switchRoutes, type HostSwitch } from "../features/takeover/api/switch-routes.ts";
 import { volumeDataRoutes } from "../features/volumes/api/volume-data.ts";
@@ -26,6 +27,7 @@ export function featureRoutes({ node, clock, hostSwitch }: RouteDeps): readonly 
   return [
     ...VOLUME_ROUTES,
     ...volumeDataRoutes(node),
+    failoverRoute(node),
     ...imageRoutes({ node, clock }),
     ...PROXY_ROUTES,
     ...CERTIFICATE_ROUTES,

@@ -293,7 +293,10 @@ export const node: CommandGroup = {
     {
       name: "reboot",
       summary: "Reboot hosts in turn, over SSH",
-      load: async () => (await import("../../features/hosts/cli/node-reboot.ts")).reboot,
+      load: async () =>
+        (await import("../../features/hosts/cli/node-reboot.ts")).rebootCommand(
+          await import("../../features/standby/cli/reboot-moves.ts"),
+        ),
     },
     {
       name: "upgrade",

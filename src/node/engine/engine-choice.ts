@@ -46,6 +46,7 @@ export function openEngine(
     readonly environment: Readonly<Record<string, string>>;
     readonly imageStore?: DockerOptions["imageStore"];
     readonly cleanup?: DockerOptions["cleanup"];
+    readonly pools?: DockerOptions["pools"];
     readonly onStarted?: DockerOptions["onStarted"];
     readonly onDisconnected?: DockerOptions["onDisconnected"];
   },

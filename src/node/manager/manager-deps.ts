@@ -12,6 +12,7 @@ import type { MemberFiles } from "../state/member-files.ts";
 import type { NodeState, StateVersion } from "../state/state-file.ts";
 import type { InitialObjects } from "./initial-objects.ts";
 import type { Backups } from "../../features/backups/manager/backups.ts";
+import type { StandbyFeature } from "../standby/lazy-standbys.ts";
 
 /** Dependencies that stay the same across restarts of this node's manager. */
 export interface ManagerContext extends Context {
@@ -28,6 +29,8 @@ export interface ManagerContext extends Context {
   readonly loadIssuance?: ProxyDeps["loadIssuance"];
   /** Called once backups are enabled. */
   readonly openBackups?: () => Promise<Backups>;
+  /** Called once a service or volume has a standby. */
+  readonly openStandby?: () => Promise<StandbyFeature>;
   /** Called when the node's state, raft status or store may have changed. Must be cheap. */
   readonly onStatusChange?: () => void;
 }

@@ -9,7 +9,7 @@ import { runRoleReconciliation, type Membership } from "../../manager/ca/role-re
 import { runRootRotation } from "../../manager/ca/root-rotation.ts";
 import { attachmentCalls } from "../../manager/control-api/attachments.ts";
 import { controlCalls } from "../../manager/control-api/control.ts";
-import { leaseCalls } from "../../manager/control-api/services/leases.ts";
+import { Leases } from "../../manager/control-api/services/leases.ts";
 import { inventoryCalls } from "../../manager/control-api/volumes.ts";
 import { VolumeCommands } from "../../features/volumes/manager/volume-commands.ts";
 import { createDispatcher, type Dispatcher } from "../../manager/dispatcher/dispatcher.ts";
@@ -54,6 +54,7 @@ import { confiningStore } from "../../manager/access/confined-tx.ts";
 import { deployerCalls } from "../../manager/access/deployer-calls.ts";
 import { supervised, type Loop } from "../../manager/leader/supervise.ts";
 import { LazyBackups } from "../backups/lazy-backups.ts";
+import { LazyStandbys } from "../standby/lazy-standbys.ts";
 import { fencingStore } from "../../manager/access/fencing-store.ts";
 import { featureCalls } from "./features.ts";
 
@@ -81,6 +82,8 @@ export class ManagerServices {
   readonly #passages: Passages;
   readonly #volumes: VolumeCommands;
   readonly #backups: LazyBackups;
+  readonly #leases: Leases;
+  readonly #standbys: LazyStandbys;
   readonly #autoscaler: Autoscaler;
   readonly #addresses: ManagerAddresses;
   readonly #deps: ManagerDeps;
@@ -99,12 +102,10 @@ export class ManagerServices {
     this.#passages = createPassages({ store, clock, entropy });
     this.images = this.#createImageReplica(link);
     const fenced = fencingStore(store);
-    this.#volumes = new VolumeCommands({
-      store: fenced,
-      clock,
-      entropy,
-      log: log.child("volumes"),
-    });
+    this.#leases = new Leases({ store, clock, epoch: () => epochOf(raft.status().term) });
+    this.#standbys = new LazyStandbys(deps.openStandby, this.#leases);
+    const volumeDeps = { store: fenced, clock, entropy, log: log.child("volumes") };
+    this.#volumes = new VolumeCommands({ ...volumeDeps, moveToStandby: this.#standbys.move });
     this.#backups = new LazyBackups(this.#volumes, deps.openBackups);
     this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
     this.rebalancer = new Rebalancer(deps);
@@ -127,6 +128,7 @@ export class ManagerServices {
       ...this.#passages.openerRoutes,
       ...this.#volumes.clientRoutes,
       ...this.#backups.routes,
+      ...this.#standbys.routes(this.#volumes),
       ...this.#authority.routes,
     ];
     this.local = localChannel([...control, ...clientRoutes, ...this.#overlays.readerRoutes], self);
@@ -167,8 +169,12 @@ export class ManagerServices {
       loop("logs", (signal) => this.#logs.run(signal)),
       loop("passages", (signal) => this.#passages.run(signal)),
       loop("volumes", (signal) =>
-        this.#volumes.run(signal, (term) =>
-          loop("backups", (inner) => this.#backups.run({ ...term, signal: inner }))(term.signal),
+        this.#volumes.run(
+          signal,
+          (term) =>
+            loop("backups", (inner) => this.#backups.run({ ...term, signal: inner }))(term.signal),
+          (term) =>
+            loop("standby", (inner) => this.#standbys.run({ ...term, signal: inner }))(term.signal),
         ),
       ),
       loop("ca", (signal) => this.#authority.run(signal)),
@@ -193,7 +199,7 @@ export class ManagerServices {
 
   /** The leader's routes that agents call. */
   #nodeRoutes(): readonly Route[] {
-    const { clock, entropy, store, raft } = this.#deps;
+    const { clock, entropy, store } = this.#deps;
     return [
       ...this.#dispatcher.routes,
       ...this.#overlays.routes,
@@ -203,7 +209,7 @@ export class ManagerServices {
       ...loadCalls(this.#autoscaler),
       ...inventoryCalls({ store }),
       ...takeoverCalls(() => this.local),
-      ...leaseCalls({ store, clock, epoch: () => epochOf(raft.status().term) }),
+      ...this.#leases.routes,
       ...attachmentCalls({ store, clock, entropy }),
     ];
   }

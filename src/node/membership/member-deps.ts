@@ -10,7 +10,7 @@ import type { NodeState } from "../state/state-file.ts";
 import type { Channel } from "../../system/rpc.ts";
 import type { StorageFailure } from "../../system/storage/storage.ts";
 import type { RunManagerContext } from "./run-manager.ts";
-import type { BackupOrders } from "../../worker/agent/volumes/carry-out.ts";
+import type { AgentPools, BackupOrders } from "../../worker/agent/volumes/carry-out.ts";
 
 export interface MemberDeps extends RunManagerContext {
   readonly engine: Engine;
@@ -21,6 +21,8 @@ export interface MemberDeps extends RunManagerContext {
   readonly passages?: PassageServer | undefined;
   readonly keepsVolumesPrivate?: boolean | undefined;
   readonly backupOrders?: BackupOrders;
+  /** Absent if the engine has no volumes. */
+  readonly pools?: AgentPools | undefined;
   /** Reports resource usage for the duration of a session. */
   readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;

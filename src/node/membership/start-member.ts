@@ -27,6 +27,8 @@ import { FormerIdentities } from "../engine/former-identities.ts";
 import { NodeCleanup } from "../disks/node-cleanup.ts";
 import { nodeDisks } from "../disks/node-disks.ts";
 import type { NodeDescription } from "../../model/generated/types.ts";
+import { LazyPools } from "../standby/lazy-pools.ts";
+import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -71,7 +73,7 @@ export function startMember(
 ): RunningMember {
   const { options, engineKind } = deps;
   const { nodeId, dataPath } = memberOptions.state;
-  const { engine, images, cleanup } = openMemberEngine(
+  const { engine, images, cleanup, pools } = openMemberEngine(
     deps,
     nodeId,
     () => member,
@@ -91,6 +93,7 @@ export function startMember(
     ...listeners,
     openManager,
     engine,
+    pools,
     transport: grpcTransport,
     timing: { ...FAST_TIMING, ...options.raft },
     deadManagerMs: options.deadManagerMinutes && options.deadManagerMinutes * 60_000,
@@ -109,7 +112,7 @@ export function startMember(
   const controller = new AbortController();
   const run = async (): Promise<unknown> => {
     try {
-      const loops = hostLoops(deps, member, [images, cleanup, former], listeners);
+      const loops = hostLoops(deps, member, [images, cleanup, former, pools], listeners);
       await runMember(memberDeps, member, controller.signal, loops);
       return undefined;
     } catch (error) {
@@ -164,12 +167,13 @@ function engineFallback(deps: DaemonDeps): Pick<MemberDeps, "describeWithoutEngi
 function hostSeams(
   deps: DaemonDeps,
   member: () => Member,
-): Pick<MemberDeps, "gossip" | "loadIssuance" | "openBackups" | "backupOrders"> {
+): Pick<MemberDeps, "gossip" | "loadIssuance" | "openBackups" | "openStandby" | "backupOrders"> {
   const { clock } = deps;
   const path = resolve(deps.options.stateDirectory);
   return {
     openBackups: async () =>
       (await import("../backups/open-backups.ts")).openBackups(deps, path, () => member().manager),
+    openStandby: () => import("../../features/standby/manager/commands.ts"),
     async *backupOrders(call) {
       yield* (await import("../backups/orders.ts")).carryOutBackup(call, path);
     },
@@ -194,23 +198,29 @@ function openMemberEngine(
   nodeId: string,
   member: () => Member,
   onStarted: (containerId: string, signal: AbortSignal) => Promise<void>,
-): Pick<RunningMember, "engine" | "images" | "cleanup"> {
+): Pick<RunningMember, "engine" | "images" | "cleanup"> & {
+  readonly pools: LazyPools | undefined;
+} {
   const { options, engineKind } = deps;
   const own = { ...deps, log: deps.log.child("images"), socketPath: options.dockerSocket, member };
   const ledgerPath = join(options.stateDirectory, PULLED_IMAGES);
   const images = engineKind === "docker" ? new NodeImages(own) : undefined;
   const cleanup = images && new NodeCleanup({ ...own, nodeId, ledgerPath });
-  const engine = openEngine(engineKind, nodeId, options, {
+  // Only a Docker Engine has volumes.
+  const volumes = (): DockerVolumes => engine.volumes as DockerVolumes;
+  const pools = images && new LazyPools({ ...own, log: deps.log.child("standby"), volumes });
+  const engine: Engine = openEngine(engineKind, nodeId, options, {
     ...deps,
     imageStore: images,
     cleanup,
+    pools,
     onStarted,
     onDisconnected: () => {
       cleanup?.logs.forgetDefaults();
       member().descriptionChanged.set();
     },
   });
-  return { engine, images, cleanup };
+  return { engine, images, cleanup, pools };
 }
 
 /** Imports on demand, so that a worker does not initialize the manager's modules. */
@@ -221,7 +231,7 @@ const openManager: MemberDeps["openManager"] = async (...parameters) =>
 function hostLoops(
   deps: DaemonDeps,
   member: Member,
-  parts: readonly (NodeImages | NodeCleanup | FormerIdentities | undefined)[],
+  parts: readonly (NodeImages | NodeCleanup | FormerIdentities | LazyPools | undefined)[],
   { onAddressChange }: MemberListeners,
 ): readonly ((signal: AbortSignal) => Promise<void>)[] {
   const loops = [...recoveryLoops(deps, member)];

@@ -1,5 +1,10 @@
 import { reasonOf } from "../../../base/errors.ts";
-import { defineCommand, refuse, type CommandContext } from "../../../cli/command.ts";
+import {
+  defineCommand,
+  refuse,
+  type CommandDefinition,
+  type CommandContext,
+} from "../../../cli/command.ts";
 import { updateNode } from "../../../cli/client/nodes.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
 import type { Task } from "../../../cli/engine-api/task.ts";
@@ -60,41 +65,57 @@ const FLAGS = {
   ...ROLLING_FLAGS,
 };
 
-export const reboot = defineCommand({
-  name: "reboot",
-  usage: "[OPTIONS] NODE...|--all",
-  summary: "Reboot hosts in turn, over SSH",
-  details:
-    "Lists the services that will be down, and waits for running jobs. A service without data that runs only on one host first " +
-    "gets a replica elsewhere. The other tasks stop, and return to their host. Waits for each node " +
-    "and its services, and stops at the first failure. To continue, run the command again.",
-  examples: [
-    ["skein node reboot --all --plan", "See what would be down"],
-    ["skein node reboot --all", "Reboot every host"],
-    ["skein node reboot host2", "Reboot one"],
-  ],
-  seeAlso: ["skein upgrade   upgrade Skein without a reboot"],
-  arity: { least: 0, most: Infinity },
-  flags: FLAGS,
-  run: (context, flags, names) =>
-    withShells(context, async (open) => {
-      const { client, stdout } = context;
-      if ((flags.all === true) === names.length > 0) refuse("name the nodes, or use --all");
-      const nodes = await selectNodes(context, names);
-      await checkHolds(context, nodes, [UNCHANGED]);
-      const targets = await logIn(context, open, flags, nodes);
-      const workload = await readWorkload(context);
-      const steps = await checkEach(targets, [UNCHANGED], (target) =>
-        planStep(context, flags, target, workload),
-      );
-      const withdraws = flags.skipEntry !== true && (await readEntry(context)) !== undefined;
-      if (!(await roll(context, flags, steps, withdraws ? `${NOTE}\n${ENTRY_NOTE}` : NOTE))) return;
-      for (const { ID } of await client.get<Node[]>("/nodes"))
-        await updateNode(client, ID, ({ Spec }) => withoutRebootLabel(Spec));
-      const skipped = steps.flatMap(({ restart, shell }) => (restart ? [] : shell.name));
-      stdout.write(`\n${rebootReport(steps.length, skipped)}\n`);
-    }),
-});
+/** The moves of src/features/standby, which is on a higher floor. */
+export interface StandbyMoves {
+  /** Names the services that have their home on the node, and a standby. */
+  readonly servicesOn: (context: CommandContext, nodeId: string) => Promise<readonly string[]>;
+  /** Moves their volumes. It reports a failure with `say`, because the services can also wait for the node. */
+  readonly moveOff: (
+    context: CommandContext,
+    nodeId: string,
+    say: (text: string) => void,
+  ) => Promise<void>;
+}
+
+type RebootContext = CommandContext & { readonly standbys: StandbyMoves };
+
+export const rebootCommand = (standbys: StandbyMoves): CommandDefinition =>
+  defineCommand({
+    name: "reboot",
+    usage: "[OPTIONS] NODE...|--all",
+    summary: "Reboot hosts in turn, over SSH",
+    details:
+      "Lists the services that will be down, and waits for running jobs. A service without data that runs only on one host first " +
+      "gets a replica elsewhere, and one with a standby moves there. The other tasks stop, and return to their host. Waits for each node " +
+      "and its services, and stops at the first failure. To continue, run the command again.",
+    examples: [
+      ["skein node reboot --all --plan", "See what would be down"],
+      ["skein node reboot --all", "Reboot every host"],
+      ["skein node reboot host2", "Reboot one"],
+    ],
+    seeAlso: ["skein upgrade   upgrade Skein without a reboot"],
+    arity: { least: 0, most: Infinity },
+    flags: FLAGS,
+    run: (context, flags, names) =>
+      withShells(context, async (open) => {
+        const { client, stdout } = context;
+        if ((flags.all === true) === names.length > 0) refuse("name the nodes, or use --all");
+        const nodes = await selectNodes(context, names);
+        await checkHolds(context, nodes, [UNCHANGED]);
+        const targets = await logIn(context, open, flags, nodes);
+        const workload = await readWorkload(context);
+        const steps = await checkEach(targets, [UNCHANGED], (target) =>
+          planStep({ ...context, standbys }, flags, target, workload),
+        );
+        const withdraws = flags.skipEntry !== true && (await readEntry(context)) !== undefined;
+        if (!(await roll(context, flags, steps, withdraws ? `${NOTE}\n${ENTRY_NOTE}` : NOTE)))
+          return;
+        for (const { ID } of await client.get<Node[]>("/nodes"))
+          await updateNode(client, ID, ({ Spec }) => withoutRebootLabel(Spec));
+        const skipped = steps.flatMap(({ restart, shell }) => (restart ? [] : shell.name));
+        stdout.write(`\n${rebootReport(steps.length, skipped)}\n`);
+      }),
+  });
 
 async function checkHolds(
   { client }: CommandContext,
@@ -108,7 +129,7 @@ async function checkHolds(
 }
 
 async function planStep(
-  context: CommandContext,
+  context: RebootContext,
   flags: FlagValues<typeof FLAGS>,
   target: Target,
   workload: Workload,
@@ -120,7 +141,8 @@ async function planStep(
   const ownBootId = (await context.readTextFile(BOOT_ID).catch(() => "")).trim();
   const { tasks: changes } = await planHold(context, target);
   const jobs = await findJobs(context, node);
-  const plan = planReboot({ ...flags, node, facts, ownBootId, workload, changes, jobs });
+  const switched = await context.standbys.servicesOn(context, node.ID);
+  const plan = planReboot({ ...flags, node, facts, ownBootId, workload, changes, jobs, switched });
   const { summary, down } = plan.ok ? plan.value : refuse(`${shell.name}: ${plan.error}`);
   return { ...target, release, summary, restart: () => rebootHost(context, flags, target, down) };
 }
@@ -154,7 +176,7 @@ async function planHold(
 }
 
 async function holdNode(
-  context: CommandContext,
+  context: RebootContext,
   flags: FlagValues<typeof FLAGS>,
   { node, shell, facts: { bootId } }: Target,
   down: readonly string[],
@@ -163,6 +185,9 @@ async function holdNode(
   if (flags.force !== true) await waitForJobs(context, node, limitMsOf(flags));
   // Another operator may have begun a reboot.
   await checkHolds(context, [node], []);
+  await context.standbys.moveOff(context, node.ID, (text) =>
+    shell.say(escapeForTerminal(context.stdout, text)),
+  );
   const kept =
     flags.force === true ? [] : servicesToKeep(await readWorkload(context), node.ID, down);
   shell.say("Stopping its tasks");
@@ -170,7 +195,7 @@ async function holdNode(
 }
 
 async function rebootHost(
-  context: CommandContext,
+  context: RebootContext,
   flags: FlagValues<typeof FLAGS>,
   target: Target,
   down: readonly string[],

@@ -29,6 +29,8 @@ interface RebootRequest {
   /** The tasks in the leader's plan of the hold. Leaders of earlier releases list none. */
   readonly changes: readonly TaskChange[];
   readonly jobs: readonly string[];
+  /** The services that first move to their standby. */
+  readonly switched?: readonly string[];
   readonly force?: boolean;
   readonly renewAnonVolumes?: boolean;
 }
@@ -37,7 +39,7 @@ interface RebootRequest {
 export function planReboot(
   request: RebootRequest,
 ): Result<{ readonly summary: string; readonly down: readonly string[] }, string> {
-  const { node, facts, workload, changes, jobs, force = false } = request;
+  const { node, facts, workload, changes, jobs, switched = [], force = false } = request;
   const refusal = bootRefusal(facts, node);
   if (refusal !== undefined) return err(refusal);
   if (request.ownBootId === facts.bootId)
@@ -54,11 +56,15 @@ export function planReboot(
     from && to ? name.replace(/\.\d+$/, "") : [],
   );
   const down = servicesOnlyOn(workload, node.ID).filter((name) => !moved.includes(name));
+  const waiting = down.filter((name) => !switched.includes(name));
   const isPlanned = changes.some(({ from }) => from);
   const outage = isPlanned ? "down meanwhile" : "possibly down meanwhile";
   const parts = [
     jobs.length > 0 && `${force ? "interrupts" : "first waits for"} job ${jobs.join(", ")}`,
-    down.length > 0 ? `${outage}: ${down.join(", ")}` : "no service is down",
+    switched.length > 0 && `down for seconds, while moving to the standby: ${switched.join(", ")}`,
+    waiting.length > 0
+      ? `${outage}: ${waiting.join(", ")}`
+      : switched.length === 0 && "no service is down",
     emptied !== "" && `anonymous volumes start empty: ${emptied}`,
   ];
   // Without a plan no outage is expected, so any stand-in that fails cancels the reboot.

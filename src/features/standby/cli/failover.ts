@@ -1,0 +1,54 @@
+import { defineCommand, refuse } from "../../../cli/command.ts";
+import { switchFlag } from "../../../cli/flags/flag.ts";
+import { humanDuration } from "../../../cli/format/ago.ts";
+import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
+import { requireConsent } from "../../../cli/prompts/confirm.ts";
+import { instantText } from "../../../model/time.ts";
+import type { VolumeSummary } from "../../../model/generated/types.ts";
+import { homeOf, volumePath } from "../../volumes/cli/volume-client.ts";
+import { waitForAll } from "../../volumes/cli/volume-move.ts";
+import { volumeSummary } from "../../volumes/json/volume-json.ts";
+
+export const failoverCommand = defineCommand({
+  name: "failover",
+  usage: "[OPTIONS] VOLUME",
+  summary: "Start a volume's services on its standby, because its home has failed",
+  details:
+    "The standby lacks the last seconds of writes. The command shows the age of its copy, and asks. " +
+    "Volumes that the services mount together fail over together. The former home's data is never " +
+    "overwritten: it stays as a superseded copy.",
+  examples: [["skein volume failover shop_db", "Bring a database back while its host is down"]],
+  seeAlso: [
+    "skein volume move   switch to the standby without losing a write, while the home runs",
+  ],
+  arity: { least: 1, most: 1 },
+  flags: {
+    yes: switchFlag("yes", "Do not ask", { short: "y" }),
+    detach: switchFlag("detach", "Do not wait for the services to start", { short: "d" }),
+  },
+  run: async (context, { yes = false, detach = false }, [name = ""]) => {
+    const { client, stdout, clock } = context;
+    const print = (text: string): void => stdout.write(`${escapeForTerminal(stdout, text)}\n`);
+    const before = volumeSummary.read(await client.get(volumePath(name)), "");
+    const { standby } = before;
+    if (!standby) refuse(`Volume ${name} has no standby: see "skein volume ls"`);
+    const lack = standby.problem || `volume ${name} has no complete copy yet`;
+    if (standby.copiedMs === 0) refuse(escapeForTerminal(stdout, `Cannot fail over: ${lack}`));
+    const [volumes, former] = [standby.volumes.join(", "), homeOf(before)?.hostname ?? ""];
+    const age = humanDuration(clock.wallMs() - standby.copiedMs).toLowerCase();
+    print(
+      `The copy of ${volumes} on ${standby.hostname} is from ${instantText(standby.copiedMs)}, ${age} ago.`,
+    );
+    if (!yes)
+      await requireConsent(context, `Use it, and give up what ${former} has written since?`);
+    const path = `${volumePath(name)}/failover`;
+    const after = volumeSummary.read(await client.post<unknown>(path, undefined), "");
+    print(outcomeText(after, volumes));
+    if (!detach) await waitForAll(context, after.services);
+  },
+});
+
+function outcomeText(volume: VolumeSummary, volumes: string): string {
+  const { hostname = "", lostSinceMs = 0 } = volume.failover ?? {};
+  return `${homeOf(volume)?.hostname} is now the home of ${volumes}. Writes since ${instantText(lostSinceMs)} are only in the superseded copy on ${hostname}.`;
+}

@@ -1,0 +1,56 @@
+import { err, ok, type Result } from "../../../base/result.ts";
+import { targetsOf } from "../../../manager/volumes/core/targets.ts";
+import {
+  hasCopy,
+  isExternalOn,
+  type VolumeView,
+} from "../../../manager/volumes/core/volume-view.ts";
+import { satisfiesAll } from "../../../model/constraint.ts";
+import { NodeSpec_Availability, type Node, type Task } from "../../../model/generated/types.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
+import { hasHoldLabel } from "../../../model/node/hold.ts";
+import { zoneOf } from "../../../model/node/node-name.ts";
+import { constraintsOf } from "../../../model/task/requirements.ts";
+import { isReady } from "../../../scheduler/filters.ts";
+import type { StandbyGroup } from "./groups.ts";
+
+/**
+ * Returns the nodes that could become the standby and run `tasks`: first those in another zone, then
+ * those without an old copy, which a failover would have to rename.
+ */
+export function candidatesOf(
+  view: VolumeView,
+  { names, homeId, record }: StandbyGroup,
+  tasks: readonly Task[],
+): Result<readonly Node[], string> {
+  const others = view.nodes
+    .all()
+    .filter((node) => isReady(node) && node.id !== homeId && node.id !== record?.nodeId);
+  if (others.length === 0) return err("no other node is active: start or add one");
+  const request = { names: [], tasks, node: undefined, sourceId: homeId, replace: false };
+  const able = others.filter(
+    (node) =>
+      hasFeature(node, FEATURES.standby) &&
+      !names.some((name) => isExternalOn(view, node.id, name)),
+  );
+  if (able.length === 0)
+    return err(`no other node runs ${FEATURES.standby.requirement}: upgrade one`);
+  const home = view.nodes.get(homeId);
+  const isNear = (node: Node): boolean => home !== undefined && zoneOf(node) === zoneOf(home);
+  const hasOldCopy = ({ id }: Node): boolean => names.some((name) => hasCopy(view, id, name));
+  const fitting = [able.filter((node) => !isNear(node)), able.filter(isNear)].flatMap((among) => {
+    const found = targetsOf(view, request, among);
+    return (found.ok ? found.value : []).toSorted(
+      (left, right) => Number(hasOldCopy(left)) - Number(hasOldCopy(right)),
+    );
+  });
+  if (fitting.length > 0) return ok(fitting);
+  const first = targetsOf(view, { ...request, node: able[0] });
+  return err(first.ok ? "the other nodes are being drained" : first.error);
+}
+
+/** True if the user has ruled the node out for the group's services. */
+export function isExcluded({ services }: StandbyGroup, node: Node): boolean {
+  const isDrained = node.spec.availability === NodeSpec_Availability.DRAIN && !hasHoldLabel(node);
+  return isDrained || services.some(({ spec }) => !satisfiesAll(node, constraintsOf(spec.task)));
+}

@@ -1,0 +1,96 @@
+import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
+import { MAX_LAG_MS, lagMsOf } from "../../../manager/volumes/core/standby.ts";
+import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
+import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
+import { NodeRole, NodeStatus_State, TaskState } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { hasHoldLabel } from "../../../model/node/hold.ts";
+import { needsLease } from "../../../model/node/leases.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { isShutDown } from "../../../model/status/stored-texts.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
+import { isReady } from "../../../scheduler/filters.ts";
+import { isExcluded } from "./candidates.ts";
+import type { StandbyGroup } from "./groups.ts";
+
+/** A host that has announced its shutdown gets this long to boot again, because waiting loses nothing. */
+export const REBOOT_MS = 180_000;
+/** Takes the place of a lease if no task had one. */
+const SILENCE_MS = 30_000;
+
+/** What the leader has timed about a group's home. */
+export interface HomeSilence {
+  /** Time since this leader first saw the home down. */
+  readonly downMs: number;
+  /** Time until every task with a lease there has certainly stopped. Undefined without a lease. */
+  readonly leaseMs: number | undefined;
+}
+
+/** Says why the standby cannot become the home, for any kind of failover or move. */
+export function promotionProblem(view: VolumeView, group: StandbyGroup): string | undefined {
+  const { record, names, refusal } = group;
+  const node = view.nodes.get(record?.nodeId ?? "");
+  if (!record || !node) return "it has no standby";
+  const lacking = names.find((name) => !record.names.includes(name));
+  if (lacking !== undefined) return `${displayName(node)} has no complete copy of ${lacking}`;
+  return refusal ?? unreachableProblem(view, node);
+}
+
+/** Says why `skein volume failover` is refused. */
+export function manualProblem(view: VolumeView, group: StandbyGroup): string | undefined {
+  const home = view.nodes.get(group.homeId);
+  const isRunning = ({ task }: VolumeUse): boolean =>
+    task.nodeId === home?.id && task.status.state === TaskState.RUNNING;
+  const use = home?.status.state === NodeStatus_State.READY && group.uses.find(isRunning);
+  if (!use) return promotionProblem(view, group);
+  return `${use.service.spec.annotations.name} is running on ${displayName(home)}: "skein volume move ${use.name}" switches to the standby without losing a write`;
+}
+
+/** Says why the leader would not promote the standby if the home stayed silent from now on. */
+export function autoObstacle(view: VolumeView, group: StandbyGroup): string | undefined {
+  const [home, node] = [view.nodes.get(group.homeId), view.nodes.get(group.record?.nodeId ?? "")];
+  const problem = promotionProblem(view, group);
+  if (problem !== undefined || !node || !group.record) return problem;
+  if (lagMsOf(group.record) > MAX_LAG_MS) return "its copy is too old";
+  if (!isReady(node) || isExcluded(group, node))
+    return `${displayName(node)} is paused, drained or excluded by a constraint`;
+  const writer = group.uses.find((use) => writesWithoutLease(use, group.homeId));
+  if (writer)
+    return `${writer.service.spec.annotations.name} writes ${writer.name} without a lease: set ${LABELS.standby.key}=auto on it too, or mount the volume read-only`;
+  if (home && hasHoldLabel(home)) return `${displayName(home)} is held for a reboot or takeover`;
+  const managers = view.nodes.all().filter(({ role }) => role === NodeRole.MANAGER);
+  if (
+    home?.role === NodeRole.MANAGER &&
+    home.status.state === NodeStatus_State.READY &&
+    managers.length < 3
+  )
+    return `the cluster has no leader without ${displayName(home)}: it needs three managers`;
+  return undefined;
+}
+
+/** True if the home is gone, its writers have certainly stopped, and the standby may take its place. */
+export function isFailoverDue(
+  view: VolumeView,
+  group: StandbyGroup,
+  { downMs, leaseMs }: HomeSilence,
+): boolean {
+  const home = view.nodes.get(group.homeId);
+  if (group.mode !== "auto" || (home && home.status.state !== NodeStatus_State.DOWN)) return false;
+  if (!wantsTasks(group) || (isShutDown(home?.status) && downMs < REBOOT_MS)) return false;
+  const hasStopped = leaseMs === undefined ? downMs >= SILENCE_MS : leaseMs <= 0;
+  return hasStopped && autoObstacle(view, group) === undefined;
+}
+
+export function wantsTasks({ services }: StandbyGroup): boolean {
+  return services.some(({ spec }) => (spec.replicated?.replicas ?? 0) > 0);
+}
+
+/** A job's run is exempt: it is not continued on the new home. */
+function writesWithoutLease({ task, mount, service }: VolumeUse, homeId: string): boolean {
+  const mayRun =
+    task.nodeId === homeId &&
+    task.status.state >= TaskState.ASSIGNED &&
+    !isTerminal(task.status.state);
+  const isJob = service.spec.replicatedJob ?? service.spec.globalJob;
+  return mayRun && !mount.readonly && !isJob && !needsLease(task);
+}

@@ -1,0 +1,147 @@
+import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
+import { directoryPath } from "../../../manager/volumes/core/directories.ts";
+import { located } from "../../../manager/volumes/core/groups.ts";
+import { mountsBeside, type UsesByName } from "../../../manager/volumes/core/move-plan.ts";
+import { poolOn, standbyRecordOf } from "../../../manager/volumes/core/standby.ts";
+import { usesByName } from "../../../manager/volumes/core/summaries.ts";
+import {
+  currentHome,
+  hasCopy,
+  type VolumeView,
+} from "../../../manager/volumes/core/volume-view.ts";
+import type { Service, Standby } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { isAnchor } from "../../../model/task/named-volumes.ts";
+
+/** Volumes that tasks mount together. They share a pool and a standby, because a task cannot use two nodes. */
+export interface StandbyGroup {
+  /** Sorted. */
+  readonly names: readonly string[];
+  readonly homeId: string;
+  /** The services that follow the volumes. */
+  readonly services: readonly Service[];
+  readonly uses: readonly VolumeUse[];
+  /** Undefined if the services want no standby. Without services, the recorded mode stays. */
+  readonly mode: string | undefined;
+  /** The group's pool on its home, or "". */
+  readonly poolId: string;
+  /** Those of `names` that are not in that pool. */
+  readonly strays: readonly string[];
+  readonly record: Standby | undefined;
+  /** Why the group cannot have a standby. */
+  readonly refusal: string | undefined;
+}
+
+interface Members {
+  readonly names: readonly string[];
+  readonly services: readonly Service[];
+}
+
+/** Returns the groups that want a standby, have one, or are still in a pool. */
+export function standbyGroups(view: VolumeView): readonly StandbyGroup[] {
+  const uses = usesByName(view);
+  const seeds = view.homes
+    .all()
+    .filter(({ name, nodeId, standbyId }) => {
+      const isWanted = uses.get(name)?.some(({ service }) => modeOf([service]) !== undefined);
+      return isWanted === true || standbyId !== "" || poolOn(view, nodeId, name) !== "";
+    })
+    .filter(({ name, nodeId }) => currentHome(view, name) && holdsData(view, nodeId, name))
+    .map(({ name, nodeId }) => ({ name, nodeId, ...membersOf(view, uses, name, nodeId) }))
+    // Those with a service choose their pools first.
+    .sort(
+      (left, right) =>
+        Number(!hasService(left)) - Number(!hasService(right)) || (left.name < right.name ? -1 : 1),
+    );
+  const groups: StandbyGroup[] = [];
+  for (const seed of seeds) {
+    if (groups.some(({ names }) => names.includes(seed.name))) continue;
+    const others = groups.filter(({ homeId }) => homeId === seed.nodeId);
+    const poolId =
+      seed.names
+        .map((name) => poolOn(view, seed.nodeId, name))
+        .find((id) => id !== "" && !others.some((other) => other.poolId === id)) ?? "";
+    // A volume that no service mounts stays with its pool.
+    const idle = seeds.filter(
+      (each) =>
+        !hasService(each) &&
+        poolId !== "" &&
+        each.nodeId === seed.nodeId &&
+        poolOn(view, each.nodeId, each.name) === poolId,
+    );
+    const names = [...new Set([...seed.names, ...idle.map(({ name }) => name)])].sort();
+    groups.push(describe(view, uses, { ...seed, names }, { homeId: seed.nodeId, poolId }, others));
+  }
+  return groups;
+}
+
+export function groupWith(view: VolumeView, name: string): StandbyGroup | undefined {
+  return standbyGroups(view).find(({ names }) => names.includes(name));
+}
+
+export function hasService({ services }: Pick<StandbyGroup, "services">): boolean {
+  return services.some(({ spec }) => spec.replicated);
+}
+
+function describe(
+  view: VolumeView,
+  uses: UsesByName,
+  { names: all, services }: Members,
+  { homeId, poolId }: Pick<StandbyGroup, "homeId" | "poolId">,
+  others: readonly StandbyGroup[],
+): StandbyGroup {
+  const names = all.filter((name) => directoryPath(view, name) === "");
+  const strays = names.filter((name) => poolId === "" || poolOn(view, homeId, name) !== poolId);
+  const record = [...names.filter((name) => !strays.includes(name)), ...strays]
+    .flatMap((name) => standbyRecordOf(view, name) ?? [])
+    .find(({ id }) => !others.some((other) => other.record?.id === id));
+  const mode = hasService({ services }) ? modeOf(services) : record?.mode;
+  const refusal = refusalOf(view, { names: all, services });
+  const groupUses = names.flatMap((name) => uses.get(name) ?? []);
+  return { names, homeId, services, uses: groupUses, mode, poolId, strays, record, refusal };
+}
+
+function membersOf(view: VolumeView, uses: UsesByName, seed: string, homeId: string): Members {
+  const [names, services] = [new Set([seed]), new Set<Service>()];
+  for (const name of names) {
+    for (const [service, mounted] of mountsBeside(view, name, uses.get(name) ?? [])) {
+      services.add(service);
+      for (const other of mounted) {
+        const nodeId = currentHome(view, other)?.nodeId ?? located(view, [other])[0]?.node.id;
+        if (nodeId === homeId) names.add(other);
+      }
+    }
+  }
+  return {
+    names: [...names].filter((name) => holdsData(view, homeId, name)).sort(),
+    services: [...services],
+  };
+}
+
+/** A volume that has vanished counts, because its standby may still have it. */
+function holdsData(view: VolumeView, nodeId: string, name: string): boolean {
+  const isCreated = currentHome(view, name)?.isCreated ?? hasCopy(view, nodeId, name);
+  return isCreated === true && !isAnchor(name);
+}
+
+function modeOf(services: readonly Service[]): string | undefined {
+  const modes = services.flatMap(({ spec }) =>
+    spec.replicated ? (LABELS.standby.read(spec.annotations.labels) ?? []) : [],
+  );
+  return modes.includes("auto") ? "auto" : modes[0];
+}
+
+function refusalOf(view: VolumeView, { names, services }: Members): string | undefined {
+  const path = names.map((name) => directoryPath(view, name)).find(Boolean);
+  if (path !== undefined)
+    return `a service mounts it together with ${path} of its host, which cannot be copied: use a volume or a config for that`;
+  // Otherwise a deployer could restart and move an admin's service by sharing a volume with it.
+  const isDeployers = ({ spec }: Service): boolean =>
+    LABELS.confined.isSet(spec.annotations.labels);
+  const own = services.filter((service) => !isDeployers(service));
+  const [other] = modeOf(own) === undefined && modeOf(services) !== undefined ? own : [];
+  return (
+    other &&
+    `${other.spec.annotations.name} would move with it, and is not a deployer's: an admin can set ${LABELS.standby.key} on that service`
+  );
+}

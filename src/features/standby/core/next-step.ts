@@ -1,0 +1,125 @@
+import { isInUse } from "../../../manager/volumes/core/copies.ts";
+import { dataProblem, unreachableProblem } from "../../../manager/volumes/core/problems.ts";
+import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
+import {
+  NodeSpec_Availability,
+  NodeStatus_State,
+  TaskState,
+  UpdateStatus_UpdateState,
+  type Node,
+} from "../../../model/generated/types.ts";
+import { hasHoldLabel } from "../../../model/node/hold.ts";
+import { isShutDown } from "../../../model/status/stored-texts.ts";
+import { isReady } from "../../../scheduler/filters.ts";
+import { isExcluded } from "./candidates.ts";
+import {
+  REBOOT_MS,
+  isFailoverDue,
+  promotionProblem,
+  wantsTasks,
+  type HomeSilence,
+} from "./failover-rule.ts";
+import { hasService, type StandbyGroup } from "./groups.ts";
+
+/** A move into or out of a pool restarts the services, so it waits for the end of a deployment. */
+const SETTLE_MS = 20_000;
+/** A new standby needs all data again, so a short absence is waited for. */
+const ABSENCE_MS = 30_000;
+/** Rounds that may fail in a row on the standby before another node is tried. */
+const MAX_FAULTS = 5;
+
+export type Step =
+  | "failOver"
+  /** A planned move to the standby. */
+  | "switch"
+  /** Gives up the standby. */
+  | "drop"
+  /** Moves volumes into their pool, or out of it. */
+  | "relocate"
+  | "choose"
+  | "copy"
+  /** Checks the home's pool while no round does. */
+  | "measure";
+
+const URGENCY = ["drop", "switch", "relocate", "choose", "copy", "measure"] as const;
+
+/** What the leader has timed and counted for a group. */
+export interface GroupHistory extends HomeSilence {
+  /** Time since this leader first saw the standby's node down, or 0. */
+  readonly standbyDownMs: number;
+  readonly standbyFaults: number;
+  /** Time for which `settledStateOf` has had its present value. */
+  readonly settledMs: number;
+}
+
+/** Returns the steps that the group needs, the most urgent first. The leader takes the first that is not waiting for its turn. */
+export function neededSteps(
+  view: VolumeView,
+  group: StandbyGroup,
+  history: GroupHistory,
+): readonly Step[] {
+  const { mode, record, strays, poolId } = group;
+  if (isFailoverDue(view, group, history)) return ["failOver"];
+  const home = usableHome(view, group);
+  if (!home) return [];
+  const isSettled = settledStateOf(group) !== undefined && history.settledMs >= SETTLE_MS;
+  const node = view.nodes.get(record?.nodeId ?? "");
+  const isPooled = poolId !== "";
+  const isWanted = mode !== undefined && record !== undefined && group.refusal === undefined;
+  const isNeeded: Readonly<Record<Exclude<Step, "failOver">, boolean>> = {
+    // The record stays until the volumes have left their pool, and shows why they cannot.
+    drop: mode === undefined && record !== undefined && !isPooled,
+    switch: isWanted && mustLeave(view, group, home, node),
+    relocate:
+      isSettled && isReady(home) && (mode === undefined ? isPooled : isWanted && strays.length > 0),
+    choose: isWanted && isPooled && (!node || isUnfit(group, node, history)),
+    copy: isPooled && group.refusal === undefined && node?.status.state === NodeStatus_State.READY,
+    measure: isPooled && record !== undefined,
+  };
+  return URGENCY.filter((step) => isNeeded[step]);
+}
+
+/** Returns a text that changes with every restart or change of the services, and undefined during one. */
+export function settledStateOf(group: StandbyGroup): string | undefined {
+  const { UPDATING, ROLLBACK_STARTED } = UpdateStatus_UpdateState;
+  const tasks = group.uses.filter(isInUse).map(({ task }) => task);
+  const isBusy =
+    tasks.some(({ status }) => status.state !== TaskState.RUNNING) ||
+    group.services.some(
+      ({ updateStatus: status }) =>
+        status?.state === UPDATING || status?.state === ROLLBACK_STARTED,
+    );
+  if (isBusy || !hasService(group)) return undefined;
+  return [group.mode, ...group.names, ...tasks.map(({ id }) => id).sort()].join();
+}
+
+/** Returns the home if it takes orders, has the right data, and no command works on it. */
+function usableHome(view: VolumeView, { homeId, names }: StandbyGroup): Node | undefined {
+  const node = view.nodes.get(homeId);
+  const isBlocked = (name: string): boolean => {
+    const home = view.homes.get(name);
+    return home !== undefined && (home.hold ?? dataProblem(view, home)) !== undefined;
+  };
+  return node && !unreachableProblem(view, node) && !names.some(isBlocked) ? node : undefined;
+}
+
+/** After a drain, the services would otherwise wait for their volumes. */
+function mustLeave(
+  view: VolumeView,
+  group: StandbyGroup,
+  home: Node,
+  node: Node | undefined,
+): boolean {
+  if (home.spec.availability !== NodeSpec_Availability.DRAIN || !wantsTasks(group)) return false;
+  return !!node && isReady(node) && !isExcluded(group, node) && !promotionProblem(view, group);
+}
+
+function isUnfit(
+  group: StandbyGroup,
+  node: Node,
+  { standbyDownMs, standbyFaults }: GroupHistory,
+): boolean {
+  const isExpected = hasHoldLabel(node) || isShutDown(node.status);
+  const isAway = standbyDownMs >= (isExpected ? REBOOT_MS : ABSENCE_MS);
+  return isAway || standbyFaults >= MAX_FAULTS || isExcluded(group, node);
+}

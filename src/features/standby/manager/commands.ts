@@ -1,0 +1,62 @@
+import { OperationalError } from "../../../base/errors.ts";
+import { usesOf } from "../../../manager/control-api/volumes.ts";
+import { precondition } from "../../../manager/validation/refuse.ts";
+import { isMovingVolumes } from "../../../manager/volumes/core/drain.ts";
+import { volumeView } from "../../../manager/volumes/volume-records.ts";
+import type { MoveVolumeRequest, VolumeProgress } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import type { CommandCall } from "../../volumes/manager/command-call.ts";
+import { manualProblem, promotionProblem } from "../core/failover-rule.ts";
+import { groupWith, type StandbyGroup } from "../core/groups.ts";
+import { failOver } from "./promote.ts";
+import type { Standbys } from "./standbys.ts";
+import { planSwitch, switchOver } from "./switch-over.ts";
+
+export { Standbys } from "./standbys.ts";
+
+/** Runs `skein volume failover`. */
+export function failOverVolume(standbys: Standbys, call: CommandCall, name: string): Promise<void> {
+  const group = call.store.view((tx) => {
+    usesOf(tx, name);
+    return groupWith(volumeView(tx), name);
+  });
+  if (!group?.record) return noStandby(name);
+  return standbys.command(call, group.names, (inner) =>
+    failOver(inner, group, (tx, now) => manualProblem(volumeView(tx), now)),
+  );
+}
+
+/** Moves the volume to its standby, unless the request names another node or the standby cannot take it. */
+export async function moveToStandby(
+  standbys: Standbys,
+  call: CommandCall,
+  { name, nodeId }: MoveVolumeRequest,
+  onProgress: (progress: VolumeProgress) => void,
+): Promise<boolean> {
+  const group = call.store.view((tx) => {
+    const found = groupWith(volumeView(tx), name);
+    return found && promotionProblem(volumeView(tx), found) === undefined ? found : undefined;
+  });
+  if (!group || (nodeId === "" ? !canSwitch(call, group) : nodeId !== group.record?.nodeId))
+    return false;
+  await standbys.command(call, group.names, (inner) => switchOver(inner, group, onProgress));
+  return true;
+}
+
+function canSwitch({ store, clock }: CommandCall, group: StandbyGroup): boolean {
+  return store.view((tx) => {
+    try {
+      planSwitch(tx, group, clock.wallMs());
+      return !isMovingVolumes(tx.nodes.get(group.record?.nodeId ?? ""));
+    } catch (error) {
+      if (error instanceof OperationalError) return false;
+      throw error;
+    }
+  });
+}
+
+function noStandby(name: string): never {
+  return precondition(
+    `volume ${name} has no standby: set ${LABELS.standby.key} on its service while its home is running`,
+  );
+}

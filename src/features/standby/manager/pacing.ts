@@ -1,0 +1,62 @@
+import { backoffMs, type Backoff } from "../../../base/backoff.ts";
+import type { Step } from "../core/next-step.ts";
+
+/** From the start of one round to the next. A failover loses at most this and the length of a round. */
+const ROUND_MS = 5_000;
+const IDLE_ROUND_MS = 10_000;
+/** A stream without changes has about 100 bytes. */
+const IDLE_BYTES = 1_024;
+const MEASURE_MS = 30_000;
+const CHOOSE_MS = 5_000;
+
+const RETRIES: Readonly<Record<Step, Backoff>> = {
+  failOver: { firstMs: 1_000, maxMs: 15_000 },
+  copy: { firstMs: 1_000, maxMs: 15_000 },
+  choose: { firstMs: 2_000, maxMs: 30_000 },
+  measure: { firstMs: MEASURE_MS, maxMs: MEASURE_MS },
+  drop: { firstMs: 1_000, maxMs: 15_000 },
+  switch: { firstMs: 5_000, maxMs: 60_000 },
+  // Each attempt may restart the services.
+  relocate: { firstMs: 15_000, maxMs: 3_600_000 },
+};
+
+/** When each step of one group may run again, during one term. Times are monotonic. */
+export class Pacing {
+  /** Rounds in a row that the standby has failed. */
+  standbyFaults = 0;
+  /** Set after the standby has rejected a difference. */
+  needsWholeCopy = false;
+  /** The standby and the images that it was last told to pull. */
+  pulled = { key: "", atMs: 0 };
+  readonly #dueMs = new Map<Step, number>();
+  readonly #failures = new Map<Step, number>();
+  #settled: { readonly state: string | undefined; readonly sinceMs: number } | undefined;
+
+  /** Returns for how long `state` has been passed without a change. */
+  settledMs(state: string | undefined, nowMs: number): number {
+    if (!this.#settled || this.#settled.state !== state) this.#settled = { state, sinceMs: nowMs };
+    return nowMs - this.#settled.sinceMs;
+  }
+
+  isDue(step: Step, nowMs: number): boolean {
+    return (this.#dueMs.get(step) ?? 0) <= nowMs;
+  }
+
+  copied(startMs: number, bytes: number): void {
+    [this.standbyFaults, this.needsWholeCopy] = [0, false];
+    this.#dueMs.set("copy", startMs + (bytes < IDLE_BYTES ? IDLE_ROUND_MS : ROUND_MS));
+    this.#dueMs.set("measure", startMs + MEASURE_MS);
+  }
+
+  succeeded(step: Step, nowMs: number): void {
+    this.#failures.delete(step);
+    if (step === "measure") this.#dueMs.set(step, nowMs + MEASURE_MS);
+    if (step === "choose") this.#dueMs.set(step, nowMs + CHOOSE_MS);
+  }
+
+  failed(step: Step, nowMs: number): void {
+    const count = (this.#failures.get(step) ?? 0) + 1;
+    this.#failures.set(step, count);
+    this.#dueMs.set(step, nowMs + backoffMs(RETRIES[step], count));
+  }
+}

@@ -1,0 +1,114 @@
+import { OperationalError } from "../../../base/errors.ts";
+import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
+import { notFound, precondition } from "../../../manager/validation/refuse.ts";
+import { poolOn } from "../../../manager/volumes/core/standby.ts";
+import { hasCopy, type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
+import { changeHome } from "../../../manager/volumes/locks.ts";
+import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
+import type { Failover } from "../../../model/generated/types.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { instantText } from "../../../model/time.ts";
+import { untilListed, type CommandCall } from "../../volumes/manager/command-call.ts";
+import { markCopies } from "../../volumes/manager/tidy.ts";
+import type { StandbyGroup } from "../core/groups.ts";
+import { isSnapshotName, takenMsOf } from "../core/snapshots.ts";
+import { sameGroup } from "./records.ts";
+import { giveUpCopy } from "./round.ts";
+import { noFacts, poolOrder, standbyOf } from "./standby-call.ts";
+
+/** Says why the promotion must not happen, or no longer. */
+export type Objection = (tx: ReadTx, group: StandbyGroup) => string | undefined;
+
+/** Promotes the standby without the home's help. The caller must have the volumes' locks. */
+export async function failOver(
+  call: CommandCall,
+  planned: StandbyGroup,
+  objection: Objection,
+): Promise<void> {
+  const check: Objection = (tx, group) => {
+    const text = objection(tx, group);
+    return text && precondition(`volume ${group.names.join(", ")} cannot fail over: ${text}`);
+  };
+  const group = call.store.view((tx) => sameGroup(tx, planned));
+  call.store.view((tx) => check(tx, group));
+  const { node } = standbyOf(call, group);
+  await makeWay(call, group);
+  const lostSinceMs = await openCopy(call, group);
+  await call.update((tx) => {
+    // If the home has returned by now, it has more data.
+    check(tx, sameGroup(tx, group));
+    const hostname = VOLUME_HOMES.get(tx, group.names[0] ?? "")?.hostname ?? "";
+    const atMs = Math.floor(call.clock.wallMs());
+    changeHomes(tx, call, group, { atMs, lostSinceMs, nodeId: group.homeId, hostname });
+  });
+  const reason = `writes since ${instantText(lostSinceMs)} are lost`;
+  call.log.warn("failed over to a standby", {
+    volume: group.names.join(", "),
+    nodeId: node.id,
+    reason,
+  });
+  await markFormerCopies(call, group);
+}
+
+/** Has the standby's node rename its older copies of the volumes, such as those from its time as the home. */
+export async function makeWay(call: CommandCall, group: StandbyGroup): Promise<void> {
+  const { record, node } = standbyOf(call, group);
+  const isInTheWay = (view: VolumeView, name: string): boolean =>
+    hasCopy(view, node.id, name) === true && poolOn(view, node.id, name) !== record.poolId;
+  const names = call.store.view((tx) =>
+    group.names.filter((name) => isInTheWay(volumeView(tx), name)),
+  );
+  if (names.length > 0) {
+    await call.relay.call(node, poolOrder("vacate", { id: record.poolId }, names), call.signal);
+    await untilListed(call, node, names, "gone");
+  }
+  // Otherwise `tidy` would mark the promoted copy after an interruption, and it could never be used.
+  await call.update((tx) => {
+    for (const home of sameGroup(tx, group).names.flatMap(
+      (name) => VOLUME_HOMES.get(tx, name) ?? [],
+    )) {
+      if (!home.supersededNodeIds.includes(node.id) || hasCopy(volumeView(tx), node.id, home.name))
+        continue;
+      const supersededNodeIds = home.supersededNodeIds.filter((id) => id !== node.id);
+      VOLUME_HOMES.put(tx, home.name, { ...home, supersededNodeIds });
+    }
+  });
+}
+
+/** Has the standby turn its newest snapshot into volumes. Returns the time of that snapshot. */
+export async function openCopy(call: CommandCall, group: StandbyGroup): Promise<number> {
+  const { record, node } = standbyOf(call, group);
+  const order = poolOrder("promote", { id: record.poolId, base: record.snapshot }, group.names);
+  const replies = await call.relay.call(node, order, call.signal);
+  const { isLost, snapshot } = replies[0]?.pool ?? noFacts(node);
+  if (isLost) return giveUpCopy(call, group, displayName(node));
+  await untilListed(call, node, group.names, "usable", replies);
+  const takenMs = isSnapshotName(snapshot) ? takenMsOf(snapshot) : Infinity;
+  return takenMs <= call.clock.wallMs() ? takenMs : record.copiedMs;
+}
+
+/** The commit point of a failover or a switch. */
+export function changeHomes(
+  tx: WriteTx,
+  call: CommandCall,
+  planned: StandbyGroup,
+  failover?: Failover,
+): void {
+  const { names, record } = sameGroup(tx, planned);
+  if (names.join() !== planned.names.join())
+    throw new OperationalError(
+      "aborted",
+      `the users of volume ${names.join(", ")} have changed: try again`,
+    );
+  const node = tx.nodes.get(record?.nodeId ?? "") ?? notFound("node", record?.nodeId ?? "");
+  for (const name of names) {
+    changeHome(tx, call, name, node);
+    const home = VOLUME_HOMES.get(tx, name);
+    if (home && failover) VOLUME_HOMES.put(tx, name, { ...home, failover });
+  }
+}
+
+/** If this fails, `tidy` repeats it. */
+export async function markFormerCopies(call: CommandCall, { names }: StandbyGroup): Promise<void> {
+  for (const name of names) await markCopies(call, name).catch(() => undefined);
+}

@@ -1,0 +1,77 @@
+import { OperationalError } from "../../../base/errors.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
+import { shortened } from "../../../base/text.ts";
+import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
+import { recordHome } from "../../../manager/volumes/locks.ts";
+import { STANDBYS, VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
+import { makeStandby, type Standby } from "../../../model/generated/types.ts";
+import type { Context } from "../../../system/context.ts";
+import { newId } from "../../../system/entropy.ts";
+import { groupWith, type StandbyGroup } from "../core/groups.ts";
+import { currentRecord } from "../core/record.ts";
+
+/** Nodes write these texts. */
+const MAX_TEXT_CHARS = 400;
+
+type Deps = Pick<Context, "clock" | "entropy">;
+
+/** Returns the group as it is now. Throws if its home or standby has changed since `planned` was read. */
+export function sameGroup(tx: ReadTx, planned: StandbyGroup): StandbyGroup {
+  const group = groupWith(volumeView(tx), planned.names[0] ?? "");
+  if (group?.homeId === planned.homeId && group.record?.id === planned.record?.id) return group;
+  throw new OperationalError(
+    "aborted",
+    `the standby of ${planned.names.join(", ")} has changed: try again`,
+  );
+}
+
+export function isRecordCurrent(tx: ReadTx, group: StandbyGroup, nowMs: number): boolean {
+  const { record, mode, names } = group;
+  if (!record) return mode === undefined;
+  return (
+    names.every((name) => VOLUME_HOMES.get(tx, name)?.standbyId === record.id) &&
+    deepEqual(record, currentRecord(volumeView(tx), group, record, nowMs))
+  );
+}
+
+/** Gives the group a record if it has none, and brings that up to date. */
+export function refreshRecord(tx: WriteTx, deps: Deps, name: string): void {
+  const group = groupWith(volumeView(tx), name);
+  if (!group || (!group.record && group.mode === undefined)) return;
+  const record = group.record ?? makeStandby({ id: newId(deps.entropy) });
+  linkRecord(tx, group, currentRecord(volumeView(tx), group, record, deps.clock.wallMs()));
+}
+
+/** Makes `record` the group's standby. Without one, the group has none. The former copy is then deleted. */
+export function linkRecord(tx: WriteTx, group: StandbyGroup, record: Standby | undefined): void {
+  if (record) STANDBYS.put(tx, record.id, record);
+  const [node, standbyId] = [tx.nodes.get(group.homeId), record?.id ?? ""];
+  for (const name of group.names) {
+    if (node) recordHome(tx, name, node, group.uses);
+    const home = VOLUME_HOMES.get(tx, name);
+    if (home && home.standbyId !== standbyId) VOLUME_HOMES.put(tx, name, { ...home, standbyId });
+  }
+}
+
+/** Changes the record, if it still exists. */
+export function changeRecord(tx: WriteTx, id: string, change: Partial<Standby>): void {
+  const record = STANDBYS.get(tx, id);
+  if (!record) return;
+  const { error, spaceWarning, ...rest } = { ...record, ...change };
+  const next = {
+    ...rest,
+    error: shortened(error, MAX_TEXT_CHARS),
+    spaceWarning: shortened(spaceWarning, MAX_TEXT_CHARS),
+  };
+  if (!deepEqual(record, next)) STANDBYS.put(tx, id, next);
+}
+
+/** Returns the records that no home names. */
+export function abandonedRecords(tx: ReadTx): readonly Standby[] {
+  const used = new Set(
+    volumeView(tx)
+      .homes.all()
+      .map(({ standbyId }) => standbyId),
+  );
+  return STANDBYS.keys(tx).flatMap((id) => (used.has(id) ? [] : (STANDBYS.get(tx, id) ?? [])));
+}

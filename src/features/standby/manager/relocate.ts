@@ -1,0 +1,69 @@
+import type { ReadTx } from "../../../manager/store/store.ts";
+import { orPrecondition, precondition } from "../../../manager/validation/refuse.ts";
+import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
+import { stoppableUses } from "../../../manager/volumes/core/move-plan.ts";
+import { poolOn } from "../../../manager/volumes/core/standby.ts";
+import { interruptUses, putLock } from "../../../manager/volumes/locks.ts";
+import { volumeView } from "../../../manager/volumes/volume-records.ts";
+import { makeVolumeChunk, type VolumeChunk } from "../../../model/generated/types.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { newId } from "../../../system/entropy.ts";
+import {
+  untilInventory,
+  untilStopped,
+  type CommandCall,
+} from "../../volumes/manager/command-call.ts";
+import type { StandbyGroup } from "../core/groups.ts";
+import { sameGroup } from "./records.ts";
+import { homeNodeOf, poolOrder } from "./standby-call.ts";
+
+/**
+ * Moves the group's volumes into its pool, or out of it if the standby was turned off. The home copies
+ * them while the services run, and these stop only for the changes. The data keeps its identity, so no record changes.
+ */
+export async function relocate(call: CommandCall, group: StandbyGroup): Promise<void> {
+  const { store, locks, relay, entropy, log, signal } = call;
+  const home = homeNodeOf(call, group);
+  if (!hasFeature(home, FEATURES.standby))
+    precondition(`${displayName(home)} does not run ${FEATURES.standby.requirement}: upgrade it`);
+  const isOn = group.mode !== undefined;
+  const names = isOn ? group.strays : group.names.filter((name) => !group.strays.includes(name));
+  const id = isOn ? group.poolId || newId(entropy) : "";
+  const activity = isOn ? "prepared for its standby" : "moved back from its pool";
+  const lock = { id: newId(entropy), activity };
+  const runningIn = (tx: ReadTx): readonly VolumeUse[] => {
+    const { uses } = sameGroup(tx, group);
+    return names.flatMap((name) =>
+      orPrecondition(
+        stoppableUses(
+          volumeView(tx),
+          name,
+          home,
+          uses.filter((use) => use.name === name),
+        ),
+      ),
+    );
+  };
+  /** The node reads this once its first pass is complete. */
+  async function* permission(): AsyncGenerator<VolumeChunk> {
+    await call.update((tx) => {
+      const running = runningIn(tx);
+      for (const name of names) putLock(tx, name, lock);
+      interruptUses(tx, call, running, `volume ${names.join(", ")} is being ${activity}`);
+    });
+    await untilStopped(call, home, names);
+    yield makeVolumeChunk({ isEnd: true });
+  }
+  store.view(runningIn);
+  await locks.whileLocked(names, signal, async () => {
+    await relay.call(home, poolOrder("relocate", { id }, names), signal, permission());
+    await untilInventory(call, home, (view) =>
+      names.every(
+        (name) =>
+          view.inventoryOf(home.id)?.names.includes(name) && poolOn(view, home.id, name) === id,
+      ),
+    );
+  });
+  log.info("moved volumes into or out of a pool", { volume: names.join(", "), nodeId: home.id });
+}

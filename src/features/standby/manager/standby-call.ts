@@ -1,0 +1,55 @@
+import { OperationalError } from "../../../base/errors.ts";
+import type { Leases } from "../../../manager/control-api/services/leases.ts";
+import { notFound } from "../../../manager/validation/refuse.ts";
+import {
+  makePoolOrder,
+  type Node,
+  type PoolFacts,
+  type PoolOrder,
+  type Standby,
+} from "../../../model/generated/types.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import type { CommandCall } from "../../volumes/manager/command-call.ts";
+import type { OrderRequest } from "../../volumes/manager/order-relay.ts";
+import type { StandbyGroup } from "../core/groups.ts";
+
+export interface StandbyCall extends CommandCall {
+  /** IDs of the records that no home names yet, but that a step in progress is about to link. */
+  readonly pending: Set<string>;
+}
+
+export type LeaseTimer = Pick<Leases, "remainingMs">;
+
+export function poolOrder(
+  action: string,
+  pool: Partial<PoolOrder>,
+  names: readonly string[] = [],
+): OrderRequest {
+  return { action: `pool-${action}`, names, pool: makePoolOrder(pool) };
+}
+
+export function homeNodeOf({ store }: CommandCall, { homeId }: StandbyGroup): Node {
+  return store.view((tx) => tx.nodes.get(homeId) ?? notFound("node", homeId));
+}
+
+export function standbyOf(
+  { store }: CommandCall,
+  { record }: StandbyGroup,
+): { readonly record: Standby; readonly node: Node } {
+  const node = store.view((tx) => tx.nodes.get(record?.nodeId ?? ""));
+  return record && node ? { record, node } : notFound("node", record?.nodeId ?? "");
+}
+
+export async function measurePool(call: CommandCall, group: StandbyGroup): Promise<PoolFacts> {
+  const home = homeNodeOf(call, group);
+  const [reply] = await call.relay.call(
+    home,
+    poolOrder("measure", { id: group.poolId }),
+    call.signal,
+  );
+  return reply?.pool ?? noFacts(home);
+}
+
+export function noFacts(node: Node): never {
+  throw new OperationalError("dataLoss", `${displayName(node)} did not describe its pool`);
+}

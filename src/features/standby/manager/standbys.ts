@@ -1,0 +1,200 @@
+import { OperationalError, messageOf } from "../../../base/errors.ts";
+import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
+import type { ReadTx } from "../../../manager/store/store.ts";
+import { volumeView } from "../../../manager/volumes/volume-records.ts";
+import { NodeStatus_State } from "../../../model/generated/types.ts";
+import { childController } from "../../../system/async/deadline.ts";
+import { WaitGroup } from "../../../system/async/wait-group.ts";
+import { Wake } from "../../../system/async/wake.ts";
+import type { CommandCall } from "../../volumes/manager/command-call.ts";
+import { isFailoverDue, type HomeSilence } from "../core/failover-rule.ts";
+import { standbyGroups, type StandbyGroup } from "../core/groups.ts";
+import { neededSteps, settledStateOf, type Step } from "../core/next-step.ts";
+import { discardCopy } from "./choose.ts";
+import { Pacing } from "./pacing.ts";
+import { abandonedRecords, changeRecord, isRecordCurrent, refreshRecord } from "./records.ts";
+import type { LeaseTimer, StandbyCall } from "./standby-call.ts";
+import { STEPS, type StepCall } from "./steps.ts";
+
+/** No event tells that a lease has run out, or that a round is due. */
+const POLL_MS = 1_000;
+const IDLE_POLL_MS = 5_000;
+const DISCARD_RETRY_MS = 15_000;
+
+interface Work {
+  readonly controller: AbortController;
+  readonly done: Promise<unknown>;
+}
+
+/** Keeps every group's standby current during one term, with one step at a time for each group. */
+export class Standbys {
+  readonly #term: StandbyCall;
+  readonly #leaseTimer: LeaseTimer;
+  /** By volume name, or by the ID of a record whose copy is being deleted. */
+  readonly #work = new Map<string, Work>();
+  #pacings = new Map<string, Pacing>();
+  /** By node ID. */
+  readonly #downSinceMs = new Map<string, number>();
+  readonly #background: WaitGroup;
+  readonly #wake = new Wake();
+
+  constructor(term: CommandCall, leaseTimer: LeaseTimer) {
+    this.#term = { ...term, pending: new Set() };
+    this.#leaseTimer = leaseTimer;
+    this.#background = new WaitGroup((error) => {
+      if (!(error instanceof OperationalError))
+        term.log.error("a step of a standby failed", { error });
+    });
+  }
+
+  async run(): Promise<void> {
+    const { store, clock, signal } = this.#term;
+    try {
+      while (!signal.aborted) {
+        const groups = store.view((tx) => standbyGroups(volumeView(tx)));
+        await this.#refreshRecords(groups);
+        store.view((tx) => this.#startSteps(tx));
+        await this.#wake.wait(signal, { clock, ms: groups.length > 0 ? POLL_MS : IDLE_POLL_MS });
+      }
+    } finally {
+      for (const { controller } of this.#work.values()) controller.abort();
+      await this.#background.settled();
+    }
+  }
+
+  /** Runs a user's command on the volumes, after ending the round in progress. */
+  command<T>(
+    call: CommandCall,
+    names: readonly string[],
+    work: (call: StandbyCall) => Promise<T>,
+  ): Promise<T> {
+    return call.locks.whileLocked(names, call.signal, () => {
+      const earlier = names.flatMap((name) => this.#work.get(name) ?? []);
+      for (const { controller } of earlier)
+        controller.abort(new OperationalError("cancelled", "A command needs the volume"));
+      return this.#occupy(names, call.signal, async (signal) => {
+        await Promise.allSettled(earlier.map(({ done }) => done));
+        return work({ ...call, pending: this.#term.pending, signal });
+      });
+    });
+  }
+
+  async #refreshRecords(groups: readonly StandbyGroup[]): Promise<void> {
+    const term = this.#term;
+    for (const group of groups) {
+      if (term.store.view((tx) => isRecordCurrent(tx, group, term.clock.wallMs()))) continue;
+      await term
+        .update((tx) => refreshRecord(tx, term, group.names[0] ?? ""))
+        .catch(ignoreOperational);
+    }
+  }
+
+  #startSteps(tx: ReadTx): void {
+    const [view, nowMs] = [volumeView(tx), this.#term.clock.monotonicMs()];
+    if (this.#term.signal.aborted) return;
+    for (const id of this.#downSinceMs.keys()) if (!isDown(tx, id)) this.#downSinceMs.delete(id);
+    const pacings = new Map<string, Pacing>();
+    for (const group of standbyGroups(view)) {
+      const key = `${group.names[0]} ${group.homeId} ${group.record?.id}`;
+      const pacing = this.#pacings.get(key) ?? new Pacing();
+      pacings.set(key, pacing);
+      const history = {
+        ...this.#silenceOf(tx, group),
+        standbyDownMs: this.#downMs(tx, group.record?.nodeId ?? ""),
+        standbyFaults: pacing.standbyFaults,
+        settledMs: pacing.settledMs(settledStateOf(group), nowMs),
+      };
+      if (group.names.some((name) => this.#work.has(name))) continue;
+      const step = neededSteps(view, group, history).find((each) => pacing.isDue(each, nowMs));
+      if (step) this.#start(group.names, (signal) => this.#take(step, group, pacing, signal));
+    }
+    this.#pacings = pacings;
+    for (const record of abandonedRecords(tx)) {
+      if (this.#work.has(record.id) || this.#term.pending.has(record.id)) continue;
+      this.#start([record.id], (signal) =>
+        discardCopy({ ...this.#term, signal }, record).catch(() =>
+          this.#term.clock.sleep(DISCARD_RETRY_MS, signal),
+        ),
+      );
+    }
+  }
+
+  async #take(step: Step, group: StandbyGroup, pacing: Pacing, signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#term;
+    const call: StepCall = {
+      ...this.#term,
+      signal,
+      pacing,
+      background: this.#background,
+      termSignal: this.#term.signal,
+      autoObjection: (tx, now) =>
+        isFailoverDue(volumeView(tx), now, this.#silenceOf(tx, now))
+          ? undefined
+          : "its home is back, or the copy can no longer be used",
+    };
+    try {
+      await STEPS[step](call, group);
+      pacing.succeeded(step, clock.monotonicMs());
+      this.#wake.set();
+    } catch (error) {
+      if (signal.aborted) return;
+      pacing.failed(step, clock.monotonicMs());
+      ignoreOperational(error);
+      const [reason, volume] = [messageOf(error), group.names.join(", ")];
+      log[reason === group.record?.error ? "debug" : "warn"]("a step of a standby failed", {
+        command: step,
+        volume,
+        reason,
+      });
+      await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { error: reason }));
+    }
+  }
+
+  #start(keys: readonly string[], work: (signal: AbortSignal) => Promise<void>): void {
+    this.#background.start(this.#occupy(keys, this.#term.signal, work));
+  }
+
+  #occupy<T>(
+    keys: readonly string[],
+    parent: AbortSignal,
+    work: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    const { controller, release } = childController(parent);
+    // Starts after the caller's view of the store has ended.
+    const done = Promise.resolve()
+      .then(() => work(controller.signal))
+      .finally(() => {
+        release();
+        for (const key of keys) if (this.#work.get(key)?.done === done) this.#work.delete(key);
+      });
+    for (const key of keys) this.#work.set(key, { controller, done });
+    return done;
+  }
+
+  #silenceOf(tx: ReadTx, { homeId, services }: StandbyGroup): HomeSilence {
+    const remainingMs = services
+      .flatMap(({ spec }) => leasesOf(tx, spec.annotations.name))
+      .flatMap(({ nodeId, taskId }) =>
+        nodeId === homeId ? this.#leaseTimer.remainingMs(tx, taskId) : [],
+      );
+    const leaseMs = remainingMs.length > 0 ? Math.max(...remainingMs) : undefined;
+    return { downMs: this.#downMs(tx, homeId), leaseMs };
+  }
+
+  #downMs(tx: ReadTx, nodeId: string): number {
+    if (nodeId === "" || !isDown(tx, nodeId)) return 0;
+    const nowMs = this.#term.clock.monotonicMs();
+    const sinceMs = this.#downSinceMs.get(nodeId) ?? nowMs;
+    this.#downSinceMs.set(nodeId, sinceMs);
+    return nowMs - sinceMs;
+  }
+}
+
+/** Also true for a node that was removed. */
+function isDown(tx: ReadTx, nodeId: string): boolean {
+  return (tx.nodes.get(nodeId)?.status.state ?? NodeStatus_State.DOWN) === NodeStatus_State.DOWN;
+}
+
+function ignoreOperational(error: unknown): void {
+  if (!(error instanceof OperationalError)) throw error;
+}

@@ -1,0 +1,81 @@
+import { errorCodeOf, messageOf } from "../../../base/errors.ts";
+import type { WaitGroup } from "../../../system/async/wait-group.ts";
+import { imagesOf } from "../../volumes/manager/move.ts";
+import type { StandbyGroup } from "../core/groups.ts";
+import type { Step } from "../core/next-step.ts";
+import { chooseStandby } from "./choose.ts";
+import type { Pacing } from "./pacing.ts";
+import { failOver, type Objection } from "./promote.ts";
+import { changeRecord, linkRecord, sameGroup } from "./records.ts";
+import { relocate } from "./relocate.ts";
+import { copyOnce } from "./round.ts";
+import { measurePool, standbyOf, type StandbyCall } from "./standby-call.ts";
+import { switchOver } from "./switch-over.ts";
+
+/** The cleanup of unused images may have removed them since. */
+const PULL_AGAIN_MS = 3_600_000;
+
+export interface StepCall extends StandbyCall {
+  readonly pacing: Pacing;
+  /** Objects unless an automatic failover is due. */
+  readonly autoObjection: Objection;
+  /** For work that must not delay the next round. It ends with `termSignal`. */
+  readonly background: WaitGroup;
+  readonly termSignal: AbortSignal;
+}
+
+export const STEPS: Readonly<Record<Step, (call: StepCall, group: StandbyGroup) => Promise<void>>> =
+  {
+    failOver: (call, group) =>
+      call.locks.whileLocked(group.names, call.signal, () =>
+        failOver(call, group, call.autoObjection),
+      ),
+    switch: (call, group) =>
+      call.locks.whileLocked(group.names, call.signal, () =>
+        switchOver(call, group, () => undefined),
+      ),
+    drop: (call, group) => call.update((tx) => linkRecord(tx, sameGroup(tx, group), undefined)),
+    relocate,
+    choose: chooseStandby,
+    copy,
+    async measure(call, group) {
+      const { spaceWarning } = await measurePool(call, group);
+      await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { spaceWarning }));
+    },
+  };
+
+async function copy(call: StepCall, group: StandbyGroup): Promise<void> {
+  const { pacing, clock } = call;
+  const startMs = clock.monotonicMs();
+  const onStandbyFault = (error: unknown): void => {
+    if (call.signal.aborted || errorCodeOf(error) !== "failedPrecondition") return;
+    // One failure may be a stream that the home's side has cut.
+    pacing.needsWholeCopy = ++pacing.standbyFaults % 3 === 0;
+  };
+  pullImages(call, group);
+  pacing.copied(
+    startMs,
+    await copyOnce(call, group, { isWhole: pacing.needsWholeCopy, onStandbyFault }),
+  );
+}
+
+/** A failover must not wait for a registry. */
+function pullImages(call: StepCall, group: StandbyGroup): void {
+  const { pacing, relay, log, clock } = call;
+  const [{ node }, images, nowMs] = [standbyOf(call, group), imagesOf(group), clock.monotonicMs()];
+  const key = [node.id, ...Object.keys(images)].join();
+  if (pacing.pulled.key === key && nowMs - pacing.pulled.atMs < PULL_AGAIN_MS) return;
+  pacing.pulled = { key, atMs: nowMs };
+  call.background.start(
+    relay.call(node, { action: "pull", images }, call.termSignal).then(
+      () => undefined,
+      (error: unknown) => {
+        if (!call.termSignal.aborted)
+          log.warn("a standby cannot pull its images", {
+            nodeId: node.id,
+            reason: messageOf(error),
+          });
+      },
+    ),
+  );
+}

@@ -1,0 +1,133 @@
+import { messageOf } from "../../../base/errors.ts";
+import type { ReadTx } from "../../../manager/store/store.ts";
+import { orPrecondition, precondition } from "../../../manager/validation/refuse.ts";
+import type { MovePlan } from "../../../manager/volumes/core/move-plan.ts";
+import { targetsOf } from "../../../manager/volumes/core/targets.ts";
+import { checkLock, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
+import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
+import {
+  makeMoveVolumeRequest,
+  type Standby,
+  type VolumeProgress,
+} from "../../../model/generated/types.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { newId } from "../../../system/entropy.ts";
+import { followerTasks } from "../../volumes/manager/choose-target.ts";
+import { untilListed, untilStopped } from "../../volumes/manager/command-call.ts";
+import { moveReporter } from "../../volumes/manager/move-progress.ts";
+import { imagesOf, measure, movePlanOf } from "../../volumes/manager/move.ts";
+import { promotionProblem } from "../core/failover-rule.ts";
+import { groupWith, type StandbyGroup } from "../core/groups.ts";
+import { changeHomes, makeWay, markFormerCopies, openCopy } from "./promote.ts";
+import { linkRecord, sameGroup } from "./records.ts";
+import { copyOnce } from "./round.ts";
+import { poolOrder, standbyOf, type StandbyCall } from "./standby-call.ts";
+
+/** The last round carries what was written during the one before it, so those repeat until one is this short. */
+const SHORT_ROUND_MS = 1_500;
+const MAX_LIVE_ROUNDS = 4;
+
+/**
+ * Moves the group to its standby without losing a write, and makes the former home the standby.
+ * The caller must have the volumes' locks.
+ */
+export async function switchOver(
+  call: StandbyCall,
+  group: StandbyGroup,
+  onProgress: (progress: VolumeProgress) => void,
+): Promise<void> {
+  const { store, relay, clock, entropy, signal } = call;
+  const { node } = standbyOf(call, group);
+  const plan = store.view((tx) => planSwitch(tx, group, clock.wallMs()));
+  const bytes = (await measure(call, plan)).reduce((sum, each) => sum + each.bytes, 0);
+  let isSwapped = false;
+  const report = moveReporter(call, plan, node, bytes, (each) =>
+    onProgress({ ...each, isSwapped }),
+  );
+  const onBytes = (count: number): void => report("copying", count);
+  report("pulling");
+  await relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
+  await makeWay(call, group);
+  for (
+    let round = 0, tookMs = Infinity;
+    round < MAX_LIVE_ROUNDS && tookMs > SHORT_ROUND_MS;
+    round++
+  ) {
+    const startMs = clock.monotonicMs();
+    await copyOnce(call, group, { onBytes });
+    tookMs = clock.monotonicMs() - startMs;
+  }
+  const lock = { id: newId(entropy), activity: `moved to ${displayName(node)}` };
+  await call.update((tx) => {
+    const { running } = planSwitch(tx, group, clock.wallMs());
+    for (const name of group.names) putLock(tx, name, lock);
+    interruptUses(tx, call, running, `volume ${group.names.join(", ")} is being ${lock.activity}`);
+  });
+  report("stopping");
+  await untilStopped(call, plan.source, group.names);
+  await copyOnce(call, group, { isFinal: true, onBytes });
+  const copied = store.view((tx) => checked(tx, group));
+  const { record } = standbyOf(call, copied);
+  await openCopy(call, copied);
+  const reversed = { ...record, id: newId(entropy), nodeId: group.homeId, poolId: group.poolId };
+  call.pending.add(reversed.id);
+  try {
+    await call.update((tx) => {
+      for (const name of group.names) checkLock(tx, name, lock);
+      changeHomes(tx, call, group);
+      STANDBYS.remove(tx, record.id);
+      STANDBYS.put(tx, reversed.id, reversed);
+    });
+    call.log.info("moved volumes", { volume: group.names.join(", "), nodeId: node.id });
+    isSwapped = await reverse(call, plan, reversed);
+  } finally {
+    call.pending.delete(reversed.id);
+  }
+  await markFormerCopies(call, group);
+  report("moved");
+}
+
+/** Throws unless the standby has every volume, and can run the services. */
+export function planSwitch(tx: ReadTx, planned: StandbyGroup, nowMs: number): MovePlan {
+  const { names, homeId: sourceId, record } = checked(tx, planned);
+  // A volume that no service mounts has a plan of its own.
+  const plans = names.map((name) => movePlanOf(tx, makeMoveVolumeRequest({ name })));
+  const services = [
+    ...new Map(plans.flatMap((each) => each.services).map((each) => [each.id, each])).values(),
+  ];
+  const tasks = followerTasks({ names, services }, nowMs);
+  const node = tx.nodes.get(record?.nodeId ?? "");
+  orPrecondition(targetsOf(volumeView(tx), { names: [], tasks, node, sourceId, replace: false }));
+  const source = plans[0]?.source ?? precondition("it has no volumes");
+  return { names, source, services, running: plans.flatMap(({ running }) => running) };
+}
+
+function checked(tx: ReadTx, planned: StandbyGroup): StandbyGroup {
+  const group = sameGroup(tx, planned);
+  const problem = promotionProblem(volumeView(tx), group);
+  return problem === undefined ? group : precondition(`cannot move to the standby: ${problem}`);
+}
+
+/** Returns false if the former home keeps its data as a superseded copy. */
+async function reverse(
+  call: StandbyCall,
+  { source, names }: MovePlan,
+  record: Standby,
+): Promise<boolean> {
+  try {
+    const order = poolOrder("demote", { id: record.poolId, base: record.snapshot }, names);
+    await call.relay.call(source, order, call.signal);
+    await untilListed(call, source, names, "gone");
+    return await call.update((tx) => {
+      const group = groupWith(volumeView(tx), names[0] ?? "");
+      if (group) linkRecord(tx, group, record);
+      return group !== undefined;
+    });
+  } catch (error) {
+    call.log.warn("the former home did not become the standby", {
+      nodeId: source.id,
+      reason: messageOf(error),
+    });
+    return false;
+  }
+}

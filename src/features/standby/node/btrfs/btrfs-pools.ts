@@ -1,0 +1,218 @@
+import { dirname, join } from "node:path";
+import { OperationalError, messageOf } from "../../../../base/errors.ts";
+import { bytesText } from "../../../../model/board/text.ts";
+import { pooledPath } from "../../../../model/task/pools.ts";
+import { childController } from "../../../../system/async/deadline.ts";
+import type { DirectoryTarget } from "../../../../worker/engine/engine.ts";
+import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
+import { labelsOf, poolOf } from "../../../../worker/engine/volumes/volume-fields.ts";
+import { isCritical, isLow, type Space } from "../../core/space.ts";
+import type { Pools, PoolState } from "../pools.ts";
+import { adopt, type AdoptionDeps } from "./adoption.ts";
+import { PoolFile } from "./pool-file.ts";
+import type { PooledVolumes } from "./pooled-volumes.ts";
+import { run } from "./programs.ts";
+import { Subvolumes, entriesOf } from "./subvolumes.ts";
+
+interface Pool {
+  readonly file: PoolFile;
+  readonly subvolumes: Subvolumes;
+  /** Ends the `send` in progress. */
+  sending?: AbortController | undefined;
+}
+
+/** The pools beside one engine's volumes. */
+export class BtrfsPools implements Pools, AdoptionDeps {
+  readonly volumes: PooledVolumes;
+  /** The pools in which this daemon has left a journal. */
+  readonly unfinishedIds = new Set<string>();
+  readonly #root: string;
+  readonly #pools = new Map<string, Pool>();
+
+  constructor(volumesRoot: string, volumes: PooledVolumes) {
+    this.#root = volumesRoot;
+    this.volumes = volumes;
+  }
+
+  /** The pools that this daemon has used. */
+  get ids(): readonly string[] {
+    return [...this.#pools.keys()];
+  }
+
+  pool(id: string): Pool {
+    const known = this.#pools.get(id);
+    if (known) return known;
+    const file = new PoolFile(this.#root, id);
+    const pool = { file, subvolumes: new Subvolumes(file.mountPoint) };
+    this.#pools.set(id, pool);
+    return pool;
+  }
+
+  async inspect(id: string): Promise<PoolState | undefined> {
+    const { file, subvolumes } = this.pool(id);
+    const space = (await file.mount()) && (await file.space());
+    if (!space) return undefined;
+    const spaceWarning = await this.makeRoom(id, space);
+    const [snapshots, hasVolumes] = [await subvolumes.complete(), await exists(subvolumes.live)];
+    return { snapshots, hasVolumes, usedBytes: space.sizeBytes - space.freeBytes, spaceWarning };
+  }
+
+  /** Grows a pool that is low on space. Returns a warning if it stays so, or "". */
+  async makeRoom(id: string, space: Space): Promise<string> {
+    const { file } = this.pool(id);
+    if (!isLow(space)) return "";
+    const failure = await file
+      .reserve(space.sizeBytes - space.freeBytes)
+      .then(() => undefined, messageOf);
+    const grown = await file.space();
+    if (!grown || !isLow(grown)) return "";
+    const cause = failure ?? `its disk is nearly full: free some space in ${this.#root}`;
+    return `its pool has ${bytesText(grown.freeBytes)} left and cannot grow, because ${cause}`;
+  }
+
+  /** Gives the space of the snapshots to the services. The next round then sends all data again. */
+  async dropSnapshots(id: string, signal: AbortSignal): Promise<void> {
+    const { file, subvolumes, sending } = this.pool(id);
+    if (
+      !(await exists(subvolumes.live)) ||
+      (await entriesOf(join(file.mountPoint, "snapshots"))).length === 0
+    )
+      return;
+    sending?.abort(noRoom());
+    await subvolumes.keep([], signal);
+    // Starts the kernel's cleaner, which would otherwise wait for up to 30 s.
+    await run("btrfs", ["filesystem", "sync", file.mountPoint], signal);
+  }
+
+  async reserve(id: string, dataBytes: number): Promise<void> {
+    const { file } = this.pool(id);
+    const { sizeBytes = 0 } = (await file.space()) ?? {};
+    if (isLow({ sizeBytes, freeBytes: sizeBytes - dataBytes })) await file.reserve(dataBytes);
+  }
+
+  async discard(id: string): Promise<void> {
+    await this.pool(id).file.discard();
+    this.#pools.delete(id);
+  }
+
+  async takeSnapshot(id: string, snapshot: string, signal: AbortSignal): Promise<void> {
+    const { file, subvolumes } = this.pool(id);
+    const space = await file.space();
+    if (space && isCritical(space)) throw noRoom();
+    await subvolumes.take(snapshot, signal);
+  }
+
+  keepSnapshots(id: string, snapshots: readonly string[], signal: AbortSignal): Promise<void> {
+    return this.pool(id).subvolumes.keep(snapshots, signal);
+  }
+
+  async *send(
+    id: string,
+    snapshot: string,
+    base: string | undefined,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
+    const [pool, { controller, release }] = [this.pool(id), childController(signal)];
+    pool.sending = controller;
+    try {
+      yield* pool.subvolumes.send(snapshot, base, controller.signal);
+    } finally {
+      pool.sending = undefined;
+      release();
+    }
+  }
+
+  receive(
+    id: string,
+    snapshot: string,
+    stream: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    return this.pool(id).subvolumes.receive(snapshot, stream, signal);
+  }
+
+  async promote(
+    id: string,
+    snapshot: string,
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { subvolumes } = this.pool(id);
+    await subvolumes.createLive(snapshot, signal);
+    for (const name of names) await this.volumes.bindReceived(id, name, signal);
+    // The former home keeps the other files of its pool, such as those that a restore has replaced.
+    const bound = await this.volumes.namesIn(id, signal);
+    const others = (await entriesOf(subvolumes.live)).filter((name) => !bound.includes(name));
+    if (others.length > 0)
+      await run("rm", ["-rf", ...others.map((name) => join(subvolumes.live, name))], signal);
+  }
+
+  async demote(
+    id: string,
+    snapshot: string,
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { subvolumes } = this.pool(id);
+    const other = (await entriesOf(subvolumes.live)).find((name) => !names.includes(name));
+    if (other !== undefined) throw refusal(`its pool also has ${other}`);
+    for (const name of names) await this.volumes.mounts.removeUsers(name, signal);
+    if (await subvolumes.hasChangedSince(snapshot, signal))
+      throw refusal("its files have changed since the last snapshot");
+    for (const name of await this.volumes.namesIn(id, signal))
+      await this.volumes.engine.removeFromEngine(name, signal);
+    await subvolumes.deleteLive(signal);
+  }
+
+  async setAside(name: string, kept: string, signal: AbortSignal): Promise<void> {
+    const volume = await this.volumes.find(name, signal);
+    if (!volume) return;
+    if (poolOf(volume) !== "") await this.pool(poolOf(volume)).file.mount();
+    await this.volumes.setAside(volume, kept, signal);
+  }
+
+  async expect(
+    id: string,
+    name: string,
+    signal: AbortSignal,
+  ): Promise<DirectoryTarget | undefined> {
+    const volume = await this.volumes.find(name, signal);
+    if (!volume || poolOf(volume) === id) throw refusal(`volume ${name} has changed there`);
+    await this.volumes.mounts.checkOnlyTasks(name, signal);
+    if (id === "") return undefined;
+    await this.pool(id).subvolumes.createLive(undefined, signal);
+    return { path: await this.volumes.makeDirectory(id, name, labelsOf(volume)), replace: false };
+  }
+
+  adopt(id: string, name: string, staging: string): Promise<void> {
+    return adopt(this, id, name, staging);
+  }
+
+  readonly deleteFiles = async (id: string, name: string, signal: AbortSignal): Promise<void> => {
+    // A pool that no longer mounts has nothing to save for a volume that the user removes.
+    const isMounted = await this.pool(id)
+      .file.mount()
+      .catch(() => false);
+    if (isMounted) await run("rm", ["-rf", dirname(pooledPath(id, name))], signal);
+    if (isMounted) await this.dropIfEmpty(id, signal);
+    else if ((await this.volumes.namesIn(id, signal)).length === 0) await this.discard(id);
+  };
+
+  async dropIfEmpty(id: string, signal: AbortSignal): Promise<void> {
+    const { file, subvolumes } = this.pool(id);
+    if (!(await file.space())) return;
+    for (const name of await entriesOf(subvolumes.live)) {
+      const entries = await entriesOf(join(subvolumes.live, name));
+      if (entries.some((each) => each.startsWith("data"))) return;
+    }
+    signal.throwIfAborted();
+    await this.discard(id);
+  }
+}
+
+function noRoom(): OperationalError {
+  return new OperationalError(
+    "resourceExhausted",
+    "its pool is too full for a snapshot: free some space on its disk",
+  );
+}

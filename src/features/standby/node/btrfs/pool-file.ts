@@ -1,0 +1,131 @@
+import { mkdir, rename, rm, rmdir, stat, statfs, writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { errnoOf } from "../../../../base/errors.ts";
+import { bytesText } from "../../../../model/board/text.ts";
+import { POOL_FILE_PREFIX, POOL_MOUNTS } from "../../../../model/task/pools.ts";
+import { SerialQueue } from "../../../../system/async/serial-queue.ts";
+import { syncDirectory } from "../../../../system/real/files.ts";
+import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
+import { runToEnd } from "../../../../worker/engine/volumes/programs.ts";
+import { leastSizeFor, plannedSize, type Space } from "../../core/space.ts";
+import { run } from "./programs.ts";
+
+const BTRFS_MAGIC = 0x9123683e;
+/** Half-done steps would leave a device attached, or a file that is larger than its file system. */
+const UNCANCELLED = new AbortController().signal;
+
+/** A Btrfs file system in a file whose blocks are all reserved, so that a full host disk cannot fail its writes. */
+export class PoolFile {
+  readonly path: string;
+  readonly mountPoint: string;
+  readonly #changes = new SerialQueue();
+
+  /** The engine takes only directories in `volumesRoot` for volumes. */
+  constructor(volumesRoot: string, id: string) {
+    this.path = join(volumesRoot, `${POOL_FILE_PREFIX}${id}.img`);
+    this.mountPoint = join(POOL_MOUNTS, id);
+  }
+
+  /** Returns undefined unless it is mounted. */
+  async space(): Promise<Space | undefined> {
+    const stats = await statfs(this.mountPoint).catch((error: unknown) => {
+      if (errnoOf(error) !== "ENOENT") throw error;
+    });
+    if (stats?.type !== BTRFS_MAGIC) return undefined;
+    return { sizeBytes: stats.blocks * stats.bsize, freeBytes: stats.bavail * stats.bsize };
+  }
+
+  /** Returns false if the file does not exist. */
+  async mount(): Promise<boolean> {
+    return (await this.space()) !== undefined || this.#changes.run(() => this.#mount());
+  }
+
+  /** Creates the pool, or grows it as far as the host allows. Throws if that is too small for the data. */
+  reserve(dataBytes: number): Promise<void> {
+    return this.#changes.run(async () => {
+      const isNew = !(await this.#mount());
+      const fileBytes = isNew ? 0 : (await stat(this.path)).size;
+      const { blocks, bavail, bsize } = await statfs(dirname(this.path));
+      const host = { sizeBytes: blocks * bsize, freeBytes: bavail * bsize };
+      const bytes = plannedSize(fileBytes, dataBytes, host);
+      const isEnough = bytes >= leastSizeFor(dataBytes);
+      if (isNew && isEnough) await this.#create(bytes);
+      else if (bytes > ((await this.space())?.sizeBytes ?? Infinity)) await this.#grow(bytes);
+      if (!isEnough)
+        throw refusal(
+          `its disk has no room for a pool of ${bytesText(leastSizeFor(dataBytes))}: free some space in ${dirname(this.path)}`,
+        );
+    });
+  }
+
+  discard(): Promise<void> {
+    return this.#changes.run(async () => {
+      if (await this.space()) await run("umount", ["--lazy", this.mountPoint], UNCANCELLED);
+      await rmdir(this.mountPoint).catch(() => undefined);
+      await rm(this.path, { force: true });
+    });
+  }
+
+  async #create(bytes: number): Promise<void> {
+    const draft = `${this.path}.new`;
+    try {
+      await writeFile(draft, "", { mode: 0o600 });
+      // On a host with Btrfs, writes would otherwise need new blocks. Other file systems lack the flag.
+      await runToEnd("chattr", ["+C", draft], UNCANCELLED);
+      await run("fallocate", ["--length", String(bytes), draft], UNCANCELLED);
+      // A second copy of the metadata would be on the same disk, and slow down every commit.
+      await run(
+        "mkfs.btrfs",
+        ["--quiet", "--nodiscard", "--metadata", "single", draft],
+        UNCANCELLED,
+      );
+      await rename(draft, this.path);
+      await syncDirectory(dirname(this.path));
+      await this.#mount();
+    } catch (error) {
+      await Promise.all([draft, this.path].map((path) => rm(path, { force: true })));
+      throw error;
+    }
+  }
+
+  async #mount(): Promise<boolean> {
+    if (await this.space()) return true;
+    if (!(await exists(this.path))) return false;
+    await mkdir(this.mountPoint, { recursive: true, mode: 0o700 });
+    await this.#withDevice(async (device) => {
+      // `fstrim` would otherwise punch holes into the file, and so undo the reservation.
+      await writeFile(`/sys/block/${basename(device)}/queue/discard_max_bytes`, "0").catch(
+        (error: unknown) => {
+          throw refusal(
+            `it cannot turn off discards on ${device} (${errnoOf(error)}): run skeind as root on the host`,
+          );
+        },
+      );
+      // Spares a second page cache, where the host's file system allows it.
+      await runToEnd("losetup", ["--direct-io=on", device], UNCANCELLED);
+      await run(
+        "mount",
+        ["-t", "btrfs", "-o", "noatime,nodiscard", device, this.mountPoint],
+        UNCANCELLED,
+      );
+    });
+    return true;
+  }
+
+  async #grow(bytes: number): Promise<void> {
+    await run("fallocate", ["--length", String(bytes), this.path], UNCANCELLED);
+    await this.#withDevice((device) => run("losetup", ["--set-capacity", device], UNCANCELLED));
+    await run("btrfs", ["filesystem", "resize", "max", this.mountPoint], UNCANCELLED);
+  }
+
+  /** Reuses the file's device, because two would corrupt it. A mounted device is freed at the last unmount. */
+  async #withDevice(work: (device: string) => Promise<unknown>): Promise<void> {
+    const args = ["--find", "--show", "--nooverlap", "--sector-size", "4096", this.path];
+    const device = (await run("losetup", args, UNCANCELLED)).trim();
+    try {
+      await work(device);
+    } finally {
+      await run("losetup", ["--detach", device], UNCANCELLED);
+    }
+  }
+}

@@ -1,0 +1,195 @@
+// The layout of a pool:
+//
+//   live/NAME/data     a volume's files. Only a home, or a former one, has the subvolume `live`.
+//   live/NAME/labels   its labels, as JSON
+//   snapshots/ROUND    read-only snapshots of `live`, taken here or received
+//   complete/ROUND     an empty file, written once that snapshot is on the disk
+//   backups/STAGING    a snapshot that a backup reads
+
+import { lstat, mkdir, readdir, realpath, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { errnoOf } from "../../../../base/errors.ts";
+import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
+import { syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
+import { startPiped } from "../../../../worker/engine/volumes/programs.ts";
+import { checkEnd, run } from "./programs.ts";
+
+/** The inode number of every subvolume's root. */
+const SUBVOLUME_INODE = 256;
+
+/** The subvolumes of one mounted pool. */
+export class Subvolumes {
+  readonly live: string;
+  readonly #root: string;
+
+  constructor(mountPoint: string) {
+    this.#root = mountPoint;
+    this.live = join(mountPoint, "live");
+  }
+
+  complete(): Promise<readonly string[]> {
+    return entriesOf(join(this.#root, "complete"));
+  }
+
+  /** Does nothing if it exists. Without a snapshot, it starts empty. */
+  async createLive(snapshot: string | undefined, signal: AbortSignal): Promise<void> {
+    if (await exists(this.live)) return;
+    const how = snapshot === undefined ? ["create"] : ["snapshot", this.#pathOf(snapshot)];
+    await run("btrfs", ["subvolume", ...how, this.live], signal);
+  }
+
+  async take(snapshot: string, signal: AbortSignal): Promise<void> {
+    await this.#snapshotInto("snapshots", snapshot, signal);
+    await this.#markComplete(snapshot);
+  }
+
+  async keep(snapshots: readonly string[], signal: AbortSignal): Promise<void> {
+    const complete = await this.complete();
+    for (const name of complete.filter((each) => !snapshots.includes(each)))
+      await rm(join(this.#root, "complete", name), { force: true });
+    await this.#deleteIn(
+      "snapshots",
+      (name) => !snapshots.includes(name) || !complete.includes(name),
+      signal,
+    );
+  }
+
+  async *send(
+    snapshot: string,
+    base: string | undefined,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
+    const parent = base === undefined ? [] : ["-p", this.#pathOf(base)];
+    const program = await startPiped(
+      "btrfs",
+      ["-q", "send", ...parent, this.#pathOf(snapshot)],
+      signal,
+    );
+    try {
+      yield* program.output;
+      const end = await program.ended;
+      signal.throwIfAborted();
+      checkEnd("btrfs", end);
+    } finally {
+      await program.stop();
+    }
+  }
+
+  /** The stream comes from another node, so it may write only below `snapshots`. */
+  async receive(
+    snapshot: string,
+    stream: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const directory = join(this.#root, "snapshots");
+    await mkdir(directory, { recursive: true });
+    const program = await startPiped(
+      "btrfs",
+      ["-q", "receive", "--chroot", "-e", directory],
+      signal,
+    );
+    try {
+      for await (const chunk of stream)
+        if (await new Promise((resolve) => program.input.write(chunk, resolve))) break;
+      program.input.end();
+      const [end] = await Promise.all([program.ended, program.printed()]);
+      signal.throwIfAborted();
+      checkEnd("btrfs", end);
+    } finally {
+      await program.stop();
+    }
+    // A stream that was cut leaves a writable subvolume with the final name.
+    const path = await ownPath(this.#pathOf(snapshot));
+    const flag = await run("btrfs", ["property", "get", "-ts", path, "ro"], signal);
+    if (flag.trim() !== "ro=true") throw refusal("the snapshot has arrived only in part");
+    await syncFileSystem(directory, signal);
+    await this.#markComplete(snapshot);
+  }
+
+  /** True if `live` differs from the snapshot in any way. */
+  async hasChangedSince(snapshot: string, signal: AbortSignal): Promise<boolean> {
+    const probe = await this.#snapshotInto("snapshots", "probe", signal);
+    const reader = await startPiped("btrfs", ["receive", "--dump"], signal);
+    try {
+      const args = ["-q", "send", "--no-data", "-p", this.#pathOf(snapshot), probe];
+      const writer = await startPiped("btrfs", args, signal, { reader });
+      // The first line names the snapshot.
+      let lines = 0;
+      for await (const chunk of reader.output)
+        lines += chunk.filter((byte) => byte === 0x0a).length;
+      checkEnd("btrfs", await writer.ended);
+      checkEnd("btrfs", await reader.ended);
+      return lines !== 1;
+    } finally {
+      await reader.stop();
+      await this.#deleteIn("snapshots", (name) => name === "probe", signal);
+    }
+  }
+
+  async deleteLive(signal: AbortSignal): Promise<void> {
+    await run("btrfs", ["subvolume", "delete", "--commit-after", this.live], signal);
+  }
+
+  backupPath(staging: string): string {
+    return join(this.#root, "backups", staging);
+  }
+
+  async takeForBackup(staging: string, signal: AbortSignal): Promise<void> {
+    await this.#snapshotInto("backups", staging, signal);
+  }
+
+  backups(): Promise<readonly string[]> {
+    return entriesOf(join(this.#root, "backups"));
+  }
+
+  deleteBackups(stagings: readonly string[], signal: AbortSignal): Promise<void> {
+    return this.#deleteIn("backups", (name) => stagings.includes(name), signal);
+  }
+
+  #pathOf(snapshot: string): string {
+    return join(this.#root, "snapshots", snapshot);
+  }
+
+  async #snapshotInto(directory: string, name: string, signal: AbortSignal): Promise<string> {
+    const path = join(this.#root, directory, name);
+    await mkdir(join(this.#root, directory), { recursive: true });
+    // The program would put the snapshot inside an existing directory.
+    if (await exists(path)) await this.#deleteIn(directory, (each) => each === name, signal);
+    await run("btrfs", ["subvolume", "snapshot", "-r", this.live, path], signal);
+    return path;
+  }
+
+  async #markComplete(snapshot: string): Promise<void> {
+    await mkdir(join(this.#root, "complete"), { recursive: true });
+    await writeFile(join(this.#root, "complete", snapshot), "", { flush: true });
+  }
+
+  /** A stream can create any kind of entry, and `btrfs` would follow a link. */
+  async #deleteIn(
+    directory: string,
+    isUnwanted: (name: string) => boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const subvolumes: string[] = [];
+    for (const name of (await entriesOf(join(this.#root, directory))).filter(isUnwanted)) {
+      const path = join(this.#root, directory, name);
+      const stats = await lstat(path);
+      if (stats.isDirectory() && stats.ino === SUBVOLUME_INODE) subvolumes.push(path);
+      else await run("rm", ["-rf", "--one-file-system", path], signal);
+    }
+    if (subvolumes.length > 0) await run("btrfs", ["subvolume", "delete", ...subvolumes], signal);
+  }
+}
+
+/** Returns the path, unless it is missing or a link leads to it. Another node may have written it. */
+export async function ownPath(path: string): Promise<string> {
+  if ((await realpath(path).catch(() => "")) === path) return path;
+  throw refusal(`${path} is missing or a link`);
+}
+
+export function entriesOf(directory: string): Promise<readonly string[]> {
+  return readdir(directory).catch((error: unknown) => {
+    if (errnoOf(error) === "ENOENT") return [];
+    throw error;
+  });
+}

@@ -1,0 +1,34 @@
+import type { Task } from "../../../model/generated/types.ts";
+import type { Labels } from "../../../model/labels/schema/label.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { isAnchor, namedVolumesOf, requiredVolumesOf } from "../../../model/task/named-volumes.ts";
+import type { EngineVolumes } from "../../../worker/engine/engine.ts";
+
+export interface NewVolumes {
+  /** The pool of the task's other volumes, or a new one. */
+  readonly poolId: string;
+  readonly labelsByName: ReadonlyMap<string, Labels>;
+}
+
+/**
+ * Returns the volumes to create in a pool before the task starts. If the engine created them, the
+ * leader would have to restart the task for their move.
+ */
+export async function newVolumesOf(
+  volumes: Pick<EngineVolumes, "inspect">,
+  task: Task,
+  signal: AbortSignal,
+): Promise<NewVolumes | undefined> {
+  if (!LABELS.standby.isSet(task.serviceAnnotations.labels)) return undefined;
+  const labelsByName = new Map<string, Labels>();
+  let poolId: string | undefined;
+  for (const { name, path, mount } of namedVolumesOf(task)) {
+    if (path !== undefined || isAnchor(name)) continue;
+    const volume = await volumes.inspect(name, signal);
+    if (volume?.isSuperseded === false) poolId ??= volume.poolId;
+    // A required volume that is missing makes the task fail.
+    if (!volume && requiredVolumesOf(task).includes(name)) return undefined;
+    if (!volume) labelsByName.set(name, mount.volumeOptions?.labels ?? {});
+  }
+  return labelsByName.size === 0 ? undefined : { poolId: poolId ?? task.id, labelsByName };
+}

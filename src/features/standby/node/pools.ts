@@ -1,0 +1,59 @@
+import type { DirectoryTarget } from "../../../worker/engine/engine.ts";
+import type { PoolContents } from "../core/snapshots.ts";
+
+export interface PoolState extends PoolContents {
+  readonly usedBytes: number;
+  /** Why the pool cannot grow, if it is nearly full. Otherwise "". */
+  readonly spaceWarning: string;
+}
+
+/**
+ * The pools of one host. Implemented with Btrfs, and in the simulator. Calls for one pool are sequential.
+ * A snapshot is complete only once it is on the disk, and `inspect` lists no others.
+ */
+export interface Pools {
+  /** Returns undefined if the host has no such pool. */
+  inspect(id: string, signal: AbortSignal): Promise<PoolState | undefined>;
+  /** Creates or grows the pool, so that it can hold this much data. Throws if the host has no room. */
+  reserve(id: string, dataBytes: number, signal: AbortSignal): Promise<void>;
+  discard(id: string, signal: AbortSignal): Promise<void>;
+  /** Takes a snapshot of all volumes in the pool, at one instant. */
+  takeSnapshot(id: string, snapshot: string, signal: AbortSignal): Promise<void>;
+  /** Deletes all other snapshots, also incomplete ones. */
+  keepSnapshots(id: string, snapshots: readonly string[], signal: AbortSignal): Promise<void>;
+  /** Streams the snapshot, or only its difference from `base`. */
+  send(
+    id: string,
+    snapshot: string,
+    base: string | undefined,
+    signal: AbortSignal,
+  ): AsyncIterable<Uint8Array>;
+  receive(
+    id: string,
+    snapshot: string,
+    stream: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Gives the engine these volumes with the snapshot's files. Keeps the files of an earlier call. */
+  promote(
+    id: string,
+    snapshot: string,
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Undoes `promote`. Throws if the pool has any data that the snapshot lacks. */
+  demote(
+    id: string,
+    snapshot: string,
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void>;
+  /** Gives a volume's files to the new volume `kept`, and removes `name`. It need not be in a pool. */
+  setAside(name: string, kept: string, signal: AbortSignal): Promise<void>;
+  /** Checks that the volume can move into the pool, or with "" into the engine's directory. Returns where to stage it. */
+  expect(id: string, name: string, signal: AbortSignal): Promise<DirectoryTarget | undefined>;
+  /** Replaces the volume's files with their staged copy, which keeps their identity. It cannot be cancelled. */
+  adopt(id: string, name: string, staging: string): Promise<void>;
+  /** Deletes a pool that `expect` has created and that got no volume. */
+  dropIfEmpty(id: string, signal: AbortSignal): Promise<void>;
+}

@@ -1,0 +1,101 @@
+import { readdir } from "node:fs/promises";
+import type { HostPools } from "../../features/standby/node/btrfs/host-pools.ts";
+import type { Task, VolumeReply } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
+import { POOL_FILE_PREFIX } from "../../model/task/pools.ts";
+import { Wake } from "../../system/async/wake.ts";
+import type { Context } from "../../system/context.ts";
+import type { AgentPools, OrderCall } from "../../worker/agent/volumes/carry-out.ts";
+import { DockerHttp } from "../../worker/engine/docker/docker-http.ts";
+import { isTemporary } from "../../worker/engine/engine.ts";
+import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
+import type { InstantCopy, VolumePools } from "../../worker/engine/volumes/volume-pools.ts";
+
+export interface LazyPoolsDeps extends Pick<Context, "clock" | "log"> {
+  readonly socketPath: string;
+  readonly volumes: () => DockerVolumes;
+}
+
+/** A node's entry to src/features/standby, which loads only if the host has a pool or is about to get one. */
+export class LazyPools implements AgentPools, VolumePools {
+  readonly #deps: LazyPoolsDeps;
+  readonly #opened = new Wake();
+  #pools: Promise<HostPools> | undefined;
+  #http: DockerHttp | undefined;
+  #hadPools: boolean | undefined;
+
+  constructor(deps: LazyPoolsDeps) {
+    this.#deps = deps;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await this.#opened.wait(signal);
+    try {
+      await (await this.#pools)?.run(signal);
+    } finally {
+      this.#http?.close();
+    }
+  }
+
+  async prepare(task: Task, signal: AbortSignal): Promise<void> {
+    if (!mountsNamedVolume(task.spec)) return;
+    const isWanted = LABELS.standby.isSet(task.serviceAnnotations.labels);
+    await (await this.#openIf(isWanted, signal))?.prepare(task, signal);
+  }
+
+  async *carryOut(call: OrderCall): AsyncGenerator<Partial<VolumeReply>> {
+    yield* (await this.#open(call.signal)).carryOut(call);
+  }
+
+  async recover(signal: AbortSignal): Promise<void> {
+    await (await this.#openIf(false, signal))?.recover(signal);
+  }
+
+  async deleteFiles(poolId: string, name: string, signal: AbortSignal): Promise<void> {
+    await (await this.#open(signal)).deleteFiles(poolId, name, signal);
+  }
+
+  async setAside(name: string, kept: string, signal: AbortSignal): Promise<void> {
+    await (await this.#open(signal)).setAside(name, kept, signal);
+  }
+
+  async snapshotOf(
+    poolId: string,
+    name: string,
+    staging: string,
+    signal: AbortSignal,
+  ): Promise<InstantCopy> {
+    return (await this.#open(signal)).snapshotOf(poolId, name, staging);
+  }
+
+  /** Returns undefined if this daemon cannot see the engine's files, as in a container. */
+  async #openIf(isWanted: boolean, signal: AbortSignal): Promise<HostPools | undefined> {
+    if (this.#pools) return this.#pools;
+    try {
+      if (!isWanted)
+        this.#hadPools ??= (await readdir(await this.#deps.volumes().root(signal))).some((name) =>
+          name.startsWith(POOL_FILE_PREFIX),
+        );
+      return isWanted || this.#hadPools ? await this.#open(signal) : undefined;
+    } catch (error) {
+      if (signal.aborted || isTemporary(error)) throw error;
+      this.#hadPools = false;
+      return undefined;
+    }
+  }
+
+  async #open(signal: AbortSignal): Promise<HostPools> {
+    if (this.#pools) return this.#pools;
+    const volumes = this.#deps.volumes();
+    const root = await volumes.root(signal);
+    this.#pools ??= import("../../features/standby/node/btrfs/host-pools.ts").then(
+      ({ HostPools }) => {
+        this.#http = new DockerHttp(this.#deps);
+        return new HostPools({ ...this.#deps, http: this.#http, volumes, root });
+      },
+    );
+    this.#opened.set();
+    return this.#pools;
+  }
+}

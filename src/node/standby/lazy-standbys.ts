@@ -1,0 +1,102 @@
+import { notLeading } from "../../base/errors.ts";
+import type * as Feature from "../../features/standby/manager/commands.ts";
+import type { LeaseTimer } from "../../features/standby/manager/standby-call.ts";
+import type { CommandCall, MoveToStandby } from "../../features/volumes/manager/command-call.ts";
+import type { VolumeCommands } from "../../features/volumes/manager/volume-commands.ts";
+import { summaryIn } from "../../manager/control-api/volumes.ts";
+import type { Change, ReadTx } from "../../manager/store/store.ts";
+import { standbyRecordOf } from "../../manager/volumes/core/standby.ts";
+import { STANDBYS, VOLUME_INVENTORIES, volumeView } from "../../manager/volumes/volume-records.ts";
+import type { Service } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { Wake } from "../../system/async/wake.ts";
+import { serve, type Route } from "../../system/rpc.ts";
+import { VolumesService } from "../../wire/generated/services.ts";
+
+export type StandbyFeature = typeof Feature;
+
+interface Loaded {
+  readonly feature: StandbyFeature;
+  readonly standbys: Feature.Standbys;
+}
+
+/** The leader's entry to src/features/standby, which loads only once a service or volume needs it. */
+export class LazyStandbys {
+  readonly #open: (() => Promise<StandbyFeature>) | undefined;
+  readonly #leaseTimer: LeaseTimer;
+  /** Loads the feature for the present term. */
+  #load: (() => Promise<Loaded>) | undefined;
+
+  readonly move: MoveToStandby = async (call, request, onProgress) => {
+    if (!call.store.view((tx) => standbyRecordOf(volumeView(tx), request.name))) return false;
+    const { feature, standbys } = await this.#loaded();
+    return feature.moveToStandby(standbys, call, request, onProgress);
+  };
+
+  constructor(open: (() => Promise<StandbyFeature>) | undefined, leaseTimer: LeaseTimer) {
+    this.#open = open;
+    this.#leaseTimer = leaseTimer;
+  }
+
+  routes(volumes: VolumeCommands): readonly Route[] {
+    return [
+      serve(VolumesService.FailOver, ({ name }, context) =>
+        volumes.call(context, async (call) => {
+          const { feature, standbys } = await this.#loaded();
+          await feature.failOverVolume(standbys, call, name);
+          return call.store.view((tx) => summaryIn(tx, name));
+        }),
+      ),
+    ];
+  }
+
+  /** Runs until the term's signal aborts. */
+  async run(term: CommandCall): Promise<void> {
+    const open = this.#open;
+    if (!open) return;
+    let loaded: Promise<Loaded> | undefined;
+    const load = (): Promise<Loaded> =>
+      (loaded ??= open().then((feature) => ({
+        feature,
+        standbys: new feature.Standbys(term, this.#leaseTimer),
+      })));
+    const needed = new Wake();
+    const unsubscribe = term.store.onCommit(({ changes }) => {
+      if (term.store.view((tx) => changes.some((change) => beginsUse(tx, change)))) needed.set();
+    });
+    this.#load = load;
+    try {
+      if (!term.store.view(isInUse)) await needed.wait(term.signal);
+      unsubscribe();
+      if (!term.signal.aborted) await (await load()).standbys.run();
+    } finally {
+      this.#load = undefined;
+    }
+  }
+
+  #loaded(): Promise<Loaded> {
+    return this.#load?.() ?? Promise.reject(notLeading());
+  }
+}
+
+function isInUse(tx: ReadTx): boolean {
+  return (
+    tx.services.all().some(wantsStandby) ||
+    STANDBYS.keys(tx).length > 0 ||
+    tx.nodes.all().some(({ id }) => hasPools(tx, id))
+  );
+}
+
+function beginsUse(tx: ReadTx, change: Change): boolean {
+  if (change.kind === "service") return wantsStandby(change.object);
+  const nodeId = VOLUME_INVENTORIES.keyChangedBy(change);
+  return nodeId !== undefined && hasPools(tx, nodeId);
+}
+
+function wantsStandby({ spec }: Service): boolean {
+  return LABELS.standby.isSet(spec.annotations.labels);
+}
+
+function hasPools(tx: ReadTx, nodeId: string): boolean {
+  return Object.keys(VOLUME_INVENTORIES.get(tx, nodeId)?.pools ?? {}).length > 0;
+}
