@@ -122,6 +122,17 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The proxy does not serve the current routes and certificates. Run skein proxy ls."
+      - alert: SkeinStandbyNotReady
+        expr: max by (job, volume) (skein_volume_standby_problem) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.volume }} might not survive its host. Run: skein volume ls"
+      - alert: SkeinVolumeFailedOver
+        expr: time() - max by (job, volume) (skein_volume_failover_timestamp_seconds) < 3600
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.volume }} has failed over, and lacks its last writes. Run: skein volume ls"
       - alert: SkeinVolumeBackupFailing
         expr: max by (job, volume) (skein_volume_backup_failing) == 1
         for: 15m

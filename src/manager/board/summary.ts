@@ -20,6 +20,7 @@ import type { Situation } from "./situation.ts";
 import { volumeRiskProblems, volumeDrainProblems } from "./problems/volume-problems.ts";
 import { rebalanceProblems } from "./problems/balancing-problems.ts";
 import { backupProblems } from "./problems/backup-problems.ts";
+import { failoverProblems, standbyProblems } from "./problems/standby-problems.ts";
 
 /** Describes the cluster and its problems, those that affect users most first. */
 export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
@@ -41,6 +42,8 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...featureProblems(situation),
     ...volumeRiskProblems(situation),
     ...volumeDrainProblems(situation),
+    ...standbyProblems(situation),
+    ...failoverProblems(situation),
     ...backupProblems(situation),
     ...rebalanceProblems(situation),
     ...networkProblems(situation),

@@ -51,6 +51,7 @@ export function diagnose(facts: HostFacts): readonly Finding[] {
     ...socketFindings(facts),
     ...(daemon?.usesProcessEngine === true ? [] : networkFindings(network)),
     ...backupFindings(facts),
+    ...standbyFindings(facts),
     ...ports.map((each) => ({
       check: `port ${each.port}/${each.protocol}`,
       ...portVerdict(each, facts),
@@ -115,6 +116,22 @@ function backupFindings({ restic }: HostFacts): readonly Finding[] {
   if (!restic) return [];
   const verdict = "error" in restic ? warning(restic.error) : ok(`restic ${restic.version}`);
   return [{ check: "backups", ...verdict }];
+}
+
+/** A standby is optional, so only a host that has pools can fail this. */
+function standbyFindings({ btrfs }: HostFacts): readonly Finding[] {
+  if (!btrfs) return [];
+  const lacks = [
+    btrfs.version === undefined && "install btrfs-progs",
+    !btrfs.isInKernel && "use a kernel with Btrfs",
+    !btrfs.hasLoopDevices && "use a host with loop devices",
+  ].filter(Boolean);
+  const unusable = btrfs.hasPools
+    ? failed(`its pools of volumes cannot be used: ${lacks.join(", and ")}`)
+    : ok(`not in use. To use it, ${lacks.join(", and ")}`);
+  return [
+    { check: "standby", ...(lacks.length > 0 ? unusable : ok(`btrfs-progs ${btrfs.version}`)) },
+  ];
 }
 
 function networkFindings(network: NetworkFacts): readonly Finding[] {

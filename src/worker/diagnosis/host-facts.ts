@@ -7,6 +7,7 @@ export interface HostFacts {
   readonly servesDockerSocket?: boolean;
   readonly network: NetworkFacts;
   readonly restic?: { readonly version: string } | ProbeFailure;
+  readonly btrfs?: BtrfsFacts;
   readonly ports: readonly PortFacts[];
   /** Undefined on hosts without systemd. */
   readonly isClockSynchronized: boolean | undefined;
@@ -77,4 +78,14 @@ export interface PeerFacts {
   readonly isCertificateCurrent: boolean;
   /** Positive if this host is ahead. Undefined if the peer sends no `Date` header. */
   readonly skewMs: number | undefined;
+}
+
+/** What volumes with a standby need. */
+export interface BtrfsFacts {
+  /** Of btrfs-progs. Undefined if that is missing. */
+  readonly version: string | undefined;
+  readonly isInKernel: boolean;
+  readonly hasLoopDevices: boolean;
+  /** True if the host already has such volumes, or copies of them. */
+  readonly hasPools: boolean;
 }

@@ -19,6 +19,7 @@ import { probeManager } from "./probe-manager.ts";
 import { probeNetwork, probePort, probeSocketOwners, probeUplink } from "./probe-network.ts";
 import { probe } from "./probe.ts";
 import { findRestic } from "../../system/real/restic-program.ts";
+import { probeBtrfs } from "./probe-btrfs.ts";
 
 export interface ProbeOptions {
   readonly daemonSocket: string;
@@ -67,6 +68,7 @@ export async function probeHost(options: ProbeOptions, signal: AbortSignal): Pro
     disks,
     manager,
     restic,
+    btrfs: await probeBtrfs("error" in engine ? undefined : engine.dataDirectory, signal),
   };
   if (!isSocketMoved()) return facts;
   return { ...facts, servesDockerSocket: await isSameFile(PUBLIC_SOCKET, SPARE_LINK) };

@@ -1,0 +1,37 @@
+import type { ReadTx } from "../../manager/store/store.ts";
+import { standbyStatuses } from "../../manager/volumes/core/standby.ts";
+import { volumeView } from "../../manager/volumes/volume-records.ts";
+import { gauge, type MetricFamily, type Sample } from "../../system/metrics.ts";
+
+export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFamily[] {
+  const view = volumeView(tx);
+  const statuses = [...standbyStatuses(view)].slice(0, maxSeries);
+  const failovers = view.homes
+    .all()
+    .flatMap(({ name: volume, failover }) => (failover ? { volume, ...failover } : []))
+    .slice(0, maxSeries);
+  return [
+    gauge(
+      "skein_volume_standby_lag_seconds",
+      "Age of the standby's copy when the home was last seen.",
+      statuses.flatMap(([volume, { copiedMs, lagMs }]): Sample[] =>
+        copiedMs > 0 ? [[{ volume }, lagMs / 1000]] : [],
+      ),
+    ),
+    gauge(
+      "skein_volume_standby_problem",
+      "1 if the standby is missing or behind, cannot take over alone, or its home runs out of space.",
+      statuses.map(([volume, { problem }]): Sample => [{ volume }, Number(problem !== "")]),
+    ),
+    gauge(
+      "skein_volume_failover_timestamp_seconds",
+      "Time of the failover that made the home.",
+      failovers.map(({ volume, atMs }): Sample => [{ volume }, atMs / 1000]),
+    ),
+    gauge(
+      "skein_volume_failover_lost_since_timestamp_seconds",
+      "Writes from this time until the failover are only on the former home.",
+      failovers.map(({ volume, lostSinceMs }): Sample => [{ volume }, lostSinceMs / 1000]),
+    ),
+  ];
+}
