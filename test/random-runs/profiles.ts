@@ -2,6 +2,7 @@ import { atMostOneChaos } from "../scripted-runs/at-most-one/chaos.ts";
 import { chaos } from "../scripted-runs/chaos.ts";
 import { forcedBack } from "../scripted-runs/forced-back.ts";
 import { forcedClusters } from "../scripted-runs/forced.ts";
+import { standbyChaos } from "../scripted-runs/standby/chaos.ts";
 import { CoreSim } from "../raft/support/core-sim.ts";
 import { NodeSim } from "../raft/support/node-sim.ts";
 import { TakeoverSim } from "../features/takeover/takeover-sim.ts";
@@ -77,6 +78,12 @@ export const PROFILES: readonly Profile[] = [
     name: "at-most-one",
     about: "long partitions, pauses and drifting clocks, with services that must never run twice",
     run: atMostOneChaos,
+  },
+  {
+    name: "standby",
+    about:
+      "long outages and moves, with a database that may lose only the writes that a failover reports",
+    run: standbyChaos,
   },
   {
     name: "jobs",

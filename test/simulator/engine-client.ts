@@ -39,6 +39,8 @@ import {
   configIdOf,
   keptNetworks,
 } from "../../src/model/proxy/reload.ts";
+import type { AgentPools } from "../../src/worker/agent/volumes/carry-out.ts";
+import type { Request } from "./volumes.ts";
 
 /** Poll interval when following the logs of a container that does not exist yet. */
 const POLL_MS = 100;
@@ -46,6 +48,7 @@ const POLL_MS = 100;
 /** One agent's client for a `SimEngineHost`. */
 export class SimEngine implements Engine {
   readonly volumes: EngineVolumes;
+  readonly pools: AgentPools;
   readonly watchdog: Watchdog;
   readonly restartPermits: RestartPermits;
   readonly #host: SimEngineHost;
@@ -67,9 +70,9 @@ export class SimEngine implements Engine {
         if (process.isAlive) permits.delete(taskId);
       },
     };
-    this.volumes = host.volumes.connect(process, (signal, work, ms = 0) =>
-      this.#request(ms, signal, work),
-    );
+    const request: Request = (signal, work, ms = 0) => this.#request(ms, signal, work);
+    this.volumes = host.volumes.connect(process, request);
+    this.pools = host.pools.connect(this.volumes, request);
   }
 
   async describe(signal: AbortSignal): Promise<NodeDescription> {

@@ -5,13 +5,14 @@ import { makeContainerSpec, LogStream, type Task } from "../../src/model/generat
 import type { RestartPermit } from "../../src/model/task/restart-policy.ts";
 import { fileMounts, type TaskFile } from "../../src/model/task/task-file.ts";
 import { durationMs, timestampOf } from "../../src/model/time.ts";
-import type { Engine, LogLine } from "../../src/worker/engine/engine.ts";
+import type { LogLine } from "../../src/worker/engine/engine.ts";
 import { fateByCommand, type Fate } from "./fate.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
 import { SimEngine } from "./engine-client.ts";
 import { SimVolumes } from "./volumes.ts";
 import { SimWatchdog } from "./watchdog.ts";
+import { SimPools } from "./pools.ts";
 
 /** Maximum latencies of the engine, and the resources and labels that it reports. */
 export interface EngineOptions {
@@ -95,6 +96,7 @@ export class SimEngineHost {
   readonly restartPermits = new Map<string, RestartPermit>();
   readonly watchdog: SimWatchdog;
   readonly volumes = new SimVolumes(() => this.running.map(({ task }) => task));
+  readonly pools = new SimPools(this.volumes);
   /** Ids of the tasks whose container exited with 0 without being stopped. */
   readonly completed = new Set<string>();
   #down = false;
@@ -122,7 +124,7 @@ export class SimEngineHost {
   }
 
   /** Creates the engine client for one agent process. */
-  connect(process: SimProcess): Engine {
+  connect(process: SimProcess): SimEngine {
     return new SimEngine(this, process);
   }
 
@@ -163,6 +165,7 @@ export class SimEngineHost {
     for (const container of this.#containers.values()) container.cancelEnd();
     this.#containers.clear();
     this.volumes.clear();
+    this.pools.byId.clear();
     this.restartPermits.clear();
     this.files.clear();
   }

@@ -31,6 +31,7 @@ import type { SimNetwork } from "./network.ts";
 import { SimFiles } from "./node-files.ts";
 import type { SimProcess } from "./process.ts";
 import { SimRepositories } from "./repositories.ts";
+import * as standby from "../../src/features/standby/manager/commands.ts";
 
 /** Arguments of `skein join`. */
 export interface JoinArguments {
@@ -98,6 +99,8 @@ export async function runNode(
     limits,
     openManager,
     ...SimRepositories.on(network).connect(machine, clock),
+    openStandby: async () => standby,
+    pools: engine.pools,
     ...loadReporting(machine.engine, clock),
     describe: async (signal) => describeSkein(await engine.describe(signal), machine, facts.nodeId),
   };

@@ -11,7 +11,7 @@ import { simReceiver, simSender } from "./move-passes.ts";
 import type { SimProcess } from "./process.ts";
 
 /** Runs a function on the engine within `maxMs`. */
-type Request = <T>(signal: AbortSignal, work: () => T, maxMs?: number) => Promise<T>;
+export type Request = <T>(signal: AbortSignal, work: () => T, maxMs?: number) => Promise<T>;
 
 /** An archive is the volume's text in this many chunks, so that a fault can hit in between. */
 const CHUNKS = 8;
@@ -166,7 +166,7 @@ export class SimVolumes {
         request(
           signal,
           () => {
-            this.#publish(name, kept);
+            this.rename(name, kept);
             this.#publish(staging, name);
           },
           CHUNK_MS,
@@ -236,6 +236,13 @@ export class SimVolumes {
     if (this.has(name)) refuse(`a volume ${name} was created there just now`);
     this.create(name, true, this.#existing(staging).data);
     this.remove(staging);
+  }
+
+  /** The files stay in their pool, if they are in one. */
+  rename(name: string, to: string): void {
+    const { poolId } = this.#existing(name);
+    this.#publish(name, to);
+    this.change(to, { poolId });
   }
 
   mark(name: string, isSuperseded: boolean): void {

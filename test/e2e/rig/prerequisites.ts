@@ -45,6 +45,7 @@ async function missingPackages(): Promise<string[]> {
     ["wireguard-go", "wireguard-go"],
     ["tcpdump", "tcpdump"],
     ["conntrack", "conntrack"],
+    ["btrfs", "btrfs-progs"],
   ];
   const missing = new Set<string>();
   for (const [program, package_] of requirements)

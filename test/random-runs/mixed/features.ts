@@ -9,6 +9,7 @@ import { BACKUPS } from "./backups.ts";
 import { ROUTES } from "./routes.ts";
 import { QUORUM_LOSSES } from "./quorum-losses.ts";
 import { ENCRYPTION } from "./encryption.ts";
+import { STANDBY } from "./standby.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
@@ -34,4 +35,5 @@ export const FEATURES: readonly Feature[] = [
   ENCRYPTION,
   REBOOT_HOLDS,
   QUORUM_LOSSES,
+  STANDBY,
 ];

@@ -1,0 +1,188 @@
+// A simulated snapshot is the text of each volume in the pool. A stream is that as JSON, after the name of its base.
+
+import { OperationalError } from "../../src/base/errors.ts";
+import { newVolumesOf } from "../../src/features/standby/node/new-volumes.ts";
+import { PoolOrders } from "../../src/features/standby/node/orders.ts";
+import type { Pools } from "../../src/features/standby/node/pools.ts";
+import type { AgentPools } from "../../src/worker/agent/volumes/carry-out.ts";
+import type { EngineVolumes } from "../../src/worker/engine/engine.ts";
+import type { Request, SimVolumes } from "./volumes.ts";
+
+/** A stream has this many chunks, so that a fault can hit in between. */
+const CHUNKS = 3;
+const STEP_MS = 200;
+
+type Files = Readonly<Record<string, string>>;
+
+interface SimPool {
+  hasVolumes: boolean;
+  readonly snapshots: Map<string, Files>;
+}
+
+/** The pools of one host. They survive a power loss. */
+export class SimPools {
+  readonly byId = new Map<string, SimPool>();
+  /** Makes new pools, and room for a stream, fail with this text. */
+  refusal: string | undefined;
+  spaceWarning = "";
+  /** Called with the base of each stream that this host sends. */
+  onSend: (base: string | undefined) => void = () => undefined;
+  readonly #volumes: SimVolumes;
+
+  constructor(volumes: SimVolumes) {
+    this.#volumes = volumes;
+  }
+
+  /** Creates the client of one agent process. */
+  connect(engine: EngineVolumes, request: Request): AgentPools {
+    const orders = new PoolOrders(this.#seam(engine, request));
+    return {
+      carryOut: (call) => orders.carryOut(call),
+      prepare: async (task, signal) => {
+        const wanted = await newVolumesOf(engine, task, signal);
+        if (!wanted || this.refusal !== undefined) return;
+        await request(signal, () => {
+          this.#reserve(wanted.poolId).hasVolumes = true;
+          for (const name of wanted.labelsByName.keys())
+            if (!this.#volumes.has(name)) this.#bind(wanted.poolId, name, "");
+        });
+      },
+    };
+  }
+
+  #seam(engine: EngineVolumes, request: Request): Pools {
+    const step = <T>(signal: AbortSignal, work: () => T): Promise<T> =>
+      request(signal, work, STEP_MS);
+    return {
+      inspect: (id, signal) =>
+        request(signal, () => {
+          const pool = this.byId.get(id);
+          return (
+            pool && {
+              ...pool,
+              snapshots: [...pool.snapshots.keys()],
+              usedBytes: 1,
+              spaceWarning: this.spaceWarning,
+            }
+          );
+        }),
+      reserve: (id, _bytes, signal) => step(signal, () => void this.#reserve(id)),
+      discard: (id, signal) => step(signal, () => void this.byId.delete(id)),
+      takeSnapshot: (id, snapshot, signal) =>
+        step(signal, () => void this.#pool(id).snapshots.set(snapshot, this.#filesIn(id))),
+      keepSnapshots: (id, kept, signal) =>
+        request(signal, () => {
+          const { snapshots } = this.#pool(id);
+          for (const name of snapshots.keys()) if (!kept.includes(name)) snapshots.delete(name);
+        }),
+      send: (id, snapshot, base, signal) => this.#send(step, id, snapshot, base, signal),
+      receive: async (id, snapshot, stream, signal) => {
+        let text = "";
+        for await (const chunk of stream) text += Buffer.from(chunk).toString();
+        const { base, files } = JSON.parse(text) as { base?: string; files: Files };
+        await step(signal, () => {
+          if (base !== undefined) this.#snapshot(id, base);
+          this.#pool(id).snapshots.set(snapshot, files);
+        });
+      },
+      promote: async (id, snapshot, names, signal) => {
+        for (const name of names) await step(signal, () => this.#promote(id, snapshot, name));
+      },
+      demote: async (id, snapshot, names, signal) => {
+        for (const name of names) await engine.checkUnused(name, signal);
+        await step(signal, () => this.#demote(id, snapshot));
+      },
+      setAside: async (name, kept, signal) => {
+        await engine.checkUnused(name, signal);
+        await step(signal, () => this.#volumes.rename(name, kept));
+      },
+      expect: (id, _name, signal) =>
+        request(signal, (): undefined => {
+          if (id !== "") this.#pool(id).hasVolumes = true;
+        }),
+      adopt: async (id, name, staging) => {
+        const signal = new AbortController().signal;
+        await engine.checkUnused(name, signal);
+        await request(signal, () => this.#adopt(id, name, staging));
+      },
+      dropIfEmpty: (id, signal) => request(signal, () => this.#dropIfEmpty(id)),
+    };
+  }
+
+  async *#send(
+    step: Request,
+    id: string,
+    snapshot: string,
+    base: string | undefined,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
+    this.onSend(base);
+    for (let at = 0; at < CHUNKS; at++) {
+      // The padding makes a round count as one with changes.
+      const text = await step(signal, () =>
+        JSON.stringify({ base, files: this.#snapshot(id, snapshot) }).padEnd(2048),
+      );
+      const size = Math.ceil(text.length / CHUNKS);
+      yield Buffer.from(text.slice(at * size, (at + 1) * size));
+    }
+  }
+
+  #promote(id: string, snapshot: string, name: string): void {
+    this.#pool(id).hasVolumes = true;
+    if (this.#volumes.get(name)?.poolId === id) return;
+    if (this.#volumes.has(name)) refuse(`it has another volume ${name}`);
+    // A real pool refuses a volume that the snapshot lacks. Here the checkers must see the leader's mistake.
+    this.#bind(id, name, this.#snapshot(id, snapshot)[name] ?? "");
+  }
+
+  #demote(id: string, snapshot: string): void {
+    const [files, saved] = [this.#filesIn(id), this.#snapshot(id, snapshot)];
+    if (Object.entries(files).some(([name, data]) => saved[name] !== data))
+      refuse("its files have changed");
+    for (const name of Object.keys(files)) this.#volumes.remove(name);
+    this.#pool(id).hasVolumes = false;
+  }
+
+  #adopt(id: string, name: string, staging: string): void {
+    const former = this.#volumes.get(name)?.poolId;
+    this.#volumes.change(name, {
+      data: this.#volumes.get(staging)?.data ?? refuse("no copy"),
+      poolId: id || undefined,
+    });
+    if (former !== undefined) this.#dropIfEmpty(former);
+  }
+
+  #dropIfEmpty(id: string): void {
+    if (Object.keys(this.#filesIn(id)).length === 0) this.byId.delete(id);
+  }
+
+  #bind(poolId: string, name: string, data: string): void {
+    this.#volumes.create(name, true, data);
+    this.#volumes.change(name, { poolId });
+  }
+
+  #reserve(id: string): SimPool {
+    if (this.refusal !== undefined) refuse(this.refusal);
+    if (!this.byId.has(id)) this.byId.set(id, { hasVolumes: false, snapshots: new Map() });
+    return this.#pool(id);
+  }
+
+  #filesIn(id: string): Files {
+    const volumes = this.#volumes.names.flatMap((name) => this.#volumes.get(name) ?? []);
+    return Object.fromEntries(
+      volumes.flatMap(({ name, poolId, data }) => (poolId === id ? [[name, data]] : [])),
+    );
+  }
+
+  #snapshot(id: string, name: string): Files {
+    return this.#pool(id).snapshots.get(name) ?? refuse(`cannot find snapshot ${name}`);
+  }
+
+  #pool(id: string): SimPool {
+    return this.byId.get(id) ?? refuse(`it has no pool ${id}`);
+  }
+}
+
+function refuse(message: string): never {
+  throw new OperationalError("failedPrecondition", message);
+}
