@@ -63,7 +63,10 @@ for (const { release, name, order } of UPGRADES) {
           skeind: [join(prefix, "bin/skeind")],
           skein: [join(prefix, "bin/skein")],
         };
-        const preparation = manualCommands("Lookups during a restart", "docs/operate/upgrade.md");
+        const preparation = manualCommands(
+          "Lookups during a restart",
+          "docs/operate/old-releases.md",
+        );
         if (isFirstVersion) await daemon.host.exec(["sh", "-ec", preparation]);
         t.log(await restart(daemon, FROZEN_ENGINES.includes(number)));
         t.deepEqual(commitsIn(await daemon.must("version")), [COMMIT, COMMIT]);
