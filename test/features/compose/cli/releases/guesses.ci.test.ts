@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import test from "ava";
 import { ProjectScene, QUICK, server } from "./scene.ts";
 
@@ -31,5 +32,35 @@ test.serial(
     const node = (await scene.run("node ls -q")).trim();
     await scene.run(`node update --label-add db=true ${node}`);
     t.regex(await scene.run("up"), /db +ready/);
+  },
+);
+
+test.serial(
+  "up: prints the lines of docs/deploy/up.md for a change and a failed step",
+  async (t) => {
+    const scene = await ProjectScene.open(t);
+    const write = (version: string, step: string): void => {
+      const shell = { entrypoint: ["sh", "-c"], command: ["exec sleep 600"] };
+      const web = server(version, {
+        ...shell,
+        depends_on: ["db"],
+        pre_start: [{ command: [step] }],
+      });
+      scene.write({ db: server("1"), web });
+    };
+    const [changed = [], failed = []] = [
+      ...readFileSync("docs/deploy/up.md", "utf8").matchAll(/^\$ skein up\n([^`]+)\n```/gm),
+    ].map(([, sample]) => sample!.split("\n"));
+    // The other lines show states that a poll may miss.
+    const shown = (output: string, sample: readonly string[]): string[] =>
+      output.split("\n").filter((line) => sample.includes(line));
+    write("1", "true");
+    await scene.run("up");
+
+    write("2", "true");
+    t.deepEqual(shown(await scene.run("up"), changed).sort(), changed.toSorted());
+    write("3", "echo column price already exists; exit 1");
+    t.deepEqual(shown(await scene.run("up", 1), failed), failed);
+    t.true(changed.length > 5 && failed.length > 5);
   },
 );
