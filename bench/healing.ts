@@ -1,4 +1,4 @@
-/** `npm run bench -- healing [--events follower,leader,all-off,two-off,manager,in-turn]` */
+/** `npm run bench -- healing [--events follower,leader,all-off,two-off,manager,in-turn] [--local-first]` */
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { NODE_VERSION } from "../tools/release/node-binary.ts";
@@ -18,7 +18,10 @@ const FIRST_VISIT_MS = 60_000;
  * gets two new clusters, and hits Skein's and Docker's at the same time.
  */
 export async function benchHealing(print: (text: string) => void): Promise<unknown> {
-  const { values } = parseArgs({ options: { events: { type: "string" } }, allowPositionals: true });
+  const { values } = parseArgs({
+    options: { events: { type: "string" }, "local-first": { type: "boolean", default: false } },
+    allowPositionals: true,
+  });
   const names = select(
     "--events",
     EVENTS.map(({ name }) => name),
@@ -35,7 +38,7 @@ export async function benchHealing(print: (text: string) => void): Promise<unkno
     };
     print(`${event.name}: starting both clusters, after ${Math.round(process.uptime())} s`);
     await withClusters([upSkein([], { ...size, node }), upDocker(size)], (clusters) =>
-      runEvent(event, clusters, onRow),
+      runEvent(event, clusters, values["local-first"], onRow),
     ).catch((error: unknown) => {
       failures.push(event.name);
       print(`${event.name} failed: ${String(error)}`);
@@ -49,9 +52,12 @@ export async function benchHealing(print: (text: string) => void): Promise<unkno
 async function runEvent(
   { layout, phases }: HealingEvent,
   clusters: readonly Contender[],
+  isLocalFirst: boolean,
   onRow: (row: Row) => void,
 ): Promise<void> {
-  const sites = await Promise.all(clusters.map((cluster) => Site.deploy(cluster, layout)));
+  const sites = await Promise.all(
+    clusters.map((cluster) => Site.deploy(cluster, layout, isLocalFirst)),
+  );
   const visitors = sites.map((site) => new Visitor(site));
   try {
     if (!(await untilServed(visitors, performance.now(), FIRST_VISIT_MS)))

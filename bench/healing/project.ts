@@ -25,8 +25,9 @@ chmod +x /www${BACKENDS_PATH}; trap exit TERM; httpd -p 80 -h /www; sleep 100000
 /**
  * Returns the Compose file. Each service runs on nodes with its label, which sets the layout.
  * Docker's virtual IPs and routing mesh need IPVS, so it gets `dnsrr` and host ports.
+ * With `isLocalFirst`, a host of Skein answers from its own replica too.
  */
-export function composeFile(side: Contender["name"], image: string): string {
+export function composeFile(side: Contender["name"], image: string, isLocalFirst: boolean): string {
   const isDocker = side === "docker";
   const service = (part: Part, replicas = 1): object => ({
     image,
@@ -36,6 +37,7 @@ export function composeFile(side: Contender["name"], image: string): string {
       replicas,
       placement: { constraints: [`node.labels.${part}==yes`] },
       ...(isDocker && { endpoint_mode: "dnsrr" }),
+      ...(isLocalFirst && { labels: { "skein.mesh": "local-first" } }),
     },
   });
   const ports = (published: number): readonly unknown[] => [

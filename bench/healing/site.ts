@@ -33,7 +33,7 @@ export class Site {
   }
 
   /** The rig needs a spare host, for a registry. */
-  static async deploy(cluster: Contender, layout: Layout): Promise<Site> {
+  static async deploy(cluster: Contender, layout: Layout, isLocalFirst: boolean): Promise<Site> {
     const site = new Site(cluster);
     const first = cluster.rig.host(1);
     const image = `${await startRegistry(cluster.rig.host(site.hosts.length + 1))}/site:1`;
@@ -42,7 +42,7 @@ export class Site {
     await site.#label((part, name) => layout[part].includes(name));
     const file = join(first.directory, PROJECT, "compose.yaml");
     await mkdir(join(first.directory, PROJECT));
-    await writeFile(file, composeFile(cluster.name, image));
+    await writeFile(file, composeFile(cluster.name, image, isLocalFirst));
     if (cluster.name === "docker")
       await first.docker("stack", "deploy", "--compose-file", file, PROJECT);
     else await new Daemon(first).must("compose", "--file", file, "up");
