@@ -27,7 +27,12 @@ import {
   reachedAtMs,
   stateOf,
 } from "./task-order.ts";
-import { hasStopped, isShutDown, wasEvicted } from "../../model/status/stored-texts.ts";
+import {
+  hasStopped,
+  isShutDown,
+  wasEvicted,
+  wasInterrupted,
+} from "../../model/status/stored-texts.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { failsLikeScript, restartDelayMs } from "../../model/task/restart-policy.ts";
 
@@ -217,5 +222,6 @@ function delayOf(task: Task, predecessor: Task | undefined): number {
     hasSpecVersion(predecessor, task.specVersion) &&
     isOfIteration(predecessor, task.jobIteration) &&
     completedOrFailed(predecessor);
-  return restarted ? delayMs : 0;
+  // The delay slows a program that keeps failing. After an outage of its host, it only prolongs that.
+  return restarted && !wasInterrupted(predecessor.status) ? delayMs : 0;
 }

@@ -107,6 +107,7 @@ export const isDiskFailure = (fault = ""): boolean => fault.startsWith(DISK_FAIL
 /** True if the node is down only for its disk: its agent is connected, and its tasks keep running. */
 export const servesWithFailedDisk = (status?: NodeStatus): boolean =>
   isDiskFailure(status?.message);
+export const wasInterrupted = ({ err }: TaskStatus): boolean => err.includes(INTERRUPTED);
 export const wasEvicted = ({ message }: TaskStatus): boolean => message === ENFORCER_MESSAGE;
 export const awaitsAdoption = ({ message }: NodeStatus): boolean => message === AWAITING_ADOPTION;
 

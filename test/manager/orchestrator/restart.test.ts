@@ -11,7 +11,7 @@ import { durationOf } from "../../../src/model/time.ts";
 import { decideRestart, mayRestart, startInMs } from "../../../src/manager/orchestrator/restart.ts";
 import { node } from "../../support/build.ts";
 import { task } from "./tasks.ts";
-import { ENFORCER_MESSAGE } from "../../../src/model/status/stored-texts.ts";
+import { ENFORCER_MESSAGE, INTERRUPTED } from "../../../src/model/status/stored-texts.ts";
 
 const { NONE, ON_FAILURE, ANY } = RestartPolicy_RestartCondition;
 const { COMPLETE, FAILED, REJECTED, RUNNING, SHUTDOWN, ORPHANED } = TaskState;
@@ -149,6 +149,14 @@ test("startInMs: after a move or an update there is no delay", (t) => {
   t.is(startIn(replacement(), [attempt("old", 100, { state: SHUTDOWN })], 100), 0);
   t.is(startIn(replacement(), [attempt("old", 100, { state: ORPHANED })], 100), 0);
   t.is(startIn(replacement({ version: 7 }), [attempt("old", 100)], 100), 0);
+});
+
+test("startInMs: there is no delay after a power cut, unlike after the same exit code", (t) => {
+  const old = attempt("old", 100);
+  const after = (err: string): number =>
+    startIn(replacement(), [{ ...old, status: { ...old.status, err } }], 100);
+  t.is(after(`task: non-zero exit (255): ${INTERRUPTED}`), 0);
+  t.is(after("task: non-zero exit (255)"), 5000);
 });
 
 test("startInMs: waits up to 60 s for the old task to stop, unless its node is down", (t) => {

@@ -267,7 +267,9 @@ export class DockerEngine implements Engine {
         : ended;
       // The check can take until the engine is back, and such a task is replaced in any case.
       const mayBeInterrupted = exitCode === 0 && cause === undefined && !needsPromptExit(task);
-      const isInterrupted = mayBeInterrupted && (await this.#interruptions.includes(ended, signal));
+      const isInterrupted = mayBeInterrupted
+        ? await this.#interruptions.includes(ended, signal)
+        : await this.#interruptions.hasVanished(ended, signal);
       return exitOf(exitCode, isInterrupted ? INTERRUPTED : cause);
     }
     throw new OperationalError(

@@ -11,6 +11,9 @@ export interface InterruptionsDeps {
   readonly socketPath: string;
 }
 
+/** A starting engine gives this exit code to the containers that have vanished, as in a power cut. */
+const VANISHED_EXIT_CODE = 255;
+
 interface LastEvent {
   /** `die` only if no `kill` preceded it. */
   readonly action: "start" | "kill" | "die";
@@ -18,9 +21,8 @@ interface LastEvent {
 }
 
 /**
- * Distinguishes a container that finished from one that the engine stopped in order to shut down.
- * Both can exit with 0, and an inspect shows no difference. As in Docker, `docker stop` is not an
- * interruption.
+ * Distinguishes a container that exited from one that ended with its engine or host. An inspect shows
+ * no difference. As in Docker, `docker stop` is not an interruption.
  */
 export class Interruptions {
   readonly #deps: InterruptionsDeps;
@@ -50,7 +52,7 @@ export class Interruptions {
    * only the next engine can answer.
    */
   async includes(ended: ContainerView, signal: AbortSignal): Promise<boolean> {
-    const { http, events } = this.#deps;
+    const { http } = this.#deps;
     const lastEvent = (): LastEvent | undefined => this.#lastEvents.get(ended.taskId);
     if (lastEvent()?.action === "die") return false;
     let hasLiveRestore: boolean;
@@ -64,11 +66,26 @@ export class Interruptions {
       if (lastEvent()?.action === "kill") return true;
       throw error;
     }
-    const last = lastEvent();
-    if (last?.action === "die" || last?.streamNumber === events.streamNumber) return false;
-    if (last?.action === "kill") return true;
+    if (this.#wasWatched(ended)) return false;
+    if (lastEvent()?.action === "kill") return true;
     // With live restore, an engine leaves containers running and reports their own exit later.
-    return !hasLiveRestore && (await this.#engineStartMs(signal)) > (ended.startedAtMs ?? Infinity);
+    return !hasLiveRestore && this.#predatesEngine(ended, signal);
+  }
+
+  /** True if the engine found the container gone when it started. A program can exit with the same code. */
+  async hasVanished(ended: ContainerView, signal: AbortSignal): Promise<boolean> {
+    if (ended.exitCode !== VANISHED_EXIT_CODE || this.#wasWatched(ended)) return false;
+    return this.#predatesEngine(ended, signal);
+  }
+
+  /** True if the events show an exit of its own, or that the engine has not restarted. */
+  #wasWatched({ taskId }: ContainerView): boolean {
+    const last = this.#lastEvents.get(taskId);
+    return last?.action === "die" || last?.streamNumber === this.#deps.events.streamNumber;
+  }
+
+  async #predatesEngine({ startedAtMs }: ContainerView, signal: AbortSignal): Promise<boolean> {
+    return (await this.#engineStartMs(signal)) > (startedAtMs ?? Infinity);
   }
 
   /**

@@ -18,18 +18,20 @@ interface History {
   readonly engineStart?: string | undefined;
   readonly hasLiveRestore?: boolean;
   readonly isStopping?: boolean;
+  readonly exitCode?: number;
 }
 
-/** Returns the error that `wait` reports for a container that has exited with 0. */
+/** Returns the error that `wait` reports for a container that has exited, by default with 0. */
 async function errorAfter(t: ExecutionContext, history: History): Promise<string | undefined> {
-  const { events = [], engineStart, hasLiveRestore, isStopping = false } = history;
+  const { events = [], engineStart, hasLiveRestore, isStopping = false, exitCode = 0 } = history;
   const server = await StandInEngine.open("1.47");
   const Config = { Labels: { [TASK_ID_LABEL]: TASK.id } };
   let stream: ServerResponse | undefined;
   server.handler = ({ url = "" }, response) => {
     const send = (body: object): unknown => response.end(JSON.stringify(body));
     if (url.includes("/events")) (stream = response).flushHeaders();
-    else if (url.includes("/containers/")) send({ Config, State: { StartedAt: STARTED } });
+    else if (url.includes("/containers/"))
+      send({ Config, State: { StartedAt: STARTED, ExitCode: exitCode } });
     else if (isStopping) response.destroy();
     else if (url.endsWith("/info")) send({ LiveRestoreEnabled: hasLiveRestore });
     else if (engineStart === undefined) response.writeHead(404).end();
@@ -80,6 +82,23 @@ const COMPLETIONS: Readonly<Record<string, History>> = {
 for (const [title, history] of Object.entries(COMPLETIONS)) {
   test(`Interruptions: an exit with 0 ${title} completes`, async (t) => {
     t.is(await errorAfter(t, history), undefined);
+  });
+}
+
+const EXITS_WITH_255: Readonly<Record<string, readonly [History, boolean]>> = {
+  "after a power cut": [{ engineStart: LATER }, true],
+  "after a power cut with live restore": [{ engineStart: LATER, hasLiveRestore: true }, true],
+  "after a crash of the engine": [{ events: ["start", "restart"], engineStart: LATER }, true],
+  "while the daemon was down": [{ engineStart: EARLIER }, false],
+  "just before a restart": [{ events: ["die", "restart"], engineStart: LATER }, false],
+  "after the clock was set back": [{ events: ["start"], engineStart: LATER }, false],
+};
+
+for (const [title, [history, isInterrupted]] of Object.entries(EXITS_WITH_255)) {
+  const result = isInterrupted ? "is an interruption" : "is the program's own";
+  test(`Interruptions: an exit with 255 ${title} ${result}`, async (t) => {
+    const error = await errorAfter(t, { ...history, exitCode: 255 });
+    t.is(error, `task: non-zero exit (255)${isInterrupted ? `: ${INTERRUPTED}` : ""}`);
   });
 }
 
