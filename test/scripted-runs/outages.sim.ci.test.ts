@@ -114,6 +114,38 @@ test.serial(
 );
 
 test.serial(
+  "outages: a new leader assigns no task to a node that died before its election",
+  async (t) => {
+    await forSeeds(t, 2, async (seed) => {
+      const cluster = await SimCluster.boot(seed);
+      const { sim } = cluster;
+      const dead = cluster.machine("w3");
+      const deadId = cluster.nodeIdOf(dead);
+      const assigned = new Set<string>();
+      cluster.history.witness(({ changes }) => {
+        for (const change of changes)
+          if (change.kind === "task" && change.object.nodeId === deadId)
+            assigned.add(change.object.id);
+      });
+      const heal = restartLater(cluster.machines.filter(({ name }) => name.startsWith("m")));
+      dead.losePower();
+      await sim.advance(20_000);
+      heal();
+      await sim.runUntil(() => cluster.leader !== undefined, 30_000, "a leader");
+
+      await sim.finish(cluster.operator.create("web", 6));
+
+      await sim.runUntil(
+        () => cluster.machines.flatMap(containersOf).length === 6,
+        30_000,
+        "six tasks",
+      );
+      t.is(assigned.size, 0);
+    });
+  },
+);
+
+test.serial(
   "outages: in a new cluster, a dead leader's node is down after three heartbeats",
   async (t) => {
     await forSeeds(t, 6, async (seed) => {

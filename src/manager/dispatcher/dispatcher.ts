@@ -21,6 +21,8 @@ export interface Dispatcher {
   /** Calls fail with `unavailable` unless `run` is active. */
   readonly routes: readonly Route[];
   sessionCount(): number;
+  /** True while this leader waits for the node's first session. */
+  isMissing(nodeId: string): boolean;
   /** Runs until `signal` aborts. Must not be called concurrently. */
   run(signal: AbortSignal): Promise<void>;
 }
@@ -35,6 +37,7 @@ export function createDispatcher(
   return {
     routes: sessionRoutes(deps, options, () => term.current()),
     sessionCount: () => term.state?.sessionCount ?? 0,
+    isMissing: (nodeId) => term.state?.isMissing(nodeId) ?? false,
     run: (signal) => term.run(new LeadingDispatcher(deps, options), signal),
   };
 }

@@ -86,6 +86,12 @@ export class FailureDetector {
     this.#applyToStored(nodeId, "disconnected");
   }
 
+  /** True until the node registers with this leader, or is down. */
+  isMissing(nodeId: string): boolean {
+    const state = this.#states.get(nodeId);
+    return state !== undefined && state.phase !== "down" && state.inherited !== undefined;
+  }
+
   /** Drops all state of a removed node. */
   forget(nodeId: string): void {
     this.#liveness.forget(nodeId);
@@ -142,11 +148,6 @@ export class FailureDetector {
     this.#apply(nodeId, { kind: "inherited", node, downForMs });
   }
 
-  #isMissing(nodeId: string): boolean {
-    const state = this.#states.get(nodeId);
-    return state !== undefined && state.phase !== "down" && state.inherited !== undefined;
-  }
-
   #isDown(nodeId: string): boolean {
     return this.#states.get(nodeId)?.phase === "down";
   }
@@ -155,7 +156,7 @@ export class FailureDetector {
   async #awaitMissing(nodeIds: readonly string[], signal: AbortSignal): Promise<void> {
     const { clock, options } = this.#deps;
     const recheck = (nodeId: string): void => this.#apply(nodeId, { kind: "recheck" });
-    for (let ids = nodeIds; ids.length > 0; ids = ids.filter((id) => this.#isMissing(id))) {
+    for (let ids = nodeIds; ids.length > 0; ids = ids.filter((id) => this.isMissing(id))) {
       await clock.sleep(options.unknownAfterMs, signal);
       if (signal.aborted) return;
       await forEachInTurns(clock, ids, TASKS_PER_TURN, recheck, signal);
@@ -166,10 +167,10 @@ export class FailureDetector {
   async #writeUnknown(nodeIds: readonly string[], signal: AbortSignal): Promise<void> {
     const { store, log } = this.#deps;
     const ids = nodeIds.filter(
-      (id) => this.#isMissing(id) && this.#findNode(id)?.status.state !== UNKNOWN.state,
+      (id) => this.isMissing(id) && this.#findNode(id)?.status.state !== UNKNOWN.state,
     );
     try {
-      await writeState(store, ids, UNKNOWN, (id) => this.#isMissing(id));
+      await writeState(store, ids, UNKNOWN, (id) => this.isMissing(id));
     } catch (error) {
       // Not fatal: the nodes' timeouts still apply.
       if (!signal.aborted) log.warn("nodes not marked unknown", { error });

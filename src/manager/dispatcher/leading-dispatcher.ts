@@ -95,6 +95,10 @@ export class LeadingDispatcher {
     return this.#sessions.size;
   }
 
+  isMissing(nodeId: string): boolean {
+    return this.#failureDetector.isMissing(nodeId);
+  }
+
   /** Runs until `signal` aborts, then ends all sessions. */
   async run(signal: AbortSignal): Promise<void> {
     const { store, stops } = this.#deps;

@@ -6,6 +6,8 @@ export interface LeaderDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly store: Store;
   /** A further loop that creates tasks, and whose owner outlives the term. */
   readonly rebalance?: ControlLoop;
+  /** True if the node has not registered in this term, so that its stored state may be outdated. */
+  readonly isNodeMissing?: (nodeId: string) => boolean;
   /** Called with the allocator when the loops start, and with undefined when they end. */
   readonly onAllocator?: (allocator: AddressAllocator | undefined) => void;
 }

@@ -257,6 +257,7 @@ export class Manager {
     const leaderDeps: LeaderDeps = {
       ...this.#deps,
       rebalance: (deps, signal) => this.#services.rebalancer.run(deps, signal),
+      isNodeMissing: (nodeId) => this.#services.isNodeMissing(nodeId),
       onAllocator: (each) => (this.#storeMetrics.allocator = each),
     };
     await runConcurrently(leaderSignal, [

@@ -153,6 +153,10 @@ export class ManagerServices {
     return this.#dispatcher.sessionCount();
   }
 
+  isNodeMissing(nodeId: string): boolean {
+    return this.#dispatcher.isMissing(nodeId);
+  }
+
   /** Returns the service loops that run only on the leader, in start order. */
   leaderLoops(): readonly Loop[] {
     const deps = this.#deps;

@@ -134,17 +134,22 @@ class ChangeBuffer {
   }
 }
 
-/** Commits the placements. Tasks whose placement fails are returned to the scheduler. */
+/**
+ * Commits the placements. Tasks whose placement fails are returned to the scheduler. So are those for
+ * a missing node: it may have died without a leader, and is READY for a second after the election.
+ */
 async function writePlacements(
   placements: readonly Placement[],
   buffer: ChangeBuffer,
-  { store, clock, log }: LeaderDeps,
+  { store, clock, log, isNodeMissing }: LeaderDeps,
   signal: AbortSignal,
 ): Promise<void> {
+  const commits = (tx: WriteTx, placement: Placement): boolean =>
+    !isNodeMissing?.(placement.nodeId) && assign(tx, placement, clock.wallMs());
   const writes = chunksOf(placements).map(async (chunk) => {
     try {
       const refused = await store.update(
-        (tx) => chunk.filter((placement) => !assign(tx, placement, clock.wallMs())),
+        (tx) => chunk.filter((placement) => !commits(tx, placement)),
         { divisible: true },
       );
       for (const { taskId } of refused) buffer.addRefused(taskId);
