@@ -151,6 +151,11 @@ for (const [name, fields, fix] of [
   ["a 32-bit system", { architecture: "armhf" }, /on armhf. Use Debian/],
   ["Docker's swarm mode", { engineState: "active" }, /skein takeover/],
   ["another cluster", { swarm: { NodeID: "x", LocalNodeState: "active" } }, /skein leave/],
+  [
+    "another cluster's manager",
+    { swarm: { NodeID: "x", LocalNodeState: "active", ControlAvailable: true } },
+    /manager of another cluster(?!.*leave)/,
+  ],
   ["a locked manager", { swarm: { LocalNodeState: "locked" } }, /swarm unlock/],
   ["a banner", { hasBanner: true }, /bashrc/],
   ["a stopped node", { hasState: true }, /systemctl start skeind/],

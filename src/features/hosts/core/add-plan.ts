@@ -137,6 +137,9 @@ function membershipRefusal(facts: HostFacts): string | undefined {
   if (isLocked(facts)) return "it is a locked manager: run 'skein swarm unlock' there";
   if (!swarm && hasState)
     return "it belongs to a cluster, but skeind is stopped: run 'systemctl start skeind' there";
+  // Leaving could erase that cluster.
+  if (swarm?.ControlAvailable === true)
+    return "it is a manager of another cluster. Select that cluster's context, or name another host";
   if (swarm && swarm.LocalNodeState !== "inactive")
     return "it belongs to another cluster, or was removed. Select that cluster's context, or run 'skein leave' there";
   if (engineState === "" || engineState === "inactive") return undefined;
