@@ -80,3 +80,17 @@ test.serial(
     });
   },
 );
+
+test.serial("lossy link: a follower's read succeeds at a round trip of 200 ms", async (t) => {
+  const cluster = await distantCluster(1);
+  cluster.network.links.options = { ...DISTANT, minLatencyMs: 100, maxLatencyMs: 102 };
+  let isConfirmed = false;
+
+  void cluster
+    .followers()[0]!
+    .running.readIndex(cluster.signal)
+    .then(() => (isConfirmed = true));
+  await cluster.sim.advance(450);
+
+  t.true(isConfirmed);
+});

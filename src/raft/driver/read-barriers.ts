@@ -4,6 +4,8 @@ import type { ReadState } from "../core/reads.ts";
 
 /** Limit on waiting callers. Further reads fail with `resourceExhausted`. */
 const MAX_CALLERS = 10_000;
+/** A response is accepted for this many retry periods. On a follower, it takes two round trips. */
+const RESPONSE_PERIODS = 10;
 
 interface Caller {
   readonly resolve: () => void;
@@ -15,6 +17,7 @@ interface Batch {
   readonly callers: Set<Caller>;
   readonly sentAtMs: number;
   readonly term: Term;
+  isRetried: boolean;
 }
 
 export interface BarrierSeams {
@@ -30,8 +33,8 @@ export interface BarrierSeams {
 
 /**
  * Barriers for linearizable reads. All callers of one turn share a read index request. A request
- * is retried after a timeout or an election, with a new context, so that a late response cannot
- * confirm a newer read.
+ * is retried after a timeout or an election, with a new context, so that a late response
+ * confirms only the reads that arrived before its own request.
  */
 export class ReadBarriers {
   readonly #seams: BarrierSeams;
@@ -76,14 +79,23 @@ export class ReadBarriers {
   flush(term: Term): void {
     const nowMs = this.#seams.nowMs();
     for (const [key, batch] of this.#inFlight) {
-      if (batch.term === term && nowMs - batch.sentAtMs < this.#seams.retryMs) continue;
-      this.#inFlight.delete(key);
-      for (const caller of batch.callers) this.#queued.add(caller);
+      const periods =
+        batch.term === term ? (nowMs - batch.sentAtMs) / this.#seams.retryMs : Infinity;
+      if (periods >= RESPONSE_PERIODS) this.#inFlight.delete(key);
+      if (periods < 1 || batch.isRetried) continue;
+      batch.isRetried = true;
+      // An earlier request may have confirmed a caller since.
+      for (const caller of batch.callers) if (this.#rejecters.has(caller)) this.#queued.add(caller);
     }
     if (this.#queued.size === 0) return;
     const context = this.#nextContext();
     if (!this.#seams.ask(context)) return;
-    this.#inFlight.set(keyOf(context), { callers: new Set(this.#queued), sentAtMs: nowMs, term });
+    this.#inFlight.set(keyOf(context), {
+      callers: new Set(this.#queued),
+      sentAtMs: nowMs,
+      term,
+      isRetried: false,
+    });
     this.#queued.clear();
   }
 
@@ -91,7 +103,7 @@ export class ReadBarriers {
     for (const { context, index } of states) {
       const key = keyOf(context);
       const batch = this.#inFlight.get(key);
-      if (!batch) continue; // Already retried, or sent before a restart.
+      if (!batch) continue; // Expired, or sent before an election or a restart.
       this.#inFlight.delete(key);
       this.#confirmed.push({ index, callers: batch.callers });
     }

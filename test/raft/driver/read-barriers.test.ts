@@ -24,3 +24,30 @@ test("ReadBarriers: a new term repeats a request at once, and ignores the old re
   barriers.applied(8);
   t.true(await waiting);
 });
+
+test("ReadBarriers: a late response confirms its own reads, but none that arrived after its request", async (t) => {
+  const contexts: Uint8Array[] = [];
+  let nowMs = 0;
+  const barriers = new ReadBarriers({
+    ask: (context) => contexts.push(context) > 0,
+    nowMs: () => nowMs,
+    wake: () => undefined,
+    nonce: Uint8Array.of(1),
+    retryMs: 300,
+  });
+  const released: string[] = [];
+  for (const name of ["first", "second"]) {
+    void barriers.wait(new AbortController().signal).then(() => released.push(name));
+    barriers.flush(4);
+    nowMs += 300;
+  }
+
+  for (const [index, expected] of [["first"], ["first", "second"]].entries()) {
+    barriers.confirm([{ context: contexts[index]!, index: 7 }]);
+    barriers.applied(7);
+    await new Promise(setImmediate);
+    t.deepEqual(released, expected);
+  }
+  barriers.flush(5);
+  t.is(contexts.length, 2);
+});
