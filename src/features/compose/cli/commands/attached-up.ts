@@ -4,8 +4,15 @@ import type { Task } from "../../../../cli/engine-api/task.ts";
 import { ExitError } from "../../../../cli/exit.ts";
 import { POLL_MS, poll } from "../../../../cli/progress/poll.ts";
 import { childController } from "../../../../system/async/deadline.ts";
+import {
+  aborts,
+  hasWatchedTask,
+  printsLogs,
+  type AttachChoices,
+  type Attachment,
+} from "../../core/up/attach-rules.ts";
+import { ExitWatch, type Exit, type ServiceRun } from "../../core/up/exits.ts";
 import { runsAsJob } from "../../core/up/lifecycle.ts";
-import { dependenciesOn } from "../../core/up/order.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import type { Project } from "../files/read-project.ts";
 import { withProject } from "../releases/project-lock.ts";
@@ -14,21 +21,21 @@ import { listStackObjects } from "../stack/stack-labels.ts";
 import { composeNameOf } from "../up/project-services.ts";
 import { selectServices, upProject, type UpOptions } from "../up/up-project.ts";
 import { AttachedLogs } from "./attached-logs.ts";
-import { ExitWatch, type Exit, type ProjectView } from "./exit-watch.ts";
 import type { LogOptions } from "./logs.ts";
 import { withProgress, type OutputFlags } from "./output.ts";
-import { exitCodeOfTask, replicasOf } from "./project-tasks.ts";
+import { serviceRunOf } from "./service-runs.ts";
 import { stopServices } from "./stop-services.ts";
 
 const INTERRUPTED = "The services keep running: stop them with 'skein compose stop'";
 
-export interface AttachFlags extends LogOptions, Pick<OutputFlags, "quietBuild"> {
-  readonly abortOnFailure?: boolean;
-  readonly exitCodeFrom?: string;
-  readonly attach?: readonly string[];
-  readonly noAttach?: readonly string[];
-  readonly attachDependencies?: boolean;
+export interface AttachFlags extends AttachChoices, LogOptions, Pick<OutputFlags, "quietBuild"> {
   readonly timeout?: number;
+}
+
+interface ProjectView {
+  readonly services: readonly Service[];
+  readonly tasks: readonly Task[];
+  readonly runs: readonly ServiceRun[];
 }
 
 /** Deploys, prints the logs until a container exits, stops the services, and fails with the exit code. */
@@ -46,7 +53,7 @@ class AttachedUp {
   readonly #project: Project;
   readonly #options: UpOptions;
   readonly #flags: AttachFlags;
-  readonly #selected: ReadonlySet<string>;
+  readonly #attachment: Attachment;
   readonly #logs: AttachedLogs;
   /** The outcome of the deployment, once it has ended. */
   #deployed: { readonly error?: unknown } | undefined;
@@ -56,27 +63,30 @@ class AttachedUp {
     this.#project = project;
     this.#options = options;
     this.#flags = flags;
-    this.#selected = selectServices(project, options);
+    const { services } = project.model;
+    const selected = selectServices(project, options);
+    this.#attachment = { ...flags, services, named: options.services, selected };
     this.#logs = new AttachedLogs(context, flags);
   }
 
   async run(): Promise<void> {
-    const { exitCodeFrom: source, attach = [], noAttach = [] } = this.#flags;
+    const { exitCodeFrom: source, attach = [], noAttach = [], selected } = this.#attachment;
     for (const key of [source ?? [], attach, noAttach].flat())
-      if (!this.#selected.has(key))
+      if (!selected.has(key))
         refuse(
-          `service ${key} is not among those to start: use one of ${[...this.#selected].join(", ")}`,
+          `service ${key} is not among those to start: use one of ${[...selected].join(", ")}`,
         );
     let ended: readonly Task[] = [];
     try {
       const { watch, exit } = await this.#deployUntilExit();
       await this.#stop(exit);
-      const view = await this.#read([]);
-      ended = view.tasks.filter((task) => !isLive(task));
-      const code =
-        source === undefined || exit?.key === source
-          ? exit?.code
-          : this.#codeOf(source, view, watch);
+      const { tasks, runs } = await this.#read([]);
+      ended = tasks.filter((task) => !isLive(task));
+      const codeOf = (key: string): number => {
+        const run = runs.find((each) => each.key === key);
+        return (run && watch.codeOf(run)) ?? refuse(`${key} did not run, so it has no exit code`);
+      };
+      const code = source === undefined || exit?.key === source ? exit?.code : codeOf(source);
       if (code) throw new ExitError("", code);
     } finally {
       await this.#logs.finish(ended);
@@ -95,7 +105,7 @@ class AttachedUp {
       ...this.#options,
       isRelease: false,
       repeated: source !== undefined && runsAsJob(services, source) ? [source] : [],
-      beforeRollout: async () => begin(new ExitWatch(await this.#read([]))),
+      beforeRollout: async () => begin(new ExitWatch((await this.#read([])).runs)),
     });
     const settled = deployment.then(
       () => (this.#deployed = {}),
@@ -121,42 +131,24 @@ class AttachedUp {
       ...(await this.#read([["_up-to-date", "true"]])),
     });
     await poll(this.#context, { intervalMs: POLL_MS, interrupted: INTERRUPTED }, read, (view) => {
-      const { services, tasks, deployed } = view;
-      const tasksOf = (isChosen: (key: string) => boolean): readonly Task[] =>
-        [...services].flatMap(([key, { ID: id }]) =>
-          isChosen(key) ? tasks.filter((task) => task.ServiceID === id) : [],
-        );
-      for (const task of tasksOf((key) => this.#isAttached(ownerOf(key))))
-        if (watch.isRecent(task)) this.#logs.follow(task, watch.existed(task) ? "0" : "all");
-      exit = watch.exits(view, deployed !== undefined).find((each) => this.#aborts(each));
+      const { runs, deployed } = view;
+      this.#followLogs(view, watch);
+      exit = watch
+        .exits(runs, deployed !== undefined)
+        .find((each) => aborts(this.#attachment, each));
       if (exit || !deployed) return exit !== undefined;
       if ("error" in deployed) throw deployed.error;
-      if (services.size === 0) refuse(`project ${this.#project.name} was removed`);
-      return !tasksOf((key) => this.#isWatched(key)).some(isLive);
+      if (runs.length === 0) refuse(`project ${this.#project.name} was removed`);
+      return !hasWatchedTask(this.#attachment, runs);
     });
     return exit;
   }
 
-  #isWatched(key: string): boolean {
-    const { services: named } = this.#options;
-    return named.length === 0 || named.includes(key) || key === this.#flags.exitCodeFrom;
-  }
-
-  #isAttached(key: string): boolean {
-    const { attach, noAttach = [], attachDependencies = false } = this.#flags;
-    const isWanted = this.#project.model.services.get(key)?.attach !== false;
-    const isDefault = isWanted && (attachDependencies || this.#isWatched(key));
-    return (attach?.includes(key) ?? isDefault) && !noAttach.includes(key);
-  }
-
-  /** A step that others wait for is meant to end. If a `pre_start` step fails, so does the deployment. */
-  #aborts({ key, code }: Exit): boolean {
-    if (!this.#selected.has(key) || !this.#isWatched(key)) return false;
-    if (code !== 0 || this.#flags.abortOnFailure === true) return code !== 0;
-    const isAwaited = dependenciesOn(this.#project.model.services, key).some(
-      ({ condition }) => condition === "service_completed_successfully",
-    );
-    return !isAwaited || key === this.#flags.exitCodeFrom;
+  #followLogs({ runs, tasks }: ProjectView, watch: ExitWatch): void {
+    const printed = runs.filter(({ key }) => printsLogs(this.#attachment, key));
+    const ids = new Set(printed.flatMap((run) => watch.recentTasks(run).map(({ id }) => id)));
+    for (const task of tasks)
+      if (ids.has(task.ID)) this.#logs.follow(task, watch.existed(task.ID) ? "0" : "all");
   }
 
   async #stop(exit: Exit | undefined): Promise<void> {
@@ -165,15 +157,8 @@ class AttachedUp {
     const options = { stack, graph: model.services, timeout: this.#flags.timeout };
     const outer = withProgress(this.#context, this.#flags);
     await withProject(outer, stack, { command: "stop" }, async (_held, context) =>
-      stopServices(context, [...(await this.#read([])).services.values()], options),
+      stopServices(context, (await this.#read([])).services, options),
     );
-  }
-
-  #codeOf(key: string, { services, tasks }: ProjectView, watch: ExitWatch): number {
-    const service = services.get(key);
-    const own = service ? replicasOf(service, tasks).filter((task) => watch.isRecent(task)) : [];
-    if (own.length === 0) refuse(`${key} did not run, so it has no exit code`);
-    return own.map(exitCodeOfTask).find((code) => code !== 0) ?? 0;
   }
 
   /** Reads the selected services. Tasks come last, so that none is older than its service's spec. */
@@ -181,10 +166,9 @@ class AttachedUp {
     const { client } = this.#context;
     const { name: stack } = this.#project;
     const all = await listStackObjects<Service>(client, "services", stack);
-    const named = all.map((each) => [composeNameOf(stack, each), each] as const);
-    return {
-      services: new Map(named.filter(([key]) => this.#selected.has(ownerOf(key)))),
-      tasks: await listStackObjects<Task>(client, "tasks", stack, { filters }),
-    };
+    const { selected } = this.#attachment;
+    const services = all.filter((each) => selected.has(ownerOf(composeNameOf(stack, each))));
+    const tasks = await listStackObjects<Task>(client, "tasks", stack, { filters });
+    return { services, tasks, runs: services.map((each) => serviceRunOf(stack, each, tasks)) };
   }
 }

@@ -1,21 +1,19 @@
-import { defineCommand, refuse, type CommandContext } from "../../../../cli/command.ts";
+import { defineCommand, refuse } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
+import type { Task } from "../../../../cli/engine-api/task.ts";
 import { switchFlag } from "../../../../cli/flags/flag.ts";
-import { timeOrder } from "../../../../cli/format/ago.ts";
-import { isScheduled } from "../../../../cli/progress/assess.ts";
 import { confirm } from "../../../../cli/prompts/confirm.ts";
+import { hasEnded } from "../../core/up/exits.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import { readProjectOrName } from "../files/read-project.ts";
 import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
 import { withProject } from "../releases/project-lock.ts";
-import { isLive } from "../stack/remove-stack.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { removeProject } from "../up/down-project.ts";
-import { composeNameOf, isJobService } from "../up/project-services.ts";
-import { alwaysRestarts } from "../up/service-state.ts";
-import { refuseUndeployed, tasksOf } from "./containers.ts";
+import { composeNameOf } from "../up/project-services.ts";
+import { refuseUndeployed } from "./containers.ts";
 import { withProgress } from "./output.ts";
-import { isStopped } from "./stopped-spec.ts";
+import { serviceRunOf } from "./service-runs.ts";
 
 // After `rm`, Compose reads -f as --force.
 const { short: _short, ...file } = PROJECT_FLAGS.file;
@@ -53,9 +51,10 @@ export const rm = defineCommand({
       const chosen = new Set(
         all.map(ownerKey).filter((key) => (keys.length > 0 ? keys.includes(key) : isEnabled(key))),
       );
+      const tasks = await listStackObjects<Task>(context.client, "tasks", stack);
       // A service goes together with its pre_start steps.
       for (const service of flags.stop === true ? [] : all)
-        if (!(await hasEnded(context, service))) chosen.delete(ownerKey(service));
+        if (!hasEnded(serviceRunOf(stack, service, tasks))) chosen.delete(ownerKey(service));
       if (chosen.size === 0) {
         context.stderr.write("No stopped services\n");
         return;
@@ -81,13 +80,3 @@ export const rm = defineCommand({
     });
   },
 });
-
-/** False for a service that only waits: for its schedule, a node or a restart. */
-async function hasEnded(context: CommandContext, service: Service): Promise<boolean> {
-  const tasks = await tasksOf(context, service.ID);
-  if (tasks.some(isLive)) return false;
-  if (isStopped(service.Spec)) return true;
-  if (isScheduled(service) || (alwaysRestarts(service) && !isJobService(service))) return false;
-  const [last] = tasks.toSorted((a, b) => timeOrder(b.CreatedAt, a.CreatedAt));
-  return ["complete", "failed", "rejected"].includes(last?.Status.State ?? "");
-}
