@@ -52,4 +52,11 @@ rigTest("compose: the commands of scripts reach a container on another node", as
   t.regex(await folder.run("skein compose exec web env"), /JOB=yes/);
   await folder.run("skein compose down -t 0 --rmi local");
   t.is(await folder.run("skein image ls -q"), "");
+
+  // The store has the only copy of an image that was pushed by hand.
+  await folder.run(`docker tag ${IMAGE} shop-web`);
+  await folder.run("skein image push shop-web");
+  await folder.run("skein compose up --no-build --scale web=0");
+  t.regex(await warningOf("skein compose -p shop down --rmi all"), /Keeping all images/);
+  t.not(await folder.run("skein image ls -q"), "");
 });

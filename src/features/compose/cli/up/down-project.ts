@@ -80,7 +80,7 @@ export async function removeProject(
   await held.update({ images: pins.recorded, volumes: recorded, hasUnlistedData });
   const volumesOf = options.keepsNamedVolumes === true ? anonymousVolumesOf : volumesOfServices;
   const mounted = named && volumesOf(keys, named, recorded);
-  const images = await chooseImages(context, { stack, project, removed }, options);
+  const images = await chooseImages(context, { stack, project }, options);
   const scope = { stack, project, removed, recorded, named: mounted };
   if (options.plan === true) {
     const volumes = options.volumes ? await chooseVolumes(context, scope) : [];
