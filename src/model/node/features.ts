@@ -160,6 +160,13 @@ export const FEATURES = {
     dependsOnHost: false,
     inDockerEngine: false,
   },
+  stopTimeouts: {
+    title: "timeouts for stopping a project",
+    label: LABELS.stopTimeoutSupport.key,
+    requirement: "the latest skeind",
+    dependsOnHost: false,
+    inDockerEngine: false,
+  },
   imageStore: {
     title: "images of the cluster's store",
     label: LABELS.imageStore.key,

@@ -216,6 +216,11 @@ export const INTERNAL_LABELS = {
     "engine",
     "`true` if the node runs the jobs of `compose run` and, as a manager, removes them",
   ),
+  stopTimeoutSupport: internalLabel(
+    "io.skein.stop-timeout",
+    "engine",
+    "`true` if the node applies the `--timeout` of `compose stop` and `down`",
+  ),
   sharedPorts: internalLabel(
     "io.skein.ports.shared",
     "engine",

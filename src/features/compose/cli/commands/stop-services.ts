@@ -51,7 +51,7 @@ export function checkGracePeriod({ Spec: spec }: Service, timeout: number): void
     );
 }
 
-/** Nodes without one-off jobs are also too old for the timeout, and use the grace period. */
+/** An older node uses the grace period, and so do the tasks that an older leader stops. */
 async function checkTimeoutSupport(
   { client, stderr }: CommandContext,
   services: readonly Service[],
@@ -59,7 +59,7 @@ async function checkTimeoutSupport(
 ): Promise<void> {
   const older = (await client.get<Node[]>("/nodes")).find(
     ({ Status: status, Description: { Engine: engine } }) =>
-      status.State === "ready" && !announces(engine?.Labels ?? {}, FEATURES.oneOffJobs),
+      status.State === "ready" && !announces(engine?.Labels ?? {}, FEATURES.stopTimeouts),
   );
   if (!older) return;
   for (const service of services) checkGracePeriod(service, timeout);
