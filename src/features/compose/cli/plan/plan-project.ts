@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { stringifyJson } from "../../../../base/json.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
+import { isStopped } from "../commands/stopped-spec.ts";
 import type { ServiceChange } from "../stack/service-change.ts";
 import { isJobService } from "../up/project-services.ts";
 import { hasExited, needsRetry } from "../up/service-state.ts";
@@ -103,12 +104,15 @@ function compare(wanted: WantedService, all: ReadonlyMap<string, Observation>): 
     if (kind === "scheduled" || !needsRetry(observation)) return "same";
     return hasExited(observation) ? "exited" : "failed";
   };
+  const isStoppedGlobal = current?.Spec.Mode?.Global !== undefined && isStopped(current.Spec);
   const hash = createHash("sha256").update(stringifyJson([current?.Version ?? {}, spec]));
   return {
     ...wanted,
     name,
     before,
     kind,
+    // The tasks that a stop has ended still count on their nodes, unless the restart policy replaces them.
+    isRecreated: wanted.isRecreated || (isStoppedGlobal && !isStopped(spec)),
     routes: routeKeysOf(spec.Labels),
     state: before ? stateOf(before) : "absent",
     generation: current ? generationOf(current) : "",

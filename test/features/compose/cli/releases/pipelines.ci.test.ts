@@ -1,6 +1,6 @@
 import test from "ava";
 import { until } from "../../../../e2e/rig/shell.ts";
-import { COMPLETED, ProjectScene, script, server } from "./scene.ts";
+import { COMPLETED, ProjectScene, QUICK, script, server } from "./scene.ts";
 
 const STATES = "compose ps -a --format {{.Service}}:{{.State}}";
 
@@ -87,6 +87,22 @@ test.serial(
     );
   },
 );
+
+test.serial("up after stop: starts a global service that is never restarted", async (t) => {
+  const scene = await ProjectScene.open(t);
+  scene.write({ agent: server("1", { restart: "no", deploy: { ...QUICK, mode: "global" } }) });
+  await scene.run("up");
+
+  for (const line of ["up", "compose start", "up --no-recreate"]) {
+    await scene.run("compose stop");
+    await scene.run(`${line} --wait-timeout 20`);
+
+    t.is(await scene.run("compose ps --format {{.Service}}:{{.State}}"), "agent:running\n");
+  }
+  const before = await scene.run("compose ps -q");
+  await scene.run("up");
+  t.is(await scene.run("compose ps -q"), before);
+});
 
 test.serial("kill and down -t: replace the grace period, in both directions", async (t) => {
   const scene = await ProjectScene.open(t);
