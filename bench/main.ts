@@ -36,6 +36,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   "raft-soak": benchRaftSoak,
   regression: async (...args) => (await import("./regression.ts")).benchRegression(...args),
   scheduler: benchScheduler,
+  standby: async (...args) => (await import("./standby.ts")).benchStandby(...args),
   "volume-downtime": async (...args) =>
     (await import("./volume-downtime.ts")).benchVolumeDowntime(...args),
   volume: async (...args) => (await import("./volume.ts")).benchVolume(...args),

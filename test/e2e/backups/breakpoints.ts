@@ -7,6 +7,7 @@ export interface Breakpoint {
   readonly pattern: string;
   /** Shell condition for stopping the running program. Without it, the program stops at its start. */
   readonly when?: string;
+  readonly withinMs?: number;
 }
 
 /** Stops a program of a daemon with SIGSTOP, so that a fault arrives at a chosen step. */
@@ -30,7 +31,7 @@ export class Breakpoints {
   }
 
   /** Returns the ID of the next matching process, once it has stopped. */
-  async reach({ pattern, when }: Breakpoint): Promise<number> {
+  async reach({ pattern, when, withinMs = 60_000 }: Breakpoint): Promise<number> {
     const [hook, reached] = [join(this.#directory, "hook"), join(this.#directory, "reached")];
     rmSync(reached, { force: true });
     const stop = `kill -STOP $$; echo $$ > ${reached}.new; mv ${reached}.new ${reached}`;
@@ -39,7 +40,7 @@ export class Breakpoints {
       : `(${stop})`;
     const call = "$(hostname),${0##*/},$*,$RESTIC_REPOSITORY";
     writeFileSync(hook, `IFS=,; case "${call}" in ${pattern}) ${action} ;; esac`);
-    await until(`${pattern} runs`, () => existsSync(reached)).finally(() =>
+    await until(`${pattern} runs`, () => existsSync(reached), { withinMs }).finally(() =>
       writeFileSync(hook, ""),
     );
     return Number(readFileSync(reached, "utf8"));

@@ -33,7 +33,7 @@ export const DISKS: readonly Disk[] = ["h1", "h2"].flatMap((host) =>
 const MOUNT_OPTIONS = "commit=3600,data=writeback,noauto_da_alloc";
 
 /** Turns background writeback off, mounts the disks, and execs its arguments. */
-const MOUNT_SCRIPT = `modprobe -a virtio_blk ext4 crc32c_generic
+const MOUNT_SCRIPT = `modprobe -a virtio_blk ext4 crc32c_generic loop
 echo 0 > /proc/sys/vm/dirty_writeback_centisecs
 echo 360000 > /proc/sys/vm/dirty_expire_centisecs
 echo 90 > /proc/sys/vm/dirty_ratio
@@ -42,7 +42,9 @@ ${DISKS.map(({ label, path }) => `mount -o ${MOUNT_OPTIONS},X-mount.mkdir -L ${l
 exec "$@"`;
 
 /** Returns the guest's command line for a program of this folder. */
-export function withDisks(program: "first-boot" | "second-boot"): readonly string[] {
+export function withDisks(
+  program: "first-boot" | "second-boot" | "standby-boot",
+): readonly string[] {
   const path = `build/test/e2e/kernel/${program}.js`;
   return ["sh", "-ec", MOUNT_SCRIPT, "mount", process.execPath, path];
 }

@@ -1,7 +1,12 @@
+import type { ExecutionContext } from "ava";
+import { ProjectFolder } from "../projects/project-folder.ts";
+import { useRestic } from "../rig/backup-programs.ts";
+import { rigTests } from "../rig/guard.ts";
+import { Cluster } from "../skein/cluster.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { until } from "../rig/shell.ts";
 import type { Daemon } from "../skein/daemon.ts";
-import { PATIENCE, type StandbyScene } from "./scene.ts";
+import { PATIENCE, StandbyScene } from "./scene.ts";
 
 /** Appends the next number to a file on each of two volumes, and prints it. */
 const SCRIPT =
@@ -58,4 +63,29 @@ export async function countOf(scene: StandbyScene): Promise<number> {
 export async function untilCounting(scene: StandbyScene): Promise<void> {
   const before = await countOf(scene);
   await until("the counter advances", async () => (await countOf(scene)) > before, PATIENCE);
+}
+
+type CounterTest = (
+  title: string,
+  standby: string | undefined,
+  body: (t: ExecutionContext, scene: StandbyScene, folder: ProjectFolder) => Promise<void>,
+  prepare?: (scene: StandbyScene) => Promise<void>,
+) => void;
+
+/** Registers tests that start with the counter deployed. The manager h1 gets no tasks, so the home and standby are h2 and h3. */
+export async function counterTests(): Promise<CounterTest> {
+  const rigTest = await rigTests();
+  return (title, standby, body, prepare) =>
+    rigTest(`standby: ${title}`, async (t) => {
+      await useRestic();
+      await using cluster = await Cluster.up({ hosts: 3 }, { managers: 1, nodes: 3 });
+      const scene = new StandbyScene(cluster, 1);
+      const folder = await ProjectFolder.create(scene.manager, "shop");
+      await folder.write("compose.yaml", counterProject(standby));
+      await scene.explain(t, async () => {
+        await prepare?.(scene);
+        await folder.run("skein up");
+        await body(t, scene, folder);
+      });
+    });
 }

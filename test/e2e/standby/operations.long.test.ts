@@ -1,40 +1,17 @@
 import { join } from "node:path";
-import type { ExecutionContext } from "ava";
-import { ProjectFolder } from "../projects/project-folder.ts";
-import { useRestic } from "../rig/backup-programs.ts";
 import { IMAGE } from "../rig/engine-image.ts";
-import { rigTests } from "../rig/guard.ts";
 import { until } from "../rig/shell.ts";
-import { Cluster } from "../skein/cluster.ts";
-import { countOf, counterOn, counterProject, inCounter, untilCounting } from "./counter.ts";
-import { PATIENCE, StandbyScene } from "./scene.ts";
+import {
+  countOf,
+  counterOn,
+  counterProject,
+  counterTests,
+  inCounter,
+  untilCounting,
+} from "./counter.ts";
+import { PATIENCE } from "./scene.ts";
 
-const rigTest = await rigTests();
-
-/** The manager h1 gets no tasks, so the volumes' home and standby are h2 and h3. */
-function sceneTest(
-  title: string,
-  standby: string | undefined,
-  body: (t: ExecutionContext, scene: StandbyScene, folder: ProjectFolder) => Promise<void>,
-): void {
-  rigTest(`standby: ${title}`, async (t) => {
-    await useRestic();
-    await using cluster = await Cluster.up({ hosts: 3 }, { managers: 1, nodes: 3 });
-    const scene = new StandbyScene(cluster, 1);
-    const folder = await ProjectFolder.create(scene.manager, "shop");
-    await folder.write("compose.yaml", counterProject(standby));
-    await scene.explain(t, async () => {
-      await folder.run("skein up");
-      await body(t, scene, folder);
-    });
-  });
-}
-
-async function untilPools(scene: StandbyScene, count: number): Promise<void> {
-  const hasCount = async (): Promise<boolean> =>
-    (await Promise.all(scene.living.map((each) => scene.poolsOn(each)))).flat().length === count;
-  await until(`the hosts have ${count} pools`, hasCount, PATIENCE);
-}
+const sceneTest = await counterTests();
 
 sceneTest(
   "moves and a drain lose no write, and the former home becomes the standby",
@@ -73,14 +50,14 @@ sceneTest(
     await scene.skein(`node update --availability drain ${first.name}`);
     await counterOn(second);
     await untilCounting(scene);
-    await untilPools(scene, 2);
+    await scene.untilPools(2);
 
     await scene.skein(`node update --availability active ${first.name}`);
     await folder.run("skein down");
     await folder.run("skein up");
     t.is(await inCounter(scene, "cmp /more/big /more/clone; cat /more/last"), second.name);
     await folder.run("skein down -v");
-    await untilPools(scene, 0);
+    await scene.untilPools(0);
   },
 );
 
@@ -175,7 +152,7 @@ sceneTest(
     );
     await scene.skein(`volume rm --yes ${kept.join(" ")}`);
     await scene.skein("volume rm --yes --superseded shop_data shop_more");
-    await untilPools(scene, 2);
+    await scene.untilPools(2);
     await untilCounting(scene);
   },
 );

@@ -95,6 +95,12 @@ export class StandbyScene {
     );
   }
 
+  async untilPools(count: number): Promise<void> {
+    const hasCount = async (): Promise<boolean> =>
+      (await Promise.all(this.living.map((each) => this.poolsOn(each)))).flat().length === count;
+    await until(`the hosts have ${count} pools`, hasCount, PATIENCE);
+  }
+
   async cut(daemon: Daemon): Promise<void> {
     this.#away.add(daemon);
     await this.cluster.rig.network.cut(daemon.name);

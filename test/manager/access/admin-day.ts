@@ -29,6 +29,9 @@ function observe(shop: SharedCluster): unknown {
       .sort((a, b) => a.annotations.name.localeCompare(b.annotations.name)),
     bank: specs.filter(({ annotations }) => annotations.labels[STACK_LABEL] === "bank").length,
     bankData: hosts.map((host) => scene.volumesOn(host).get("bank_db")?.data),
+    // The suspect gets no copy, and causes no failover.
+    ledgerData: hosts.map((host) => scene.volumesOn(host).get("bank_ledger")?.data),
+    suspectPools: cluster.machine(SUSPECT).engine.pools.byId.size,
     homePaths: cluster.view((tx) =>
       VOLUME_HOMES.keys(tx)
         .flatMap((name) => VOLUME_HOMES.get(tx, name)?.path ?? [])
@@ -61,13 +64,17 @@ export async function adminDay(
       { secrets: { key: { file: "key" } } },
     );
   shop.writeFile("shop/key", "the admin's");
-  shop.write({ db: plain({ ...away, volumes: ["db:/db"] }) }, { volumes: { db: {} } }, "bank");
+  const ledger = plain({ ...away, volumes: ["ledger:/db"], "x-skein": { standby: "auto" } });
+  const db = plain({ ...away, volumes: ["db:/db"] });
+  shop.write({ db, ledger }, { volumes: { db: {}, ledger: {} } }, "bank");
   for (const V of ["1", "2", "3"]) {
     writeShop(V);
     await shop.must("admin", "up");
   }
   await scene.addCopy("bank_db", "w1");
   scene.volumesOn("w1").write("bank_db", "balances");
+  await scene.addCopy("bank_ledger", "w1");
+  scene.volumesOn("w1").write("bank_ledger", "entries");
   await shop.must("admin", "backups enable /store --schedule off");
 
   const steps: Step[] = [{ line: "", code: 0, text: "", protectedState: observe(shop) }];

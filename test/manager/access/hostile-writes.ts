@@ -28,7 +28,7 @@ function vocabularyOf({ cluster }: SharedCluster, prng: Prng): Vocabulary {
   const tag = prng.pick([IMAGES.tool, IMAGES.later]);
   const [keys, volumes] = [
     ["agent", "later", "web"],
-    ["bank_db", "shop_data"],
+    ["bank_db", "bank_ledger", "shop_data"],
   ];
   const nodeIds = idsOf("nodes");
   return {
@@ -56,6 +56,8 @@ function vocabularyOf({ cluster }: SharedCluster, prng: Prng): Vocabulary {
       "directories.key": volumes,
       directories: ["/etc/app.d"],
       "identities.key": volumes,
+      "pools.key": volumes,
+      pools: ["pool1"],
     },
     ...{
       node_id: nodeIds,
