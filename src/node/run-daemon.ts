@@ -15,6 +15,7 @@ import {
   extendStopTimeout,
   inheritSockets,
   isHostStopping,
+  isPoweringOff,
   notifyReady,
 } from "../system/real/service-manager.ts";
 import { exitOnUncaught } from "../system/real/uncaught.ts";
@@ -136,7 +137,11 @@ async function serveApi(
     await untilAborted(signal);
     log.info("stopping");
     // The API stays open for the tasks that use it.
-    if (await isHostStopping()) await daemon.member?.shutDown?.((ms) => extendStopTimeout(ms, log));
+    if (await isHostStopping())
+      await daemon.member?.shutDown?.({
+        extendTimeout: (ms) => extendStopTimeout(ms, log),
+        isPoweringOff: await isPoweringOff(),
+      });
   } finally {
     await api.close();
   }

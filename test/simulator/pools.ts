@@ -38,6 +38,7 @@ export class SimPools {
     const orders = new PoolOrders(this.#seam(engine, request));
     return {
       carryOut: (call) => orders.carryOut(call),
+      watchSends: () => orders.watchSends(),
       prepare: async (task, signal) => {
         const wanted = await newVolumesOf(engine, task, signal);
         if (!wanted || this.refusal !== undefined) return;

@@ -8,6 +8,7 @@ const STOP_TIMEOUT_MS = 30_000;
 export async function shutDown(
   cluster: SimCluster,
   machine: SimMachine,
+  isPoweringOff = false,
 ): Promise<readonly string[]> {
   const { sim } = cluster;
   const stopTasks = cluster.memberOf(machine)?.shutDown;
@@ -17,7 +18,9 @@ export async function shutDown(
   };
   sim.note(`${machine.name} shuts down`);
   if (stopTasks)
-    machine.process?.post(() => void stopTasks(extendTimeout).then(() => (killAtMs = 0)));
+    machine.process?.post(
+      () => void stopTasks({ extendTimeout, isPoweringOff }).then(() => (killAtMs = 0)),
+    );
   while (stopTasks && sim.nowMs < killAtMs) await sim.advance(50);
   const killed = machine.engine.running.map(({ task }) => task.serviceAnnotations.name);
   machine.kill();

@@ -28,6 +28,7 @@ import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { MemberState } from "./member-state.ts";
 import type { ContainerAttachments, NetworkMembers } from "../../api/node-control.ts";
 import { SessionExtensionCodec } from "../../wire/generated/codecs.ts";
+import type { ShutdownHooks } from "../../worker/agent/shut-down.ts";
 
 /** A pilot has no agent. */
 type Deps = Omit<MemberDeps, "engine" | "describe">;
@@ -69,7 +70,7 @@ export class Member implements ManagerHost {
   /** Makes the agent try another `host:port`. Undefined until the agent has started. */
   addManager: ((address: string) => void) | undefined;
   /** Stops all tasks for a shutdown of the host. Undefined until the agent has started. */
-  shutDown: ((extendTimeout: (ms: number) => Promise<void>) => Promise<void>) | undefined;
+  shutDown: ((host: Omit<ShutdownHooks, "transferLeadership">) => Promise<void>) | undefined;
   attachments: ContainerAttachments | undefined;
   /** Channel of the agent's latest session, which closes it. */
   sessionChannel: Channel | undefined;

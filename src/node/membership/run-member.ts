@@ -102,7 +102,7 @@ function runMemberAgent(
     },
     onStarted: (shutDown) => {
       const transferLeadership = async (): Promise<void> => member.manager?.transferLeadership();
-      member.shutDown = (extendTimeout) => shutDown({ transferLeadership, extendTimeout });
+      member.shutDown = (host) => shutDown({ ...host, transferLeadership });
     },
     onTasksLoaded: (tasks) => (member.assignedTasks = tasks),
     describe: (inner) => describe(deps, member, inner),

@@ -22,6 +22,7 @@ export class LazyPools implements AgentPools, VolumePools {
   readonly #deps: LazyPoolsDeps;
   readonly #opened = new Wake();
   #pools: Promise<HostPools> | undefined;
+  #loaded: HostPools | undefined;
   #http: DockerHttp | undefined;
   #hadPools: boolean | undefined;
 
@@ -46,6 +47,10 @@ export class LazyPools implements AgentPools, VolumePools {
 
   async *carryOut(call: OrderCall): AsyncGenerator<Partial<VolumeReply>> {
     yield* (await this.#open(call.signal)).carryOut(call);
+  }
+
+  watchSends(): () => boolean {
+    return this.#loaded?.watchSends() ?? (() => true);
   }
 
   async recover(signal: AbortSignal): Promise<void> {
@@ -92,7 +97,7 @@ export class LazyPools implements AgentPools, VolumePools {
     this.#pools ??= import("../../features/standby/node/btrfs/host-pools.ts").then(
       ({ HostPools }) => {
         this.#http = new DockerHttp(this.#deps);
-        return new HostPools({ ...this.#deps, http: this.#http, volumes, root });
+        return (this.#loaded = new HostPools({ ...this.#deps, http: this.#http, volumes, root }));
       },
     );
     this.#opened.set();

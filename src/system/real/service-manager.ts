@@ -53,6 +53,15 @@ export async function isHostStopping(): Promise<boolean> {
   });
 }
 
+/** True if the host's shutdown will not end in a reboot. */
+export function isPoweringOff(): Promise<boolean> {
+  return new Promise((resolve) => {
+    execFile("systemctl", ["list-jobs", "--no-legend"], { timeout: QUERY_MS }, (_error, jobs) =>
+      resolve(/\s(poweroff|halt)\.target\s+start\b/.test(jobs)),
+    );
+  });
+}
+
 async function notify(argument: string, log: Log): Promise<void> {
   if (process.env["NOTIFY_SOCKET"] === undefined) return;
   try {

@@ -88,7 +88,9 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
     { ...deps, log, options },
     { journal, reporter, tasks, pulls, logs, passages, orders, managers, standalone },
   );
-  deps.onStarted?.((hooks) => shutDown({ tasks, reporter, sessions, clock, log }, hooks, signal));
+  deps.onStarted?.((hooks) =>
+    shutDown({ tasks, reporter, sessions, pools, clock, log }, hooks, signal),
+  );
   await runConcurrently(signal, [
     (inner) => journal.run(inner),
     (inner) => tasks.run(inner),
@@ -219,8 +221,8 @@ class Sessions {
     }
   }
 
-  announceShutdown(): void {
-    this.#description = this.#describer.enterShutdown();
+  announceShutdown(isPoweringOff: boolean): void {
+    this.#description = this.#describer.enterShutdown(isPoweringOff);
   }
 
   /** Opens and runs one session. Throws when the session is lost. */

@@ -31,9 +31,13 @@ export class NodeDescriber {
   }
 
   /** From now on describes a node without an engine, which a leader of any release marks down. */
-  enterShutdown(): NodeDescription | undefined {
+  enterShutdown(isPoweringOff: boolean): NodeDescription | undefined {
     const base = this.#last ?? this.#deps.describeWithoutEngine?.();
-    const labels = { ...base?.engine?.labels, [LABELS.engineMissing.key]: HOST_SHUTDOWN };
+    const labels = {
+      ...base?.engine?.labels,
+      [LABELS.engineMissing.key]: HOST_SHUTDOWN,
+      ...(isPoweringOff && { [LABELS.poweringOff.key]: "true" }),
+    };
     this.#final = base && { ...base, engine: makeEngineDescription({ ...base.engine, labels }) };
     this.#deps.described.set();
     return this.#final;

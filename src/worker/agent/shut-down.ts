@@ -4,11 +4,14 @@ import type { Context } from "../../system/context.ts";
 import { isStoppedWithHost } from "../task/host-shutdown.ts";
 import type { Reporter } from "./tasks/reporter.ts";
 import type { TaskSet } from "./tasks/task-set.ts";
+import type { AgentPools } from "./volumes/carry-out.ts";
 
 export interface ShutdownHooks {
   readonly transferLeadership: () => Promise<void>;
   /** Asks the service manager to wait this much longer. */
   readonly extendTimeout: (ms: number) => Promise<void>;
+  /** False for a reboot, for which the services with a standby wait. */
+  readonly isPoweringOff: boolean;
 }
 
 export type ShutDown = (hooks: ShutdownHooks) => Promise<void>;
@@ -16,7 +19,11 @@ export type ShutDown = (hooks: ShutdownHooks) => Promise<void>;
 interface ShutdownDeps extends Pick<Context, "clock" | "log"> {
   readonly tasks: TaskSet;
   readonly reporter: Reporter;
-  readonly sessions: { readonly isShutdownStored: boolean; announceShutdown(): void };
+  readonly sessions: {
+    readonly isShutdownStored: boolean;
+    announceShutdown(isPoweringOff: boolean): void;
+  };
+  readonly pools: Pick<AgentPools, "watchSends"> | undefined;
 }
 
 /** Limits each wait for the managers. */
@@ -27,6 +34,8 @@ const WITHDRAWAL_MS = 2_000;
 const KILL_MS = 15_000;
 /** Time for the last statuses and released leases to be committed. */
 const COMMIT_MS = 250;
+/** Time to send the standbys what the tasks wrote last, so that a failover loses nothing. */
+const LAST_ROUND_MS = 10_000;
 const POLL_MS = 50;
 
 /** Takes the tasks out of service and stops them, because the host shuts down. */
@@ -35,11 +44,11 @@ export async function shutDown(
   hooks: ShutdownHooks,
   signal: AbortSignal,
 ): Promise<void> {
-  const { tasks, reporter, sessions, clock, log } = deps;
+  const { tasks, reporter, sessions, pools, clock, log } = deps;
   tasks.enterShutdown("withdrawing");
   const started = tasks.tasks.filter(isStoppedWithHost);
   log.info("the host is shutting down, stopping its tasks", { count: started.length });
-  sessions.announceShutdown();
+  sessions.announceShutdown(hooks.isPoweringOff);
   if (!(await within(clock, MANAGERS_MS, () => sessions.isShutdownStored, signal)))
     log.warn("no leader has confirmed the shutdown: other nodes may still send requests");
   else if (started.length > 0) await clock.sleep(WITHDRAWAL_MS, signal);
@@ -52,8 +61,11 @@ export async function shutDown(
   await within(clock, limitMs, () => !tasks.delaysShutdown, signal);
   const count = tasks.tasks.filter(isStoppedWithHost).length;
   if (count > 0) log.warn("the engine has not stopped all tasks", { count });
-  if (sessions.isShutdownStored)
+  if (sessions.isShutdownStored) {
     await within(clock, MANAGERS_MS, () => !reporter.hasUnsent, signal);
+    if (pools && !(await within(clock, LAST_ROUND_MS, pools.watchSends(), signal)))
+      log.warn("a standby has not received the last writes");
+  }
   await clock.sleep(COMMIT_MS, signal);
 }
 

@@ -10,6 +10,7 @@ import { ControlService, VolumesService } from "../../../src/wire/generated/serv
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { mounting } from "../../support/volumes.ts";
 import { Ledger, VOLUMES, databaseSpec } from "./ledger.ts";
+import { shutDown } from "../../simulator/shut-down.ts";
 
 class Scene {
   readonly volumes: VolumeScene;
@@ -323,4 +324,31 @@ test.serial("standby: a spec whose data could not follow is refused", async (t) 
     /skein.standby=auto excludes start-first/,
   );
   t.is(await errorOf("e", ["shard-{{.Task.Slot}}"], { labels, replicas: 2 }), "");
+});
+
+test.serial(
+  "standby: a host that is powered off sends its last writes, and fails over without a loss",
+  async (t) => {
+    const scene = await Scene.up();
+    const [home, { hostname: standby }] = [scene.home, await scene.status()];
+
+    await shutDown(scene.volumes.cluster, scene.machine(home), true);
+    await scene.advance(40_000);
+
+    t.is(scene.home, standby);
+    t.deepEqual(scene.ledger.losses, []);
+  },
+);
+
+test.serial("standby: auto waits three minutes for a host that reboots", async (t) => {
+  const scene = await Scene.up();
+  const [home, { hostname: standby }] = [scene.home, await scene.status()];
+
+  await shutDown(scene.volumes.cluster, scene.machine(home));
+  await scene.advance(150_000);
+  t.deepEqual(scene.ledger.failovers, []);
+  await scene.advance(40_000);
+
+  t.is(scene.home, standby);
+  t.deepEqual(scene.ledger.losses, []);
 });

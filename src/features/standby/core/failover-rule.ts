@@ -2,7 +2,12 @@ import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { MAX_LAG_MS, lagMsOf } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
-import { NodeRole, NodeStatus_State, TaskState } from "../../../model/generated/types.ts";
+import {
+  NodeRole,
+  NodeStatus_State,
+  TaskState,
+  type Node,
+} from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { needsLease } from "../../../model/node/leases.ts";
@@ -13,7 +18,7 @@ import { isReady } from "../../../scheduler/filters.ts";
 import { isExcluded } from "./candidates.ts";
 import type { StandbyGroup } from "./groups.ts";
 
-/** A host that has announced its shutdown gets this long to boot again, because waiting loses nothing. */
+/** A host that has announced its reboot gets this long to boot again, because waiting loses nothing. */
 export const REBOOT_MS = 180_000;
 /** Takes the place of a lease if no task had one. */
 const SILENCE_MS = 30_000;
@@ -76,9 +81,13 @@ export function isFailoverDue(
 ): boolean {
   const home = view.nodes.get(group.homeId);
   if (group.mode !== "auto" || (home && home.status.state !== NodeStatus_State.DOWN)) return false;
-  if (!wantsTasks(group) || (isShutDown(home?.status) && downMs < REBOOT_MS)) return false;
+  if (!wantsTasks(group) || (isRebootAnnounced(home) && downMs < REBOOT_MS)) return false;
   const hasStopped = leaseMs === undefined ? downMs >= SILENCE_MS : leaseMs <= 0;
   return hasStopped && autoObstacle(view, group) === undefined;
+}
+
+export function isRebootAnnounced(node: Node | undefined): boolean {
+  return isShutDown(node?.status) && !LABELS.poweringOff.isSet(node?.description?.engine?.labels);
 }
 
 export function wantsTasks({ services }: StandbyGroup): boolean {

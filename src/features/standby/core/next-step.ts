@@ -15,6 +15,7 @@ import { isExcluded } from "./candidates.ts";
 import {
   REBOOT_MS,
   isFailoverDue,
+  isRebootAnnounced,
   promotionProblem,
   wantsTasks,
   type HomeSilence,
@@ -27,6 +28,8 @@ const SETTLE_MS = 20_000;
 const ABSENCE_MS = 30_000;
 /** Rounds that may fail in a row on the standby before another node is tried. */
 const MAX_FAULTS = 5;
+/** Once a host that shuts down is off, each attempt takes 15 s, in which no failover begins. */
+const MAX_LAST_ATTEMPTS = 2;
 
 export type Step =
   | "failOver"
@@ -48,6 +51,8 @@ export interface GroupHistory extends HomeSilence {
   /** Time since this leader first saw the standby's node down, or 0. */
   readonly standbyDownMs: number;
   readonly standbyFaults: number;
+  /** Rounds in a row that have failed, for any reason. */
+  readonly failedRounds: number;
   /** Time for which `settledStateOf` has had its present value. */
   readonly settledMs: number;
 }
@@ -61,7 +66,7 @@ export function neededSteps(
   const { mode, record, strays, poolId } = group;
   if (isFailoverDue(view, group, history)) return ["failOver"];
   const home = usableHome(view, group);
-  if (!home) return [];
+  if (!home) return isSendingLastWrites(view, group, history) ? ["copy"] : [];
   const isSettled = settledStateOf(group) !== undefined && history.settledMs >= SETTLE_MS;
   const node = view.nodes.get(record?.nodeId ?? "");
   const isPooled = poolId !== "";
@@ -103,6 +108,20 @@ function usableHome(view: VolumeView, { homeId, names }: StandbyGroup): Node | u
   return node && !unreachableProblem(view, node) && !names.some(isBlocked) ? node : undefined;
 }
 
+/** A host that shuts down counts as down, but it waits for a round after its tasks have stopped. */
+function isSendingLastWrites(
+  view: VolumeView,
+  group: StandbyGroup,
+  { failedRounds }: GroupHistory,
+): boolean {
+  const isShuttingDown = isShutDown(view.nodes.get(group.homeId)?.status);
+  return (
+    isShuttingDown &&
+    failedRounds < MAX_LAST_ATTEMPTS &&
+    promotionProblem(view, group) === undefined
+  );
+}
+
 /** After a drain, the services would otherwise wait for their volumes. */
 function mustLeave(
   view: VolumeView,
@@ -119,7 +138,7 @@ function isUnfit(
   node: Node,
   { standbyDownMs, standbyFaults }: GroupHistory,
 ): boolean {
-  const isExpected = hasHoldLabel(node) || isShutDown(node.status);
+  const isExpected = hasHoldLabel(node) || isRebootAnnounced(node);
   const isAway = standbyDownMs >= (isExpected ? REBOOT_MS : ABSENCE_MS);
   return isAway || standbyFaults >= MAX_FAULTS || isExcluded(group, node);
 }

@@ -3,6 +3,8 @@ import type { Step } from "../core/next-step.ts";
 
 /** From the start of one round to the next. A failover loses at most this and the length of a round. */
 const ROUND_MS = 5_000;
+/** A home that shuts down waits for a round. */
+const LAST_ROUND_MS = 1_000;
 const IDLE_ROUND_MS = 10_000;
 /** A stream without changes has about 100 bytes. */
 const IDLE_BYTES = 1_024;
@@ -30,6 +32,7 @@ export class Pacing {
   pulled = { key: "", atMs: 0 };
   readonly #dueMs = new Map<Step, number>();
   readonly #failures = new Map<Step, number>();
+  #readyIds = "";
   #settled: { readonly state: string | undefined; readonly sinceMs: number } | undefined;
 
   /** Returns for how long `state` has been passed without a change. */
@@ -38,13 +41,25 @@ export class Pacing {
     return nowMs - this.#settled.sinceMs;
   }
 
+  get failedRounds(): number {
+    return this.#failures.get("copy") ?? 0;
+  }
+
+  /** When a node comes or goes, earlier attempts say nothing about the next. */
+  seeReadyNodes(ids: string): void {
+    if (ids === this.#readyIds) return;
+    this.#readyIds = ids;
+    for (const step of ["copy", "choose"] as const) this.#dueMs.delete(step);
+  }
+
   isDue(step: Step, nowMs: number): boolean {
     return (this.#dueMs.get(step) ?? 0) <= nowMs;
   }
 
-  copied(startMs: number, bytes: number): void {
+  copied(startMs: number, bytes: number, isShuttingDown: boolean): void {
     [this.standbyFaults, this.needsWholeCopy] = [0, false];
-    this.#dueMs.set("copy", startMs + (bytes < IDLE_BYTES ? IDLE_ROUND_MS : ROUND_MS));
+    const usualMs = bytes < IDLE_BYTES ? IDLE_ROUND_MS : ROUND_MS;
+    this.#dueMs.set("copy", startMs + (isShuttingDown ? LAST_ROUND_MS : usualMs));
     this.#dueMs.set("measure", startMs + MEASURE_MS);
   }
 

@@ -15,6 +15,7 @@ import { Pacing } from "./pacing.ts";
 import { abandonedRecords, changeRecord, isRecordCurrent, refreshRecord } from "./records.ts";
 import type { LeaseTimer, StandbyCall } from "./standby-call.ts";
 import { STEPS, type StepCall } from "./steps.ts";
+import { isReady } from "../../../scheduler/filters.ts";
 
 /** No event tells that a lease has run out, or that a round is due. */
 const POLL_MS = 1_000;
@@ -93,15 +94,21 @@ export class Standbys {
     const [view, nowMs] = [volumeView(tx), this.#term.clock.monotonicMs()];
     if (this.#term.signal.aborted) return;
     for (const id of this.#downSinceMs.keys()) if (!isDown(tx, id)) this.#downSinceMs.delete(id);
+    const readyIds = tx.nodes
+      .all()
+      .flatMap((node) => (isReady(node) ? node.id : []))
+      .join();
     const pacings = new Map<string, Pacing>();
     for (const group of standbyGroups(view)) {
       const key = `${group.names[0]} ${group.homeId} ${group.record?.id}`;
       const pacing = this.#pacings.get(key) ?? new Pacing();
       pacings.set(key, pacing);
+      pacing.seeReadyNodes(readyIds);
       const history = {
         ...this.#silenceOf(tx, group),
         standbyDownMs: this.#downMs(tx, group.record?.nodeId ?? ""),
         standbyFaults: pacing.standbyFaults,
+        failedRounds: pacing.failedRounds,
         settledMs: pacing.settledMs(settledStateOf(group), nowMs),
       };
       if (group.names.some((name) => this.#work.has(name))) continue;

@@ -9,8 +9,9 @@ import { failOver, type Objection } from "./promote.ts";
 import { changeRecord, linkRecord, sameGroup } from "./records.ts";
 import { relocate } from "./relocate.ts";
 import { copyOnce } from "./round.ts";
-import { measurePool, standbyOf, type StandbyCall } from "./standby-call.ts";
+import { homeNodeOf, measurePool, standbyOf, type StandbyCall } from "./standby-call.ts";
 import { switchOver } from "./switch-over.ts";
+import { isShutDown } from "../../../model/status/stored-texts.ts";
 
 /** The cleanup of unused images may have removed them since. */
 const PULL_AGAIN_MS = 3_600_000;
@@ -53,10 +54,8 @@ async function copy(call: StepCall, group: StandbyGroup): Promise<void> {
     pacing.needsWholeCopy = ++pacing.standbyFaults % 3 === 0;
   };
   pullImages(call, group);
-  pacing.copied(
-    startMs,
-    await copyOnce(call, group, { isWhole: pacing.needsWholeCopy, onStandbyFault }),
-  );
+  const bytes = await copyOnce(call, group, { isWhole: pacing.needsWholeCopy, onStandbyFault });
+  pacing.copied(startMs, bytes, isShutDown(homeNodeOf(call, group).status));
 }
 
 /** A failover must not wait for a registry. */

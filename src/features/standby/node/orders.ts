@@ -32,15 +32,23 @@ export class PoolOrders {
     string,
     { readonly controller: AbortController; readonly ended: Promise<unknown> }
   >();
+  #orderCount = 0;
+  /** The number of each pool's latest order, if that has sent a snapshot. */
+  readonly #sent = new Map<string, number>();
 
   constructor(host: Pools) {
     this.#host = host;
   }
 
+  watchSends(): () => boolean {
+    const count = this.#orderCount;
+    return () => [...this.#sent.values()].every((number) => number > count);
+  }
+
   /** Cancels the pool's earlier order: that may wait a long time for a leader that has lost its power. */
   async *carryOut(call: OrderCall): Replies {
     const pool = checked(must(call.order.pool, "a pool order"));
-    const key = pool.id || call.staging;
+    const [key, number] = [pool.id || call.staging, ++this.#orderCount];
     const earlier = this.#latest.get(key);
     earlier?.controller.abort(new OperationalError("cancelled", "a later order needs the pool"));
     const { controller, release } = childController(call.signal);
@@ -63,6 +71,8 @@ export class PoolOrders {
       await unlessAborted(Promise.resolve(earlier?.ended), signal);
       yield* replies;
       signal.throwIfAborted();
+      if (call.order.action === "pool-send") this.#sent.set(key, number);
+      else this.#sent.delete(key);
     } finally {
       await close();
       release();

@@ -170,6 +170,11 @@ export const INTERNAL_LABELS = {
     "Always `0.1.0` on a Skein node, because constraints compare with it; absent on a Docker Engine",
   ),
   release: internalLabel("io.skein.release", "engine", "Version of skeind; absent in 0.1.0"),
+  poweringOff: internalLabel(
+    "io.skein.host.powering-off",
+    "engine",
+    "`true` if the host's shutdown is not a reboot",
+  ),
   engineMissing: internalLabel(
     "io.skein.engine.missing",
     "engine",

@@ -68,6 +68,10 @@ export class HostPools implements AgentPools, VolumePools {
     yield* this.#orders.carryOut(call);
   }
 
+  watchSends(): () => boolean {
+    return this.#orders.watchSends();
+  }
+
   /** Starts no task on a volume whose move is half done, or whose pool does not mount. */
   prepare(task: Task, signal: AbortSignal): Promise<void> {
     const names = namedVolumesOf(task).map(({ name }) => name);
