@@ -63,7 +63,10 @@ sceneTest(
     await inCounter(scene, "fallocate -l 1100M /more/first");
     await untilProblem(scene, /runs out of space: its pool has .* left and cannot grow/);
     t.regex(await scene.skein("explain shop_db"), /runs out of space/);
-    await inCounter(scene, "fallocate -l 700M /more/second");
+    await inCounter(
+      scene,
+      "sync /more; set -- $(df -m /more | tail -n 1); fallocate -l $(($4 - 200))M /more/second",
+    );
     const snapshots = (): Promise<string> =>
       home.host.exec(["sh", "-c", "ls /run/skein-pools/*/snapshots"]);
     await until(
@@ -99,10 +102,7 @@ sceneTest(
     await scene.untilCopied("shop_data");
     const when = "ls /run/skein-pools/*/snapshots/*/shop_more/data/big";
     const stopped = breakpoints.reach({ pattern: `${standby.name},btrfs,-q,receive*`, when });
-    await inCounter(
-      scene,
-      "head -c 300000000 /dev/urandom > /more/draft; mv /more/draft /more/big",
-    );
+    await inCounter(scene, "head -c 300000000 /dev/urandom > /more/big");
     await stopped;
     await scene.switchOff(standby);
     await scene.switchOff(home);
