@@ -1,4 +1,4 @@
-import { chown, lstat, mkdir, readFile, rename, rmdir, stat } from "node:fs/promises";
+import { chown, lstat, mkdir, readFile, readdir, rename, rmdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorCodeOf, ignoreNotFound } from "../../../../base/errors.ts";
 import type { Labels } from "../../../../model/labels/schema/label.ts";
@@ -17,6 +17,7 @@ import {
   poolOf,
 } from "../../../../worker/engine/volumes/volume-fields.ts";
 import { VolumeMounts } from "../../../../worker/engine/volumes/volume-mounts.ts";
+import { run } from "./programs.ts";
 import { ownPath } from "./subvolumes.ts";
 
 const MAX_LABELS_BYTES = 1 << 20;
@@ -78,6 +79,12 @@ export class PooledVolumes {
     const [data, stats] = [await stat(path), await stat(file)];
     if (!data.isDirectory() || !stats.isFile() || stats.size > MAX_LABELS_BYTES)
       throw refusal(`its copy of volume ${name} is damaged`);
+    // This node follows links among the files that it keeps beside the data.
+    const others = (await readdir(dirname(path))).filter(
+      (each) => each !== "data" && each !== "labels",
+    );
+    if (others.length > 0)
+      await run("rm", ["-rf", ...others.map((each) => join(dirname(path), each))], signal);
     const entries = JsonView.parseStrict(await readFile(file, "utf8"), file).entries();
     const labels = entries.flatMap(([key, value]) =>
       NODE_LABELS.includes(key) ? [] : [[key, value.text()] as const],
