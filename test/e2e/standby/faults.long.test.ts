@@ -65,7 +65,7 @@ sceneTest(
     t.regex(await scene.skein("explain shop_db"), /runs out of space/);
     await inCounter(
       scene,
-      "sync /more; set -- $(df -m /more | tail -n 1); fallocate -l $(($4 - 200))M /more/second",
+      "sync /more; set -- $(df -m /more | tail -n 1); dd if=/dev/zero of=/more/second bs=1M count=$(($4 - 330))",
     );
     const snapshots = (): Promise<string> =>
       home.host.exec(["sh", "-c", "ls /run/skein-pools/*/snapshots"]);
@@ -100,7 +100,7 @@ sceneTest(
     const [home, standby] = [await scene.home("shop_data"), await scene.untilCopied("shop_data")];
     const copied = await countOf(scene);
     await scene.untilCopied("shop_data");
-    const when = "ls /run/skein-pools/*/snapshots/*/shop_more/data/big";
+    const when = "[ -e /run/skein-pools/*/snapshots/*/shop_more/data/big ]";
     const stopped = breakpoints.reach({ pattern: `${standby.name},btrfs,-q,receive*`, when });
     await inCounter(scene, "head -c 300000000 /dev/urandom > /more/big");
     await stopped;

@@ -1,71 +1,16 @@
 import test from "ava";
-import { must } from "../../../src/base/assert.ts";
 import { messageOf } from "../../../src/base/errors.ts";
-import { NodeSpec_Availability, type StandbyStatus } from "../../../src/model/generated/types.ts";
+import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { FEATURES, RELEASE_FEATURES } from "../../../src/model/node/features.ts";
 import { heldSpec } from "../../../src/model/node/hold.ts";
 import { durationOf } from "../../../src/model/time.ts";
-import { ControlService, VolumesService } from "../../../src/wire/generated/services.ts";
+import { ControlService } from "../../../src/wire/generated/services.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { mounting } from "../../support/volumes.ts";
-import { Ledger, VOLUMES, databaseSpec } from "./ledger.ts";
+import { VOLUMES, databaseSpec } from "./ledger.ts";
 import { shutDown } from "../../simulator/shut-down.ts";
-
-class Scene {
-  readonly volumes: VolumeScene;
-  readonly ledger: Ledger;
-
-  private constructor(volumes: VolumeScene) {
-    this.volumes = volumes;
-    this.ledger = new Ledger(volumes.cluster);
-  }
-
-  /** Starts `db`, and waits for its first copy. `prepare` runs before that. */
-  static async up(
-    spec = databaseSpec("auto"),
-    prepare?: (volumes: VolumeScene) => unknown,
-  ): Promise<Scene> {
-    const scene = new Scene(await VolumeScene.up());
-    await prepare?.(scene.volumes);
-    await scene.volumes.do(() => scene.volumes.cluster.operator.declare(spec));
-    return scene;
-  }
-
-  get home(): string {
-    return this.volumes.hostOf("db");
-  }
-
-  async status(name = "data"): Promise<StandbyStatus> {
-    return must((await this.volumes.volume(name))?.standby, "no standby");
-  }
-
-  advance(ms: number): Promise<void> {
-    return this.volumes.cluster.sim.advance(ms);
-  }
-
-  machine(host: string) {
-    return this.volumes.cluster.machine(host);
-  }
-
-  /** Returns the error of `volume failover`, or "". */
-  async failOver(): Promise<string> {
-    const { sim, operator } = this.volumes.cluster;
-    const error = await sim.finish(
-      operator.call(VolumesService.FailOver, { name: "data" }).then(() => "", messageOf),
-    );
-    await this.advance(5_000);
-    return error;
-  }
-
-  isolate(host: string): void {
-    const { network, machines } = this.volumes.cluster;
-    network.links.partition(
-      [host],
-      machines.map(({ name }) => name).filter((name) => name !== host),
-    );
-  }
-}
+import { Scene } from "./scene.ts";
 
 test.serial(
   "standby: auto starts the database within a minute, despite a long grace period",
@@ -352,3 +297,23 @@ test.serial("standby: auto waits three minutes for a host that reboots", async (
   t.is(scene.home, standby);
   t.deepEqual(scene.ledger.losses, []);
 });
+
+test.serial(
+  "standby: a move into the pool that keeps failing restarts the database ever more rarely",
+  async (t) => {
+    const scene = await Scene.up(databaseSpec(undefined));
+    const { engine } = scene.machine(scene.home);
+    engine.volumes.corrupt = (text) => `${text}!`;
+    const [{ onStart }, starts] = [engine, new Set<string>()];
+    engine.onStart = (task) => {
+      onStart(task);
+      starts.add(task.id);
+    };
+
+    await scene.volumes.setLabels("db", { [LABELS.standby.key]: "manual" });
+    await scene.advance(600_000);
+
+    t.is(starts.size, 3);
+    t.regex((await scene.status()).problem, /has no standby: w\d: the copy of data differs/);
+  },
+);

@@ -15,9 +15,9 @@ export function isLow({ sizeBytes, freeBytes }: Space): boolean {
   return freeBytes < Math.max(GIB, sizeBytes * 0.3);
 }
 
-/** True if snapshots must give up their space to the service. */
+/** True if snapshots must give up their space to the service. Btrfs may need 256 MiB of what it reports as free. */
 export function isCritical({ sizeBytes, freeBytes }: Space): boolean {
-  return freeBytes < Math.max(256 * MIB, sizeBytes * 0.05);
+  return freeBytes < Math.max(384 * MIB, sizeBytes * 0.05);
 }
 
 /** Returns the size below which a pool is not given this much data. */

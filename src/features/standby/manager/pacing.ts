@@ -18,9 +18,10 @@ const RETRIES: Readonly<Record<Step, Backoff>> = {
   measure: { firstMs: MEASURE_MS, maxMs: MEASURE_MS },
   drop: { firstMs: 1_000, maxMs: 15_000 },
   switch: { firstMs: 5_000, maxMs: 60_000 },
-  // Each attempt may restart the services.
-  relocate: { firstMs: 15_000, maxMs: 3_600_000 },
+  relocate: { firstMs: 15_000, maxMs: 60_000 },
 };
+/** For a step that has failed after it had stopped the services. */
+const RESTARTS: Backoff = { firstMs: 60_000, maxMs: 6 * 3_600_000, factor: 5 };
 
 /** When each step of one group may run again, during one term. Times are monotonic. */
 export class Pacing {
@@ -28,10 +29,13 @@ export class Pacing {
   standbyFaults = 0;
   /** Set after the standby has rejected a difference. */
   needsWholeCopy = false;
+  /** Set by the step in progress. */
+  hasStoppedServices = false;
   /** The standby and the images that it was last told to pull. */
   pulled = { key: "", atMs: 0 };
   readonly #dueMs = new Map<Step, number>();
   readonly #failures = new Map<Step, number>();
+  #restarts = 0;
   #readyIds = "";
   #settled: { readonly state: string | undefined; readonly sinceMs: number } | undefined;
 
@@ -65,6 +69,7 @@ export class Pacing {
 
   succeeded(step: Step, nowMs: number): void {
     this.#failures.delete(step);
+    this.hasStoppedServices = false;
     if (step === "measure") this.#dueMs.set(step, nowMs + MEASURE_MS);
     if (step === "choose") this.#dueMs.set(step, nowMs + CHOOSE_MS);
   }
@@ -72,6 +77,10 @@ export class Pacing {
   failed(step: Step, nowMs: number): void {
     const count = (this.#failures.get(step) ?? 0) + 1;
     this.#failures.set(step, count);
-    this.#dueMs.set(step, nowMs + backoffMs(RETRIES[step], count));
+    const delayMs = this.hasStoppedServices
+      ? backoffMs(RESTARTS, ++this.#restarts)
+      : backoffMs(RETRIES[step], count);
+    this.hasStoppedServices = false;
+    this.#dueMs.set(step, nowMs + delayMs);
   }
 }

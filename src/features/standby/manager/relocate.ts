@@ -22,7 +22,11 @@ import { homeNodeOf, poolOrder } from "./standby-call.ts";
  * Moves the group's volumes into its pool, or out of it if the standby was turned off. The home copies
  * them while the services run, and these stop only for the changes. The data keeps its identity, so no record changes.
  */
-export async function relocate(call: CommandCall, group: StandbyGroup): Promise<void> {
+export async function relocate(
+  call: CommandCall,
+  group: StandbyGroup,
+  onStop: () => void,
+): Promise<void> {
   const { store, locks, relay, entropy, log, signal } = call;
   const home = homeNodeOf(call, group);
   if (!hasFeature(home, FEATURES.standby))
@@ -52,6 +56,7 @@ export async function relocate(call: CommandCall, group: StandbyGroup): Promise<
       for (const name of names) putLock(tx, name, lock);
       interruptUses(tx, call, running, `volume ${names.join(", ")} is being ${activity}`);
     });
+    onStop();
     await untilStopped(call, home, names);
     yield makeVolumeChunk({ isEnd: true });
   }

@@ -36,7 +36,7 @@ export const STEPS: Readonly<Record<Step, (call: StepCall, group: StandbyGroup) 
         switchOver(call, group, () => undefined),
       ),
     drop: (call, group) => call.update((tx) => linkRecord(tx, sameGroup(tx, group), undefined)),
-    relocate,
+    relocate: (call, group) => relocate(call, group, () => (call.pacing.hasStoppedServices = true)),
     choose: chooseStandby,
     copy,
     async measure(call, group) {

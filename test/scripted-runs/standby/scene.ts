@@ -1,0 +1,62 @@
+import { must } from "../../../src/base/assert.ts";
+import { messageOf } from "../../../src/base/errors.ts";
+import type { StandbyStatus } from "../../../src/model/generated/types.ts";
+import { VolumesService } from "../../../src/wire/generated/services.ts";
+import { VolumeScene } from "../../features/volumes/scene.ts";
+import { Ledger, databaseSpec } from "./ledger.ts";
+
+/** A manager and three workers, with the service `db` under the checks of a `Ledger`. */
+export class Scene {
+  readonly volumes: VolumeScene;
+  readonly ledger: Ledger;
+
+  private constructor(volumes: VolumeScene) {
+    this.volumes = volumes;
+    this.ledger = new Ledger(volumes.cluster);
+  }
+
+  /** Starts `db`, and waits for its first copy. `prepare` runs before that. */
+  static async up(
+    spec = databaseSpec("auto"),
+    prepare?: (volumes: VolumeScene) => unknown,
+  ): Promise<Scene> {
+    const scene = new Scene(await VolumeScene.up());
+    await prepare?.(scene.volumes);
+    await scene.volumes.do(() => scene.volumes.cluster.operator.declare(spec));
+    return scene;
+  }
+
+  get home(): string {
+    return this.volumes.hostOf("db");
+  }
+
+  async status(name = "data"): Promise<StandbyStatus> {
+    return must((await this.volumes.volume(name))?.standby, "no standby");
+  }
+
+  advance(ms: number): Promise<void> {
+    return this.volumes.cluster.sim.advance(ms);
+  }
+
+  machine(host: string) {
+    return this.volumes.cluster.machine(host);
+  }
+
+  /** Returns the error of `volume failover`, or "". */
+  async failOver(): Promise<string> {
+    const { sim, operator } = this.volumes.cluster;
+    const error = await sim.finish(
+      operator.call(VolumesService.FailOver, { name: "data" }).then(() => "", messageOf),
+    );
+    await this.advance(5_000);
+    return error;
+  }
+
+  isolate(host: string): void {
+    const { network, machines } = this.volumes.cluster;
+    network.links.partition(
+      [host],
+      machines.map(({ name }) => name).filter((name) => name !== host),
+    );
+  }
+}
