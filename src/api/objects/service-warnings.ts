@@ -139,6 +139,7 @@ export async function environmentWarnings(
     ...(await waitingRouteWarnings(control, spec, before, signal)),
     ...(await findPortConflicts(control, spec, before, signal)),
     ...(await nodeWarnings(control, spec, before, signal)),
+    ...(await standbyWarnings(control, spec, before, signal)),
   ];
 }
 
@@ -211,4 +212,23 @@ async function nodeWarnings(
   if (checks.length === 0) return [];
   const { nodes } = await control(ControlService.ListNodes, {}, signal);
   return supportWarnings(checks, nodes.map(gatedNode));
+}
+
+/** Warns if a new standby cannot work in this cluster, or would make the service less available. */
+async function standbyWarnings(
+  control: ControlCall,
+  spec: ServiceSpec | undefined,
+  before: ServiceSpec | undefined,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const mode = spec?.replicated && LABELS.standby.read(spec.annotations.labels);
+  if (mode === undefined || mode === LABELS.standby.read(before?.annotations.labels)) return [];
+  const { nodes } = await control(ControlService.ListNodes, {}, signal);
+  if (nodes.length === 1)
+    return ['it gets its standby once the cluster has a second node: run "skein node add"'];
+  if (mode !== "auto" || nodes.map(gatedNode).filter(({ isManager }) => isManager).length >= 3)
+    return [];
+  return [
+    "with standby auto and fewer than three managers, the loss of a manager stops it on any node. Add managers, or use standby manual",
+  ];
 }

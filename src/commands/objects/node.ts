@@ -33,7 +33,7 @@ import { showPlan } from "../../cli/plan/show-plan.ts";
 import type { PlannedNode } from "../../cli/plan/plan-types.ts";
 import { INSPECT_FLAGS, inspection } from "../../cli/objects/inspection.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { untilGuarded } from "../../features/volumes/cli/drained-homes.ts";
+import { reportDrainedVolumes, untilGuarded } from "../../features/volumes/cli/drained-homes.ts";
 import { adviseDemotion } from "../advice/demotion.ts";
 import { confirmActivation } from "../advice/rehearsal.ts";
 import { SKIP_ENTRY_FLAG, afterWithdrawal } from "../../features/hosts/cli/withdraw.ts";
@@ -129,7 +129,7 @@ const update = defineCommand({
     plan: PLAN_FLAG,
   },
   run: async (context, flags, [name = ""]) => {
-    const { client, stdout, stderr } = context;
+    const { client, stdout } = context;
     const isDrain = flags.availability === "drain";
     if (flags.wait === true && !isDrain)
       refuse("--wait can only be used with --availability drain");
@@ -165,12 +165,7 @@ const update = defineCommand({
     } else await apply();
     warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));
     stdout.write(`${name}\n`);
-    for (const { name: volume, services: users } of escapeForTerminal(stderr, volumes)) {
-      for (const user of users)
-        stderr.write(`WARNING: ${user} will wait for ${name}, the home of volume ${volume}\n`);
-    }
-    if (volumes.some(({ services: users }) => users.length > 0))
-      stderr.write("To take them along, repeat the command with --move-volumes.\n");
+    reportDrainedVolumes(context, name, volumes);
     if (volumes.length > 0) await untilGuarded(context, name);
     if (flags.wait !== true) return;
     await waitUntilDrained(context, await client.get<Node>(nodePath(name)), flags.timeout);
@@ -269,9 +264,10 @@ const remove = defineCommand({
         .delete(nodePath(name), force ? { force: 1 } : {})
         .catch((error: unknown) => adviseDemotion(client, name, error));
       stdout.write(`${name}\n`);
-      for (const { name: volume, path, backup } of escapeForTerminal(stderr, volumes)) {
+      for (const { name: volume, path, backup, standby } of escapeForTerminal(stderr, volumes)) {
         stderr.write(
           `WARNING: volume ${volume}${path ? ` (${path})` : ""} was on ${name}. Its tasks wait until you run ` +
+            (standby?.copiedMs ? `"${program} volume failover", ` : "") +
             (backup ? `"${program} volume restore --lost", ` : "") +
             `"${program} volume import", "${program} volume choose" or "${program} volume forget"\n`,
         );

@@ -15,7 +15,12 @@ const JOB = service({ Name: "dump", Mode: { ReplicatedJob: { TotalCompletions: 1
  * Reboots n1, where a job runs for `jobMs`. The daemon refuses the hold that would stop the node's
  * tasks, which ends the command. `heldAtMs` is the time of that request.
  */
-async function rebootDuringJob(t: ExecutionContext, flags: string, jobMs: number) {
+async function rebootDuringJob(
+  t: ExecutionContext,
+  flags: string,
+  jobMs: number,
+  routes: object = {},
+) {
   const folder = temporaryFolder(t);
   writeFileSync(join(folder, "ssh"), SSH, { mode: 0o755 });
   const clock = new InstantClock();
@@ -39,6 +44,7 @@ async function rebootDuringJob(t: ExecutionContext, flags: string, jobMs: number
         heldAtMs ??= clock.elapsedMs;
         return { status: 403, message: "no holds" };
       },
+      ...routes,
     },
   });
   return { ...outcome, heldAtMs };
@@ -69,4 +75,31 @@ test("node reboot: changes nothing if a job outlasts --timeout", async (t) => {
 
 test("node reboot --force: does not wait for a job", async (t) => {
   t.is((await rebootDuringJob(t, "--yes --force", Infinity)).heldAtMs, 0);
+});
+
+test("node reboot: moves a volume to its standby before the hold, and continues if that fails", async (t) => {
+  const Standby = {
+    NodeID: "m1",
+    Hostname: "m1",
+    CopiedAt: "2026-01-01T00:00:00Z",
+    Volumes: ["data"],
+  };
+  const volume = {
+    Name: "data",
+    Copies: [{ NodeID: "n1", Role: "home" }],
+    Services: ["db"],
+    Standby,
+  };
+
+  const { stdout, heldAtMs } = await rebootDuringJob(t, "--yes", 0, {
+    "GET /skein/volumes": { json: [volume] },
+    "POST /skein/volumes/data/move": { status: 409, message: "m1 is down" },
+  });
+
+  t.regex(stdout, /n1: reboot; down for seconds, while moving to the standby: db\n/);
+  t.regex(
+    stdout,
+    /Moving data to the standby on m1\n.*waits for the reboot: .*m1 is down\n.*Stopping its tasks/,
+  );
+  t.not(heldAtMs, undefined);
 });

@@ -28,6 +28,8 @@ const unreachable = (error: string): Partial<HostFacts> => ({
   manager: { address: "m:2377", error },
 });
 
+const NO_BTRFS = { version: undefined, isInKernel: true, hasLoopDevices: true };
+
 const CASES: Record<string, readonly [Partial<HostFacts>, RegExp]> = {
   "a good host passes": [{}, /^$/],
   "a stopped daemon is a warning": [{ daemon: undefined }, /^daemon warning .*start skeind/],
@@ -70,6 +72,14 @@ const CASES: Record<string, readonly [Partial<HostFacts>, RegExp]> = {
   ],
   "a run without root fails": [{ network: { isRoot: false } }, /^modules failed .*as root/],
   "a missing restic is a warning": [{ restic: { error: "R" } }, /^backups warning R$/],
+  "missing Btrfs is no problem on a host without pools": [
+    { btrfs: { ...NO_BTRFS, hasPools: false } },
+    /^$/,
+  ],
+  "missing Btrfs fails on a host with pools": [
+    { btrfs: { ...NO_BTRFS, hasPools: true } },
+    /^standby failed .*: install btrfs-progs$/,
+  ],
   "a missing module fails": [{ network: { isRoot: true, kernel: "K" } }, /^modules failed K$/],
   "missing optional tools are warnings": [
     { network: { isRoot: true, conntrack: "C", encryption: "E" } },

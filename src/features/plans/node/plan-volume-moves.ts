@@ -3,18 +3,21 @@ import { candidateTargets } from "../../volumes/manager/choose-target.ts";
 import { changeHome, recordHome } from "../../../manager/volumes/locks.ts";
 import { movePlanOf } from "../../volumes/manager/move.ts";
 import { isWanted } from "../../../manager/orchestrator/task-order.ts";
-import { VOLUME_INVENTORIES } from "../../../manager/volumes/volume-records.ts";
+import { VOLUME_INVENTORIES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { WriteTx } from "../../../manager/store/store.ts";
 import {
   TaskState,
   makeVolumeInventory,
   type MoveVolumeRequest,
+  type Node,
   type ObjectChange,
   type NodeChange,
 } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import type { ChangeDeps } from "./change-deps.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { standbyStatusOf } from "../../../manager/volumes/core/standby.ts";
+import { isReady } from "../../../scheduler/filters.ts";
 
 export const UNCHECKED_MOVE =
   "Disk space, images and standalone containers are checked when a move begins.";
@@ -41,7 +44,9 @@ function moveVolume(
 ): readonly ObjectChange[] {
   const { names, services, source, running } = movePlanOf(tx, request);
   const needs = { ...request, names, services, sourceId: source.id };
-  const target = must(candidateTargets(tx, needs, deps.clock.wallMs())[0], "a move has a target");
+  const target =
+    standbyFor(tx, request) ??
+    must(candidateTargets(tx, needs, deps.clock.wallMs())[0], "a move has a target");
   for (const name of names) recordHome(tx, name, source, running);
   const inventory = VOLUME_INVENTORIES.get(tx, target.id) ?? makeVolumeInventory();
   VOLUME_INVENTORIES.put(tx, target.id, {
@@ -59,6 +64,13 @@ function moveVolume(
   }
   const fields = [{ name: "Home", before: displayName(source), after: displayName(target) }];
   return names.map((name) => ({ kind: "volume", name, action: "move", fields }));
+}
+
+/** Returns the volume's standby, if the move would go there. */
+function standbyFor(tx: WriteTx, { name, nodeId }: MoveVolumeRequest): Node | undefined {
+  const status = standbyStatusOf(volumeView(tx), name);
+  const node = status?.copiedMs ? tx.nodes.get(status.nodeId) : undefined;
+  return node && isReady(node) && ["", node.id].includes(nodeId) ? node : undefined;
 }
 
 /** The client has read the node's spec before the moves, which take the labels of directories along. */
