@@ -1,5 +1,6 @@
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
+import { until } from "../rig/shell.ts";
 import { HostsScene } from "./scene.ts";
 import { deployShop } from "./shop.ts";
 
@@ -46,3 +47,30 @@ rigTest(
     t.is(await first.sh("xargs < /var/lib/docker/volumes/shop_data/_data/log"), "start stop start");
   },
 );
+
+rigTest("node reboot: waits for a running job, which then has run once", async (t) => {
+  t.timeout(1_200_000);
+  await using scene = await HostsScene.up({ count: 1 });
+  const first = scene.systems[0]!;
+  const files = "/var/lib/docker/volumes/dumps/_data";
+  const job = "echo begin >> /d/log; until [ -e /d/go ]; do sleep 0.1; done; echo end >> /d/log";
+  await scene.sh(`skein node add root@h1
+    skein service create --detach --name dump --mode replicated-job --init --mount src=dumps,dst=/d --no-resolve-image ${IMAGE} sh -c '${job}'`);
+  await until("the job has begun", async () => (await first.attempt(`ls ${files}/log`)).code === 0);
+
+  t.regex(await scene.sh(`${REBOOT} --plan`), /h1: reboot; first waits for job dump/);
+  const impatient = await scene.attempt(`${REBOOT} --timeout 2s`);
+  t.regex(impatient.stderr, /dump still running[^]*--force/);
+  const isWaiting = async (): Promise<boolean> =>
+    (await scene.attempt("grep 'dump still running' output")).code === 0;
+  const booted = await scene.booting(() =>
+    Promise.all([
+      scene.sh(`${REBOOT} > output`),
+      until("the reboot waits", isWaiting).then(() => first.sh(`touch ${files}/go`)),
+    ]),
+  );
+
+  t.deepEqual(booted, ["h1"]);
+  t.is(await first.sh(`xargs < ${files}/log`), "begin end");
+  t.regex(await scene.sh("skein service ps --format '{{.CurrentState}}' dump"), /^Complete .*$/);
+});
