@@ -43,7 +43,7 @@ test.serial(
     t.regex(problem!.advice!, /reserved 3 GiB/);
 
     await scene.updateService("web", (spec) => ({ ...spec, ...reserving(10 * GIB) }));
-    t.like(await scene.problems(), [{ command: "skein join-token worker" }]);
+    t.like(await scene.problems(), [{ command: "skein node add root@HOST" }]);
   },
 );
 
@@ -290,7 +290,7 @@ test.serial("board: a drained node with too few CPUs is not suggested", async (t
   const resources = makeResourceRequirements({ reservations: makeResources({ nanoCpus: 512e9 }) });
   await scene.createService(webService(1, { spec: reserving(0, { resources }) }));
 
-  t.like(await scene.problems(), [{ command: "skein join-token worker" }]);
+  t.like(await scene.problems(), [{ command: "skein node add root@HOST" }]);
 });
 
 const GLOBAL = { replicated: undefined, global: makeGlobalService() };
@@ -373,7 +373,7 @@ test.serial("top: 24 rows show four problems and the nodes", async (t) => {
   t.true(lines.length <= 22);
   t.is(lines.filter((line) => line.startsWith("! ")).length, 4);
   t.is(lines.filter((line) => /^host-n\d .* ready/.test(line)).length, 3);
-  t.true(lines.includes("  skein join-token worker"));
+  t.true(lines.includes("  skein node add root@HOST"));
   t.is(lines.at(-1), "More: skein top --no-stream");
   t.regex(topLines(output, overview, Infinity).at(-1)!, /^host-n3/);
 });

@@ -63,7 +63,7 @@ function FirstSteps(): VNode {
       <h2 class="caption">Run a service</h2>
       <Command text="skein service create --name web nginx" />
       <h2 class="caption">Add a machine</h2>
-      <Command text="skein join-token worker" />
+      <Command text="skein node add root@HOST" />
     </>
   );
 }

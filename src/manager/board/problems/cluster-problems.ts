@@ -91,7 +91,7 @@ function spareProblems(
         title: "The cluster cannot lose a manager",
         detail: "With two managers, both are needed for any change.",
         advice: "To add a third:",
-        command: "skein join-token manager",
+        command: "skein node add root@HOST",
       },
     ];
   }

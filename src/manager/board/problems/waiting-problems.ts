@@ -237,5 +237,5 @@ function moreNodes(situation: Situation, spec: TaskSpec, row: BoardService): Rem
     };
   }
   const matching = constraints.length > 0 ? ` that satisfies ${constraints.join(" and ")}` : "";
-  return { advice: `To add a node${matching}:`, command: "skein join-token worker" };
+  return { advice: `To add a node${matching}:`, command: "skein node add root@HOST" };
 }
