@@ -20,6 +20,8 @@ import { changedServiceSpec, type UpdateFlags } from "../../cli/spec/update-spec
 import { checkFeatureSupport } from "../../cli/spec/feature-support.ts";
 import { showPlan } from "../../cli/plan/show-plan.ts";
 import { countFlag } from "../../cli/flags/flag.ts";
+import { askOnTerminal } from "../../cli/prompts/confirm.ts";
+import { hasTrigger } from "../../model/task/service-mode.ts";
 
 const CHANGE_FLAGS = { plan: PLAN_FLAG, ...WAIT_FLAGS } as const;
 
@@ -130,6 +132,12 @@ async function apply(
   if (flags.plan === true) {
     const action = rollbackAsked ? "rollback" : "update";
     return showPlan(context, { Services: [{ Action: action, ID: current.ID, Spec: spec }] });
+  }
+  if (!rollbackAsked && hasTrigger(current.Spec.Labels) && !hasTrigger(spec.Labels)) {
+    stderr.write(
+      `Without its schedule, ${name} would run now. To pause a job, use --schedule off.\n`,
+    );
+    await askOnTerminal(context, [], "Run it now?");
   }
   // Without an auth header, the update keeps the service's current registry credentials.
   const query = { registryAuthFrom: "spec", ...(rollbackAsked && { rollback: "previous" }) };

@@ -117,3 +117,13 @@ test("stack deploy: asks on a terminal about a job that has lost its schedule, a
   t.is(code, 0);
   t.regex(stderr, /Without its schedule, sweep would run now/);
 });
+
+test("service update: asks before a job runs without its schedule, and warns a script", async (t) => {
+  await using swarm = await withScheduledJob();
+  const line = "service update -d --schedule default zz_purge".split(" ");
+
+  t.is((await swarm.run(line, { columns: 200, input: "n" })).code, 1);
+  t.is(await scheduleOf(swarm), "0 3 * * *");
+  t.regex((await swarm.run(line)).stderr, /Without its schedule, zz_purge would run now/);
+  t.is(await scheduleOf(swarm), undefined);
+});
