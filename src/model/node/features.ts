@@ -86,14 +86,14 @@ export const FEATURES = {
   dataGroups: {
     title: "homes for directories and groups",
     label: LABELS.dataGroups.key,
-    requirement: "a skeind newer than 0.2.0",
+    requirement: "skeind 0.3.0 or newer",
     dependsOnHost: false,
     inDockerEngine: false,
   },
   twoPassMoves: {
     title: "moves in two passes",
     label: LABELS.twoPassMoves.key,
-    requirement: "a skeind newer than 0.2.0",
+    requirement: "skeind 0.3.0 or newer",
     dependsOnHost: false,
     inDockerEngine: false,
   },
@@ -142,7 +142,7 @@ export const FEATURES = {
   runTimeouts: {
     title: "time limits for runs",
     label: LABELS.runTimeoutSupport.key,
-    requirement: "a skeind newer than 0.2.0",
+    requirement: "skeind 0.3.0 or newer",
     dependsOnHost: false,
     inDockerEngine: false,
   },
@@ -156,7 +156,7 @@ export const FEATURES = {
   oneOffJobs: {
     title: "one-off jobs",
     label: LABELS.oneOffSupport.key,
-    requirement: "a skeind newer than 0.2.0",
+    requirement: "skeind 0.3.0 or newer",
     dependsOnHost: false,
     inDockerEngine: false,
   },
@@ -177,7 +177,7 @@ export const FEATURES = {
   cleanup: {
     title: "cleanup of images and logs",
     label: LABELS.cleanupSupport.key,
-    requirement: "a skeind newer than 0.2.0",
+    requirement: "skeind 0.3.0 or newer",
     dependsOnHost: false,
     inDockerEngine: false,
   },
