@@ -1,5 +1,6 @@
 import test from "ava";
 import { clusterName } from "../../src/features/compose/cli/up/host-paths.ts";
+import { allCommands } from "../../tools/cli-reference/render.ts";
 import { service } from "../cli/cluster.ts";
 import { skein, type Outcome, type RunOptions } from "../cli/run-in-process.ts";
 import { SwarmFixture } from "../features/compose/cli/swarm-fixture.ts";
@@ -78,6 +79,20 @@ test("ps, logs and rollback: without a service, they mean the project", async (t
     t.like(await run(line), { code, stdout, stderr }, line);
   }
   t.regex((await run("rollback", { folder: "/" })).stderr, /\n {2}skein rollback SERVICE\n/);
+});
+
+test("short names: every command that begins with a service, job or volume takes them", async (t) => {
+  // These resolve the names themselves.
+  const exempt = /^skein (compose |up$|down$|backup verify$)/;
+  const lacking = (await allCommands()).filter(
+    ([path, { usage, shortNames }]) =>
+      /^(\[OPTIONS\] )?\[?(SERVICE|JOB|VOLUME)/.test(usage) && !shortNames && !exempt.test(path),
+  );
+
+  t.deepEqual(
+    lacking.map(([path]) => path),
+    [],
+  );
 });
 
 const PAGES = clusterName("shop", "pages");

@@ -22,6 +22,7 @@ export const failoverCommand = defineCommand({
     "skein volume move   switch to the standby without losing a write, while the home runs",
   ],
   arity: { least: 1, most: 1 },
+  shortNames: { of: "volume", in: "first" },
   flags: {
     yes: switchFlag("yes", "Do not ask", { short: "y" }),
     detach: switchFlag("detach", "Do not wait for the services to start", { short: "d" }),
