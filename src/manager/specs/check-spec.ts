@@ -21,6 +21,7 @@ import { checkPorts } from "../validation/validate-service.ts";
 import { checkTaskCount } from "../validation/validate-task-count.ts";
 import { publishRules } from "../../model/labels/port-addresses.ts";
 import { checkMountLimits } from "../validation/validate-mounts.ts";
+import { checkEntryJob } from "../validation/validate-entry.ts";
 
 /** Checks a spec against the cluster's other objects. `stored` is the service before a change. */
 export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Service): void {
@@ -31,6 +32,7 @@ export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Se
   if (!keepsPorts) checkPorts(tx, id, spec.endpoint, spec.annotations);
   checkMountLimits(spec, old);
   checkFeatures(tx, spec, old);
+  checkEntryJob(spec);
   checkReferences(tx, spec.task);
   checkAddresses(spec, stored);
   checkRoutes(tx, spec, old, { allowsMove: true });

@@ -43,7 +43,6 @@ import { hostSubnetsOf } from "../../model/labels/port-addresses.ts";
 import { requestedPort } from "../../model/labels/restricted-ports.ts";
 import { FEATURES } from "../../model/node/features.ts";
 import { gatedNode, gateRefusal, type Gate } from "../../model/node/feature-gate.ts";
-import { validateEntryJob } from "./validate-entry.ts";
 
 /**
  * Validates a spec without reading the store. The checks run in the same order as in Swarm.
@@ -68,7 +67,6 @@ export function validateServiceSpec(
   validateStandby(spec);
   validateAtMostOne(spec);
   validateScaling(spec);
-  validateEntryJob(spec);
   validateEndpoint(spec.endpoint);
   validatePortAddresses(spec, stored);
   refuseUnsupported(spec);

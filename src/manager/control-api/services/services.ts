@@ -45,6 +45,7 @@ import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { changeSpec, type SpecChange } from "../../specs/change-spec.ts";
 import { checkSpec } from "../../specs/check-spec.ts";
 import { checkServiceVersion } from "../spec-versions.ts";
+import { checkEntryImage } from "../../validation/validate-entry.ts";
 
 const MAX_AUTHOR_LENGTH = 200;
 
@@ -63,6 +64,7 @@ export function serviceCalls(deps: ControlDeps): readonly Route[] {
       const { serviceId, spec } = request;
       const stored = store.view((tx) => tx.services.get(serviceId));
       validateServiceSpec(spec, labelsOf(stored?.spec?.annotations), stored?.spec);
+      checkEntryImage(spec);
       const cause = request.rollback === UpdateServiceRequest_Rollback.PREVIOUS ? "rollback" : "";
       await changeService(deps, context, serviceId, cause, (tx) =>
         updateService(tx, { ...request, spec }, deps.clock.wallMs()),
@@ -103,6 +105,7 @@ function createRoutes(deps: ControlDeps): readonly Route[] {
   return [
     serve(ControlService.CreateService, async ({ spec }, context) => {
       validateServiceSpec(spec);
+      checkEntryImage(spec);
       const service = newService(newId(entropy), spec, deps.clock.wallMs());
       const options = onBehalfOf(context);
       await deps.store.update(
