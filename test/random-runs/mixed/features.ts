@@ -10,6 +10,7 @@ import { ROUTES } from "./routes.ts";
 import { QUORUM_LOSSES } from "./quorum-losses.ts";
 import { ENCRYPTION } from "./encryption.ts";
 import { STANDBY } from "./standby.ts";
+import { ENTRY } from "./entry.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
@@ -36,4 +37,5 @@ export const FEATURES: readonly Feature[] = [
   REBOOT_HOLDS,
   QUORUM_LOSSES,
   STANDBY,
+  ENTRY,
 ];
