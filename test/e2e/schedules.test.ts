@@ -55,7 +55,10 @@ rigTest(
     t.is(await manager.must("up", "--file", file, "--force-recreate", "--plan"), "No changes.");
 
     const [stored] = /127\.0\.0\.1:2378\S+/.exec(await manager.must("image", "push", IMAGE))!;
-    await manager.must(...create, "dns", "--run-on", "entry", stored, "printenv", "SKEIN_ENTRY");
+    await manager.must(
+      ...[...create, "dns", "--run-on", "entry"],
+      ...[stored, "sh", "-c", "echo $SKEIN_ENTRY"],
+    );
     const appliedBy = async (number: number): Promise<string> => {
       await until(`run ${number} has applied the list`, async () =>
         (await manager.must("entry")).includes(`dns has applied the list: run ${number} succ`),

@@ -84,6 +84,16 @@ const RECIPES = {
     files: `${POSTGRES_FILES} usr/lib/postgresql/*/lib/libpqwalreceiver.so ${PYTHON_FILES} usr/bin/patroni`,
     config: { Cmd: ["patroni", "/etc/patroni.yml"], User: "postgres" },
   },
+  bind: {
+    packages: ["bind9", "bind9-dnsutils"],
+    files: "usr/sbin/named usr/sbin/tsig-keygen usr/bin/nsupdate",
+    config: { Cmd: ["sh"] },
+  },
+  keepalived: {
+    packages: ["keepalived", "curl", "iproute2"],
+    files: "usr/sbin/keepalived usr/bin/curl usr/bin/ip",
+    config: { Cmd: ["sh"] },
+  },
 } satisfies Record<string, Recipe>;
 
 export type ImageName = keyof typeof RECIPES;

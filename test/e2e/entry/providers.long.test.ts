@@ -1,0 +1,120 @@
+// The providers' APIs are mocks, written from their documentation.
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import type { ExecutionContext } from "ava";
+import { temporaryFolder } from "../../node/state-backup/support.ts";
+import { rigTests } from "../rig/guard.ts";
+import { installPackages, onPath } from "../rig/prerequisites.ts";
+
+const rigTest = await rigTests();
+
+type Reply = readonly [status: number, body: object];
+type Api = (method: string, url: URL, body: Record<string, unknown>) => Reply;
+
+/** Runs a recipe's script against `api`. Returns its error output, or "" if it succeeded. */
+async function runRecipe(
+  t: ExecutionContext,
+  script: string,
+  api: Api,
+  variables: Readonly<Record<string, string>>,
+): Promise<string> {
+  if (!(await onPath("curl")) || !(await onPath("jq"))) await installPackages(["curl", "jq"]);
+  const server = createServer((request, response) => {
+    void text(request).then((body) => {
+      const url = new URL(request.url!, "http://api.invalid");
+      const [status, reply] =
+        request.headers.authorization === "Bearer s3cret"
+          ? api(request.method!, url, JSON.parse(body || "{}") as Record<string, unknown>)
+          : [401, {}];
+      response.writeHead(status).end(JSON.stringify(reply));
+    });
+  }).listen(0, "127.0.0.1");
+  t.teardown(() => void server.close());
+  await once(server, "listening");
+  const TOKEN_FILE = join(temporaryFolder(t), "token");
+  writeFileSync(TOKEN_FILE, "s3cret\n");
+  const API = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const env = { PATH: process.env["PATH"], API, TOKEN_FILE, ...variables };
+  return new Promise((resolve) => {
+    execFile("sh", [`deploy/entry/${script}`], { env }, (error, _stdout, stderr) =>
+      resolve(error ? stderr || error.message : ""),
+    );
+  });
+}
+
+function cloudflare(t: ExecutionContext, SKEIN_ENTRY: string, isFull = false) {
+  const result = [
+    { id: "r1", type: "A", content: "192.0.2.1" },
+    { id: "r2", type: "A", content: "192.0.2.11" },
+    { id: "r3", type: "TXT", content: "v=spf1 -all" },
+  ];
+  const changes: string[] = [];
+  const api: Api = (method, url, body) => {
+    if (method === "GET")
+      return [200, { result: url.searchParams.get("name") === "*.shop.test" ? result : [] }];
+    if (isFull) return [400, { errors: [{ message: "Record quota exceeded" }] }];
+    changes.push([method, url.pathname, ...Object.values(body)].join(" "));
+    return [200, { result: {} }];
+  };
+  const variables = {
+    SKEIN_ENTRY,
+    ZONE_ID: "z",
+    NAMES: "*.shop.test",
+    TTL: "60",
+    PROXIED: "false",
+  };
+  return runRecipe(t, "cloudflare/update.sh", api, variables).then((error) => ({ error, changes }));
+}
+
+rigTest("cloudflare recipe: adds before it deletes, and keeps other records", async (t) => {
+  t.deepEqual(await cloudflare(t, "192.0.2.11 2001:db8::1"), {
+    error: "",
+    changes: [
+      "POST /zones/z/dns_records AAAA *.shop.test 2001:db8::1 60 false",
+      "DELETE /zones/z/dns_records/r1",
+    ],
+  });
+  t.deepEqual(await cloudflare(t, "192.0.2.11 192.0.2.1"), { error: "", changes: [] });
+});
+
+rigTest("cloudflare recipe: fails with the API's error, or without addresses", async (t) => {
+  t.regex((await cloudflare(t, "192.0.2.2", true)).error, /Record quota exceeded/);
+  const { error, changes } = await cloudflare(t, "");
+  t.deepEqual([error.includes("SKEIN_ENTRY"), changes], [true, []]);
+});
+
+/** The floating IP is on server 1, and server 2 is on the second page. */
+function hetzner(t: ExecutionContext, SKEIN_ENTRY: string, status = "success") {
+  const servers = [
+    { id: 1, public_net: { ipv4: { ip: "192.0.2.1" } }, private_net: [] },
+    { id: 2, public_net: { ipv4: null }, private_net: [{ ip: "10.0.0.2" }] },
+  ];
+  const assigned: unknown[] = [];
+  const api: Api = (_method, { pathname, searchParams }, body) => {
+    const page = Number(searchParams.get("page"));
+    const meta = { pagination: { next_page: page === 1 ? 2 : null } };
+    if (pathname === "/servers") return [200, { servers: [servers[page - 1]], meta }];
+    if (pathname === "/floating_ips/7") return [200, { floating_ip: { server: 1 } }];
+    if (pathname === "/actions/9") return [200, { action: { id: 9, status } }];
+    if (pathname !== "/floating_ips/7/actions/assign") return [404, {}];
+    assigned.push(body["server"]);
+    return [201, { action: { id: 9, status: "running" } }];
+  };
+  const variables = { SKEIN_ENTRY, FLOATING_IP_ID: "7" };
+  return runRecipe(t, "hetzner/assign.sh", api, variables).then((error) => ({ error, assigned }));
+}
+
+rigTest("hetzner recipe: moves the address only if the first node has changed", async (t) => {
+  t.deepEqual(await hetzner(t, "192.0.2.1 10.0.0.2"), { error: "", assigned: [] });
+  t.deepEqual(await hetzner(t, "10.0.0.2 192.0.2.1"), { error: "", assigned: [2] });
+});
+
+rigTest("hetzner recipe: fails for an unknown address and a failed action", async (t) => {
+  t.regex((await hetzner(t, "192.0.2.9")).error, /No server has the IPv4 address 192.0.2.9/);
+  t.regex((await hetzner(t, "10.0.0.2", "error")).error, /"status":"error"/);
+});
