@@ -317,3 +317,13 @@ test.serial(
     t.regex((await scene.status()).problem, /has no standby: w\d: the copy of data differs/);
   },
 );
+
+test.serial("standby: a copy that has stopped is behind, also after the clock was set back", async (t) => {
+  const scene = await Scene.up();
+  for (const { engine } of scene.volumes.cluster.machines) engine.pools.refusal = "its disk is full";
+
+  scene.machine("m1").process!.clock.stepWall(-600_000);
+  await scene.advance(90_000);
+
+  t.is((await scene.status()).state, "behind");
+});

@@ -17,7 +17,7 @@ export function currentRecord(
   const mode = group.mode ?? "manual";
   const isSeen =
     view.nodes.get(group.homeId)?.status.state === NodeStatus_State.READY &&
-    nowMs - record.seenMs >= SEEN_MS;
+    Math.abs(nowMs - record.seenMs) >= SEEN_MS;
   const next = {
     ...record,
     mode,

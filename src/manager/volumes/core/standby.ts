@@ -25,9 +25,12 @@ export function poolOn(view: VolumeView, nodeId: string, name: string): string {
   return ownValue(view.inventoryOf(nodeId)?.pools ?? {}, name) ?? "";
 }
 
-/** The time for which the home may have written since the copy. It stands still while the home is down. */
+/**
+ * The time for which the home may have written since the copy. It stands still while the home is down.
+ * A clock that was set back must not make an old copy look current.
+ */
 export function lagMsOf({ seenMs, copiedMs }: Standby): number {
-  return copiedMs === 0 ? 0 : Math.max(0, seenMs - copiedMs);
+  return copiedMs === 0 ? 0 : Math.abs(seenMs - copiedMs);
 }
 
 /** Returns undefined for a volume without a standby. */
