@@ -47,17 +47,21 @@ async function labelsAt(scene: ApiScene, path: string): Promise<Record<string, s
 /** At-most-one excludes the example of `--drain`. */
 const STOP_FIRST = { example: ["stop-first", ""] as const };
 
-type Kind = "service" | "job" | "entry job" | "cluster";
+type Kind = "service" | "job" | "entry job" | "database" | "cluster";
 
-/** A schedule needs a job, which excludes autoscaling and canaries. An entry job also needs a stored image. */
-function jobKindOf(key: string): Kind | undefined {
+/**
+ * A schedule needs a job, which excludes autoscaling and canaries. An entry job also needs a stored image.
+ * A standby needs a volume and a single replica.
+ */
+function specialKindOf(key: string): Kind | undefined {
+  if (key === LABELS.standby.key) return "database";
   if (key === LABELS.runOn.key || key === LABELS.entryWait.key) return "entry job";
   return key.startsWith(LABELS.schedule.key) ? "job" : undefined;
 }
 
 function optionsOf(kind: Kind) {
   const scope = kind === "cluster" ? kind : "service";
-  const rows = settingsOf(scope).filter(({ key }) => (jobKindOf(key) ?? scope) === kind);
+  const rows = settingsOf(scope).filter(({ key }) => (specialKindOf(key) ?? scope) === kind);
   const options = rows.flatMap(({ key, setting: { option, title } }) =>
     option ? { key, title, ...option, ...(key === LABELS.drain.key && STOP_FIRST) } : [],
   );
@@ -164,6 +168,23 @@ test("job settings: each flag and each key of x-skein sets its label", async (t)
   const web = { image: "app", deploy: { mode: "replicated-job" }, "x-skein": settings };
   await run(scene, DEPLOY, JSON.stringify({ services: { web } }));
   t.like(await labelsAt(scene, "/services/shop_web"), labels);
+});
+
+test("database settings: each flag and each key of x-skein sets its label", async (t) => {
+  await using scene = await managing();
+  const { options, labels, set, remove } = optionsOf("database");
+
+  t.like(await run(scene, `${CREATE} --mount src=data,dst=/data ${set} app`), { code: 0 });
+  t.deepEqual(await labelsAt(scene, "/services/web"), labels);
+  const { stdout } = await run(scene, "service inspect --pretty web");
+  for (const { title } of options) t.true(stdout.includes(`\n ${title}:\t`), title);
+  await run(scene, `service update -d ${remove} web`);
+  t.deepEqual(await labelsAt(scene, "/services/web"), {});
+
+  const settings = Object.fromEntries(options.map((each) => [each.composeKey!, each.example[0]]));
+  const db = { image: "app", volumes: ["data:/data"], "x-skein": settings };
+  await run(scene, DEPLOY, JSON.stringify({ services: { db }, volumes: { data: {} } }));
+  t.like(await labelsAt(scene, "/services/shop_db"), labels);
 });
 
 test("stack deploy: each key of x-skein sets its label, and a mistake names its position", async (t) => {
