@@ -318,12 +318,16 @@ test.serial(
   },
 );
 
-test.serial("standby: a copy that has stopped is behind, also after the clock was set back", async (t) => {
-  const scene = await Scene.up();
-  for (const { engine } of scene.volumes.cluster.machines) engine.pools.refusal = "its disk is full";
+test.serial(
+  "standby: a copy that has stopped is behind, also after the clock was set back",
+  async (t) => {
+    const scene = await Scene.up();
+    for (const { engine } of scene.volumes.cluster.machines)
+      engine.pools.refusal = "its disk is full";
 
-  scene.machine("m1").process!.clock.stepWall(-600_000);
-  await scene.advance(90_000);
+    scene.machine("m1").process!.clock.stepWall(-600_000);
+    await scene.advance(90_000);
 
-  t.is((await scene.status()).state, "behind");
-});
+    t.is((await scene.status()).state, "behind");
+  },
+);
