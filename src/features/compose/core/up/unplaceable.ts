@@ -1,6 +1,7 @@
 import { counted } from "../../../../model/board/text.ts";
 import { satisfiesAll } from "../../../../model/constraint.ts";
 import type { Node, TaskSpec } from "../../../../model/generated/types.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
 import {
   capacityOf,
   constraintsOf,
@@ -22,10 +23,9 @@ export interface Demand {
  */
 export function placementProblem(demand: Demand, nodes: readonly Node[]): string | undefined {
   const { task, count, hasHostPort } = demand;
-  // A node that has only begun to join may turn out to fit.
-  if (nodes.some(({ description }) => !description?.hostname)) return undefined;
+  if (!nodes.every(isDescribed)) return undefined;
   const constraints = constraintsOf(task);
-  const matching = nodes.filter((node) => satisfiesAll(node, constraints));
+  const matching = nodes.filter((node) => satisfiesAll(withRole(node), constraints));
   if (matching.length === 0)
     return `no node meets ${constraints.join(" and ")}. Correct deploy.placement.constraints, or label a node with 'skein node update --label-add KEY=VALUE NODE'`;
   const usable = matching.filter((node) => supportsPlatform(node, task.placement?.platforms ?? []));
@@ -43,10 +43,20 @@ export function placementProblem(demand: Demand, nodes: readonly Node[]): string
   return `it has ${counted(count, "replica")}, but only ${room} can run on ${counted(usable.length, "node")}. Lower deploy.replicas, or add a node with 'skein node add root@HOST'`;
 }
 
+/** A node that is joining, or whose engine is down, may turn out to fit. */
+function isDescribed({ description }: Node): boolean {
+  return Boolean(description?.hostname) && !LABELS.engineMissing.isSet(description?.engine?.labels);
+}
+
+/** The API shows only the desired role, which the node will have soon. */
+function withRole(node: Node): Node {
+  return { ...node, role: node.spec.desiredRole };
+}
+
 /** Returns how many tasks the node's CPUs and memory admit. */
 function roomOn(node: Node, task: TaskSpec): number {
   const [needed, total] = [reservedBy(task), capacityOf(node)];
-  // A node without its engine reports no resources.
+  // Zero means that the node has not reported it.
   const fit = (key: keyof typeof total): number =>
     needed[key] === 0 || total[key] === 0 ? Infinity : Math.floor(total[key] / needed[key]);
   return Math.min(fit("nanoCpus"), fit("memoryBytes"));

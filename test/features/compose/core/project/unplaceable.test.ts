@@ -2,6 +2,7 @@ import test from "ava";
 import { placementProblem } from "../../../../../src/features/compose/core/up/unplaceable.ts";
 import { node as nodeJson } from "../../../../../src/api/json/node-json.ts";
 import { taskTemplate } from "../../../../../src/api/json/service-spec/task-spec-json.ts";
+import { LABELS } from "../../../../../src/model/labels/table.ts";
 import { node } from "../../../../cli/cluster.ts";
 
 const GIB = 2 ** 30;
@@ -16,8 +17,8 @@ const NODES = [
   node("small", described("small", 2 * GIB)),
   node("large", {
     ...described("large", 8 * GIB),
-    Spec: { Role: "worker", Availability: "drain", Labels: { db: "true" } },
-    Status: { State: "down" },
+    Spec: { Role: "manager", Availability: "drain", Labels: { db: "true" } },
+    Status: { State: "down", Addr: "10.0.0.2" },
   }),
 ].map((each) => nodeJson.read(each, ""));
 
@@ -32,6 +33,8 @@ for (const [title, template, count, hasHostPort, problem] of [
     false,
     /^no node meets node.labels.gpu/,
   ],
+  ["a manager", on("node.role==manager"), 1, false, undefined],
+  ["a node's address", on("node.ip==10.0.0.2"), 1, false, undefined],
   ["the label of a node that is down", on("node.labels.db==true"), 1, false, undefined],
   [
     "another platform",
@@ -56,3 +59,11 @@ for (const [title, template, count, hasHostPort, problem] of [
     else t.is(found, undefined);
   });
 }
+
+test("placementProblem: a node whose engine is down may have the engine's label", (t) => {
+  const Engine = { Labels: { [LABELS.engineMissing.key]: "it does not answer" } };
+  const silent = nodeJson.read(node("silent", { Description: { Hostname: "silent", Engine } }), "");
+  const task = taskTemplate.read({ ContainerSpec: {}, ...on("engine.labels.gpu==true") }, "");
+
+  t.is(placementProblem({ task, count: 1, hasHostPort: false }, [...NODES, silent]), undefined);
+});
