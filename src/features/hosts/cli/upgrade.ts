@@ -6,6 +6,8 @@ import { checkEach } from "./host-loop.ts";
 import { withShells, type HostShell } from "./host-shell.ts";
 import { FROM_FLAG, findPackages, installPackage, sendPackage } from "./install.ts";
 import { ROLLING_FLAGS, UNCHANGED, logIn, roll, selectNodes, type Unlock } from "./rolling.ts";
+import type { Swarm } from "../../../cli/engine-api/swarm.ts";
+import { followUps } from "../core/follow-ups.ts";
 
 const UNLOCK_POLL_MS = 1_000;
 const NOTE = "No task restarts. On each host, lookups wait while its daemon restarts.";
@@ -45,7 +47,10 @@ export const upgrade = defineCommand({
         };
       });
       if (await roll(context, flags, steps, NOTE))
-        context.stdout.write(`\n${counted(steps.length, "node is", "nodes are")} up to date.\n`);
+        await report(
+          context,
+          steps.map(({ facts }) => facts.packageVersion),
+        );
     }),
 });
 
@@ -67,4 +72,14 @@ async function upgradeHost(
   refuse(
     `${shell.name}: skeind does not run ${next.version}. Run 'systemctl restart skeind' there, and read 'journalctl -u skeind'`,
   );
+}
+
+async function report(
+  { client, stdout }: CommandContext,
+  formerVersions: readonly string[],
+): Promise<void> {
+  stdout.write(`\n${counted(formerVersions.length, "node is", "nodes are")} up to date.\n`);
+  // The upgrade has succeeded, even if the advice is not available.
+  const swarm = await client.get<Swarm>("/swarm").catch(() => undefined);
+  if (swarm) stdout.write(followUps(swarm.Spec.Labels, formerVersions));
 }
