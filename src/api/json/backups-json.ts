@@ -38,6 +38,7 @@ export const backupRecord = named(
     error: omitEmpty("BackupError", text),
     verifyError: omitEmpty("VerifyError", text),
     verifiedMs: HIDDEN,
+    isVerified: HIDDEN,
     pruneError: omitEmpty("PruneError", text),
     warning: omitEmpty("Warning", text),
     sinceMs: HIDDEN,

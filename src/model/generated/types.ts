@@ -332,6 +332,7 @@ export interface BackupRecord {
   readonly failureCount: number;
   readonly verifyError: string;
   readonly verifiedMs: number;
+  readonly isVerified: boolean;
   readonly pruneError: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly path: string;
@@ -356,6 +357,7 @@ export function makeBackupRecord(fields: Partial<BackupRecord> = {}): BackupReco
     failureCount: 0,
     verifyError: "",
     verifiedMs: 0,
+    isVerified: false,
     pruneError: "",
     labels: NO_ENTRIES,
     path: "",

@@ -1002,6 +1002,10 @@ export function writeBackupRecord(w: Writer, m: model.BackupRecord): Writer {
     w.uint32(88);
     rt.writeInt64(w, m.verifiedMs);
   }
+  if (m.isVerified) {
+    w.uint32(264);
+    w.bool(m.isVerified);
+  }
   if (m.pruneError !== "") {
     w.uint32(98);
     w.string(m.pruneError);
@@ -1050,6 +1054,7 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
   let failureCount: model.BackupRecord["failureCount"] = 0;
   let verifyError: model.BackupRecord["verifyError"] = "";
   let verifiedMs: model.BackupRecord["verifiedMs"] = 0;
+  let isVerified: model.BackupRecord["isVerified"] = false;
   let pruneError: model.BackupRecord["pruneError"] = "";
   let labels: model.BackupRecord["labels"] = rt.NO_ENTRIES;
   let path: model.BackupRecord["path"] = "";
@@ -1117,6 +1122,11 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
         verifiedMs = rt.readUint64(r);
         break;
       }
+      case 33: {
+        rt.checkWire(tag, 0);
+        isVerified = r.bool();
+        break;
+      }
       case 12: {
         rt.checkWire(tag, 2);
         pruneError = r.string();
@@ -1170,6 +1180,7 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
     failureCount,
     verifyError,
     verifiedMs,
+    isVerified,
     pruneError,
     labels,
     path,

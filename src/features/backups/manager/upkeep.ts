@@ -28,7 +28,9 @@ export async function verifyBackup(
     await seams.open(access).verify(percent, inner.signal);
   });
   const verifiedMs = Math.floor(clock.wallMs());
-  await call.update((tx) => changeRecord(tx, name, () => ({ verifyError, verifiedMs })));
+  await call.update((tx) =>
+    changeRecord(tx, name, () => ({ verifyError, verifiedMs, isVerified: true })),
+  );
   if (verifyError === "") report({ name, step: "verified" });
   return verifyError === "";
 }
