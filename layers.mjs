@@ -54,7 +54,7 @@ export const PURE = {
   "manager/board": [
     ...MODEL,
     "scheduler",
-    ...manager("store", "orchestrator", "specs", "recovery", "volumes/core"),
+    ...manager("store", "orchestrator", "allocator", "specs", "recovery", "volumes/core"),
   ],
   "worker/task": MODEL,
   "worker/overlay": MODEL,

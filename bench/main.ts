@@ -35,6 +35,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   raft: benchRaft,
   "raft-soak": benchRaftSoak,
   regression: async (...args) => (await import("./regression.ts")).benchRegression(...args),
+  risks: async (rounds) => (await import("./risks.ts")).benchRisks(rounds),
   scheduler: benchScheduler,
   standby: async (...args) => (await import("./standby.ts")).benchStandby(...args),
   "volume-downtime": async (...args) =>

@@ -1,6 +1,8 @@
 import { BoardServer } from "../../src/api/board/board-server.ts";
+import type { BoardSource } from "../../src/api/board/board-source.ts";
 import { mutualTls } from "../../src/api/http/tls.ts";
 import { runLeader } from "../../src/manager/leader/leader.ts";
+import type { WriteTx } from "../../src/manager/store/store.ts";
 import { UsageHistory } from "../../src/manager/dispatcher/usage/usage-history.ts";
 import {
   NodeRole,
@@ -47,21 +49,15 @@ const CONTEXT = { clock: realClock, entropy: realEntropy, log: SILENT_LOG };
 export class SimulatedCluster implements Disposable {
   readonly store = testStore(CONTEXT).store;
   taskChanges = 0;
+  /** Set by `start`. */
+  source: BoardSource | undefined;
+  #members = [member("m1", { leader: true }), member("m2"), member("m3")];
   readonly #lifetime = new AbortController();
 
   /** Fills the cluster, takes one node down, leaves two tasks pending, and returns a link. */
   async start(nodeCount: number, taskCount: number): Promise<string> {
-    const { store } = this;
-    store.onCommit(({ changes }) => {
-      const ids = changes.flatMap(({ kind, object }) => (kind === "task" ? object.id : []));
-      this.taskChanges += ids.length;
-      if (ids.length > 0) setTimeout(() => void this.#report(ids), AGENT_DELAY_MS);
-    });
     const nodes = Array.from({ length: nodeCount }, (_, at) => nodeAt(at));
-    await store.update((tx) => {
-      const rootCa = makeRootCA({ caKey: realEntropy.bytes(32), joinTokens: makeJoinTokens() });
-      tx.create("cluster", makeCluster({ id: "cluster", rootCa }));
-      for (const each of nodes) tx.create("node", each);
+    const link = await this.startWith(nodes, taskCount, (tx) => {
       for (const [at, id] of SERVICES.entries()) {
         const replicas = (taskCount / SERVICES.length) * (at % 2 === 0 ? 0.5 : 1.5);
         tx.create(
@@ -73,19 +69,48 @@ export class SimulatedCluster implements Disposable {
         );
       }
     });
+    await this.takeDown("w12");
+    await this.store.update((tx) =>
+      tx.create("service", webService(2, { id: "reports", spec: reserving(9 * GIB) })),
+    );
+    return link;
+  }
+
+  /** The first three nodes must be the managers m1 to m3. Returns a link once `taskCount` tasks run. */
+  async startWith(
+    nodes: readonly Node[],
+    taskCount: number,
+    fill: (tx: WriteTx) => void,
+  ): Promise<string> {
+    const { store } = this;
+    store.onCommit(({ changes }) => {
+      const ids = changes.flatMap(({ kind, object }) => (kind === "task" ? object.id : []));
+      this.taskChanges += ids.length;
+      if (ids.length > 0) setTimeout(() => void this.#report(ids), AGENT_DELAY_MS);
+    });
+    await store.update((tx) => {
+      const rootCa = makeRootCA({ caKey: realEntropy.bytes(32), joinTokens: makeJoinTokens() });
+      tx.create("cluster", makeCluster({ id: "cluster", rootCa }));
+      for (const each of nodes) tx.create("node", each);
+      fill(tx);
+    });
     void runLeader({ ...CONTEXT, store }, this.#lifetime.signal, FEATURE_LOOPS);
     await until("all tasks run", () => this.#running().length === taskCount, {
       withinMs: 120_000,
       everyMs: 500,
     });
-    await store.update((tx) => {
-      tx.update("node", {
-        ...tx.nodes.get("w12")!,
-        status: makeNodeStatus({ state: NodeStatus_State.DOWN }),
-      });
-      tx.create("service", webService(2, { id: "reports", spec: reserving(9 * GIB) }));
-    });
     return this.#serve();
+  }
+
+  takeDown(nodeId: string): Promise<void> {
+    const status = makeNodeStatus({ state: NodeStatus_State.DOWN });
+    this.#members = this.#members.map((each) =>
+      each.nodeId === nodeId ? { ...each, reachable: false } : each,
+    );
+    return this.store.update((tx) => {
+      const old = tx.nodes.get(nodeId)!;
+      tx.update("node", { ...old, status: { ...status, addr: old.status.addr } });
+    });
   }
 
   /** Stops tasks at this rate. The page sees each one stop and go, and its replacement start and run. */
@@ -134,7 +159,6 @@ export class SimulatedCluster implements Disposable {
 
   async #serve(): Promise<string> {
     const { signal } = this.#lifetime;
-    const members = [member("m1", { leader: true }), member("m2"), member("m3")];
     const channel = localChannel([], {
       nodeId: "m1",
       role: NodeRole.MANAGER,
@@ -143,7 +167,7 @@ export class SimulatedCluster implements Disposable {
     const manager = {
       store: this.store,
       usage: new UsageHistory(),
-      status: () => ({ leading: true, members }),
+      status: () => ({ leading: true, members: this.#members }),
       control: () => channel,
     };
     const source = boardSource({
@@ -152,6 +176,7 @@ export class SimulatedCluster implements Disposable {
       isWritable: false,
       isCurrent: () => !signal.aborted,
     });
+    this.source = source;
     const server = new BoardServer({
       ...CONTEXT,
       source: () => source,

@@ -3,7 +3,7 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import type { BoardPlan } from "../model/board/details.ts";
 import type { BoardTask } from "../model/board/messages.ts";
 import type { BoardState } from "../model/board/state.ts";
-import { ClusterView } from "./cluster/cluster-view.tsx";
+import { ClusterView, LENSES } from "./cluster/cluster-view.tsx";
 import { useBrowserValue } from "./data/hooks.ts";
 import type { Scene, ViewProps } from "./data/scene.ts";
 import { NodeView } from "./details/node-view.tsx";
@@ -12,10 +12,7 @@ import { Header, OutageBanner, type Outage } from "./parts/header.tsx";
 import { ShellDialog } from "./parts/shell-dialog.tsx";
 
 const KEY_ROUTES = new Map([
-  ["1", "#/nodes"],
-  ["2", "#/services"],
-  ["3", "#/room"],
-  ["4", "#/projects"],
+  ...LENSES.map((name, at) => [String(at + 1), `#/${name}`] as const),
   ["Escape", "#/nodes"],
 ]);
 
@@ -68,7 +65,7 @@ function View({ scene, view, id }: ViewProps & { view: string; id: string }): VN
   const service = scene.state.services.get(id);
   if (node) return <NodeView scene={scene} node={node} />;
   if (service) return <ServiceView scene={scene} service={service} />;
-  if (id === "") return <ClusterView scene={scene} lens={view} />;
+  if (id === "") return <ClusterView scene={scene} view={view} />;
   return (
     <main>
       <section class="words">

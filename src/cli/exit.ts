@@ -1,6 +1,6 @@
 import { errorCodeOf, messageOf } from "../base/errors.ts";
 
-/** Exit codes, the same as the docker command line's. Only `--plan` uses `changes`. */
+/** Exit codes, the same as the docker command line's. Only `--plan` and `risks` use `changes`. */
 export const EXIT = { ok: 0, failed: 1, changes: 2, usage: 125, interrupted: 130 } as const;
 
 /** Ends a command with a message on stderr (none when empty) and an exit code. */

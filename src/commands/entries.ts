@@ -160,6 +160,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./operations/top.ts")).top,
   },
   {
+    name: "risks",
+    summary: "Show what would happen if a node failed, and what to change",
+    heading: CLUSTER,
+    load: async () => (await import("./operations/risks.ts")).risks,
+  },
+  {
     name: "events",
     summary: "Follow changes of tasks, services and nodes",
     heading: CLUSTER,

@@ -94,3 +94,15 @@ test.serial("lost host: data that was restored on a node without the label gets 
 
   t.is(contents(), "data=old wal=old");
 });
+
+test.serial("lost host: a manual standby comes before the backup", async (t) => {
+  const { scene, contents } = await backedUp({ labels: { "skein.standby": "manual" } });
+  await scene.cluster.sim.advance(60_000);
+  await scene.lose("w1");
+
+  const commands = await lostCommands(t, scene);
+  t.deepEqual(commands, ["skein volume failover data", "skein node rm w1"]);
+  await follow(scene, commands);
+
+  t.is(contents(), "data=new wal=new");
+});

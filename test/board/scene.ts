@@ -13,6 +13,7 @@ import {
 import { boardSource } from "../../src/node/board/source.ts";
 import { localChannel } from "../../src/node/manager/local-channel.ts";
 import type { MemberStatus } from "../../src/raft/status.ts";
+import type { Clock } from "../../src/system/clock.ts";
 import type { Route } from "../../src/system/rpc.ts";
 import { TestCluster } from "../manager/support/cluster.ts";
 
@@ -46,8 +47,8 @@ export class BoardScene extends TestCluster {
   readonly board = this.openBoard();
 
   /** With `leaderRoutes`, the board is on a follower. */
-  openBoard(leaderRoutes?: readonly Route[]): BoardSource {
-    const { clock, entropy, log } = this.process;
+  openBoard(leaderRoutes?: readonly Route[], clock: Clock = this.process.clock): BoardSource {
+    const { entropy, log } = this.process;
     const channel = localChannel(leaderRoutes ?? [], {
       nodeId: "n1",
       role: NodeRole.MANAGER,

@@ -1,17 +1,11 @@
 import type { ExecutionContext } from "ava";
 import type { Page } from "playwright-core";
 import { ProjectScene, script, server } from "../features/compose/cli/releases/scene.ts";
+import { audit, see } from "./board/page.ts";
 import { IMAGE } from "./rig/engine-image.ts";
 import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
-import {
-  DESKTOP,
-  PHONE,
-  accessibilityFindings,
-  find,
-  launchBrowser,
-  runTunnel,
-} from "./skein/browser.ts";
+import { DESKTOP, find, launchBrowser, runTunnel } from "./skein/browser.ts";
 import { Cluster } from "./skein/cluster.ts";
 
 const rigTest = await rigTests();
@@ -45,6 +39,7 @@ rigTest("board: shows, explains and changes a real cluster in Chromium", async (
 
   for (const step of [
     showsMarkupAsText,
+    showsDataAndRisks,
     opensShell,
     showsUsage,
     changesService,
@@ -130,6 +125,14 @@ async function deploy(cluster: Cluster): Promise<void> {
       "-c",
       `echo '${MARKUP}'; exit 3`,
     ),
+    create(
+      "db",
+      "--mount=source=data,target=/data",
+      "--constraint=node.hostname==h1",
+      IMAGE,
+      "sleep",
+      "3600",
+    ),
     create("broken", "--restart-condition=none", IMAGE, MARKUP),
     create(
       "huge",
@@ -146,29 +149,8 @@ async function deploy(cluster: Cluster): Promise<void> {
   ]);
 }
 
-function see(page: Page, selector: string, hasText: string | RegExp): Promise<void> {
-  return page.locator(selector, { hasText }).first().waitFor();
-}
-
 function press(page: Page, name: string): Promise<void> {
   return page.getByRole("button", { name }).first().click();
-}
-
-/** Checks the current view on a phone at night and on a desktop. */
-async function audit({ t, page }: Omit<Scene, "cluster">): Promise<void> {
-  for (const [viewport, colorScheme] of [
-    [PHONE, "dark"],
-    [DESKTOP, "light"],
-  ] as const) {
-    await page.setViewportSize(viewport);
-    await page.emulateMedia({ colorScheme });
-    t.deepEqual(await accessibilityFindings(page), []);
-    t.true(
-      (await page.evaluate<number>("document.body.scrollWidth")) <= viewport.width,
-      page.url(),
-    );
-  }
-  t.is(await page.locator("img").count(), 0);
 }
 
 async function showsMarkupAsText(scene: Scene): Promise<void> {
@@ -186,18 +168,34 @@ async function showsMarkupAsText(scene: Scene): Promise<void> {
   await see(page, ".picker", "fits on 0 of 2 nodes");
   await audit(scene);
   await find(page, "huge");
+  await page.locator("summary", { hasText: "More" }).click();
   await see(page, ".facts", MARKUP);
   t.true((await page.locator(".facts tr", { hasText: MARKUP }).count()) >= 12);
   await find(page, "broken");
   await see(page, ".lanes", MARKUP);
   await find(page, "crash");
   await see(page, ".logs", MARKUP);
+  await page.locator("summary", { hasText: "More" }).click();
   await see(page, ".facts", "PASSWORD");
   t.false((await page.content()).includes("hunter2"));
   await audit(scene);
   await find(page, "h2");
   await see(page, ".facts", MARKUP);
   await see(page, ".node-tasks tr", /web\.\d.*h1/);
+  await audit(scene);
+}
+
+async function showsDataAndRisks(scene: Scene): Promise<void> {
+  const { page } = scene;
+  await page.keyboard.press("5");
+  await see(page, ".volumes tr", /data.*db.*h1.*none/);
+  await audit(scene);
+  await page.keyboard.press("6");
+  await see(page, ".sites", /not enabled.*Entry addresses.*h2/);
+  await audit(scene);
+  await page.keyboard.press("7");
+  await see(page, ".failure", /If h1 fails.*db stays away.*quorum is lost/);
+  await see(page, ".risk", "Backups are off");
   await audit(scene);
 }
 

@@ -1,10 +1,11 @@
 /**
- * `npm run board:pictures [-- FOLDER]`: writes docs/operate/board.png from a real cluster of five daemons.
- * With a folder, also saves every view there in two widths, including large simulated clusters.
+ * `npm run board:pictures [-- FOLDER]`: writes docs/operate/board.png from a project on simulated hosts.
+ * With a folder, also saves every view there in two widths, also of five real daemons and of large clusters.
  */
 import { existsSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { SimulatedCluster } from "../../bench/board/simulated-cluster.ts";
+import { visitShop } from "../../test/e2e/board/shop-views.ts";
 import { installPackages } from "../../test/e2e/rig/prerequisites.ts";
 import { DESKTOP, PHONE, find, launchBrowser, runTunnel } from "../../test/e2e/skein/browser.ts";
 import { DemoCluster } from "./demo-cluster.ts";
@@ -41,9 +42,6 @@ async function realCluster(page: Page): Promise<void> {
   await page.goto(tunnel.url);
   for (const text of ["thumbnails", "would fit", "47 tasks run"])
     await page.getByText(text).waitFor();
-  await page.setViewportSize({ width: 1400, height: 750 });
-  await page.screenshot({ path: "docs/operate/board.png" });
-  if (folder === undefined) return;
   await saveLenses(page, "real");
   await find(page, "w1");
   await page.getByText("Draining it").waitFor();
@@ -65,7 +63,11 @@ if (!existsSync("/usr/share/doc/fonts-inter"))
 await using browser = await launchBrowser();
 const page = await browser.newPage({ viewport: DESKTOP, ignoreHTTPSErrors: true });
 page.setDefaultTimeout(180_000);
-await realCluster(page);
+await visitShop(page, async (name) => {
+  if (folder !== undefined) await save(page, name);
+  if (name === "incident") await page.screenshot({ path: "docs/operate/board.png" });
+});
+if (folder !== undefined) await realCluster(page);
 for (const [nodes, tasks] of folder === undefined
   ? []
   : ([

@@ -8,6 +8,8 @@ import {
   SERVICE_DETAILS,
   SHELL_INPUT,
   SHELL_OUTPUT,
+  SITE_LIST,
+  VOLUME_LIST,
   type BoardLink,
 } from "../../model/board/details.ts";
 import {
@@ -17,6 +19,7 @@ import {
   UPDATE,
   type BoardAction,
 } from "../../model/board/messages.ts";
+import { RISK_REPORT } from "../../model/board/risks.ts";
 import { badRequest } from "../api-error.ts";
 import {
   OK,
@@ -104,6 +107,30 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     summary: "List projects and releases",
     answers: success("Projects", PROJECT_LIST),
     handle: async (request) => json(await boardProjects(request)),
+  },
+  {
+    method: "GET",
+    path: "/board/api/volumes",
+    access: "read volume",
+    summary: "List volumes with their homes, standbys and backups",
+    answers: success("Volumes", VOLUME_LIST),
+    handle: async ({ signal }, { source }) => json(await source().volumes(signal)),
+  },
+  {
+    method: "GET",
+    path: "/board/api/sites",
+    access: "read service",
+    summary: "List routes, published ports and entry addresses",
+    answers: success("Sites", SITE_LIST),
+    handle: async (_, { source }) => json(await source().sites()),
+  },
+  {
+    method: "GET",
+    path: "/board/api/risks",
+    access: "read board",
+    summary: "Predict the failure of each node, and list the risks",
+    answers: success("Risks", RISK_REPORT),
+    handle: async ({ signal }, { source }) => json(await source().risks(signal)),
   },
   {
     method: "POST",

@@ -1,5 +1,12 @@
-import type { BoardPlan, NodeDetails, ServiceDetails } from "../../model/board/details.ts";
+import type {
+  BoardPlan,
+  BoardSites,
+  BoardVolumes,
+  NodeDetails,
+  ServiceDetails,
+} from "../../model/board/details.ts";
 import type { BoardAction, Overview } from "../../model/board/messages.ts";
+import type { RiskReport } from "../../model/board/risks.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
@@ -13,6 +20,9 @@ export interface BoardSource {
   service(id: string): Omit<ServiceDetails, "routes">;
   routes(serviceId: string): Promise<ServiceDetails["routes"]>;
   node(id: string, signal: AbortSignal): Promise<NodeDetails>;
+  volumes(signal: AbortSignal): Promise<BoardVolumes>;
+  sites(): Promise<BoardSites>;
+  risks(signal: AbortSignal): Promise<RiskReport>;
   plan(action: BoardAction, signal: AbortSignal): Promise<BoardPlan>;
   /** Returns the equivalent command, for the audit log. */
   run(action: BoardAction, signal: AbortSignal, control: ControlCall): Promise<string>;

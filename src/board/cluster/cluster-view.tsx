@@ -10,11 +10,19 @@ import { pictureArea } from "./layout.ts";
 import { NodeGrid } from "./node-grid.tsx";
 import { Room, SizePicker } from "./room.tsx";
 import { ServiceList } from "./service-list.tsx";
+import { RiskList, RiskTitles, useRisks } from "./risk-list.tsx";
+import { SiteList } from "./site-list.tsx";
+import { VolumeList } from "./volume-list.tsx";
 import { ProjectList } from "./project-list.tsx";
 
 const RECENT_CHANGES = 4;
+/** In the order of their keys. */
+export const LENSES = ["nodes", "services", "room", "projects", "data", "sites", "risks"];
+const TASK_LENSES = ["nodes", "services", "projects"];
 
-export function ClusterView({ scene, lens }: ViewProps & { lens: string }): VNode {
+export function ClusterView({ scene, view }: ViewProps & { view: string }): VNode {
+  const lens = LENSES.includes(view) ? view : "nodes";
+  const { value: report, error } = useRisks(scene);
   const { state } = scene;
   const { headline, detail, problems } = state.summary;
   const area = useBrowserValue(window, "resize", pictureArea);
@@ -27,31 +35,31 @@ export function ClusterView({ scene, lens }: ViewProps & { lens: string }): VNod
         <h1 aria-live="polite">{headline}</h1>
         <p class="lead">{detail}</p>
         <Problems scene={scene} problems={problems} />
+        {report && lens !== "risks" && <RiskTitles report={report} />}
         {state.services.size > 0 ? <RecentChanges state={state} /> : scene.isLive && <FirstSteps />}
       </section>
       <section class="picture" aria-label="Cluster">
         <div class="bar">
           <nav aria-label="Views" class="tabs">
-            {["nodes", "services", "room", "projects"].map((name) => (
+            {LENSES.map((name) => (
               <a href={`#/${name}`} aria-current={name === lens && "page"}>
                 {capitalized(name)}
               </a>
             ))}
           </nav>
-          {lens === "room" ? (
-            <SizePicker nodes={nodes} size={size} setSize={setSize} />
-          ) : (
-            <Legend tasks={state.tasks.values()} />
-          )}
+          {lens === "room" && <SizePicker nodes={nodes} size={size} setSize={setSize} />}
+          {TASK_LENSES.includes(lens) && <Legend tasks={state.tasks.values()} />}
         </div>
-        {lens !== "room" && <WaitingStrip scene={scene} />}
+        {TASK_LENSES.includes(lens) && <WaitingStrip scene={scene} />}
         <PreviewStrip scene={scene} />
         {lens === "room" && <Room scene={scene} nodes={nodes} area={area} size={size} />}
         {lens === "services" && <ServiceList scene={scene} />}
         {lens === "projects" && <ProjectList scene={scene} />}
-        {!["room", "services", "projects"].includes(lens) && (
-          <NodeGrid scene={scene} nodes={nodes} area={area} />
-        )}
+        {lens === "nodes" && <NodeGrid scene={scene} nodes={nodes} area={area} />}
+        {lens === "data" && <VolumeList scene={scene} />}
+        {lens === "sites" && <SiteList />}
+        {lens === "risks" && error !== undefined && <p class="warning">{error}</p>}
+        {lens === "risks" && report && <RiskList scene={scene} report={report} />}
       </section>
     </main>
   );

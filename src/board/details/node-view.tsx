@@ -3,6 +3,7 @@ import type { BoardPlan, NodeDetails } from "../../model/board/details.ts";
 import type { BoardNode, Problem } from "../../model/board/messages.ts";
 import type { BoardState } from "../../model/board/state.ts";
 import { bytesText, cpusText, spelled } from "../../model/board/text.ts";
+import { Failure, useRisks } from "../cluster/risk-list.tsx";
 import { usePolled } from "../data/hooks.ts";
 import type { ViewProps } from "../data/scene.ts";
 import { Problems } from "../parts/problems.tsx";
@@ -25,6 +26,7 @@ export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNod
     POLL_MS + PLAN_MS_PER_TASK * state.tasks.size,
     { kind: "drain", id },
   );
+  const failure = useRisks(scene).value?.nodes.find((each) => each.id === id);
   const problems = state.summary.problems
     .filter(({ nodeIds }) => nodeIds?.includes(id))
     .map((problem) =>
@@ -45,6 +47,7 @@ export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNod
           {error ?? (isReady ? roomText(state, node) : "It receives no new tasks.")}
         </p>
         <Problems scene={scene} problems={problems} />
+        {failure && <Failure node={failure} />}
         <Facts title="The machine" rows={details.facts} />
       </section>
       <section class="picture timeline" aria-label="Tasks" tabIndex={0}>

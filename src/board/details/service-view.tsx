@@ -4,7 +4,6 @@ import type { ServiceDetails } from "../../model/board/details.ts";
 import type { BoardService } from "../../model/board/messages.ts";
 import { affects } from "../../model/board/problem-text.ts";
 import { NOT_SET, bytesText, cpusText, figure, serviceHeadline } from "../../model/board/text.ts";
-import { PHONE_PX } from "../cluster/layout.ts";
 import { usePolled } from "../data/hooks.ts";
 import { NO_TASKS, type ViewProps } from "../data/scene.ts";
 import { ActionButton } from "../parts/action-button.tsx";
@@ -17,11 +16,13 @@ import { Logs } from "./logs.tsx";
 import { Revisions } from "./revisions.tsx";
 
 const POLL_MS = 1000;
-const MAIN_FIELDS = /^(Image|Replicas|Memory|CPU|Constraints|Networks.*target|Ports.*port$)/;
+const MAIN_FIELDS = /^(Image|Replicas|Memory|CPU|Constraints)/;
 const LOADING: ServiceDetails = {
   rollout: "",
   lanes: [],
   omittedLanes: 0,
+  about: [],
+  mounts: [],
   spec: [],
   revisions: [],
   routes: [],
@@ -59,9 +60,11 @@ export function ServiceView({ scene, service }: ServiceProps): VNode {
           <Actions scene={scene} service={service} hasPrevious={changes.length > 0} />
         )}
         <Facts title="Routes" rows={details.routes} />
+        <Facts title="Service" rows={details.about} />
+        <Facts title="Volumes" rows={details.mounts} />
         <Facts title="Last change" rows={changes} isComparison />
         <Facts title="Spec" rows={spec.filter(({ name }) => MAIN_FIELDS.test(name))} />
-        <details open={innerWidth > PHONE_PX}>
+        <details>
           <summary>More</summary>
           <Revisions scene={scene} id={service.id} revisions={details.revisions} />
           <Facts title="Other fields" rows={spec.filter(({ name }) => !MAIN_FIELDS.test(name))} />

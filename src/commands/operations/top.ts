@@ -2,11 +2,13 @@ import { text } from "node:stream/consumers";
 import { errorCodeOf } from "../../base/errors.ts";
 import type { Overview, Problem } from "../../model/board/messages.ts";
 import { adviceLines } from "../../model/board/problem-text.ts";
-import { bytesText, cpusText } from "../../model/board/text.ts";
+import { openRisks, type Risk } from "../../model/board/risks.ts";
+import { readRisks } from "./risks.ts";
+import { bytesText, capitalized, cpusText, spelled } from "../../model/board/text.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { TextOutput } from "../../cli/cli-environment.ts";
 import type { EngineClient } from "../../cli/client/client.ts";
-import { defineCommand, refuse } from "../../cli/command.ts";
+import { defineCommand, refuse, type CommandContext } from "../../cli/command.ts";
 import { switchFlag } from "../../cli/flags/flag.ts";
 import { alignColumns } from "../../cli/format/table.ts";
 import { escapeForTerminal, wrapForTerminal } from "../../cli/format/terminal-text.ts";
@@ -14,6 +16,16 @@ import { watchOutput } from "../../cli/progress/watch-output.ts";
 
 /** After this long without a response, the output is marked as stale. */
 const TIMEOUT_MS = 10_000;
+
+/** A report of risks tries the failure of every node, so it is refreshed less often. */
+const RISKS_MS = 30_000;
+const RISKS_TIMEOUT_MS = 3000;
+const MAX_RISKS = 3;
+
+interface TopView extends Overview {
+  /** The open ones. */
+  readonly risks?: readonly Risk[];
+}
 
 export const top = defineCommand({
   name: "top",
@@ -27,10 +39,12 @@ export const top = defineCommand({
   run: async (context, { noStream = false }) => {
     const { client, clock, interrupt, stdout } = context;
     const isLive = stdout.isTerminal && !noStream;
+    const openRisksOf = riskReader(context);
     const print = async (output: TextOutput): Promise<void> => {
-      const overview = await withDeadline(clock, TIMEOUT_MS, interrupt, (signal) =>
+      const found = await withDeadline(clock, TIMEOUT_MS, interrupt, (signal) =>
         readOverview(client, signal),
       );
+      const overview = { ...found, risks: await openRisksOf() };
       const room = isLive ? Math.max(1, (stdout.rows ?? Infinity) - 3) : Infinity;
       const escaped = escapeForTerminal({ ...output, isTerminal: true }, overview);
       const lines = topLines(output, escaped, room);
@@ -53,7 +67,7 @@ export async function readOverview(client: EngineClient, signal?: AbortSignal): 
 }
 
 /** Fills at most `room` rows, plus one that points to the rest. Nodes may take half of a full screen. */
-export function topLines(output: TextOutput, overview: Overview, room: number): readonly string[] {
+export function topLines(output: TextOutput, overview: TopView, room: number): readonly string[] {
   const { headline, detail, problems } = overview.summary;
   const describe = (expanded: number): readonly string[] => {
     const titles = problems.slice(expanded).map(({ title }) => `! ${title}`);
@@ -61,6 +75,7 @@ export function topLines(output: TextOutput, overview: Overview, room: number): 
       `${headline}\n${detail}`,
       ...problems.slice(0, expanded).map(problemText),
       titles.join("\n"),
+      risksText(overview.risks ?? []),
     ];
     return wrapForTerminal(output, paragraphs.filter(Boolean).join("\n\n")).split("\n");
   };
@@ -110,4 +125,26 @@ function problemText(problem: Problem): string {
     ...adviceLines(problem, "  "),
   ];
   return lines.filter(Boolean).join("\n");
+}
+
+/** Returns a function that reads the open risks. A report that is late or fails must not hide the problems. */
+function riskReader({ client, clock, interrupt }: CommandContext): () => Promise<readonly Risk[]> {
+  let open: readonly Risk[] = [];
+  let dueMs = -Infinity;
+  return async () => {
+    if (clock.monotonicMs() < dueMs) return open;
+    dueMs = clock.monotonicMs() + RISKS_MS;
+    const report = await withDeadline(clock, RISKS_TIMEOUT_MS, interrupt, (signal) =>
+      readRisks(client, signal),
+    ).catch(() => undefined);
+    if (report) open = openRisks(report);
+    return open;
+  };
+}
+
+function risksText(risks: readonly Risk[]): string {
+  if (risks.length === 0) return "";
+  const titles = risks.slice(0, MAX_RISKS).map(({ title }) => `? ${title}`);
+  const count = capitalized(spelled(risks.length, "risk is", "risks are"));
+  return [`${count} open. "skein risks" shows what to change.`, ...titles].join("\n");
 }

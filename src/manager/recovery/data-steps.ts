@@ -1,7 +1,10 @@
+import { listNames } from "../../base/text.ts";
 import type { Step } from "../../model/board/messages.ts";
-import type { Task } from "../../model/generated/types.ts";
+import { ageText } from "../../model/board/text.ts";
+import { NodeStatus_State, type StandbyStatus, type Task } from "../../model/generated/types.ts";
 import { isAnchor, namedVolumesOf } from "../../model/task/named-volumes.ts";
 import { backupWith, restoreOf } from "../volumes/core/backup-advice.ts";
+import { standbyRecordOf, standbyStatusOf } from "../volumes/core/standby.ts";
 import type { VolumeView } from "../volumes/core/volume-view.ts";
 
 /** Further volumes without a backup are named once these have been dealt with. */
@@ -14,14 +17,13 @@ export function dataSteps(
   tasks: readonly Task[],
   nowMs: number,
 ): readonly Step[] {
-  const names = view.homes
-    .all()
-    .flatMap((home) => (home.nodeId === nodeId && !isAnchor(home.name) ? home.name : []))
-    .sort();
+  const all = volumesOn(view, nodeId);
+  const names = all.filter((name) => !completeStandby(view, name));
   const restore = restoreOf(view, names, nowMs);
   const needed = new Set(tasks.flatMap((task) => namedVolumesOf(task).map(({ name }) => name)));
   const unsaved = names.filter((name) => needed.has(name) && !backupWith(view, name)?.last);
   return [
+    ...failoverSteps(view, all, nowMs),
     ...(restore
       ? [
           {
@@ -35,4 +37,43 @@ export function dataSteps(
       command: `skein volume forget ${name}`,
     })),
   ];
+}
+
+export function volumesOn(view: VolumeView, nodeId: string): readonly string[] {
+  return view.homes
+    .all()
+    .flatMap((home) => (home.nodeId === nodeId && !isAnchor(home.name) ? home.name : []))
+    .sort();
+}
+
+/** Returns the volume's standby if it has a complete copy, on a node that is ready. */
+export function completeStandby(view: VolumeView, name: string): StandbyStatus | undefined {
+  const status = standbyStatusOf(view, name);
+  const state = view.nodes.get(status?.nodeId ?? "")?.status.state;
+  return status?.copiedMs && state === NodeStatus_State.READY ? status : undefined;
+}
+
+/** Returns one step for each group of the volumes that has such a standby. */
+export function failoverSteps(
+  view: VolumeView,
+  names: readonly string[],
+  nowMs: number,
+): readonly Required<Step>[] {
+  return names.flatMap((name) => {
+    const standby = completeStandby(view, name);
+    if (!standby || names.find((each) => standby.volumes.includes(each)) !== name) return [];
+    const copy = `The copy of ${listNames(standby.volumes)} on ${standby.hostname} is ${ageText(nowMs - standby.copiedMs)} old`;
+    const use = failsOverAutomatically(view, name)
+      ? ", and takes over without a command. To use it at once:"
+      : ". Use it, without the later writes:";
+    return { text: copy + use, command: `skein volume failover ${name}` };
+  });
+}
+
+/** True if the leader promotes the standby once the home's lease has run out. */
+export function failsOverAutomatically(view: VolumeView, name: string): boolean {
+  const { mode, state } = completeStandby(view, name) ?? {};
+  return (
+    mode === "auto" && state === "current" && standbyRecordOf(view, name)?.failoverObstacle === ""
+  );
 }

@@ -9,7 +9,7 @@ import { waitReason } from "../../model/status/reasons.ts";
 import { isShutDown, servesWithFailedDisk } from "../../model/status/stored-texts.ts";
 import type { VolumeView } from "../volumes/core/volume-view.ts";
 import { constraintSteps } from "./constraint-steps.ts";
-import { dataSteps } from "./data-steps.ts";
+import { dataSteps, failoverSteps, volumesOn } from "./data-steps.ts";
 
 const RETURNS = "If it will return";
 const IS_LOST = "If it is lost";
@@ -25,7 +25,12 @@ export function proceduresFor(
   if (isHeld(node)) return [];
   // The data of a node that has reported its own fault is intact.
   const repair = node && repairStep(node);
-  if (repair) return [{ condition: "To bring it back", steps: [repair] }];
+  if (repair) {
+    const steps = failoverSteps(view, volumesOn(view, nodeId), nowMs);
+    const failover =
+      steps.length > 0 ? [{ condition: "If it cannot be repaired soon", steps }] : [];
+    return [{ condition: "To bring it back", steps: [repair] }, ...failover];
+  }
   const name = hostName(view, nodeId);
   const takeover = [
     ...constraintSteps(view, name, tasks),
@@ -73,14 +78,14 @@ function rejoinStep(name: string): Step {
 }
 
 function replacementSteps(view: VolumeView, node: Node, tasks: readonly Task[]): readonly Step[] {
-  const argument = nodeArgument(view, node.id);
+  const [name, argument] = [displayName(node), nodeArgument(view, node.id)];
   const isManager = node.role === NodeRole.MANAGER;
   const lacksRoom = tasks.some(({ status }) =>
     ["resources", "max_replicas", "host_port"].includes(waitReason(status) ?? ""),
   );
   return [
-    ...(isManager ? [{ text: "Demote it:", command: `skein node demote ${argument}` }] : []),
-    { text: "Remove it:", command: `skein node rm ${argument}` },
+    ...(isManager ? [{ text: `Demote ${name}:`, command: `skein node demote ${argument}` }] : []),
+    { text: `Remove ${name}:`, command: `skein node rm ${argument}` },
     ...(isManager || lacksRoom
       ? [{ text: "Add a host in its place:", command: "skein node add root@HOST" }]
       : []),

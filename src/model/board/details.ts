@@ -1,6 +1,6 @@
 // Responses that the board requests for one service, node or action.
 import { HEALTH } from "./messages.ts";
-import { described, flag, list, number, object, text, type TypeOf } from "./shape.ts";
+import { described, flag, list, number, object, oneOf, text, type TypeOf } from "./shape.ts";
 
 const SAMPLE = object({
   atMs: number,
@@ -34,7 +34,9 @@ export const SERVICE_DETAILS = object({
   rollout: text,
   lanes: list(LANE),
   omittedLanes: number,
-  spec: list(SPEC_ROW),
+  about: described(list(SPEC_ROW), "Its address in the cluster, its ports and its health."),
+  mounts: described(list(SPEC_ROW), "Its volumes and other mounts."),
+  spec: described(list(SPEC_ROW), "Omits the labels that only Skein writes."),
   revisions: described(list(REVISION), "Newest first."),
   routes: described(list(SPEC_ROW), "The service's own routes, or all of them for the proxy."),
   balancing: described(list(text), "Sentences about autoscaling and rebalancing."),
@@ -58,6 +60,47 @@ export const PROJECT_LIST = list(
   }),
 );
 export type BoardProjects = TypeOf<typeof PROJECT_LIST>;
+
+const VOLUME = object(
+  {
+    name: text,
+    path: described(text, "Set for a directory of the host."),
+    services: list(text),
+    home: described(text, "Name of the node that has the data."),
+    standby: text,
+    backup: text,
+    warnings: list(oneOf("home", "standby", "backup")),
+  },
+  { bytes: number },
+);
+export type BoardVolume = TypeOf<typeof VOLUME>;
+
+export const VOLUME_LIST = object({
+  volumes: described(list(VOLUME), "Those that have a home, or that a service mounts."),
+  omitted: described(number, "Further such volumes."),
+  backups: described(text, "A sentence on the backups of the cluster."),
+});
+export type BoardVolumes = TypeOf<typeof VOLUME_LIST>;
+
+export const SITE_LIST = object({
+  proxy: described(text, "A sentence on the proxy."),
+  routes: list(
+    object({
+      url: text,
+      serviceId: text,
+      target: text,
+      state: text,
+      isWorking: flag,
+      certificate: text,
+    }),
+  ),
+  ports: list(object({ port: text, serviceId: text, target: text, addresses: text })),
+  entry: described(text, "A sentence on the jobs that apply the entry addresses."),
+  entryNodes: list(
+    object({ nodeId: text, name: text, addresses: list(text), isListed: flag, reason: text }),
+  ),
+});
+export type BoardSites = TypeOf<typeof SITE_LIST>;
 
 export const NODE_DETAILS = object({
   facts: list(SPEC_ROW),

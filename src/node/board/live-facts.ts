@@ -135,7 +135,7 @@ async function lookUpBriefly<T>(
   }
 }
 
-function managersOf(
+export function managersOf(
   { manager }: BoardDeps,
   unreachableIds: () => readonly string[] | undefined,
 ): readonly BoardManager[] {

@@ -5,7 +5,8 @@ import { expiryText } from "../../manager/board/problems/cluster-problems.ts";
 import { lanesOf } from "../../manager/board/lanes.ts";
 import { imageOf } from "../../manager/board/rows.ts";
 import { missing } from "../../manager/store/batch.ts";
-import type { NodeDetails, SpecRow } from "../../model/board/details.ts";
+import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
+import type { NodeDetails, ServiceDetails, SpecRow } from "../../model/board/details.ts";
 import { bytesText } from "../../model/board/text.ts";
 import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { routeName, routesOf } from "../../model/proxy/routes.ts";
@@ -20,13 +21,22 @@ import { specRows } from "../../features/plans/node/spec-rows.ts";
 import { explainBalancing } from "../../manager/control-api/services/explanations.ts";
 import { boardHistory } from "../../features/plans/node/history.ts";
 import { disksOf, percentFull } from "../../model/disks/space.ts";
-import { backupRows } from "./backup-rows.ts";
+import { Reports } from "./reports.ts";
+import { mountRows } from "../../manager/board/data/volume-rows.ts";
+import {
+  aboutRows,
+  readableRows,
+  withoutInternalLabels,
+} from "../../manager/board/service-facts.ts";
+import { sitesOf } from "../../manager/board/sites.ts";
+import { readEntryStatus } from "../../manager/control-api/services/entry.ts";
 
 const USAGE_TIMEOUT_MS = 2000;
 
 /** Answers the board's requests from one running manager. */
 export function boardSource(deps: BoardDeps): BoardSource {
-  const { store, usage } = deps.manager;
+  const { store } = deps.manager;
+  const reports = new Reports(deps);
   // A weak reference lets an ended feed's projection be collected.
   let latest: WeakRef<Feed> | undefined;
   const feed = (): Feed => {
@@ -43,20 +53,14 @@ export function boardSource(deps: BoardDeps): BoardSource {
     plan: (action, signal) => planAction(deps, action, signal),
     run: (action, signal, control) => runAction(deps, action, signal, control),
     node: (id, signal) => nodeDetails(deps, id, signal),
-    service: (id) =>
-      store.view((tx) => {
-        const service = tx.services.get(id);
-        if (!service) throw missing("service", id);
-        const lanes = lanesOf(tx, service, deps.clock.wallMs());
-        const balancing = explainBalancing(tx, id, deps.clock.wallMs());
-        return {
-          ...lanes,
-          spec: [...specRows(tx, service), ...backupRows(tx, service)],
-          revisions: boardHistory(tx, id),
-          balancing,
-          usage: usage.samples(id),
-        };
-      }),
+    service: (id) => serviceDetails(deps, reports, id),
+    volumes: (signal) => reports.volumes(signal),
+    risks: (signal) => reports.risks(signal),
+    sites: async () => {
+      const { clock } = deps;
+      const proxy = await readProxyStatus({ store, clock });
+      return store.view((tx) => sitesOf(tx, proxy, readEntryStatus(tx, clock.wallMs())));
+    },
     routes: (id) => routeRows(deps, id),
     linkKey: () => {
       const root = store.view((tx) => tx.clusters.all()[0]?.rootCa);
@@ -68,6 +72,32 @@ export function boardSource(deps: BoardDeps): BoardSource {
       );
     },
   };
+}
+
+function serviceDetails(
+  { manager: { store, usage }, clock }: BoardDeps,
+  reports: Reports,
+  id: string,
+): Omit<ServiceDetails, "routes"> {
+  return store.view((tx) => {
+    const service = tx.services.get(id);
+    if (!service) throw missing("service", id);
+    if (mountsNamedVolume(service.spec.task)) void reports.refreshSizes();
+    const shown = {
+      ...service,
+      spec: withoutInternalLabels(service.spec),
+      previousSpec: service.previousSpec && withoutInternalLabels(service.previousSpec),
+    };
+    return {
+      ...lanesOf(tx, service, clock.wallMs()),
+      about: aboutRows(tx, service),
+      mounts: mountRows(reports.dataView(tx), service),
+      spec: readableRows(specRows(tx, shown)),
+      revisions: boardHistory(tx, id),
+      balancing: explainBalancing(tx, id, clock.wallMs()),
+      usage: usage.samples(id),
+    };
+  });
 }
 
 async function routeRows({ manager: { store }, clock }: BoardDeps, id: string): Promise<SpecRow[]> {

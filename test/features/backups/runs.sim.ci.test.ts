@@ -5,7 +5,7 @@ import { makeEnableBackupsRequest } from "../../../src/model/generated/types.ts"
 import { BackupsService } from "../../../src/wire/generated/services.ts";
 import { FEATURES } from "../../../src/model/node/features.ts";
 import { volumeBackupMetrics } from "../../../src/node/state-backup/backup-metrics.ts";
-import { backupRows } from "../../../src/node/board/backup-rows.ts";
+import { boardOf } from "../../board/cluster-board.ts";
 import { BACKUP_RECORDS } from "../../../src/manager/volumes/backup-records.ts";
 import { SimRepositories } from "../../simulator/repositories.ts";
 import { runLine } from "../volumes/command-line.ts";
@@ -71,10 +71,10 @@ test.serial(
       /scratch:\S+ is not covered: each task.*\nstray is not covered: it has no home.*\ntmp is not covered: a label/,
     );
     t.regex(await skein("volume ls"), /LAST BACKUP\ndata .* ago\nstray .* not covered/);
-    t.regex(
-      cluster.view((tx) => backupRows(tx, tx.services.byName("db")!))[0]!.value,
-      /^\d{4}-.* UTC$/,
-    );
+    const mountOf = (name: string): string =>
+      boardOf(cluster).service(cluster.view((tx) => tx.services.byName(name)!.id)).mounts[0]!.value;
+    t.regex(mountOf("db"), /Last backup: .* ago$/);
+    t.regex(mountOf("scratch"), /Not backed up: each task/);
     t.regex(JSON.stringify(cluster.view(volumeBackupMetrics)[0]), /"data"},1.*"stray"},0/);
     await t.throwsAsync(skein("backups run tmp"), { message: /tmp is not backed up: a label/ });
     await t.throwsAsync(skein("backups run typo"), { message: /volume typo not found/ });

@@ -6,7 +6,12 @@ import {
   type Service,
 } from "../../../model/generated/types.ts";
 import { isProxy } from "../../../model/proxy/proxy-service.ts";
-import { directoriesOf, hostPathOf, isInside } from "../../../model/task/directories.ts";
+import {
+  directoriesOf,
+  hostPathOf,
+  isInside,
+  isSystemPath,
+} from "../../../model/task/directories.ts";
 import {
   isAnchor,
   isNamedVolume,
@@ -57,7 +62,6 @@ interface Omission {
 const MAX_NAME_CHARS = 320;
 const MAX_REASON_CHARS = 500;
 const DRIVER_REASON = "it has a driver or options";
-const WITHOUT_DATA = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/;
 
 export function coverageOf(view: VolumeView, location: string): Coverage {
   const services = view.services.all();
@@ -179,7 +183,7 @@ function omittedMounts(
     const path = hostPathOf(mount);
     if (path !== undefined) {
       const hasHome = directoriesOf(task).some((each) => isInside(path, each.path));
-      if (hasHome || WITHOUT_DATA.test(path)) return undefined;
+      if (hasHome || isSystemPath(path)) return undefined;
       // Release 0.2.0 tied such a service to its node with a constraint.
       const tied = view.homes
         .all()

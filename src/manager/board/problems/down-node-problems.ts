@@ -3,6 +3,9 @@ import { serviceHeadline } from "../../../model/board/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import type { Task } from "../../../model/generated/types.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
+import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { completeStandby, failsOverAutomatically } from "../../recovery/data-steps.ts";
+import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import { isBound } from "../../volumes/core/volume-rule.ts";
 import { slotName, tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { isPerNode } from "../../orchestrator/mode.ts";
@@ -37,7 +40,8 @@ function strandedProblem(
   const waitMs = downPatienceMs(tx, task);
   if (!cannotMove && waitMs === 0) return undefined;
   const outlook = cannotMove
-    ? "It can run on no other node, and waits for this one."
+    ? (standbyOutlook(facts.volumes(tx), task) ??
+      "It can run on no other node, and waits for this one.")
     : `Unless the node returns, the task is given up after a patience of ${durationText(waitMs)}.`;
   const data = !cannotMove && writesStorage(task.spec) ? ` Local volumes stay on ${host}.` : "";
   const isServing = !isLost(tx, task);
@@ -49,4 +53,13 @@ function strandedProblem(
     serviceId: row.id,
     causeId: task.nodeId,
   };
+}
+
+function standbyOutlook(view: VolumeView, task: Task): string | undefined {
+  const name = namedVolumesOf(task).find((each) => completeStandby(view, each.name))?.name ?? "";
+  const standby = completeStandby(view, name);
+  if (!standby) return undefined;
+  return failsOverAutomatically(view, name)
+    ? `Unless the node returns, it fails over to ${standby.hostname}.`
+    : `It waits for that node, or for a failover to ${standby.hostname}.`;
 }

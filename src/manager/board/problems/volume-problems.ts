@@ -12,6 +12,7 @@ import type { Remedy, Situation } from "../situation.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { availabilityOf } from "../../orchestrator/node-fitness.ts";
+import { failoverSteps } from "../../recovery/data-steps.ts";
 import { isLost, restoreOf } from "../../volumes/core/backup-advice.ts";
 import { homeLabelCommand } from "../../volumes/core/label-advice.ts";
 import { currentHome, type VolumeView } from "../../volumes/core/volume-view.ts";
@@ -48,11 +49,10 @@ export function volumeRemedy(view: VolumeView, task: Task, nowMs: number): Remed
   const label = homeLabelCommand(view, task);
   if (label !== undefined) return { advice: "To start it beside its data:", command: label };
   const names = namedVolumesOf(task).map(({ name }) => name);
-  const restore = restoreOf(
-    view,
-    names.filter((name) => isLost(view, name)),
-    nowMs,
-  );
+  const lost = names.filter((name) => isLost(view, name));
+  const [failover] = failoverSteps(view, lost, nowMs);
+  if (failover) return { advice: failover.text, command: failover.command };
+  const restore = restoreOf(view, lost, nowMs);
   if (restore) return { advice: `${restore.ages}. To return to it:`, command: restore.command };
   const [home] = names.flatMap(
     (name) => view.nodes.get(currentHome(view, name)?.nodeId ?? "") ?? [],

@@ -1,4 +1,5 @@
 import { internalLabel, label } from "../schema/label.ts";
+import { NAME, listOf } from "../schema/container-types.ts";
 import { TEXT, choice } from "../schema/value-types.ts";
 
 /** The rows of `LABELS` that configure the cluster and its nodes. */
@@ -46,6 +47,19 @@ export const CLUSTER_LABELS = {
     "engine",
     "Why the scheduler avoids the node. The leader sets it from the node's reports",
   ),
+  acceptedRisks: label({
+    key: "skein.accepted-risks",
+    scopes: ["cluster"],
+    type: listOf("keys", ",", NAME),
+    description: "Risks, or kinds of risks, that `skein risks` no longer counts",
+    setting: {
+      title: "Accepted risks",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: "managers",
+      setBy: { flag: "risks --accept" },
+    },
+  }),
   boardTitle: label({
     key: "name",
     scopes: ["cluster"],

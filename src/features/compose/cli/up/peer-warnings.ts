@@ -4,7 +4,7 @@ import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { isInside } from "../../../../model/task/directories.ts";
 import { peerKeys } from "../../../../model/task/peers.ts";
-import { crowdedPeers, type PlacedService } from "../../core/up/crowded-peers.ts";
+import { crowdedPeers, type PlacedService } from "../../../../model/task/crowded-peers.ts";
 
 /** Describes each node that runs several members of what may be one replicated database. */
 export function peerWarnings(

@@ -1,7 +1,7 @@
 import test from "ava";
-import { crowdedPeers } from "../../../../src/features/compose/core/up/crowded-peers.ts";
-import { STORE_HOST } from "../../../../src/model/images/reference.ts";
-import { peerKeys } from "../../../../src/model/task/peers.ts";
+import { crowdedPeers } from "../../../src/model/task/crowded-peers.ts";
+import { STORE_HOST } from "../../../src/model/images/reference.ts";
+import { peerKeys } from "../../../src/model/task/peers.ts";
 
 /** Each row is "NAME NODE [IMAGE [VOLUME]]". Returns the names that share a node. */
 function crowds(...rows: readonly string[]): readonly string[] {

@@ -1,6 +1,6 @@
-import { Counter } from "../../../../base/object/counter.ts";
-import { groupBy } from "../../../../base/object/group-by.ts";
-import type { PeerKeys } from "../../../../model/task/peers.ts";
+import { Counter } from "../../base/object/counter.ts";
+import { groupBy } from "../../base/object/group-by.ts";
+import type { PeerKeys } from "./peers.ts";
 
 /** A running service of a project. */
 export interface PlacedService {

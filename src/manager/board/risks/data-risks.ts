@@ -1,0 +1,84 @@
+import { groupBy } from "../../../base/object/group-by.ts";
+import { listNames } from "../../../base/text.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { directoriesOf } from "../../../model/task/directories.ts";
+import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
+import { lossOf } from "../data/copies.ts";
+import { serviceName } from "../rows.ts";
+import type { Fate } from "./forecast.ts";
+import { homelessFiles } from "./homeless-files.ts";
+import { changeOf, type FoundRisk, type RiskView } from "./risk-view.ts";
+
+/** Reports the data that keeps its services away while its node is down. A standby that fails is a problem. */
+export function standbyRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
+  const bound = fates.filter(({ obstacles }) => obstacles.includes("data"));
+  const groups = groupBy(bound, (fate) => ownerOf(bound, fate).service.id);
+  return [...groups.values()].flatMap((group) => standbyRisk(view, group) ?? []);
+}
+
+/** Returns the fate of the service that should have the standby: one that has it, or else the first writer. */
+function ownerOf(all: readonly Fate[], fate: Fate): Fate {
+  const sharing = all.filter(({ volumes }) => volumes.some((name) => fate.volumes.includes(name)));
+  const writes = ({ task }: Fate): boolean =>
+    namedVolumesOf(task).some(({ mount }) => !mount.readonly);
+  return sharing.find((each) => modeOf(each) !== undefined) ?? sharing.find(writes) ?? fate;
+}
+
+function modeOf({ service }: Fate): string | undefined {
+  return LABELS.standby.read(service.spec.annotations.labels);
+}
+
+function standbyRisk(view: RiskView, group: readonly Fate[]): FoundRisk | undefined {
+  const [first] = group;
+  if (!first) return undefined;
+  const owner = ownerOf(group, first);
+  const {
+    service,
+    task,
+    volumes: [volume = ""],
+  } = owner;
+  const [name, host] = [serviceName(service), nodeName(view.tx, task.nodeId)];
+  const users = listNames([...new Set(group.map((each) => serviceName(each.service)))].sort());
+  const mode = view.managers.length >= 3 ? "auto" : "manual";
+  const change = (purpose: string) =>
+    changeOf(service, {
+      purpose,
+      compose: (key) => `set "x-skein: { standby: ${mode} }" for ${key}`,
+      flags: `--standby ${mode}`,
+    });
+  if (modeOf(owner) === "auto" || modeOf(owner) === mode) return undefined;
+  if (modeOf(owner) === "manual") {
+    return {
+      key: `failover:${name}`,
+      title: `${name} fails over only on a command`,
+      detail: `If ${host} fails, ${users} must wait for "skein volume failover ${volume}".`,
+      ...change("To fail over without a command"),
+    };
+  }
+  const risk = {
+    key: `standby:${name}`,
+    title: `${name} has no standby`,
+    detail: `If ${host} fails, ${users} must wait for it. ${volume} ${lossOf(view, task.nodeId, volume).text}.`,
+  };
+  const [directory] = directoriesOf(service.spec.task);
+  if (!directory) return { ...risk, ...change("To keep a copy on a second node") };
+  const advice = `A standby copies only volumes. Put the files of ${directory.path} into a volume or a config, and then add one.`;
+  return { ...risk, advice, serviceId: service.id };
+}
+
+export function homelessRisks({ volumes }: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
+  return [...groupBy(fates, ({ service }) => service)].flatMap(([service, own]) => {
+    const names = [...new Set(own.flatMap((fate) => homelessFiles(volumes, fate)))];
+    if (names.length === 0) return [];
+    const name = serviceName(service);
+    return {
+      key: `files:${name}`,
+      title: `${name} writes files that have no home`,
+      detail: `A task on another node starts without the files in ${listNames(names)}, and no backup has them.`,
+      advice:
+        "Keep them in a named volume that only one replica writes. Accept this risk if the path is shared storage, or the files may be lost.",
+      serviceId: service.id,
+    };
+  });
+}

@@ -1,0 +1,96 @@
+import { groupBy } from "../../../base/object/group-by.ts";
+import { isAccepted, type Risk } from "../../../model/board/risks.ts";
+import { compareNames, spelled } from "../../../model/board/text.ts";
+import { TURN_ON_REBALANCING } from "../../../model/labels/rows/balancing.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { nodeArgument } from "../../../model/node/node-name.ts";
+import { isReady } from "../../../scheduler/filters.ts";
+import { serviceName } from "../rows.ts";
+import { backupRisks } from "./backup-risks.ts";
+import { homelessRisks, standbyRisks } from "./data-risks.ts";
+import { entryRisks } from "./entry-risks.ts";
+import type { Fate } from "./forecast.ts";
+import { peerRisks, roomRisks, serviceRisks } from "./placement-risks.ts";
+import { portRisks } from "./port-risks.ts";
+import type { FoundRisk, RiskView } from "./risk-view.ts";
+
+/** The fewest managers that keep their quorum when one fails. */
+const SAFE_MANAGERS = 3;
+
+/** Lists the risks: to data first, then to isolation, then to availability. `all` covers every node. */
+export function findRisks(view: RiskView, all: readonly Fate[]): readonly Risk[] {
+  const { tx } = view;
+  const fates = all.toSorted((a, b) =>
+    compareNames(serviceName(a.service), serviceName(b.service)),
+  );
+  const accepted = LABELS.acceptedRisks.read(tx.clusters.all()[0]?.spec.annotations.labels) ?? [];
+  return [
+    ...backupRisks(view),
+    ...homelessRisks(view, fates),
+    ...tx.services.all().flatMap((service) => portRisks(view, service)),
+    ...managerRisks(view),
+    // With one node, the only cure for any outage is another.
+    ...(tx.nodes.size > 1 ? outageRisks(view, fates) : []),
+    ...settingRisks(view),
+  ].map((risk) => ({ ...risk, isAccepted: isAccepted(accepted, risk.key) }));
+}
+
+function outageRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
+  const byService = groupBy(fates, ({ service }) => service);
+  return [
+    ...peerRisks(view, byService),
+    ...standbyRisks(view, fates),
+    ...roomRisks(view, fates),
+    ...[...byService].flatMap(([service, own]) => serviceRisks(view, service, own)),
+    ...entryRisks(view),
+  ];
+}
+
+function managerRisks({ tx, managers }: RiskView): readonly FoundRisk[] {
+  const missing = SAFE_MANAGERS - managers.length;
+  if (missing <= 0) return [];
+  const workers = tx.nodes
+    .all()
+    .filter((node) => isReady(node) && !managers.some(({ nodeId }) => nodeId === node.id))
+    .map(({ id }) => nodeArgument(tx, id))
+    .sort(compareNames);
+  const hosts = ["root@HOST", "root@OTHER"].slice(0, Math.max(1, SAFE_MANAGERS - tx.nodes.size));
+  return [
+    {
+      key: "managers",
+      title: `The cluster has only ${spelled(managers.length, tx.nodes.size === 1 ? "node" : "manager")}`,
+      detail:
+        tx.nodes.size === 1
+          ? "If it fails, every service stops."
+          : "If a manager fails, no task is replaced, and nothing can be changed.",
+      advice: "With three managers, one may fail:",
+      command:
+        workers.length >= missing
+          ? `skein node promote ${workers.slice(0, missing).join(" ")}`
+          : `skein node add ${hosts.join(" ")}`,
+    },
+  ];
+}
+
+/** New clusters have both settings. A value that the operator has chosen is no risk. */
+function settingRisks({ tx }: RiskView): readonly FoundRisk[] {
+  const labels = tx.clusters.all()[0]?.spec.annotations.labels;
+  const cleanup = {
+    key: "cleanup",
+    title: "Old images and logs are never removed",
+    detail: "They fill the nodes' disks in time.",
+    advice: "To limit them:",
+    command: "skein swarm update --cleanup on",
+  };
+  const rebalancing = {
+    key: "rebalancing",
+    title: "Replicas do not spread again after an outage",
+    detail: "They stay where they were moved, so the next failure can stop all of them.",
+    advice: "To spread them whenever a node returns:",
+    command: TURN_ON_REBALANCING,
+  };
+  return [
+    ...(LABELS.cleanup.find(labels) === undefined ? [cleanup] : []),
+    ...(LABELS.rebalance.find(labels) === undefined && tx.nodes.size > 1 ? [rebalancing] : []),
+  ];
+}

@@ -1,0 +1,104 @@
+import type { DataView } from "../../manager/board/data/copies.ts";
+import { backupsText, shownVolumes, volumeRow } from "../../manager/board/data/volume-rows.ts";
+import { findRisks } from "../../manager/board/risks/find-risks.ts";
+import { Forecast, type Fate } from "../../manager/board/risks/forecast.ts";
+import { nodeFailure } from "../../manager/board/risks/node-failure.ts";
+import type { RiskView } from "../../manager/board/risks/risk-view.ts";
+import { readEntryStatus } from "../../manager/control-api/services/entry.ts";
+import { isDown } from "../../manager/orchestrator/node-fitness.ts";
+import type { ReadTx } from "../../manager/store/store.ts";
+import { BACKUP_SETTINGS } from "../../manager/volumes/backup-records.ts";
+import { volumeView } from "../../manager/volumes/volume-records.ts";
+import type { BoardVolume, BoardVolumes } from "../../model/board/details.ts";
+import type { NodeFailure, RiskReport } from "../../model/board/risks.ts";
+import { compareNames } from "../../model/board/text.ts";
+import { unlessAborted } from "../../system/async/deadline.ts";
+import { TASKS_PER_TURN, TimeSlice, forEachInTurns } from "../../system/async/pacing.ts";
+import type { BoardDeps } from "./board-deps.ts";
+import { managersOf } from "./live-facts.ts";
+import { VolumeSizes } from "./volume-sizes.ts";
+
+const MAX_VOLUMES = 500;
+const VOLUMES_PER_TURN = 20;
+
+/** Computes the reports on data and risks from this manager's store, in short turns. */
+export class Reports {
+  readonly #deps: BoardDeps;
+  readonly #sizes: VolumeSizes;
+  /** Shared by concurrent readers, so that their number does not add work. */
+  #running: Promise<RiskReport> | undefined;
+
+  constructor(deps: BoardDeps) {
+    this.#deps = deps;
+    this.#sizes = new VolumeSizes(deps);
+  }
+
+  /** The sizes are those known so far. */
+  dataView(tx: ReadTx): DataView {
+    return {
+      volumes: volumeView(tx),
+      backups: BACKUP_SETTINGS.get(tx, ""),
+      measuredBytes: this.#sizes.bytesOf,
+      nowMs: this.#deps.clock.wallMs(),
+    };
+  }
+
+  refreshSizes(): Promise<void> {
+    return this.#sizes.refresh();
+  }
+
+  async volumes(signal: AbortSignal): Promise<BoardVolumes> {
+    const {
+      manager: { store },
+      clock,
+    } = this.#deps;
+    await this.refreshSizes();
+    const all = store.view((tx) => shownVolumes(this.dataView(tx)));
+    const volumes: BoardVolume[] = [];
+    const add = ([name, uses]: (typeof all)[number]): void =>
+      void volumes.push(store.view((tx) => volumeRow(this.dataView(tx), name, uses)));
+    await forEachInTurns(clock, all.slice(0, MAX_VOLUMES), VOLUMES_PER_TURN, add, signal);
+    const backups = store.view((tx) => backupsText(this.dataView(tx)));
+    return { volumes, omitted: all.length - volumes.length, backups };
+  }
+
+  risks(signal: AbortSignal): Promise<RiskReport> {
+    this.#running ??= this.#findRisks().finally(() => (this.#running = undefined));
+    return unlessAborted(this.#running, signal);
+  }
+
+  /** A change between two turns can make one report inexact, and the next one corrects it. */
+  async #findRisks(): Promise<RiskReport> {
+    const {
+      manager: { store },
+      clock,
+    } = this.#deps;
+    await this.refreshSizes();
+    const managers = managersOf(this.#deps, () => undefined);
+    const entry = store.view((tx) => readEntryStatus(tx, clock.wallMs()));
+    const read = <T>(use: (view: RiskView) => T): T =>
+      store.view((tx) => use({ ...this.dataView(tx), tx, managers, entry }));
+    const [forecast, tasks, nodes] = read(
+      ({ tx, nowMs }) => [new Forecast(tx, nowMs), tx.tasks.all(), tx.nodes.all()] as const,
+    );
+    await forEachInTurns(clock, tasks, TASKS_PER_TURN, (task) =>
+      store.view((tx) => forecast.add(tx, task)),
+    );
+    const fates: (readonly Fate[])[] = [];
+    const failures: NodeFailure[] = [];
+    const slice = new TimeSlice(clock);
+    for (const node of nodes.filter((each) => !isDown(each))) {
+      if (slice.isExpired) await slice.renew();
+      read((view) => {
+        const own = forecast.fail(view, node);
+        fates.push(own);
+        failures.push(nodeFailure(view, forecast, node, own));
+      });
+    }
+    await slice.renew();
+    return {
+      risks: read((view) => findRisks(view, fates.flat())),
+      nodes: failures.sort((left, right) => compareNames(left.name, right.name)),
+    };
+  }
+}

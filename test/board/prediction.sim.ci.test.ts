@@ -1,0 +1,7 @@
+import test from "ava";
+import { forSeeds } from "../support/seeds.ts";
+import { checkPredictions } from "./prediction.ts";
+
+test.serial("risks: the failure of each node has the predicted outcome", async (t) => {
+  await forSeeds(t, 2, (seed) => checkPredictions(t, seed));
+});

@@ -1,0 +1,17 @@
+import { rigTests } from "../rig/guard.ts";
+import { DESKTOP, launchBrowser } from "../skein/browser.ts";
+import { audit } from "./page.ts";
+import { visitShop } from "./shop-views.ts";
+
+const rigTest = await rigTests();
+
+rigTest(
+  "board: data, sites and risks are accessible and fit a phone, also in an incident",
+  async (t) => {
+    await using browser = await launchBrowser();
+    const page = await browser.newPage({ viewport: DESKTOP, ignoreHTTPSErrors: true });
+    page.setDefaultTimeout(90_000);
+
+    await visitShop(page, () => audit({ t, page }));
+  },
+);
