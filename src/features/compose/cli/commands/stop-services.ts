@@ -8,6 +8,7 @@ import { runConcurrently } from "../../../../system/async/run-concurrently.ts";
 import { stopOrder, type Services } from "../../core/up/order.ts";
 import { isLive, waitForTasks } from "../stack/remove-stack.ts";
 import { composeNameOf, isJobService } from "../up/project-services.ts";
+import { reportFailedHooks } from "../up/report-hooks.ts";
 import { applyUnlessChanged } from "../up/start-service.ts";
 import { tasksOf } from "./containers.ts";
 import { isStopped, stoppedSpec } from "./stopped-spec.ts";
@@ -93,4 +94,5 @@ async function stopService(
       `Letting the current run finish: to end it, run 'skein down ${composeNameOf(stack, service)}' instead\n`,
     );
   await waitForTasks(context, stack, running, { timeout: undefined, command: "the same command" });
+  await reportFailedHooks(context, stack, [{ name: spec.Name ?? id, tasks }]);
 }

@@ -22,6 +22,7 @@ import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import { anonymousVolumesOf, volumesOfServices } from "../../core/up/deleted-volumes.ts";
 import { isScheduled } from "../../../../cli/progress/assess.ts";
 import { stopServices } from "../commands/stop-services.ts";
+import { hasPreStop } from "./report-hooks.ts";
 import { chooseImages, removeImages } from "./down-images.ts";
 
 export interface DownOptions {
@@ -93,12 +94,7 @@ export async function removeProject(
     });
   }
   if (options.volumes && options.yes !== true) await confirmDeletion(context, scope);
-  if (options.timeout !== undefined) {
-    // A removed service cannot carry the timeout. A scheduled run would be left to finish.
-    const timed = removed.filter((each) => !isOneOff(each) && !isScheduled(each));
-    const graph = project?.model.services ?? new Map();
-    await stopServices(context, timed, { stack, graph, timeout: options.timeout });
-  }
+  await stopFirst(context, scope, options.timeout);
   await removeInOrder(context, scope);
   if (project && kept.length > 0)
     warnOfOrphans(
@@ -118,6 +114,19 @@ export async function removeProject(
   await held.confirm();
   await removeVolumes(context, await chooseVolumes(context, scope));
   await forgetDeletedData(context, held, scope, kept);
+}
+
+/** A removed service cannot carry a timeout, and its tasks are deleted with the errors of their hooks. */
+async function stopFirst(
+  context: CommandContext,
+  { stack, project, removed }: DownScope,
+  timeout: number | undefined,
+): Promise<void> {
+  // A scheduled run would be left to finish.
+  const stoppable = removed.filter((each) => !isOneOff(each) && !isScheduled(each));
+  if (timeout === undefined && !stoppable.some(({ Spec }) => hasPreStop(Spec.TaskTemplate))) return;
+  const graph = project?.model.services ?? new Map();
+  await stopServices(context, stoppable, { stack, graph, timeout });
 }
 
 async function removeInOrder(

@@ -77,7 +77,10 @@ export async function executeUp(
   const release = { commit, restored: 0, inherited, dependencies: allDependencies(services) };
   await deployRelease(context, held, { ...request, ...release, observer, plan, prepare });
   if (request.isRelease === false) return;
-  await reportFailedHooks(context, project.name, plan.steps);
+  const replaced = plan.steps.flatMap(({ name, action, before }) =>
+    action === "keep" || !before ? [] : { name, tasks: before.tasks },
+  );
+  await reportFailedHooks(context, project.name, replaced);
   await reportRoutes(context, plan.steps);
   await reportSharedNodes(context, observer);
 }

@@ -1,26 +1,29 @@
 import type { CommandContext } from "../../../../cli/command.ts";
-import type { Task } from "../../../../cli/engine-api/task.ts";
+import type { Task, TaskSpec } from "../../../../cli/engine-api/task.ts";
 import { escapeControls } from "../../../../cli/format/terminal-text.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { preStopFailureIn } from "../../../../model/status/stored-texts.ts";
-import type { Step } from "../plan/plan-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 
-/** Warns of `pre_stop` hooks that have failed in the tasks which a deployment has stopped. */
+export function hasPreStop({ ContainerSpec: container }: TaskSpec): boolean {
+  return LABELS.preStop.isSet(container?.Labels);
+}
+
+/** Warns of `pre_stop` hooks that have failed in the tasks which a command has stopped. `services` has the tasks from before. */
 export async function reportFailedHooks(
   { client, stderr }: CommandContext,
   stack: string,
-  steps: readonly Step[],
+  services: readonly { readonly name: string; readonly tasks: readonly Task[] }[],
 ): Promise<void> {
-  const hooked = steps.flatMap(({ name, action, before }) =>
-    (action === "keep" ? [] : (before?.tasks ?? []))
-      .filter(({ Spec: spec }) => LABELS.preStop.isSet(spec.ContainerSpec?.Labels))
+  const hooked = services.flatMap(({ name, tasks: before }) =>
+    before
+      .filter(({ Spec: spec }) => hasPreStop(spec))
       .filter(({ Status: status }) => preStopFailureIn(status.Err) === undefined)
       .map(({ ID: id }) => [id, name] as const),
   );
   if (hooked.length === 0) return;
   const names = new Map(hooked);
-  // The deployment has succeeded, even if the manager does not answer this request.
+  // The command has succeeded, even if the manager does not answer this request.
   const tasks = await listStackObjects<Task>(client, "tasks", stack).catch(() => []);
   const warnings = tasks.flatMap(({ ID: id, Status: status }) => {
     const [name, failure] = [names.get(id), preStopFailureIn(status.Err)];
