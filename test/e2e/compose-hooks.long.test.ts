@@ -39,6 +39,8 @@ services:
   other: { image: ${IMAGE}, env_file: gone.env, cpuset: "0" }
 jobs:
   report: { image: ${IMAGE}, command: echo reported, triggers: { manual: true } }
+  mail: { image: ${IMAGE}, command: "sh -c 'echo mailed; exit 5'", depends_on: [report] }
+  archive: { image: ${IMAGE}, command: echo archived, depends_on: [mail] }
 volumes: { data: }
 `;
 const STARTED = "start /data hush{{\nsecond\n";
@@ -99,7 +101,18 @@ rigTest("up: hooks run once in every task, and their failures are reported", asy
   t.regex((await folder.attempt("skein up missing")).stderr, /hook 1 could not start.*nowhere/);
 
   t.regex(await folder.run("skein compose run -T report"), /reported/);
-  await folder.run("skein down web");
-  t.is(await takeLog(), "stop two\n");
+  const mail = await folder.attempt("skein compose run -T mail echo other");
+  t.like(mail, { code: 0, stdout: "other\n" });
+  t.regex(mail.stderr, /reported/);
+  const archive = await folder.attempt("skein compose run -T archive");
+  t.like(archive, { code: 5, stdout: "" });
+  t.regex(archive.stderr, /reported[^]*mailed/);
+  for (const line of ["skein compose stop web", "skein down web"]) {
+    await folder.run("skein compose start web");
+    const { code, stderr } = await folder.attempt(line);
+    t.is(code, 0, stderr);
+    t.regex(stderr, /hooks_web was stopped, although pre_stop hook 1 exited with code 4/);
+  }
+  t.is(await takeLog(), `stop two\n${STARTED}stop two\n`);
   await folder.run("skein down");
 });

@@ -20,6 +20,7 @@ import { LABELS } from "../../../../model/labels/table.ts";
 import { planService } from "../stack/service-change.ts";
 import { composeNameOf } from "../up/project-services.ts";
 import { executeUp } from "../up/plan-up.ts";
+import { earlierJobs } from "../../core/up/order.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import { refuseWindows } from "../up/laptop-hints.ts";
@@ -36,6 +37,9 @@ const DISCARD_MS = 5_000;
 
 // After `run`, Compose reads -p as a port.
 const { short: _short, ...projectName } = PROJECT_FLAGS.projectName;
+
+/** They also apply to the jobs that run first. */
+const DEPLOYMENT_FLAGS = { ...PROJECT_FLAGS, ...IMAGE_FLAGS, takeLock: TAKE_LOCK_FLAG };
 
 const FLAGS = {
   ...PROJECT_FLAGS,
@@ -79,44 +83,72 @@ export const run = defineCommand({
   flags: FLAGS,
   run: async (context, flags, [key = "", ...words]) => {
     const command = words[0] === "--" ? words.slice(1) : words;
-    // The command's output may be a dump, so progress goes to stderr.
-    const id = await createJob({ ...context, stdout: context.stderr }, key, {
-      ...flags,
-      ...streamsOf(context, flags),
-      command,
-    });
-    let isKept = false;
-    try {
-      if (flags.detach === true) {
-        context.stdout.write(`${containerIdOf(await untilStarted(context, id))}\n`);
-        isKept = true;
-      } else await attachToJob(context, id, streamsOf(context, flags));
-    } finally {
-      const discard = (signal: AbortSignal): Promise<void> =>
-        context.client.discard(servicePath(id), signal);
-      if (!isKept)
-        await withDeadline(context.clock, DISCARD_MS, new AbortController().signal, discard).catch(
-          () => undefined,
-        );
-    }
+    const request = { ...flags, ...streamsOf(context, flags), command };
+    // The command's output may be a dump, so all other output goes to stderr.
+    const aside = { ...context, stdout: context.stderr };
+    const checked = await checkRequest(aside, key, request);
+    const earlier = flags.noDeps === true ? [] : earlierJobs(checked.project.model, key);
+    for (const job of earlier) checkManual(checked.project, job);
+    for (const job of earlier) await runEarlierJob(aside, job, request);
+    await runJob(context, await createJob(aside, key, request, checked), request);
   },
 });
 
 type RunRequest = FlagValues<typeof FLAGS> & Streams & { readonly command: readonly string[] };
+
+interface CheckedRequest {
+  readonly project: Project;
+  readonly current: Service | undefined;
+  readonly pathNodeId: string | undefined;
+}
+
+async function runJob(context: CommandContext, id: string, request: RunRequest): Promise<void> {
+  let isKept = false;
+  try {
+    if (request.detach === true) {
+      context.stdout.write(`${containerIdOf(await untilStarted(context, id))}\n`);
+      isKept = true;
+    } else await attachToJob(context, id, request);
+  } finally {
+    const discard = (signal: AbortSignal): Promise<void> =>
+      context.client.discard(servicePath(id), signal);
+    if (!isKept)
+      await withDeadline(context.clock, DISCARD_MS, new AbortController().signal, discard).catch(
+        () => undefined,
+      );
+  }
+}
+
+/** Runs a dependency as the files describe it, without the flags for the named job's container. */
+async function runEarlierJob(
+  context: CommandContext,
+  key: string,
+  named: RunRequest,
+): Promise<void> {
+  const shared = Object.entries(named).filter(([flag]) => Object.hasOwn(DEPLOYMENT_FLAGS, flag));
+  const request = { ...Object.fromEntries(shared), command: [], hasInput: false, hasTty: false };
+  context.stderr.write(`Running job ${key}\n`);
+  const checked = await checkRequest(context, key, request);
+  await runJob(context, await createJob(context, key, request, checked), request);
+}
+
+function checkManual({ model }: Project, key: string): void {
+  if (model.services.get(key)?.triggers?.manual === false)
+    refuse(`job ${key} runs only on its schedule: remove "manual: false" to run it now`);
+}
 
 /** Refuses an invalid request before any dependency is deployed. */
 async function checkRequest(
   context: CommandContext,
   key: string,
   request: RunRequest,
-): Promise<{ project: Project; current: Service | undefined; pathNodeId: string | undefined }> {
+): Promise<CheckedRequest> {
   refuseWindows(context);
   if (request.servicePorts === true && request.publish)
     refuse("--publish and --service-ports conflict: use only one");
   const project = await readProject(context, request, [key]);
   selectServices(project, { services: [key], noDeps: true });
-  if (project.model.services.get(key)?.triggers?.manual === false)
-    refuse(`job ${key} runs only on its schedule: remove "manual: false" to run it now`);
+  checkManual(project, key);
   if (request.name !== undefined) checkName(project.model, request.name);
   await checkFeatureSupport(context.client, {
     Labels: { [LABELS.oneOff.key]: "attached" },
@@ -149,8 +181,8 @@ async function createJob(
   context: CommandContext,
   key: string,
   request: RunRequest,
+  { project, current, pathNodeId }: CheckedRequest,
 ): Promise<string> {
-  const { project, current, pathNodeId } = await checkRequest(context, key, request);
   const { name = `${key}-run-${randomBytes(4).toString("hex")}`, publish, volume = [] } = request;
   const published = publish && orRefuse(labelPorts(publish.flat(), {}));
   const env = passedVariables(request.env, project.lookup);

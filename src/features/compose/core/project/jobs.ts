@@ -15,10 +15,13 @@ export const translateJob: Translation = (service, { name, model, path, report }
     report.error(keyAt(service, "triggers"), `${path}.triggers`, message);
   }
   const required = new Map(dependencies);
-  for (const [other, { at }] of required) {
+  for (const [other, dependency] of required) {
     if (!model.jobs.has(other)) continue;
+    // A deployment only creates both jobs in this order. `compose run` runs one after the other.
+    required.set(other, { ...dependency, condition: "service_started" });
+    if (model.jobs.has(name)) continue;
     const remedy = `the job ${other} runs only on its triggers. Move it to services, and await it with service_completed_successfully`;
-    report.unsupported(at, `${path}.depends_on`, remedy);
+    report.unsupported(dependency.at, `${path}.depends_on`, remedy);
     required.delete(other);
   }
   const checked = service.depends_on ? { ...service, depends_on: required } : service;

@@ -110,3 +110,10 @@ export function stopOrder(services: Services): readonly (readonly string[])[] {
   }
   return groups;
 }
+
+/** Returns the top-level jobs that must run before a service, each after those that it depends on. */
+export function earlierJobs({ services, jobs }: ProjectModel, name: string): readonly string[] {
+  const needed = withDependencies(services, [name]);
+  const ordered = stopOrder(services).toReversed().flat();
+  return ordered.filter((key) => key !== name && needed.has(key) && jobs.has(key));
+}

@@ -1,4 +1,5 @@
 import test from "ava";
+import { earlierJobs } from "../../../../../src/features/compose/core/up/order.ts";
 import { skein } from "../../../../cli/run-in-process.ts";
 import { web } from "./samples.ts";
 import { composeConfig, runOptions, translate } from "./support.ts";
@@ -82,6 +83,22 @@ for (const [override, names] of [
     t.deepEqual([...project.model.services.keys()], [...names]);
   });
 }
+
+test("jobs: one that depends on others runs after them", async (t) => {
+  const { project } = await translate(
+    web(
+      "",
+      `jobs:
+  mail: {image: a, depends_on: {report: {condition: service_completed_successfully}, dump: {}}}
+  report: {image: a, depends_on: [dump, web]}
+  dump: {image: a}
+  other: {image: a}`,
+    ),
+  );
+
+  t.deepEqual(earlierJobs(project.model, "mail"), ["dump", "report"]);
+  t.deepEqual(earlierJobs(project.model, "dump"), []);
+});
 
 test("jobs: compose run refuses a job with manual: false", async (t) => {
   const files = { "compose.yaml": job('triggers: {manual: false, schedule: ["@daily"]}') };
