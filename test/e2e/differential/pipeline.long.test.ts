@@ -59,13 +59,14 @@ const SCRIPT: readonly (readonly [line: string, compared?: RegExp])[] = [
 
 rigTest("differential: both tools agree on attached up, wait, port and images", async (t) => {
   await using cluster = await Cluster.up({ hosts: 3 }, { managers: 1, nodes: 2 });
+  const errors: string[] = [];
   const transcriptOf = async (daemon: Daemon, tool: string): Promise<readonly string[]> => {
     const folder = await ProjectFolder.create(daemon, "shop");
     await folder.write("compose.yaml", JSON.stringify({ services: SERVICES }));
     const transcript: string[] = [];
     for (const [line, compared] of SCRIPT) {
       const { code, stdout, stderr } = await folder.attempt(`${tool} compose ${line}`);
-      if (code !== 0) t.log(`${tool} compose ${line}: ${stderr.slice(-200)}`);
+      errors.push(`${tool} compose ${line}: ${stderr}`);
       const parts = [...((compared && stdout.match(compared)) ?? [])];
       transcript.push(`${line}: exit ${code} ${parts.sort().join()}`);
     }
@@ -77,6 +78,6 @@ rigTest("differential: both tools agree on attached up, wait, port and images", 
     transcriptOf(new Daemon(cluster.rig.host(3)), "docker"),
   ]);
 
-  t.deepEqual(actual, expected);
+  t.deepEqual(actual, expected, errors.join("\n"));
   t.true(expected.includes("wait batch: exit 4 "));
 });

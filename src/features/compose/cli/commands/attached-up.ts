@@ -8,6 +8,7 @@ import {
   aborts,
   hasWatchedTask,
   printsLogs,
+  stopsAtEnd,
   type AttachChoices,
   type Attachment,
 } from "../../core/up/attach-rules.ts";
@@ -156,9 +157,13 @@ class AttachedUp {
     if (exit) this.#context.stderr.write(`${exit.key} exited with code ${exit.code}\n`);
     const options = { stack, graph: model.services, timeout: this.#flags.timeout };
     const outer = withProgress(this.#context, this.#flags);
-    await withProject(outer, stack, { command: "stop" }, async (_held, context) =>
-      stopServices(context, (await this.#read([])).services, options),
-    );
+    await withProject(outer, stack, { command: "stop" }, async (_held, context) => {
+      const { services } = await this.#read([]);
+      const stopped = services.filter((each) =>
+        stopsAtEnd(this.#attachment, composeNameOf(stack, each)),
+      );
+      await stopServices(context, stopped, options);
+    });
   }
 
   /** Reads the selected services. Tasks come last, so that none is older than its service's spec. */

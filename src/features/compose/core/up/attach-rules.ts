@@ -38,6 +38,11 @@ export function aborts(attachment: Attachment, { key, code }: Exit): boolean {
   return !isAwaited || key === exitCodeFrom;
 }
 
+/** As in Compose, the dependencies of named services keep running. */
+export function stopsAtEnd(attachment: Attachment, key: string): boolean {
+  return isWatched(attachment, ownerOf(key));
+}
+
 export function hasWatchedTask(attachment: Attachment, runs: readonly ServiceRun[]): boolean {
   return runs.some(
     ({ key, tasks }) => isWatched(attachment, key) && tasks.some(({ isLive }) => isLive),

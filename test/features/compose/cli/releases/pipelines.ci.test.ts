@@ -26,6 +26,8 @@ test.serial(
     }
     t.regex(await scene.run("compose logs tests"), /result 0/);
     t.is(await scene.run("compose wait tests"), "tests exited with code 0\n");
+    await scene.run("up --exit-code-from tests tests");
+    t.is(await scene.run("compose ps --services"), "db\n");
   },
 );
 
