@@ -5,15 +5,19 @@ import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { recordHome } from "../../../manager/volumes/locks.ts";
 import { STANDBYS, VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import { makeStandby, type Standby } from "../../../model/generated/types.ts";
-import type { Context } from "../../../system/context.ts";
 import { newId } from "../../../system/entropy.ts";
+import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { currentRecord } from "../core/record.ts";
 
 /** Nodes write these texts. */
 const MAX_TEXT_CHARS = 400;
 
-type Deps = Pick<Context, "clock" | "entropy">;
+type Deps = Pick<CommandCall, "clock" | "entropy" | "relay">;
+
+function heardMs({ clock, relay }: Deps, { homeId }: StandbyGroup): number | undefined {
+  return relay.calls.isListening(homeId) ? clock.wallMs() : undefined;
+}
 
 /** Returns the group as it is now. Throws if its home or standby has changed since `planned` was read. */
 export function sameGroup(tx: ReadTx, planned: StandbyGroup): StandbyGroup {
@@ -25,12 +29,12 @@ export function sameGroup(tx: ReadTx, planned: StandbyGroup): StandbyGroup {
   );
 }
 
-export function isRecordCurrent(tx: ReadTx, group: StandbyGroup, nowMs: number): boolean {
+export function isRecordCurrent(tx: ReadTx, deps: Deps, group: StandbyGroup): boolean {
   const { record, mode, names } = group;
   if (!record) return mode === undefined;
   return (
     names.every((name) => VOLUME_HOMES.get(tx, name)?.standbyId === record.id) &&
-    deepEqual(record, currentRecord(volumeView(tx), group, record, nowMs))
+    deepEqual(record, currentRecord(volumeView(tx), group, record, heardMs(deps, group)))
   );
 }
 
@@ -39,7 +43,7 @@ export function refreshRecord(tx: WriteTx, deps: Deps, name: string): void {
   const group = groupWith(volumeView(tx), name);
   if (!group || (!group.record && group.mode === undefined)) return;
   const record = group.record ?? makeStandby({ id: newId(deps.entropy) });
-  linkRecord(tx, group, currentRecord(volumeView(tx), group, record, deps.clock.wallMs()));
+  linkRecord(tx, group, currentRecord(volumeView(tx), group, record, heardMs(deps, group)));
 }
 
 /** Makes `record` the group's standby. Without one, the group has none. The former copy is then deleted. */

@@ -83,7 +83,7 @@ export class Standbys {
   async #refreshRecords(groups: readonly StandbyGroup[]): Promise<void> {
     const term = this.#term;
     for (const group of groups) {
-      if (term.store.view((tx) => isRecordCurrent(tx, group, term.clock.wallMs()))) continue;
+      if (term.store.view((tx) => isRecordCurrent(tx, term, group))) continue;
       await term
         .update((tx) => refreshRecord(tx, term, group.names[0] ?? ""))
         .catch(ignoreOperational);
