@@ -99,7 +99,7 @@ export function settledStateOf(group: StandbyGroup): string | undefined {
 }
 
 /** Returns the home if it takes orders, has the right data, and no command works on it. */
-function usableHome(view: VolumeView, { homeId, names }: StandbyGroup): Node | undefined {
+export function usableHome(view: VolumeView, { homeId, names }: StandbyGroup): Node | undefined {
   const node = view.nodes.get(homeId);
   const isBlocked = (name: string): boolean => {
     const home = view.homes.get(name);

@@ -5,14 +5,19 @@ import { isMovingVolumes } from "../../../manager/volumes/core/drain.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { MoveVolumeRequest, VolumeProgress } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { withDeadline } from "../../../system/async/deadline.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { manualProblem, promotionProblem } from "../core/failover-rule.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
+import { usableHome } from "../core/next-step.ts";
 import { failOver } from "./promote.ts";
+import { copyOnce } from "./round.ts";
 import type { Standbys } from "./standbys.ts";
 import { planSwitch, switchOver } from "./switch-over.ts";
 
 export { Standbys } from "./standbys.ts";
+
+const LAST_WRITES_MS = 20_000;
 
 /** Runs `skein volume failover`. */
 export function failOverVolume(standbys: Standbys, call: CommandCall, name: string): Promise<void> {
@@ -21,9 +26,24 @@ export function failOverVolume(standbys: Standbys, call: CommandCall, name: stri
     return groupWith(volumeView(tx), name);
   });
   if (!group?.record) return noStandby(name);
-  return standbys.command(call, group.names, (inner) =>
-    failOver(inner, group, (tx, now) => manualProblem(volumeView(tx), now)),
-  );
+  return standbys.command(call, group.names, async (inner) => {
+    await fetchLastWrites(inner, group);
+    await failOver(inner, group, (tx, now) => manualProblem(volumeView(tx), now));
+  });
+}
+
+/** A home whose services have stopped may still be able to send. If it cannot, the failover goes on. */
+async function fetchLastWrites(call: CommandCall, group: StandbyGroup): Promise<void> {
+  const canSend = call.store.view((tx) => {
+    const view = volumeView(tx);
+    return usableHome(view, group) !== undefined && manualProblem(view, group) === undefined;
+  });
+  if (!canSend) return;
+  await withDeadline(call.clock, LAST_WRITES_MS, call.signal, (signal) =>
+    copyOnce({ ...call, signal }, group),
+  ).catch((error: unknown) => {
+    if (call.signal.aborted || !(error instanceof OperationalError)) throw error;
+  });
 }
 
 /** Moves the volume to its standby, unless the request names another node or the standby cannot take it. */
