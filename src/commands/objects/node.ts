@@ -265,11 +265,12 @@ const remove = defineCommand({
         .catch((error: unknown) => adviseDemotion(client, name, error));
       stdout.write(`${name}\n`);
       for (const { name: volume, path, backup, standby } of escapeForTerminal(stderr, volumes)) {
+        const ways = standby?.copiedMs
+          ? `"${program} volume failover"`
+          : (backup ? `"${program} volume restore --lost", ` : "") +
+            `"${program} volume import", "${program} volume choose" or "${program} volume forget"`;
         stderr.write(
-          `WARNING: volume ${volume}${path ? ` (${path})` : ""} was on ${name}. Its tasks wait until you run ` +
-            (standby?.copiedMs ? `"${program} volume failover", ` : "") +
-            (backup ? `"${program} volume restore --lost", ` : "") +
-            `"${program} volume import", "${program} volume choose" or "${program} volume forget"\n`,
+          `WARNING: volume ${volume}${path ? ` (${path})` : ""} was on ${name}. Its tasks wait until you run ${ways}\n`,
         );
       }
     });

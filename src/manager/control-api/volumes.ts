@@ -12,9 +12,10 @@ import { withoutLostMark } from "../volumes/core/home-change.ts";
 import { locationOf, summaryOf, usesByName } from "../volumes/core/summaries.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { VolumesService } from "../../wire/generated/services.ts";
+import { lastCopyProblem } from "../volumes/core/standby.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES, volumeView } from "../volumes/volume-records.ts";
 import type { ReadTx, Store, WriteTx } from "../store/store.ts";
-import { invalid, notFound } from "../validation/refuse.ts";
+import { invalid, notFound, precondition } from "../validation/refuse.ts";
 import { MAX_IDENTITY_CHARS } from "../../model/task/data-identity.ts";
 import { isPoolId } from "../../model/task/pools.ts";
 import { withReportedIdentity } from "../volumes/core/identity.ts";
@@ -104,4 +105,10 @@ export function summaryIn(tx: ReadTx, name: string): VolumeSummary {
 /** An empty id means that the request names no node. */
 export function optionalNode(tx: ReadTx, nodeId: string): Node | undefined {
   return nodeId === "" ? undefined : (tx.nodes.get(nodeId) ?? notFound("node", nodeId));
+}
+
+/** Refuses to replace the data of a volume whose standby has the only copy within reach. */
+export function checkReplaceable(tx: ReadTx, name: string): void {
+  const problem = lastCopyProblem(volumeView(tx), name);
+  if (problem !== undefined) precondition(problem);
 }

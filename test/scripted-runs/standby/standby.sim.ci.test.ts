@@ -6,6 +6,7 @@ import { FEATURES, RELEASE_FEATURES } from "../../../src/model/node/features.ts"
 import { heldSpec } from "../../../src/model/node/hold.ts";
 import { durationOf } from "../../../src/model/time.ts";
 import { ControlService } from "../../../src/wire/generated/services.ts";
+import { runLine } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { mounting } from "../../support/volumes.ts";
 import { VOLUMES, databaseSpec } from "./ledger.ts";
@@ -331,3 +332,48 @@ test.serial(
     t.is((await scene.status()).state, "behind");
   },
 );
+
+test.serial(
+  "standby: auto fails over after a blackout from which the home does not return",
+  async (t) => {
+    const scene = await Scene.up();
+    const [{ home }, { hostname: standby }] = [scene, await scene.status()];
+    const { machines } = scene.volumes.cluster;
+
+    for (const machine of machines) machine.losePower();
+    await scene.advance(120_000);
+    for (const machine of machines) if (machine.name !== home) machine.start();
+    await scene.advance(90_000);
+
+    t.deepEqual(scene.volumes.hostsOf("db"), [standby]);
+  },
+);
+
+test.serial("standby: a failover takes the last writes from a home that is up", async (t) => {
+  const scene = await Scene.up(databaseSpec("manual"));
+  const [{ home, volumes }, { hostname: standby }] = [scene, await scene.status()];
+  await runLine(volumes.cluster, "skein service scale --detach db=0");
+  await scene.advance(30_000);
+
+  volumes.volumesOn(home).write("data", "late");
+  t.is(await scene.failOver(), "");
+
+  t.is(volumes.volumesOn(standby).get("data")?.data, "late");
+});
+
+test.serial("standby: no command or advice deletes the only copy within reach", async (t) => {
+  const scene = await Scene.up(databaseSpec("manual"));
+  const [{ volumes }, { hostname: standby }] = [scene, await scene.status()];
+  const refusal =
+    /would delete the standby copy of volume data: first run "skein volume failover data"/;
+  await volumes.lose(scene.home);
+
+  t.notRegex(volumes.waitOf("db"), /forget|import/);
+  await t.throwsAsync(runLine(volumes.cluster, "skein volume forget --yes data"), {
+    message: refusal,
+  });
+  t.regex(await volumes.importVolume("data", "old"), refusal);
+
+  t.is(await scene.failOver(), "");
+  t.is(scene.home, standby);
+});

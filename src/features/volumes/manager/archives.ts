@@ -31,7 +31,12 @@ import {
   recordHome,
   interruptUses,
 } from "../../../manager/volumes/locks.ts";
-import { optionalNode, summaryIn, usesOf } from "../../../manager/control-api/volumes.ts";
+import {
+  checkReplaceable,
+  optionalNode,
+  summaryIn,
+  usesOf,
+} from "../../../manager/control-api/volumes.ts";
 import { nodeOfOthers } from "../../../manager/volumes/core/groups.ts";
 import { OperationalError } from "../../../base/errors.ts";
 
@@ -125,6 +130,7 @@ export async function importVolume(
   if (problem !== undefined) invalid(problem);
   await locks.whileLocked([name], signal, async () => {
     if (request.update) return updateVolume(call, request, chunks);
+    store.view((tx) => checkReplaceable(tx, name));
     store.view((tx) => checkImport(tx, request));
     const services = store
       .view((tx) => tx.services.all())

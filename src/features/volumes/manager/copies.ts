@@ -14,7 +14,7 @@ import { VOLUME_HOMES, volumeView, removeHome } from "../../../manager/volumes/v
 import { precondition, orPrecondition } from "../../../manager/validation/refuse.ts";
 import { untilListed, type CommandCall, untilStopped } from "./command-call.ts";
 import { changeHome } from "../../../manager/volumes/locks.ts";
-import { optionalNode, usesOf } from "../../../manager/control-api/volumes.ts";
+import { checkReplaceable, optionalNode, usesOf } from "../../../manager/control-api/volumes.ts";
 import { markCopies, linkDirectory } from "./tidy.ts";
 import {
   directoryPath,
@@ -31,6 +31,7 @@ const MEASURED_NODES = 64;
 export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeRequest): Promise<void> {
   const { store, locks, relay, signal } = call;
   return locks.whileLocked([name], signal, async () => {
+    store.view((tx) => checkReplaceable(tx, name));
     await findDirectory(call, name, nodeId);
     const marked = store.view((tx) => {
       usesOf(tx, name);

@@ -20,7 +20,7 @@ import { listNames } from "../../../base/text.ts";
 import { isRecreated } from "./identity.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
 import { isShutDown } from "../../../model/status/stored-texts.ts";
-import { failoverAdviceOf } from "./standby.ts";
+import { failoverAdviceOf, lastCopyAdviceOf } from "./standby.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
@@ -29,6 +29,10 @@ type HomeName = Pick<VolumeHome, "name" | "nodeId" | "hostname">;
 
 const FORGET = (view: VolumeView, name: string): string =>
   `run ${restoreCommandOf(view, name) ?? `"skein volume import --replace ${name}" with an archive`}, or "skein volume forget ${name}" to start with an empty volume`;
+
+/** The ways out when the home's copy is out of reach. */
+const waysOut = (view: VolumeView, home: HomeName, lastResort = ""): string =>
+  lastCopyAdviceOf(view, home.name) ?? otherCopy(view, home) + FORGET(view, home.name) + lastResort;
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
   if (home.hold) return lockProblem(home.name, home.hold);
@@ -49,9 +53,9 @@ export function dataProblem(view: VolumeView, home: VolumeHome): string | undefi
   );
   const node = view.nodes.get(nodeId);
   if (!node)
-    return `volume ${name} was on ${hostname}, which was removed: ${otherCopy(view, home)}${FORGET(view, name)}${olderCopy(view, home)}. If that host still has the data, let it join again instead`;
+    return `volume ${name} was on ${hostname}, which was removed: ${waysOut(view, home, olderCopy(view, home))}. If that host still has the data, let it join again instead`;
   if (isCreated && hasCopy(view, nodeId, name) === false) {
-    return `volume ${name} has vanished from ${displayName(node)}: restore it there, as by mounting its disk, or ${otherCopy(view, home)}${FORGET(view, name)}${olderCopy(view, home)}`;
+    return `volume ${name} has vanished from ${displayName(node)}: restore it there, as by mounting its disk, or ${waysOut(view, home, olderCopy(view, home))}`;
   }
   if (isRecreated(view, name)) return recreatedProblem(view, home, node);
   if (isMarked(view, nodeId, name)) return supersededProblem(view, name, nodeId);
@@ -60,11 +64,11 @@ export function dataProblem(view: VolumeView, home: VolumeHome): string | undefi
 
 function recreatedProblem(view: VolumeView, home: VolumeHome, node: Node): string {
   const [{ name }, host] = [home, nodeArgument(view, node.id)];
-  return (
-    `volume ${name} on ${displayName(node)} was created again, and is not the one that held the data: mount its disk, ` +
-    `or run ${restoreCommandOf(view, name) ?? `"skein volume import --replace --node ${host} ${name}" with an archive`}, ` +
-    `or "skein volume choose ${name} ${host}" to use it as it is${olderCopy(view, home)}`
-  );
+  const ways =
+    lastCopyAdviceOf(view, name) ??
+    `run ${restoreCommandOf(view, name) ?? `"skein volume import --replace --node ${host} ${name}" with an archive`}, ` +
+      `or "skein volume choose ${name} ${host}" to use it as it is${olderCopy(view, home)}`;
+  return `volume ${name} on ${displayName(node)} was created again, and is not the one that held the data: mount its disk, or ${ways}`;
 }
 
 /** A full disk does not keep tasks from starting, but they may fail. */
@@ -104,7 +108,7 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
     const fault = LABELS.engineMissing.read(node.description?.engine?.labels);
     if (fault !== undefined && !isShutDown(node.status))
       return `${start} ${state}: repair that node, which reports "${fault}"`;
-    return `${start} ${state}: start that node, or ${otherCopy(view, { name, nodeId: node.id, hostname: displayName(node) })}${FORGET(view, name)}`;
+    return `${start} ${state}: start that node, or ${waysOut(view, { name, nodeId: node.id, hostname: displayName(node) })}`;
   }
   if (node.spec.availability === NodeSpec_Availability.ACTIVE) return undefined;
   if (isHeld(node))

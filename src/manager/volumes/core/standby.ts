@@ -1,6 +1,7 @@
 // Reads the records of src/features/standby, for the lists, the board and the advice of the core.
 
 import {
+  NodeStatus_State,
   makeStandbyStatus,
   type Failover,
   type Standby,
@@ -10,6 +11,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { wholeSeconds } from "../../../model/status/standby-status.ts";
 import { instantText } from "../../../model/time.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
+import { isRecreated } from "./identity.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
 
 /** A copy that lags more is reported, and not promoted without a command. */
@@ -70,6 +72,26 @@ export function failoverAdviceOf(view: VolumeView, name: string): string | undef
   if (copiedMs === 0) return undefined;
   const command = `run "skein volume failover ${name}" to use the copy on ${hostname} from ${instantText(copiedMs)}`;
   return mode === "auto" && problem === "" ? `wait for the failover, or ${command}` : command;
+}
+
+/**
+ * Returns the advice to fail over if the standby has the only copy within reach. Any other change of the
+ * home would delete that copy.
+ */
+export function lastCopyAdviceOf(view: VolumeView, name: string): string | undefined {
+  const isReady = (id = ""): boolean => view.nodes.get(id)?.status.state === NodeStatus_State.READY;
+  const homeId = currentHome(view, name)?.nodeId ?? "";
+  const isAtHome =
+    isReady(homeId) && hasCopy(view, homeId, name) !== false && !isRecreated(view, name);
+  return !isAtHome && isReady(standbyRecordOf(view, name)?.nodeId)
+    ? failoverAdviceOf(view, name)
+    : undefined;
+}
+
+/** Says why the volume must not get other data yet. */
+export function lastCopyProblem(view: VolumeView, name: string): string | undefined {
+  const advice = lastCopyAdviceOf(view, name);
+  return advice && `this would delete the standby copy of volume ${name}: first ${advice}`;
 }
 
 /** Returns each group's status under the name of its first volume. A volume that the copy lacks has its own. */

@@ -3,7 +3,7 @@ import type { RestoreProgress, RestoreVolumesRequest } from "../../../../model/g
 import { displayName } from "../../../../model/node/node-name.ts";
 import { firstWithRoom, followerTasks } from "../../../volumes/manager/choose-target.ts";
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
-import { optionalNode } from "../../../../manager/control-api/volumes.ts";
+import { checkReplaceable, optionalNode } from "../../../../manager/control-api/volumes.ts";
 import { volumeView } from "../../../../manager/volumes/volume-records.ts";
 import { partialText, planOn, restoredVolume, type GroupPlan } from "../../core/group-plan.ts";
 import type { ChosenBackup } from "../../core/instants.ts";
@@ -33,6 +33,7 @@ export async function planGroup(
     ...orPrecondition(store.view((tx) => restoredVolume(volumeView(tx), name, source))),
   }));
   const names = [...new Set(found.flatMap(({ name, inner }) => [name, ...Object.keys(inner)]))];
+  for (const name of names) store.view((tx) => checkReplaceable(tx, name));
   const tasks = followerTasks({ names, services: group.services }, clock.wallMs());
   const { nodes, warning: unfit } = store.view((tx) => {
     const needs = { names, group: group.names, tasks, node: optionalNode(tx, request.nodeId) };
