@@ -1,12 +1,12 @@
 /** `npm run release [-- TARGET…]`: builds the packages of docs/start/install.md into `dist/`. */
-import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { messageOf } from "../src/base/errors.ts";
 import { buildImage, buildLinuxPackages, buildNpmPackage } from "./release/packages.ts";
-import { run } from "./release/run.ts";
 
 const TARGETS = new Map<string, () => void | Promise<void>>([
   ["npm", buildNpmPackage],
-  ["x64", () => buildLinuxPackages("x64")],
+  ["x64", () => buildLinuxPackages("amd64")],
   ["arm64", () => buildLinuxPackages("arm64")],
   ["image", buildImage],
 ]);
@@ -34,7 +34,11 @@ for (const [name, build] of TARGETS) {
 }
 
 const files = readdirSync("dist").filter((name) => name.startsWith("skein"));
-writeFileSync("dist/SHA256SUMS", `${run(["sha256sum", ...files], "dist")}\n`);
+const hashOf = (name: string): string =>
+  createHash("sha256")
+    .update(readFileSync(`dist/${name}`))
+    .digest("hex");
+writeFileSync("dist/SHA256SUMS", files.map((name) => `${hashOf(name)}  ${name}\n`).join(""));
 for (const name of files) {
   console.log(`${(statSync(`dist/${name}`).size / 1e6).toFixed(1).padStart(6)} MB  dist/${name}`);
 }

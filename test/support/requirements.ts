@@ -5,7 +5,15 @@ import test, { type ExecutionContext } from "ava";
 import { MIN_DOCKER_CLI, hasRecentDocker } from "./docker-version.ts";
 
 type Program =
-  "bash" | "docker" | "flock" | "git" | "micromamba" | "openssl" | "prlimit" | "python3";
+  | "bash"
+  | "docker"
+  | "dpkg-deb"
+  | "flock"
+  | "git"
+  | "micromamba"
+  | "openssl"
+  | "prlimit"
+  | "python3";
 export type Requirement = "root" | "CAP_SYS_ADMIN" | "IPv6" | "a nice value below 19" | Program;
 
 type Register = (title: string, body: (t: ExecutionContext) => void | Promise<void>) => void;

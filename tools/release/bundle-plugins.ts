@@ -1,9 +1,7 @@
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import type { Plugin } from "esbuild";
-
-/** Loads LevelDB's native addon. The only module that a bundle needs from `node_modules`. */
-export const ADDON_LOADER = "classic-level/binding.js";
+import { ADDON_LOADER } from "../../src/features/hosts/cli/package/installation.ts";
 
 export const externalAddon: Plugin = {
   name: "external-addon",

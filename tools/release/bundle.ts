@@ -44,7 +44,7 @@ export async function bundlePrograms(): Promise<void> {
   const plugins = [externalAddon, lazyBuiltins, metricTypesOnly, moduleUrls];
   // One file each: an upgrade replaces the files while the old daemon still runs, and Node.js parses
   // all commands faster than it loads the hundred chunks that one of them would need.
-  const programs = { skeind: {}, watchdog: {}, cli: AS_SCRIPT, skein: {} };
+  const programs = { skeind: {}, watchdog: {}, cli: AS_SCRIPT, skein: {}, "warm-up": {} };
   const results = await Promise.all(
     Object.entries(programs).map(([name, options]) => {
       const entryPoints = [{ in: `bin/${name}.ts`, out: `bin/${name}` }];

@@ -1,74 +1,71 @@
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SKEIN_VERSION } from "../../src/base/version.ts";
-import { sourceCommit, sourceTime } from "./commit.ts";
-import type { Architecture } from "./node-binary.ts";
-import { UNIT_PATH, writePrefixTree } from "./prefix-tree.ts";
-import { run, write } from "./run.ts";
-import { unpackRestic } from "./restic-binary.ts";
+import type { TextOutput } from "../../src/cli/cli-environment.ts";
+import { orRefuse } from "../../src/cli/command.ts";
+import { below, tarGz, type Files } from "../../src/features/hosts/cli/package/archives.ts";
+import {
+  nodeFiles,
+  resticFiles,
+  type Laptop,
+} from "../../src/features/hosts/cli/package/downloads.ts";
+import { prefixFiles } from "../../src/features/hosts/cli/package/installation.ts";
+import { ownPackage } from "../../src/features/hosts/cli/package/own-package.ts";
+import type { Architecture } from "../../src/features/hosts/core/packages.ts";
+import { PINS } from "../../src/features/hosts/core/pins.ts";
+import { realClock } from "../../src/system/real/clock.ts";
+import { writeCodeCache } from "./code-cache.ts";
+import { sourceCommit } from "./commit.ts";
+import { run } from "./run.ts";
+import { buildRecord, writeFiles } from "./runtime-files.ts";
+
+/** Reports the steps on stderr. */
+export function thisMachine(env = process.env): Laptop {
+  const output: TextOutput = {
+    write: (text) => void process.stderr.write(text),
+    writeBytes: () => Promise.resolve(),
+    isTerminal: false,
+    columns: 80,
+  };
+  const interrupt = new AbortController().signal;
+  return { env, stdout: output, stderr: output, clock: realClock, interrupt };
+}
 
 export function buildNpmPackage(): void {
   run(["npm", "pack", "--loglevel=error", "--ignore-scripts", "--pack-destination", "dist"]);
 }
 
-/** Builds the archive and the Debian package, which contain the same files. */
+/** Builds the Debian package as `skein node add` does, and an archive with the same files. */
 export async function buildLinuxPackages(architecture: Architecture): Promise<void> {
-  const staging = mkdtempSync(join(tmpdir(), "skein-release-"));
-  try {
-    const name = `skein-${SKEIN_VERSION}-linux-${architecture}`;
-    await writePrefixTree(join(staging, name), architecture);
-    await unpackRestic(architecture, join(staging, name, "lib/skein/restic"));
-    const normalized = [
-      "--sort=name",
-      "--owner=0",
-      "--group=0",
-      `--mtime=${sourceTime().toISOString()}`,
-    ];
-    run(["tar", "-czf", `dist/${name}.tar.gz`, ...normalized, "-C", staging, name]);
-
-    const root = join(staging, "debian");
-    mkdirSync(root);
-    renameSync(join(staging, name), join(root, "usr"));
-    buildDebianPackage(root, architecture, "dist", "gzip");
-  } finally {
-    rmSync(staging, { recursive: true, force: true });
-  }
+  const [machine, record] = [thisMachine(), buildRecord()];
+  const { nodeArchitecture } = PINS[architecture];
+  const debian = await ownPackage(machine, record, architecture, { needsRestic: true });
+  writeFileSync(`dist/skein_${record.version}_${architecture}.deb`, debian);
+  const files = new Map([
+    ...prefixFiles(record, nodeArchitecture),
+    ...(await nodeFiles(machine, architecture)),
+    ...orRefuse(await resticFiles(machine, architecture)),
+  ]);
+  const runsHere = process.platform === "linux" && process.arch === nodeArchitecture;
+  const name = `skein-${SKEIN_VERSION}-linux-${nodeArchitecture}`;
+  const all = runsHere ? withCodeCache(files) : files;
+  writeFileSync(`dist/${name}.tar.gz`, await tarGz(below(name, all), record));
 }
 
-/** Packs `root`, whose folder `usr` is a prefix tree. */
-export function buildDebianPackage(
-  root: string,
-  architecture: Architecture,
-  output: string,
-  compression: "gzip" | "none",
-): void {
-  mkdirSync(join(root, "etc/skein"), { recursive: true });
-  renameSync(
-    join(root, "usr/share/zsh/site-functions"),
-    join(root, "usr/share/zsh/vendor-completions"),
-  );
-  // An earlier installation in /usr/local comes first on the PATH.
-  const unit = join(root, "usr", UNIT_PATH);
-  write(
-    unit,
-    readFileSync(unit, "utf8").replace(/(\/usr\/bin\/env )?skeind --/g, "/usr/bin/skeind --"),
-  );
-
-  // The time makes apt treat a later commit as an upgrade.
-  const time = sourceTime().toISOString().replace(/\D/g, "").slice(0, 14);
-  const fields = [
-    `Version: ${SKEIN_VERSION}+${time}.${sourceCommit().replace(/[^a-z\d]/gi, ".")}`,
-    `Architecture: ${architecture === "x64" ? "amd64" : architecture}`,
-    `Installed-Size: ${Number.parseInt(run(["du", "-sk", root]), 10)}`,
-  ];
-  const source = (name: string): string => readFileSync(`deploy/debian/${name}`, "utf8");
-  write(join(root, "DEBIAN/control"), `${source("control")}${fields.join("\n")}\n`);
-  for (const name of ["postinst", "prerm", "postrm"])
-    write(join(root, "DEBIAN", name), source(name));
-  const checksums = run(["find", "usr", "-type", "f", "-exec", "md5sum", "{}", "+"], root);
-  write(join(root, "DEBIAN/md5sums"), `${checksums}\n`);
-  run(["dpkg-deb", "--root-owner-group", `-Z${compression}`, "-z6", "--build", root, output]);
+/** An archive has no script that could write the cache at its installation. */
+function withCodeCache(files: Files): Files {
+  const prefix = mkdtempSync(join(tmpdir(), "skein-release-"));
+  try {
+    writeFiles(prefix, files);
+    writeCodeCache(join(prefix, "lib/skein"), join(prefix, "lib/skein/node/bin/node"));
+    const folder = "lib/skein/build/bin";
+    const paths = readdirSync(join(prefix, folder)).map((name) => `${folder}/${name}`);
+    const read = paths.map((path) => [path, readFileSync(join(prefix, path))] as const);
+    return new Map([...files, ...read]);
+  } finally {
+    rmSync(prefix, { recursive: true, force: true });
+  }
 }
 
 /** Builds for the engine's architecture. `NODE_IMAGE` in the environment replaces the base image. */

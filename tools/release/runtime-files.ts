@@ -1,45 +1,25 @@
-import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { ADDON_LOADER } from "./bundle-plugins.ts";
-import { write } from "./run.ts";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { must } from "../../src/base/assert.ts";
+import { modeOf, type Files } from "../../src/features/hosts/cli/package/archives.ts";
+import {
+  readBuildRecord,
+  runtimeFiles,
+  type BuildRecord,
+} from "../../src/features/hosts/cli/package/installation.ts";
 
-/** Copies the bundles and the files that they load, in the layout of a checkout. */
-export function copyRuntimeFiles(directory: string, architecture: string = process.arch): void {
-  const paths = [
-    "build/bin",
-    "build/board",
-    `node_modules/${ADDON_LOADER}`,
-    `node_modules/classic-level/prebuilds/linux-${architecture}`,
-    "node_modules/node-gyp-build/index.js",
-    "node_modules/node-gyp-build/node-gyp-build.js",
-  ];
-  for (const path of paths) {
-    cpSync(path, join(directory, path), {
-      recursive: true,
-      filter: (file) => !/\.(map|cache)$/.test(file),
-    });
-  }
-  write(join(directory, "package.json"), '{ "type": "module" }\n');
-  write(join(directory, "LICENSE"), licenses());
+export function buildRecord(): BuildRecord {
+  return must(readBuildRecord(), "the build has written its record");
 }
 
-/** Returns Skein's license, followed by those of its dependencies. */
-function licenses(): string {
-  const { packages } = JSON.parse(readFileSync("package-lock.json", "utf8")) as {
-    packages: Record<string, { dev?: true }>;
-  };
-  const production = Object.keys(packages).filter(
-    (path) => !packages[path]?.dev && existsSync(path),
-  );
-  const native = ["leveldb/leveldb-1.20", "snappy/snappy"].map(
-    (path) => `node_modules/classic-level/deps/${path}`,
-  );
-  return [".", ...production, ...native]
-    .flatMap((directory) =>
-      readdirSync(directory)
-        .filter((name) => /^(licen[cs]e|notice|copying)/i.test(name))
-        .map((name) => join(directory, name)),
-    )
-    .map((file) => `==> ${file} <==\n\n${readFileSync(file, "utf8")}\n`)
-    .join("");
+/** Copies the bundles and the files that they load, in the layout of a checkout. */
+export function copyRuntimeFiles(directory: string): void {
+  writeFiles(directory, runtimeFiles(buildRecord(), process.arch));
+}
+
+export function writeFiles(directory: string, files: Files): void {
+  for (const [path, bytes] of files) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), bytes, { mode: modeOf(bytes) });
+  }
 }

@@ -43,7 +43,7 @@ end
 complete -c skein -f -a '(__skein_complete)'
 `;
 
-const SCRIPTS: ReadonlyMap<string, string> = new Map(
+export const SCRIPTS: ReadonlyMap<string, string> = new Map(
   Object.entries({ bash: BASH, zsh: ZSH, fish: FISH }),
 );
 

@@ -5,6 +5,7 @@ import type { ExecutionContext } from "ava";
 import { aptGet } from "../rig/apt.ts";
 import { importImage } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
+import { installPackages, onPath } from "../rig/prerequisites.ts";
 import { run } from "../rig/shell.ts";
 import type { SystemdHost } from "../rig/systemd-host.ts";
 import { HostsScene } from "./scene.ts";
@@ -20,23 +21,31 @@ function close(port: string): string {
   return `nft 'table inet site { chain in { type filter hook input priority 0; iifname eth0 ${port} drop; }; }'`;
 }
 
-/** Gives the host an apt source with one of Debian's packages. As on a new host, its lists are empty. */
-async function offer(system: SystemdHost, name: string): Promise<void> {
+/** Gives the host an apt source with some of Debian's packages. As on a new host, its lists are empty. */
+async function offer(system: SystemdHost, ...names: readonly string[]): Promise<void> {
   const folder = join(system.host.directory, "mirror");
   await mkdir(folder);
-  await aptGet(["download", name], folder);
+  await aptGet(["download", ...names], folder);
   await run(["cp", "-r", folder, system.path("/srv")]);
-  await system.sh(`cd /srv/mirror; mv *.deb one.deb
-    { dpkg-deb -f one.deb; echo "Filename: ./one.deb"; stat -c "Size: %s" one.deb; echo "SHA256: $(sha256sum one.deb | cut -c -64)"; } > Packages
+  await system.sh(`cd /srv/mirror; for name in ${names.join(" ")}; do mv "$name"_*.deb $name.deb
+    dpkg-deb -f $name.deb; echo "Filename: ./$name.deb"; stat -c "Size: %s" $name.deb; echo "SHA256: $(sha256sum $name.deb | cut -c -64)"; echo; done > Packages
     echo "deb [trusted=yes] file:/srv/mirror ./" > /etc/apt/sources.list`);
 }
 
-/** On h1, ops has sudo with a password. h3 has no Docker. */
-async function prepare({ systems: [first, , third] }: HostsScene): Promise<void> {
+async function startScene(): Promise<HostsScene> {
+  // The hosts copy this machine's root, and need the package's libraries.
+  if (!(await onPath("btrfs"))) await installPackages(["btrfs-progs"]);
+  return HostsScene.up({ count: 3, isFresh: true, isPublic: true });
+}
+
+/** On h1, ops has sudo with a password. h3 has no Docker. Only its apt has the recommended btrfs-progs. */
+async function prepare({ systems }: HostsScene): Promise<void> {
+  const [first, , third] = systems;
+  for (const system of systems) await system.sh("dpkg --no-triggers --purge btrfs-progs");
   await offer(first!, "sudo");
-  await first!.sh(`dpkg --no-triggers -i /srv/mirror/one.deb; useradd -m --password '*' ops
+  await first!.sh(`dpkg --no-triggers -i /srv/mirror/sudo.deb; useradd -m --password '*' ops
     echo '127.0.1.1 h1' >> /etc/hosts; echo 'ops ALL=(ALL) ALL' > /etc/sudoers.d/skein`);
-  await offer(third!, "docker.io");
+  await offer(third!, "docker.io", "btrfs-progs");
   await third!.sh(
     "systemctl stop docker.socket docker; dpkg --no-triggers -r docker.io; ! command -v dockerd",
   );
@@ -47,6 +56,7 @@ async function checkSite(t: ExecutionContext, scene: HostsScene): Promise<void> 
     await scene.sh(`${LIST_NODES} -f role=manager; skein service ls -q`),
     "h1 Ready Active\nh2 Ready Active\nh3 Ready Active",
   );
+  await scene.systems[2]!.sh("command -v btrfs");
   await importImage(scene.systems[2]!.path("/run/docker.sock"));
   await deployShop(scene);
   for (const { host } of scene.systems) {
@@ -74,7 +84,7 @@ rigTest(
   "node add: names each unfit host and its fix, then three fresh hosts serve an encrypted site",
   async (t) => {
     t.timeout(1_200_000);
-    await using scene = await HostsScene.up({ count: 3, isFresh: true, isPublic: true });
+    await using scene = await startScene();
     await prepare(scene);
     const [first, second, third] = [scene.systems[0]!, scene.systems[1]!, scene.systems[2]!];
     const logins = await scene.attempt("skein node add ops@h1 guest@h2 root@h3:2200");
@@ -104,7 +114,7 @@ rigTest(
   "node add: interrupted at each step and stopped by closed ports, it gives the same cluster",
   async (t) => {
     t.timeout(1_200_000);
-    await using scene = await HostsScene.up({ count: 3, isFresh: true, isPublic: true });
+    await using scene = await startScene();
     await prepare(scene);
     const [first, third] = [scene.systems[0]!, scene.systems[2]!];
     const whileClosed = async (system: SystemdHost, port: string, error: RegExp): Promise<void> => {

@@ -63,13 +63,17 @@ export function dockerCliProgram(): Promise<string> {
 /** Unpacks a package of Debian 13 into the cache, and returns its program. Go programs also run on Debian 12. */
 export async function trixieProgram(name: string, path: string): Promise<string> {
   const directory = await cached(`trixie-${name}`, async (cwd) => {
-    const tree = await debianTree("trixie");
-    const apt = aptWith(`${tree}/etc/apt/sources.list`, `${tree}/var/lib/apt/lists`, cwd);
-    await run([...apt, "download", name], { cwd });
+    await downloadFromTrixie(name, cwd);
     await run(["sh", "-c", "dpkg -x *.deb . && rm -f *.deb *.bin"], { cwd });
     return ".";
   });
   return join(directory, path);
+}
+
+export async function downloadFromTrixie(name: string, cwd: string): Promise<void> {
+  const tree = await debianTree("trixie");
+  const apt = aptWith(`${tree}/etc/apt/sources.list`, `${tree}/var/lib/apt/lists`, cwd);
+  await run([...apt, "download", name], { cwd });
 }
 
 /** Returns an apt-get command that leaves this machine's sources, lists and cache alone. */
@@ -92,11 +96,10 @@ async function unpackEngine(release: string, draft: string): Promise<void> {
 }
 
 /** Unpacks packages of any release below `root`, without their dependencies. */
-export async function downloadDebianPackages(
+async function downloadDebianPackages(
   release: string,
   names: readonly string[],
   root: string,
-  architecture?: string,
 ): Promise<void> {
   const cwd = join(root, "tmp/packages");
   const options = { cwd, timeoutMs: 600_000 };
@@ -104,9 +107,7 @@ export async function downloadDebianPackages(
   const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
   const source = `deb [signed-by=${keyring}] ${await debianMirror()} ${release} main\n`;
   await writeFile(join(cwd, "sources.list"), source);
-  const apt = [...aptWith(join(cwd, "sources.list"), join(cwd, "lists"), cwd)];
-  if (architecture !== undefined)
-    apt.push("-o", `APT::Architecture=${architecture}`, "-o", `APT::Architectures=${architecture}`);
+  const apt = aptWith(join(cwd, "sources.list"), join(cwd, "lists"), cwd);
   await run([...apt, "update"], options);
   // Without the release, apt would prefer a newer version that is installed on this machine.
   await run([...apt, "download", ...names.map((name) => `${name}/${release}`)], options);

@@ -21,6 +21,7 @@ import { checkPaths, withPublishedPort } from "./check-paths.ts";
 import { waitFor } from "./host-loop.ts";
 import type { HostShell } from "./host-shell.ts";
 import { installPackage, sendPackage } from "./install.ts";
+import type { PackageContents } from "./package/packages.ts";
 
 const JOIN_MS = 60_000;
 const TUNNELS_MS = 30_000;
@@ -35,6 +36,7 @@ export interface Adding extends AddOptions {
   /** Its client is a manager's, or the first host's. */
   readonly context: CommandContext;
   readonly plan: AddPlan;
+  readonly contentsOf: PackageContents;
   readonly firewall: (nodes: readonly Node[], moreAddresses?: readonly string[]) => string;
 }
 
@@ -47,7 +49,7 @@ export async function addHost(
   const { context } = adding;
   const { install, step, login, name } = addition;
   if (install) {
-    await sendPackage(context, shell, install);
+    await sendPackage(context, shell, adding.contentsOf(install));
     await installPackage(shell, install, { withDocker: !addition.facts.hasDocker });
   }
   await shell.run("the start of Docker and skeind", START_SCRIPT);

@@ -1,20 +1,9 @@
 import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { readdir } from "node:fs/promises";
-import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
-import { errnoOf } from "../../../base/errors.ts";
-import { refuse, type CommandContext } from "../../../cli/command.ts";
-import { textFlag } from "../../../cli/flags/flag.ts";
+import type { CommandContext } from "../../../cli/command.ts";
 import { TransferBar } from "../../../cli/progress/transfer-bar.ts";
-import { PACKAGE_NAME, type DebianPackage, type PackageFolder } from "../core/packages.ts";
+import type { DebianPackage } from "../core/packages.ts";
 import type { HostShell } from "./host-shell.ts";
-
-export const FROM_FLAG = textFlag(
-  "from",
-  "Directory of the Debian packages (default: SKEIN_PACKAGES, then dist/ of this program's checkout, then the working directory)",
-  { takes: "directory" },
-);
+import { inChunks } from "./package/chunks.ts";
 
 const CACHE = "/var/cache/skein";
 const LOG = "/var/log/skein-install.log";
@@ -22,56 +11,45 @@ const LOG = "/var/log/skein-install.log";
 const LOCK = `mkdir -p ${CACHE} && cd ${CACHE} && exec 9<. && flock 9 || exit;`;
 
 /**
- * Installs the package that was sent, and those in `$more`.
+ * Installs the package that was sent, and those of `$needed` and `$wanted` that are missing.
  *
  * - The output goes to a file, so that a lost connection does not kill dpkg.
  * - A new host has no package lists, or is updating them. apt does not wait for that lock.
  * - Ubuntu's needrestart would restart the engine, and with it the tasks.
+ * - apt would follow the recommendations of wireguard-tools to a kernel. So the script names those of
+ *   the package itself, and continues without any that apt does not have or cannot install.
  */
 const INSTALL_SCRIPT = `${LOCK}
-  export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 LC_ALL=C;
-  add() { apt-get install -y --no-remove --reinstall -o DPkg::Lock::Timeout=600 ./package.deb $more; };
-  command -v conntrack >/dev/null || more="$more conntrack";
+  export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 LC_ALL=C; set -f;
+  missing() { for name; do dpkg -s $name 2>/dev/null | grep -q " ok installed" || echo $name; done; };
+  offered() { for name; do ! apt-cache policy $name | grep -q "Candidate: [0-9]" || echo $name; done; };
+  add() { apt-get install -y --no-remove --no-install-recommends --reinstall -o DPkg::Lock::Timeout=600 ./package.deb $needed "$@"; };
+  needed=$(missing $needed);
+  wanted=$(missing $wanted $(dpkg-deb --field package.deb Recommends | tr -d ,));
   {
-    add || {
+    [ "$(offered $wanted)" = "$wanted" ] && add $wanted || {
       for try in $(seq 120); do
         output=$(apt-get update 2>&1); echo "$output";
         case $output in *"Could not get lock"*) sleep 5;; *) break;; esac;
       done;
-      dpkg --configure -a; add;
+      dpkg --configure -a; add $(offered $wanted) || add;
     };
   } >${LOG} 2>&1 9<&- || { tail -n 15 ${LOG} >&2; exit 1; };
   rm package.deb`;
-
-export async function findPackages(
-  { env, folder }: CommandContext,
-  from: string | undefined,
-): Promise<PackageFolder> {
-  const named = from ?? env["SKEIN_PACKAGES"];
-  if (!named) {
-    const path = fileURLToPath(new URL("../../../../../dist", import.meta.url));
-    const files = await readdir(path).catch(() => []);
-    if (files.some((name) => PACKAGE_NAME.test(name))) return { path, files };
-  }
-  const path = resolve(folder, named ?? "");
-  const files = await readdir(path).catch((error: unknown) =>
-    refuse(`cannot list ${path} (${errnoOf(error)}): name the packages' directory with --from`),
-  );
-  return { path, files };
-}
+/** The useful recommendations of docker.io. From Debian 13 on, the client is one of them. */
+const DOCKER_PACKAGES = 'needed=docker.io wanted="docker-cli apparmor git xz-utils"';
 
 export async function sendPackage(
   context: CommandContext,
   shell: HostShell,
-  { path }: DebianPackage,
+  bytes: Buffer,
 ): Promise<void> {
   shell.say("Sending the package");
-  const bytes = await context.readFile(path);
   const hash = createHash("sha256").update(bytes).digest("hex");
   await shell.run(
     `the copy to ${CACHE}`,
     `${LOCK} cat >package.deb && echo "${hash}  package.deb" | sha256sum --check --quiet`,
-    new TransferBar(context.stderr, context.clock).follow(createReadStream(path), bytes.length),
+    new TransferBar(context.stderr, context.clock).follow(inChunks([bytes]), bytes.length),
   );
 }
 
@@ -82,5 +60,8 @@ export async function installPackage(
   { withDocker = false } = {},
 ): Promise<void> {
   shell.say(`Installing ${withDocker ? "Docker and " : ""}Skein ${version}`);
-  await shell.run(`apt (see ${LOG})`, `more=${withDocker ? "docker.io" : ""}; ${INSTALL_SCRIPT}`);
+  await shell.run(
+    `apt (see ${LOG})`,
+    `${withDocker ? DOCKER_PACKAGES : "needed= wanted="}; ${INSTALL_SCRIPT}`,
+  );
 }

@@ -23,9 +23,9 @@ import {
 } from "./cluster-context.ts";
 import { checkEach, forEachHost } from "./host-loop.ts";
 import { withShells, type OpenShell } from "./host-shell.ts";
-import { FROM_FLAG, findPackages } from "./install.ts";
 import { loginAddresses } from "./login-addresses.ts";
 import { sshArgsOf } from "./logins.ts";
+import { FROM_FLAG, findPackages, loadPackages } from "./package/packages.ts";
 
 const UNCHANGED = "Nothing was changed.";
 
@@ -110,13 +110,15 @@ async function run(
   // Nothing goes down, so a script needs no --yes.
   if (flags.yes !== true && (await confirm(context, "Continue?")) === false) refuse(UNCHANGED);
 
+  const installs = plan.additions.flatMap(({ install }) => install ?? []);
+  const contentsOf = await loadPackages(context, installs, { needsRestic: false });
   const firewall = (all: readonly Node[], more: readonly string[] = []): string =>
     firewallAdvice(
       hosts.map(({ facts }) => facts.firewall),
       [...all.map(addressOf), ...more],
       plan,
     );
-  const adding = { ...flags, plan, firewall, context: { ...context, client } };
+  const adding = { ...flags, plan, contentsOf, firewall, context: { ...context, client } };
   const additions = plan.additions.map((each) => ({ ...each, shell: open(each.name, each.login) }));
   const ids: string[] = [];
   await forEachHost(context, additions, async (addition) => {

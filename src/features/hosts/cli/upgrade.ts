@@ -1,10 +1,16 @@
 import { defineCommand, refuse, type CommandContext } from "../../../cli/command.ts";
 import { counted } from "../../../model/board/text.ts";
 import { nameOf, runsSkein } from "../core/nodes.ts";
-import { packageToUpgrade, runsVersion, type DebianPackage } from "../core/packages.ts";
+import {
+  packageText,
+  packageToUpgrade,
+  runsVersion,
+  type DebianPackage,
+} from "../core/packages.ts";
 import { checkEach } from "./host-loop.ts";
 import { withShells, type HostShell } from "./host-shell.ts";
-import { FROM_FLAG, findPackages, installPackage, sendPackage } from "./install.ts";
+import { installPackage, sendPackage } from "./install.ts";
+import { FROM_FLAG, findPackages, loadPackages } from "./package/packages.ts";
 import { ROLLING_FLAGS, UNCHANGED, logIn, roll, selectNodes, type Unlock } from "./rolling.ts";
 import type { Swarm } from "../../../cli/engine-api/swarm.ts";
 import { followUps } from "../core/follow-ups.ts";
@@ -17,10 +23,10 @@ export const upgrade = defineCommand({
   usage: "[OPTIONS] [NODE...]",
   summary: "Upgrade Skein on the nodes in turn, over SSH",
   details:
-    "Installs the newest Debian package on the followers, the leader and the workers. Tasks keep " +
+    "Installs this program's version on the followers, the leader and the workers. Tasks keep " +
     "running. Waits for each node, and stops at the first failure. To continue, run the command again.",
   examples: [
-    ["skein upgrade --plan", "Compare the nodes with the packages"],
+    ["skein upgrade --plan", "Compare the nodes with this version"],
     ["skein upgrade", "Upgrade all nodes"],
     ["skein upgrade --from dist host2", "Try a build on one node"],
   ],
@@ -34,18 +40,27 @@ export const upgrade = defineCommand({
       for (const node of nodes.filter((each) => !runsSkein(each)))
         context.stdout.write(`Skipping ${nameOf(node)}, which does not run skeind\n`);
       const targets = await logIn(context, open, flags, nodes.filter(runsSkein));
-      const steps = await checkEach(targets, [UNCHANGED], async (target) => {
-        const { shell, facts } = target;
-        const found = packageToUpgrade(facts, packages);
-        const next = found.ok ? found.value : refuse(`${shell.name}: ${found.error}`);
-        return {
-          ...target,
-          summary: next
-            ? `replace ${facts.packageVersion} with ${next.path}`
-            : `already runs ${facts.commit}`,
-          restart: next && ((unlock: Unlock) => upgradeHost(context, shell, next, unlock)),
-        };
+      const planned = await checkEach(targets, [UNCHANGED], async (target) => {
+        const found = packageToUpgrade(target.facts, packages);
+        const next = found.ok ? found.value : refuse(`${target.shell.name}: ${found.error}`);
+        return { ...target, next };
       });
+      const installs = flags.plan === true ? [] : planned.flatMap(({ next }) => next ?? []);
+      // An upgrade must not end the backups.
+      const needsRestic = targets.some(({ facts }) => facts.hasRestic);
+      const contentsOf = await loadPackages(context, installs, { needsRestic });
+      const steps = planned.map(({ next, ...target }) => ({
+        ...target,
+        summary: next
+          ? `replace ${target.facts.packageVersion} with ${packageText(next)}`
+          : `already runs ${target.facts.commit}`,
+        restart:
+          next &&
+          (async (unlock: Unlock) => {
+            await sendPackage(context, target.shell, contentsOf(next));
+            await upgradeHost(context, target.shell, next, unlock);
+          }),
+      }));
       if (await roll(context, flags, steps, NOTE))
         await report(
           context,
@@ -60,7 +75,6 @@ async function upgradeHost(
   next: DebianPackage,
   unlock: Unlock,
 ): Promise<void> {
-  await sendPackage(context, shell, next);
   const installed = new AbortController();
   // apt's triggers run after the restart, and may outlast the time for which the node keeps its tasks.
   const unlockEarly = async (): Promise<void> => {

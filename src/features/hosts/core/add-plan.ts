@@ -7,7 +7,7 @@ import { isPublicAddress } from "../../../model/node/public-address.ts";
 import type { ClusterPorts } from "./firewall.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
 import { addressOf, isReady, nameOf, removalCommands, runsSkein } from "./nodes.ts";
-import { packageToAdd, type DebianPackage, type PackageFolder } from "./packages.ts";
+import { packageToAdd, packageText, type DebianPackage, type PackageSource } from "./packages.ts";
 import { choosePools, subnetRefusal, type NetworkSubnets } from "./subnets.ts";
 
 const MANAGER_COUNT = 3;
@@ -36,7 +36,7 @@ export interface AddRequest extends AddOptions {
   readonly cluster: Cluster | undefined;
   readonly nodes: readonly Node[];
   readonly networks: readonly NetworkSubnets[];
-  readonly packages: PackageFolder;
+  readonly packages: PackageSource;
 }
 
 export interface Addition extends ProbedHost {
@@ -244,7 +244,7 @@ export function addPlanLines({
     ...additions.map(({ name, address, install, facts, step }) => {
       const work = [
         ...(install && !facts.hasDocker ? ["install Docker from apt"] : []),
-        ...(install ? [`install ${install.path}`] : []),
+        ...(install ? [`install ${packageText(install)}`] : []),
         ...(facts.sudoUser ? [`add ${facts.sudoUser} to the group docker`] : []),
         steps[step],
       ];

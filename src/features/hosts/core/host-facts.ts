@@ -33,6 +33,8 @@ export interface HostFacts {
   readonly packageVersion: string;
   /** False after an interrupted installation. */
   readonly isPackageComplete: boolean;
+  /** True if the installed package contains restic. */
+  readonly hasRestic: boolean;
   /** True if skeind has the state of a cluster on disk. */
   readonly hasState: boolean;
   /** Commit of the running daemon. */
@@ -59,6 +61,7 @@ export const PROBE_SCRIPT = `exec 2>/dev/null;
   timeout 20 docker ps --no-trunc --format "{{.Names}} {{.Mounts}}" | while read -r line; do p container "$line"; done;
   p skein "$(command -v skein)";
   p package "$(dpkg -l skein | tail -n 1)";
+  p restic "$(ls /usr/lib/skein/restic/restic)";
   p state "$(ls /var/lib/skein/state.json)";
   p commit "$(timeout 20 skein version | sed -n "/ Skein:/{n;s/.* //p;}")";
   p swarm "$(timeout 30 skein info --format "{{json .Swarm}}")"`;
@@ -102,6 +105,7 @@ export function parseFacts(output: string): HostFacts {
     hasSkein: text("skein") !== "",
     packageVersion,
     isPackageComplete: state === "i",
+    hasRestic: text("restic") !== "",
     hasState: text("state") !== "",
     commit: text("commit"),
     swarm: parseSwarm(text("swarm")),

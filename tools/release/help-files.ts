@@ -1,13 +1,24 @@
 import { SKEIN_VERSION } from "../../src/base/version.ts";
+import { SCRIPTS } from "../../src/commands/completion/scripts.ts";
 import { allCommands, helpText } from "../cli-reference/render.ts";
 import { run } from "./run.ts";
 
-/** Renders each `--help` text as roff. The keys are paths below `share/man`. */
-export async function manPages(): Promise<Map<string, string>> {
+const COMPLETION_PATHS = {
+  bash: "share/bash-completion/completions/skein",
+  zsh: "share/zsh/site-functions/_skein",
+  fish: "share/fish/vendor_completions.d/skein.fish",
+};
+
+/** Returns the completions, and each `--help` text as roff. The keys are paths below the prefix. */
+export async function helpFiles(): Promise<Record<string, string>> {
   const help = (program: string): string =>
     run([process.execPath, `build/bin/${program}.js`, "--help"]);
   const commands = await allCommands();
-  return new Map([
+  return Object.fromEntries([
+    ...Object.entries(COMPLETION_PATHS).map(([shell, path]): [string, string] => [
+      path,
+      SCRIPTS.get(shell) ?? "",
+    ]),
     page("skein", 1, "Manage a Skein cluster", help("skein")),
     page("skeind", 8, "Skein node daemon", help("skeind")),
     ...commands.map(([path, definition]) =>
@@ -30,7 +41,7 @@ function page(name: string, section: number, summary: string, help: string): [st
     ".SH SYNOPSIS\n.nf",
     ...body,
   ];
-  return [`man${section}/${name}.${section}`, `${lines.join("\n")}\n`];
+  return [`share/man/man${section}/${name}.${section}.gz`, `${lines.join("\n")}\n`];
 }
 
 /** roff would turn hyphens and quotes into typographic ones, which break copied commands. */

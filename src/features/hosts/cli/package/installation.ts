@@ -1,0 +1,89 @@
+// Skein's own part of the packages. It is read from this program's checkout or npm package.
+
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
+import { below, type Files } from "./archives.ts";
+
+const ROOT = fileURLToPath(new URL("../../../../../../", import.meta.url));
+export const BUILD_RECORD_PATH = "build/package-files.json";
+export const UNIT_PATH = "lib/systemd/system/skeind.service";
+/** Loads LevelDB's native addon. The only module that a bundle needs from `node_modules`. */
+export const ADDON_LOADER = "classic-level/binding.js";
+
+/** Facts and files that need git, the lock file or the list of commands, so the build records them. */
+export interface BuildRecord {
+  /** Of the Debian package. */
+  readonly version: string;
+  /** Of the commit. */
+  readonly timeMs: number;
+  readonly licenses: string;
+  /** Man pages and completions, by their path below the prefix. */
+  readonly help: Readonly<Record<string, string>>;
+}
+
+/** Returns undefined in a Debian package, an archive or an image, which cannot write packages. */
+export function readBuildRecord(): BuildRecord | undefined {
+  const path = join(ROOT, BUILD_RECORD_PATH);
+  return existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as BuildRecord) : undefined;
+}
+
+/** Returns the bundles and the files that they load, in the layout of a checkout. */
+export function runtimeFiles({ licenses }: BuildRecord, nodeArchitecture: string): Files {
+  return new Map([
+    ...readFiles(
+      "build/bin",
+      "build/board",
+      "deploy/example/compose.yaml",
+      `node_modules/${ADDON_LOADER}`,
+      `node_modules/classic-level/prebuilds/linux-${nodeArchitecture}`,
+      "node_modules/node-gyp-build/index.js",
+      "node_modules/node-gyp-build/node-gyp-build.js",
+    ),
+    ["package.json", Buffer.from('{ "type": "module" }\n')],
+    ["LICENSE", Buffer.from(licenses)],
+  ]);
+}
+
+/** Returns a relocatable installation, laid out like `/usr/local`, without Node.js and restic. */
+export function prefixFiles(record: BuildRecord, nodeArchitecture: string): Files {
+  return new Map([
+    ...below("lib/skein", runtimeFiles(record, nodeArchitecture)),
+    ...["skein", "skeind"].map((name) => [`bin/${name}`, Buffer.from(launcher(name))] as const),
+    [UNIT_PATH, readFileSync(join(ROOT, "deploy/skeind.service"))],
+    ...Object.entries(record.help).map(
+      ([path, text]) => [path, path.endsWith(".gz") ? gzipSync(text) : Buffer.from(text)] as const,
+    ),
+    ["share/doc/skein/changelog.gz", gzipSync(readFileSync(join(ROOT, "CHANGELOG.md")))],
+    ["share/doc/skein/copyright", Buffer.from(record.licenses)],
+    // Messages cite these pages.
+    ...below("share/doc/skein", readFiles("docs", "SECURITY.md")),
+  ]);
+}
+
+/** Returns the package's `control`, without the computed fields, and its scripts. */
+export function controlFiles(): Files {
+  const names = ["control", "postinst", "postrm", "prerm"];
+  return new Map(names.map((name) => [name, readFileSync(join(ROOT, "deploy/debian", name))]));
+}
+
+/** Omits hidden files, source maps and code caches. */
+function readFiles(...paths: readonly string[]): Files {
+  const list = (path: string): readonly string[] =>
+    statSync(join(ROOT, path)).isDirectory()
+      ? readdirSync(join(ROOT, path))
+          .filter((name) => !/^\.|\.(map|cache)$/.test(name))
+          .sort()
+          .flatMap((name) => list(`${path}/${name}`))
+      : [path];
+  return new Map(paths.flatMap(list).map((path) => [path, readFileSync(join(ROOT, path))]));
+}
+
+function launcher(program: string): string {
+  return `#!/bin/sh
+script=$(readlink -f -- "$0")
+lib=\${script%/bin/*}/lib/skein
+exec "$lib/node/bin/node" "$lib/build/bin/${program}.js" "$@"
+`;
+}
