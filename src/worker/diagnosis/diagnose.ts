@@ -97,6 +97,11 @@ function engineVerdict({ engine, daemon }: HostFacts): Verdict {
   if (Number.parseInt(engine.version, 10) < 20) {
     return failed(`${name} is too old: upgrade to 20.10 or newer`);
   }
+  if (engine.dataDirectory.startsWith("/var/snap/")) {
+    return failed(
+      `${name} is the snap, which is confined to its own files and socket: save its volumes, run 'snap remove docker', and install docker.io`,
+    );
+  }
   if (!engine.isInSwarm) return ok(name);
   return failed(
     `${name} is in swarm mode. To keep its services, run 'skein takeover --plan' on a manager ` +

@@ -43,6 +43,8 @@ export type EngineFacts = { readonly socket: string } & (
       readonly version: string;
       readonly isInSwarm: boolean;
       readonly dataDirectory: string;
+      /** Only with containerd's image store. */
+      readonly imageDirectory?: string | undefined;
       readonly bridgeHasIpv6?: boolean;
     }
 );

@@ -11,6 +11,7 @@ import type {
   Port,
   ProbeFailure,
 } from "../diagnosis/host-facts.ts";
+import { imageStoreRoot } from "../engine/disks/containerd-root.ts";
 import { JsonView } from "../engine/json-view.ts";
 import { outputOf, realPrograms, type Run } from "../network/kernel/programs.ts";
 import { PUBLIC_SOCKET, SPARE_LINK } from "../socket/core/paths.ts";
@@ -54,7 +55,8 @@ export async function probeHost(options: ProbeOptions, signal: AbortSignal): Pro
   ]);
   const localAddress = manager && "localAddress" in manager ? manager.localAddress : undefined;
   const uplink = await probeUplink(run, localAddress, signal);
-  const paths = [options.stateDirectory, ...("error" in engine ? [] : [engine.dataDirectory])];
+  const ofEngine = "error" in engine ? [] : [engine.dataDirectory, engine.imageDirectory ?? []];
+  const paths = [options.stateDirectory, ...ofEngine.flat()];
   const disks = await Promise.all(paths.map((path) => probeDisk(resolve(path), signal)));
   const found = await findRestic();
   const restic = found.ok ? found.value : found;
@@ -170,6 +172,7 @@ async function probeEngine(socket: string, signal: AbortSignal): Promise<EngineF
     version: info.at("ServerVersion").text(),
     isInSwarm: isInSwarm(info),
     dataDirectory: info.at("DockerRootDir").text(),
+    imageDirectory: await imageStoreRoot(info),
     ...(!("error" in bridge) && { bridgeHasIpv6: bridge.at("EnableIPv6").isTrue() }),
   };
 }

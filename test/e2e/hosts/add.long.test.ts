@@ -132,13 +132,13 @@ rigTest(
     await whileClosed(
       first,
       "tcp dport 2377",
-      /h2 \| manager .*203.0.113.1:2377 does not answer[^]*ufw allow proto tcp/,
+      /h2 \| manager .*203.0.113.1:2377 does not answer[^]*iptables -I INPUT -p tcp/,
     );
     await scene.interrupt(ADD, "h2 | Joining", "SIGINT", 500);
     await scene.interrupt(ADD, "h3 | Installing", "SIGINT", 4000);
-    await whileClosed(third, "udp dport 4790", /h1 to h3: .*4790[^]*ufw allow proto udp/);
+    await whileClosed(third, "udp dport 4790", /h1 to h3: .*4790[^]*iptables -I INPUT -p udp/);
     await scene.interrupt(ADD, "Checking the network", "SIGKILL", 150);
-    await whileClosed(third, "tcp dport 2377", /does not reach h3[^]*ufw allow proto tcp/);
+    await whileClosed(third, "tcp dport 2377", /does not reach h3[^]*iptables -I INPUT -p tcp/);
     t.is(await scene.sh("skein node inspect -f '{{.Spec.Role}}' h2 h3"), "worker\nworker");
     await scene.interrupt(ADD, "Promoting", "SIGKILL", 50);
     t.log(await scene.sh(ADD));

@@ -32,6 +32,10 @@ const NO_BTRFS = { version: undefined, isInKernel: true, hasLoopDevices: true };
 
 const CASES: Record<string, readonly [Partial<HostFacts>, RegExp]> = {
   "a good host passes": [{}, /^$/],
+  "Docker's snap fails": [
+    { engine: { ...engine, dataDirectory: "/var/snap/docker/common/var-lib-docker" } },
+    /^\S+ failed .*snap remove docker/,
+  ],
   "a stopped daemon is a warning": [{ daemon: undefined }, /^daemon warning .*start skeind/],
   "an IPv4 bridge on an IPv6-only host is a warning": [
     {

@@ -97,7 +97,7 @@ async function run(
     login,
     facts,
     sourceAddress: leader && (await open(login, login).sourceAddress(addressOf(leader))),
-    loginAddresses: facts.swarm?.NodeID ? await loginAddresses(context, login) : [],
+    loginAddresses: await loginAddresses(context, login),
     isEntry: !isSelected && login === entry,
   }));
   const planned = planAdd({ ...flags, hosts: routed, cluster, nodes, networks, packages });

@@ -8,6 +8,7 @@ import type { ClusterPorts } from "./firewall.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
 import { addressOf, isReady, nameOf, removalCommands, runsSkein } from "./nodes.ts";
 import { packageToAdd, packageText, type DebianPackage, type PackageSource } from "./packages.ts";
+import { reachabilityRefusals } from "./reachability.ts";
 import { choosePools, subnetRefusal, type NetworkSubnets } from "./subnets.ts";
 
 const MANAGER_COUNT = 3;
@@ -69,7 +70,7 @@ export function planAdd(request: AddRequest): Result<AddPlan, readonly string[]>
   refusals.push(...encryptionRefusals(request, additions));
   if (refusals.length > 0) return err(refusals);
   const leader = nodes.find((node) => node.ManagerStatus?.Leader)?.ManagerStatus?.Addr;
-  return ok({
+  const plan = {
     additions,
     promotions: request.worker === true ? [] : choosePromotions(nodes, additions),
     pools: request.defaultAddrPool ?? choosePools(hosts.map(({ facts }) => facts)),
@@ -78,7 +79,9 @@ export function planAdd(request: AddRequest): Result<AddPlan, readonly string[]>
     isEncrypted: cluster
       ? LABELS.encrypt.find(cluster.Spec.Labels) === true
       : (request.encrypt ?? additions.some(({ address }) => isPublicAddress(address))),
-  });
+  };
+  const unreachable = reachabilityRefusals(plan, nodes);
+  return unreachable.length > 0 ? err(unreachable) : ok(plan);
 }
 
 function planHost(request: AddRequest, host: ProbedHost): Result<Addition, string> {
@@ -107,6 +110,10 @@ function planHost(request: AddRequest, host: ProbedHost): Result<Addition, strin
       install: undefined,
       step: "none",
     });
+  if (facts.isDockerSnap)
+    return err(
+      "its Docker is the snap, which is confined and cannot work with Skein. Save its volumes, and run 'snap remove docker' there. This command then installs Docker from apt",
+    );
   const refusal = membershipRefusal(facts) ?? subnetRefusal(facts, request.networks);
   if (refusal !== undefined) return err(refusal);
   const namesake = nodes.find((node) => nameOf(node) === name);

@@ -1,5 +1,6 @@
 import type { SwarmInfo } from "../../../cli/engine-api/swarm.ts";
 import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
+import { FIREWALLS, type Firewall } from "./firewall.ts";
 
 export interface InterfaceAddress {
   readonly name: string;
@@ -22,9 +23,13 @@ export interface HostFacts {
   readonly hasBanner: boolean;
   readonly sshAddress: string;
   readonly addresses: readonly InterfaceAddress[];
-  readonly firewall: string;
+  /** The one that is active. Without any, rules can only be in iptables. */
+  readonly firewall: Firewall;
+  /** True if ufw is active and drops all IPv6, including that inside the encrypted tunnels. */
+  readonly dropsIpv6: boolean;
   /** False if the host has only Docker's client. */
   readonly hasDocker: boolean;
+  readonly isDockerSnap: boolean;
   readonly engineState: string;
   readonly engineNodeId: string;
   /** Names of the running containers that mount an anonymous volume, such as an image's VOLUME. */
@@ -55,7 +60,10 @@ export const PROBE_SCRIPT = `exec 2>/dev/null;
   p user "$SUDO_USER";
   p connection "$1";
   ip -o address show scope global | while read -r index name family address rest; do p address "$name $address"; done;
-  p firewall "$(command -v firewall-cmd >/dev/null && echo firewalld || echo ufw)";
+  LC_ALL=C timeout 20 ufw status | grep -q "^Status: active" && p firewall ufw;
+  for unit in firewalld nftables; do systemctl --quiet is-active $unit && p firewall $unit; done;
+  p ufw.ipv6 "$(sed -n "s/^IPV6=//p" /etc/default/ufw | tail -n 1)";
+  p client "$(command -v docker || ls /snap/bin/docker)";
   p docker "$(command -v docker >/dev/null && { command -v dockerd || timeout 20 docker version --format "{{.Server.Version}}"; })";
   p engine "$(timeout 20 docker info --format "{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}}")";
   timeout 20 docker ps --no-trunc --format "{{.Names}} {{.Mounts}}" | while read -r line; do p container "$line"; done;
@@ -94,7 +102,9 @@ export function parseFacts(output: string): HostFacts {
       const [name = "", address = ""] = line.split(/[ /]/);
       return { name, address };
     }),
-    firewall: text("firewall"),
+    firewall: FIREWALLS.find((each) => each === text("firewall")) ?? "iptables",
+    dropsIpv6: text("firewall") === "ufw" && !/yes/i.test(text("ufw.ipv6")),
+    isDockerSnap: text("client").includes("/snap/"),
     hasDocker: text("docker") !== "",
     engineState,
     engineNodeId,

@@ -3,24 +3,18 @@ import { join } from "node:path";
 import type { Disk } from "../../../model/generated/types.ts";
 import type { JsonView } from "../json-view.ts";
 import { MAX_DISKS } from "../../../model/disks/space.ts";
-
-/** The engine does not report containerd's root, so this is its default. */
-const CONTAINERD_ROOT = "/var/lib/containerd";
+import { imageStoreRoot } from "./containerd-root.ts";
 
 export type WatchedPath = Pick<Disk, "use" | "path">;
 export type MeasuredDisk = Disk & { readonly device: number };
 
-export function enginePaths(info: JsonView): readonly WatchedPath[] {
+export async function enginePaths(info: JsonView): Promise<readonly WatchedPath[]> {
   const root = info.at("DockerRootDir").text();
   if (root === "") return [];
-  const status = info
-    .at("DriverStatus")
-    .items()
-    .flatMap((pair) => pair.items());
-  const usesContainerd = status.some((each) => each.text().startsWith("io.containerd.snapshotter"));
+  const images = await imageStoreRoot(info);
   return [
     { use: "engine", path: root },
-    ...(usesContainerd ? [{ use: "engine", path: CONTAINERD_ROOT }] : []),
+    ...(images === undefined ? [] : [{ use: "engine", path: images }]),
     { use: "volumes", path: join(root, "volumes") },
   ];
 }

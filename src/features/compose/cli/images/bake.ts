@@ -1,8 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { must } from "../../../../base/assert.ts";
 import { ignoreNotFound } from "../../../../base/errors.ts";
+import type { ProgramResult } from "../../../../cli/cli-environment.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Project } from "../files/read-project.ts";
+import { buildxNeeds, buildxProblem } from "../../core/project/buildx-support.ts";
 import { withDependencies } from "../../core/up/order.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import { splitReference } from "../../../../model/images/reference.ts";
@@ -14,7 +16,7 @@ import { withTag } from "../../../images/cli/push-image.ts";
 
 const NO_BUILDER =
   'build: needs Docker\'s CLI with its buildx plugin on this machine, and "docker buildx version" fails. ' +
-  'Install the package docker-buildx-plugin (on Debian and Ubuntu: docker-buildx), or use "image:"';
+  'Install the package docker-buildx-plugin (on Debian 13 and Ubuntu: docker-buildx), or use "image:"';
 
 /** Without the first, the digest differs after every build. The second lets a context be anywhere. */
 const BAKE_ENV = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1", BUILDX_BAKE_ENTITLEMENTS_FS: "0" };
@@ -35,6 +37,11 @@ export async function withBuiltImages<T>(
   const privateTags = new Map(images.map((image) => [image, newPrivateTag(image)]));
   if (images.length === 0) return work(privateTags);
   const plan = planBuild(project, privateTags);
+  await checkBuildx(
+    context,
+    project,
+    images.flatMap((each) => plan.targets.get(each)?.service ?? []),
+  );
   const started = new Set<string>();
   // Concurrent builds can each run a step that they share. The cache then serves one of the results
   // to both, and the next deployment would replace the tasks of an unchanged service.
@@ -102,10 +109,26 @@ async function runOnBuilder(
     : withDockerHost(context, (host) => run({ host }));
 }
 
-/** Checks for the plugin only after a failure, because starting it takes a while. */
+/** Starting the plugin takes a while, so only a key that needs a recent one does. */
+async function checkBuildx(
+  context: CommandContext,
+  { model }: Project,
+  services: readonly string[],
+): Promise<void> {
+  const needs = services.flatMap((name) => {
+    const build = model.services.get(name)?.build;
+    return build ? buildxNeeds(name, build) : [];
+  });
+  if (needs.length === 0) return;
+  const problem = buildxProblem(needs, (await buildxVersion(context))?.stdout ?? "");
+  if (problem !== undefined) refuse(problem);
+}
+
+function buildxVersion(context: CommandContext): Promise<ProgramResult | undefined> {
+  return context.runProgram("docker", ["buildx", "version"], "").catch(() => undefined);
+}
+
 async function describeFailure(context: CommandContext): Promise<string> {
-  const result = await context
-    .runProgram("docker", ["buildx", "version"], "")
-    .catch(() => undefined);
+  const result = await buildxVersion(context);
   return result?.exitCode === 0 ? "The build failed, so no service was changed" : NO_BUILDER;
 }
