@@ -7,6 +7,7 @@ export interface ListenerSettings {
   readonly trustedProxies?: readonly string[] | undefined;
   readonly proxyProtocolSenders?: readonly string[] | undefined;
   readonly healthPath?: string | undefined;
+  readonly keptHeaders?: readonly string[] | undefined;
   readonly accessLog?: "off" | "on" | "paths" | undefined;
 }
 
@@ -42,6 +43,7 @@ export function proxySettings(cluster: Cluster | undefined): ProxySettings | und
     trustedProxies: LABELS.trustedProxies.read(labels),
     proxyProtocolSenders: LABELS.proxyProtocolSenders.read(labels),
     healthPath: LABELS.proxyHealthPath.read(labels),
+    keptHeaders: LABELS.proxyKeptHeaders.read(labels),
     accessLog: LABELS.proxyAccessLog.read(labels),
   };
 }

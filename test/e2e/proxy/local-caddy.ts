@@ -34,6 +34,7 @@ export class LocalCaddy {
     const upstream = { dnsName: undefined, virtualAddress: "replicas", isDualStack: false };
     const upstreams = [...this.replicas.keys()].map((port) => ({ dial: `${ADDRESS}:${port}` }));
     let config = renderCaddyConfig({
+      hasHeaderRules: true,
       ...site,
       routes: (site.routes ?? [{}]).map((each) => ({
         host: HOST,

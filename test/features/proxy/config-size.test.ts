@@ -28,7 +28,8 @@ function largest(nameLength: number, chainBytes: number): WantedProxy {
     chain,
     key: "k".repeat(241),
   }));
-  return wantedProxy({} as ProxySettings, { routes } as unknown as RouteTable, certificates, "t");
+  const settings = { image: "caddy" } as ProxySettings;
+  return wantedProxy(settings, { routes } as unknown as RouteTable, certificates, "t");
 }
 
 test("wantedProxy: 250 ordinary routes leave room for all their certificates", (t) => {

@@ -52,6 +52,7 @@ export const enable = defineCommand({
     ["skein proxy enable --email ops@example.org", "Use Let's Encrypt"],
     ["skein proxy enable --constraint node.labels.edge==true", "Run it only on some nodes"],
     ["skein proxy enable --trusted-proxy 192.0.2.7 --health-path /up", "Run behind a balancer"],
+    ["skein proxy enable --keep-header api_key", "Pass on a header with an underscore"],
     ["skein proxy enable --image caddy:2-alpine", "Replace the image, without downtime"],
     ["skein proxy enable --image default", "Return to the image of this release"],
   ],

@@ -6,6 +6,7 @@ import {
   DOMAINS,
   EMAIL,
   EXTERNAL_ACCOUNT,
+  HEADER_NAMES,
   HTTPS_URL,
   IMAGE,
   REDIRECTS,
@@ -106,6 +107,12 @@ export const LISTENER_SETTINGS = {
     ...proxySetting("skein.proxy.health-path", "Proxy health path", "--health-path", GATED),
     type: URL_PATH,
     description: "Path that answers a balancer's health checks at each node's address",
+  }),
+  proxyKeptHeaders: label({
+    ...proxySetting("skein.proxy.keep-headers", "Kept headers", "--keep-header"),
+    type: HEADER_NAMES,
+    description:
+      "Request headers with `_` or `.` in their names to pass on; Caddy drops all others",
   }),
   proxyAccessLog: label({
     ...proxySetting("skein.proxy.access-log", "Access log", "--access-log", GATED),

@@ -117,6 +117,17 @@ export const DOMAINS = hostList<string>("domains", {
   format: (text) => text,
 });
 
+/** Caddy rejects its whole configuration for a name that it would not drop. */
+export const HEADER_NAMES = listOf<string>("names", ",", {
+  parse: (text) =>
+    /^(?=.*[_.])[\w.-]{1,100}$/.test(text) || /^(?=.*_)[\w-]{1,100}\*$/.test(text)
+      ? ok(text)
+      : err(
+          `header "${text}": write a name with "_" or ".", or a prefix with "_", as in api_key or webhook_*`,
+        ),
+  format: (text) => text,
+});
+
 function matching(name: string, pattern: RegExp, expected: string): ValueType<string> {
   return {
     name,

@@ -2,6 +2,7 @@
 
 import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
 import { MARK_REPEATABLE } from "./caddy-forward.ts";
+import { headerOptions } from "./caddy-headers.ts";
 import {
   balancersOf,
   clientHeaders,
@@ -84,6 +85,7 @@ function publicServers(site: Site): object {
       ],
     ),
     ...listenerOptions(site),
+    ...headerOptions(site),
   });
   const https = {
     ...serve(isShared ? [PORTS.http, PORTS.https] : [PORTS.https], [

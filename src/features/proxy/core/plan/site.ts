@@ -45,6 +45,8 @@ export interface Certificate {
 export interface Site extends ListenerSettings {
   /** Subnets of the ingress network. A node that forwards a client hides it behind such an address. */
   readonly meshSubnets?: readonly string[];
+  /** True for a Caddy that limits and drops request headers, unless it is configured otherwise. */
+  readonly hasHeaderRules?: boolean;
   readonly routes: readonly ServedRoute[];
   readonly certificates: readonly Certificate[];
   /** Of the ACME account's key. */

@@ -8,6 +8,7 @@ import {
 } from "../../../../model/ip-address.ts";
 import type { ProxySettings } from "../../../../model/proxy/settings.ts";
 import { renderCaddyConfig } from "./caddy-config.ts";
+import { hasHeaderRules } from "./caddy-headers.ts";
 import type { Revision } from "./proxy-spec.ts";
 import type { RouteTable, PlannedRoute } from "./route-table.ts";
 import { isProtected, type Certificate } from "./site.ts";
@@ -31,6 +32,7 @@ export function wantedProxy(
     trustedProxies,
     proxyProtocolSenders,
     healthPath,
+    keptHeaders,
     accessLog,
   }: ProxySettings,
   table: RouteTable,
@@ -44,6 +46,8 @@ export function wantedProxy(
     thumbprint,
     healthPath,
     accessLog,
+    keptHeaders,
+    hasHeaderRules: hasHeaderRules(image),
     meshSubnets: table.meshSubnets,
     trustedProxies: trustedProxies && withoutOverlays(trustedProxies, table),
     proxyProtocolSenders: proxyProtocolSenders && withoutOverlays(proxyProtocolSenders, table),
