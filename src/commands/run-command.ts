@@ -41,7 +41,8 @@ export async function runCommand(
   };
   try {
     await prepared.value(context);
-    if (isForOneHost) await followHost(options, cli, client);
+    // A restore onto other hosts does not use the context's, which is lost.
+    if (isForOneHost && client.wasUsed) await followHost(options, cli, client);
   } catch (cause) {
     const { withSetupAdvice, withNextCommand } = await import("./advice/next-command.ts");
     const error = withSetupAdvice(cause, client.host, cli);

@@ -101,6 +101,11 @@ export class EngineClient {
     return this.cluster?.host ?? this.#address.text;
   }
 
+  /** True once any request has begun. */
+  get wasUsed(): boolean {
+    return this.#pingResponse !== undefined;
+  }
+
   /** If true, `connect` is not available: other programs would not send the token. */
   get hasToken(): boolean {
     return this.#authorization !== undefined;

@@ -288,6 +288,11 @@ export const node: CommandGroup = {
       load: async () => (await import("../../features/hosts/cli/node-add.ts")).add,
     },
     {
+      name: "replace",
+      summary: "Replace a lost node with a new host, and restore its volumes",
+      load: async () => (await import("../../features/backups/cli/node-replace.ts")).replace,
+    },
+    {
       name: "reboot",
       summary: "Reboot hosts in turn, over SSH",
       load: async () =>

@@ -15,21 +15,27 @@ import {
 } from "../../cli/prompts/backup-passphrase.ts";
 import { AT_FLAG } from "../../features/backups/cli/point-in-time.ts";
 import { restoreFrom } from "../../features/backups/cli/restore-from.ts";
+import { restoreOnHosts } from "../../features/backups/cli/restore-hosts.ts";
+import { NETWORK_FLAGS } from "../../features/hosts/cli/add-hosts.ts";
+import { withShells } from "../../features/hosts/cli/host-shell.ts";
 import type { Info } from "../../cli/engine-api/system.ts";
 import { NO_VOLUMES } from "./backup.ts";
 import { confirmCopyStart } from "../advice/rehearsal.ts";
 
+const ONE_SOURCE = "give either a FILE or --from LOCATION";
+
 export const restore = defineCommand({
   name: "restore",
-  usage: "[OPTIONS] [FILE]",
+  usage: "[OPTIONS] [FILE | [USER@]HOST[:PORT]...]",
   summary: "Create a swarm from a backup",
   details:
-    "Run it on one machine that is not in a swarm, at any address. It becomes the only manager. " +
-    "Without --adopt, the result is an independent copy that starts all services again. " +
-    "--from also restores the images and the volumes, and continues if it is repeated.",
+    "With --adopt, --from and hosts, it installs Skein on them over SSH, and restores the state, the " +
+    "images and the volumes. Each host takes the place of the lost node with its name. Without hosts, " +
+    "it restores on the selected machine, which becomes the only manager. Without --adopt, the result " +
+    "is an independent copy that starts all services again. With --from, it continues if it is repeated.",
   examples: [
     [
-      "skein restore --adopt --from /mnt/backups --key-file backup.key",
+      "skein restore --adopt --from /mnt/backups --key-file backup.key root@a root@b root@c",
       "Recover from the loss of all hosts",
     ],
     ["skein restore --adopt --dry-run swarm.backup", "List the workers that can be adopted"],
@@ -41,7 +47,7 @@ export const restore = defineCommand({
     "skein swarm rejoin   give a worker the new manager's address",
   ],
   isForOneHost: true,
-  arity: { least: 0, most: 1 },
+  arity: { least: 0, most: 100 },
   flags: {
     from: textFlag("from", 'Restore from this location of "skein backup" instead of a file'),
     keyFile: KEY_FILE_FLAG,
@@ -58,23 +64,50 @@ export const restore = defineCommand({
     dataPathAddr: ADDRESS_FLAGS.dataPathAddr,
     listenAddr: ADDRESS_FLAGS.listenAddr,
     availability: ADDRESS_FLAGS.availability,
-    yes: switchFlag("yes", "Do not ask before a copy starts the services", { short: "y" }),
+    interface: NETWORK_FLAGS.interface,
+    encrypt: switchFlag(
+      "encrypt",
+      "With hosts: false accepts public addresses in a cluster without encryption",
+    ),
+    yes: switchFlag("yes", "Do not ask for confirmation", { short: "y" }),
   },
-  run: async (context, flags, [file]) => {
-    const { from, keyFile, credentialsFile, at, noVolumes, yes, ...query } = flags;
+  run: async (context, flags, operands) => {
+    const {
+      from,
+      keyFile,
+      credentialsFile,
+      at,
+      noVolumes,
+      yes,
+      interface: name,
+      encrypt,
+      ...query
+    } = flags;
     const { client, folder, stdout } = context;
+    const [file, ...more] = operands;
+    const printer = (nextSteps: readonly string[]) => (on: CommandContext, report: RestoreReport) =>
+      printReport(on, report, query, nextSteps);
+    const source = { keyFile, credentialsFile, at, noVolumes, yes, query };
+    if (from !== undefined && file !== undefined) {
+      if (!file.includes("@") && context.exists(resolve(folder, file))) refuse(ONE_SOURCE);
+      checkHostFlags(query);
+      const options = { ...source, from, interface: name, encrypt, printReport: printer([]) };
+      return withShells(context, (open) => restoreOnHosts(context, open, options, operands));
+    }
+    if ((name ?? encrypt) !== undefined) refuse("--interface and --encrypt need --from and hosts");
     const isIdle = query.dryRun === true || (query.availability ?? "active") !== "active";
     const confirm = async (): Promise<void> => {
       if (query.adopt !== true && !isIdle && yes !== true) await confirmCopy(context);
     };
-    const print = (report: RestoreReport): Promise<void> => printReport(context, report, query);
-    if (from !== undefined && file === undefined)
-      return restoreFrom(
-        context,
-        { from, keyFile, credentialsFile, at, noVolumes, query, confirm },
-        print,
-      );
-    if (file === undefined || from !== undefined) refuse("give either a FILE or --from LOCATION");
+    const print = printer([
+      `To add managers, run '${context.program} node add root@HOST root@HOST'.`,
+      ...(query.adopt === true
+        ? [`To remove lost machines, run '${context.program} node rm NODE'.`]
+        : []),
+    ]);
+    if (from !== undefined)
+      return restoreFrom(context, { ...source, from, printReport: print }, confirm);
+    if (file === undefined || more.length > 0) refuse(ONE_SOURCE);
     if ((credentialsFile ?? at ?? noVolumes) !== undefined)
       refuse("--credentials-file, --at and --no-volumes need --from");
     await confirm();
@@ -83,10 +116,19 @@ export const restore = defineCommand({
     const report = await client
       .post<RestoreReport>("/swarm/restore", undefined, { query, headers, upload })
       .catch(adviseAddress);
-    await print(report);
+    await print(context, report);
     stdout.write(`\n${NO_VOLUMES}\n`);
   },
 });
+
+function checkHostFlags(query: Readonly<Record<string, string | boolean | undefined>>): void {
+  if (query["adopt"] !== true)
+    refuse(
+      `${ONE_SOURCE}. With --from, the operands are new hosts for the lost cluster, which needs --adopt`,
+    );
+  if (Object.keys(ADDRESS_FLAGS).some((key) => query[key] !== undefined))
+    refuse("with hosts, omit --availability and the addresses. --interface selects a network");
+}
 
 /** In a swarm, the daemon refuses the restore, and a question would only alarm. */
 async function confirmCopy(context: CommandContext): Promise<void> {
@@ -102,7 +144,8 @@ async function confirmCopy(context: CommandContext): Promise<void> {
 async function printReport(
   context: CommandContext,
   report: RestoreReport,
-  query: { readonly dryRun?: boolean | undefined; readonly adopt?: boolean | undefined },
+  query: { readonly dryRun?: boolean | undefined },
+  nextSteps: readonly string[],
 ): Promise<void> {
   const { client, stdout, stderr, program } = context;
   const source = `the backup of ${report.BackupCreatedAt}`;
@@ -121,9 +164,7 @@ async function printReport(
         `To revoke one, run '${program} token revoke NAME'\n`,
     );
   if (query.dryRun === true) return;
-  stdout.write(`\nTo add managers, run '${program} join-token manager'.\n`);
-  if (query.adopt === true)
-    stdout.write(`To remove lost machines, run '${program} node rm NODE'.\n`);
+  if (nextSteps.length > 0) stdout.write(`\n${nextSteps.join("\n")}\n`);
   const { Spec: spec } = await client.get<Swarm>("/swarm");
   if (spec.EncryptionConfig?.AutoLockManagers !== true) return;
   stdout.write("\n");

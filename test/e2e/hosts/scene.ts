@@ -39,6 +39,9 @@ systemctl --quiet --root=. add-wants multi-user.target rig-ssh.service`;
 const REMOVE_SKEIN = `systemctl --quiet disable --now skeind
   rm -rf /usr/bin/skein /usr/bin/skeind /lib/systemd/system/skeind.service /run/skein /var/lib/skein/*`;
 
+const ERASE = `docker ps -aq | xargs -r docker rm -f; docker volume ls -q | xargs -r docker volume rm
+  docker network prune -f; rm -rf /var/lib/skein/* /run/skein* /dev/shm/skein*`;
+
 /** Hosts with systemd and sshd, and a laptop that has only `skein` and a key for them. */
 export class HostsScene {
   readonly rig: Rig;
@@ -116,6 +119,13 @@ export class HostsScene {
     };
     await Promise.all([work().finally(() => (isWorking = false)), ...this.systems.map(watch)]);
     return names;
+  }
+
+  /** Gives the host an empty disk without Skein, under the same name and address. */
+  async reinstall(system: SystemdHost): Promise<void> {
+    await system.sh(`systemctl stop skeind; dpkg --no-triggers --purge skein; ${ERASE}`);
+    await system.host.exec(["sh", "-ec", RESET_NETWORK]);
+    await system.sh("systemctl restart docker");
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -112,6 +112,22 @@ test("restore --from --at: records its backup, and does not continue with anothe
   t.regex(await run(`${restore} ${time.trim()}`), /already restored/);
 });
 
+test("restore --adopt --from: replaces an empty cluster, and the lost node with its host's name", async (t) => {
+  const { daemon, folder, run } = await startManager(t);
+  writeFileSync(join(folder, "key"), await run(`backup enable ${folder}/store --schedule off`));
+  await run("node update --label-add db=true small");
+  await run("backup run");
+  const restore = `restore --adopt --from ${folder}/store --key-file key --listen-addr ${address} --advertise-addr ${address}`;
+  await run(restore, 1, /already part of a swarm/);
+  await run("leave --force");
+  await init(daemon);
+
+  t.regex(await run(restore), /Left the empty cluster[^]*Removed the lost node/);
+
+  t.is(await run("node ls --format {{.Status}}"), "Ready\n");
+  t.is(await run("node inspect --format {{.Spec.Labels.db}} small"), "true\n");
+});
+
 test("skein backup run: backs up, unless a passphrase option precedes it", async (t) => {
   const { folder, run } = await startManager(t);
   await run("backup run", 1, /backups are off/);

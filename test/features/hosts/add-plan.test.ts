@@ -159,7 +159,7 @@ for (const [name, fields, fix] of [
   ["a locked manager", { swarm: { LocalNodeState: "locked" } }, /swarm unlock/],
   ["a banner", { hasBanner: true }, /bashrc/],
   ["a stopped node", { hasState: true }, /systemctl start skeind/],
-  ["the name of a node", { hostname: "a" }, /skein node rm a/],
+  ["the name of a node", { hostname: "a" }, /skein node replace a login2/],
   ["the name of another new host", { hostname: "b" }, /login1 is also called b/],
 ] as const) {
   test(`planAdd: a host with ${name} is refused with its login and the fix`, (t) => {

@@ -7,61 +7,126 @@ import { TransferBar } from "../../../cli/progress/transfer-bar.ts";
 import type { BackupOverview } from "../../../model/generated/types.ts";
 import { resultLines } from "../../volumes/cli/volume-client.ts";
 import { locationProblem } from "../../../model/backups/location.ts";
+import { updateNode } from "../../../cli/client/nodes.ts";
+import type { Node } from "../../../cli/engine-api/node.ts";
+import type { Info } from "../../../cli/engine-api/system.ts";
+import { removeLostNode } from "../../hosts/cli/lost-nodes.ts";
+import { findPredecessor, successionText, successorSpec } from "../../hosts/core/succession.ts";
+import { leaveIfEmpty } from "./empty-cluster.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
 import { fetchOverview, fetchBackups } from "./follow.ts";
 import { parsePointInTime } from "./point-in-time.ts";
 import { STATE_RECORD } from "../../../model/status/backup-status.ts";
 import { backupAt, type PointInTime } from "../../../model/backups/point-in-time.ts";
 
-interface RestoreFromOptions {
+export interface RestoreFromOptions {
   readonly from: string;
   readonly keyFile: string | undefined;
   readonly credentialsFile: string | undefined;
   readonly at: string | undefined;
   readonly noVolumes: boolean | undefined;
-  /** Runs before the state is restored. */
-  readonly confirm: () => Promise<void>;
+  readonly yes: boolean | undefined;
   readonly query: Readonly<Record<string, string | boolean | undefined>>;
+  readonly printReport: (context: CommandContext, report: RestoreReport) => Promise<void>;
 }
 
-/** Restores the state, unless an interrupted command has done that, and then the lost volumes. */
+/**
+ * Restores the state on the daemon's host, unless an interrupted command has done that, and then the
+ * lost volumes. `confirm` runs before the state is restored.
+ */
 export async function restoreFrom(
   context: CommandContext,
   options: RestoreFromOptions,
-  printReport: (report: RestoreReport) => Promise<void>,
+  confirm: () => Promise<void>,
 ): Promise<void> {
-  const { stdout, stderr, clock } = context;
-  const location = options.from.replace(/(?<=[^:/])\/$/, "");
-  const point = orRefuse(parsePointInTime(options.at, clock.wallMs()));
-  const dryRun = options.query["dryRun"] === true;
+  const { client, stdout } = context;
+  const [dryRun, adopt] = [options.query["dryRun"] === true, options.query["adopt"] === true];
+  if ((await stageOf(context, options)) === "restoring") {
+    stdout.write("The state is already restored. Continuing with the volumes.\n");
+  } else {
+    const source = await readSource(context, options, confirm);
+    const address = adopt && !dryRun ? await leaveIfEmpty(context, options.yes) : undefined;
+    const query = { ...options.query, advertiseAddr: options.query["advertiseAddr"] ?? address };
+    await restoreState(context, source, { ...options, query });
+    if (dryRun) return;
+  }
+  if ((await fetchOverview(client)).isReadOnly)
+    context.stderr.write(
+      'WARNING: this cluster is a copy, and is not backed up. If the original is gone, run "skein backup enable --adopt"\n',
+    );
+  const lost = adopt && !dryRun ? await succeedNamesake(context) : [];
+  await restoreLost(context, options, lost);
+  if (!options.noVolumes)
+    stdout.write('If a service does not start, "skein explain SERVICE" says why.\n');
+}
+
+/** The progress of a daemon's cluster with a location. "other" includes no cluster. */
+export type Stage = "restoring" | "complete" | "other";
+
+export async function stageOf(
+  context: CommandContext,
+  options: RestoreFromOptions,
+): Promise<Stage> {
+  const point = pointOf(context, options);
   // This fails outside a swarm.
   const { settings, records = [] } =
     (await fetchOverview(context.client).catch(() => undefined)) ?? {};
-  if (settings?.isRestoring && settings.location === location) {
-    if (options.at !== undefined) await checkSameState(context, records, point);
-    stdout.write("The state is already restored. Continuing with the volumes.\n");
-  } else {
-    const credentials = await credentialsOf(context, options);
-    const problem = locationProblem(location, credentials);
-    if (problem !== undefined) refuse(problem);
-    await options.confirm();
-    const key = Buffer.from(await readPassphrase(context, options.keyFile)).toString();
-    const body = restoreSource.write({ ...point, location, credentials, key });
-    await printReport(await restoreState(context, body, options).catch(adviseAddress));
-    if (dryRun) return;
-  }
-  if ((await fetchOverview(context.client)).isReadOnly)
-    stderr.write(
-      'WARNING: this cluster is a copy, and is not backed up. If the original is gone, run "skein backup enable --adopt"\n',
-    );
-  if (options.noVolumes) {
-    stdout.write(
+  if (settings?.location !== locationOf(options)) return "other";
+  if (!settings.isRestoring) return "complete";
+  if (options.at !== undefined) await checkSameState(context, records, point);
+  return "restoring";
+}
+
+/** Returns the request's body. It contains the key and the credentials. */
+export async function readSource(
+  context: CommandContext,
+  options: RestoreFromOptions,
+  confirm: () => Promise<void>,
+): Promise<unknown> {
+  const [location, point] = [locationOf(options), pointOf(context, options)];
+  const credentials = await credentialsOf(context, options);
+  const problem = locationProblem(location, credentials);
+  if (problem !== undefined) refuse(problem);
+  await confirm();
+  const key = Buffer.from(await readPassphrase(context, options.keyFile)).toString();
+  return restoreSource.write({ ...point, location, credentials, key });
+}
+
+/** Removes the `replaced` nodes last, because their volumes go to the nodes of the same names. */
+export async function restoreLost(
+  context: CommandContext,
+  options: RestoreFromOptions,
+  replaced: readonly Node[],
+): Promise<void> {
+  const { atMs } = pointOf(context, options);
+  const dryRun = options.query["dryRun"] === true;
+  const outcome = options.noVolumes
+    ? undefined
+    : await followRestore(context, { lost: true, atMs, dryRun });
+  for (const node of replaced) await removeLostNode(context, node);
+  if (outcome) checkComplete(outcome);
+  else
+    context.stdout.write(
       'Tasks wait for their data: join the other hosts, and run "skein volume restore --lost".\n',
     );
-    return;
-  }
-  checkComplete(await followRestore(context, { lost: true, atMs: point.atMs, dryRun }));
-  stdout.write('If a service does not start, "skein explain SERVICE" says why.\n');
+}
+
+function locationOf({ from }: RestoreFromOptions): string {
+  return from.replace(/(?<=[^:/])\/$/, "");
+}
+
+function pointOf({ clock }: CommandContext, { at }: RestoreFromOptions): PointInTime {
+  return orRefuse(parsePointInTime(at, clock.wallMs()));
+}
+
+/** Gives the daemon's node the labels of the lost node that had its name, and returns that node. */
+async function succeedNamesake({ client, stdout }: CommandContext): Promise<readonly Node[]> {
+  const { Name: name = "", Swarm: { NodeID: id = "" } = {} } = await client.get<Info>("/info");
+  const lost = findPredecessor(await client.get<Node[]>("/nodes"), name, id);
+  if (!lost) return [];
+  stdout.write(`This host will ${successionText(lost)}.\n`);
+  await updateNode(client, id, ({ Spec }) => successorSpec(Spec, lost));
+  return [lost];
 }
 
 /** Another `--at` would give the services of one time the volumes of another. */
@@ -88,7 +153,18 @@ async function credentialsOf(
   return names.map((name) => `AWS_${name}=${context.env[`AWS_${name}`] ?? ""}\n`).join("");
 }
 
-async function restoreState(
+export async function restoreState(
+  context: CommandContext,
+  source: unknown,
+  options: RestoreFromOptions,
+): Promise<void> {
+  await options.printReport(
+    context,
+    await requestState(context, source, options).catch(adviseAddress),
+  );
+}
+
+async function requestState(
   { client, stdout, clock }: CommandContext,
   body: unknown,
   { query }: RestoreFromOptions,

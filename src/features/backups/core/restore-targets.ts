@@ -18,6 +18,8 @@ interface RestoreNeeds {
   readonly tasks: readonly Task[];
   /** The user's choice. */
   readonly node: Node | undefined;
+  /** True while a whole cluster is restored. */
+  readonly spreads: boolean;
 }
 
 interface RestoreTargets {
@@ -32,8 +34,13 @@ export function restoreTargets(
   needs: RestoreNeeds,
 ): Result<RestoreTargets, string> {
   const able = view.nodes.all().filter((node) => nodeProblem(view, node) === undefined);
+  const rank = rankingOf(view, needs);
   const fitting = (node?: Node): Result<readonly Node[], string> =>
-    targetsOf(view, { names: [], tasks: needs.tasks, node, sourceId: "", replace: false }, able);
+    targetsOf(
+      view,
+      { names: [], tasks: needs.tasks, node, sourceId: "", replace: false, rank },
+      able,
+    );
   const unfitText = (node: Node): string | undefined => {
     const result = fitting(node);
     return result.ok ? undefined : result.error;
@@ -54,6 +61,21 @@ export function restoreTargets(
   return any
     ? ok({ nodes: [any], warning: unfitText(any) ?? "" })
     : err('no node can store volumes: run "skein doctor"');
+}
+
+/**
+ * A new host with the name of the lost home comes first. After the loss of a cluster, the others count
+ * their homes, because the restored services have no tasks yet.
+ */
+function rankingOf(view: VolumeView, { names, spreads }: RestoreNeeds): (node: Node) => number {
+  const formerNames = names
+    .flatMap((name) => view.nodes.get(view.homes.get(name)?.nodeId ?? "") ?? [])
+    .map(displayName);
+  const homes = spreads ? view.homes.all() : [];
+  return (node) =>
+    formerNames.includes(displayName(node))
+      ? -1
+      : homes.filter(({ nodeId }) => nodeId === node.id).length;
 }
 
 function nodeProblem(view: VolumeView, node: Node): string | undefined {

@@ -17,6 +17,7 @@ import {
 } from "../core/add-plan.ts";
 import { addressOf, isVoting, nameOf } from "../core/nodes.ts";
 import { nodeWait } from "../core/rolling.ts";
+import { successorSpec } from "../core/succession.ts";
 import { checkPaths, withPublishedPort } from "./check-paths.ts";
 import { waitFor } from "./host-loop.ts";
 import type { HostShell } from "./host-shell.ts";
@@ -40,6 +41,19 @@ export interface Adding extends AddOptions {
   readonly firewall: (nodes: readonly Node[], moreAddresses?: readonly string[]) => string;
 }
 
+/** Installs what is missing, and starts the daemons. */
+export async function prepareHost(
+  { context, contentsOf }: Pick<Adding, "context" | "contentsOf">,
+  shell: HostShell,
+  { install, facts }: Addition,
+): Promise<void> {
+  if (install) {
+    await sendPackage(context, shell, contentsOf(install));
+    await installPackage(shell, install, { withDocker: !facts.hasDocker });
+  }
+  await shell.run("the start of Docker and skeind", START_SCRIPT);
+}
+
 /** Makes the host a ready node, and returns its ID. */
 export async function addHost(
   adding: Adding,
@@ -47,12 +61,8 @@ export async function addHost(
   addition: Addition,
 ): Promise<string> {
   const { context } = adding;
-  const { install, step, login, name } = addition;
-  if (install) {
-    await sendPackage(context, shell, adding.contentsOf(install));
-    await installPackage(shell, install, { withDocker: !addition.facts.hasDocker });
-  }
-  await shell.run("the start of Docker and skeind", START_SCRIPT);
+  const { step, login, name, replaces } = addition;
+  await prepareHost(adding, shell, addition);
   if (step === "init") await createCluster(adding, shell, addition);
   const formerIds = step === "join" ? await join(adding, shell, addition) : [];
   // The plan has checked the ID of a member.
@@ -67,7 +77,9 @@ export async function addHost(
   await waitFor(context, wait, async () =>
     nodeWait(await context.client.get<Node>(`/nodes/${id}`)),
   );
-  await updateNode(context.client, id, ({ Spec }) => addedSpec(Spec, login, adding));
+  await updateNode(context.client, id, ({ Spec }) =>
+    addedSpec(successorSpec(Spec, replaces), login, adding),
+  );
   shell.say("Ready");
   return id;
 }
@@ -130,7 +142,8 @@ export async function finishAdding(
   ids: readonly string[],
 ): Promise<void> {
   const { client, stdout } = context;
-  const nodes = await client.get<Node[]>("/nodes");
+  const replaced = plan.additions.map(({ replaces }) => replaces?.ID);
+  const nodes = (await client.get<Node[]>("/nodes")).filter(({ ID }) => !replaced.includes(ID));
   const refusal = oldNodeRefusal(nodes.filter(({ ID }) => ids.includes(ID)));
   if (plan.isEncrypted && refusal !== undefined) refuse(refusal);
   const advice = `${firewall(nodes)}\nThen run this command again.`;

@@ -12,6 +12,7 @@ import {
 } from "../../../cli/client/context.ts";
 import { configFolder } from "../../../cli/client/docker-config.ts";
 import { DEFAULT_HOST } from "../../../cli/client/host.ts";
+import { readKnownManagers } from "../../../cli/client/remote/known-managers.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
 import type { Info } from "../../../cli/engine-api/system.ts";
 
@@ -71,6 +72,27 @@ export async function planContext(
     );
   }
   return `Select the context "${name}" (${host}${former === host ? "" : ` instead of ${former}`}), also for docker`;
+}
+
+/**
+ * Returns the name of the context for a restored cluster: one that led to that cluster or to one of
+ * `hosts`, or else an unused one. Another cluster's context stays as it is.
+ */
+export async function restoredContextName(
+  context: CommandContext,
+  clusterId: string,
+  hosts: readonly string[],
+): Promise<string> {
+  const exists = (name: string): boolean => context.exists(contextPaths(name, context).meta);
+  for (const name of [await currentContext(context), DEFAULT_CONTEXT].filter(exists)) {
+    const { host, managersPath } = await readContext(name, context);
+    if (managersPath === undefined) continue;
+    const known = await readKnownManagers(managersPath, host);
+    if (hosts.includes(host) || known?.Cluster === clusterId) return name;
+  }
+  let name = DEFAULT_CONTEXT;
+  for (let number = 2; exists(name); number++) name = `${DEFAULT_CONTEXT}-${number}`;
+  return name;
 }
 
 /** Does what `docker context create` and `docker context use` do. This machine may have no `docker`. */

@@ -4,15 +4,17 @@ import { contextPaths } from "../../../cli/client/context.ts";
 import { learnManagers } from "../../../cli/client/remote/learn-managers.ts";
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../../../cli/command.ts";
 import { confirm } from "../../../cli/prompts/confirm.ts";
-import type { NetworkResource } from "../../../cli/engine-api/network.ts";
-import type { Node } from "../../../cli/engine-api/node.ts";
-import type { Swarm } from "../../../cli/engine-api/swarm.ts";
-import { listFlag, switchFlag, textFlag, valueFlag } from "../../../cli/flags/flag.ts";
+import { listFlag, switchFlag, valueFlag } from "../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
-import { addPlanLines, planAdd } from "../core/add-plan.ts";
-import { firewallAdvice } from "../core/firewall.ts";
-import { addressOf } from "../core/nodes.ts";
-import { addHost, finishAdding } from "./add-steps.ts";
+import { addPlanLines } from "../core/add-plan.ts";
+import {
+  NETWORK_FLAGS,
+  UNCHANGED,
+  addHosts,
+  loadPackagesOf,
+  planHosts,
+  probeHosts,
+} from "./add-hosts.ts";
 import {
   DEFAULT_CONTEXT,
   contextHost,
@@ -21,13 +23,9 @@ import {
   planContext,
   selectContext,
 } from "./cluster-context.ts";
-import { checkEach, forEachHost } from "./host-loop.ts";
 import { withShells, type OpenShell } from "./host-shell.ts";
-import { loginAddresses } from "./login-addresses.ts";
 import { sshArgsOf } from "./logins.ts";
-import { FROM_FLAG, findPackages, loadPackages } from "./package/packages.ts";
-
-const UNCHANGED = "Nothing was changed.";
+import { FROM_FLAG, findPackages } from "./package/packages.ts";
 
 const FLAGS = {
   from: FROM_FLAG,
@@ -38,11 +36,7 @@ const FLAGS = {
     { takes: "name" },
   ),
   worker: switchFlag("worker", "Keep these hosts as workers"),
-  interface: textFlag("interface", "Network interface for the cluster's traffic, on each host"),
-  encrypt: switchFlag(
-    "encrypt",
-    "Encrypt a new cluster's networks (default: if an address is public)",
-  ),
+  ...NETWORK_FLAGS,
   defaultAddrPool: listFlag(
     "default-addr-pool",
     "Pool for a new cluster's networks, in CIDR form (default: in 10/8)",
@@ -78,53 +72,33 @@ async function run(
   flags: FlagValues<typeof FLAGS>,
   logins: readonly string[],
 ): Promise<void> {
-  const { stdout } = context;
   for (const login of logins) orRefuse(sshArgsOf(login));
   const packages = await findPackages(context, flags.from);
   const isSelected = flags.new === undefined && (await hasSelectedCluster(context));
-  const hosts = await checkEach(logins, [UNCHANGED], async (login) => {
-    stdout.write(`Checking SSH to ${login}\n`);
-    return { login, facts: await open(login, login).probe() };
-  });
-  const manager = hosts.find(({ facts }) => facts.swarm?.ControlAvailable);
-  const { login: entry } = manager ?? must(hosts[0], "the command has an operand");
+  const probed = await probeHosts(context, open, logins);
+  const manager = probed.find(({ facts }) => facts.swarm?.ControlAvailable);
+  const { login: entry } = manager ?? must(probed[0], "the command has an operand");
   const client = isSelected ? context.client : open(entry, entry).client;
-  const cluster = isSelected || manager ? await client.get<Swarm>("/swarm") : undefined;
-  const nodes = cluster ? await client.get<Node[]>("/nodes") : [];
-  const networks = cluster ? await client.get<NetworkResource[]>("/networks") : [];
-  const leader = nodes.find((node) => node.ManagerStatus?.Leader);
-  const routed = await checkEach(hosts, [UNCHANGED], async ({ login, facts }) => ({
-    login,
-    facts,
-    sourceAddress: leader && (await open(login, login).sourceAddress(addressOf(leader))),
-    loginAddresses: await loginAddresses(context, login),
-    isEntry: !isSelected && login === entry,
-  }));
-  const planned = planAdd({ ...flags, hosts: routed, cluster, nodes, networks, packages });
-  const plan = planned.ok ? planned.value : refuse([...planned.error, UNCHANGED].join("\n"));
+  const hosts = probed.map((each) => ({ ...each, isEntry: !isSelected && each.login === entry }));
+  const hasCluster = isSelected || manager !== undefined;
+  const plan = await planHosts({ ...context, client }, open, {
+    ...flags,
+    hosts,
+    packages,
+    hasCluster,
+  });
   const name = flags.new ?? DEFAULT_CONTEXT;
   const host = isSelected ? client.host : await contextHost(context, client.host);
   const target = isSelected ? `Cluster: ${host}` : await planContext(context, flags.new, host);
-  stdout.write(`\n${[...addPlanLines(plan), target].join("\n")}\n`);
+  context.stdout.write(`\n${[...addPlanLines(plan), target].join("\n")}\n`);
   if (flags.plan === true) return;
   // Nothing goes down, so a script needs no --yes.
   if (flags.yes !== true && (await confirm(context, "Continue?")) === false) refuse(UNCHANGED);
 
-  const installs = plan.additions.flatMap(({ install }) => install ?? []);
-  const contentsOf = await loadPackages(context, installs, { needsRestic: false });
-  const firewall = (all: readonly Node[], more: readonly string[] = []): string =>
-    firewallAdvice(
-      hosts.map(({ facts }) => facts.firewall),
-      [...all.map(addressOf), ...more],
-      plan,
-    );
-  const adding = { ...flags, plan, contentsOf, firewall, context: { ...context, client } };
-  const additions = plan.additions.map((each) => ({ ...each, shell: open(each.name, each.login) }));
-  const ids: string[] = [];
-  await forEachHost(context, additions, async (addition) => {
-    ids.push(await addHost(adding, addition.shell, addition));
-    if (!isSelected && addition.login === entry) await selectContext(context, name, host);
-  });
-  await finishAdding(adding, ids);
+  const contentsOf = await loadPackagesOf(context, plan, { needsRestic: false });
+  const afterHost = async (login: string): Promise<void> => {
+    if (!isSelected && login === entry) await selectContext(context, name, host);
+  };
+  await addHosts({ ...context, client }, open, { ...flags, plan, contentsOf, afterHost });
   if (!isSelected) await learnManagers(client, contextPaths(name, context).managers, host);
 }

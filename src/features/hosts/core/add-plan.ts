@@ -6,10 +6,11 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
 import type { ClusterPorts } from "./firewall.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
-import { addressOf, isReady, nameOf, removalCommands, runsSkein } from "./nodes.ts";
+import { addressOf, isReady, nameOf, runsSkein } from "./nodes.ts";
 import { packageToAdd, packageText, type DebianPackage, type PackageSource } from "./packages.ts";
 import { reachabilityRefusals } from "./reachability.ts";
 import { choosePools, subnetRefusal, type NetworkSubnets } from "./subnets.ts";
+import { staysWorker, successionText } from "./succession.ts";
 
 const MANAGER_COUNT = 3;
 
@@ -22,12 +23,14 @@ export interface ProbedHost {
   readonly loginAddresses?: readonly string[];
   /** True if the nodes were listed by this host itself. */
   readonly isEntry?: boolean;
+  /** The lost node whose place it takes. */
+  readonly replaces?: Node | undefined;
 }
 
 export interface AddOptions {
   readonly worker?: boolean;
-  readonly encrypt?: boolean;
-  readonly interface?: string;
+  readonly encrypt?: boolean | undefined;
+  readonly interface?: string | undefined;
   readonly defaultAddrPool?: readonly string[];
 }
 
@@ -56,8 +59,10 @@ export interface AddPlan extends ClusterPorts {
 }
 
 /** Returns the remaining work, or every reason why it cannot begin. */
-export function planAdd(request: AddRequest): Result<AddPlan, readonly string[]> {
-  const { hosts, cluster, nodes } = request;
+export function planAdd(given: AddRequest): Result<AddPlan, readonly string[]> {
+  const { hosts, cluster } = given;
+  const nodes = given.nodes.filter(({ ID }) => !hosts.some(({ replaces }) => replaces?.ID === ID));
+  const request = { ...given, nodes };
   const additions: Addition[] = [];
   const refusals: string[] = [];
   if (cluster && request.defaultAddrPool?.some((pool) => !cluster.DefaultAddrPool?.includes(pool)))
@@ -119,7 +124,7 @@ function planHost(request: AddRequest, host: ProbedHost): Result<Addition, strin
   const namesake = nodes.find((node) => nameOf(node) === name);
   if (namesake) {
     return err(
-      `the cluster has another node called ${name}. If that node is lost, run ${removalCommands(namesake, name)}. Otherwise, ${rename}`,
+      `the cluster has another node called ${name}. If that node is lost, run 'skein node replace ${name} ${host.login}'. Otherwise, ${rename}`,
     );
   }
   const install = packageToAdd(facts, request.packages);
@@ -173,7 +178,7 @@ function encryptionRefusals(
   ];
 }
 
-/** Promotes only if that gives three managers: two tolerate no more failures than one. */
+/** Promotes only if that gives three managers, or replaces one: two tolerate no more failures than one. */
 function choosePromotions(
   nodes: readonly Node[],
   additions: readonly Addition[],
@@ -182,7 +187,15 @@ function choosePromotions(
     ...nodes.filter((node) => node.ManagerStatus && node.Spec.Role === "manager").map(nameOf),
     ...additions.filter(({ step }) => step === "init").map(({ name }) => name),
   ];
-  const workers = nodes.filter(({ Spec }) => staysWorker(Spec)).map(nameOf);
+  const workers = [
+    ...nodes.filter(({ Spec }) => staysWorker(Spec)).map(nameOf),
+    ...additions.flatMap(({ name, replaces }) =>
+      replaces && staysWorker(replaces.Spec) ? name : [],
+    ),
+  ];
+  const successors = additions.filter(
+    ({ name, replaces }) => replaces?.Spec.Role === "manager" && !managers.includes(name),
+  );
   const candidates = [
     ...new Set([
       ...nodes.filter((node) => node.Spec.Role === "manager" && isReady(node)).map(nameOf),
@@ -190,7 +203,7 @@ function choosePromotions(
       ...nodes.filter(mayManage).map(nameOf),
     ]),
   ].filter((name) => !managers.includes(name) && !workers.includes(name));
-  const missing = Math.max(0, MANAGER_COUNT - managers.length);
+  const missing = Math.max(successors.length, MANAGER_COUNT - managers.length);
   return candidates.length >= missing ? candidates.slice(0, missing) : [];
 }
 
@@ -231,29 +244,24 @@ function mayManage(node: Node): boolean {
   return isReady(node) && runsSkein(node) && LABELS.mayManage.read(node.Spec.Labels) === "true";
 }
 
-/** True after `--worker`, even if a later command names the host without that flag. */
-function staysWorker({ Role: role, Labels: labels }: NodeSpec): boolean {
-  return role !== "manager" && LABELS.mayManage.read(labels) === "false";
-}
-
-export function addPlanLines({
-  additions,
-  promotions,
-  isEncrypted,
-  pools,
-}: AddPlan): readonly string[] {
+/** `init` describes the first host's step, if that is not the creation of an empty cluster. */
+export function addPlanLines(
+  { additions, promotions, isEncrypted, pools }: AddPlan,
+  init = `create a cluster with ${isEncrypted ? "encrypted" : "unencrypted"} networks${pools ? ` in ${pools.join(" and ")}` : ""}`,
+): readonly string[] {
   const steps = {
-    init: `create a cluster with ${isEncrypted ? "encrypted" : "unencrypted"} networks${pools ? ` in ${pools.join(" and ")}` : ""}`,
+    init,
     join: "join",
     none: "already a node",
   };
   return [
-    ...additions.map(({ name, address, install, facts, step }) => {
+    ...additions.map(({ name, address, install, facts, step, replaces }) => {
       const work = [
         ...(install && !facts.hasDocker ? ["install Docker from apt"] : []),
         ...(install ? [`install ${packageText(install)}`] : []),
         ...(facts.sudoUser ? [`add ${facts.sudoUser} to the group docker`] : []),
         steps[step],
+        ...(replaces ? [successionText(replaces)] : []),
       ];
       return `${name} (${address}): ${work.join(", ")}`;
     }),

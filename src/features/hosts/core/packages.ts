@@ -50,7 +50,7 @@ export function packageFor(facts: HostFacts, source: PackageSource): Result<Debi
   const newest = newestPackage(source, architecture);
   if (newest) return ok(newest);
   return err(
-    `${source.path} has no skein_*_${architecture}.deb. Name the packages' directory with --from. Without that flag and SKEIN_PACKAGES, a skein from npm writes the package itself (docs/start/install.md)`,
+    `${source.path} has no skein_*_${architecture}.deb. Name the packages' directory with --from. Without that flag and SKEIN_PACKAGES, the command from npm writes the package itself (docs/start/install.md)`,
   );
 }
 

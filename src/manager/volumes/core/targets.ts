@@ -23,6 +23,8 @@ export interface TargetRequest {
   readonly sourceId: string;
   /** Allows overwriting a superseded copy, but only on a node that the user has named. */
   readonly replace: boolean;
+  /** Orders nodes with equally many peers, lowest first. */
+  readonly rank?: (node: Node) => number;
 }
 
 /** Each candidate is asked for its free space. */
@@ -53,13 +55,17 @@ export function targetsOf(
     return {
       node: each,
       crowding,
+      rank: request.rank?.(each) ?? 0,
       load: tasks.length,
       problem: targetProblem(view, info, request),
     };
   });
   const fitting = candidates
     .filter(({ problem }) => problem === undefined)
-    .sort((left, right) => left.crowding - right.crowding || left.load - right.load);
+    .sort(
+      (left, right) =>
+        left.crowding - right.crowding || left.rank - right.rank || left.load - right.load,
+    );
   if (fitting.length > 0) return ok(fitting.slice(0, MAX_CANDIDATES).map((each) => each.node));
   const problem = candidates[0]?.problem ?? "no other node is active";
   return err(node ? problem : `no node can take volume ${names.join(", ")}: ${problem}`);

@@ -11,7 +11,7 @@ import { restartedServices, type DataGroup } from "../../core/restore-plan.ts";
 import { restoreTargets } from "../../core/restore-targets.ts";
 import { accessOf } from "../backup-call.ts";
 import type { BackupSeams } from "../seams.ts";
-import { isReadOnly } from "../settings.ts";
+import { isReadOnly, settingsOf } from "../settings.ts";
 
 export interface RestoreCall extends CommandCall {
   readonly seams: BackupSeams;
@@ -36,7 +36,8 @@ export async function planGroup(
   for (const name of names) store.view((tx) => checkReplaceable(tx, name));
   const tasks = followerTasks({ names, services: group.services }, clock.wallMs());
   const { nodes, warning: unfit } = store.view((tx) => {
-    const needs = { names, group: group.names, tasks, node: optionalNode(tx, request.nodeId) };
+    const node = optionalNode(tx, request.nodeId);
+    const needs = { names, group: group.names, tasks, node, spreads: settingsOf(tx).isRestoring };
     return orPrecondition(restoreTargets(volumeView(tx), needs));
   });
   const copies = found.flatMap(({ name, path, snapshot }) =>

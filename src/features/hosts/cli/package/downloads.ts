@@ -148,7 +148,7 @@ async function attempt(
 ): Promise<string | undefined> {
   try {
     const { exitCode, stderr } = await runProgram(program, args, "", { env, cwd, signal });
-    return exitCode === 0 ? undefined : stderr.trim() || `${program} ended with status ${exitCode}`;
+    return exitCode === 0 ? undefined : stderr.trim() || `exit status ${exitCode}`;
   } catch (error) {
     signal.throwIfAborted();
     return `cannot run ${program}: ${messageOf(error)}`;

@@ -1,0 +1,116 @@
+import { listNames } from "../../../base/text.ts";
+import { defineCommand, orRefuse, refuse, type CommandContext } from "../../../cli/command.ts";
+import type { Node } from "../../../cli/engine-api/node.ts";
+import { switchFlag } from "../../../cli/flags/flag.ts";
+import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
+import { humanDuration } from "../../../cli/format/ago.ts";
+import { requireConsent } from "../../../cli/prompts/confirm.ts";
+import type { VolumeSummary } from "../../../model/generated/types.ts";
+import {
+  NETWORK_FLAGS,
+  addHosts,
+  loadPackagesOf,
+  planHosts,
+  probeHosts,
+} from "../../hosts/cli/add-hosts.ts";
+import { withShells, type OpenShell } from "../../hosts/cli/host-shell.ts";
+import { demoteNode, removeLostNode } from "../../hosts/cli/lost-nodes.ts";
+import { FROM_FLAG, findPackages } from "../../hosts/cli/package/packages.ts";
+import { addPlanLines } from "../../hosts/core/add-plan.ts";
+import { nameOf } from "../../hosts/core/nodes.ts";
+import { findLostNode } from "../../hosts/core/succession.ts";
+import { homeOf, listVolumes } from "../../volumes/cli/volume-client.ts";
+import { standbyRefusal } from "../core/recovery.ts";
+import { checkComplete, followRestore } from "./follow-restore.ts";
+
+const FLAGS = {
+  from: FROM_FLAG,
+  ...NETWORK_FLAGS,
+  plan: switchFlag("plan", "Check the login and show the plan, and change nothing"),
+  yes: switchFlag("yes", "Accept the plan without a question", { short: "y" }),
+};
+
+export const replace = defineCommand({
+  name: "replace",
+  usage: "[OPTIONS] NODE [USER@]HOST[:PORT]",
+  summary: "Replace a lost node with a new host, and restore its volumes",
+  details:
+    "Installs Skein on the host over SSH, and gives it the role and the labels of NODE, which must be " +
+    "down. It then restores that node's volumes there from their backups, and removes the node. " +
+    "After an interruption, run the command again.",
+  examples: [
+    ["skein node replace --plan host3 root@host4", "Show the steps and the age of the backups"],
+    ["skein node replace host3 root@host3", "Replace a host that was installed again"],
+  ],
+  seeAlso: ["skein node add   add hosts", "skein restore    recover from the loss of all hosts"],
+  arity: { least: 2, most: 2 },
+  flags: FLAGS,
+  run: (context, flags, [name = "", login = ""]) =>
+    withShells(context, (open) => run(context, open, flags, name, login)),
+});
+
+async function run(
+  context: CommandContext,
+  open: OpenShell,
+  flags: FlagValues<typeof FLAGS>,
+  name: string,
+  login: string,
+): Promise<void> {
+  const { client, stdout, clock } = context;
+  const lost = orRefuse(findLostNode(await client.get<Node[]>("/nodes"), name));
+  const volumes = await volumesOf(context, lost);
+  const refusal = standbyRefusal(volumes);
+  if (refusal !== undefined) refuse(refusal);
+  const packages = await findPackages(context, flags.from);
+  const hosts = (await probeHosts(context, open, [login])).map((each) => ({
+    ...each,
+    replaces: lost,
+  }));
+  const plan = await planHosts(context, open, { ...flags, hosts, packages, hasCluster: true });
+  const saved = volumes.filter(hasBackup).map((each) => each.name);
+  const lines = [
+    ...addPlanLines(plan),
+    ...volumes.map((each) => volumeLine(each, clock.wallMs())),
+    saved.length === volumes.length
+      ? `Remove ${nameOf(lost)} (${lost.ID})`
+      : `Keep ${nameOf(lost)} (${lost.ID}) as a worker, in case it returns with that data`,
+  ];
+  stdout.write(`\n${lines.join("\n")}\n`);
+  if (flags.plan === true) return;
+  if (flags.yes !== true) await requireConsent(context, `Replace ${nameOf(lost)}?`);
+
+  const contentsOf = await loadPackagesOf(context, plan, { needsRestic: saved.length > 0 });
+  await demoteNode(context, lost);
+  const [nodeId = ""] = await addHosts(context, open, { ...flags, plan, contentsOf });
+  if (saved.length > 0)
+    checkComplete(await followRestore(context, { lost: true, names: saved, nodeId }));
+  const left = (await volumesOf(context, lost)).map((each) => each.name);
+  if (left.length > 0)
+    refuse(
+      `Only ${nameOf(lost)} has the data of ${listNames(left)}. If it never returns, run 'skein volume forget VOLUME' for each, ` +
+        `which lets the services start empty, and 'skein node rm ${lost.ID}'`,
+    );
+  await removeLostNode(context, lost);
+}
+
+async function volumesOf(
+  { client }: CommandContext,
+  { ID }: Node,
+): Promise<readonly VolumeSummary[]> {
+  return (await listVolumes(client)).filter((each) => homeOf(each)?.nodeId === ID);
+}
+
+function hasBackup({ backup }: VolumeSummary): boolean {
+  return (
+    backup !== undefined && !backup.omission && (backup.last !== undefined || backup.parent !== "")
+  );
+}
+
+function volumeLine(volume: VolumeSummary, nowMs: number): string {
+  const { name, path, backup } = volume;
+  if (!hasBackup(volume)) return `${path || name} has no backup, so its tasks keep waiting`;
+  if (backup?.parent || !backup?.last)
+    return `Restore ${path || name} as a part of ${backup?.parent ?? ""}`;
+  const age = humanDuration(nowMs - backup.last.timeMs).toLowerCase();
+  return `Restore ${path || name} from its backup of ${age} ago. Later writes will be missing`;
+}

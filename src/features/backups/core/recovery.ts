@@ -1,0 +1,67 @@
+// Decisions of a restore onto several hosts.
+
+import type { Node } from "../../../cli/engine-api/node.ts";
+import type { Service } from "../../../cli/engine-api/service.ts";
+import type { VolumeSummary } from "../../../model/generated/types.ts";
+import type { ProbedHost } from "../../hosts/core/add-plan.ts";
+import { isReady, nameOf } from "../../hosts/core/nodes.ts";
+import { isLasting } from "../../hosts/core/rolling.ts";
+import { findPredecessor, isDown } from "../../hosts/core/succession.ts";
+
+/**
+ * Pairs each host with the lost node of its name. Once the restore is complete, the cluster may be the
+ * running original. Then only a replacement that has begun continues.
+ */
+export function withPredecessors(
+  hosts: readonly ProbedHost[],
+  nodes: readonly Node[],
+  isRestoring: boolean,
+): readonly ProbedHost[] {
+  return hosts.map((host) => {
+    const ownId = host.facts.swarm?.NodeID;
+    const lost = findPredecessor(nodes, host.facts.hostname, ownId);
+    const hasBegun = lost !== undefined && isDown(lost) && nodes.some(({ ID }) => ID === ownId);
+    return { ...host, replaces: isRestoring || hasBegun ? lost : undefined };
+  });
+}
+
+/** Returns the hosts as they will be once they have left the empty cluster of `nodes`. */
+export function afterLeaving(
+  hosts: readonly ProbedHost[],
+  nodes: readonly Node[],
+): readonly ProbedHost[] {
+  return hosts.map((host) =>
+    nodeOf(host, nodes)
+      ? { ...host, facts: { ...host.facts, swarm: undefined, hasState: false } }
+      : host,
+  );
+}
+
+export function nodeOf({ facts }: ProbedHost, nodes: readonly Node[]): Node | undefined {
+  return nodes.find(({ ID }) => ID === facts.swarm?.NodeID);
+}
+
+/** Names the ready nodes that would be left without a manager. */
+export function unnamedNodes(
+  hosts: readonly ProbedHost[],
+  nodes: readonly Node[],
+): readonly string[] {
+  const named = hosts.map((host) => nodeOf(host, nodes));
+  return nodes.filter((node) => isReady(node) && !named.includes(node)).map(nameOf);
+}
+
+/** Takes services that were listed with their status. */
+export function startWait(services: readonly Service[]): string | undefined {
+  const short = services.filter(isLasting).flatMap(({ ID, Spec, ServiceStatus: status }) => {
+    const [running, desired] = [status?.RunningTasks ?? 0, status?.DesiredTasks ?? 0];
+    return running < desired ? `${Spec.Name ?? ID} runs ${running} of ${desired} tasks` : [];
+  });
+  return short.length > 0 ? short.sort().join(", ") : undefined;
+}
+
+/** A standby's copy is usually newer than the backup, so the user must choose. */
+export function standbyRefusal(lostVolumes: readonly VolumeSummary[]): string | undefined {
+  const { name, standby } = lostVolumes.find((each) => (each.standby?.copiedMs ?? 0) > 0) ?? {};
+  if (name === undefined || !standby) return undefined;
+  return `${standby.hostname} has a standby copy of ${name}. First run 'skein volume failover ${name}', or 'skein volume restore ${name}' if that copy is lost too`;
+}
