@@ -27,6 +27,8 @@ rigTest(
     const page = await browser.newPage({ viewport: DESKTOP });
     page.setDefaultTimeout(90_000);
     await page.goto(tunnel.url);
+  // Keys work only once the page has its first state.
+  await see(page, "h1", "Nothing is wrong");
     await showsHealthy(t, page);
 
     await failAsPredicted(t, cluster, cluster.daemon(3));
@@ -121,7 +123,7 @@ async function acceptsRisks(t: ExecutionContext, folder: ProjectFolder): Promise
 
 async function showsHealthy(t: ExecutionContext, page: Page): Promise<void> {
   await page.keyboard.press("5");
-  await see(page, ".volumes tr", /shop_data.*shop_db.*8\.6 MiB.*h3.*none.*ago/);
+  await see(page, ".volumes tr", /shop_data.*shop_db.*8\.\d MiB.*h3.*none.*ago/);
   await audit({ t, page });
   await page.keyboard.press("6");
   await see(page, ".sites tr", /https:..shop\.internal.*4 of 4 tasks healthy/);
