@@ -80,7 +80,7 @@ function replicaRisks(
       {
         ...risk,
         advice: "To spread its replicas:",
-        command: "skein rebalance",
+        command: "skein node rebalance",
         serviceId: service.id,
       },
     ];
