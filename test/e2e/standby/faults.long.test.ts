@@ -21,23 +21,23 @@ await breakpoints.install(["sync", "btrfs"]);
 
 /** Gives the volumes of h2 and h3 an ext4 disk of 5 GiB. */
 async function useSmallDisks({ cluster }: StandbyScene): Promise<void> {
-  const script =
-    "mkfs.ext4 -q -m 0 disk.img 5G; mount -o loop disk.img data/volumes; rmdir data/volumes/lost+found";
+  // Otherwise the engine binds `data` onto itself, which hides the disk.
+  const script = `mount --bind data data; mount --make-shared data
+    mkfs.ext4 -q -m 0 disk.img 5G; mount -o loop disk.img data/volumes; rmdir data/volumes/lost+found`;
   for (const { host } of cluster.daemons.slice(1)) {
     await host.stopEngine();
-    await host.exec(["sh", "-ec", `cd ${host.directory}; ${script}`]);
+    await host.exec(["sh", "-ec", script], { cwd: host.directory });
     await host.startEngine();
   }
 }
 
-/** Changes the directory inside the host: only its mount namespace has the small disk. */
 function onDisk({ host }: Daemon, script: string): Promise<string> {
-  return host.exec(["sh", "-ec", `cd ${host.directory}/data/volumes; ${script}`]);
+  return host.exec(["sh", "-ec", script], { cwd: join(host.directory, "data/volumes") });
 }
 
 /** Fails on any disk but the small one, so that it cannot fill the machine's. */
 const FILL = `df --output=source . | grep -q /dev/loop
-fallocate -l $(($(df -B1 --output=avail . | tail -n 1) - 20000000)) filler`;
+  fallocate -l $(($(df -B1 --output=avail . | tail -n 1) - 20000000)) filler`;
 /** Prints the reserved mebibytes of the pool's file, and its size. */
 const POOL_SIZES =
   "du -m skein-pool-*.img | cut -f1; du -m --apparent-size skein-pool-*.img | cut -f1";
