@@ -110,6 +110,7 @@ sceneTest(
     await scene.switchOff(standby);
     await scene.switchOff(home);
     await scene.switchOn(standby);
+    await scene.cluster.untilDown(home.name, scene.manager);
 
     await scene.skein("volume failover --yes shop_data");
 
