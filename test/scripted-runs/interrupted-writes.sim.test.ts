@@ -30,7 +30,7 @@ test.serial("interrupted writes: none fails while a stall costs the leadership",
     const writes: Promise<string>[] = [];
 
     follower.pause();
-    while (writes.length < 20) {
+    while (writes.length < 40) {
       writes.push(create(`c${writes.length}`));
       await sim.advance(50);
     }
