@@ -95,7 +95,10 @@ function describe(
   const record = [...names.filter((name) => !strays.includes(name)), ...strays]
     .flatMap((name) => standbyRecordOf(view, name) ?? [])
     .find(({ id }) => !others.some((other) => other.record?.id === id));
-  const mode = hasService({ services }) ? modeOf(services) : record?.mode;
+  // Only a volume that a service mounts moves into a pool, so this record would never get a copy.
+  const isFutile = poolId === "" && record?.nodeId === "";
+  const idleMode = isFutile ? undefined : record?.mode;
+  const mode = hasService({ services }) ? modeOf(services) : idleMode;
   const refusal = refusalOf(view, { names: all, services });
   const groupUses = names.flatMap((name) => uses.get(name) ?? []);
   return { names, homeId, services, uses: groupUses, mode, poolId, strays, record, refusal };
