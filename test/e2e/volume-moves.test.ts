@@ -81,7 +81,8 @@ rigTest(
       return errorOf(h1, "volume", "import", "-i", `${archive}.bad`, "--node", "h2", name);
     };
     t.regex(await importOf(bytes, "copy"), /volume copy exists on h2/);
-    t.regex(await importOf(bytes, "../x"), /name: use 2 to 255 letters/);
+    t.regex(await importOf(bytes, "../x"), /no volume stands for the directory \.\.\/x/);
+    t.regex(await importOf(bytes, "x y"), /name: use 2 to 255 letters/);
     t.regex(await importOf(bytes.subarray(0, 1_000_000)), /h2: tar: Unexpected EOF/);
     t.regex(await importOf(bytes.subarray(0, 1536)), /h2: the archive is truncated/);
     t.regex(await importOf(new Uint8Array(1 << 20)), /h2: the archive contains only zeros/);
