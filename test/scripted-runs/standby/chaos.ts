@@ -1,7 +1,7 @@
 import { assert } from "../../../src/base/assert.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import { standbyStatusOf } from "../../../src/manager/volumes/core/standby.ts";
-import { STANDBYS, volumeView } from "../../../src/manager/volumes/volume-records.ts";
+import { STANDBYS, VOLUME_HOMES, volumeView } from "../../../src/manager/volumes/volume-records.ts";
 import { VolumesService } from "../../../src/wire/generated/services.ts";
 import type { SimRun } from "../../random-runs/run.ts";
 import { forceUpdate, setAvailability, type Workload } from "../../random-runs/workloads.ts";
@@ -20,6 +20,7 @@ const FAULTS: readonly FaultKind[] = [
 /** Faults must outlast the leases. */
 const MEAN_REPAIR_MS = 45_000;
 const FAULT_PHASE_MS = 80_000;
+const SETTLE_MS = 30_000;
 const CONVERGE_MS = 400_000;
 
 /** Half of the commands are interrupted by their client, at any step. */
@@ -93,6 +94,7 @@ export async function standbyChaos(run: SimRun): Promise<void> {
   faultPhase.abort();
   await sim.finish(client);
   await sim.finish(operator.activateAll(new AbortController().signal));
+  await gatherVolumes(cluster);
   await cluster.converge(CONVERGE_MS);
   const endMs = sim.nowMs + CONVERGE_MS;
   while (standbyProblem(cluster) !== undefined) {
@@ -109,6 +111,19 @@ export async function standbyChaos(run: SimRun): Promise<void> {
   run.count("failovers that lost writes", ledger.losses.length);
   run.count("virtual seconds", Math.round(sim.nowMs / 1000));
   run.fingerprint = sim.trace.fingerprint;
+}
+
+/** The volume "extra" stays behind if the database moves while it does not mount it. Follows the advice for that. */
+async function gatherVolumes(cluster: SimCluster): Promise<void> {
+  const { sim, operator } = cluster;
+  const homeOf = (name: string): string | undefined =>
+    cluster.leader && cluster.view((tx) => VOLUME_HOMES.get(tx, name)?.nodeId);
+  await sim.advance(SETTLE_MS);
+  const [nodeId, extraId] = [homeOf("data"), homeOf("extra")];
+  if (nodeId === undefined || extraId === undefined || extraId === nodeId) return;
+  const request = { name: "extra", nodeId, replace: true };
+  // If the move was needed, its failure shows when the cluster does not converge.
+  await sim.finish(operator.read(VolumesService.Move, request, CONVERGE_MS).catch(() => undefined));
 }
 
 /** Describes the difference from one current standby, or from none if it was turned off. */

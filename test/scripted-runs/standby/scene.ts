@@ -3,6 +3,7 @@ import { messageOf } from "../../../src/base/errors.ts";
 import type { StandbyStatus } from "../../../src/model/generated/types.ts";
 import { VolumesService } from "../../../src/wire/generated/services.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
+import type { SimMachine } from "../../simulator/machine.ts";
 import { Ledger, databaseSpec } from "./ledger.ts";
 
 /** A manager and three workers, with the service `db` under the checks of a `Ledger`. */
@@ -38,7 +39,7 @@ export class Scene {
     return this.volumes.cluster.sim.advance(ms);
   }
 
-  machine(host: string) {
+  machine(host: string): SimMachine {
     return this.volumes.cluster.machine(host);
   }
 
