@@ -27,8 +27,8 @@ rigTest(
     const page = await browser.newPage({ viewport: DESKTOP });
     page.setDefaultTimeout(90_000);
     await page.goto(tunnel.url);
-  // Keys work only once the page has its first state.
-  await see(page, "h1", "Nothing is wrong");
+    // Keys work only once the page has its first state.
+    await see(page, "h1", "Nothing is wrong");
     await showsHealthy(t, page);
 
     await failAsPredicted(t, cluster, cluster.daemon(3));
