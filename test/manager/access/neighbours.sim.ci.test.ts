@@ -178,9 +178,13 @@ test("serviceKeyOf: ignores a label outside Compose's alphabet", (t) => {
 test("backupProblems: a command's output is not in the text for the webhook", (t) => {
   const error =
     "h1: the backup command of volume db failed: exit status 1 postgres://anna:hunter2@db";
-  const facts = { backups: () => [makeBackupRecord({ name: "db", error })] };
+  const facts = {
+    backups: () => [makeBackupRecord({ name: "db", error })],
+    volumes: () => ({ homes: new Map() }),
+  };
+  const situation = { facts, tx: { nodes: new Map() } } as unknown as Situation;
 
-  const [{ output, ...posted }] = backupProblems({ facts } as unknown as Situation) as [
+  const [{ output, ...posted }] = backupProblems(situation) as [
     ReturnType<typeof backupProblems>[number],
   ];
 
