@@ -1,8 +1,10 @@
+import { readFileSync } from "node:fs";
 import test from "ava";
 import { assert } from "../../src/base/assert.ts";
 import { readEntryStatus } from "../../src/manager/control-api/services/entry.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
 import { FEATURES, RELEASE_FEATURES, hasFeature } from "../../src/model/node/features.ts";
+import { entryMetrics } from "../../src/node/monitor/entry-metrics.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { labelled } from "../random-runs/mixed/scene.ts";
 import { SimCluster } from "../simulator/cluster.ts";
@@ -126,4 +128,14 @@ test.serial("entry: a job is refused while a manager does not have the feature",
     cluster.view((tx) => !hasFeature(tx.nodes.get(id()), FEATURES.entry));
   await sim.runUntil(isKnown, LEAVE_LIMIT_MS, "the leader knows the release");
   await t.throwsAsync(create, { message: /cannot use jobs for the entry list: .* manager m\d/ });
+});
+
+test.serial("entry: each metric that the manual names has a series", async (t) => {
+  const { cluster, create, untilApplied } = await boot(1, 0);
+  await create();
+  await untilApplied();
+
+  const metrics = JSON.stringify(cluster.view((tx) => entryMetrics(tx, 10)));
+  const names = readFileSync("docs/operate/monitoring.md", "utf8").match(/\bskein_entry_\w+/g)!;
+  for (const name of names) t.regex(metrics, new RegExp(`"${name}"[^\\]]*\\[\\[\\{`));
 });

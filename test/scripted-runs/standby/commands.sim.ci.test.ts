@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import test from "ava";
 import "../../../src/features/plans/node/plan-request.ts"; // The simulation cannot wait for an import.
 import { makeMoveVolumeRequest, makePlanRequest } from "../../../src/model/generated/types.ts";
@@ -8,6 +9,14 @@ import { runLine } from "../../features/volumes/command-line.ts";
 import { SharedCluster, plain } from "../../manager/access/shared-cluster.ts";
 import { databaseSpec } from "./ledger.ts";
 import { Scene } from "./scene.ts";
+
+const DOCUMENTED_METRICS = [
+  "deploy/monitoring/alerts.yaml",
+  "deploy/monitoring/dashboard.json",
+  "docs/operate/monitoring.md",
+].flatMap(
+  (file) => readFileSync(file, "utf8").match(/\bskein_volume_(standby|failover)_\w+/g) ?? [],
+);
 
 function metricsOf({ volumes }: Scene): string {
   return JSON.stringify(volumes.cluster.view((tx) => standbyMetrics(tx, 10)));
@@ -57,6 +66,8 @@ test.serial(
 
     t.is(scene.home, hostname);
     t.regex(metricsOf(scene), /failover_lost_since[^\]]*"volume":"data"/);
+    for (const name of DOCUMENTED_METRICS)
+      t.regex(metricsOf(scene), new RegExp(`"${name}"[^\\]]*"volume":"data"`));
     const [notice, ...others] = await problemsOf(volumes.cluster);
     t.deepEqual([notice?.title, others], [`data, wal failed over from ${home} to ${hostname}`, []]);
     await runLine(volumes.cluster, notice!.command!);
