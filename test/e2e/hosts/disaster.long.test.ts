@@ -51,7 +51,7 @@ async function deploy(scene: HostsScene, logins: string): Promise<string> {
 
 async function checkSites(t: ExecutionContext, scene: HostsScene): Promise<void> {
   for (const [name, port] of Object.entries(SITES)) {
-    const get = `busybox wget -T 5 -qO- ${scene.rig.host(1).address}:${port}/row`;
+    const get = `timeout 5 busybox wget -qO- ${scene.rig.host(1).address}:${port}/row`;
     const answers = async (): Promise<boolean> => (await scene.attempt(get)).stdout.trim() === name;
     await until(`${name} serves its row`, answers, { withinMs: 120_000, everyMs: 1000 });
   }
