@@ -35,7 +35,7 @@ export function serviceRisks(
     {
       key: `restart:${name}`,
       title: `${name} is not replaced when its node fails`,
-      detail: "Its restart condition is none.",
+      detail: 'Its restart condition is "none".',
       ...changeOf(service, {
         purpose: "To have it replaced",
         compose: (key) => `set "restart: on-failure" for ${key}`,
