@@ -22,6 +22,11 @@ export function hasHoldLabel({ spec }: Pick<Node, "spec">): boolean {
   return LABELS.hold.read(spec.annotations.labels) !== undefined;
 }
 
+/** False during a hold, from which the node returns. */
+export function isDrainedByUser(node: Node): boolean {
+  return node.spec.availability === DRAIN && !hasHoldLabel(node);
+}
+
 /** The node returns from such a hold with the same agent. */
 export function isRebooting(node: Node): boolean {
   return hasHoldLabel(node) && LABELS.reboot.isSet(node.spec.annotations.labels);

@@ -6,9 +6,9 @@ import {
   type VolumeView,
 } from "../../../manager/volumes/core/volume-view.ts";
 import { satisfiesAll } from "../../../model/constraint.ts";
-import { NodeSpec_Availability, type Node, type Task } from "../../../model/generated/types.ts";
+import type { Node, Task } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
-import { hasHoldLabel } from "../../../model/node/hold.ts";
+import { isDrainedByUser } from "../../../model/node/hold.ts";
 import { zoneOf } from "../../../model/node/node-name.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { isReady } from "../../../scheduler/filters.ts";
@@ -51,6 +51,8 @@ export function candidatesOf(
 
 /** True if the user has ruled the node out for the group's services. */
 export function isExcluded({ services }: StandbyGroup, node: Node): boolean {
-  const isDrained = node.spec.availability === NodeSpec_Availability.DRAIN && !hasHoldLabel(node);
-  return isDrained || services.some(({ spec }) => !satisfiesAll(node, constraintsOf(spec.task)));
+  return (
+    isDrainedByUser(node) ||
+    services.some(({ spec }) => !satisfiesAll(node, constraintsOf(spec.task)))
+  );
 }

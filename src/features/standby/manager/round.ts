@@ -1,8 +1,9 @@
 import { OperationalError } from "../../../base/errors.ts";
 import type { WriteTx } from "../../../manager/store/store.ts";
+import { notFound } from "../../../manager/validation/refuse.ts";
 import { recordedIdentity } from "../../../manager/volumes/core/identity.ts";
-import { VOLUME_HOMES } from "../../../manager/volumes/volume-records.ts";
-import { makeStandby, type PoolFacts, type VolumeChunk } from "../../../model/generated/types.ts";
+import { STANDBYS, VOLUME_HOMES } from "../../../manager/volumes/volume-records.ts";
+import { makeStandby, type Standby, type VolumeChunk } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import { newId } from "../../../system/entropy.ts";
@@ -10,7 +11,7 @@ import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { nextSnapshot, takenMsOf } from "../core/snapshots.ts";
 import { changeRecord, linkRecord, sameGroup } from "./records.ts";
-import { homeNodeOf, noFacts, poolOrder, standbyOf } from "./standby-call.ts";
+import { homeNodeOf, noFacts, poolOrder, standbyOf, type StandbyTarget } from "./standby-call.ts";
 
 export interface RoundOptions {
   /** Sends all data, for a standby that cannot apply a difference. */
@@ -22,6 +23,12 @@ export interface RoundOptions {
   readonly onStandbyFault?: (error: unknown) => void;
 }
 
+interface Copy extends Pick<Standby, "snapshot" | "names" | "spaceWarning"> {
+  /** The node no longer has the pool, or the base of the difference. */
+  readonly isLost: boolean;
+  readonly bytes: number;
+}
+
 /** Sends a snapshot to the standby, and records it once it is on that disk. Returns the bytes sent. */
 export async function copyOnce(
   call: CommandCall,
@@ -29,24 +36,46 @@ export async function copyOnce(
   options: RoundOptions = {},
 ): Promise<number> {
   const group = call.store.view((tx) => sameGroup(tx, planned));
-  const { record, node } = standbyOf(call, group);
-  const names = group.names.filter((name) => !group.strays.includes(name));
-  const snapshot = nextSnapshot(record.snapshot, call.clock.wallMs());
-  const { sent, isLost, bytes } = await transfer(call, group, names, snapshot, options);
-  if (isLost) return giveUpCopy(call, group, displayName(node));
+  const target = standbyOf(call, group);
+  const copy = await transfer(call, group, target, options);
+  if (copy.isLost) return giveUpCopy(call, group, displayName(target.node));
+  await call.update((tx) => recordCopy(tx, call, group, target.record.id, copy));
+  return copy.bytes;
+}
+
+/** Sends all data to another node, which then replaces the group's standby. */
+export async function copyToSuccessor(
+  call: CommandCall,
+  group: StandbyGroup,
+  target: StandbyTarget,
+  options: RoundOptions,
+): Promise<void> {
+  const { id } = target.record;
+  const copy = await transfer(call, group, target, { ...options, isWhole: true });
+  if (copy.isLost)
+    throw new OperationalError("dataLoss", `${displayName(target.node)} has lost its new pool`);
   await call.update((tx) => {
-    const copied = unchanged(tx, group, names);
-    changeRecord(tx, record.id, {
-      snapshot,
-      names: copied,
-      copiedMs: takenMsOf(snapshot),
-      seenMs: Math.floor(call.clock.wallMs()),
-      spaceWarning: sent.spaceWarning,
-      // The error may say why a volume cannot enter or leave the pool.
-      ...(group.strays.length === 0 && group.mode !== undefined && { error: "" }),
-    });
+    recordCopy(tx, call, group, id, copy);
+    linkRecord(tx, sameGroup(tx, group), STANDBYS.get(tx, id) ?? notFound("standby", id));
   });
-  return bytes;
+}
+
+function recordCopy(
+  tx: WriteTx,
+  { clock }: CommandCall,
+  group: StandbyGroup,
+  id: string,
+  { snapshot, names, spaceWarning }: Copy,
+): void {
+  changeRecord(tx, id, {
+    snapshot,
+    names: unchanged(tx, group, names),
+    copiedMs: takenMsOf(snapshot),
+    seenMs: Math.floor(clock.wallMs()),
+    spaceWarning,
+    // The error may say why a volume cannot enter or leave the pool.
+    ...(group.strays.length === 0 && group.mode !== undefined && { error: "" }),
+  });
 }
 
 /** Leaves the group without a standby, so that a new one is chosen. Always throws. */
@@ -72,19 +101,21 @@ function unchanged(tx: WriteTx, before: StandbyGroup, names: readonly string[]):
 async function transfer(
   call: CommandCall,
   group: StandbyGroup,
-  names: readonly string[],
-  snapshot: string,
+  { record, node }: StandbyTarget,
   { isWhole = false, isFinal = false, onBytes, onStandbyFault }: RoundOptions,
-): Promise<{ readonly sent: PoolFacts; readonly isLost: boolean; readonly bytes: number }> {
-  const [home, { record, node }] = [homeNodeOf(call, group), standbyOf(call, group)];
+): Promise<Copy> {
+  const home = homeNodeOf(call, group);
+  const names = group.names.filter((name) => !group.strays.includes(name));
+  const snapshot = nextSnapshot(record.snapshot, call.clock.wallMs());
   const identities = call.store.view((tx) =>
     names.map((name) => recordedIdentity(VOLUME_HOMES.get(tx, name))),
   );
-  const step = { snapshot, base: record.snapshot };
+  // The home keeps its base, so that the present standby can continue if a successor fails.
+  const base = group.record?.snapshot ?? "";
   const { controller, release } = childController(call.signal);
   const send = poolOrder(
     "send",
-    { ...step, id: group.poolId, isWhole, isFinal, identities },
+    { snapshot, base, id: group.poolId, isWhole, isFinal, identities },
     names,
   );
   const replies = call.relay.stream(home, send, controller.signal);
@@ -107,7 +138,8 @@ async function transfer(
     const first = await replies.next();
     const sent = (first.done === true ? undefined : first.value.pool) ?? noFacts(home);
     const receive = poolOrder("receive", {
-      ...step,
+      snapshot,
+      base: record.snapshot,
       id: record.poolId,
       isWhole: sent.isWhole,
       bytes: sent.usedBytes,
@@ -118,7 +150,8 @@ async function transfer(
         if (error !== homeError) onStandbyFault?.(error);
         throw error;
       });
-    return { sent, isLost: (reply?.pool ?? noFacts(node)).isLost, bytes };
+    const { isLost } = reply?.pool ?? noFacts(node);
+    return { snapshot, names, spaceWarning: sent.spaceWarning, isLost, bytes };
   } finally {
     controller.abort(new OperationalError("cancelled", "The command has ended"));
     release();

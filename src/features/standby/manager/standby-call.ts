@@ -18,6 +18,11 @@ export interface StandbyCall extends CommandCall {
   readonly pending: Set<string>;
 }
 
+export interface StandbyTarget {
+  readonly record: Standby;
+  readonly node: Node;
+}
+
 export type LeaseTimer = Pick<Leases, "remainingMs">;
 
 export function poolOrder(
@@ -32,10 +37,7 @@ export function homeNodeOf({ store }: CommandCall, { homeId }: StandbyGroup): No
   return store.view((tx) => tx.nodes.get(homeId) ?? notFound("node", homeId));
 }
 
-export function standbyOf(
-  { store }: CommandCall,
-  { record }: StandbyGroup,
-): { readonly record: Standby; readonly node: Node } {
+export function standbyOf({ store }: CommandCall, { record }: StandbyGroup): StandbyTarget {
   const node = store.view((tx) => tx.nodes.get(record?.nodeId ?? ""));
   return record && node ? { record, node } : notFound("node", record?.nodeId ?? "");
 }

@@ -4,9 +4,11 @@ import {
   NodeStatus_State,
   makeStandbyStatus,
   type Failover,
+  type Node,
   type Standby,
   type StandbyStatus,
 } from "../../../model/generated/types.ts";
+import { isDrainedByUser } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { wholeSeconds } from "../../../model/status/standby-status.ts";
 import { instantText } from "../../../model/time.ts";
@@ -39,7 +41,7 @@ export function lagMsOf({ seenMs, copiedMs }: Standby): number {
 export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus | undefined {
   const record = standbyRecordOf(view, name);
   if (!record) return undefined;
-  const { mode, names: volumes, error, spaceWarning, failoverObstacle } = record;
+  const { mode, names: volumes, error, spaceWarning } = record;
   const node = view.nodes.get(record.nodeId);
   const hostname = node ? displayName(node) : "";
   const isCopied = node !== undefined && volumes.includes(name);
@@ -51,8 +53,7 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     missing: error && `volume ${name} has no standby${cause}`,
     copying: error && `volume ${name} has no complete copy on ${hostname}${cause}`,
     behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind${cause || ": the network or a disk is slower than the writes"}`,
-    current:
-      failoverObstacle && `volume ${name} cannot fail over without a command: ${failoverObstacle}`,
+    current: obstacleText(name, record, node),
   };
   return makeStandbyStatus({
     mode,
@@ -64,6 +65,14 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     problem: spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state],
     volumes,
   });
+}
+
+function obstacleText(name: string, { failoverObstacle }: Standby, node: Node | undefined): string {
+  if (node && isDrainedByUser(node))
+    return `the standby of volume ${name} is on ${displayName(node)}, which is drained: keep that node until another has a copy`;
+  return (
+    failoverObstacle && `volume ${name} cannot fail over without a command: ${failoverObstacle}`
+  );
 }
 
 /** Returns the way out that a standby offers when the home is down or has lost the data. */
