@@ -100,7 +100,8 @@ export class Standbys {
       .join();
     const pacings = new Map<string, Pacing>();
     for (const group of standbyGroups(view)) {
-      const key = `${group.names[0]} ${group.homeId} ${group.record?.id}`;
+      // A move that was interrupted after some of its volumes has made progress, and continues soon.
+      const key = [group.names[0], group.homeId, group.record?.id, ...group.strays].join(" ");
       const pacing = this.#pacings.get(key) ?? new Pacing();
       pacings.set(key, pacing);
       pacing.seeReadyNodes(readyIds);
