@@ -10,6 +10,7 @@ import type { Cluster } from "../skein/cluster.ts";
 import type { Daemon } from "../skein/daemon.ts";
 
 export const PATIENCE = { withinMs: 240_000, everyMs: 500 };
+const DIAGNOSES = ["volume ls", "service ps --no-trunc shop_db", "service logs --tail 5 shop_db"];
 
 /** A cluster whose hosts lose their power or network, seen through a daemon that has both. */
 export class StandbyScene {
@@ -39,12 +40,11 @@ export class StandbyScene {
     try {
       await work();
     } catch (error) {
-      const { stdout, stderr } = await this.manager.skein("volume", "ls");
-      t.log(
-        stdout,
-        stderr,
-        ...this.cluster.daemons.map((each) => `--- ${each.name}\n${logOf(each)}`),
-      );
+      for (const line of DIAGNOSES) {
+        const { stdout, stderr } = await this.manager.skein(...line.split(" "));
+        t.log(stdout, stderr);
+      }
+      t.log(...this.cluster.daemons.map((each) => `--- ${each.name}\n${logOf(each)}`));
       throw error;
     }
   }
