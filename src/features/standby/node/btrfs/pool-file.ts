@@ -86,6 +86,9 @@ export class PoolFile {
       await Promise.all([draft, this.path].map((path) => rm(path, { force: true })));
       throw error;
     }
+    // Replaces the first metadata chunk, of 8 MiB, by a full one. Otherwise the kernel keeps adding a
+    // second and deleting it as empty, and in between, writes fail if data chunks have all other space.
+    await run("btrfs", ["balance", "start", "-m", this.mountPoint], UNCANCELLED);
   }
 
   async #mount(): Promise<boolean> {
