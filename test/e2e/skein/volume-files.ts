@@ -51,6 +51,6 @@ export async function describeFiles(host: Host, volume: string): Promise<readonl
 }
 
 /** Node.js cannot read or write extended attributes. */
-async function needPython(): Promise<void> {
+export async function needPython(): Promise<void> {
   if (!(await onPath("python3"))) await installPackages(["python3"]);
 }

@@ -7,6 +7,7 @@ import type { ExecutionContext } from "ava";
 import { Subvolumes } from "../../../src/features/standby/node/btrfs/subvolumes.ts";
 import { rigTests } from "../rig/guard.ts";
 import { run } from "../rig/shell.ts";
+import { AWKWARD_FILES, DESCRIBE, needPython } from "../skein/volume-files.ts";
 
 const rigTest = await rigTests();
 const { signal } = new AbortController();
@@ -28,6 +29,15 @@ async function mountPool(
 async function streamOf(pool: Subvolumes, snapshot: string, base?: string): Promise<Buffer> {
   await pool.take(snapshot, signal);
   return buffer(pool.send(snapshot, base, signal));
+}
+
+async function copy(
+  from: Subvolumes,
+  to: Subvolumes,
+  snapshot: string,
+  base?: string,
+): Promise<void> {
+  await to.receive(snapshot, Readable.from([await streamOf(from, snapshot, base)]), signal);
 }
 
 rigTest(
@@ -61,13 +71,6 @@ rigTest(
   "pools: differences flow back after a swap, unless the former home has changed",
   async (t) => {
     const [first, second] = [await mountPool(t), await mountPool(t)];
-    const copy = async (
-      from: Subvolumes,
-      to: Subvolumes,
-      snapshot: string,
-      base?: string,
-    ): Promise<void> =>
-      to.receive(snapshot, Readable.from([await streamOf(from, snapshot, base)]), signal);
     await first.pool.createLive(undefined, signal);
     await writeFile(join(first.pool.live, "file"), "row\n".repeat(100_000));
     await copy(first.pool, second.pool, "1-1");
@@ -83,3 +86,36 @@ rigTest(
     t.is(await readFile(join(first.root, "snapshots/2-2/clone"), "utf8"), "row\n".repeat(100_000));
   },
 );
+
+/** Changes of the kinds that have broken incremental streams in some kernel. */
+const CHANGES = [
+  AWKWARD_FILES,
+  "cp --reflink=always dir/random clone && echo tail >> dir/random && truncate -s 1000001 clone",
+  "mv dir/empty outer && mv dir outer/dir && mv sticky dir",
+  "ln hard second && mv hard swap && mv clone hard && mv swap clone && rm fifo && mkdir fifo",
+  `python3 -c "import os; a = ('empty', 'security.capability'); c = os.getxattr(*a); os.chown('empty', 7, 7); os.setxattr(*a, c)"`,
+  `python3 -c "import mmap; f = open('second', 'r+b'); mmap.mmap(f.fileno(), 0)[5000:5004] = b'rows'"`,
+  "touch nocow && chattr +C nocow && head -c 99999 /dev/urandom > nocow",
+  "echo row | dd of=nocow conv=notrunc,fsync status=none && fallocate -p -o 4096 -l 8192 second",
+  "fallocate -l 500K reserved && truncate -s 400M sparse && rm -r outer",
+];
+
+rigTest("pools: a standby has the same files after each awkward change", async (t) => {
+  await needPython();
+  const [home, standby] = [await mountPool(t), await mountPool(t)];
+  await home.pool.createLive(undefined, signal);
+  const cwd = join(home.pool.live, "data");
+  await mkdir(cwd);
+  const filesIn = (directory: string) => run(["python3", "-c", DESCRIBE], { cwd: directory });
+
+  for (const [at, change] of CHANGES.entries()) {
+    await run(["sh", "-ec", change], { cwd });
+    await copy(home.pool, standby.pool, `${at + 1}-0`, at > 0 ? `${at}-0` : undefined);
+
+    t.is(
+      await filesIn(join(standby.root, `snapshots/${at + 1}-0/data`)),
+      await filesIn(cwd),
+      change,
+    );
+  }
+});
