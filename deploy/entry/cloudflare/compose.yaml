@@ -13,8 +13,8 @@ services:
       ZONE_ID: ${ZONE_ID:?the ID on the zone's overview page}
       NAMES: ${NAMES:?full names, separated by spaces}
       TTL: ${TTL:-60}
-      # With true, visitors connect to Cloudflare, which connects to the hosts.
-      PROXIED: ${PROXIED:-false}
+      # With true, visitors connect to Cloudflare, which connects to the hosts. By default, a name keeps its setting.
+      PROXIED: ${PROXIED:-}
     secrets: [token]
     x-skein:
       run_on: entry

@@ -47,10 +47,15 @@ async function runRecipe(
   });
 }
 
-function cloudflare(t: ExecutionContext, SKEIN_ENTRY: string, isFull = false) {
+function cloudflare(
+  t: ExecutionContext,
+  SKEIN_ENTRY: string,
+  isFull = false,
+  settings = { ttl: 60, proxied: false },
+) {
   const result = [
-    { id: "r1", type: "A", content: "192.0.2.1" },
-    { id: "r2", type: "A", content: "192.0.2.11" },
+    { id: "r1", type: "A", content: "192.0.2.1", ...settings },
+    { id: "r2", type: "A", content: "192.0.2.11", ...settings },
     { id: "r3", type: "TXT", content: "v=spf1 -all" },
   ];
   const changes: string[] = [];
@@ -66,7 +71,7 @@ function cloudflare(t: ExecutionContext, SKEIN_ENTRY: string, isFull = false) {
     ZONE_ID: "z",
     NAMES: "*.shop.test",
     TTL: "60",
-    PROXIED: "false",
+    PROXIED: "",
   };
   return runRecipe(t, "cloudflare/update.sh", api, variables).then((error) => ({ error, changes }));
 }
@@ -80,6 +85,18 @@ rigTest("cloudflare recipe: adds before it deletes, and keeps other records", as
     ],
   });
   t.deepEqual(await cloudflare(t, "192.0.2.11 192.0.2.1"), { error: "", changes: [] });
+});
+
+rigTest("cloudflare recipe: shortens an existing TTL, and keeps a name proxied", async (t) => {
+  t.deepEqual(await cloudflare(t, "192.0.2.11", false, { ttl: 3600, proxied: false }), {
+    error: "",
+    changes: ["DELETE /zones/z/dns_records/r1", "PATCH /zones/z/dns_records/r2 60 false"],
+  });
+  const addresses = "192.0.2.1 192.0.2.11 192.0.2.2";
+  t.deepEqual(await cloudflare(t, addresses, false, { ttl: 1, proxied: true }), {
+    error: "",
+    changes: ["POST /zones/z/dns_records A *.shop.test 192.0.2.2 1 true"],
+  });
 });
 
 rigTest("cloudflare recipe: fails with the API's error, or without addresses", async (t) => {
