@@ -121,3 +121,8 @@ test("packageToUpgrade: a host that was added without restic gets the same versi
     value: undefined,
   });
 });
+
+test("package: has the entry recipes to which the manual links", (t) => {
+  const files = prefixFiles(buildRecord(), "arm64");
+  t.true(files.has("share/doc/skein/deploy/entry/nsupdate/update.sh"));
+});

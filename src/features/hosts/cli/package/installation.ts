@@ -57,8 +57,8 @@ export function prefixFiles(record: BuildRecord, nodeArchitecture: string): File
     ),
     ["share/doc/skein/changelog.gz", gzipSync(readFileSync(join(ROOT, "CHANGELOG.md")))],
     ["share/doc/skein/copyright", Buffer.from(record.licenses)],
-    // Messages cite these pages.
-    ...below("share/doc/skein", readFiles("docs", "SECURITY.md")),
+    // Messages cite these pages, which link to the recipes.
+    ...below("share/doc/skein", readFiles("docs", "deploy/entry", "SECURITY.md")),
   ]);
 }
 
