@@ -9,6 +9,7 @@ import {
   type Task,
 } from "../model/generated/types.ts";
 import { earlyPullOf } from "../model/labels/early-pull.ts";
+import { LABELS } from "../model/labels/table.ts";
 import { reservedBy, capacityOf } from "../model/task/requirements.ts";
 import { peerKeysOf, type PeerKeys } from "../model/task/peers.ts";
 import { portKey } from "../model/task/port-key.ts";
@@ -30,6 +31,19 @@ export interface Reservation {
 interface Failure {
   readonly taskId: string;
   readonly atMs: number;
+  readonly weight: number;
+}
+
+/** Visitors wait for an entry job, so a single failure sends its next task to another node. */
+function isEntryTask({ jobIteration, serviceAnnotations }: Task): boolean {
+  return jobIteration !== undefined && LABELS.runOn.isSet(serviceAnnotations.labels);
+}
+
+/** An entry job's task that had to be stopped, as at its time limit, also counts as a failure. */
+export function countsAsFailure(task: Task): boolean {
+  const { state } = task.status;
+  if (state === TaskState.SHUTDOWN) return isEntryTask(task);
+  return state === TaskState.FAILED || state === TaskState.REJECTED;
 }
 
 /** Only active tasks count towards a node's load. */
@@ -208,7 +222,8 @@ export class NodeInfo {
     );
     if (existing.some(({ taskId }) => taskId === task.id)) return;
     if (this.#failures.size >= MAX_FAILING_GROUPS) this.#failures.clear();
-    this.#failures.set(key, [...existing, { taskId: task.id, atMs }]);
+    const weight = isEntryTask(task) ? FAULTY_COUNT : 1;
+    this.#failures.set(key, [...existing, { taskId: task.id, atMs, weight }]);
   }
 
   /**
@@ -219,7 +234,8 @@ export class NodeInfo {
     if (failures === undefined) return 0;
     const recent = failures.filter(({ atMs }) => atMs > nowMs - FAULTY_WINDOW_MS);
     if (recent.length === 0) this.#failures?.delete(group);
-    return recent.length >= FAULTY_COUNT ? recent.length : 0;
+    const count = recent.reduce((sum, { weight }) => sum + weight, 0);
+    return count >= FAULTY_COUNT ? count : 0;
   }
 
   #reserve({ task, generic }: Reservation): void {

@@ -7,7 +7,7 @@ import { mountsNamedVolume } from "../model/task/named-volumes.ts";
 import { crowdingFor, type Crowding } from "./crowding.ts";
 import type { Restriction } from "./filter.ts";
 import { admitsAll, checksOf, explain, noSuitableNode } from "./fit.ts";
-import { groupKey, isActive, NodeInfo } from "./node-info.ts";
+import { groupKey, countsAsFailure, isActive, NodeInfo } from "./node-info.ts";
 import { spreadTree } from "./spread.ts";
 import { WaitingTasks } from "./waiting-tasks.ts";
 import type { WaitReason } from "../model/status/stored-texts.ts";
@@ -103,8 +103,7 @@ export class Scheduler {
   /** Adds or updates a task. */
   putTask(task: Task, nowMs: number): void {
     const state = task.status.state;
-    if (state === TaskState.FAILED || state === TaskState.REJECTED)
-      this.#recordFailure(task, nowMs);
+    if (countsAsFailure(task)) this.#recordFailure(task, nowMs);
     if (state >= TaskState.PENDING && state < TaskState.ASSIGNED && isActive(task)) {
       if (this.#release(task.id)) this.#waiting.retryAll();
       if (mountsNamedVolume(task.spec) && this.#restrictionOf(task)) this.#waiting.putAlone(task);

@@ -33,6 +33,11 @@ function statusJson({ addresses, nodes, jobs }: EntryStatus): EntryStatusJson {
       Reason: node.reason,
       Wait: node.wait,
     })),
-    Jobs: jobs.map((job) => ({ Name: job.name, Applied: job.isApplied, Detail: job.detail })),
+    Jobs: jobs.map((job) => ({
+      Name: job.name,
+      Applied: job.isApplied,
+      Detail: job.detail,
+      WaitSeconds: job.waitSeconds,
+    })),
   };
 }

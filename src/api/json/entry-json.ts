@@ -1,4 +1,4 @@
-import { BOOLEAN, TEXT, TEXTS, listSchema, objectOf, type JsonOf } from "./codec/schema.ts";
+import { BOOLEAN, COUNT, TEXT, TEXTS, listSchema, objectOf, type JsonOf } from "./codec/schema.ts";
 
 export const ENTRY_PATH = "/skein/entry";
 
@@ -14,6 +14,6 @@ export const ENTRY_STATUS = objectOf({
       Wait: TEXT,
     }),
   ),
-  Jobs: listSchema(objectOf({ Name: TEXT, Applied: BOOLEAN, Detail: TEXT })),
+  Jobs: listSchema(objectOf({ Name: TEXT, Applied: BOOLEAN, Detail: TEXT, WaitSeconds: COUNT })),
 });
 export type EntryStatusJson = JsonOf<typeof ENTRY_STATUS>;

@@ -39,7 +39,6 @@ import { confirmActivation } from "../advice/rehearsal.ts";
 import { SKIP_ENTRY_FLAG, afterWithdrawal } from "../../features/hosts/cli/withdraw.ts";
 
 const ANY_NUMBER = Infinity;
-const NS_PER_MS = 1e6;
 const ROLES = ["worker", "manager"] as const;
 
 const list = defineCommand({
@@ -160,8 +159,7 @@ const update = defineCommand({
     if (isDrain) {
       const current = await client.get<Node>(nodePath(name));
       change(current); // Refuses an unknown label before anything moves.
-      const limitMs = (flags.timeout ?? Infinity) / NS_PER_MS;
-      await afterWithdrawal(context, current, { ...flags, limitMs }, apply);
+      await afterWithdrawal(context, current, flags, apply);
     } else await apply();
     warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));
     stdout.write(`${name}\n`);

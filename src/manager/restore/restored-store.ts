@@ -3,10 +3,12 @@ import {
   NodeStatus_State,
   makeNodeStatus,
   type Node,
+  type NodeSpec,
   type StoreSnapshot,
   type Task,
 } from "../../model/generated/types.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { releasedSpec } from "../../model/node/hold.ts";
 import { isDown } from "../orchestrator/node-fitness.ts";
@@ -61,12 +63,17 @@ export function adoptingStore(
   const workers = current.nodes.map((node) => ({
     ...node,
     role: NodeRole.WORKER,
-    // Nothing would end a hold from the time of the backup.
-    spec: { ...releasedSpec(node.spec), desiredRole: NodeRole.WORKER },
+    // Nothing would end a hold or a withdrawal from the time of the backup.
+    spec: { ...withoutWithdrawal(releasedSpec(node.spec)), desiredRole: NodeRole.WORKER },
     managerStatus: undefined,
     status: makeNodeStatus({ ...node.status, ...statusOf(node, surveys) }),
   }));
   return { store: { ...current, nodes: [...workers, manager], tasks }, rejected };
+}
+
+function withoutWithdrawal(spec: NodeSpec): NodeSpec {
+  const { [LABELS.entryWithdrawn.key]: _withdrawn, ...labels } = spec.annotations.labels;
+  return { ...spec, annotations: { ...spec.annotations, labels } };
 }
 
 function statusOf(node: Node, surveys: ReadonlyMap<string, unknown>): Partial<Node["status"]> {

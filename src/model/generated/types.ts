@@ -2352,6 +2352,7 @@ export function makeRecoveryAge(fields: Partial<RecoveryAge> = {}): RecoveryAge 
 
 export interface EntryList {
   readonly nodes: readonly EntryNode[];
+  readonly isCopy: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2360,6 +2361,7 @@ export interface EntryList {
 export function makeEntryList(fields: Partial<EntryList> = {}): EntryList {
   return {
     nodes: NOTHING,
+    isCopy: false,
     ...fields,
   };
 }
@@ -2439,6 +2441,7 @@ export interface EntryJobStatus {
   readonly name: string;
   readonly isApplied: boolean;
   readonly detail: string;
+  readonly waitSeconds: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2449,6 +2452,7 @@ export function makeEntryJobStatus(fields: Partial<EntryJobStatus> = {}): EntryJ
     name: "",
     isApplied: false,
     detail: "",
+    waitSeconds: 0,
     ...fields,
   };
 }
@@ -2829,6 +2833,7 @@ export interface EntryInput {
   readonly specVersion: number;
   readonly unconfirmedTasks: number;
   readonly failures: number;
+  readonly appliedMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2840,6 +2845,7 @@ export function makeEntryInput(fields: Partial<EntryInput> = {}): EntryInput {
     specVersion: 0,
     unconfirmedTasks: 0,
     failures: 0,
+    appliedMs: 0,
     ...fields,
   };
 }

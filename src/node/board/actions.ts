@@ -2,6 +2,7 @@ import type { ControlCall } from "../../api/control-client.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { serviceName } from "../../manager/board/rows.ts";
 import { nodeArgument } from "../../model/node/node-name.ts";
+import { hasProxyVisitors } from "../../manager/control-api/services/entry.ts";
 import { updateService } from "../../manager/control-api/services/services.ts";
 import { planChange, type Plan } from "../../features/plans/manager/plan.ts";
 import { missing } from "../../manager/store/batch.ts";
@@ -45,24 +46,42 @@ export async function planAction(
     (tx) => preview(tx, deps.clock.wallMs()),
     signal,
   );
-  const notes = [...plan.notes, ...warnings.map((text) => `${capitalized(text)}.`)];
+  const refusal = refusalOf(deps, action, command);
+  const notes = [
+    ...plan.notes,
+    ...(refusal === undefined ? [] : [`${refusal}.`]),
+    ...warnings.map((text) => `${capitalized(text)}.`),
+  ];
   return { command, version, moves: plan.moves, effect: effectOf({ ...plan, notes }, action) };
 }
 
 /** Fails if the object has changed since the plan. Returns the equivalent command. */
 export async function runAction(
-  { manager }: BoardDeps,
+  deps: BoardDeps,
   action: BoardAction,
   signal: AbortSignal,
   control: ControlCall,
 ): Promise<string> {
-  const { command, version, send } = manager.store.view((tx) => editOf(tx, action));
+  const { command, version, send } = deps.manager.store.view((tx) => editOf(tx, action));
   if (version !== action.version) {
     const message = "The service or node has changed since the preview: preview the action again";
     throw new OperationalError("failedPrecondition", message, { reason: "outdated" });
   }
+  const refusal = refusalOf(deps, action, command);
+  if (refusal !== undefined) throw new OperationalError("failedPrecondition", refusal);
   await send(control, signal);
   return command;
+}
+
+/** A drain stops the node's proxy, and only the command can first wait for its visitors to leave. */
+function refusalOf(
+  { manager, clock }: BoardDeps,
+  { kind, id }: BoardAction,
+  command: string,
+): string | undefined {
+  return kind === "drain" && manager.store.view((tx) => hasProxyVisitors(tx, id, clock.wallMs()))
+    ? `The board cannot drain a node that has visitors. Run "${command}", which waits until they have left`
+    : undefined;
 }
 
 function editOf(tx: ReadTx, action: BoardAction): Edit {

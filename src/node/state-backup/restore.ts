@@ -1,6 +1,7 @@
 import type { RestoreReport } from "../../api/json/backup-json.ts";
 import type { RestoreRequest } from "../../api/node-control.ts";
 import { OperationalError } from "../../base/errors.ts";
+import { withCopiedEntryList } from "../../manager/replicated-store/records/entry-records.ts";
 import { encodeSnapshot } from "../../manager/replicated-store/snapshot.ts";
 import {
   adoptingStore,
@@ -69,7 +70,7 @@ export async function prepareRestore(
   if (signal.aborted) throw new OperationalError("cancelled", "The restore was interrupted");
   const restored = survey
     ? adoptingStore(backup.store, node, survey.responses)
-    : copiedStore(backup.store, node, clusterId);
+    : copiedStore(withCopiedEntryList(backup.store), node, clusterId);
   const store = hooks?.amend(restored.store) ?? restored.store;
   const term = survey ? adoptingTerm(backup, survey, context) : 1;
   const self = { raftId: newRaftId(entropy), nodeId: node.id, address: advertise };

@@ -7986,6 +7986,10 @@ export function writeEntryList(w: Writer, m: model.EntryList): Writer {
     w.uint32(10);
     writeEntryNode(w.fork(), item).ldelim();
   }
+  if (m.isCopy) {
+    w.uint32(16);
+    w.bool(m.isCopy);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7993,6 +7997,7 @@ export function writeEntryList(w: Writer, m: model.EntryList): Writer {
 export function readEntryList(r: Reader, end: number, depth: number): model.EntryList {
   rt.checkDepth(depth);
   let nodes: model.EntryList["nodes"] = rt.NOTHING;
+  let isCopy: model.EntryList["isCopy"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8003,6 +8008,11 @@ export function readEntryList(r: Reader, end: number, depth: number): model.Entr
         (nodes = rt.grown(nodes)).push(readEntryNode(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 2: {
+        rt.checkWire(tag, 0);
+        isCopy = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8011,6 +8021,7 @@ export function readEntryList(r: Reader, end: number, depth: number): model.Entr
   rt.checkEnd(r, end);
   return {
     nodes,
+    isCopy,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -8255,6 +8266,10 @@ export function writeEntryJobStatus(w: Writer, m: model.EntryJobStatus): Writer 
     w.uint32(26);
     w.string(m.detail);
   }
+  if (m.waitSeconds !== 0) {
+    w.uint32(32);
+    w.uint32(m.waitSeconds);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8264,6 +8279,7 @@ export function readEntryJobStatus(r: Reader, end: number, depth: number): model
   let name: model.EntryJobStatus["name"] = "";
   let isApplied: model.EntryJobStatus["isApplied"] = false;
   let detail: model.EntryJobStatus["detail"] = "";
+  let waitSeconds: model.EntryJobStatus["waitSeconds"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8284,6 +8300,11 @@ export function readEntryJobStatus(r: Reader, end: number, depth: number): model
         detail = r.string();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 0);
+        waitSeconds = r.uint32();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8294,6 +8315,7 @@ export function readEntryJobStatus(r: Reader, end: number, depth: number): model
     name,
     isApplied,
     detail,
+    waitSeconds,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -9425,6 +9447,10 @@ export function writeEntryInput(w: Writer, m: model.EntryInput): Writer {
     w.uint32(32);
     w.uint32(m.failures);
   }
+  if (m.appliedMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.appliedMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9435,6 +9461,7 @@ export function readEntryInput(r: Reader, end: number, depth: number): model.Ent
   let specVersion: model.EntryInput["specVersion"] = 0;
   let unconfirmedTasks: model.EntryInput["unconfirmedTasks"] = 0;
   let failures: model.EntryInput["failures"] = 0;
+  let appliedMs: model.EntryInput["appliedMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9460,6 +9487,11 @@ export function readEntryInput(r: Reader, end: number, depth: number): model.Ent
         failures = r.uint32();
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 0);
+        appliedMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9471,6 +9503,7 @@ export function readEntryInput(r: Reader, end: number, depth: number): model.Ent
     specVersion,
     unconfirmedTasks,
     failures,
+    appliedMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -11,7 +11,7 @@ function status(Wait: string, Listed = false): EntryStatusJson {
   return {
     Addresses: ["203.0.113.2"],
     Nodes: [{ ID: "n1", Hostname: "host1", Addresses, Listed, Reason: "it is down", Wait }],
-    Jobs: [{ Name: "dns", Applied: false, Detail: "run 2 failed: exit 1" }],
+    Jobs: [{ Name: "dns", Applied: false, Detail: "run 2 failed: exit 1", WaitSeconds: 1800 }],
   };
 }
 
@@ -48,6 +48,13 @@ test("drain: after --timeout, the node is neither drained nor withdrawn", async 
 
   t.deepEqual([code, updates], [1, ["0 s: active, withdrawn", "20 s: active"]]);
   t.regex(stderr, /run 2 failed: exit 1\n.*--skip-entry/);
+});
+
+test("drain: without --timeout, gives the job 15 minutes beyond its entry_wait", async (t) => {
+  const { code, stderr } = await drain("", (ms) => status(ms < 3_600_000 ? WAIT : ""));
+
+  t.is(code, 1);
+  t.regex(stderr, /Waited 45 min .*\n.*--skip-entry/);
 });
 
 test("drain: does not wait with --skip-entry, without a job, or for a down node", async (t) => {

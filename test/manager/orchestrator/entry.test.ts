@@ -20,16 +20,16 @@ function host(id: string, addr: string, options: Parameters<typeof node>[1] = {}
   return { ...built, role, status: { ...built.status, addr } };
 }
 
-function candidatesOf(nodes: readonly Node[]) {
+function candidatesOf(nodes: readonly Node[], stored: EntryList) {
   const [services, tasks] = [{ byName: () => undefined }, { ofService: () => [] }];
-  return entryCandidates({ nodes: { all: () => nodes }, services, tasks });
+  return entryCandidates({ nodes: { all: () => nodes }, services, tasks }, stored);
 }
 
 /** Returns the addresses after each state of the nodes has lasted. */
 function addressesAfter(...states: readonly (readonly Node[])[]): string {
   const list = states.reduce<EntryList>(
-    (before, nodes) => nextEntryList(before, candidatesOf(nodes), () => Infinity).list,
-    { nodes: [] },
+    (before, nodes) => nextEntryList(before, candidatesOf(nodes, before), () => Infinity).list,
+    { nodes: [], isCopy: false },
   );
   return addressesIn(list).join(" ");
 }
@@ -42,6 +42,14 @@ test("entry list: a private address is left out beside a label's or a manager's 
   t.is(addressesAfter([host("m1", "203.0.113.1"), lan]), "203.0.113.1");
   t.is(addressesAfter([host("w0", "10.0.0.1", entry("203.0.113.1")), lan]), "203.0.113.1");
   t.is(addressesAfter([host("w0", "203.0.113.1"), lan]), "203.0.113.1 10.0.0.2");
+});
+
+test("entry list: new hosts with private addresses do not replace a lost public list", (t) => {
+  const lost = [host("m1", "10.0.0.1", entry("203.0.113.1"))];
+  t.is(addressesAfter(lost, [host("m2", "10.0.0.2")]), "203.0.113.1");
+  t.is(addressesAfter(lost, [host("m2", "203.0.113.2")]), "203.0.113.2");
+  t.is(addressesAfter(lost, [host("m2", "10.0.0.2", entry("10.0.0.2"))]), "10.0.0.2");
+  t.is(addressesAfter(lost, [host("m1", "10.0.0.1")]), "10.0.0.1");
 });
 
 test("entry list: loopback addresses, invalid labels and duplicates are left out", (t) => {

@@ -158,3 +158,9 @@ for (const [owner, host, expected] of [
     );
   });
 }
+
+test("adoptingStore: ends a withdrawal from the time of the backup", (t) => {
+  const nodes = [node("w", { labels: { "skein.entry.withdrawn": "true" } })];
+  const { store } = adoptingStore({ ...backup, nodes }, node("m"), new Map());
+  t.deepEqual(store.nodes[0]?.spec.annotations.labels, {});
+});

@@ -206,9 +206,7 @@ async function rebootHost(
   const advice = `${shell.name} stays held. To give up, run 'skein node update --availability active ${shell.name}'.`;
   const wait = { limitMs: limitMsOf(flags), advice };
   const current = await client.get<Node>(`/nodes/${node.ID}`);
-  await afterWithdrawal(context, current, { ...flags, limitMs: wait.limitMs }, () =>
-    holdNode(context, flags, target, down),
-  );
+  await afterWithdrawal(context, current, flags, () => holdNode(context, flags, target, down));
   let cancellation: string | undefined;
   await waitFor(context, { ...wait, what: "its tasks to stop" }, async () => {
     const { Status, Spec } = await client.get<Node>(`/nodes/${node.ID}`);

@@ -8,6 +8,10 @@ import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
 import { isReady, nameOf, withWithdrawal } from "../core/nodes.ts";
 import { waitFor } from "./host-loop.ts";
 
+const NS_PER_MS = 1e6;
+/** Without `--timeout`, the jobs get this long to succeed. Their `entry_wait` is added. */
+const JOB_LIMIT_MS = 15 * 60_000;
+
 export const SKIP_ENTRY_FLAG = switchFlag(
   "skip-entry",
   "Do not wait until the entry jobs have sent a node's visitors elsewhere",
@@ -29,12 +33,15 @@ export async function readEntry({ client }: CommandContext): Promise<EntryStatus
 export async function afterWithdrawal(
   context: CommandContext,
   node: Node,
-  { skipEntry = false, limitMs }: { readonly skipEntry?: boolean; readonly limitMs: number },
+  { skipEntry = false, timeout }: { readonly skipEntry?: boolean; readonly timeout?: number },
   stop: () => Promise<void>,
 ): Promise<void> {
   const { client, stderr, interrupt } = context;
   // Waiting helps no visitor of a node that is down.
-  if (skipEntry || !isReady(node) || !(await readEntry(context))) return stop();
+  const status = skipEntry || !isReady(node) ? undefined : await readEntry(context);
+  if (!status) return stop();
+  const waitMs = Math.max(...status.Jobs.map(({ WaitSeconds }) => WaitSeconds * 1000));
+  const limitMs = timeout === undefined ? JOB_LIMIT_MS + waitMs : timeout / NS_PER_MS;
   const name = escapeForTerminal(stderr, nameOf(node));
   const mark = (isWithdrawn: boolean): Promise<void> =>
     updateNode(client, node.ID, ({ Spec }) => withWithdrawal(Spec, isWithdrawn));

@@ -1,9 +1,11 @@
 import type { EntryStatus } from "../../../model/generated/types.ts";
+import { findProxy } from "../../../model/proxy/proxy-service.ts";
 import { isEntryJob } from "../../../model/task/service-mode.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
 import { EntryService } from "../../../wire/generated/services.ts";
 import { entryCandidates } from "../../orchestrator/entry/candidates.ts";
 import { entryStatus } from "../../orchestrator/entry/status.ts";
+import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { storedEntryList } from "../../replicated-store/records/entry-records.ts";
 import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import type { ReadTx } from "../../store/store.ts";
@@ -22,5 +24,14 @@ export function readEntryStatus(tx: ReadTx, nowMs: number): EntryStatus {
     .all()
     .filter(({ spec }) => isEntryJob(spec))
     .map((service) => ({ service, history: JOB_HISTORIES.get(tx, service.id) }));
-  return entryStatus({ stored: storedEntryList(tx), candidates: entryCandidates(tx), jobs, nowMs });
+  const stored = storedEntryList(tx);
+  return entryStatus({ stored, candidates: entryCandidates(tx, stored), jobs, nowMs });
+}
+
+/** True if the node's proxy has visitors whom an entry job can send elsewhere. */
+export function hasProxyVisitors(tx: ReadTx, nodeId: string, nowMs: number): boolean {
+  if (!findProxy(tx.services) || isInvalidNode(tx.nodes.get(nodeId))) return false;
+  return readEntryStatus(tx, nowMs).nodes.some(
+    (each) => each.nodeId === nodeId && each.wait !== "",
+  );
 }

@@ -2,7 +2,7 @@ import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { isProxy } from "../../../model/proxy/proxy-service.ts";
 import { isEntryJob } from "../../../model/task/service-mode.ts";
 import { entryCandidates, type Candidate } from "../../orchestrator/entry/candidates.ts";
-import { hasFailed, nextEntryList } from "../../orchestrator/entry/next-list.ts";
+import { EMPTY_LIST, hasFailed, nextEntryList } from "../../orchestrator/entry/next-list.ts";
 import {
   ENTRY_KEY,
   ENTRY_LISTS,
@@ -32,11 +32,14 @@ export function entryList({ clock }: LoopDeps): Reconciler {
         times.observe([], 0);
         return undefined;
       }
-      const [stored, candidates] = [storedEntryList(tx), entryCandidates(tx)];
+      const stored = storedEntryList(tx);
+      const candidates = entryCandidates(tx, stored);
       const steadyMs = times.observe(candidates, clock.monotonicMs());
-      const { list, inMs } = nextEntryList(stored ?? { nodes: [] }, candidates, steadyMs);
-      if (!deepEqual(list, stored)) ENTRY_LISTS.put(tx, ENTRY_KEY, list);
-      return inMs === Infinity ? undefined : Math.ceil(inMs);
+      const { list, inMs } = nextEntryList(stored ?? EMPTY_LIST, candidates, steadyMs);
+      if (deepEqual(list, stored)) return inMs === Infinity ? undefined : Math.ceil(inMs);
+      ENTRY_LISTS.put(tx, ENTRY_KEY, list);
+      // The candidates depend on the stored list.
+      return 0;
     },
   };
 }

@@ -26,7 +26,7 @@ import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import type { Change, ReadTx, WriteTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
-import { addressesIn } from "../../orchestrator/entry/next-list.ts";
+import { EMPTY_LIST, addressesIn } from "../../orchestrator/entry/next-list.ts";
 import { ENTRY_LISTS, storedEntryList } from "../../replicated-store/records/entry-records.ts";
 
 /** Timers follow the monotonic clock, so a jump of the wall clock is noticed only this late. */
@@ -63,7 +63,7 @@ export function schedules({ clock }: LoopDeps): Reconciler {
         tasks: tx.tasks.ofService(serviceId),
         nodes: tx.nodes.all(),
         addresses: isEntryJob(service.spec)
-          ? addressesIn(storedEntryList(tx) ?? { nodes: [] })
+          ? addressesIn(storedEntryList(tx) ?? EMPTY_LIST)
           : undefined,
         nowMs,
       };

@@ -2,6 +2,7 @@ import {
   NodeRole,
   NodeSpec_Availability,
   NodeStatus_State,
+  type EntryList,
   type Node,
   type Service,
   type Task,
@@ -26,11 +27,12 @@ export interface EntryCluster {
 /** Reasons why a node should get no visitors. A node has the first that applies. */
 export const OBSTACLES = {
   off: `its label ${LABELS.entry.key} is off`,
+  copy: `this cluster is a restored copy: to take the original's visitors, set a node's label ${LABELS.entry.key}`,
   drained: "it is drained",
   held: "it is held",
   down: "it is down",
   noAddress: `it has no address for visitors: set its label ${LABELS.entry.key}`,
-  private: `its address is private, and other nodes have public ones: set its label ${LABELS.entry.key}`,
+  private: `its address is private, and visitors use public ones: set its label ${LABELS.entry.key}`,
   unknown: "it has not connected to the leader yet",
   noProxy: "it runs no healthy proxy",
   withdrawn: "a reboot or a drain has withdrawn it",
@@ -46,16 +48,20 @@ export interface Candidate {
 }
 
 /** Returns all nodes, sorted by name. */
-export function entryCandidates({ nodes, services, tasks }: EntryCluster): readonly Candidate[] {
+export function entryCandidates(
+  { nodes, services, tasks }: EntryCluster,
+  stored?: EntryList,
+): readonly Candidate[] {
   const proxy = findProxy(services);
   const proxyNodeIds = new Set(
     proxy ? tasks.ofService(proxy.id).flatMap((task) => (isServing(task) ? task.nodeId : [])) : [],
   );
-  const isPublic = nodes.all().some(provesPublicEntry);
+  const isPublic = nodes.all().some(provesPublicEntry) || hasLostPublicEntry(stored, nodes.all());
   const obstacleOf = (node: Node, addresses: readonly string[]): Obstacle | undefined => {
     const { labels } = node.spec.annotations;
     const labelled = LABELS.entry.read(labels);
     if (labelled?.length === 0) return "off";
+    if (stored?.isCopy === true && !labelled) return "copy";
     if (availabilityOf(node) === NodeSpec_Availability.DRAIN) return "drained";
     if (hasHoldLabel(node)) return "held";
     if (isDown(node)) return "down";
@@ -84,4 +90,13 @@ function provesPublicEntry(node: Node): boolean {
   const isTrusted =
     node.role === NodeRole.MANAGER || LABELS.entry.isSet(node.spec.annotations.labels);
   return isTrusted && addressesOf(node).some(isPublicAddress);
+}
+
+/** True if the list is public and all its nodes were removed with their labels, as after a restore. */
+function hasLostPublicEntry(list: EntryList | undefined, nodes: readonly Node[]): boolean {
+  const listed = list?.nodes ?? [];
+  return (
+    listed.some(({ addresses }) => addresses.some(isPublicAddress)) &&
+    listed.every(({ nodeId }) => !nodes.some(({ id }) => id === nodeId))
+  );
 }

@@ -8,6 +8,8 @@ export const RETURN_MS = 60_000;
 /** Bounds the record, the job's environment and the DNS answer. */
 export const MAX_ENTRY_NODES = 32;
 
+export const EMPTY_LIST: EntryList = { nodes: [], isCopy: false };
+
 export interface ListStep {
   readonly list: EntryList;
   /** Time until the list changes if the nodes do not, or Infinity. */
@@ -53,7 +55,7 @@ export function nextEntryList(
     }),
   );
   const delaysMs = [...kept.map(leavesInMs), ...waiting.map(returnsInMs)].filter((ms) => ms > 0);
-  return { list: nodes.length > 0 ? { nodes } : list, inMs: Math.min(...delaysMs) };
+  return { list: nodes.length > 0 ? { nodes, isCopy: false } : list, inMs: Math.min(...delaysMs) };
 }
 
 /** A withdrawn node still serves, so it is better than the failed ones that would otherwise stay. */

@@ -40,6 +40,7 @@ export function entryInput(view: EntryRunView, addresses: readonly string[]): En
     specVersion: specVersionOf(view.service),
     unconfirmedTasks: view.tasks.filter(isLive).length,
     failures: isRetry ? (last.entry?.failures ?? 0) + 1 : 0,
+    appliedMs: appliedSinceMs(view.history, (each) => deepEqual(each, addresses)) ?? 0,
   };
 }
 
@@ -74,15 +75,34 @@ export function interruptionOf(
   return reason === undefined ? undefined : { state: JobRun_State.FAILED, reason };
 }
 
-/** Returns the first successful run among the latest runs whose addresses all meet `isAccepted`. */
-export function firstSuccess(
+/** Returns the time of the first success among the latest runs whose addresses all meet `isAccepted`. */
+export function appliedSinceMs(
   history: JobHistory | undefined,
   isAccepted: (addresses: readonly string[]) => boolean,
-): JobRun | undefined {
+): number | undefined {
   const runs = history?.runs.filter(hasStarted) ?? [];
   return runs
     .slice(runs.findLastIndex(({ entry }) => !entry || !isAccepted(entry.addresses)) + 1)
-    .find(({ state }) => state === JobRun_State.SUCCEEDED);
+    .map(({ entry, state, endedMs }) => {
+      const earlierMs = entry?.appliedMs ?? 0;
+      return earlierMs === 0 && state === JobRun_State.SUCCEEDED ? endedMs : earlierMs;
+    })
+    .find((ms) => ms > 0);
+}
+
+/** True if the job has succeeded with its present spec and these addresses, and has not failed since. */
+export function hasApplied(
+  service: Service,
+  history: JobHistory | undefined,
+  addresses: readonly string[],
+): boolean {
+  const { SUCCEEDED, FAILED } = JobRun_State;
+  for (const run of history?.runs.filter(hasStarted).toReversed() ?? []) {
+    const isCurrent = run.entry?.specVersion === specVersionOf(service);
+    if (!isCurrent || !hasAddresses(run, addresses) || run.state === FAILED) return false;
+    if (run.state === SUCCEEDED) return true;
+  }
+  return false;
 }
 
 /** Gives a new task the addresses of its run. They are not in the service's spec, so they add no revision. */

@@ -1,4 +1,3 @@
-import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import type {
   EntryJobStatus,
@@ -13,8 +12,8 @@ import { hasStop } from "../../../model/task/stopped.ts";
 import { runText } from "../schedules/run-text.ts";
 import { lastRun } from "../schedules/runs.ts";
 import { OBSTACLES, type Candidate } from "./candidates.ts";
-import { MAX_ENTRY_NODES, RETURN_MS, addressesIn, nextEntryList } from "./next-list.ts";
-import { firstSuccess } from "./runs.ts";
+import { EMPTY_LIST, MAX_ENTRY_NODES, RETURN_MS, addressesIn, nextEntryList } from "./next-list.ts";
+import { appliedSinceMs, hasApplied } from "./runs.ts";
 
 export interface EntryJob {
   readonly service: Service;
@@ -32,7 +31,7 @@ export interface EntryView {
 /** Describes the list and its jobs. Without a job, the list is the one that a first job would get. */
 export function entryStatus(view: EntryView): EntryStatus {
   const { stored, candidates, jobs } = view;
-  const list = stored ?? nextEntryList({ nodes: [] }, candidates, () => 0).list;
+  const list = stored ?? nextEntryList(EMPTY_LIST, candidates, () => 0).list;
   const addresses = addressesIn(list);
   const byId = new Map(candidates.map((each) => [each.nodeId, each]));
   const listedIds = new Set(list.nodes.map(({ nodeId }) => nodeId));
@@ -74,9 +73,9 @@ export function explainEntry({ addresses, jobs }: EntryStatus, name: string): re
 function waitFor(job: EntryJob, removed: readonly string[], nowMs: number): string | undefined {
   const { name, labels } = job.service.spec.annotations;
   if (removed.length === 0) return undefined;
-  const run = firstSuccess(job.history, (each) => !removed.some((own) => each.includes(own)));
-  if (!run) return `${name} has not removed its address: ${detailOf(job)}`;
-  const [waitMs, ageMs] = [LABELS.entryWait.read(labels), nowMs - run.endedMs];
+  const sinceMs = appliedSinceMs(job.history, (each) => !removed.some((own) => each.includes(own)));
+  if (sinceMs === undefined) return `${name} has not removed its address: ${detailOf(job)}`;
+  const [waitMs, ageMs] = [LABELS.entryWait.read(labels), nowMs - sinceMs];
   // A clock that was set back must not prolong the wait by more than its length.
   return Math.abs(ageMs) < waitMs
     ? `${name} has removed its address, which clients may use for up to ${durationText(waitMs)}`
@@ -84,8 +83,10 @@ function waitFor(job: EntryJob, removed: readonly string[], nowMs: number): stri
 }
 
 function jobStatus(job: EntryJob, addresses: readonly string[]): EntryJobStatus {
-  const isApplied = firstSuccess(job.history, (each) => deepEqual(each, addresses)) !== undefined;
-  return { name: job.service.spec.annotations.name, isApplied, detail: detailOf(job) };
+  const isApplied = hasApplied(job.service, job.history, addresses);
+  const detail = addresses.length > 0 ? detailOf(job) : "it does not run while no node is listed";
+  const { name, labels } = job.service.spec.annotations;
+  return { name, isApplied, detail, waitSeconds: Math.ceil(LABELS.entryWait.read(labels) / 1000) };
 }
 
 function detailOf({ service, history }: EntryJob): string {

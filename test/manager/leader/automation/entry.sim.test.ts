@@ -22,6 +22,7 @@ import { heldSpec } from "../../../../src/model/node/hold.ts";
 import { PROXY_NAME } from "../../../../src/model/proxy/proxy-service.ts";
 import { withStop, withoutStop } from "../../../../src/model/task/stopped.ts";
 import { entryMetrics } from "../../../../src/node/monitor/entry-metrics.ts";
+import { never } from "../../../board/scene.ts";
 import { labelled, withContainer } from "../../../random-runs/mixed/scene.ts";
 import { node } from "../../../support/build.ts";
 import { ENTRY_JOB, entryVariableOf, storeEntryImage } from "../../../support/entry.ts";
@@ -56,6 +57,16 @@ class EntryScene extends JobScene {
   async change(id: string, change: (spec: NodeSpec) => NodeSpec): Promise<void> {
     await this.setNode(id, (each) => ({ ...each, spec: change(each.spec) }));
     await this.sim.advance(2000);
+  }
+
+  async enableProxy(): Promise<void> {
+    const annotations = makeAnnotations({
+      name: PROXY_NAME,
+      labels: { [LABELS.proxyManaged.key]: "true" },
+    });
+    this.agents.exitState = ({ serviceId }) => (serviceId === "proxy" ? undefined : this.exit);
+    const spec = { annotations, replicated: undefined, global: makeGlobalService() };
+    await this.createService(webService(0, { id: "proxy", spec }));
   }
 
   /** Returns the addresses of each run so far, such as `1 2 3, 2 3`. */
@@ -143,14 +154,8 @@ test.serial("entry: the last node stays until another is up, which is added at o
 
 test.serial("entry: a node leaves without a healthy proxy, unless no node has one", async (t) => {
   const scene = await deployed();
-  const annotations = makeAnnotations({
-    name: PROXY_NAME,
-    labels: { [LABELS.proxyManaged.key]: "true" },
-  });
-  scene.agents.exitState = ({ serviceId }) => (serviceId === "proxy" ? undefined : scene.exit);
   scene.agents.shouldReject = ({ serviceId }) => serviceId === "proxy";
-  const spec = { annotations, replicated: undefined, global: makeGlobalService() };
-  await scene.createService(webService(0, { id: "proxy", spec }));
+  await scene.enableProxy();
   await scene.sim.advance(20_000);
   t.is(scene.inputs(), "1 2 3");
 
@@ -298,4 +303,65 @@ test.serial("entry: a deployer can neither create, run nor remove such a job", a
     const done = scene.store.update((tx) => write(confinedTx(tx, ["shop"], "token:ci")));
     await t.throwsAsync(scene.sim.finish(done), { message: /skein\.run-on/ });
   }
+});
+
+for (const [fault, exit] of [
+  ["fails", TaskState.FAILED],
+  ["hangs", undefined],
+] as const) {
+  test.serial(`entry: a run that ${fault} on one node is repeated on another`, async (t) => {
+    const scene = await EntryScene.up();
+    let brokenId: string | undefined;
+    scene.agents.exitState = ({ nodeId }) => (nodeId === (brokenId ??= nodeId) ? exit : scene.exit);
+    await scene.deploy();
+    await scene.sim.advance(10 * MINUTE);
+    t.is(scene.summary(), "1 failed, 2 succeeded");
+  });
+}
+
+test.serial(
+  "entry: a job that has failed or stopped since its success is not applied",
+  async (t) => {
+    const scene = await deployed();
+    const isAppliedAfter = async (change: Promise<unknown>) => {
+      await change;
+      await scene.sim.advance(10_000);
+      return scene.status().jobs[0]?.isApplied;
+    };
+    scene.exit = TaskState.FAILED;
+    t.false(await isAppliedAfter(scene.request()));
+    t.true(await isAppliedAfter(scene.finishTasks()));
+    t.false(await isAppliedAfter(scene.edit(withStop)));
+  },
+);
+
+test.serial(
+  "entry: the wait for clients ends although the history has dropped the run",
+  async (t) => {
+    const scene = await deployed();
+    await scene.edit(
+      labelled({ [LABELS.entryWait.key]: "10m", [LABELS.schedule.key]: "* * * * *" }),
+    );
+    await scene.change("n1", withdrawn);
+    await scene.sim.advance(9 * MINUTE);
+    t.regex(scene.waitOf("n1")!, /clients may use/);
+    await scene.sim.advance(MINUTE);
+    t.is(scene.waitOf("n1"), "");
+  },
+);
+
+test.serial("entry: the board does not drain a node whose proxy has visitors", async (t) => {
+  const scene = await deployed();
+  const drain = async (): Promise<string> => {
+    const action = { kind: "drain", id: "n1" } as const;
+    const { version } = await scene.sim.finish(scene.board.plan(action, never));
+    return scene.board.run({ ...action, version }, never, () => Promise.reject(new Error("sent")));
+  };
+  await t.throwsAsync(drain, { message: "sent" });
+  await scene.enableProxy();
+  await scene.sim.advance(2 * MINUTE);
+  await t.throwsAsync(drain, { message: /Run "skein node update --availability drain host-n1"/ });
+  await scene.change("n1", withdrawn);
+  await scene.sim.advance(MINUTE);
+  await t.throwsAsync(drain, { message: "sent" });
 });
