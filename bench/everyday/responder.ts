@@ -7,7 +7,7 @@ const RECORD = Buffer.from([0xc0, 12, 0, 1, 0, 1, 0, 0, 1, 44, 0, 4, 192, 0, 2, 
 const HEADER = Buffer.from([0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0]);
 
 const [address, port] = (process.argv[2] ?? "").split(":");
-const socket = createSocket("udp4");
+const socket = createSocket({ type: "udp4", lookup: (ip, _, done) => done(null, ip, 4) });
 socket.on("message", (query, from) => {
   const response = Buffer.concat([query.subarray(0, query.indexOf(0, 12) + 5), RECORD]);
   HEADER.copy(response, 2);

@@ -164,10 +164,16 @@ export class NameServer {
     address: string,
     port: number,
   ): Promise<Listener> {
-    const udp = createSocket(isIpv6(address) ? "udp6" : "udp4");
-    udp.bind({ address, port });
+    const family = isIpv6(address) ? 6 : 4;
+    // All addresses are numeric. The default lookup would parse each one, and defer the response.
+    const udp = createSocket({
+      type: `udp${family}`,
+      lookup: (ip, _, done) => done(null, ip, family),
+    });
     try {
-      await once(udp, "listening");
+      const listening = once(udp, "listening");
+      udp.bind({ address, port });
+      await listening;
     } catch (error) {
       udp.close();
       throw error;
@@ -206,7 +212,8 @@ export class NameServer {
     try {
       const answer = this.#answer(networkId, address, message, "udp");
       if (answer === undefined) return;
-      if (typeof answer !== "function") return udp.send(answer, port, address);
+      // A copy in Node.js's pool is cheaper than moving a small array out of V8's heap.
+      if (typeof answer !== "function") return udp.send(Buffer.from(answer), port, address);
       const client = clientKey(networkId, address);
       if (!this.#querySlots.take(client)) return; // Resolvers retry.
       answer()

@@ -18,12 +18,22 @@ interface Deps extends Pick<Context, "clock" | "log"> {
   readonly names: OverlayNames;
 }
 
+interface DescribedClient {
+  /** See `OverlayNames.version`. */
+  readonly version: number;
+  readonly networkId: string;
+  readonly address: string;
+  readonly client: DnsClient;
+}
+
 /** Longest time that a DNS response or a container start waits for rules to be applied. */
 const MAX_WAIT_MS = 1_500;
 
 /** Delays the start and the first DNS answers of a container until its networks are usable. */
 export class ContainerWaits {
   readonly #deps: Deps;
+  /** Describing a client takes longer than answering its query. */
+  readonly #lastClients = new WeakMap<AttachedContainer, DescribedClient>();
   #lastStartMs = -Infinity;
 
   constructor(deps: Deps) {
@@ -75,7 +85,14 @@ export class ContainerWaits {
   /** Like `identifyClient`, but returns undefined instead of waiting. */
   known(networkId: string, address: string): DnsClient | undefined {
     const container = this.#deps.rules.containerAt(networkId, address);
-    return container && this.#describe(networkId, address, container);
+    if (container === undefined) return undefined;
+    const { version } = this.#deps.names;
+    const last = this.#lastClients.get(container);
+    if (last?.version === version && last.networkId === networkId && last.address === address)
+      return last.client;
+    const client = this.#describe(networkId, address, container);
+    this.#lastClients.set(container, { version, networkId, address, client });
+    return client;
   }
 
   #describe(

@@ -133,7 +133,8 @@ export function writeEncoded(
     answer[at++] = word >> 8;
     answer[at++] = word & 0xff;
   }
-  for (const part of parts.concat(opt)) {
+  parts.push(...opt);
+  for (const part of parts) {
     answer.set(part, at);
     at += part.length;
   }
@@ -233,18 +234,20 @@ export function readName(
   bytes: Uint8Array,
   from: number,
 ): { name: string; end: number } | undefined {
-  const labels: string[] = [];
+  let name = "";
   let at = from;
   for (;;) {
     const length = bytes[at];
     if (length === undefined || length > MAX_LABEL || at - from > MAX_NAME) return undefined;
     at++;
-    if (length === 0) return { name: labels.join(".").toLowerCase(), end: at };
+    if (length === 0) return { name: name.toLowerCase(), end: at };
     if (at + length > bytes.length) return undefined;
-    // Escape dots within a label, which are not separators. Source: RFC 1035, section 5.1.
-    const label = String.fromCharCode(...bytes.subarray(at, at + length));
-    labels.push(label.replaceAll(".", "\\."));
-    at += length;
+    if (name !== "") name += ".";
+    for (const end = at + length; at < end; at++) {
+      const character = String.fromCharCode(bytes[at] ?? 0);
+      // Escape dots within a label, which are not separators. Source: RFC 1035, section 5.1.
+      name += character === "." ? "\\." : character;
+    }
   }
 }
 

@@ -106,3 +106,23 @@ test("DNS without a leader: a restarted daemon serves local and outside names on
   t.is(await resolve("db"), undefined);
   await machine.stop();
 });
+
+test("knownClient: a client is described again only after it or its networks change", async (t) => {
+  const machine = new Machine();
+  await machine.send({ complete: true, networks: [network(1)] });
+  const task = container("c1", 11, 1);
+  machine.host.startContainer(task);
+  await machine.sim.advance(1_000);
+  const client = () => machine.networks.knownClient("net1", "10.0.1.11");
+
+  t.like(client(), { isInternal: false, nameservers: [] });
+  t.is(client(), client());
+
+  await machine.send({ networks: [{ ...network(1), internal: true }] });
+  t.like(client(), { isInternal: true });
+
+  machine.host.startContainer({ ...task, nameservers: ["192.0.2.1"] });
+  await machine.sim.advance(1_000);
+  t.like(client(), { nameservers: ["192.0.2.1"] });
+  await machine.stop();
+});
