@@ -14,23 +14,41 @@ const MAX_EMPTY_DIRECTORIES = 32;
 
 type DataState = Pick<EngineVolume, "identity" | "isFull">;
 
+/** The directories above volumes, which one poll reads only once. The key is a volume's device and a path. */
+export type SharedStats = Map<string, BigIntStats>;
+
 /**
  * Reads only metadata: a marker file would keep `initdb` from using the directory. Returns no fields
  * if this daemon cannot see the path.
  */
-export function inspectData(path: string, kind: "volume" | "directory"): Promise<DataState> {
-  return readState(path, kind).catch(unlessExhausted({}));
+export function inspectData(
+  path: string,
+  kind: "volume" | "directory",
+  shared: SharedStats = new Map(),
+): Promise<DataState> {
+  return readState(path, kind, shared).catch(unlessExhausted({}));
 }
 
-async function readState(link: string, kind: "volume" | "directory"): Promise<DataState> {
+async function readState(
+  link: string,
+  kind: "volume" | "directory",
+  shared: SharedStats,
+): Promise<DataState> {
   const path = await realpath(link);
   const [own, fileSystem] = [await statOf(path), await statfs(path)];
+  const statOnce = async (directory: string): Promise<BigIntStats> => {
+    // A disk that is mounted during the poll gets entries of its own.
+    const key = `${own.dev} ${directory}`;
+    const stats = shared.get(key) ?? (await statOf(directory));
+    shared.set(key, stats);
+    return stats;
+  };
   // Without statx, Node.js returns the change time instead. It then has one for /proc too.
-  const hasBirthTimes = (await statOf("/proc")).birthtimeNs === 0n;
+  const hasBirthTimes = (await statOnce("/proc")).birthtimeNs === 0n;
   const birthOf = ({ birthtimeNs }: BigIntStats): string =>
     hasBirthTimes && birthtimeNs > 0n ? birthtimeNs.toString(36) : "";
   const identity = identityText({
-    disk: `${fileSystem.type.toString(36)}.${birthOf(await rootOf(path, own))}`,
+    disk: `${fileSystem.type.toString(36)}.${birthOf(await rootOf(path, own, statOnce))}`,
     birth: birthOf(own),
     hasUserFiles: kind === "directory" && (!own.isDirectory() || (await containsFile(path))),
   });
@@ -38,9 +56,9 @@ async function readState(link: string, kind: "volume" | "directory"): Promise<Da
 }
 
 /** Returns the root of the path's file system. Device numbers change across reboots. */
-async function rootOf(path: string, own: BigIntStats): Promise<BigIntStats> {
-  const parent = await statOf(dirname(path));
-  return path === "/" || parent.dev !== own.dev ? own : rootOf(dirname(path), parent);
+async function rootOf(path: string, own: BigIntStats, read: typeof statOf): Promise<BigIntStats> {
+  const parent = await read(dirname(path));
+  return path === "/" || parent.dev !== own.dev ? own : rootOf(dirname(path), parent, read);
 }
 
 /** An engine creates missing mount points, so a tree of empty directories does not count. */

@@ -7,19 +7,25 @@ import { isPoolId, pooledPath } from "../../../model/task/pools.ts";
 import type { EngineVolume } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
 import { exists, refusal } from "./directories.ts";
-import { inspectData } from "./identity.ts";
+import { inspectData, type SharedStats } from "./identity.ts";
 import { isSuperseded } from "./marks.ts";
 
 /** A reboot deletes these paths, and their services must start anyway. */
 const SCRATCH_PATH = /^\/tmp\/[^/]+$/;
 
-export async function describe(volume: JsonView, nodeId: string): Promise<EngineVolume> {
+export async function describe(
+  volume: JsonView,
+  nodeId: string,
+  shared?: SharedStats,
+): Promise<EngineVolume> {
   const isLocal = isPlain(volume);
   const path = linkOf(volume);
   const isScratch = SCRATCH_PATH.test(path);
   const poolId = poolOf(volume);
   const data =
-    isLocal && !isScratch && (await inspectData(filesOf(volume), path ? "directory" : "volume"));
+    isLocal &&
+    !isScratch &&
+    (await inspectData(filesOf(volume), path ? "directory" : "volume", shared));
   const [actual, former] = volume.at("Labels", LABELS.formerIdentity.key).text().split(" ");
   return {
     name: nameOf(volume),

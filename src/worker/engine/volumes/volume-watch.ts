@@ -5,6 +5,7 @@ import type { Clock } from "../../../system/clock.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import type { EngineVolume } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
+import type { SharedStats } from "./identity.ts";
 import type { PruneGuard } from "./prune-guard.ts";
 import { describe, isStaging, nameOf, stagingOf, isPlain, filesOf } from "./volume-fields.ts";
 import { measureDisks, type MeasuredDisk } from "../disks/measure.ts";
@@ -67,9 +68,10 @@ export class VolumeWatch {
       const guarded = new Set(mayGuard ? await guard.names(signal) : []);
       mayGuard = guarded.size > 0;
       const described: EngineVolume[] = [];
+      const shared: SharedStats = new Map();
       for (const volume of volumes)
         described.push({
-          ...(await describe(volume, this.#deps.owner)),
+          ...(await describe(volume, this.#deps.owner, shared)),
           isGuarded: guarded.has(nameOf(volume)),
         });
       yield described;

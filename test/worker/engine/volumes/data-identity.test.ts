@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import test from "ava";
 import { isOtherData } from "../../../../src/model/task/data-identity.ts";
-import { inspectData } from "../../../../src/worker/engine/volumes/identity.ts";
+import { inspectData, type SharedStats } from "../../../../src/worker/engine/volumes/identity.ts";
 import { LABELS } from "../../../../src/model/labels/table.ts";
 import { describe } from "../../../../src/worker/engine/volumes/volume-fields.ts";
 import { JsonView } from "../../../../src/worker/engine/json-view.ts";
@@ -37,6 +37,23 @@ for (const kind of ["volume", "directory"] as const) {
     t.is(await isOther(), kind === "volume", "filled again");
   });
 }
+
+test("inspectData: volumes of one poll share the reads of their parents, and keep their identities", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), "skein-identity-"));
+  t.teardown(() => rm(folder, { recursive: true }));
+  const shared: SharedStats = new Map();
+  const readsAfter = async (name: string): Promise<readonly unknown[]> => {
+    const path = join(folder, name);
+    await mkdir(path);
+    t.deepEqual(await inspectData(path, "volume", shared), await inspectData(path, "volume"));
+    return [...shared.values()];
+  };
+
+  const [first, second] = [await readsAfter("one"), await readsAfter("two")];
+
+  t.not(first.length, 0);
+  t.true(second.every((each) => first.includes(each)));
+});
 
 test("isOtherData: files on another file system are other data, also without birth times", (t) => {
   t.true(isOtherData("ext4.1/5/files", "ext4.2/6/files"));
