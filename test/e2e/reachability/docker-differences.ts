@@ -10,7 +10,7 @@ export const DOCKER_DIFFERENCES: readonly Exception[] = [
   {
     cells: [{ target: ["gateway"], placement: ["other"] }],
     are: "closed",
-    text: "**Nodes have an address on each overlay.** Docker's nodes have none, so a task has only its own node's `docker_gwbridge` address. In Skein it is the gateway of the overlay's bridge.",
+    text: "**Nodes have an address on each overlay.** A task's gateway is its own node's address there, and it reaches those of the other nodes too. Docker's nodes have none, so the gateway is an address on the local bridge `docker_gwbridge`.",
   },
   {
     cells: [{ source: ["target"], target: ["ingressTask", "ingressVip"] }],

@@ -16,20 +16,35 @@ export function reachabilityPage(): Promise<string> {
 
 <!-- Generated from test/e2e/reachability/table.ts by npm run docs. -->
 
-This table specifies who reaches what, on hosts without firewall rules of your own. Rows are targets and columns are sources.
-Each cell holds on the same node and across nodes, for TCP and UDP, and for IPv4 and IPv6.
+Use this page to find out whether a connection is possible, on hosts without firewall rules of your own.
 
-${table(["", ...SOURCE_NAMES], rows)}
+Suppose that \`web\` and \`db\` share the network \`back\`, and that \`web\` publishes port 8080. \`back\` is an _overlay_, a [network that spans the hosts](networks.md).
 
-- The target is a task that publishes one port on the routing mesh and with \`mode=host\`. Its overlays have IPv6.
-- The rows of tasks and virtual IPs cover published and unpublished ports.
-- The rows of a node's addresses cover mesh ports, \`mode=host\` ports and the ports of the host's own programs.
-- The DNS rows cover A and AAAA queries to the source's own resolver.
-- "No" also means that no packet arrives. Empty cells do not apply.
+- \`web\` reaches every port of \`db\`, by name or by address, whichever nodes they run on.
+- A container on another overlay can neither resolve \`db\` nor connect to its address. It reaches \`web\` as any other machine does: at port 8080 of a node.
+- A program on a node that runs \`web\` can connect to the address of the container of \`db\`, but cannot resolve the name \`db\`.
+- Both containers reach the hosts' own programs, such as SSH, and the machines on your LAN. They do not reach a program that listens only on a host's 127.0.0.1.
 
 ## Sources
 
+First find the _source_, the side that opens the connection. A _task_ is one container of a service. The _target_ is the task that is called: here, one on an overlay with IPv6.
+It publishes a port in both possible ways: on the _routing mesh_, by which every node forwards the port over the network \`ingress\`, and with \`mode=host\`, on its own node only.
+
 ${table(["source", "meaning"], Object.entries(SOURCES))}
+
+## What each source reaches
+
+Take the source's column, and the row of the address that it calls. A _virtual IP_ is the one address of a whole service, to which its name resolves.
+For example, a task on another overlay cannot call the target's service: the column "other" has "no" in the row "virtual IP".
+
+${table(["", ...SOURCE_NAMES], rows)}
+
+- "Yes" and "no" hold on one node and across nodes, for TCP and UDP, and for IPv4 and IPv6. With "no", not even the first packet arrives.
+- "Same node" means that the connection works only if the address is on the source's own node. An empty cell is a case that does not apply.
+- A source that reaches a task's address or a virtual IP reaches all of its ports, published or not.
+- A source that reaches a node's address reaches both kinds of published port there, and the host's own programs.
+  The _advertised_ address is the one that the other nodes use, and a _second_ address is another one of that host. \`docker0\` is Docker's default bridge.
+- The DNS rows say whether the source's own resolver answers A and AAAA queries for that name.
 
 ## Exceptions
 
@@ -37,7 +52,7 @@ ${EXCEPTIONS.map(({ text }) => `- ${text}`).join("\n")}
 
 ## Deliberate differences from Docker
 
-These were measured with Docker's swarm mode on Engines 20.10 and 26.1, on Linux 6.1 with IPVS. All other cells are the same.
+If you come from Docker Swarm, expect the following differences. They were measured with Docker's swarm mode on Engines 20.10 and 26.1, on Linux 6.1 with IPVS. All other cells are the same.
 
 ${DOCKER_DIFFERENCES.map(({ text }) => `- ${text}`).join("\n")}
 `;

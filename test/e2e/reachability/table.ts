@@ -3,7 +3,7 @@
 /** The columns. Every source except `outside` exists on both nodes. */
 export const SOURCES = {
   target:
-    "the target task itself, and its twin on the other node; both are on the overlay and on `ingress`",
+    "the target task itself, or a task like it on another node; both are on the overlay and on `ingress`",
   same: "a task on the target's overlay",
   standalone: "a container of `docker run` on the target's overlay",
   other: "a task on another overlay",
@@ -124,12 +124,12 @@ export const EXCEPTIONS: readonly Exception[] = [
       { source: ["target", "ingress"], target: ["gateway"], port: ["mesh"], placement: ["other"] },
     ],
     are: "varies",
-    text: "A mesh port at another node's `ingress` address reaches only the tasks of that node, because a tunnel never sends a frame back. Use the node's advertised address.",
+    text: "If a task calls a port of the routing mesh at host2's address on `ingress`, only tasks on host2 can answer, because host2 never sends a packet back into the tunnel that it came from. Call the advertised address of host2 instead.",
   },
   {
     cells: [{ source: ["none"], family: [6], port: NODE }],
     are: "closed",
-    text: "`none` has no IPv6, unless you [enable it on the default bridge](ipv6.md#networks).",
+    text: "A task without networks has no IPv6, unless you [enable it on the default bridge](ipv6.md#networks).",
   },
   {
     cells: [{ target: ["loopback"], port: ["mesh"], protocol: ["udp"], family: [6] }],
