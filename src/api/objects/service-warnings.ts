@@ -3,10 +3,9 @@ import {
   UpdateConfig_UpdateOrder,
   type ServiceSpec,
 } from "../../model/generated/types.ts";
-import { PER_SLOT, PER_TASK } from "../../model/task/named-volumes.ts";
 import { labelsSetBy, serviceLabelWarnings } from "../../model/labels/schema/checks.ts";
 import { supportChecks, supportWarnings } from "../../model/labels/schema/support-warnings.ts";
-import { sharedStorageOf } from "../../model/task/shared-storage.ts";
+import { singleWriterStorage, twoWritersWarning } from "../../model/task/single-writer.ts";
 import {
   publicationOf,
   requestFinder,
@@ -83,10 +82,7 @@ function startFirstWarnings(spec: ServiceSpec): readonly string[] {
     (policy) => spec[policy]?.order === UpdateConfig_UpdateOrder.START_FIRST,
   );
   if (storage.length === 0 || policies.length === 0) return [];
-  return [
-    `with the ${policies.join(" and ")} order start-first, the old and the new task write ${storage.join(" and ")} ` +
-      "at the same time, which can corrupt a database. Use the order stop-first, or a read-only mount",
-  ];
+  return [twoWritersWarning(policies, storage)];
 }
 
 /** A drain does not replace the tasks of a global service. */
@@ -101,16 +97,9 @@ function drainWarnings(spec: ServiceSpec): readonly string[] {
   ];
 }
 
-/**
- * Names the storage that normally has one writer. Replicas share all other storage in any case,
- * and a source with the task's ID or name is never used by a second task.
- */
 function singleWriterStorageOf(spec: ServiceSpec): readonly string[] {
   const replicas = spec.global ? 1 : Number(spec.replicated?.replicas ?? 0);
-  if (replicas === 0) return [];
-  return sharedStorageOf(spec.task).filter(
-    (name) => !PER_TASK.test(name) && (replicas === 1 || PER_SLOT.test(name)),
-  );
+  return singleWriterStorage(spec.task, replicas);
 }
 
 /** Returns the warnings that depend on other objects of the cluster. */

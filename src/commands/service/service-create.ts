@@ -4,6 +4,7 @@ import { InvalidTextError } from "../../cli/format/decode-text.ts";
 import { CREATE_FLAGS } from "../../cli/flags/service-create-flags.ts";
 import { pinImage } from "../../features/images/cli/image-digest.ts";
 import { waitForService } from "../../cli/progress/wait.ts";
+import { confirmTwoWriters } from "../../cli/prompts/two-writers.ts";
 import { addReferences } from "../../cli/spec/references.ts";
 import { withCredentialSpec } from "../../cli/spec/credential-spec.ts";
 import { registryAuthHeader } from "../../cli/spec/registry-auth.ts";
@@ -91,6 +92,7 @@ export const create = defineCommand({
       for (const warning of pinned.warnings) stderr.write(`${warning}\n`);
       return showPlan(context, { Services: [{ Action: "create", Spec: pinned.spec }] });
     }
+    await confirmTwoWriters(context, [{ spec: pinned.spec }]);
     const created = await client.post<CreateResponse>("/services/create", pinned.spec, { headers });
     for (const warning of [...pinned.warnings, ...(created.Warnings ?? [])])
       stderr.write(`${warning}\n`);

@@ -2,7 +2,7 @@ import { errorCodeOf, reasonOf } from "../../base/errors.ts";
 import { ExitError } from "../../cli/exit.ts";
 import { ok } from "../../base/result.ts";
 import type { EngineClient } from "../../cli/client/client.ts";
-import { defineCommand, refuse } from "../../cli/command.ts";
+import { defineCommand, refuse, type CommandContext } from "../../cli/command.ts";
 import type { Node } from "../../cli/engine-api/node.ts";
 import type { Swarm, SwarmSpec } from "../../cli/engine-api/swarm.ts";
 import type { Info } from "../../cli/engine-api/system.ts";
@@ -18,6 +18,7 @@ import type { FlagValues } from "../../cli/flags/parse-flags.ts";
 import { ADDRESS_FLAGS, DEFAULT_LISTEN_ADDRESS } from "../../cli/flags/swarm-flags.ts";
 import { labelFlags, withLabelFlags } from "../../cli/flags/label-flags.ts";
 import { adviseAddress } from "../../cli/prompts/advise-address.ts";
+import { askOnTerminal } from "../../cli/prompts/confirm.ts";
 import { EXTERNAL_CA_FLAG, withCaFlags } from "./ca-config.ts";
 import { printUnlockKey } from "./unlock-key.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -48,6 +49,7 @@ const FLAGS = {
     "force-new-cluster",
     "Make this node the only manager of a swarm that lost its quorum, keeping its state",
   ),
+  yes: switchFlag("yes", "Do not ask before forcing a new cluster", { short: "y" }),
   defaultAddrPool: listFlag(
     "default-addr-pool",
     "IPv4 or IPv6 pool for networks, in CIDR form (default 10.0.0.0/8)",
@@ -105,6 +107,7 @@ export const init = defineCommand({
       refuse(
         `--force-new-cluster keeps the swarm's encryption: change it afterwards with '${program} swarm update --encrypt'`,
       );
+    if (forced && flags.yes !== true) await confirmForcing(context);
     const nodeId = await client
       .post<string>("/swarm/init", initRequest(flags, spec))
       .catch((error: unknown) => (forced ? adviseAddress(error) : explainFailure(client, error)));
@@ -163,6 +166,17 @@ async function refuseWithoutSwarm(client: EngineClient): Promise<void> {
     "This node is not part of a swarm, so there is no state to recover. Run this on a manager " +
       "of the swarm that lost its quorum. To create a new swarm, omit --force-new-cluster.",
   );
+}
+
+/** The daemon refuses while it reaches a quorum, but cannot tell lost managers from unreachable ones. */
+async function confirmForcing(context: CommandContext): Promise<void> {
+  if (!context.ask) return;
+  const { Name: host = context.client.host } = await context.client.get<Info>("/info");
+  const warning = [
+    `This makes ${host} the only manager, with the state that is on its disk.`,
+    "If other managers still run out of its reach, this state replaces theirs when the network returns. To test a copied disk, keep it on an isolated network.",
+  ];
+  await askOnTerminal(context, warning, "Force a new cluster?");
 }
 
 function forceNewClusterMessage(nodeId: string, program: string): string {

@@ -104,3 +104,23 @@ test("restore: on a terminal, asks only before a copy starts the services", asyn
   for (const flag of ["--adopt", "--dry-run", "--yes", "--availability drain"])
     t.false(await asks(`${flag} state.backup`), flag);
 });
+
+test("init --force-new-cluster: on a terminal, names the host and asks before it replaces a cluster", async (t) => {
+  const routes = {
+    "GET /info": { json: { Name: "spare", Swarm: MANAGER } },
+    "POST /swarm/init": { json: "n1" },
+  };
+  const force = (flags: string, options: RunOptions) =>
+    fromElsewhere(`init --force-new-cluster${flags}`, routes, options);
+
+  const declined = await force("", TERMINAL);
+
+  t.regex(declined.stderr, /makes spare the only manager.*replaces theirs/s);
+  t.deepEqual([declined.code, declined.changes], [1, []]);
+  for (const [flags, options] of [
+    ["", { ...TERMINAL, input: "y" }],
+    [" --yes", TERMINAL],
+    ["", {}],
+  ] as const)
+    t.like(await force(flags, options), { code: 0, changes: ["POST /swarm/init"] });
+});

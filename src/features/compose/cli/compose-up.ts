@@ -100,7 +100,7 @@ const FLAGS = {
   takeLock: TAKE_LOCK_FLAG,
   yes: switchFlag(
     "yes",
-    "Do not ask before a path starts without its data or changes, or a job runs without its schedule",
+    "Do not ask before a path starts without its data or changes, a job runs without its schedule, or a volume gets two writers",
     {
       short: "y",
     },

@@ -1,5 +1,6 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import { checkStack } from "./check-stack.ts";
+import { confirmStackWriters } from "./confirm-writers.ts";
 import { stackTrust } from "./review-stack.ts";
 import {
   applyChange,
@@ -55,6 +56,7 @@ export async function deployStack(
     return planStack(context, checked, { changesOf, prune });
   }
   await confirmStackSchedules(context, stack, files.model, checked.existing);
+  await confirmStackWriters(context, checked);
   const prepared = await prepareStack(context, checked);
   const deploy = async (change: ServiceChange): Promise<void> => {
     const name = change.spec.Name ?? "";

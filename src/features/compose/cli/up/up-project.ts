@@ -6,6 +6,7 @@ import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
 import { checkStack, readInputs, type StackInputs } from "../stack/check-stack.ts";
+import { confirmStackWriters } from "../stack/confirm-writers.ts";
 import { reviewFiles } from "../stack/review-stack.ts";
 import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
 import { prepareImages, type PreparedImages } from "../images/project-images.ts";
@@ -125,6 +126,8 @@ async function deployProject(
       objects: volumes.map(({ name }) => removalOf("volume", name)),
     });
   }
+  if (options.yes !== true)
+    await confirmStackWriters(context, checked, options.runInstead && options.services);
   await held.confirm();
   await recordData(context, held, withServices(project, deployed), { ...images, existing });
   await held.update({ paths: paths.pending });

@@ -1,0 +1,27 @@
+import type { CommandContext } from "../../../../cli/command.ts";
+import { confirmTwoWriters } from "../../../../cli/prompts/two-writers.ts";
+import type { CheckedStack } from "./check-stack.ts";
+import { plannedObjects } from "./dry-run.ts";
+import { stackServiceSpec } from "./service-spec.ts";
+
+/** Asks once for the whole stack, so that a refusal leaves no service deployed. */
+export async function confirmStackWriters(
+  context: CommandContext,
+  { planned, data, existing }: CheckedStack,
+  skippedKeys: readonly string[] = [],
+): Promise<void> {
+  const candidates = [...planned.model.services].filter(
+    ([key, { deploy, volumes = [] }]) =>
+      !skippedKeys.includes(key) &&
+      volumes.some(({ read_only: isReadOnly }) => isReadOnly !== true) &&
+      [deploy?.update_config?.order, deploy?.rollback_config?.order].includes("start-first"),
+  );
+  // Building the specs costs requests.
+  if (!context.ask || candidates.length === 0) return;
+  const { stackContext } = await plannedObjects(context.client, planned, data);
+  const changes = candidates.map(([key, service]) => {
+    const spec = stackServiceSpec(key, service, stackContext);
+    return { spec, before: existing.find((each) => each.Spec.Name === spec.Name)?.Spec };
+  });
+  await confirmTwoWriters(context, changes);
+}
