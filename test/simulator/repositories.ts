@@ -2,6 +2,7 @@ import { stateAccess, volumeAccess } from "../../src/features/backups/node/resti
 import { Backups } from "../../src/features/backups/manager/backups.ts";
 import type { Repository, SaveOptions } from "../../src/features/backups/manager/seams.ts";
 import { backUpVolumes } from "../../src/features/backups/node/backup-order.ts";
+import { oldestFirst } from "../../src/features/backups/core/sequence.ts";
 import { must } from "../../src/base/assert.ts";
 import { OperationalError, type ErrorCode } from "../../src/base/errors.ts";
 import type { BackupSnapshot, RepositoryAccess } from "../../src/model/generated/types.ts";
@@ -95,7 +96,7 @@ export class SimRepositories {
         : fail("permissionDenied", `the key does not open ${url}`);
     };
     return {
-      snapshots: async (signal) => [...(await request("list", signal)).snapshots],
+      snapshots: async (signal) => oldestFirst((await request("list", signal)).snapshots),
       create: async (signal) => {
         await request("create", signal);
       },
@@ -104,7 +105,9 @@ export class SimRepositories {
       async prune(keep, signal, spare) {
         const found = await request("prune", signal);
         const sparedMs = spare?.(found.snapshots) ?? [];
-        const kept = found.snapshots.slice(-Number(/last=(\d+)/.exec(keep)?.[1]));
+        const kept = found.snapshots
+          .toSorted((a, b) => a.timeMs - b.timeMs)
+          .slice(-Number(/last=(\d+)/.exec(keep)?.[1]));
         found.snapshots = found.snapshots.filter(
           (each) => kept.includes(each) || sparedMs.includes(each.timeMs),
         );
@@ -117,7 +120,7 @@ export class SimRepositories {
         if (this.uploadMs(url) > 0) await clock.sleep(this.uploadMs(url), signal);
         const { snapshots } = await request("save", signal);
         const snapshot = { id: String(++this.#savedCount), timeMs, tags, bytes: read().length };
-        snapshots.push({ ...snapshot, data: read() });
+        snapshots.push({ ...snapshot, tags: tags.flatMap((tag) => tag.split(",")), data: read() });
         return { ...snapshot, tags: [...tags, ...this.tagsOf(url)] };
       },
     };

@@ -15,7 +15,9 @@ export function backupAt(
   { atMs, snapshotId }: PointInTime,
   subject: string,
 ): Result<BackupSnapshot, string> {
-  const found = snapshots.findLast(
+  // After a wrong clock, the times are not in the order in which the backups were taken.
+  const ordered = atMs === 0 ? snapshots : snapshots.toSorted((a, b) => a.timeMs - b.timeMs);
+  const found = ordered.findLast(
     ({ id, timeMs }) => id.startsWith(snapshotId) && (atMs === 0 || timeMs <= atMs),
   );
   if (found) return ok(found);

@@ -1,4 +1,5 @@
 import test from "ava";
+import { oldestFirst } from "../../../src/features/backups/core/sequence.ts";
 import { makeEnableBackupsRequest } from "../../../src/model/generated/types.ts";
 import { BACKUP_RECORDS } from "../../../src/manager/volumes/backup-records.ts";
 import { BackupsService } from "../../../src/wire/generated/services.ts";
@@ -111,4 +112,29 @@ test.serial("backups: a root rotation is followed by one backup, without a sched
 
   t.is(count(), 2);
   t.falsy(cluster.view((tx) => tx.clusters.all()[0]!.rootCa?.rootRotation));
+});
+
+test.serial("retention: a backup from a fast clock does not replace later ones", async (t) => {
+  const { cluster, skein, storage, write, contents } = await backedUp();
+  const stepClocks = (ms: number): void => {
+    for (const machine of cluster.machines) machine.process?.clock.stepWall(ms);
+  };
+  await skein("backups enable --keep last=2");
+  stepClocks(50 * MINUTE_MS);
+  for (const data of ["fast", "fast", "a", "b", "c"]) {
+    if (data === "a") stepClocks(-50 * MINUTE_MS);
+    write(data);
+    await skein("backups run");
+  }
+
+  const stored = storage.byUrl.get("/store/volumes/data")!.snapshots;
+  t.deepEqual(
+    stored.map(({ data }) => data),
+    ["fast", "fast", "b", "c"],
+  );
+  const states = storage.byUrl.get("/store/cluster")!.snapshots;
+  t.is(oldestFirst(states).at(-1), states.at(-1));
+  write("damage");
+  t.notRegex(await skein("volume restore --yes data wal"), /later backup/);
+  t.regex(contents(), /data=c .*wal=c/);
 });

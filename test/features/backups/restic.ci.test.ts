@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, readdirSync, rmSync, truncateSync, writeFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { positionTags } from "../../../src/features/backups/core/sequence.ts";
 import { volumeAccess } from "../../../src/features/backups/node/restic/layout.ts";
 import { Restic } from "../../../src/features/backups/node/restic/restic.ts";
 import { useRestic } from "../../e2e/rig/backup-programs.ts";
@@ -71,6 +72,10 @@ testNeeding("micromamba", "CAP_SYS_ADMIN")(
     await restic.prune("last=1", never);
     t.deepEqual(await restic.snapshots(never), [kept]);
     t.is(await text(restic.dump(kept.id, "/-new [1]/file", never)), "rows");
+    const tags = ["since=1", ...positionTags(kept, spared.timeMs)];
+    const options = { timeMs: spared.timeMs, tags: [tags.join()], onProgress: () => undefined };
+    const backdated = await restic.save(folder, ["old"], options, never);
+    t.deepEqual(await restic.snapshots(never), [kept, { ...backdated, tags }]);
     const pack = readdirSync(join(access.url, "data"), { recursive: true, encoding: "utf8" }).find(
       (name) => name.includes("/"),
     );

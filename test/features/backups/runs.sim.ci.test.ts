@@ -230,7 +230,7 @@ test.serial(
     await skein("backups run");
     await skein("backups run");
     const { snapshots } = storage.byUrl.get("/store/cluster")!;
-    snapshots.push({ ...snapshots[0]!, tags: ["cluster=other"] });
+    snapshots.push({ ...snapshots.at(-1)!, tags: ["cluster=other"] });
 
     await t.throwsAsync(skein("backups run"), { message: /another cluster has adopted \/store/ });
     t.is(saved()?.length, 2);

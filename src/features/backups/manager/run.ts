@@ -10,6 +10,7 @@ import { changeRecord, RECORDS_PER_WRITE } from "./records.ts";
 import { saveVolumes, type Saved, type Upload } from "./save-volumes.ts";
 import { clusterTag, settingsOf, rootDigestOf } from "./settings.ts";
 import { maintainGroup } from "./upkeep.ts";
+import { positionTags } from "../core/sequence.ts";
 import { rootTag } from "../core/root-rotation.ts";
 
 /** A node saves one group at a time, to spare its disk. After this long, the next one starts anyway. */
@@ -173,11 +174,13 @@ async function saveState(call: BackupCall): Promise<readonly Upload[]> {
   const onProgress = (doneBytes: number, totalBytes: number): void =>
     report({ name, step: "uploading", doneBytes, totalBytes });
   onProgress(0, 0);
-  const options = {
-    timeMs: Math.floor(clock.wallMs()),
-    tags: [clusterTag(store.view(settingsOf)), rootTag(store.view(rootDigestOf))],
-    onProgress,
-  };
+  const timeMs = Math.floor(clock.wallMs());
+  const tags = store.view((tx) => [
+    clusterTag(settingsOf(tx)),
+    rootTag(rootDigestOf(tx)),
+    ...positionTags(BACKUP_RECORDS.get(tx, name)?.last, timeMs),
+  ]);
+  const options = { timeMs, tags, onProgress };
   const { snapshot, warning } = await seams.saveState(accessOf(call, name), options, signal);
   return [{ name, last: snapshot, warning, labels: {}, path: "", method: "", nodeId: "" }];
 }

@@ -17,6 +17,7 @@ import { readOrder } from "../../volumes/manager/command-call.ts";
 import { dataSinceMs, volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { Target } from "../core/coverage.ts";
 import { sinceTag } from "../core/earlier-data.ts";
+import { positionTags } from "../core/sequence.ts";
 import { accessOf, listBackups, type BackupCall } from "./backup-call.ts";
 import { changeRecord } from "./records.ts";
 import { destinationOf } from "./settings.ts";
@@ -53,7 +54,7 @@ export async function saveVolumes(
     const timeMs = Math.floor(clock.wallMs());
     const repositories = names.map((name) => accessOf(call, name));
     const identities = names.map((name) => readOrder(call, node, name).identity ?? "");
-    const tags = names.map((name) => sinceTag(store.view((tx) => dataSinceMs(tx, name))));
+    const tags = names.map((name) => store.view((tx) => joinedTags(tx, name, timeMs)));
     const innerNames = store.view((tx) =>
       names.flatMap((name) => innerDirectories(volumeView(tx), name)),
     );
@@ -74,7 +75,8 @@ export async function saveVolumes(
         report({ name, step: "uploading", doneBytes, totalBytes });
         continue;
       }
-      const upload = { last: { ...snapshot, timeMs }, labels: facts?.labels ?? {} };
+      const last = { ...snapshot, timeMs, tags: snapshot.tags.flatMap((tag) => tag.split(",")) };
+      const upload = { last, labels: facts?.labels ?? {} };
       if (BackupRecordCodec.encode(makeBackupRecord(upload)).length > MAX_REPLY_BYTES)
         precondition(
           `the labels of ${name} and the description of its backup exceed ${MAX_REPLY_BYTES} bytes: create the volume with fewer labels`,
@@ -92,6 +94,12 @@ export async function saveVolumes(
   } finally {
     unlock();
   }
+}
+
+/** An order has one text for each volume, which restic splits at commas. */
+function joinedTags(tx: ReadTx, name: string, timeMs: number): string {
+  const previous = BACKUP_RECORDS.get(tx, name)?.last;
+  return [sinceTag(dataSinceMs(tx, name)), ...positionTags(previous, timeMs)].join();
 }
 
 function requireReadableHome(tx: ReadTx, names: readonly string[]): Node {

@@ -2,7 +2,9 @@ import { errorCodeOf } from "../../../base/errors.ts";
 import { precondition } from "../../../manager/validation/refuse.ts";
 import { BACKUP_RECORDS } from "../../../manager/volumes/backup-records.ts";
 import { dataSinceMs } from "../../../manager/volumes/volume-records.ts";
+import type { BackupRecord } from "../../../model/generated/types.ts";
 import { lastTimesOfEarlierData } from "../core/earlier-data.ts";
+import { isOutOfOrder, widenedKeep } from "../core/sequence.ts";
 import { accessOf, attempt, listBackups, type BackupCall } from "./backup-call.ts";
 import { changeRecord } from "./records.ts";
 import type { Saved } from "./save-volumes.ts";
@@ -67,14 +69,14 @@ async function maintain(call: BackupCall, name: string, lastOfGroup = name): Pro
   // A restore may be reading an old backup.
   if (locks.has(name)) return;
   report({ name, step: "pruning" });
-  const { keep } = store.view(settingsOf);
   const sinceMs = store.view((tx) => dataSinceMs(tx, name));
   const pruneError = await attempt(call, [name], async (inner) => {
     const complete =
       name === lastOfGroup ? [] : await listBackups(inner, accessOf(call, lastOfGroup));
     await seams
       .open(accessOf(call, name))
-      .prune(keep, inner.signal, (snapshots) => [
+      .prune(await keepOf(inner, stored), inner.signal, (snapshots) => [
+        ...(stored.last ? [stored.last.timeMs] : []),
         ...complete.map(({ timeMs }) => timeMs),
         ...lastTimesOfEarlierData(snapshots, sinceMs),
       ])
@@ -86,4 +88,10 @@ async function maintain(call: BackupCall, name: string, lastOfGroup = name): Pro
   });
   if (pruneError !== stored.pruneError)
     await call.update((tx) => changeRecord(tx, name, () => ({ pruneError })));
+}
+
+async function keepOf(call: BackupCall, { name, last }: BackupRecord): Promise<string> {
+  const { keep } = call.store.view(settingsOf);
+  if (!last || !isOutOfOrder(last)) return keep;
+  return widenedKeep(keep, await listBackups(call, accessOf(call, name)), last);
 }

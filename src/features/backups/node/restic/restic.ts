@@ -4,6 +4,7 @@ import { OperationalError, errorCodeOf, messageOf } from "../../../../base/error
 import type { BackupSnapshot, RepositoryAccess } from "../../../../model/generated/types.ts";
 import { MemoryFiles } from "../../../../system/real/child-inputs.ts";
 import { JsonView } from "../../../../worker/engine/json-view.ts";
+import { oldestFirst } from "../../core/sequence.ts";
 import type { OnProgress, Repository, SaveOptions, SparedTimes } from "../../manager/seams.ts";
 import { KILLED } from "./restic-errors.ts";
 import { runRestic, type ResticCall } from "./run-restic.ts";
@@ -175,8 +176,8 @@ export class Restic implements Repository {
 
 /** Returns them oldest first. */
 function snapshotsOf(listed: readonly JsonView[]): readonly BackupSnapshot[] {
-  return listed
-    .map((each) => ({
+  return oldestFirst(
+    listed.map((each) => ({
       id: each.at("id").text(),
       timeMs: Date.parse(each.at("time").text()),
       bytes: each.at("summary", "total_bytes_processed").number(),
@@ -184,6 +185,6 @@ function snapshotsOf(listed: readonly JsonView[]): readonly BackupSnapshot[] {
         .at("tags")
         .items()
         .map((tag) => tag.text()),
-    }))
-    .sort((a, b) => a.timeMs - b.timeMs);
+    })),
+  );
 }
