@@ -48,3 +48,31 @@ rigTest("copied disks: a copy of one of three managers does not restore a quorum
   t.is((await cluster.daemon(1).skein("network", "create", "probe")).code, 1);
   await copy.kill();
 });
+
+rigTest(
+  "copied disks: a worker's copy that starts without a leader never becomes the node",
+  async (t) => {
+    await using cluster = await Cluster.up({ hosts: 3 }, { managers: 1, nodes: 2 });
+    const [manager, worker] = [cluster.daemon(1), cluster.daemon(2)];
+    await manager.kill();
+    await until("the worker misses its managers", () =>
+      worker.log().includes("listening for managers"),
+    );
+
+    const copy = await startCopy(worker, cluster.rig.host(3));
+
+    t.regex(await copy.must("info"), /has a copy of another node's disk/);
+    await worker.kill();
+    await manager.start();
+    const title = `copy of the disk of h2 has started at ${copy.host.address}`;
+    await until(
+      "the board names the copy",
+      async () => (await manager.skein("top", "--no-stream")).stdout.includes(title),
+      { withinMs: 90_000 },
+    );
+    await worker.start();
+    await cluster.untilReady(2);
+    t.notRegex(await worker.must("info"), /has a copy/);
+    await copy.kill();
+  },
+);

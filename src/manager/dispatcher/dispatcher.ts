@@ -2,6 +2,7 @@ import { hostOf } from "../../base/notation/host-port.ts";
 import {
   makeAnnounceStopResponse,
   makeHeartbeatResponse,
+  makeReportCopyResponse,
   makeSyncPullsResponse,
   makeUpdateTaskStatusResponse,
   makeUpdateVolumeStatusResponse,
@@ -11,6 +12,7 @@ import { callerIdOf, serve, type CallContext, type Route } from "../../system/rp
 import { AgentsService, DispatcherService } from "../../wire/generated/services.ts";
 import { syncPulls } from "../assignment/pulls.ts";
 import type { DispatcherDeps } from "./dispatcher-deps.ts";
+import { recordCopy } from "./rivals.ts";
 import { LeadingDispatcher } from "./leading-dispatcher.ts";
 import { DISPATCHER_DEFAULTS, type DispatcherOptions } from "./core/options.ts";
 import { assignmentMessages, sessionMessages, taskLists } from "./streams.ts";
@@ -71,6 +73,10 @@ function sessionRoutes(
     serve(AgentsService.AnnounceStop, async (_request, context) => {
       leading().onStopping(callerIdOf(context));
       return makeAnnounceStopResponse();
+    }),
+    serve(AgentsService.ReportCopy, async (_request, context) => {
+      await recordCopy(deps, callerIdOf(context), addressOf(context, deps));
+      return makeReportCopyResponse();
     }),
     serve(AgentsService.SyncPulls, async ({ results }, context) => {
       const pulls = await deps.store.update((tx) => syncPulls(tx, callerIdOf(context), results));

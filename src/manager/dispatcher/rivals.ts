@@ -13,7 +13,7 @@ interface Rivalry {
 
 /** Labels the node before a copy learns the verdict, because the copy never calls again. */
 export async function refuseRival(
-  { store, log }: DispatcherDeps,
+  deps: DispatcherDeps,
   nodeId: string,
   { verdict, connected, machine }: Rivalry,
 ): Promise<never> {
@@ -22,15 +22,23 @@ export async function refuseRival(
       "unavailable",
       `Node ${nodeId} still has a session from ${connected.source}: try again`,
     );
-  await store.update((tx) => {
-    const node = requireNode(tx, nodeId);
-    if (LABELS.copy.read(node.spec.annotations.labels) === machine.source) return;
-    tx.update("node", { ...node, spec: withCopyLabel(node.spec, machine.source) });
-  });
-  log.warn("refused a copy of a node's disk", { nodeId, address: machine.source });
+  await recordCopy(deps, nodeId, machine.source);
   throw new OperationalError(
     "failedPrecondition",
     `Node ${nodeId} is connected from another machine, at ${connected.source}`,
     { reason: "copiedNode" },
   );
+}
+
+export async function recordCopy(
+  { store, log }: DispatcherDeps,
+  nodeId: string,
+  address: string,
+): Promise<void> {
+  await store.update((tx) => {
+    const node = requireNode(tx, nodeId);
+    if (LABELS.copy.read(node.spec.annotations.labels) === address) return;
+    tx.update("node", { ...node, spec: withCopyLabel(node.spec, address) });
+  });
+  log.warn("refused a copy of a node's disk", { nodeId, address });
 }

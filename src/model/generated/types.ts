@@ -95,6 +95,32 @@ export function makeAnnounceStopResponse(fields: Partial<AnnounceStopResponse> =
   };
 }
 
+export interface ReportCopyRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReportCopyRequest. Omitted fields are absent or zero. */
+export function makeReportCopyRequest(fields: Partial<ReportCopyRequest> = {}): ReportCopyRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ReportCopyResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReportCopyResponse. Omitted fields are absent or zero. */
+export function makeReportCopyResponse(fields: Partial<ReportCopyResponse> = {}): ReportCopyResponse {
+  return {
+
+    ...fields,
+  };
+}
+
 export interface SyncPullsRequest {
   readonly results: readonly PullResult[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */

@@ -1,15 +1,13 @@
 // A copy of a node's disk has its identity, but stale data and a stale Raft log. It gives the identity up
 // permanently: otherwise it would become the node whenever the original restarts.
 
-import { OperationalError } from "../../base/errors.ts";
-import { hostOf } from "../../base/notation/host-port.ts";
-import { makeGetNodeRequest, makeUpdateNodeRequest } from "../../model/generated/types.ts";
-import { withCopyLabel } from "../../model/node/copies.ts";
-import { grpcDialer } from "../../rpc/dialer.ts";
+import { OperationalError, errorCodeOf } from "../../base/errors.ts";
+import { makeReportCopyRequest, makeSurveyRequest } from "../../model/generated/types.ts";
+import { dialNode, grpcDialer } from "../../rpc/dialer.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Channel } from "../../system/rpc.ts";
-import { ControlService, RaftTransportService } from "../../wire/generated/services.ts";
-import { addressChange, hasLostAddress } from "../addresses/address-change.ts";
+import { AdoptionService, AgentsService } from "../../wire/generated/services.ts";
+import { hasLostAddress } from "../addresses/address-change.ts";
 import { clearEngine } from "../engine/clear-engine.ts";
 import { openEngine } from "../engine/engine-choice.ts";
 import type { DaemonDeps } from "../membership/start-member.ts";
@@ -21,37 +19,52 @@ export const COPIED =
   "This machine has a copy of another node's disk, and that node is running, so it runs no tasks. " +
   'To make it a node of its own, run "skein leave" and "skein join" here';
 
-/** Returns `state` with `isCopy` if a manager that has lost its address finds itself running there. */
+/**
+ * Returns `state` with `isCopy` if a node that has lost its address finds itself running there. A worker
+ * listens only while it has no session. Otherwise the leader tells the two machines apart.
+ */
 export async function withCopyCheck(state: NodeState, deps: DaemonDeps): Promise<NodeState> {
-  const { raftId, advertiseAddress: address } = state;
-  if (raftId === undefined || !hasLostAddress(state)) return state;
+  if (!hasLostAddress(state)) return state;
+  // A cancelled check would let a copy start.
+  const { signal } = new AbortController();
   const credentials = await deps.directory.loadCredentials();
-  const channel = grpcDialer(() => credentials).certified(address);
-  const within = <T>(call: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> =>
-    withDeadline(deps.clock, CALL_MS, new AbortController().signal, call).catch(() => undefined);
-  try {
-    const request = { sender: { raftId: BigInt(raftId), address }, peers: [] };
-    const found = await within((signal) =>
-      channel.unary(RaftTransportService.ExchangeAddresses, request, { signal }),
-    );
-    if (found?.sender?.raftId !== request.sender.raftId) return state;
-    await within((signal) => reportCopy(channel, state, signal));
-    return { ...state, isCopy: true };
-  } finally {
-    channel.close();
-  }
+  const channel = dialNode(state.advertiseAddress, state.nodeId, credentials);
+  // The handshake has checked the node's ID, so a refusal is proof too.
+  const isRunning = await callOnce(channel, deps, signal, (inner) =>
+    channel.unary(AdoptionService.Survey, makeSurveyRequest(), { signal: inner }),
+  ).then(
+    () => true,
+    (error: unknown) => ["permissionDenied", "unimplemented"].includes(errorCodeOf(error) ?? ""),
+  );
+  if (!isRunning) return state;
+  return { ...state, isCopy: true, mustReportCopy: !(await reportCopy(state, deps, signal)) };
 }
 
-async function reportCopy(channel: Channel, state: NodeState, signal: AbortSignal): Promise<void> {
-  const { nodeId } = state;
-  const { node } = await channel.unary(ControlService.GetNode, makeGetNodeRequest({ nodeId }), {
-    signal,
+/** Returns true if a leader has recorded the copy. */
+async function reportCopy(
+  state: NodeState,
+  deps: DaemonDeps,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const credentials = await deps.directory.loadCredentials();
+  const dialer = grpcDialer(() => credentials);
+  const calls = [...new Set([state.advertiseAddress, ...state.managers])].map((address) => {
+    const channel = dialer.certified(address);
+    return callOnce(channel, deps, signal, (inner) =>
+      channel.unary(AgentsService.ReportCopy, makeReportCopyRequest(), { signal: inner }),
+    );
   });
-  if (!node) return;
-  const own = addressChange(state)?.advertiseAddress;
-  const spec = withCopyLabel(node.spec, own === undefined ? "another address" : hostOf(own));
-  const request = makeUpdateNodeRequest({ nodeId, nodeVersion: node.meta.version, spec });
-  await channel.unary(ControlService.UpdateNode, request, { signal });
+  return (await Promise.allSettled(calls)).some(({ status }) => status === "fulfilled");
+}
+
+/** Closes the channel afterwards. */
+function callOnce<T>(
+  channel: Channel,
+  { clock }: DaemonDeps,
+  signal: AbortSignal,
+  call: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  return withDeadline(clock, CALL_MS, signal, call).finally(() => channel.close());
 }
 
 /** Records the copy, removes its tasks and networks, and marks its volumes as superseded. Can be repeated. */
@@ -62,6 +75,18 @@ export async function retireCopy(
 ): Promise<void> {
   await deps.directory.save({ ...state, isCopy: true });
   await clearEngine(state.nodeId, deps, signal);
+  await supersedeVolumes(state, deps, signal);
+  if (state.mustReportCopy !== true) return;
+  if (!(await reportCopy(state, deps, signal)))
+    throw new OperationalError("unavailable", "No leader has recorded this copy yet");
+  await deps.directory.save({ ...state, isCopy: true, mustReportCopy: false });
+}
+
+async function supersedeVolumes(
+  state: NodeState,
+  deps: DaemonDeps,
+  signal: AbortSignal,
+): Promise<void> {
   const engine = openEngine(deps.engineKind, state.nodeId, deps.options, deps);
   try {
     // They have the identities of the original's, and would pass for them after a new join.

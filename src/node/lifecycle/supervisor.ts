@@ -291,7 +291,7 @@ export class Supervisor {
       if (running) await stopMember(running);
       await retireCopy(state, this.#deps, this.#stopping.signal).catch((error: unknown) => {
         if (this.#stopping.signal.aborted) return;
-        log.warn("cannot stop the tasks of this copy", {
+        log.warn("cannot retire this copy yet", {
           error,
           retryInMs: this.#retryTimer.schedule(),
         });

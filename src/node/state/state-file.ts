@@ -43,6 +43,8 @@ export interface NodeState {
   readonly wasRemoved?: boolean;
   /** Set once another machine has been found to be this node. The member never starts again. */
   readonly isCopy?: boolean;
+  /** Set on a copy until a leader has recorded it for the board. */
+  readonly mustReportCopy?: boolean;
   /** Folder of the newest archived log. */
   readonly replacedLog?: string;
 }

@@ -250,6 +250,64 @@ export function readAnnounceStopResponse(r: Reader, end: number, depth: number):
 
 export const AnnounceStopResponseCodec: Codec<model.AnnounceStopResponse> = rt.codec("AnnounceStopResponse", writeAnnounceStopResponse, readAnnounceStopResponse);
 
+export function writeReportCopyRequest(w: Writer, m: model.ReportCopyRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReportCopyRequest(r: Reader, end: number, depth: number): model.ReportCopyRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReportCopyRequestCodec: Codec<model.ReportCopyRequest> = rt.codec("ReportCopyRequest", writeReportCopyRequest, readReportCopyRequest);
+
+export function writeReportCopyResponse(w: Writer, m: model.ReportCopyResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReportCopyResponse(r: Reader, end: number, depth: number): model.ReportCopyResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReportCopyResponseCodec: Codec<model.ReportCopyResponse> = rt.codec("ReportCopyResponse", writeReportCopyResponse, readReportCopyResponse);
+
 export function writeSyncPullsRequest(w: Writer, m: model.SyncPullsRequest): Writer {
   for (const item of m.results) {
     w.uint32(10);

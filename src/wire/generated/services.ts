@@ -12,6 +12,13 @@ export const AgentsService = {
     response: codecs.AnnounceStopResponseCodec,
     authorized: [NodeRole.WORKER, NodeRole.MANAGER],
   } satisfies UnaryMethod<model.AnnounceStopRequest, model.AnnounceStopResponse>,
+  ReportCopy: {
+    path: "/skein.v1.Agents/ReportCopy",
+    kind: "unary",
+    request: codecs.ReportCopyRequestCodec,
+    response: codecs.ReportCopyResponseCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ReportCopyRequest, model.ReportCopyResponse>,
   SyncPulls: {
     path: "/skein.v1.Agents/SyncPulls",
     kind: "unary",
