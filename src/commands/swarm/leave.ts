@@ -33,21 +33,28 @@ export const leave = defineCommand({
   },
   run: async (context, { force = false, yes = false }) => {
     const { client, stdout } = context;
-    if (force && !yes && mustNameCluster(context)) await confirmErasure(context);
-    await client.post("/swarm/leave", undefined, force ? { query: { force: 1 } } : {});
+    const mayAsk = !yes && (force ? mustNameCluster(context) : context.ask !== undefined);
+    const isConfirmed = mayAsk && (await confirmErasure(context, force));
+    await client.post(
+      "/swarm/leave",
+      undefined,
+      force || isConfirmed ? { query: { force: 1 } } : {},
+    );
     stdout.write("Node left the swarm.\n");
   },
 });
 
-async function confirmErasure(context: CommandContext): Promise<void> {
+/** Returns false if there was nothing to ask. Without `force`, the daemon of a working manager refuses. */
+async function confirmErasure(context: CommandContext, force: boolean): Promise<boolean> {
   const { client } = context;
   const info = await client.get<Info>("/info");
   const { Swarm: swarm } = info;
+  if (!force && swarm?.LocalNodeState !== "error") return false;
   const isLocked = swarm?.LocalNodeState === "locked";
   const isManager = swarm?.RemoteManagers?.some(({ NodeID }) => NodeID === swarm.NodeID) === true;
   // A locked manager, or one without a leader, cannot tell whether another has the state.
-  if (!isLocked && !isManager && swarm?.ControlAvailable !== true) return;
-  if ((swarm?.Managers ?? 0) > 1) return;
+  if (!isLocked && !isManager && swarm?.ControlAvailable !== true) return false;
+  if ((swarm?.Managers ?? 0) > 1) return false;
   const services = await client.get<Service[]>("/services").catch(() => undefined);
   const names = services?.map(({ ID, Spec }) => Spec.Name ?? ID).sort();
   const lost = names?.length
@@ -61,4 +68,5 @@ async function confirmErasure(context: CommandContext): Promise<void> {
     ],
     "Erase the cluster?",
   );
+  return true;
 }

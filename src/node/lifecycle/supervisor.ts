@@ -10,7 +10,7 @@ import { parseUnlockKey } from "../../system/unlock-key.ts";
 import { withCurrentAddress } from "../addresses/address-change.ts";
 import { ChangeFeed } from "../manager/change-feed.ts";
 import { announceStop } from "../membership/announce-stop.ts";
-import { LEAVING_LOCKED, LOCKED, NOT_JOINED_YET } from "../membership/docker-errors.ts";
+import { LOCKED, NOT_JOINED_YET } from "../membership/docker-errors.ts";
 import { leaveRaft, refuseLeaveWithoutForce } from "../membership/leave.ts";
 import type { MemberOptions } from "../membership/member-deps.ts";
 import type { Member } from "../membership/member.ts";
@@ -31,6 +31,7 @@ import {
 import type { NodeState } from "../state/state-file.ts";
 import { FaultReporter } from "./fault-reporter.ts";
 import { undoJoin } from "./undo-join.ts";
+import { checkUnforcedLeave } from "./unforced-leave.ts";
 import { finishLeave, recordLeave, type LeaveOptions } from "./finish-leave.ts";
 import { COPIED, retireCopy, withCopyCheck } from "./copied-node.ts";
 
@@ -117,7 +118,8 @@ export class Supervisor {
       this.start(options);
     } catch (error) {
       if (error instanceof InvariantError) throw error;
-      this.#phase = { kind: "failed", error: messageOf(error), state };
+      const hasInvalidCertificate = errorCodeOf(error) === "unauthenticated";
+      this.#phase = { kind: "failed", error: messageOf(error), state, hasInvalidCertificate };
       // The operator may free disk space, correct the clock or restore files.
       const retryInMs = this.#retryTimer.schedule();
       log.error("this node's membership cannot start", { error, retryInMs });
@@ -167,9 +169,7 @@ export class Supervisor {
 
   async leave(force: boolean): Promise<void> {
     const phase = this.#phase;
-    // A locked node cannot authenticate, so it cannot notify the cluster.
-    if (phase.kind === "locked" && !force)
-      throw new OperationalError("unavailable", LEAVING_LOCKED);
+    if (!force) checkUnforcedLeave(phase, this.#lastError);
     if (this.running) await this.#leaveRunning(this.running, force);
     else if (phase.kind === "locked" || phase.kind === "failed") {
       await this.#finishLeave(phase.state, { isBestEffort: true, isForced: force });

@@ -36,7 +36,7 @@ type Deps = Omit<MemberDeps, "engine" | "describe">;
 /** The managers count as down after this long without a session. */
 const CONTACT_MS = 10_000;
 
-const REMOVED =
+export const REMOVED =
   "This node was removed from the swarm. To use it again, run " +
   '"skein leave --force" here, then "skein join" with a token of the swarm ("skein join-token" on a ' +
   "manager prints it). Its containers keep running until it leaves";

@@ -18,6 +18,7 @@ export type Phase =
       readonly error: string;
       /** Set if the member could not start or leave, but its state file is readable. */
       readonly state?: NodeState | undefined;
+      readonly hasInvalidCertificate?: boolean;
       /** Set if the member failed after it started. Its engine is still open. */
       readonly running?: RunningMember | undefined;
     };
@@ -53,9 +54,29 @@ export function phaseStatus(phase: Phase, lastError: string): NodeStatus {
     case "failed": {
       if (phase.running) return memberStatus(phase.running.member, phase.error);
       const { nodeId, clusterId } = phase.state ?? OUTSIDE;
-      return { ...OUTSIDE, localState: "error", error: phase.error, nodeId, clusterId };
+      const remoteManagers = asManager(phase.state);
+      return {
+        ...OUTSIDE,
+        localState: "error",
+        error: phase.error,
+        nodeId,
+        clusterId,
+        remoteManagers,
+      };
     }
   }
+}
+
+/** True if the node has a manager's log, even if that manager cannot run. */
+export function hasClusterState(phase: Phase): boolean {
+  const member = "running" in phase ? phase.running?.member : undefined;
+  return asManager("state" in phase ? phase.state : member?.state).length > 0;
+}
+
+/** Returns the node's own entry in the list of managers, if it has one. */
+function asManager(state: NodeState | undefined): NodeStatus["remoteManagers"] {
+  if (state?.raftId === undefined || state.phase !== "member" || state.isCopy === true) return [];
+  return [{ nodeId: state.nodeId, address: state.advertiseAddress }];
 }
 
 /** Throws unless the node is free to create or join a swarm. */
@@ -72,6 +93,7 @@ function inSwarmText(phase: Phase): string {
   const hasServices =
     member?.manager?.store.view((tx) => tx.services.size > 0) ??
     (phase.kind === "locked" ||
+      hasClusterState(phase) ||
       member?.hasManagerRole === true ||
       !!member?.assignedTasks().length);
   return hasServices ? IN_USED_SWARM : IN_SWARM;
@@ -97,8 +119,12 @@ export function isAgentStarting(phase: Phase): boolean {
 export function memberStatus(member: Member, error: string): NodeStatus {
   const { state, manager, fault, managers } = member;
   const failed = error !== "" || (fault !== "" && !manager);
+  const own = asManager(state);
+  const others = state.managers.filter((address) => address !== own[0]?.address);
   const remoteManagers =
-    managers.length > 0 ? managers : state.managers.map((address) => ({ nodeId: "", address }));
+    managers.length > 0
+      ? managers
+      : [...own, ...others.map((address) => ({ nodeId: "", address }))];
   return {
     localState: failed ? "error" : state.phase === "joining" ? "pending" : "active",
     nodeId: state.nodeId,

@@ -156,6 +156,13 @@ for (const [name, fields, fix] of [
     { swarm: { NodeID: "x", LocalNodeState: "active", ControlAvailable: true } },
     /manager of another cluster(?!.*leave)/,
   ],
+  [
+    "a manager that cannot start",
+    {
+      swarm: { NodeID: "x", LocalNodeState: "error", RemoteManagers: [{ NodeID: "x", Addr: "" }] },
+    },
+    /manager of another cluster(?!.*leave)/,
+  ],
   ["a locked manager", { swarm: { LocalNodeState: "locked" } }, /swarm unlock/],
   ["a banner", { hasBanner: true }, /bashrc/],
   ["a stopped node", { hasState: true }, /systemctl start skeind/],

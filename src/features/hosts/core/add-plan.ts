@@ -150,7 +150,10 @@ function membershipRefusal(facts: HostFacts): string | undefined {
   if (!swarm && hasState)
     return "it belongs to a cluster, but skeind is stopped: run 'systemctl start skeind' there";
   // Leaving could erase that cluster.
-  if (swarm?.ControlAvailable === true)
+  if (
+    swarm?.ControlAvailable === true ||
+    swarm?.RemoteManagers?.some(({ NodeID }) => NodeID === swarm.NodeID)
+  )
     return "it is a manager of another cluster. Select that cluster's context, or name another host";
   if (swarm && swarm.LocalNodeState !== "inactive")
     return "it belongs to another cluster, or was removed. Select that cluster's context, or run 'skein leave' there";
