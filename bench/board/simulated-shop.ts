@@ -87,7 +87,9 @@ function specOf(key: string, replicas: number): ServiceSpec {
     image: IMAGES[key] ?? `shop/${key}:2.14`,
     healthcheck: makeHealthConfig({ test: ["CMD", key === "db" ? "pg_isready" : "check"] }),
   };
-  const networks = [makeNetworkAttachmentConfig({ target: "back", aliases: [key] })];
+  const networks = [
+    makeNetworkAttachmentConfig({ target: "back", aliases: [`shop-${key}-1`, key] }),
+  ];
   const { resources } = reserving(volume ? 2 * GIB : GIB / 2).task;
   const port = makePortConfig({
     targetPort: 80,
@@ -100,7 +102,11 @@ function specOf(key: string, replicas: number): ServiceSpec {
 
 function recordData(tx: WriteTx): void {
   const timeMs = Math.round(Date.now() - BACKUP_AGE_MS);
-  BACKUP_SETTINGS.put(tx, "", makeBackupSettings({ location: "/mnt/backups" }));
+  BACKUP_SETTINGS.put(
+    tx,
+    "",
+    makeBackupSettings({ location: "/mnt/backups", clusterId: "cluster" }),
+  );
   for (const { name, bytes } of [...VOLUMES, { name: STATE_RECORD, bytes: 0 }]) {
     const last = makeBackupSnapshot({ timeMs, bytes: Math.round(bytes) });
     BACKUP_RECORDS.put(tx, name, makeBackupRecord({ name, last, isVerified: true }));

@@ -3,7 +3,7 @@ import { NOT_SET, counted } from "../../model/board/text.ts";
 import { durationText } from "../../model/duration-text.ts";
 import type { Service, ServiceSpec } from "../../model/generated/types.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
-import { IMAGE_LABEL, STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import { IMAGE_LABEL, STACK_LABEL, serviceKeyOf } from "../../model/labels/stack-labels.ts";
 import { ALL_LABELS } from "../../model/labels/table.ts";
 import { durationMs } from "../../model/time.ts";
 import { networksOf } from "../allocator/attachments.ts";
@@ -21,11 +21,13 @@ const EMPTY_VALUES = [NOT_SET, "", "0", "0 B", "0 ms", "false"];
 /** Describes how the service is reached, and how its health is checked. */
 export function aboutRows(tx: ReadTx, service: Service): readonly SpecRow[] {
   const { spec } = service;
+  const { name, labels } = spec.annotations;
+  const key = serviceKeyOf(labels[STACK_LABEL] ?? "", name, labels);
   const addresses = networksOf(spec).flatMap(({ target, aliases }) => {
     const network = tx.networks.get(target)?.spec.annotations.name;
     return network === undefined
       ? []
-      : `${aliases[0] ?? spec.annotations.name} in the network ${network}`;
+      : `${aliases.includes(key) ? key : (aliases[0] ?? name)} in the network ${network}`;
   });
   const ports = publishedPorts(service).map(
     (each) => `${each.name} ${addressesText(each)}, to its port ${each.port.targetPort}`,
