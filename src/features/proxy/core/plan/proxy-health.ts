@@ -17,6 +17,7 @@ import {
 import { displayName } from "../../../../model/node/node-name.ts";
 import { PROXY_NAME, findProxy } from "../../../../model/proxy/proxy-service.ts";
 import { proxySettings } from "../../../../model/proxy/settings.ts";
+import { wasInterrupted } from "../../../../model/status/stored-texts.ts";
 import { constraintsOf } from "../../../../model/task/requirements.ts";
 import { isCurrent, retryAtMs, servingTasks } from "./proxy-state.ts";
 import { configIdOf } from "../../../../model/proxy/reload.ts";
@@ -79,7 +80,9 @@ function healthOfTasks(tx: ReadTx, proxy: Service): ProxyHealth {
   }
   const tasks = tx.tasks
     .ofService(proxy.id)
-    .filter((task) => isCurrent(task, proxy) && !ready.has(task.nodeId));
+    .filter(
+      (task) => isCurrent(task, proxy) && !ready.has(task.nodeId) && !wasInterrupted(task.status),
+    );
   const failure = lagging.length > 0 ? lastFailure(tasks) : undefined;
   if (failure) {
     const effect =
