@@ -4,11 +4,10 @@ import { boardSource } from "../../src/node/board/source.ts";
 import type { SimCluster } from "../simulator/cluster.ts";
 import { never } from "./scene.ts";
 
-/** Opens the board of a simulated cluster's leader. */
-export function boardOf(cluster: SimCluster): BoardSource {
-  const leader = cluster.leader!;
-  const { clock, entropy, log } = leader.process!;
-  const manager = cluster.managerOf(leader)!;
+/** Opens the board of a simulated manager. */
+export function boardOf(cluster: SimCluster, machine = cluster.leader!): BoardSource {
+  const { clock, entropy, log } = machine.process!;
+  const manager = cluster.managerOf(machine)!;
   return boardSource({ clock, entropy, log, manager, isWritable: false, isCurrent: () => true });
 }
 

@@ -47,7 +47,7 @@ test.serial("risks: each command for the backups ends its risk", async (t) => {
     );
   await scene.create("queue", ["jobs"]);
 
-  for (const key of ["first-backup", "verification"]) {
+  for (const key of ["first-backup", "verification", "backup-schedule"]) {
     const [risk] = await risks();
     t.is(risk?.key, key);
     await skein(risk!.command!.slice("skein ".length));

@@ -38,7 +38,7 @@ async function constrained(constraint: string): ReturnType<typeof backedUp> {
 for (const [constraint, first] of [
   ["node.role==worker", []],
   ["node.labels.db==true", [/^skein node update --label-add db=true w[23]$/]],
-  ["node.hostname==w1", [/^skein service update --constraint-rm 'node.hostname==w1' db$/]],
+  ["node.hostname==w1", [/^skein service update --detach --constraint-rm 'node.hostname==w1' db$/]],
 ] as const) {
   test.serial(`lost host: the steps bring back a database with ${constraint}`, async (t) => {
     const { scene, contents } = await constrained(constraint);
@@ -49,7 +49,7 @@ for (const [constraint, first] of [
     t.is(commands.length, expected.length, commands.join("\n"));
     expected.forEach((pattern, at) => t.regex(commands[at]!, pattern));
     t.regex(await scene.explain("db"), /The last backup of data is \d+ (s|min) old/);
-    await follow(scene, commands.with(0, commands[0]!.replace("service update", "$& --detach")));
+    await follow(scene, commands);
 
     t.is(contents(), "data=old wal=old");
     t.deepEqual(await problemsOf(scene.cluster), []);
@@ -105,4 +105,17 @@ test.serial("lost host: a manual standby comes before the backup", async (t) => 
   await follow(scene, commands);
 
   t.is(contents(), "data=new wal=new");
+});
+
+test.serial("lost host: the skipped runs of a job on its data are a consequence", async (t) => {
+  const scene = await withDatabase();
+  const job = "--name dump --schedule @hourly --mount src=data,dst=/data,readonly busybox";
+  await runLine(scene.cluster, `skein service create --detach --no-resolve-image ${job}`);
+  await scene.lose("w1");
+  await scene.setLabels("dump", { "skein.schedule": "* * * * *" });
+  await scene.cluster.sim.advance(190_000);
+
+  const [problem, ...others] = await problemsOf(scene.cluster);
+  t.true(problem!.consequences!.some(({ key }) => key.startsWith("run-overlap/")));
+  t.deepEqual(others, []);
 });

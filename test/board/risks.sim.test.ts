@@ -1,7 +1,9 @@
 import test from "ava";
+import { BACKUP_SETTINGS } from "../../src/manager/volumes/backup-records.ts";
 import type { Risk, RiskReport } from "../../src/model/board/risks.ts";
 import {
   Mount_Type,
+  makeBackupSettings,
   makeEndpointSpec,
   makePortConfig,
   PortConfig_PublishMode,
@@ -98,7 +100,9 @@ for (const [address, labels, isOpen] of [
 
       t.is(
         (await riskOf(scene, "port:db"))?.command,
-        isOpen ? "skein service update --publish-rm 5432 db" : undefined,
+        isOpen
+          ? "skein service update --publish-rm mode=host,target=5432,protocol=tcp db"
+          : undefined,
       );
     },
   );
@@ -113,6 +117,19 @@ test.serial("risks: a written path without a home is data, and a socket is not",
 
   t.regex((await riskOf(scene, "files:app"))!.detail, /without the files in \/srv\/uploads, and/);
 });
+
+for (const [subject, clusterId, key] of [
+  ["a restored copy that takes no backups", "original", "backups"],
+  ["a directory for the backups of the only node", "cluster", "backup-location"],
+] as const) {
+  test.serial(`risks: ${subject} is named`, async (t) => {
+    const scene = new BoardScene(1, [node("n1")]);
+    const settings = makeBackupSettings({ location: "/backups", clusterId });
+    await scene.sim.finish(scene.store.update((tx) => BACKUP_SETTINGS.put(tx, "", settings)));
+
+    t.truthy(await riskOf(scene, key));
+  });
+}
 
 test.serial("risks: a lack of room names the node, and what the closest one lacks", async (t) => {
   const scene = threeManagers();

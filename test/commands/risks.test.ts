@@ -58,6 +58,7 @@ test("risks: with a node, shows only its failure", async (t) => {
 
 test("risks: accepts a key or its kind, and refuses a mistyped one", async (t) => {
   t.like(await run("risks --accept standby", "entry"), { stdout: "Accepted: entry, standby\n" });
+  t.like(await run("risks --accept replicas"), { stdout: "Accepted: replicas\n" });
   t.like(await run("risks --reopen entry", "entry"), { stdout: "Accepted: nothing\n" });
   t.regex((await run("risks --accept standby:bd")).stderr, /--accept: there is no risk standby:bd/);
   t.regex(

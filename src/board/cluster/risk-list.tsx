@@ -20,8 +20,10 @@ interface ReportProps {
   readonly report: RiskReport;
 }
 
+/** Drops the last report after an error: it may promise a quorum that has been lost since. */
 export function useRisks({ state }: Scene): ReturnType<typeof usePolled<RiskReport>> {
-  return usePolled<RiskReport>("risks", POLL_MS + POLL_MS_PER_TASK * state.tasks.size);
+  const polled = usePolled<RiskReport>("risks", POLL_MS + POLL_MS_PER_TASK * state.tasks.size);
+  return polled.error === undefined ? polled : { error: polled.error };
 }
 
 /** Stands below the problems, without colour: a risk is nothing to wake up for. */

@@ -9,7 +9,13 @@ import { EXIT, ExitError } from "../../cli/exit.ts";
 import { listFlag, textFlag } from "../../cli/flags/flag.ts";
 import { renderValue } from "../../cli/format/inspect.ts";
 import { escapeForTerminal, wrapForTerminal } from "../../cli/format/terminal-text.ts";
-import { failureLines, openRisks, type Risk, type RiskReport } from "../../model/board/risks.ts";
+import {
+  NAMED_KINDS,
+  failureLines,
+  openRisks,
+  type Risk,
+  type RiskReport,
+} from "../../model/board/risks.ts";
 import { capitalized, spelled } from "../../model/board/text.ts";
 import { NAME } from "../../model/labels/schema/container-types.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -115,7 +121,11 @@ async function changeAccepted(
   const { Spec: spec, Version: version } = await context.client.get<Swarm>("/swarm");
   const { [LABELS.acceptedRisks.key]: _former, ...others } = spec.Labels ?? {};
   const former = LABELS.acceptedRisks.read(spec.Labels) ?? [];
-  const known = [...former, ...report.risks.flatMap(({ key }) => [key, textBefore(key, ":")])];
+  const known = [
+    ...former,
+    ...NAMED_KINDS,
+    ...report.risks.flatMap(({ key }) => [key, textBefore(key, ":")]),
+  ];
   for (const key of accept)
     if (!known.includes(key))
       refuse(`--accept: there is no risk ${key}: "skein risks" shows each key after the title`);

@@ -5,6 +5,7 @@ import { satisfiesAll } from "../../model/constraint.ts";
 import type { Node, Service, Task } from "../../model/generated/types.ts";
 import { labelCommand } from "../../model/node/missing-labels.ts";
 import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
+import { isOfProject } from "../../model/task/project-habits.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
 import { sharedStorageOf } from "../../model/task/shared-storage.ts";
 import { isReady } from "../../scheduler/filters.ts";
@@ -21,8 +22,8 @@ export function constraintSteps(
   const fixes = [...new Set(tasks.map(({ serviceId }) => serviceId))]
     .flatMap((id) => view.services.get(id) ?? [])
     .flatMap((service) => {
-      const command = constraintFix(view, service, living);
-      return command === undefined ? [] : { service, command };
+      const fix = constraintFix(view, service, living);
+      return fix ? { service, ...fix } : [];
     });
   return [...groupBy(fixes, ({ command }) => command)].map(([command, same]) => {
     const services = same.map(({ service }) => service);
@@ -30,7 +31,12 @@ export function constraintSteps(
     const files = services.some((each) => leavesFiles(view, each))
       ? `, without the files on ${host}`
       : "";
-    return { text: `Let ${names} run on another node${files}:`, command };
+    const file = same.some(
+      ({ service, removed }) => removed.length > 0 && isOfProject(service.spec.annotations),
+    )
+      ? ". Remove the constraint in the Compose file too"
+      : "";
+    return { text: `Let ${names} run on another node${files}${file}:`, command };
   });
 }
 
@@ -42,19 +48,25 @@ export function constraintFix(
   view: VolumeView,
   { spec }: Service,
   nodes: readonly Node[],
-): string | undefined {
+): { readonly command: string; readonly removed: readonly string[] } | undefined {
   const constraints = constraintsOf(spec.task);
   if (constraints.length === 0 || nodes.some((node) => satisfiesAll(node, constraints)))
     return undefined;
   const loadOf = (node: Node): number => view.tasks.onNode(node.id).length;
   const candidates = nodes.filter(isReady).sort((left, right) => loadOf(left) - loadOf(right));
   const label = candidates.map((node) => labelCommand(view, node, constraints)).find(Boolean);
-  if (label !== undefined) return label;
+  if (label !== undefined) return { command: label, removed: [] };
   const [unmet] = candidates
     .map((node) => constraints.filter((one) => !satisfiesAll(node, [one])))
     .sort((left, right) => left.length - right.length);
-  const flags = unmet?.map((one) => `--constraint-rm '${one.replaceAll("'", "'\\''")}'`);
-  return flags && `skein service update ${flags.join(" ")} ${spec.annotations.name}`;
+  if (!unmet) return undefined;
+  // The task may not start before a later step has brought its data.
+  const command = `skein service update --detach ${removalFlags(unmet)} ${spec.annotations.name}`;
+  return { command, removed: unmet };
+}
+
+export function removalFlags(constraints: readonly string[]): string {
+  return constraints.map((one) => `--constraint-rm '${one.replaceAll("'", "'\\''")}'`).join(" ");
 }
 
 /** True if the service writes files that no home keeps it with. */

@@ -18,7 +18,7 @@ export function dataSteps(
   nowMs: number,
 ): readonly Step[] {
   const all = volumesOn(view, nodeId);
-  const names = all.filter((name) => !completeStandby(view, name));
+  const names = all.filter((name) => !completeStandby(view, name) || hasNewerBackup(view, name));
   const restore = restoreOf(view, names, nowMs);
   const needed = new Set(tasks.flatMap((task) => namedVolumesOf(task).map(({ name }) => name)));
   const unsaved = names.filter((name) => needed.has(name) && !backupWith(view, name)?.last);
@@ -37,6 +37,18 @@ export function dataSteps(
       command: `skein volume forget ${name}`,
     })),
   ];
+}
+
+/** True if the standby has fallen behind the backups. All its volumes must return to the same instant. */
+export function hasNewerBackup(view: VolumeView, name: string): boolean {
+  const standby = completeStandby(view, name);
+  return (
+    standby?.state === "behind" &&
+    standby.volumes.every((each) => {
+      const { last, verifyError } = backupWith(view, each) ?? {};
+      return verifyError === "" && (last?.timeMs ?? 0) > standby.copiedMs;
+    })
+  );
 }
 
 export function volumesOn(view: VolumeView, nodeId: string): readonly string[] {

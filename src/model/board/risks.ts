@@ -57,6 +57,19 @@ export const RISK_REPORT = object({
 });
 export type RiskReport = TypeOf<typeof RISK_REPORT>;
 
+/** The kinds whose keys are `KIND:NAME`. They can be accepted before such a risk exists. */
+export const NAMED_KINDS = [
+  "backup",
+  "files",
+  "port",
+  "peers",
+  "standby",
+  "failover",
+  "constraint",
+  "replicas",
+  "restart",
+];
+
 /** True if the list has the key, or only its kind. */
 export function isAccepted(accepted: readonly string[], key: string): boolean {
   return accepted.some((each) => each === key || key.startsWith(`${each}:`));

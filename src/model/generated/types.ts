@@ -2164,6 +2164,38 @@ export function makeFeaturesInUse(fields: Partial<FeaturesInUse> = {}): Features
   };
 }
 
+export interface AnnouncedProblems {
+  readonly problems: readonly AnnouncedProblem[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AnnouncedProblems. Omitted fields are absent or zero. */
+export function makeAnnouncedProblems(fields: Partial<AnnouncedProblems> = {}): AnnouncedProblems {
+  return {
+    problems: NOTHING,
+    ...fields,
+  };
+}
+
+export interface AnnouncedProblem {
+  readonly key: string;
+  readonly title: string;
+  readonly sinceMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AnnouncedProblem. Omitted fields are absent or zero. */
+export function makeAnnouncedProblem(fields: Partial<AnnouncedProblem> = {}): AnnouncedProblem {
+  return {
+    key: "",
+    title: "",
+    sinceMs: 0,
+    ...fields,
+  };
+}
+
 export interface VolumeInventory {
   readonly names: readonly string[];
   readonly otherNames: readonly string[];

@@ -135,7 +135,18 @@ async function lookUpBriefly<T>(
   }
 }
 
-export function managersOf(
+/** On a follower, waits briefly for the leader's view of them. */
+export async function readManagers(
+  deps: BoardDeps,
+  signal: AbortSignal,
+): Promise<readonly BoardManager[]> {
+  const unreachableIds = deps.manager.status().leading
+    ? undefined
+    : await lookUpBriefly(deps, signal, (deadline) => askForUnreachable(deps, deadline));
+  return managersOf(deps, () => unreachableIds);
+}
+
+function managersOf(
   { manager }: BoardDeps,
   unreachableIds: () => readonly string[] | undefined,
 ): readonly BoardManager[] {

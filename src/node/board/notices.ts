@@ -1,4 +1,6 @@
+import { shortened } from "../../base/text.ts";
 import type { Problem } from "../../model/board/messages.ts";
+import type { AnnouncedProblem } from "../../model/generated/types.ts";
 
 /** Shorter problems, such as an election, are not sent. */
 const SETTLE_MS = 5000;
@@ -7,6 +9,9 @@ const END_MS = 30_000;
 /** A problem that returns within this time must then be absent for as long, so it cannot flood the receiver. */
 const RELAPSE_MS = 5 * 60_000;
 export const RETRY_MS = 15_000;
+/** The announced problems must fit into one transaction. */
+const MAX_ANNOUNCED = 200;
+const MAX_TITLE_LENGTH = 200;
 
 export interface Notice {
   readonly problem: Problem;
@@ -16,11 +21,15 @@ export interface Notice {
 
 interface Entry {
   problem: Problem;
-  readonly sinceMs: number;
+  sinceMs: number;
   seenMs: number;
+  /** Like `seenMs`, but not as the consequence of another problem. */
+  openMs?: number;
   /** Earliest time of the next attempt. */
   dueMs: number;
   isSent: boolean;
+  /** Sent only by an earlier leader, which may have had another receiver. */
+  isInherited?: boolean;
   readonly endAfterMs: number;
 }
 
@@ -30,13 +39,34 @@ export class Notices {
   /** Times of the ends within `RELAPSE_MS`, by key. */
   readonly #endedMs = new Map<string, number>();
 
+  /** Takes over the problems that earlier leaders have announced, so that their ends are sent. */
+  inherit(announced: readonly AnnouncedProblem[], nowMs: number, wallMs: number): void {
+    for (const { key, title, sinceMs } of announced) {
+      const entry = this.#add({ key, title, tone: "waiting", detail: "" }, nowMs);
+      entry.sinceMs -= Math.max(0, wallMs - sinceMs);
+      entry.isSent = entry.isInherited = true;
+    }
+  }
+
+  /** Lists the problems whose end has yet to be sent. */
+  announced(nowMs: number, wallMs: number): readonly AnnouncedProblem[] {
+    return [...this.#entries.values()]
+      .filter(({ isSent }) => isSent)
+      .slice(0, MAX_ANNOUNCED)
+      .map(({ problem: { key, title }, sinceMs }) => ({
+        key,
+        title: shortened(title, MAX_TITLE_LENGTH),
+        sinceMs: Math.max(0, Math.round(wallMs - (nowMs - sinceMs))),
+      }));
+  }
+
   /** `covers` is true for the keys that `problems` would have if they were open. */
   observe(problems: readonly Problem[], covers: (key: string) => boolean, nowMs: number): void {
     for (const [key, atMs] of this.#endedMs)
       if (nowMs - atMs > RELAPSE_MS) this.#endedMs.delete(key);
     for (const problem of problems) {
       const entry = this.#entries.get(problem.key) ?? this.#add(problem, nowMs);
-      Object.assign(entry, { problem, seenMs: nowMs });
+      Object.assign(entry, { problem, seenMs: nowMs, openMs: nowMs });
       // A problem that was announced on its own lasts while it is the consequence of another.
       for (const { key } of problem.consequences ?? []) {
         const announced = this.#entries.get(key);
@@ -50,18 +80,19 @@ export class Notices {
   /** Returns the next notice to send. Unless it is confirmed, it is due again after `RETRY_MS`. */
   take(nowMs: number): Notice | undefined {
     const due = [...this.#entries.values()].filter(({ dueMs }) => dueMs <= nowMs);
-    const entry =
-      due.find(({ isSent }) => !isSent) ??
-      due.find(({ seenMs, endAfterMs }) => nowMs - seenMs >= endAfterMs);
+    const open = due.find(
+      ({ isSent, isInherited, openMs }) => !isSent || (isInherited === true && openMs === nowMs),
+    );
+    const entry = open ?? due.find(({ seenMs, endAfterMs }) => nowMs - seenMs >= endAfterMs);
     if (!entry) return undefined;
     entry.dueMs = nowMs + RETRY_MS;
-    const { problem, isSent, sinceMs, seenMs } = entry;
-    return isSent ? { problem, lastedMs: seenMs - sinceMs } : { problem };
+    const { problem, sinceMs, seenMs } = entry;
+    return open ? { problem } : { problem, lastedMs: seenMs - sinceMs };
   }
 
   confirm({ problem: { key }, lastedMs }: Notice, nowMs: number): void {
     const entry = this.#entries.get(key);
-    if (entry) entry.isSent = true;
+    if (entry) Object.assign(entry, { isSent: true, isInherited: false });
     if (lastedMs === undefined) return;
     this.#entries.delete(key);
     this.#endedMs.set(key, nowMs);

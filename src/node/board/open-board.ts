@@ -3,13 +3,12 @@ import { memoize } from "../../base/object/memoize.ts";
 import { BoardServer } from "../../api/board/board-server.ts";
 import type { BoardSource } from "../../api/board/board-source.ts";
 import { OperationalError } from "../../base/errors.ts";
-import { NO_LEADER_KEY } from "../../manager/board/problems/cluster-problems.ts";
-import { clusterTitle } from "../../manager/board/summary.ts";
 import type { Context } from "../../system/context.ts";
 import type { DaemonOptions } from "../config/daemon-options.ts";
 import type { Daemon } from "../daemon.ts";
 import type { BoardHost } from "./board-deps.ts";
 import { boardSource } from "./source.ts";
+import { readForWebhook } from "./webhook-reading.ts";
 import { postJson, runWebhook, type WebhookDeps } from "./webhook.ts";
 
 export interface OpenBoardDeps extends Context {
@@ -44,16 +43,10 @@ export async function openBoard(deps: OpenBoardDeps, signal: AbortSignal): Promi
   });
   if (boardListen !== undefined && tls) await server.listen(boardListen, tls, signal);
   if (boardWebhook !== undefined) {
-    // The leader sends all problems. Any manager reports that there is no leader.
     const read: WebhookDeps["read"] = async (inner) => {
       const manager = daemon.member?.manager;
       if (!manager) return { cluster: "", problems: [], covers: () => false };
-      const { leading, leaderId } = manager.status();
-      const covers = (key: string): boolean => leading || key === NO_LEADER_KEY;
-      if (!leading && leaderId !== undefined)
-        return { cluster: manager.store.view(clusterTitle), problems: [], covers };
-      const { cluster, problems } = (await source().overview(inner)).summary;
-      return { cluster, problems: problems.filter(({ key }) => covers(key)), covers };
+      return readForWebhook(manager, sourceOf(manager), inner);
     };
     void runWebhook(
       { ...deps, log, read, send: (body, inner) => postJson(boardWebhook, body, inner) },

@@ -1,3 +1,4 @@
+import { OperationalError } from "../../base/errors.ts";
 import type { DataView } from "../../manager/board/data/copies.ts";
 import { backupsText, shownVolumes, volumeRow } from "../../manager/board/data/volume-rows.ts";
 import { findRisks } from "../../manager/board/risks/find-risks.ts";
@@ -15,7 +16,7 @@ import { compareNames } from "../../model/board/text.ts";
 import { unlessAborted } from "../../system/async/deadline.ts";
 import { TASKS_PER_TURN, TimeSlice, forEachInTurns } from "../../system/async/pacing.ts";
 import type { BoardDeps } from "./board-deps.ts";
-import { managersOf } from "./live-facts.ts";
+import { readManagers } from "./live-facts.ts";
 import { VolumeSizes } from "./volume-sizes.ts";
 
 const MAX_VOLUMES = 500;
@@ -73,8 +74,15 @@ export class Reports {
       manager: { store },
       clock,
     } = this.#deps;
-    await this.refreshSizes();
-    const managers = managersOf(this.#deps, () => undefined);
+    const { signal } = new AbortController();
+    const [managers] = await Promise.all([readManagers(this.#deps, signal), this.refreshSizes()]);
+    // Only a leader marks nodes as down, so the store would show the failed ones as ready.
+    if (!managers.some(({ isLeader }) => isLeader)) {
+      throw new OperationalError(
+        "unavailable",
+        'The cluster has no leader, so no failed task is replaced, and nothing can be predicted: see "skein top"',
+      );
+    }
     const entry = store.view((tx) => readEntryStatus(tx, clock.wallMs()));
     const read = <T>(use: (view: RiskView) => T): T =>
       store.view((tx) => use({ ...this.dataView(tx), tx, managers, entry }));

@@ -4,6 +4,7 @@ import { shortened } from "../../base/text.ts";
 import type { Summary } from "../../model/board/messages.ts";
 import { adviceLines } from "../../model/board/problem-text.ts";
 import { ageText } from "../../model/board/text.ts";
+import type { AnnouncedProblem } from "../../model/generated/types.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
 import { Notices, RETRY_MS, type Notice } from "./notices.ts";
@@ -29,6 +30,14 @@ export class WebhookRefusal extends OperationalError {
 export interface Reading extends Pick<Summary, "cluster" | "problems"> {
   /** True for the problems that this manager is responsible for. Only their absence means an end. */
   readonly covers: (key: string) => boolean;
+  /** Only the leader has it. */
+  readonly shared?: SharedList;
+}
+
+/** The problems whose end has yet to be sent, in the replicated store. */
+export interface SharedList {
+  readonly problems: readonly AnnouncedProblem[];
+  readonly save: (problems: readonly AnnouncedProblem[]) => Promise<void>;
 }
 
 export interface WebhookDeps extends Pick<Context, "clock" | "log"> {
@@ -43,11 +52,14 @@ export async function runWebhook(
   signal: AbortSignal,
 ): Promise<void> {
   const notices = new Notices();
+  let wasLeading = false;
   while (!signal.aborted) {
     let pauseMs = 0;
     try {
-      const { cluster, problems, covers } = await read(signal);
+      const { cluster, problems, covers, shared } = await read(signal);
       const nowMs = clock.monotonicMs();
+      if (shared && !wasLeading) notices.inherit(shared.problems, nowMs, clock.wallMs());
+      wasLeading = shared !== undefined;
       notices.observe(problems, covers, nowMs);
       const next = notices.take(nowMs);
       if (next) {
@@ -56,6 +68,7 @@ export async function runWebhook(
         );
         notices.confirm(next, nowMs);
       }
+      if (shared) await saveChanges(shared, notices.announced(clock.monotonicMs(), clock.wallMs()));
     } catch (error) {
       // The receiver's limit applies to all problems, not only to the refused one.
       const header = error instanceof WebhookRefusal ? error.retryAfter : null;
@@ -65,6 +78,14 @@ export async function runWebhook(
     }
     await clock.sleep(Math.max(POLL_MS, pauseMs), signal);
   }
+}
+
+async function saveChanges(
+  { problems, save }: SharedList,
+  announced: readonly AnnouncedProblem[],
+): Promise<void> {
+  const [stored, wanted] = [problems, announced].map((list) => list.map(({ key }) => key).join());
+  if (stored !== wanted) await save(announced);
 }
 
 /** Leaves out the task's output, which may contain secrets. */

@@ -7219,6 +7219,100 @@ export function readFeaturesInUse(r: Reader, end: number, depth: number): model.
 
 export const FeaturesInUseCodec: Codec<model.FeaturesInUse> = rt.codec("FeaturesInUse", writeFeaturesInUse, readFeaturesInUse);
 
+export function writeAnnouncedProblems(w: Writer, m: model.AnnouncedProblems): Writer {
+  for (const item of m.problems) {
+    w.uint32(10);
+    writeAnnouncedProblem(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAnnouncedProblems(r: Reader, end: number, depth: number): model.AnnouncedProblems {
+  rt.checkDepth(depth);
+  let problems: model.AnnouncedProblems["problems"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (problems = rt.grown(problems)).push(readAnnouncedProblem(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    problems,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AnnouncedProblemsCodec: Codec<model.AnnouncedProblems> = rt.codec("AnnouncedProblems", writeAnnouncedProblems, readAnnouncedProblems);
+
+export function writeAnnouncedProblem(w: Writer, m: model.AnnouncedProblem): Writer {
+  if (m.key !== "") {
+    w.uint32(10);
+    w.string(m.key);
+  }
+  if (m.title !== "") {
+    w.uint32(18);
+    w.string(m.title);
+  }
+  if (m.sinceMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.sinceMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAnnouncedProblem(r: Reader, end: number, depth: number): model.AnnouncedProblem {
+  rt.checkDepth(depth);
+  let key: model.AnnouncedProblem["key"] = "";
+  let title: model.AnnouncedProblem["title"] = "";
+  let sinceMs: model.AnnouncedProblem["sinceMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        key = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        title = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        sinceMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    key,
+    title,
+    sinceMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AnnouncedProblemCodec: Codec<model.AnnouncedProblem> = rt.codec("AnnouncedProblem", writeAnnouncedProblem, readAnnouncedProblem);
+
 export function writeVolumeInventory(w: Writer, m: model.VolumeInventory): Writer {
   for (const item of m.names) {
     w.uint32(10);

@@ -109,10 +109,10 @@ async function acceptsRisks(t: ExecutionContext, folder: ProjectFolder): Promise
   const keys = Array.from(stdout.matchAll(/^\? .* \((\S+)\)$/gm), ([, key]) => key!);
   t.deepEqual(keys, [
     "verification",
+    "constraint:shop_db",
     "standby:shop_db",
     "room",
     "replicas:shop_api",
-    "constraint:shop_db",
     "entry",
   ]);
   t.regex(await folder.run("skein top"), /Six risks are open/);

@@ -2,7 +2,7 @@ import type { DataLoss } from "../../../model/board/risks.ts";
 import { ageText, bytesText } from "../../../model/board/text.ts";
 import type { BackupSettings } from "../../../model/generated/types.ts";
 import { backupWith } from "../../volumes/core/backup-advice.ts";
-import { completeStandby } from "../../recovery/data-steps.ts";
+import { completeStandby, hasNewerBackup } from "../../recovery/data-steps.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
 
 export interface DataView {
@@ -25,13 +25,21 @@ export function lossOf(view: DataView, nodeId: string, name: string): DataLoss {
   const bytes = sizeOf(view, nodeId, name);
   const sized = { name, ...(bytes !== undefined && { bytes }) };
   const size = bytes === undefined ? "" : `(${bytesText(bytes)}) `;
-  const { copiedMs = 0, hostname = "" } = completeStandby(volumes, name) ?? {};
-  const savedMs = backupWith(volumes, name)?.last?.timeMs ?? 0;
+  const standby = hasNewerBackup(volumes, name) ? undefined : completeStandby(volumes, name);
+  const { copiedMs = 0, hostname = "" } = standby ?? {};
+  const backup = backupWith(volumes, name);
+  const savedMs = backup?.last?.timeMs ?? 0;
+  const doubt = backup?.verifyError ? ", which has failed its verification" : "";
   if (copiedMs === 0 && savedMs === 0)
     return { ...sized, copy: "none", text: `${size}has no other copy, and is lost with the node` };
   const ageMs = Math.max(0, Math.round(nowMs - (copiedMs || savedMs)));
   const writes = `${size}loses the writes of the last ${ageText(ageMs)}`;
   return copiedMs > 0
     ? { ...sized, copy: "standby", ageMs, text: `${writes}: ${hostname} has its standby` }
-    : { ...sized, copy: "backup", ageMs, text: `${writes}, if it is restored from its backup` };
+    : {
+        ...sized,
+        copy: "backup",
+        ageMs,
+        text: `${writes}, if it is restored from its backup${doubt}`,
+      };
 }

@@ -4,6 +4,7 @@ import type { Task } from "../../../model/generated/types.ts";
 import { awaitedNodeId } from "../../recovery/awaited-node.ts";
 import { hostName, proceduresFor } from "../../recovery/procedures.ts";
 import type { Finding, Situation } from "../situation.ts";
+import { isFailoverKey } from "./standby-problems.ts";
 
 /**
  * Moves each finding with a cause below the problem of that node. The joined problem takes the
@@ -22,7 +23,10 @@ export function joinByCause(
     const problem = own[0] ?? removedProblem(situation, cause);
     // The projection can lag behind the store, and not have the node's problem yet.
     if (!problem) return group.map(withoutCause);
-    const others = group.filter((each) => each !== problem);
+    // Lost writes must not be among the consequences that are only counted.
+    const others = group
+      .filter((each) => each !== problem)
+      .sort((a, b) => Number(isFailoverKey(b.key)) - Number(isFailoverKey(a.key)));
     return withConsequences(situation, cause, problem, others);
   });
 }

@@ -1,11 +1,12 @@
-import type { BoardService, Problem } from "../../../model/board/messages.ts";
+import type { BoardService } from "../../../model/board/messages.ts";
 import { capitalized } from "../../../model/board/text.ts";
 import { JobRun_State, type JobRun, type Service } from "../../../model/generated/types.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { runText } from "../../orchestrator/schedules/run-text.ts";
 import { unresolvedRun } from "../../orchestrator/schedules/runs.ts";
 import { newestOf } from "../../orchestrator/task-order.ts";
-import type { Situation } from "../situation.ts";
+import { awaitedNodeId } from "../../recovery/awaited-node.ts";
+import type { Finding, Situation } from "../situation.ts";
 import { hasFailed } from "../tiles.ts";
 
 /** Reports an invalid schedule, and a run that did not succeed until a later one has. */
@@ -13,7 +14,7 @@ export function jobProblems(
   situation: Situation,
   service: Service,
   { id, name }: BoardService,
-): readonly Problem[] {
+): readonly Finding[] {
   if (!isScheduledJob(service.spec)) return [];
   const history = situation.facts.jobHistory(situation.tx, id);
   if (!history) return [];
@@ -53,9 +54,18 @@ export function jobProblems(
       title: isMissed ? `${name} missed a run` : `${name} ran longer than its schedule allows`,
       ...(isMissed
         ? { advice: "To run it now:", command: `skein job run ${name}` }
-        : { command: `skein explain ${name}` }),
+        : { command: `skein explain ${name}`, causeId: blockingNodeId(situation, id) }),
     },
   ];
+}
+
+/** A run that waits for a down node makes the schedule skip the next ones. */
+function blockingNodeId({ tx, facts }: Situation, serviceId: string): string | undefined {
+  const view = facts.volumes(tx);
+  return tx.tasks
+    .ofService(serviceId)
+    .map((task) => awaitedNodeId(view, task))
+    .find(Boolean);
 }
 
 function outputOf({ tx, facts }: Situation, serviceId: string, run: JobRun): readonly string[] {

@@ -1,9 +1,16 @@
 import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { capitalized } from "../../../model/board/text.ts";
-import { NodeStatus_State, type StandbyStatus } from "../../../model/generated/types.ts";
+import { satisfiesAll } from "../../../model/constraint.ts";
+import type { StandbyStatus } from "../../../model/generated/types.ts";
+import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { constraintsOf } from "../../../model/task/requirements.ts";
 import { instantText } from "../../../model/time.ts";
+import { isReady } from "../../../scheduler/filters.ts";
+import { isDown } from "../../orchestrator/node-fitness.ts";
+import { isWanted } from "../../orchestrator/task-order.ts";
 import { openFailoverOf, standbyStatuses } from "../../volumes/core/standby.ts";
+import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import type { Finding, Situation } from "../situation.ts";
 
 /** After this, only `volume ls` and `explain` mention a failover. */
@@ -13,17 +20,44 @@ const FAILOVER_SHOWN_MS = 24 * 3_600_000;
 export function standbyProblems({ tx, facts }: Situation): readonly Finding[] {
   return [...standbyStatuses(facts.volumes(tx))].flatMap(([name, status]) => {
     if (status.problem === "") return [];
-    const isAway = tx.nodes.get(status.nodeId)?.status.state === NodeStatus_State.DOWN;
     return {
       key: `standby/${name}`,
       tone: "waiting",
       title: titleOf(name, status),
       detail: `${capitalized(status.problem)}.`,
-      ...(isAway && { causeId: status.nodeId }),
+      causeId: downStandbyId(facts.volumes(tx), name, status),
       advice: "To see whether it recovers:",
       command: "skein volume ls",
     };
   });
+}
+
+/** Returns the down node that is the standby or the home, or without which no node can be the standby. */
+function downStandbyId(
+  view: VolumeView,
+  name: string,
+  { nodeId }: StandbyStatus,
+): string | undefined {
+  const homeId = view.homes.get(name)?.nodeId ?? "";
+  const own = ifDown(view, nodeId) ?? ifDown(view, homeId);
+  if (own !== undefined || nodeId !== "") return own;
+  const constraints = view.tasks
+    .onNode(homeId)
+    .filter((task) => isWanted(task) && namedVolumesOf(task).some((each) => each.name === name))
+    .flatMap(({ spec }) => constraintsOf(spec));
+  const others = view.nodes
+    .all()
+    .filter((node) => node.id !== homeId && satisfiesAll(node, constraints));
+  return others.some(isReady) ? undefined : others.find(isDown)?.id;
+}
+
+function ifDown(view: VolumeView, nodeId: string): string | undefined {
+  const node = view.nodes.get(nodeId);
+  return node && isDown(node) ? nodeId : undefined;
+}
+
+export function isFailoverKey(key: string): boolean {
+  return key.startsWith("failover/");
 }
 
 /** Reports the writes that a failover has left behind, until the user removes the old copy. */
@@ -41,12 +75,13 @@ export function failoverProblems({ tx, facts, nowMs }: Situation): readonly Find
     const [first] = group;
     if (!first) return [];
     const names = group.map(({ name }) => name).sort();
-    const { lostSinceMs, hostname } = first.failover;
+    const { lostSinceMs, hostname, nodeId } = first.failover;
     return {
       key: `failover/${names[0]}`,
       tone: "waiting",
       title: `${listNames(names)} failed over from ${hostname} to ${first.hostname}`,
       detail: `Writes since ${instantText(lostSinceMs)} are only in the superseded copy on ${hostname}.`,
+      causeId: ifDown(view, nodeId),
       advice: `Once ${hostname} is back and you have what you need from that copy:`,
       command: `skein volume rm --superseded ${names.join(" ")}`,
     };

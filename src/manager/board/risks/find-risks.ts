@@ -7,6 +7,7 @@ import { nodeArgument } from "../../../model/node/node-name.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { serviceName } from "../rows.ts";
 import { backupRisks } from "./backup-risks.ts";
+import { constraintRisks } from "./constraint-risks.ts";
 import { homelessRisks, standbyRisks } from "./data-risks.ts";
 import { entryRisks } from "./entry-risks.ts";
 import type { Fate } from "./forecast.ts";
@@ -39,6 +40,8 @@ function outageRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk
   const byService = groupBy(fates, ({ service }) => service);
   return [
     ...peerRisks(view, byService),
+    // A standby needs a second node that satisfies the constraints.
+    ...[...byService.values()].flatMap((own) => constraintRisks(view, own)),
     ...standbyRisks(view, fates),
     ...roomRisks(view, fates),
     ...[...byService].flatMap(([service, own]) => serviceRisks(view, service, own)),

@@ -3,16 +3,16 @@ import { listNames } from "../../../base/text.ts";
 import { capitalized, counted } from "../../../model/board/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import type { Service } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 import { routesOf } from "../../../model/proxy/routes.ts";
 import { crowdedPeers, type PlacedService } from "../../../model/task/crowded-peers.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { peerKeysOf } from "../../../model/task/peers.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
-import { isReady } from "../../../scheduler/filters.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
-import { constraintFix } from "../../recovery/constraint-steps.ts";
 import { serviceName } from "../rows.ts";
+import { reactivationFor } from "./constraint-risks.ts";
 import type { Fate } from "./forecast.ts";
 import { isReplaced, roundedDelayMs } from "./node-failure.ts";
 import { changeOf, type FoundRisk, type RiskView } from "./risk-view.ts";
@@ -24,11 +24,7 @@ export function serviceRisks(
   fates: readonly Fate[],
 ): readonly FoundRisk[] {
   const name = serviceName(service);
-  const pinned = fates.find(({ obstacles }) => obstacles.includes("constraint"));
-  const risks = [
-    ...(pinned ? [constraintRisk(view, pinned)] : []),
-    ...replicaRisks(view, service, fates),
-  ];
+  const risks = replicaRisks(view, service, fates);
   if (!fates.some(({ obstacles }) => obstacles.includes("restart"))) return risks;
   return [
     ...risks,
@@ -43,19 +39,6 @@ export function serviceRisks(
       }),
     },
   ];
-}
-
-function constraintRisk({ tx, volumes }: RiskView, { service, task }: Fate): FoundRisk {
-  const name = serviceName(service);
-  const others = tx.nodes.all().filter((node) => node.id !== task.nodeId && isReady(node));
-  return {
-    key: `constraint:${name}`,
-    title: `${name} can run only on ${nodeName(tx, task.nodeId)}`,
-    detail: "No other active node satisfies its constraints.",
-    advice: "To allow a second node:",
-    command: constraintFix(volumes, service, others) ?? "skein node add root@HOST",
-    serviceId: service.id,
-  };
 }
 
 /** Covers services that take requests from outside, and that could run twice. */
@@ -84,17 +67,25 @@ function replicaRisks(
         serviceId: service.id,
       },
     ];
-  const change = changeOf(service, {
-    purpose: "To run a second replica",
-    compose: (key) => `set "deploy: { replicas: 2 }" for ${key}`,
-    flags: "--replicas 2",
-  });
-  return [{ ...risk, ...change }];
+  return [{ ...risk, ...secondReplica(service) }];
 }
 
-export function roomRisks({ tx }: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
+function secondReplica(service: Service): ReturnType<typeof changeOf> {
+  const { labels } = service.spec.annotations;
+  const purpose = "To run a second replica";
+  const scale = LABELS.scale.read(labels);
+  if (scale) {
+    const range = `2..${Math.max(2, scale.max)}`;
+    const compose = (key: string): string => `set the autoscaling range of ${key} to ${range}`;
+    return changeOf(service, { purpose, compose, flags: `--autoscale ${range}` });
+  }
+  const compose = (key: string): string => `set "deploy: { replicas: 2 }" for ${key}`;
+  return changeOf(service, { purpose, compose, flags: "--replicas 2" });
+}
+
+export function roomRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
   const unplaced = fates.filter(({ obstacles }) => obstacles.includes("room"));
-  const byNode = [...groupBy(unplaced, ({ task }) => nodeName(tx, task.nodeId))];
+  const byNode = [...groupBy(unplaced, ({ task }) => nodeName(view.tx, task.nodeId))];
   const [[host, worst] = []] = byNode.toSorted(([, left], [, right]) => right.length - left.length);
   if (host === undefined || !worst?.[0]) return [];
   const names = listNames([...new Set(worst.map(({ service }) => serviceName(service)))].sort());
@@ -105,6 +96,7 @@ export function roomRisks({ tx }: RiskView, fates: readonly Fate[]): readonly Fo
       detail: `Without ${host}, ${counted(worst.length, "task")} of ${names} would wait. ${capitalized(worst[0].error)}.`,
       advice: "To add a node:",
       command: "skein node add root@HOST",
+      ...reactivationFor(view, worst[0]),
     },
   ];
 }

@@ -3,6 +3,7 @@ import { containsIp, parseIpAddress, parseIpSubnet } from "../../../model/ip-add
 import { dataPathAddressOf } from "../../../model/labels/data-path.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
+import { PROTOCOL_NAMES } from "../../../model/task/port-key.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
 import { publishedPorts, type PublishedPort } from "../published-ports.ts";
 import { serviceName } from "../rows.ts";
@@ -30,11 +31,12 @@ const DATABASE_PORTS = new Map([
 
 /** Reports the port of a database that answers at a public address. */
 export function portRisks(view: RiskView, service: Service): readonly FoundRisk[] {
-  const [open] = publishedPorts(service).flatMap((published) => {
+  const all = publishedPorts(service).flatMap((published) => {
     const program = DATABASE_PORTS.get(published.port.targetPort);
     const address = program && publicAddressOf(view, service, published);
     return address ? { published, program, address } : [];
   });
+  const [open] = all;
   if (!open) return [];
   const { published, program, address } = open;
   const name = serviceName(service);
@@ -45,11 +47,18 @@ export function portRisks(view: RiskView, service: Service): readonly FoundRisk[
       detail: `Port ${published.name} leads to ${program}'s port, and is published at ${address}. Published ports bypass ufw and firewalld.`,
       ...changeOf(service, {
         purpose: "Other services do not need it. To close it",
-        compose: (key) => `remove it from the ports of ${key}`,
-        flags: `--publish-rm ${published.port.targetPort}`,
+        compose: (key) =>
+          `remove ${all.map((each) => each.published.name).join(" and ")} from the ports of ${key}`,
+        flags: all.map((each) => removalFlag(each.published)).join(" "),
       }),
     },
   ];
+}
+
+/** The flag removes only a port with the same protocol and mode. */
+function removalFlag({ port: { targetPort, protocol }, isOnHost }: PublishedPort): string {
+  const name = PROTOCOL_NAMES[protocol];
+  return `--publish-rm ${isOnHost ? `mode=host,target=${targetPort},protocol=${name}` : `${targetPort}/${name}`}`;
 }
 
 function publicAddressOf(
