@@ -16,6 +16,8 @@ import type { HostsScene } from "./scene.ts";
 export type Source = "a packed file" | "a git URL";
 
 const MIRROR = "127.0.0.1:8099";
+/** npm clones with `git submodule`, which is a shell script. */
+const GIT = ["git", "basename", "sed", "uname"];
 
 /** Returns a folder with only the programs that the README asks for, and `more`. */
 function programs(...more: readonly string[]): Promise<string> {
@@ -44,8 +46,8 @@ export async function installWithNpm(source: Source, step: number): Promise<stri
       git checkout -qB tested FETCH_HEAD; git -c user.name=rig -c user.email=rig@rig.invalid commit -q --allow-empty -m step`;
     const pack = `cp -al "$CHECKOUT/node_modules" .; npm pack --loglevel=error --pack-destination ..`;
     await run(["sh", "-ec", isGit ? clone : `${clone}; ${pack}`], { cwd, env, ...BUILD_TIMEOUT });
-    const path = await (isGit ? programs("git") : programs());
-    const spec = isGit ? `git+file://${cwd}/clone` : "./skein-*.tgz";
+    const path = await (isGit ? programs(...GIT) : programs());
+    const spec = isGit ? `--allow-git=all git+file://${cwd}/clone` : "./skein-*.tgz";
     const install = `PATH=${path}; npm install --global --prefix "$PWD/prefix" --prefer-offline ${spec}`;
     await run(["sh", "-ec", install], { cwd, ...BUILD_TIMEOUT });
     return "prefix";
