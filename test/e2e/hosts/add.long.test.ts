@@ -45,7 +45,11 @@ async function prepare({ systems }: HostsScene): Promise<void> {
   await offer(first!, "sudo");
   await first!.sh(`dpkg --no-triggers -i /srv/mirror/sudo.deb; useradd -m --password '*' ops
     echo '127.0.1.1 h1' >> /etc/hosts; echo 'ops ALL=(ALL) ALL' > /etc/sudoers.d/skein`);
-  await offer(third!, "docker.io", "btrfs-progs");
+  await offer(third!, "docker.io", "btrfs-progs", "openssh-client");
+  // As with cloud-init, a configuration file precedes its package.
+  await third!.sh(`dpkg --no-triggers --purge openssh-client
+    find /etc/dpkg -type f -exec sed -i /force-conf/d {} +
+    mkdir -p /etc/ssh; echo '# ours' > /etc/ssh/ssh_config`);
   await third!.sh(
     "systemctl stop docker.socket docker; dpkg --no-triggers -r docker.io; ! command -v dockerd",
   );
@@ -56,7 +60,7 @@ async function checkSite(t: ExecutionContext, scene: HostsScene): Promise<void> 
     await scene.sh(`${LIST_NODES} -f role=manager; skein service ls -q`),
     "h1 Ready Active\nh2 Ready Active\nh3 Ready Active",
   );
-  await scene.systems[2]!.sh("command -v btrfs");
+  await scene.systems[2]!.sh("command -v btrfs; command -v ssh; grep ours /etc/ssh/ssh_config");
   await importImage(scene.systems[2]!.path("/run/docker.sock"));
   await deployShop(scene);
   for (const { host } of scene.systems) {

@@ -77,3 +77,19 @@ test("firewallAdvice: gives the commands of the hosts' own firewalls", (t) => {
   t.regex(advice, /nft insert rule inet filter input ip saddr \$node udp dport 4790 accept/);
   t.notRegex(advice, /ufw|firewall-cmd/);
 });
+
+test("planAdd: refuses a Docker that can be neither used nor installed", (t) => {
+  const probed = (...lines: readonly string[]): string => {
+    const base = ["hostname=a", "systemd=yes", "architecture=amd64", "address=eth0 192.168.0.1/24"];
+    const output = [...base, ...lines].map((line) => `\nskein.${line}`).join("");
+    return refusals([{ login: "a", facts: parseFacts(output) }]);
+  };
+  const engine = "docker=/usr/sbin/dockerd";
+
+  t.regex(probed("client.version=podman version 4.3.1"), /'apt remove podman-docker'/);
+  t.regex(probed("vendor=containerd.io"), /'apt remove containerd.io'/);
+  t.regex(probed(engine, "engine.version=Docker version 19.03.8, build a"), /19.03.8 is too old/);
+  t.regex(probed(engine, "unit.docker=masked"), /'systemctl unmask docker/);
+  t.is(probed(engine, "vendor=containerd.io", "engine.version=Docker version 20.10.5+dfsg1"), "");
+  t.is(probed("unit.docker=masked"), "", "a removed package leaves the mask until it returns");
+});

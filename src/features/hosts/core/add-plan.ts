@@ -4,6 +4,7 @@ import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import type { Cluster } from "../../../cli/engine-api/swarm.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
+import { engineRefusal } from "./engine-refusal.ts";
 import type { ClusterPorts } from "./firewall.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
 import { addressOf, isReady, nameOf, runsSkein } from "./nodes.ts";
@@ -115,11 +116,8 @@ function planHost(request: AddRequest, host: ProbedHost): Result<Addition, strin
       install: undefined,
       step: "none",
     });
-  if (facts.isDockerSnap)
-    return err(
-      "its Docker is the snap, which is confined and cannot work with Skein. Save its volumes, and run 'snap remove docker' there. This command then installs Docker from apt",
-    );
-  const refusal = membershipRefusal(facts) ?? subnetRefusal(facts, request.networks);
+  const refusal =
+    engineRefusal(facts) ?? membershipRefusal(facts) ?? subnetRefusal(facts, request.networks);
   if (refusal !== undefined) return err(refusal);
   const namesake = nodes.find((node) => nameOf(node) === name);
   if (namesake) {

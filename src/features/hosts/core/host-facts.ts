@@ -30,6 +30,12 @@ export interface HostFacts {
   /** False if the host has only Docker's client. */
   readonly hasDocker: boolean;
   readonly isDockerSnap: boolean;
+  /** True if the `docker` command is Podman's. */
+  readonly isPodman: boolean;
+  readonly isDockerMasked: boolean;
+  /** Installed packages from Docker's own repository, which conflict with docker.io. */
+  readonly vendorPackages: readonly string[];
+  readonly engineVersion: string;
   readonly engineState: string;
   readonly engineNodeId: string;
   /** Names of the running containers that mount an anonymous volume, such as an image's VOLUME. */
@@ -65,6 +71,9 @@ export const PROBE_SCRIPT = `exec 2>/dev/null;
   p ufw.ipv6 "$(sed -n "s/^IPV6=//p" /etc/default/ufw | tail -n 1)";
   p client "$(command -v docker || ls /snap/bin/docker)";
   p docker "$(command -v docker >/dev/null && { command -v dockerd || timeout 20 docker version --format "{{.Server.Version}}"; })";
+  p client.version "$(timeout 20 docker --version)";
+  p engine.version "$(timeout 20 dockerd --version)";
+  for name in containerd.io docker-ce-cli; do dpkg -s $name | grep -q " ok installed" && p vendor $name; done;
   p engine "$(timeout 20 docker info --format "{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}}")";
   timeout 20 docker ps --no-trunc --format "{{.Names}} {{.Mounts}}" | while read -r line; do p container "$line"; done;
   p skein "$(command -v skein)";
@@ -105,6 +114,10 @@ export function parseFacts(output: string): HostFacts {
     firewall: FIREWALLS.find((each) => each === text("firewall")) ?? "iptables",
     dropsIpv6: text("firewall") === "ufw" && !/yes/i.test(text("ufw.ipv6")),
     isDockerSnap: text("client").includes("/snap/"),
+    isPodman: /podman/i.test(text("client.version")),
+    isDockerMasked: text("unit.docker").startsWith("masked"),
+    vendorPackages: all("vendor"),
+    engineVersion: /version (\d[\d.]*)/.exec(text("engine.version"))?.[1] ?? "",
     hasDocker: text("docker") !== "",
     engineState,
     engineNodeId,
