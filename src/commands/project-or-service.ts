@@ -1,5 +1,7 @@
 import { ok } from "../base/result.ts";
-import { refuse, type CommandDefinition } from "../cli/command.ts";
+import { refuse, type CommandContext, type CommandDefinition } from "../cli/command.ts";
+import type { Service } from "../cli/engine-api/service.ts";
+import { filterQuery } from "../cli/flags/filter-flag.ts";
 import { logs as serviceLogs } from "../cli/logs/service-logs.ts";
 import * as compose from "../features/compose/cli/compose-inspect.ts";
 import { NoProjectError } from "../features/compose/cli/files/read-project.ts";
@@ -25,7 +27,7 @@ export const logs = eitherOf(serviceLogs, compose.logs, {
   ],
 });
 
-export const rollback = eitherOf(serviceRollback, projectRollback, {
+export const rollback = eitherOf(refusingNumbers(serviceRollback), projectRollback, {
   usage: "[OPTIONS] [SERVICE]",
   summary: "Return the project or a service to an earlier version",
   examples: [
@@ -34,6 +36,31 @@ export const rollback = eitherOf(serviceRollback, projectRollback, {
     ["skein rollback web", "Undo the last update of one service"],
   ],
 });
+
+/** `skein rollback 3` means a release, but the daemon would take any service whose ID begins with 3. */
+function refusingNumbers(command: CommandDefinition): CommandDefinition {
+  const checking = (context: CommandContext): CommandContext => ({
+    ...context,
+    fullNames: async (rule, operands) => {
+      const [name = ""] = (await context.fullNames?.(rule, operands)) ?? operands;
+      if (!/^v?\d{1,6}$/.test(name)) return [name];
+      const filters = filterQuery([["name", name]]);
+      const found = await context.client.get<Service[]>("/services", { filters });
+      if (found.some(({ Spec }) => Spec.Name === name)) return [name];
+      return refuse(
+        `no service is named ${name}. To return the project to that release:\n  skein rollback --to ${name.replace("v", "")}`,
+      );
+    },
+  });
+  return {
+    ...command,
+    prepare: (line) => {
+      const prepared = command.prepare(line);
+      const run = prepared.ok ? prepared.value : undefined;
+      return run ? ok((context) => run(checking(context))) : prepared;
+    },
+  };
+}
 
 /** Combines a command of `service` with that of `compose`, which gets the lines that only it accepts. */
 function eitherOf(

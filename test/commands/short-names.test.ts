@@ -137,3 +137,13 @@ for (const [line, message] of [
     t.true(daemon.requests.every(({ method }) => method === "GET"));
   });
 }
+
+test("rollback: a number is never the beginning of a service's ID", async (t) => {
+  const { swarm, run } = await deployed();
+  await using _ = swarm;
+
+  t.regex((await run("rollback 3")).stderr, /^no service is named 3\..*\n.*rollback --to 3\n/);
+  await swarm.scene.post("/services/create", service({ Name: "3" }).Spec);
+  await run("scale -d 3=0");
+  t.is((await run("rollback -d 3")).stdout, "3\n");
+});

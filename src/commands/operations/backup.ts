@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { nearest } from "../../base/notation/nearest.ts";
 import {
   readBackupFile,
   verifyBackup,
@@ -45,6 +46,14 @@ export const exportState = defineCommand({
 
 /** Words that look like a subcommand. A file of such a name would be mistaken for a backup of the data. */
 const MISTAKEN_COMMANDS = ["help", "restore", "status"];
+const LIKELY_COMMANDS = "enable disable run ls list verify restore now create".split(" ");
+
+/** A script may write a file of any name, so a typing error is suspected only before a prompt on a terminal. */
+function isMistaken({ ask, env }: CommandContext, word: string): boolean {
+  if (MISTAKEN_COMMANDS.includes(word)) return true;
+  const wouldAsk = ask !== undefined && env["SKEIN_BACKUP_PASSPHRASE"] === undefined;
+  return wouldAsk && /^[a-z]+$/.test(word) && nearest(word, LIKELY_COMMANDS) !== undefined;
+}
 
 /** The released spelling of `swarm export FILE`. */
 export const backup = defineCommand({
@@ -56,9 +65,9 @@ export const backup = defineCommand({
   run: async (context, flags, operands) => {
     const [first = "", ...rest] = operands;
     if (first === "verify") return verifyStateFile(context, flags.keyFile, rest);
-    if (rest.length > 0 || (MISTAKEN_COMMANDS.includes(first) && Object.keys(flags).length === 0))
+    if (rest.length > 0 || (isMistaken(context, first) && Object.keys(flags).length === 0))
       refuse(
-        `"backup ${first}" is not a command. See "skein backup ls", "skein volume restore" and "skein swarm restore". ` +
+        `"backup ${first}" is not a command. See "skein backup run", "skein backup ls", "skein volume restore" and "skein swarm restore". ` +
           `To write a state file of that name, run "skein swarm export ./${first}"`,
       );
     return writeStateFile(context, flags, operands);
