@@ -6,7 +6,6 @@ import { contextPaths } from "../../../cli/client/context.ts";
 import { learnManagers } from "../../../cli/client/remote/learn-managers.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
-import type { Service } from "../../../cli/engine-api/service.ts";
 import type { Swarm } from "../../../cli/engine-api/swarm.ts";
 import { confirm } from "../../../cli/prompts/confirm.ts";
 import {
@@ -22,20 +21,14 @@ import {
   restoredContextName,
   selectContext,
 } from "../../hosts/cli/cluster-context.ts";
-import { waitFor } from "../../hosts/cli/host-loop.ts";
 import type { OpenShell } from "../../hosts/cli/host-shell.ts";
 import { demoteNode, removeLostNode } from "../../hosts/cli/lost-nodes.ts";
 import { findPackages } from "../../hosts/cli/package/packages.ts";
 import { addPlanLines, type AddOptions, type ProbedHost } from "../../hosts/core/add-plan.ts";
 import { isReady, nameOf } from "../../hosts/core/nodes.ts";
 import type { PackageSource } from "../../hosts/core/packages.ts";
-import {
-  afterLeaving,
-  nodeOf,
-  startWait,
-  unnamedNodes,
-  withPredecessors,
-} from "../core/recovery.ts";
+import { afterLeaving, nodeOf, unnamedNodes, withPredecessors } from "../core/recovery.ts";
+import { awaitServices } from "./await-services.ts";
 import { isEmptyCluster, leaveCluster } from "./empty-cluster.ts";
 import { fetchOverview } from "./follow.ts";
 import {
@@ -47,8 +40,6 @@ import {
   type Stage,
 } from "./restore-from.ts";
 
-/** Above the default patience of a database for its lost node. */
-const START_MS = 5 * 60_000;
 const REPEAT = "The state is restored. Run this command again to continue.";
 
 type Options = RestoreFromOptions & AddOptions;
@@ -116,7 +107,14 @@ async function restoreOnFirst(
       : ["Restore the volumes, and spread the other nodes' over the hosts"]),
   ];
   laptop.stdout.write(`\n${lines.join("\n")}\n`);
-  if (options.query["dryRun"] === true) return false;
+  if (options.query["dryRun"] === true) {
+    // Without a key file, this would ask for a passphrase that no host can try yet.
+    if (options.keyFile !== undefined) await readSource(laptop, options, () => Promise.resolve());
+    laptop.stdout.write(
+      "This plan has not opened the backups. A rehearsal does (docs/operate/restore.md#rehearse).\n",
+    );
+    return false;
+  }
   const source = await readSource(laptop, options, () => askToContinue(laptop, options));
   const contentsOf = await loadPackagesOf(laptop, plan, { needsRestic: true });
   if (former) await dissolve(former, open, hosts, nodes);
@@ -232,13 +230,4 @@ async function selectCluster(
   await selectContext(context, name, host);
   context.stdout.write(`Selected the context "${name}" (${host}), also for docker.\n`);
   return name;
-}
-
-async function awaitServices(context: CommandContext): Promise<void> {
-  const advice =
-    'The restore is complete. "skein explain SERVICE" says why a service does not start.';
-  await waitFor(context, { what: "the services", limitMs: START_MS, advice }, async () =>
-    startWait(await context.client.get<Service[]>("/services", { status: true })),
-  );
-  context.stdout.write("All services run. Point your DNS names at the new hosts.\n");
 }
