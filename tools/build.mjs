@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { cleanCommit } from "./clean-commit.mjs";
 import { compile } from "./compile.mjs";
 
 /** `bin` and `src/board` exist only as bundles. */
@@ -11,6 +12,8 @@ const FOLDERS = ["src", "compat", "test", "tools", "bench"];
 
 // To stderr: scripts read the output of `npm pack` and of the benchmarks.
 process.stderr.write("Building Skein... ");
+rmSync("build/.commit", { force: true });
+const commit = cleanCommit();
 const sources = FOLDERS.flatMap(filesIn).filter(
   (path) => path.endsWith(".ts") && !path.startsWith(join("src", "board", "/")),
 );
@@ -22,6 +25,8 @@ removeOutputOfDeletedSources();
 await Promise.all(
   ["bundle", "board/build", "forward-modules"].map((step) => import(`../build/tools/${step}.js`)),
 );
+// For prepare.mjs.
+if (commit !== undefined) writeFileSync("build/.commit", commit);
 console.error(`done in ${process.uptime().toFixed(1)} s`);
 
 function filesIn(folder) {

@@ -3,19 +3,27 @@
  * Plain JavaScript, because nothing is compiled yet.
  */
 import { execFileSync } from "node:child_process";
-import { existsSync, lstatSync, mkdirSync, realpathSync, unlinkSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, unlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 import "./check-node.mjs";
+import { cleanCommit } from "./clean-commit.mjs";
 
 const { env } = process;
 
 // For a git URL, npm runs this script in a nested `npm install`, then again before it packs.
 const isNestedInstall = env._PACOTE_NO_PREPARE_ !== undefined;
+// `npm run link` calls this script itself, because `npm link` does not from npm 12 on.
+const isLink = [env.npm_command, env.npm_lifecycle_event].includes("link");
 
 if (env.npm_command !== "ci" && !isNestedInstall) {
   removeLinkToClone();
   if (!existsSync("node_modules/typescript")) npm("ci", "--include=dev", "--no-audit", "--no-fund");
-  run(process.execPath, "tools/build.mjs");
+  if (!isLink || !isBuilt()) run(process.execPath, "tools/build.mjs");
+}
+
+/** True after a complete build of the present sources, such as the quickstart's. */
+function isBuilt() {
+  return existsSync("build/.commit") && readFileSync("build/.commit", "utf8") === cleanCommit();
 }
 
 /**
