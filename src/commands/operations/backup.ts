@@ -49,9 +49,10 @@ const MISTAKEN_COMMANDS = ["help", "restore", "status"];
 const LIKELY_COMMANDS = "enable disable run ls list verify restore now create".split(" ");
 
 /** A script may write a file of any name, so a typing error is suspected only before a prompt on a terminal. */
-function isMistaken({ ask, env }: CommandContext, word: string): boolean {
+function isMistaken(context: CommandContext, word: string): boolean {
   if (MISTAKEN_COMMANDS.includes(word)) return true;
-  const wouldAsk = ask !== undefined && env["SKEIN_BACKUP_PASSPHRASE"] === undefined;
+  const wouldAsk =
+    context.ask !== undefined && context.env["SKEIN_BACKUP_PASSPHRASE"] === undefined;
   return wouldAsk && /^[a-z]+$/.test(word) && nearest(word, LIKELY_COMMANDS) !== undefined;
 }
 

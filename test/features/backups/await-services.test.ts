@@ -10,7 +10,7 @@ const REASON = "volume shop_data is on new";
 const LABELLED = { Role: "manager", Availability: "active", Labels: { db: "true" } };
 const DATABASE = service(
   { Name: "shop_db", TaskTemplate: { Placement: { Constraints: ["node.labels.db==true"] } } },
-  { ServiceStatus: { RunningTasks: 0, DesiredTasks: 1 } },
+  { ServiceStatus: { RunningTasks: 0, DesiredTasks: 1, CompletedTasks: 0 } },
 );
 
 for (const [State, result, message, waits] of [
