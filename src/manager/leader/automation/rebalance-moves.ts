@@ -41,7 +41,12 @@ export function startMoves(tx: WriteTx, deps: LoopDeps, planned: readonly TaskMo
   });
   if (started.length === 0) return;
   const state = rebalanceStateOf(tx);
-  putRebalanceState(tx, { ...state, moves: [...state.moves, ...started].slice(-KEPT_MOVES) });
+  // A retry replaces its earlier failure, so that one service cannot block all moves to a node.
+  const failures = state.failures.filter(({ serviceId, toNodeId }) =>
+    started.every((move) => move.serviceId !== serviceId || move.toNodeId !== toNodeId),
+  );
+  const moves = [...state.moves, ...started].slice(-KEPT_MOVES);
+  putRebalanceState(tx, { ...state, moves, failures });
 }
 
 /** Takes the next step of each move. `firstSeenMs` holds the monotonic start of each move's phases. */

@@ -22,15 +22,17 @@ import type { Change, ReadTx } from "../../store/store.ts";
 import type { LeaderDeps, LoopDeps } from "../loop-deps.ts";
 import { NodeReturns } from "./node-returns.ts";
 import { advanceMoves, isMoving, startMoves } from "./rebalance-moves.ts";
-import { planMoves, type PlanOptions } from "./rebalance-plan.ts";
+import { obstacleOf, planMoves, type PlanOptions } from "./rebalance-plan.ts";
 
 /** While tasks are moving. */
 const POLL_MS = 250;
 const RETRY_MS = 1000;
-/** While automatic rebalancing waits for a service or a flapping node. */
+/** While automatic rebalancing waits for a service, a flapping node, or a second node that fits. */
 const RECHECK_MS = 30_000;
 /** Replaces the default of `skein.rebalance.after` for a service that the loss of one node would stop. */
 const URGENT_AFTER_MS = 10_000;
+/** Such a service retries a failed move after this time: a registry or its database may be back. */
+const URGENT_RETRY_MS = 300_000;
 const MAX_PREVIEW_MOVES = 500;
 
 /** What one term of leadership knows beyond the store. */
@@ -42,8 +44,9 @@ interface Term {
 }
 
 /**
- * Moves tasks to emptier nodes, on request or after a node has become available. Otherwise it sets
- * no timer. The request and the moves are in the store, so a new leader continues them.
+ * Moves tasks to emptier nodes, on request or after a node has become available. It then keeps a timer
+ * only while a service still has to move. The request and the moves are in the store, so a
+ * new leader continues them.
  */
 export class Rebalancer {
   readonly #deps: LeaderDeps;
@@ -124,20 +127,22 @@ export class Rebalancer {
     }
     firstSeenMs.clear();
     const { isRequested } = state;
-    const services =
-      isRequested || term.isDue ? store.view((tx) => servicesOf(tx, isRequested)) : [];
+    const services = store.view((tx) => servicesOf(tx, isRequested));
     if (!isRequested && services.length === 0) {
       term.isDue = false;
       return undefined;
     }
+    const spread = (): Promise<number | undefined> => this.#spreadUrgently(deps, services, signal);
+    if (!isRequested && !term.isDue) return spread();
     const wait = this.findWait();
     if (wait && isRequested) return wait.inMs;
-    if (wait) return (await this.#spreadUrgently(deps, services, signal)) ?? wait.inMs;
+    if (wait) return Math.min((await spread()) ?? Infinity, wait.inMs);
     if (!isRequested) term.isDue = false;
     const options = this.#options(services, recentFailures(state, clock.wallMs()), 1);
     const { moves, notes, isWaiting } = await planMoves(deps, options, signal);
     if (!isRequested && (moves.length > 0 || isWaiting)) term.isDue = true;
-    if (moves.length === 0 && !isRequested) return isWaiting ? RECHECK_MS : undefined;
+    if (moves.length === 0 && !isRequested)
+      return (await spread()) ?? (isWaiting ? RECHECK_MS : undefined);
     await store.update((tx) => {
       const current = rebalanceStateOf(tx);
       // The request or a node may have changed while the plan was computed.
@@ -148,20 +153,20 @@ export class Rebalancer {
     return POLL_MS;
   }
 
-  /** Moves only services whose replicas share one node. Returns the next delay, unless none can move. */
+  /** Moves only services whose replicas share one node. Returns the next delay, if there are any. */
   async #spreadUrgently(
     deps: LoopDeps,
     services: readonly Service[],
     signal: AbortSignal,
   ): Promise<number | undefined> {
     const { store, clock } = deps;
-    const crowded = store.view((tx) => services.filter((service) => isOnOneNode(tx, service)));
+    const crowded = store.view((tx) => services.filter((service) => needsSpreading(tx, service)));
     if (crowded.length === 0) return undefined;
     const wait = this.findWait(true);
     if (wait) return wait.inMs;
-    const failures = recentFailures(store.view(rebalanceStateOf), clock.wallMs());
+    const failures = recentFailures(store.view(rebalanceStateOf), clock.wallMs(), URGENT_RETRY_MS);
     const { moves } = await planMoves(deps, this.#options(crowded, failures, 1), signal);
-    if (moves.length === 0) return undefined;
+    if (moves.length === 0) return RECHECK_MS;
     await store.update((tx) => {
       if (!rebalanceStateOf(tx).isRequested && !this.findWait(true)) startMoves(tx, deps, moves);
     });
@@ -186,6 +191,11 @@ function servicesOf(tx: ReadTx, isRequested: boolean): readonly Service[] {
         service.spec.replicated && (isRequested || rebalanceModeOf(tx, service) === "auto"),
     )
     .sort((left, right) => (left.id < right.id ? -1 : 1));
+}
+
+function needsSpreading(tx: ReadTx, service: Service): boolean {
+  if (tx.nodes.size < 2 || !isOnOneNode(tx, service)) return false;
+  return obstacleOf(tx, service)?.isTemporary ?? true;
 }
 
 /** True if a node has become available, or automatic rebalancing was turned on. */

@@ -170,8 +170,9 @@ function stateText(task: Task): string {
 export function recentFailures(
   state: RebalanceState | undefined,
   nowMs: number,
+  memoryMs = FAILURE_MEMORY_MS,
 ): readonly TaskMove[] {
-  return (state?.failures ?? []).filter(({ atMs }) => Math.abs(nowMs - atMs) < FAILURE_MEMORY_MS);
+  return (state?.failures ?? []).filter(({ atMs }) => Math.abs(nowMs - atMs) < memoryMs);
 }
 
 /** True if earlier failures rule out a move of the service to the node. */

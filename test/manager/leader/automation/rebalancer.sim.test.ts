@@ -101,6 +101,42 @@ test.serial(
   },
 );
 
+test.serial("rebalancer: replicas that share one node retry a failed move", async (t) => {
+  const cluster = await afterCrowding();
+  const before = cluster.placements("web");
+  cluster.agents.shouldReject = ({ nodeId }) => nodeId === "n2";
+  await cluster.sim.advance(20 * MINUTE);
+  t.is(cluster.placements("web"), before);
+  t.is(cluster.created.length, 4);
+  t.is(cluster.state.failures.length, 1, "the retries must not block other services");
+
+  cluster.agents.shouldReject = () => false;
+  await cluster.sim.advance(6 * MINUTE);
+  t.deepEqual(cluster.tasksPerNode(), [1, 1]);
+  t.deepEqual(cluster.violations, []);
+});
+
+test.serial("rebalancer: replicas spread to a node that gets its label later", async (t) => {
+  const cluster = new BalancingCluster(1, 2);
+  const label = (id: string): Promise<void> =>
+    cluster.setNode(id, (node) => {
+      const annotations = { ...node.spec.annotations, labels: { web: "yes" } };
+      return { ...node, spec: { ...node.spec, annotations } };
+    });
+  await cluster.killNode("n2");
+  await label("n1");
+  const placement = model.makePlacement({ constraints: ["node.labels.web==yes"] });
+  const spec = { task: appTask({ placement }) };
+  await cluster.createService(labelled(webService(2, { spec }), AUTO));
+  await cluster.reviveNode("n2");
+  await cluster.sim.advance(5 * MINUTE);
+  t.deepEqual(cluster.tasksPerNode(), [2, 0]);
+
+  await label("n2");
+  await cluster.sim.advance(MINUTE);
+  t.deepEqual(cluster.tasksPerNode(), [1, 1]);
+});
+
 test.serial("rebalancer: volumes, host ports and single replicas need permission", async (t) => {
   const services = [
     webService(4, { id: "db", spec: { task: appTask({ container: WITH_VOLUME }) } }),
