@@ -11,6 +11,7 @@ import {
   removalOf,
   type Decision,
 } from "../../../src/manager/orchestrator/modes/replicated.ts";
+import { CONTAINER_STOPPED } from "../../../src/model/status/stored-texts.ts";
 import { service, task } from "./tasks.ts";
 import { holds } from "../../support/properties.ts";
 
@@ -74,6 +75,12 @@ test("reconcileReplicas: scaling down keeps serving tasks on one node, not start
   ];
   t.is(reconcile(2, tasks), "removeTask a, removeTask c");
   t.is(reconcile(3, tasks), "removeTask c");
+});
+
+test("reconcileReplicas: scaling down removes a running task whose container does not serve", (t) => {
+  const first = task("a", { slot: 1, nodeId: "n1" });
+  const stopped = { ...first, status: { ...first.status, err: CONTAINER_STOPPED } };
+  t.is(reconcile(1, [stopped, task("b", { slot: 2, nodeId: "n2" })]), "removeTask a");
 });
 
 test("reconcileReplicas: scaling down removes unassigned tasks first", (t) => {

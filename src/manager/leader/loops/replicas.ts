@@ -3,13 +3,14 @@ import { TaskState, type Node, type Service, type Task } from "../../../model/ge
 import { unreachable } from "../../../base/assert.ts";
 import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
 import { isHeld } from "../../../model/node/hold.ts";
+import { servesWithFailedDisk } from "../../../model/status/stored-texts.ts";
 import { homeSlotsOf } from "../../volumes/core/homes.ts";
 import { isThrottled } from "../../orchestrator/creation-limit.ts";
 import { reconcileGlobal } from "../../orchestrator/modes/global.ts";
 import { reconcileJob } from "../../orchestrator/modes/jobs.ts";
 import { isCompletedJobTask, isJob, isPerNode } from "../../orchestrator/mode.ts";
 import { initialDesiredState, type TaskSlot } from "../../orchestrator/new-task.ts";
-import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
+import { isDown, isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import {
   reconcileReplicas,
   removalOf,
@@ -105,6 +106,12 @@ function isStillValid(tx: ReadTx, serviceId: string, decision: Decision): boolea
   return isNodeEligible && !tasksInSlotOf(tx, target).some(isWanted);
 }
 
+/** A node that is drained or has a full disk serves until its tasks are replaced. */
+function hasTraffic(node: Node | undefined): boolean {
+  if (node === undefined || isHeld(node)) return false;
+  return !isDown(node) || servesWithFailedDisk(node.status);
+}
+
 function decide(tx: ReadTx, serviceId: string, service: Service | undefined): readonly Decision[] {
   const tasks = tx.tasks.ofService(serviceId);
   if (service === undefined) return removalOf(tasks);
@@ -115,7 +122,9 @@ function decide(tx: ReadTx, serviceId: string, service: Service | undefined): re
     };
     const homes = homeSlotsOf(volumeView(tx), service);
     const kept = homes.size === 0 && hasCanary(service) ? canarySlotsOf(service, tasks) : homes;
-    return reconcileReplicas(service, tasks, isUnusable, kept);
+    return reconcileReplicas(service, tasks, isUnusable, kept, (id) =>
+      hasTraffic(tx.nodes.get(id)),
+    );
   }
   if (isScheduledJob(service.spec))
     return reconcileScheduledJob(service, JOB_HISTORIES.get(tx, serviceId), tasks, tx.nodes.all());

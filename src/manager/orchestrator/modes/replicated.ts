@@ -8,6 +8,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
 import { isWaitingSuccessor } from "../../../model/node/hold.ts";
+import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { creatableTasks } from "../creation-limit.ts";
 import { mayRestart } from "../restart.ts";
 import { isWanted, newestOf, stateOf } from "../task-order.ts";
@@ -36,6 +37,7 @@ export function reconcileReplicas(
   tasks: readonly Task[],
   isUnusable: (nodeId: string) => boolean = () => false,
   homeSlots: ReadonlySet<number> = new Set(),
+  hasTraffic = (nodeId: string): boolean => !isUnusable(nodeId),
 ): readonly Decision[] {
   const replicas = Number(service.spec.replicated?.replicas ?? 0);
   const slots = slotsOf(tasks);
@@ -46,7 +48,8 @@ export function reconcileReplicas(
   const hasData = writesStorage(service.spec.task);
   const isExpendable = hasData ? () => false : isUnusable;
   const serves = ({ tasks: own }: Slot): boolean =>
-    hasData || own.some((task) => isRunningTask(task) && !isUnusable(task.nodeId));
+    hasData ||
+    own.some((task) => isRunningTask(task) && !hasStopped(task.status) && hasTraffic(task.nodeId));
   const byServing = (a: Slot, b: Slot): number => Number(serves(b)) - Number(serves(a));
   const byHome = (a: Slot, b: Slot): number =>
     Number(homeSlots.has(b.number)) - Number(homeSlots.has(a.number));

@@ -249,6 +249,24 @@ test.serial("down node: a task stays while its replacements fail", async (t) => 
   t.is(wantedOn(cluster), "n1");
 });
 
+test.serial("drained node: scaling down keeps its task if no other one serves", async (t) => {
+  const annotations = makeAnnotations({
+    name: "web",
+    labels: { [LABELS.drain.key]: "start-first" },
+  });
+  const [cluster, task] = await start(1, { annotations });
+  cluster.agents.stepMs = 10_000;
+  await setAvailability(cluster, "n1", NodeSpec_Availability.DRAIN);
+  for (const replicas of [2, 1]) {
+    await cluster.updateService("web", withReplicas(replicas));
+    await cluster.sim.advance(1_000);
+  }
+  t.true(isKept(cluster, task));
+
+  await cluster.sim.advance(120_000);
+  t.is(wantedOn(cluster), "n2");
+});
+
 test.serial("down node: scaling down removes its task first, unless that has data", async (t) => {
   const annotations = makeAnnotations({ name: "web", labels: { [LABELS.patience.key]: "1m" } });
   for (const [spec, expected] of [
