@@ -21,6 +21,8 @@ const ROUND_MS = 1_000;
 const START_DELAY_MS = 1_000;
 /** A leader has marked the dead nodes down by then. If still no peer answers, the probes are at fault. */
 const TRUST_LEADER_AFTER_ROUNDS = 60;
+/** Outlasts the time that a new leader waits for a dead node. */
+const RESTART_ROUNDS = 15;
 
 /**
  * Probes the other nodes while no leader reports dead ones. A new leader needs time to mark them
@@ -35,6 +37,8 @@ export class PeerMonitor {
   #isStale = true;
   /** True from `resume` until the peers are known. */
   #isResuming = false;
+  /** A daemon that starts with networks probes briefly: its leader may be new, and still wait for dead nodes. */
+  #restartCheck: "awaitsPlan" | "running" | "done" = "awaitsPlan";
   #excluded: ReadonlySet<string> = new Set();
 
   constructor(deps: Deps) {
@@ -61,19 +65,29 @@ export class PeerMonitor {
   /** Call when the plan or the networks that are up may have changed. */
   invalidate(): void {
     this.#isStale = true;
+    if (this.#restartCheck !== "awaitsPlan") return;
+    this.#restartCheck = this.#deps.up.size > 0 ? "running" : "done";
+    if (this.#needsProbes()) this.#wake.set();
   }
 
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      if (!this.#hasLeader || this.#excluded.size > 0) {
+      if (this.#needsProbes()) {
         await this.#round(signal);
         continue;
       }
       this.#health.setPeers([]);
-      this.invalidate();
+      this.#isStale = true;
       await this.#wake.wait(signal);
       await this.#deps.clock.sleep(START_DELAY_MS, signal);
+      if (!this.#needsProbes() || this.#isResuming) continue;
+      this.#health.setPeers(this.#peers());
+      this.#health.suspectAll();
     }
+  }
+
+  #needsProbes(): boolean {
+    return !this.#hasLeader || this.#excluded.size > 0 || this.#restartCheck === "running";
   }
 
   async #round(signal: AbortSignal): Promise<void> {
@@ -86,10 +100,13 @@ export class PeerMonitor {
       await Promise.all([untilAborted(deadline), ...probes]);
     };
     await withDeadline(this.#deps.clock, ROUND_MS, signal, probeAll, STALL_TOLERANT);
-    if (signal.aborted || this.#isResuming) return;
+    if (signal.aborted || this.#isResuming || !this.#needsProbes()) return;
     this.#roundsWithLeader = this.#hasLeader ? this.#roundsWithLeader + 1 : 0;
     const trustsLeader =
-      this.#roundsWithLeader > TRUST_LEADER_AFTER_ROUNDS && !this.#health.hasAnswers;
+      this.#restartCheck === "running"
+        ? this.#roundsWithLeader > RESTART_ROUNDS
+        : this.#roundsWithLeader > TRUST_LEADER_AFTER_ROUNDS && !this.#health.hasAnswers;
+    if (trustsLeader) this.#restartCheck = "done";
     this.#publish(trustsLeader ? new Set() : this.#health.excluded());
   }
 

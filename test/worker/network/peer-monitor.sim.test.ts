@@ -27,6 +27,9 @@ const isGateway = (address: string): boolean => /\.25\d$/.test(address);
 
 async function newMachine(state: Partial<OverlayChange>, seed = 1): Promise<Machine> {
   const machine = new Machine(seed);
+  // As in a new cluster. A first state with networks would start the probes of a restart.
+  await machine.send({ complete: true });
+  await machine.sim.advance(500);
   await machine.send(state);
   machine.host.startContainer(container("c1", 20, 1));
   await machine.sim.advance(500);
@@ -134,6 +137,53 @@ for (const nodes of [
     },
   );
 }
+
+test.serial("PeerMonitor: a peer that is lost with the leader gets only one probe", async (t) => {
+  const machine = await newMachine(stateOf([1, 2, 3]));
+  // A firewall hides the tasks of node 3.
+  machine.host.answers = (address) => nodeOf(address) === 3 && isGateway(address);
+  machine.networks.end();
+  await machine.sim.advance(2_200);
+
+  t.deepEqual(usedNodes(machine), [1, 3]);
+  await machine.stop();
+});
+
+test.serial("PeerMonitor: a leader that returns during that probe decides instead", async (t) => {
+  const machine = await newMachine(stateOf([1, 2]));
+  machine.host.answers = () => false;
+  machine.networks.end();
+  await machine.sim.advance(1_200);
+  await machine.send(stateOf([1, 2]));
+  await machine.sim.advance(DETECTION_MS);
+
+  t.deepEqual(usedNodes(machine), [1, 2]);
+  await machine.stop();
+});
+
+test.serial(
+  "PeerMonitor: after a restart, a dead peer is avoided while a leader waits",
+  async (t) => {
+    const machine = await newMachine(stateOf([1, 2, 3]));
+    powerOff(machine, 2);
+    await machine.restart();
+    for (const ms of [2_500, 10_000]) {
+      await machine.sim.advance(ms);
+      t.deepEqual(usedNodes(machine), [1, 3]);
+    }
+
+    await machine.sim.advance(6_000);
+    const { probeCount } = machine.host;
+    await machine.sim.advance(20_000);
+    t.deepEqual(
+      usedNodes(machine),
+      [1, 2, 3],
+      "the leader still lists it, so the probes are wrong",
+    );
+    t.is(machine.host.probeCount, probeCount);
+    await machine.stop();
+  },
+);
 
 test.serial("PeerMonitor: if no probe ever works, the exclusion ends under a leader", async (t) => {
   const machine = await newMachine(stateOf([1, 2]));

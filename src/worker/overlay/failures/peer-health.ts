@@ -31,6 +31,15 @@ export class PeerHealth {
   }
 
   /**
+   * Makes each peer silent at its next miss, unless it answers first. The loss of the leader already
+   * shows a failure, and a wrong exclusion ends with the next answer.
+   */
+  suspectAll(): void {
+    for (const state of this.#states.values())
+      state.misses = Math.max(state.misses, MAX_MISSES - 1);
+  }
+
+  /**
    * Peers that have just missed a probe come first, and are tried on all their targets. Once a task
    * has answered, no firewall hides the tasks, so the gateways no longer count: they outlive the engine.
    */
