@@ -60,7 +60,8 @@ sceneTest(
     const [reserved = 0, size = Infinity] = await sizesOn(home);
     t.true(reserved >= size, "fstrim has released no block");
 
-    await onDisk(home, FILL);
+    // The standby's pool would otherwise grow ahead, and have room for all that follows.
+    for (const daemon of [home, standby]) await onDisk(daemon, FILL);
     await inCounter(scene, "head -c 50000000 /dev/urandom > /more/file; sync /more/file");
     await scene.untilCopied("shop_data");
     await inCounter(scene, "fallocate -l 1100M /more/first");
@@ -79,7 +80,6 @@ sceneTest(
     );
     await untilCounting(scene);
 
-    await onDisk(standby, FILL);
     await onDisk(home, "rm filler");
     await untilProblem(scene, new RegExp(`behind: ${standby.name}: its disk has no room`));
     t.true((await sizesOn(home))[1]! > size);
