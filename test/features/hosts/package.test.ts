@@ -94,7 +94,7 @@ test("resticUrls: the snapshot archive follows apt's mirror, but not a named one
   const hostsOf = (mirror: Parameters<typeof resticUrls>[1]): readonly string[] =>
     resticUrls("amd64", mirror).map((url) => new URL(url).hostname.split(".")[0] ?? "");
 
-  t.deepEqual(hostsOf({}), ["deb", "snapshot"]);
+  t.deepEqual(hostsOf({}), ["snapshot"]);
   t.deepEqual(hostsOf({ ofApt: "http://apt.invalid/debian" }), ["apt", "snapshot"]);
   t.deepEqual(hostsOf({ named: "http://named.invalid" }), ["named"]);
 });
