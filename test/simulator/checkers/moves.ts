@@ -6,8 +6,9 @@ import {
   type Task,
 } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
+import { heldTaskOf, isHeld } from "../../../src/model/node/hold.ts";
 
-/** Tracks the only tasks that may share a slot in a stop-first service: replacements for tasks on down nodes, and for rebalanced ones. */
+/** Tracks the only tasks that may share a slot in a stop-first service: replacements for tasks on down or held nodes, and for rebalanced ones. */
 export class MoveTracker {
   /** Ids of the tasks that a task was created beside, by the id of that task. */
   readonly #originals = new Map<string, readonly string[]>();
@@ -23,6 +24,8 @@ export class MoveTracker {
       const ids = new Set([...inherited, ...silent.map(({ id }) => id)]);
       const rebalanced = LABELS.rebalancedTask.read(task.annotations.labels);
       if (rebalanced !== undefined) ids.add(rebalanced);
+      const held = slotTasks.find(({ id }) => id === heldTaskOf(task));
+      if (held && versionsOf(held.nodeId, changes, tx).some(isHeld)) ids.add(held.id);
       if (ids.size > 0) this.#originals.set(task.id, [...ids]);
     }
   }
@@ -35,12 +38,22 @@ export class MoveTracker {
   }
 }
 
-/** A commit may contain both the loss and the return of a node. */
 function wasDown(nodeId: string, changes: readonly Change[], tx: ReadTx): boolean {
+  return versionsOf(nodeId, changes, tx).some(
+    (node) => node?.status.state === NodeStatus_State.DOWN,
+  );
+}
+
+/** A commit may contain both the loss and the return of a node. */
+function versionsOf(
+  nodeId: string,
+  changes: readonly Change[],
+  tx: ReadTx,
+): readonly (Node | undefined)[] {
   const versions: (Node | undefined)[] = [tx.nodes.get(nodeId)];
   for (const change of changes) {
     if (change.kind === "node" && change.object.id === nodeId)
       versions.push(change.action === "update" ? change.previous : change.object);
   }
-  return versions.some((node) => node?.status?.state === NodeStatus_State.DOWN);
+  return versions;
 }
