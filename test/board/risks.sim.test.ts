@@ -160,6 +160,14 @@ test.serial("risks: with one manager, its failure replaces nothing", async (t) =
   ]);
 });
 
+test.serial("risks: nodes that are down do not count as future managers", async (t) => {
+  const scene = new BoardScene(1, [node("n1"), node("n2"), node("n3")]);
+  await scene.createService(webService(1));
+  for (const id of ["n2", "n3"]) await scene.killNode(id);
+
+  t.like(await riskOf(scene, "managers"), { command: "skein node add root@HOST root@OTHER" });
+});
+
 test.serial("risks: 50 nodes and 1,000 tasks are covered in short turns", async (t) => {
   const scene = new BoardScene(
     1,

@@ -57,7 +57,7 @@ function managerRisks({ tx, managers }: RiskView): readonly FoundRisk[] {
     .filter((node) => isReady(node) && !managers.some(({ nodeId }) => nodeId === node.id))
     .map(({ id }) => nodeArgument(tx, id))
     .sort(compareNames);
-  const hosts = ["root@HOST", "root@OTHER"].slice(0, Math.max(1, SAFE_MANAGERS - tx.nodes.size));
+  const hosts = ["root@HOST", "root@OTHER"].slice(0, missing - workers.length);
   return [
     {
       key: "managers",
