@@ -1,4 +1,4 @@
-import { OperationalError, messageOf } from "../../../base/errors.ts";
+import { OperationalError, messageOf, notLeading } from "../../../base/errors.ts";
 import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
@@ -58,7 +58,7 @@ export class Standbys {
         await this.#wake.wait(signal, { clock, ms: groups.length > 0 ? POLL_MS : IDLE_POLL_MS });
       }
     } finally {
-      for (const { controller } of this.#work.values()) controller.abort();
+      for (const { controller } of this.#work.values()) controller.abort(notLeading());
       await this.#background.settled();
     }
   }
