@@ -76,13 +76,7 @@ export function changeHome(
   replaceTasks(tx, call, displaced, `the home of volume ${name} changed`);
 }
 
-/** Stops the users for the duration of a command, unless one of them could not start again. */
-export function interruptUses(
-  tx: WriteTx,
-  deps: TaskDeps,
-  uses: readonly VolumeUse[],
-  reason: string,
-): void {
+export function checkRestartable(tx: ReadTx, uses: readonly VolumeUse[]): void {
   for (const { service, task } of uses) {
     if (hasAllObjects(tx, { ...service.spec, task: task.spec })) continue;
     const { name } = service.spec.annotations;
@@ -90,6 +84,16 @@ export function interruptUses(
       `${name} could not start again, because its task uses a secret, config or network that was removed: complete the update of ${name} first`,
     );
   }
+}
+
+/** Stops the users for the duration of a command, unless one of them could not start again. */
+export function interruptUses(
+  tx: WriteTx,
+  deps: TaskDeps,
+  uses: readonly VolumeUse[],
+  reason: string,
+): void {
+  checkRestartable(tx, uses);
   replaceTasks(
     tx,
     deps,

@@ -42,8 +42,10 @@ export const STANDBY: Feature = {
     const isAboutToMove = standbyGroups(view).some((group) => {
       const [node, home] = [tx.nodes.get(group.homeId), view.homes.get("db")];
       const isPlaced = group.strays.length === (group.mode === undefined ? group.names.length : 0);
+      const isRefused = group.record?.error.includes("complete the update of db first") === true;
       return (
         !isPlaced &&
+        !isRefused &&
         node &&
         isReady(node) &&
         home &&

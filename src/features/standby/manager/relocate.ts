@@ -3,7 +3,7 @@ import { orPrecondition, precondition } from "../../../manager/validation/refuse
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import { stoppableUses } from "../../../manager/volumes/core/move-plan.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
-import { interruptUses, putLock } from "../../../manager/volumes/locks.ts";
+import { checkRestartable, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import { makeVolumeChunk, type VolumeChunk } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
@@ -60,7 +60,7 @@ export async function relocate(
     await untilStopped(call, home, names);
     yield makeVolumeChunk({ isEnd: true });
   }
-  store.view(runningIn);
+  store.view((tx) => checkRestartable(tx, runningIn(tx)));
   await locks.whileLocked(names, signal, async () => {
     await relay.call(home, poolOrder("relocate", { id }, names), signal, permission());
     await untilInventory(call, home, (view) =>
