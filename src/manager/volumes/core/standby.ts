@@ -52,7 +52,7 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
   const problems = {
     missing: error && `volume ${name} has no standby${cause}`,
     copying: error && `volume ${name} has no complete copy on ${hostname}${cause}`,
-    behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind${cause || ": the network or a disk is slower than the writes"}`,
+    behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind: ${error || lagCause(node)}`,
     current: obstacleText(name, record, node),
   };
   return makeStandbyStatus({
@@ -65,6 +65,12 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     problem: spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state],
     volumes,
   });
+}
+
+function lagCause(node: Node | undefined): string {
+  return node?.status.state === NodeStatus_State.DOWN
+    ? "that node is down"
+    : "the network or a disk is slower than the writes";
 }
 
 function obstacleText(name: string, { failoverObstacle }: Standby, node: Node | undefined): string {
