@@ -90,7 +90,12 @@ export const VOLUMES: Feature = {
     const hasMoved =
       copy?.isSuperseded !== false ||
       isOtherData(recordedIdentity(VOLUME_HOMES.get(tx, VOLUME)), copy.identity);
-    return scene.isRestored && hasMoved ? /skein volume choose/ : undefined;
+    // If it has moved to its standby, a failover leads to the same data.
+    const failovers = scene.cluster.machines
+      .filter(({ engine }) => engine.volumes.get(VOLUME)?.isSuperseded === false)
+      .map(({ name }) => `failover db" to use the copy on ${name} `);
+    const advice = new RegExp(["skein volume choose", ...failovers].join("|"));
+    return scene.isRestored && hasMoved ? advice : undefined;
   },
   async repair(scene) {
     if (!scene.isRestored) return;
