@@ -1,5 +1,5 @@
 import type { Agent } from "node:http";
-import { Duplex } from "node:stream";
+import { Duplex, finished } from "node:stream";
 import { errorCodeOf } from "../../../base/errors.ts";
 import { send, transportTo } from "../../../rpc/engine-api/http-client.ts";
 import { TUNNEL_PROTOCOL, Tunnel } from "../../../rpc/engine-api/tunnel.ts";
@@ -100,7 +100,8 @@ function deferred(opening: Promise<Duplex>): Duplex {
     read: () => whenOpen((inner) => inner.resume()),
     write: (chunk: Buffer, _encoding, done) =>
       whenOpen((inner) => inner.write(chunk, () => done())),
-    final: (done) => whenOpen((inner) => inner.end(() => done())),
+    // `end` never calls back if the stream is destroyed first. The pool would keep a dead connection.
+    final: (done) => whenOpen((inner) => finished(inner.end(), { readable: false }, () => done())),
     destroy: (error, done) => {
       whenOpen((inner) => inner.destroy());
       done(error);
