@@ -25,6 +25,9 @@ import { allocatePorts, arePortsAllocated, resolvePorts } from "./ports.ts";
 import { encodeReason } from "../../model/status/reasons.ts";
 import type { WaitReason } from "../../model/status/stored-texts.ts";
 import { missingNetworks } from "../../model/proxy/reload.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { withTaskLabel } from "../../model/labels/task-cause.ts";
+import { takesReplicaAddress } from "../../model/task/replica-address.ts";
 
 /** The subset of a transaction that allocation reads. */
 export interface AllocationView extends OwnerLookup {
@@ -95,8 +98,9 @@ export function allocateTask(
 ): Result<Task, string> {
   const networks = allocateAttachments(task, service, allocator, view);
   if (!networks.ok) return networks;
+  const isMarked = service !== undefined && takesReplicaAddress(task, service);
   return ok({
-    ...task,
+    ...withTaskLabel(task, LABELS.replicaAddress.key, isMarked ? "true" : undefined),
     networks: networks.value.length > 0 ? networks.value : NO_NETWORKS,
     endpoint: taskEndpointOf(task.endpoint?.spec, service),
     status: makeTaskStatus({ state: TaskState.PENDING, timestamp: at, message: PENDING_MESSAGE }),

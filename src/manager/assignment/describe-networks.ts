@@ -40,6 +40,7 @@ import {
 } from "../../model/labels/restricted-ports.ts";
 import { hasOneAddress, isOfProject, stableHostnameOf } from "../../model/task/project-habits.ts";
 import { hasStopped, isShutDown, servesWithFailedDisk } from "../../model/status/stored-texts.ts";
+import { replicaAddressOf } from "../../model/task/replica-address.ts";
 
 // Converts store objects to the overlay entries sent to nodes. Each `describe…` function returns
 // undefined if its entry does not exist.
@@ -141,6 +142,7 @@ export function describeEndpoint(
     nodeAddress: dataPathAddressOf(node),
     addresses: attachment.addresses,
     derivedAddress: deriveIpv6(subnet, attachment.addresses) ?? "",
+    replicaAddress: replicaAddressOf(task, networkId) ?? "",
     // Earlier releases and Docker Engines keep the container's id as its hostname.
     aliases: attachment.aliases.concat(stableHostnameOf(task) ?? []),
     hostname: taskHostname(task, node, isServing(task) || isStartingMember(task)),

@@ -3246,6 +3246,7 @@ export interface OverlayEndpoint {
   readonly derivedAddress: string;
   readonly givenUp: boolean;
   readonly starting: boolean;
+  readonly replicaAddress: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3266,6 +3267,7 @@ export function makeOverlayEndpoint(fields: Partial<OverlayEndpoint> = {}): Over
     derivedAddress: "",
     givenUp: false,
     starting: false,
+    replicaAddress: "",
     ...fields,
   };
 }

@@ -10842,6 +10842,10 @@ export function writeOverlayEndpoint(w: Writer, m: model.OverlayEndpoint): Write
     w.uint32(104);
     w.bool(m.starting);
   }
+  if (m.replicaAddress !== "") {
+    w.uint32(114);
+    w.string(m.replicaAddress);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10861,6 +10865,7 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
   let derivedAddress: model.OverlayEndpoint["derivedAddress"] = "";
   let givenUp: model.OverlayEndpoint["givenUp"] = false;
   let starting: model.OverlayEndpoint["starting"] = false;
+  let replicaAddress: model.OverlayEndpoint["replicaAddress"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10931,6 +10936,11 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
         starting = r.bool();
         break;
       }
+      case 14: {
+        rt.checkWire(tag, 2);
+        replicaAddress = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10951,6 +10961,7 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
     derivedAddress,
     givenUp,
     starting,
+    replicaAddress,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -1,6 +1,7 @@
 import type { RequestedNetwork } from "../../model/labels/requested-networks.ts";
 import type { ResolverBypass } from "../overlay/dns/resolver-bypass.ts";
 import type { ContainerEndpoints } from "./standalone/container-endpoints.ts";
+import type { ReplicaInterface } from "../overlay/balancing/replica-rules.ts";
 
 /** The engine's bridge network for one overlay. */
 export interface EngineNetwork {
@@ -48,6 +49,8 @@ export interface AttachedContainer {
     readonly names?: readonly string[];
     /** MAC address that the engine assigned instead of the requested one. */
     readonly randomMac?: string;
+    /** If set, `addresses` still has the task's address. */
+    readonly replica?: ReplicaInterface;
   }[];
 }
 

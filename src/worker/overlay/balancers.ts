@@ -18,6 +18,8 @@ export interface Balancer {
   readonly isStarting?: true;
   /** Sorted addresses of the tasks whose connections seem to come from the virtual addresses. */
   readonly sources?: readonly string[];
+  /** A virtual address that leads only to one of several replicas, which has it on its interface. */
+  readonly pinned?: { readonly address: string; readonly backend: string };
   readonly affinitySeconds: number;
 }
 
@@ -59,12 +61,25 @@ export function onlyAddsBackends(before: Balancer, after: Balancer): boolean {
   );
 }
 
-/** Returns the balancer that a container gets. The proxy's routes wait for a healthy task. */
+interface BalancerClient {
+  readonly isProxy?: boolean;
+  readonly places?: readonly { readonly replica?: { readonly address: string } }[];
+}
+
+/**
+ * Returns the balancer that a container gets. The proxy's routes wait for a healthy task, and a
+ * container's own replica address is not translated.
+ */
 export function balancerFor(
-  { isProxy = false }: { readonly isProxy?: boolean },
+  { isProxy = false, places = [] }: BalancerClient,
   { isStarting, ...balancer }: Balancer,
 ): Balancer {
-  return isStarting && isProxy ? { ...balancer, backends: [] } : balancer;
+  if (isStarting && isProxy) return { ...balancer, backends: [] };
+  const addresses = balancer.addresses.filter((each) =>
+    places.every(({ replica }) => replica?.address !== each),
+  );
+  if (addresses.length === balancer.addresses.length) return balancer;
+  return { ...balancer, addresses, sources: [] };
 }
 
 /** A TCP port that the daemon proxies to the tasks itself. */
@@ -116,6 +131,7 @@ export function balancerOf(
   if (virtualAddresses.length === 0) return undefined;
   const isStarting =
     endpoints.some(({ starting }) => starting) && !endpoints.some(({ serving }) => serving);
+  const pinned = pinnedOf(service, endpoints);
   return {
     networkId: id,
     serviceId,
@@ -123,11 +139,23 @@ export function balancerOf(
     addresses: virtualAddresses.map(bareAddress),
     backends: backendsOf(endpoints, isStarting ? "starting" : "serving"),
     ...(isStarting && { isStarting }),
+    ...(pinned && !isShared(pinned.backend) && { pinned, sources: [pinned.backend] }),
     ...(service.hasOneAddress && {
       sources: sourcesOf(endpoints).filter((each) => !isShared(each)),
     }),
     affinitySeconds,
   };
+}
+
+/** Undefined until the service has a second virtual IP for all its replicas. */
+function pinnedOf(
+  { hasOneAddress, virtualAddresses }: OverlayService,
+  endpoints: readonly OverlayEndpoint[],
+): Balancer["pinned"] {
+  if (hasOneAddress || preferIpv4(virtualAddresses).length < 2) return undefined;
+  const holder = endpoints.find((each) => each.replicaAddress && each.serving);
+  const [backend = ""] = preferIpv4(holder?.addresses ?? []);
+  return holder && { address: holder.replicaAddress, backend: bareAddress(backend) };
 }
 
 /** Undefined for a service that publishes nothing through the mesh. */

@@ -82,6 +82,7 @@ function chainOf({
   addresses,
   backends,
   sources = [],
+  pinned,
   affinitySeconds,
 }: Balancer): BalancedChain {
   const families = new Set(backends.map(isIpv6));
@@ -90,11 +91,12 @@ function chainOf({
     const known = { set: `all${family}`, key, leads: false };
     const leads = { set: `virtual${family}`, key, leads: true };
     const translated = sources
-      .filter((each) => isIpv6(each) === isIpv6(key))
+      .filter((each) => key === addresses.find((first) => isIpv6(first) === isIpv6(each)))
       .map((each) => ({ set: `source${family}`, key: each, value: key, leads: false }));
     return [known, ...(families.has(isIpv6(key)) ? [leads] : []), ...translated];
   });
-  return { name: chain, elements, backends, affinitySeconds };
+  const firstRules = pinned ? [`ip daddr ${pinned.address} dnat ip to ${pinned.backend}`] : [];
+  return { name: chain, firstRules, elements, backends, affinitySeconds };
 }
 
 /**

@@ -123,3 +123,46 @@ networks: { default: { enable_ipv6: true, ipam: { config: [subnet: 10.66.0.0/24,
     );
   },
 );
+
+rigTest("up: a replica that stops first has its name's address on its interface", async (t) => {
+  await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 2 });
+  const inside = shellOf(cluster);
+  const folder = await ProjectFolder.create(cluster.daemon(1), "app");
+  const first = "httpd -p $$(hostname -i):81 -h /etc; ";
+  await folder.write(
+    "compose.yaml",
+    `services:
+  peer: { ${server("h1")} }
+  db: { ${server("h2", { first })}, environment: [V=1], volumes: [/data], ports: ["8080:81"] }`,
+  );
+  await folder.run("skein up");
+  const address = await inside(1, "peer", lookUp("db"));
+  const fetchFrom = async (host: number, target: string): Promise<string> => {
+    const curl = ["curl", "-sf", "-m5", "--noproxy", "*", `http://${target}/hostname`];
+    return (await cluster.daemon(host).host.attempt(curl)).stdout.trim();
+  };
+  const answersOf = (target: string): Promise<string> =>
+    inside(
+      1,
+      "peer",
+      `for n in 1 2 3 4; do timeout 5 wget -qO- ${target}/hostname; done | sort -u`,
+    );
+  const hostname = await inside(2, "db", "hostname");
+  const assertOneAddress = async (): Promise<void> => {
+    t.is(await fetchFrom(2, `${address}:81`), hostname);
+    t.is(await inside(2, "db", "hostname -i"), address);
+    t.is(await inside(2, "db", lookUp("db")), address);
+    t.is(await inside(1, "peer", lookUp(hostname)), address);
+    t.is(/[\d.]{7,}/.exec(await inside(2, "db", call("peer")))?.[0], address);
+    for (const target of ["db:81", "tasks.db:81"]) t.is(await answersOf(target), hostname);
+  };
+
+  await assertOneAddress();
+  await folder.replace("compose.yaml", "V=1", "V=2");
+  await folder.run("skein up");
+  await assertOneAddress();
+
+  await folder.run("skein compose scale db=2");
+  await until("the name leads to both", async () => (await answersOf("db:81")).includes("\n"));
+  t.is(await answersOf(`${address}:81`), hostname);
+});

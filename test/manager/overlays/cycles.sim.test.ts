@@ -200,11 +200,22 @@ test.serial(
     }),
 );
 
+/** Like `settle`, and then replaces the task that keeps its replica address. */
+async function growAndReplace(scene: Scene, image: string): Promise<unknown> {
+  await settle(scene);
+  await scene.cluster.updateService("web", withImage(image));
+  return settle(scene);
+}
+
 test.serial("overlays: only the task of a project's single replica has its virtual IP", (t) =>
   forSeeds(t, 3, async (seed) => {
     const scene = await newScene(seed, OF_PROJECT);
     const { cluster, models } = scene;
-    const before = await settle(scene);
+    // The first growth beside a replica address adds a virtual IP. No later one may add another.
+    await cluster.updateService("web", withReplicas(1));
+    await cluster.updateService("web", withImage("app:single"));
+    await cluster.sim.advance(60_000);
+    const before = await growAndReplace(scene, "app:first");
     for (let cycle = 0; cycle < 10; cycle++) {
       await cluster.updateService("web", withReplicas(1));
       await randomEvent(scene);
@@ -215,7 +226,7 @@ test.serial("overlays: only the task of a project's single replica has its virtu
     const hosts = models.filter(({ tasks }) => tasks.length > 0);
     t.is(hosts.length, 1);
     t.deepEqual(hosts[0]?.translated, hosts[0]?.tasks);
-    t.deepEqual(await settle(scene), before);
+    t.deepEqual(await growAndReplace(scene, "app:last"), before);
     t.deepEqual(
       models.flatMap(({ translated }) => translated),
       [],

@@ -4,7 +4,7 @@ import {
   type OverlayEndpoint,
   type OverlayService,
 } from "../../../src/model/generated/types.ts";
-import { translationsGone } from "../../../src/worker/overlay/balancers.ts";
+import { balancerFor, translationsGone } from "../../../src/worker/overlay/balancers.ts";
 import { containerScript } from "../../../src/worker/overlay/container-rules.ts";
 import { OverlayPlan } from "../../../src/worker/overlay/overlay-plan.ts";
 import { LOCAL_NODE, endpoint, network, service } from "../network/machine.ts";
@@ -63,4 +63,35 @@ test("one address: the hostname resolves to it, except for the task itself", (t)
   t.is(find(SINGLE, "tasks.rabbit"), undefined);
   t.is(find(SINGLE, "web.1.task1"), "10.0.1.11");
   t.is(find(service(1), "rabbit"), "10.0.1.11");
+});
+
+const HOLDER = { ...endpoint(1, 1), replicaAddress: "10.0.1.3" };
+const GROWN = { ...SINGLE, hasOneAddress: false, virtualAddresses: ["10.0.1.3/24", "10.0.1.4/24"] };
+
+test("replica address: its own container does not translate it", (t) => {
+  const container = { places: [{ replica: { address: "10.0.1.3" } }] };
+  const balancers = planOf(SINGLE, HOLDER).balancers(["net1"]);
+
+  const script = containerScript(balancers.map((each) => balancerFor(container, each)));
+
+  t.false(script.join().includes("10.0.1.3"));
+});
+
+test("replica address: beside further replicas, it leads to its task while that serves", (t) => {
+  const rule = "ip daddr 10.0.1.3 dnat ip to 10.0.1.11";
+  const scriptOf = (plan: OverlayPlan): string => containerScript(plan.balancers(["net1"])).join();
+  const plan = planOf(GROWN, HOLDER, endpoint(1, 2));
+
+  t.true(scriptOf(plan).includes(rule));
+  t.deepEqual(translations(plan), ["10.0.1.11 : 10.0.1.3"]);
+  t.deepEqual(plan.names.find(["net1"], "web")?.addresses, ["10.0.1.4"]);
+  t.deepEqual(plan.names.find(["net1"], "web.1.task1")?.addresses, ["10.0.1.3"]);
+  t.false(scriptOf(planOf(GROWN, { ...HOLDER, serving: false }, endpoint(1, 2))).includes(rule));
+});
+
+test("replica address: the name returns to it with one replica", (t) => {
+  const plan = planOf({ ...GROWN, hasOneAddress: true }, HOLDER);
+
+  t.deepEqual(plan.names.find(["net1"], "web")?.addresses, ["10.0.1.3"]);
+  t.deepEqual(translations(plan), ["10.0.1.11 : 10.0.1.3"]);
 });

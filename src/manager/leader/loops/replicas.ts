@@ -29,6 +29,7 @@ import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import { startText } from "../../orchestrator/schedules/run-text.ts";
 import { openRun, reconcileScheduledJob } from "../../orchestrator/schedules/runs.ts";
 import { canarySlotsOf, hasCanary } from "../../orchestrator/update/canary-specs.ts";
+import { withSecondVirtualIps } from "../../allocator/second-virtual-ip.ts";
 
 /** Decisions for a service that did not fit into the previous transaction. */
 interface Backlog {
@@ -64,7 +65,7 @@ export function replicaCounts(deps: LoopDeps): Reconciler {
     },
 
     reconcile(tx, serviceId) {
-      const service = tryAllocateService(tx, deps.allocator, serviceId);
+      const service = allocateForReplicas(tx, deps, serviceId);
       const backlog = backlogs.get(serviceId);
       backlogs.delete(serviceId);
       // Deciding scans all tasks of the service, so reuse the backlog between batches.
@@ -86,6 +87,20 @@ export function replicaCounts(deps: LoopDeps): Reconciler {
       return isClusterFull || throttled === true ? THROTTLED_RECHECK_MS : undefined;
     },
   };
+}
+
+/** Further replicas need the second virtual IP before they serve. */
+function allocateForReplicas(
+  tx: WriteTx,
+  { allocator }: LoopDeps,
+  id: string,
+): Service | undefined {
+  const service = tryAllocateService(tx, allocator, id);
+  const next =
+    service && withSecondVirtualIps(service, () => tx.tasks.ofService(id), allocator, tx);
+  if (!next || next === service) return service;
+  tx.update("service", next);
+  return tx.services.get(id);
 }
 
 /** Drops task creations beyond `MAX_STORED_TASKS`, to protect the managers' memory. */

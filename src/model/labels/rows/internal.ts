@@ -20,6 +20,11 @@ export const INTERNAL_LABELS = {
     "task",
     "State, spec version and error of the node's pull of the image that will replace this task's",
   ),
+  replicaAddress: internalLabel(
+    "skein.replica-address",
+    "task",
+    "Present if the task's interfaces get its service's virtual IPs",
+  ),
   returnsTo: internalLabel(
     "skein.returns-to",
     "task",
@@ -375,6 +380,11 @@ export const INTERNAL_LABELS = {
     "io.skein.network",
     "network",
     "On an engine's bridge: ID of its swarm network",
+  ),
+  taskAddress: internalLabel(
+    "io.skein.task-address",
+    "endpointOption",
+    "The task's address on the overlay, if the endpoint has its service's virtual IP",
   ),
   reserved: internalLabel(
     "io.skein.reserved",

@@ -6,6 +6,7 @@ import type { DockerHttp } from "../docker/docker-http.ts";
 import type { ContainerView } from "../docker/docker-views.ts";
 import { checkPermit, type RestartPermits } from "../engine.ts";
 import { HostsFiles } from "./hosts-file.ts";
+import { hasReplicaAddress, withoutReplicaAddress } from "../../../model/task/replica-address.ts";
 
 export interface ContainerStartsDeps {
   readonly http: DockerHttp;
@@ -26,6 +27,8 @@ export interface ContainerStartsDeps {
 const MAX_ATTEMPTS = 3;
 /** The texts are Docker's. Their HTTP statuses differ between versions. */
 const REMOVED = /No such container|marked for removal|network \S+ not found/;
+/** The text for a port begins in lower case. */
+const ADDRESS_TAKEN = "Address already in use";
 
 /**
  * Creates and starts containers. A prepared container can wait for minutes, and a prune removes it
@@ -47,7 +50,19 @@ export class ContainerStarts {
   }
 
   /** Returns the container's id, or undefined if it was started before. */
-  start(task: Task, signal: AbortSignal): Promise<string | undefined> {
+  async start(task: Task, signal: AbortSignal): Promise<string | undefined> {
+    try {
+      return await this.#start(task, signal);
+    } catch (error) {
+      if (!hasReplicaAddress(task) || !messageOf(error).includes(ADDRESS_TAKEN)) throw error;
+      // An earlier task of the service still runs on this node.
+      this.#deps.log.info("the replica address is in use, using the task's", { taskId: task.id });
+      this.#unstarted.set(task.id, "outdated");
+      return this.#start(withoutReplicaAddress(task), signal);
+    }
+  }
+
+  #start(task: Task, signal: AbortSignal): Promise<string | undefined> {
     return this.#withRetries(task, signal, async () => {
       if (this.#unstarted.get(task.id) === "outdated") await this.#create(task, signal);
       let container = await this.#read(task, signal);

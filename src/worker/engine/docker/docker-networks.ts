@@ -19,6 +19,7 @@ import { LocalNames } from "../standalone/local-names.ts";
 import { deriveIpv6, derivedSubnetOf } from "../../../model/labels/derived-ipv6.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isProxy } from "../../../model/proxy/proxy-service.ts";
+import { replicaAddressOf } from "../../../model/task/replica-address.ts";
 
 const BRIDGE_NAME = "com.docker.network.bridge.name";
 const BRIDGE_MTU = "com.docker.network.driver.mtu";
@@ -274,11 +275,13 @@ export class DockerNetworks implements EngineNetworks {
       const gateways = gatewaysOf(json);
       const subnet = gateways.some(isIpv6) ? derivedSubnetOf(network.driverState) : undefined;
       const all = addresses.concat(deriveIpv6(subnet, addresses) ?? []);
+      const replicaAddress = replicaAddressOf(task, networkId);
       const joined = {
         networkId,
         engineId: json.at("Id").text(),
         gateways,
         addresses: all,
+        ...(replicaAddress !== undefined && { replicaAddress }),
         options,
       };
       // See `proxyRecoveryRules`.

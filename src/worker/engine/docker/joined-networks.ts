@@ -12,6 +12,8 @@ export interface JoinedNetwork {
   readonly gateways: readonly string[];
   /** The task's addresses on the network. */
   readonly addresses: readonly string[];
+  /** Replaces the IPv4 address on the interface. */
+  readonly replicaAddress?: string;
   /** Endpoint options, such as the interface name and sysctls. */
   readonly options?: Readonly<Record<string, string>>;
   /** Keeps the default route on this network. Engines before 28 ignore it. */
@@ -86,13 +88,18 @@ export function networkingConfig(
  */
 export function endpointConfig({
   addresses,
-  options = {},
+  replicaAddress,
+  options: chosen = {},
   isGateway = false,
-}: Pick<JoinedNetwork, "addresses" | "options" | "isGateway">): Readonly<Record<string, unknown>> {
+}: Pick<JoinedNetwork, "addresses" | "replicaAddress" | "options" | "isGateway">): Readonly<
+  Record<string, unknown>
+> {
   const bare = addresses.map(bareAddress);
+  const ipv4 = bare.find((address) => !isIpv6(address));
+  const options = omitUndefined({ ...chosen, [LABELS.taskAddress.key]: replicaAddress && ipv4 });
   return omitUndefined({
     IPAMConfig: omitUndefined({
-      IPv4Address: bare.find((address) => !isIpv6(address)),
+      IPv4Address: replicaAddress ?? ipv4,
       IPv6Address: bare.find(isIpv6),
     }),
     DriverOpts: Object.keys(options).length > 0 ? options : undefined,

@@ -6,6 +6,8 @@ import { ENGINE_RESOLVER } from "../../overlay/dns/dns-redirect.ts";
 import { planBypass, type ResolverBypass } from "../../overlay/dns/resolver-bypass.ts";
 import type { AttachedContainer } from "../engine-networks.ts";
 import type { JsonView } from "../json-view.ts";
+import { canonicalIp } from "../../../model/ip-address.ts";
+import type { ReplicaInterface } from "../../overlay/balancing/replica-rules.ts";
 
 const SERVICE_NAME_LABEL = "com.docker.swarm.service.name";
 
@@ -33,9 +35,16 @@ export function attachedOf(
     const found = byEngineId.get(engineId);
     if (!found) return [];
     const { network, endpoint } = found;
-    const addresses = [endpoint.at("IPAddress").text(), endpoint.at("GlobalIPv6Address").text()];
+    const replica = replicaOf(endpoint);
+    const ipv4 = replica?.taskAddress ?? endpoint.at("IPAddress").text();
+    const addresses = [ipv4, endpoint.at("GlobalIPv6Address").text()];
     const names = engineNames(json, network);
-    const place = { networkId, addresses: addresses.filter((each) => each !== ""), names };
+    const place = {
+      networkId,
+      addresses: addresses.filter((each) => each !== ""),
+      names,
+      ...(replica && { replica }),
+    };
     const mac = endpoint.at("MacAddress").text();
     const isExpected = mac === "" || mac === hardwareAddress(place.addresses);
     return [isExpected ? place : { ...place, randomMac: mac }];
@@ -55,6 +64,13 @@ export function attachedOf(
   if (json.at("Config", "Labels", LABELS.owner.key).exists)
     return { ...container, bypass: places.length === byEngineId.size ? bypassOf(json) : undefined };
   return { ...container, ...standaloneDns(json, overlays) };
+}
+
+function replicaOf(endpoint: JsonView): ReplicaInterface | undefined {
+  const taskAddress = canonicalIp(endpoint.at("DriverOpts", LABELS.taskAddress.key).text());
+  const address = endpoint.at("IPAddress").text();
+  if (taskAddress === undefined || address === "") return undefined;
+  return { address, prefixLength: endpoint.at("IPPrefixLen").number(), taskAddress };
 }
 
 /** Returns the names that the engine's resolver has for a container on one network. */

@@ -6,10 +6,14 @@ import { outputOf, type Run } from "./programs.ts";
 import { resolverScript } from "../../overlay/container-rules.ts";
 import { bareAddress } from "../../overlay/addresses.ts";
 
-/** Arguments: device and address. The settings make the kernel update the neighbours' caches. */
+/**
+ * Arguments: device and address. The settings make the kernel update the neighbours' caches, and answer
+ * ARP for a `replicaRoute` whatever the container has inherited from its host.
+ */
 const SET_MAC = `
 { echo 1 > "/proc/sys/net/ipv4/conf/$1/arp_notify"; } 2> /dev/null
 { echo 1 > "/proc/sys/net/ipv6/conf/$1/ndisc_notify"; } 2> /dev/null
+for each in all "$1"; do echo 0 > "/proc/sys/net/ipv4/conf/$each/arp_ignore"; done 2> /dev/null
 exec ip link set dev "$1" address "$2"`;
 
 /** Leaves the engine's resolver in place if /proc is read-only. */

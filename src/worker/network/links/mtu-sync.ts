@@ -5,6 +5,7 @@ import type { NetworkPlan } from "../../overlay/network-plan.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import { overlayMtu, type HostState } from "../sync/network-sync.ts";
 import type { RulesSync } from "../sync/rules-sync.ts";
+import { interfaceAddresses } from "../../overlay/balancing/replica-rules.ts";
 
 interface ChangedMtu {
   readonly mtu: number;
@@ -45,7 +46,7 @@ export class MtuSync {
         if (applied.has(container)) continue;
         applied.add(container);
         const { containerId, pid, places } = container;
-        const addresses = places.find((each) => each.networkId === networkId)?.addresses ?? [];
+        const addresses = interfaceAddresses(places.find((each) => each.networkId === networkId));
         await this.#kernel.setMtu({ pid }, addresses, mtu, signal).catch((error: unknown) => {
           signal.throwIfAborted();
           if (errorCodeOf(error) === "notFound") return; // The container has exited.

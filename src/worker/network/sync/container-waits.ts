@@ -104,8 +104,12 @@ export class ContainerWaits {
     const networkIds =
       container?.places.map((each) => each.networkId) ?? names.networksOf(networkId, address);
     const isInternal = [networkId, ...networkIds].every((id) => names.isInternal(id));
-    const ownTaskId = names.projectTaskAt(networkId, address);
+    const replicas = container?.places.flatMap(({ replica }) => replica ?? []) ?? [];
+    // Queries that precede the container's rules come from its replica address.
+    const source = replicas.find((each) => each.address === address)?.taskAddress ?? address;
+    const ownTaskId = names.projectTaskAt(networkId, source);
     return {
+      ...(replicas.length > 0 && { replicas }),
       ...(ownTaskId !== undefined && { ownTaskId }),
       networkIds: names.inSearchOrder(networkIds),
       nameservers: container?.nameservers ?? [],

@@ -17,6 +17,11 @@ import { bypassRoute, bypassRule } from "../../overlay/dns/resolver-bypass.ts";
 import type { PlanChange } from "../../overlay/overlay-plan.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Repairs } from "./repairs.ts";
+import {
+  interfaceAddresses,
+  replicaRoute,
+  replicaRules,
+} from "../../overlay/balancing/replica-rules.ts";
 
 /** The optional rules need the kernel's `nft_socket`. */
 type PortRules = Readonly<Record<"required" | "optional", readonly string[]>>;
@@ -242,8 +247,10 @@ export class RulesSync {
           .balancers(networksOf(rules.container))
           .map((each) => balancerFor(rules.container, each));
         const { required, optional } = rules.portRules ?? NO_PORT_RULES;
+        const replicas = places.flatMap(({ replica }) => replica ?? []);
         const script = containerScript(balancers).concat(
           bypass ? bypassRule(bypass) : [],
+          replicaRules(replicas),
           required,
         );
         await this.#kernel
@@ -252,6 +259,8 @@ export class RulesSync {
             if (optional.length === 0) throw error;
             return this.#kernel.runRules(namespace, script, signal);
           });
+        if (replicas.length > 0)
+          await this.#kernel.addRoutes(namespace, 4, replicas.map(replicaRoute), signal);
         if (bypass) {
           // After a failure, the engine's resolver forwards the queries.
           await this.#kernel
@@ -275,13 +284,14 @@ export class RulesSync {
 
   /**
    * Other nodes derive a container's MAC address from its IP address. Engines from 28.0 to API 1.53
-   * assign a random one when they connect a running container.
+   * assign a random one when they connect a running container. A replica address had another MAC address
+   * in the previous task, and setting the same one again announces it to the host.
    */
   async #restoreMacs({ pid, places }: AttachedContainer, signal: AbortSignal): Promise<void> {
-    for (const { addresses, randomMac } of places) {
+    for (const { addresses, randomMac, replica } of places) {
       const mac = hardwareAddress(addresses);
-      if (randomMac === undefined || mac === undefined) continue;
-      await this.#kernel.replaceMac({ pid }, randomMac, mac, signal);
+      if ((randomMac ?? replica) === undefined || mac === undefined) continue;
+      await this.#kernel.replaceMac({ pid }, randomMac ?? mac, mac, signal);
     }
   }
 
@@ -338,7 +348,7 @@ function portRulesOf({ places }: AttachedContainer, plan: RulesPlan): PortRules 
   const ownId = plan.names
     .inSearchOrder(places.map((each) => each.networkId))
     .find((id) => id !== meshId);
-  const own = places.find(({ networkId }) => networkId === ownId)?.addresses ?? [];
+  const own = interfaceAddresses(places.find(({ networkId }) => networkId === ownId));
   return {
     required: enginePortRules(service, place.addresses),
     optional: ownNameRules(service, place.addresses, own),
@@ -346,8 +356,8 @@ function portRulesOf({ places }: AttachedContainer, plan: RulesPlan): PortRules 
 }
 
 function addressKeys({ places }: AttachedContainer): readonly string[] {
-  return places.flatMap(({ networkId, addresses }) =>
-    addresses.map((each) => `${networkId} ${each}`),
+  return places.flatMap(({ networkId, addresses, replica }) =>
+    addresses.concat(replica?.address ?? []).map((each) => `${networkId} ${each}`),
   );
 }
 

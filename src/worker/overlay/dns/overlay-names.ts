@@ -1,6 +1,6 @@
 import { MultiMap } from "../../../base/object/multi-map.ts";
 import type { OverlayEndpoint, OverlayService } from "../../../model/generated/types.ts";
-import { bareAddress } from "../addresses.ts";
+import { bareAddress, isIpv6 } from "../addresses.ts";
 import type { EndpointState } from "../balancers.ts";
 import { withoutExcluded } from "../failures/excluded-nodes.ts";
 import {
@@ -250,14 +250,15 @@ export class OverlayNames {
 
   /** Returns all owners in this state. Without any, the virtual addresses refuse connections. */
   #resolve({ isTaskList, services, endpoints }: Match, state: EndpointState): NameResolution {
-    const containers = targetsOf(withoutExcluded(endpoints, this.#excluded), state);
+    const named = isTaskList ? endpoints : endpoints.map(withReplicaAddress);
+    const containers = targetsOf(withoutExcluded(named, this.#excluded), state);
     const all = services.map((service) => ({ service, tasks: this.#tasksOf(service, state) }));
     const active = all.filter(({ tasks }) => tasks.length > 0);
     const chosen = active.length + containers.length > 0 ? active : all;
     const addresses = chosen.flatMap(({ service, tasks }) =>
       isTaskList || service.virtualAddresses.length === 0
         ? addressesOf(tasks)
-        : serviceAddresses(service),
+        : namedAddresses(service),
     );
     return {
       addresses: [...addresses, ...addressesOf(containers)],
@@ -313,6 +314,20 @@ function serviceNames({ name, aliases }: OverlayService): readonly string[] {
 
 function serviceAddresses({ virtualAddresses }: OverlayService): readonly string[] {
   return virtualAddresses.map(bareAddress);
+}
+
+/** Of two IPv4 addresses, the first is for a single replica and the second for several. */
+function namedAddresses(service: OverlayService): readonly string[] {
+  const all = serviceAddresses(service);
+  const [first, second] = all.filter((each) => !isIpv6(each));
+  if (second === undefined || !service.ofProject) return all;
+  return all.filter((each) => each !== (service.hasOneAddress ? second : first));
+}
+
+function withReplicaAddress(endpoint: OverlayEndpoint): OverlayEndpoint {
+  const { replicaAddress, addresses } = endpoint;
+  if (!replicaAddress) return endpoint;
+  return { ...endpoint, addresses: [replicaAddress, ...addresses.filter(isIpv6)] };
 }
 
 function endpointNames({ taskName, hostname, aliases }: OverlayEndpoint): readonly string[] {

@@ -1,7 +1,14 @@
 import { Prng } from "../../../base/prng.ts";
 import { answerFrom } from "./dns-answers.ts";
-import { ResponseCode, encodeRecords, writeEncoded, type Query } from "./dns-message.ts";
+import {
+  ResponseCode,
+  encodeRecords,
+  writeEncoded,
+  type DnsRecord,
+  type Query,
+} from "./dns-message.ts";
 import type { OverlayNames } from "./overlay-names.ts";
+import type { ReplicaInterface } from "../balancing/replica-rules.ts";
 
 /** Limit of answers plus their records. All are dropped when it is reached. */
 const MAX_SIZE = 16_384;
@@ -13,6 +20,8 @@ export interface NameScope {
   readonly stack?: string | undefined;
   /** Set only for the task of a project. */
   readonly ownTaskId?: string | undefined;
+  /** The client knows itself by these addresses instead of its task's. */
+  readonly replicas?: readonly ReplicaInterface[];
 }
 
 export interface PreparedAnswer {
@@ -46,17 +55,19 @@ export class PreparedAnswers {
       [this.#names, this.#version, this.#size] = [names, names.version, 0];
     }
     // Names and stacks can contain any separator.
-    const key = `${scope.networkIds.join()} ${scope.ownTaskId ?? ""} ${type} ${name.length} ${name}${scope.stack ?? ""}`;
+    const key = `${scope.networkIds.join()} ${scope.ownTaskId ?? ""} ${scope.replicas?.[0]?.taskAddress ?? ""} ${type} ${name.length} ${name}${scope.stack ?? ""}`;
     return this.#answers.get(key) ?? this.#prepare(key, names, scope, query);
   }
 
   #prepare(
     key: string,
     names: OverlayNames,
-    { networkIds, stack, ownTaskId }: NameScope,
+    { networkIds, stack, ownTaskId, replicas = [] }: NameScope,
     { name, type }: Query,
   ): PreparedAnswer | undefined {
-    const records = answerFrom(names, networkIds, { name, type }, 0, stack, ownTaskId);
+    const records = answerFrom(names, networkIds, { name, type }, 0, stack, ownTaskId)?.map(
+      (record) => withReplicaAddress(record, replicas),
+    );
     if (records === undefined) return undefined;
     const encoded = encodeRecords(records, name);
     // With a fixed start, frequent changes would favour the first record.
@@ -71,4 +82,10 @@ export class PreparedAnswers {
     this.#size += 1 + records.length;
     return answer;
   }
+}
+
+function withReplicaAddress(record: DnsRecord, replicas: readonly ReplicaInterface[]): DnsRecord {
+  if (record.type !== "address") return record;
+  const replica = replicas.find(({ taskAddress }) => taskAddress === record.address);
+  return replica ? { ...record, address: replica.address } : record;
 }

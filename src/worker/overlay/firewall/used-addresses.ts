@@ -15,7 +15,8 @@ export class UsedAddresses {
 
   apply({ peers, endpoints }: Pick<Differences, "peers" | "endpoints">): void {
     for (const each of peers) this.#replace(each, ({ gateways }) => gateways);
-    for (const each of endpoints) this.#replace(each, endpointAddresses);
+    for (const each of endpoints)
+      this.#replace(each, (item) => endpointAddresses(item).concat(item.replicaAddress || []));
   }
 
   on(networkId: string): readonly string[] {

@@ -12,6 +12,8 @@ import { DockerEngine } from "../../../../src/worker/engine/docker/docker.ts";
 import { StandInEngine } from "../../../api/support/stand-in-engine.ts";
 import { engineTask } from "../../../conformance/engine-fixture.ts";
 import { SILENT_LOG } from "../../../manager/support/test-store.ts";
+import { LABELS } from "../../../../src/model/labels/table.ts";
+import { withTaskLabel } from "../../../../src/model/labels/task-cause.ts";
 
 const NEVER = new AbortController().signal;
 const DIGEST = `web@sha256:${"a".repeat(64)}`;
@@ -28,6 +30,8 @@ class EngineScene {
   pruneCount = 0;
   /** Number of further create requests that find the engine unavailable. */
   outageCount = 0;
+  /** Errors of the next start requests. */
+  startErrors: string[] = [];
   state: object | undefined;
   events: ServerResponse | undefined;
   /** Delays an inspect response, whose content is already fixed. */
@@ -65,6 +69,10 @@ class EngineScene {
     if (call === "pull") this.hasImage = true;
     if (call === "create" && this.outageCount-- > 0) {
       response.writeHead(503).end("{}");
+      return;
+    }
+    if (call === "start" && this.startErrors.length > 0) {
+      response.writeHead(403).end(JSON.stringify({ message: this.startErrors.shift() }));
       return;
     }
     if (call === "start" && this.pruneCount-- > 0) this.state = undefined;
@@ -195,6 +203,17 @@ for (const moment of ["while it waits", "during the start request"] as const) {
     t.like(scene.state, { Running: true });
   });
 }
+
+test("DockerEngine: a task whose replica address is taken starts in a new container", async (t) => {
+  const scene = Object.assign(await setUp(t), { startErrors: ["Address already in use"] });
+  const task = withTaskLabel(scene.task, LABELS.replicaAddress.key, "true");
+  await scene.engine.prepare(task, NEVER);
+
+  await scene.engine.start(task, NEVER);
+
+  t.like(scene.state, { Running: true });
+  t.is(scene.calls.filter((call) => call === "create").length, 2);
+});
 
 test("DockerEngine: start fails if every new container is pruned", async (t) => {
   const scene = Object.assign(await setUp(t), { pruneCount: Infinity });
