@@ -58,7 +58,6 @@ const FLAGS: readonly (readonly [commands: string, flags: string, alternative: s
   ["build", "--ssh", "set build.ssh in the files"],
   ["run", "--cap-add --cap-drop", "set cap_add or cap_drop in the files"],
   ["run", "--env-from-file", "use --env, or env_file in the files"],
-  ["run", "--quiet -q --quiet-build --quiet-pull", "redirect stderr, which has the progress"],
   ["run", "--remove-orphans", "use 'skein up --remove-orphans'"],
 ];
 

@@ -67,7 +67,15 @@ const ROWS: readonly (readonly [weight: number, step: Step])[] = [
   [1, command("restart")],
   [1, command("pull")],
   [1, ({ service }) => ({ verb: "exec", flags: ["-T"], service: service.name, program: LIST })],
-  [1, ({ service }) => ({ verb: "run", flags: ["--rm"], service: service.name, program: LIST })],
+  [
+    1,
+    ({ service }) => ({
+      verb: "run",
+      flags: ["--rm", "--quiet-pull"],
+      service: service.name,
+      program: LIST,
+    }),
+  ],
 ];
 
 /** Has each step as often as its weight. */

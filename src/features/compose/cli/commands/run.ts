@@ -8,7 +8,7 @@ import { parseLabel } from "../../../../cli/notation/key-value.ts";
 import { parseShellWords } from "../../../../cli/notation/shell-words.ts";
 import { IMAGE_FLAGS } from "../compose-up.ts";
 import { readProject, type Project } from "../files/read-project.ts";
-import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
+import { ACCEPTED, PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
 import { selectServices, upProject } from "../up/up-project.ts";
 import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
 import { containerIdOf } from "./containers.ts";
@@ -31,6 +31,7 @@ import { listStackObjects } from "../stack/stack-labels.ts";
 import { reviewSpecs } from "../releases/project-trust.ts";
 import { nodeWithMounts, nodeWithPaths, parseVolume } from "./run-mounts.ts";
 import { hasDeployersImage } from "../../../../model/labels/stack-labels.ts";
+import { withProgress } from "./output.ts";
 
 /** After this, the removal is left to the leader. */
 const DISCARD_MS = 5_000;
@@ -55,6 +56,9 @@ const FLAGS = {
   publish: listFlag("publish", "Publish a port, as [ADDRESS:]PUBLISHED:TARGET", parsePublish, {
     short: "p",
   }),
+  quiet: switchFlag("quiet", "Print no progress", { short: "q" }),
+  quietBuild: switchFlag("quiet-build", "Print no output of successful builds"),
+  quietPull: switchFlag("quiet-pull", "Print no progress of pulls", ACCEPTED),
   rm: switchFlag("rm", "Remove the container afterwards; always in effect"),
   servicePorts: switchFlag("service-ports", "Publish the service's ports", { short: "P" }),
   takeLock: TAKE_LOCK_FLAG,
@@ -85,11 +89,12 @@ export const run = defineCommand({
     const command = words[0] === "--" ? words.slice(1) : words;
     const request = { ...flags, ...streamsOf(context, flags), command };
     // The command's output may be a dump, so all other output goes to stderr.
-    const aside = { ...context, stdout: context.stderr };
+    const loud = { ...context, stdout: context.stderr };
+    const aside = withProgress(loud, flags.quiet === true ? { progress: "quiet" } : flags);
     const checked = await checkRequest(aside, key, request);
     const earlier = flags.noDeps === true ? [] : earlierJobs(checked.project.model, key);
     for (const job of earlier) checkManual(checked.project, job);
-    for (const job of earlier) await runEarlierJob(aside, job, request);
+    for (const job of earlier) await runEarlierJob(loud, job, request);
     await runJob(context, await createJob(aside, key, request, checked), request);
   },
 });

@@ -128,6 +128,15 @@ test.serial(
   },
 );
 
+test.serial("run: the flags for output silence the deployment of its dependencies", async (t) => {
+  const scene = await ProjectScene.open(t);
+  scene.write({ db: server("1"), web: server("1", { depends_on: ["db"] }) });
+
+  t.notRegex(await scene.run("compose run -d -q --quiet-pull --quiet-build web"), /db +ready/);
+  t.notRegex(await scene.run("compose --progress quiet run -d web"), /db +ready/);
+  t.regex(await scene.run("compose run -d web"), /db +ready/);
+});
+
 test.serial("run --service-ports: names the command that frees the port", async (t) => {
   const scene = await ProjectScene.open(t);
   scene.write({ web: server("1", { network_mode: undefined, scale: 0, ports: ["8080:80"] }) });
