@@ -1,4 +1,5 @@
 import test from "ava";
+import { makeMount_VolumeOptions } from "../../src/model/generated/types.ts";
 import { backedUp } from "../features/backups/backed-up.ts";
 import { boardOf } from "./cluster-board.ts";
 import { never } from "./scene.ts";
@@ -8,6 +9,11 @@ test.serial(
   async (t) => {
     const { scene, cluster } = await backedUp({
       labels: { "skein.patience": "40s", "com.docker.stack.namespace": "shop" },
+      mount: {
+        volumeOptions: makeMount_VolumeOptions({
+          labels: { "com.docker.stack.namespace": "shop" },
+        }),
+      },
     });
     const board = boardOf(cluster);
     const read = async () => (await cluster.sim.finish(board.volumes(never))).volumes;

@@ -16,7 +16,7 @@ import { isLost } from "./tiles.ts";
 /** Docker's default. */
 const CHECK_INTERVAL_MS = 30_000;
 /** Values that Docker's JSON has for a field that is not set. */
-const EMPTY_VALUES = [NOT_SET, "", "0", "0 B", "0 ms", "false"];
+const EMPTY_VALUES = [NOT_SET, "", "0", "0 B", "0 ms", "false", "null"];
 
 /** Describes how the service is reached, and how its health is checked. */
 export function aboutRows(tx: ReadTx, service: Service): readonly SpecRow[] {
@@ -58,6 +58,10 @@ export function withoutInternalLabels(spec: ServiceSpec): ServiceSpec {
   const container = task.container && {
     ...task.container,
     labels: userLabels(task.container.labels),
+    mounts: task.container.mounts.map(({ volumeOptions: options, ...mount }) => ({
+      ...mount,
+      volumeOptions: options && { ...options, labels: userLabels(options.labels) },
+    })),
   };
   return {
     ...spec,
