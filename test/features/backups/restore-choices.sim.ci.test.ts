@@ -7,6 +7,7 @@ import { mounting, withDirectory } from "../../support/volumes.ts";
 import type { VolumeScene } from "../volumes/scene.ts";
 import { ANCHOR_SUFFIX } from "../../../src/model/task/named-volumes.ts";
 import { runLine } from "../volumes/command-line.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
 
 const failUploadOfWal: SimRepositories["onRequest"] = (action, { url }) => {
   if (action === "save" && url.endsWith("wal"))
@@ -173,4 +174,16 @@ test.serial("volume restore: a backup that follows the plan is not restored inst
 
   t.regex(await skein("backups ls -q data"), /99/);
   t.regex(contents(), /data=old .*wal=old/);
+});
+
+test.serial("volume restore: refuses several members of a database until they stop", async (t) => {
+  const { skein, scene } = await backedUp();
+  for (const name of ["etcd1", "etcd2"])
+    await scene.create(name, [name], { labels: { [LABELS.composeService.key]: name } });
+  await skein("backups run");
+
+  t.regex(await skein("volume restore -y etcd1 etcd2"), /may replicate each other/);
+  t.regex(await skein("volume restore -y etcd1 data wal"), /Restored etcd1/);
+  await skein("service scale -d etcd1=0 etcd2=0");
+  t.regex(await skein("volume restore -y etcd1 etcd2"), /Restored etcd1[^]*Restored etcd2/);
 });

@@ -12,6 +12,8 @@ import {
 } from "../../../manager/volumes/core/volume-view.ts";
 import { isInUse } from "../../../manager/volumes/core/copies.ts";
 import { usesByName } from "../../../manager/volumes/core/summaries.ts";
+import { listNames } from "../../../base/text.ts";
+import { peerKeysOf } from "../../../model/task/peers.ts";
 
 /** Volumes that must be on one node, and the services that need them there. */
 export interface DataGroup {
@@ -105,4 +107,28 @@ export function restartedServices(
       (use) => isInUse(use) && [target.id, readyHome(view, use.name)?.id].includes(use.task.nodeId),
     );
   return [...new Set(running.map(({ service }) => service.spec.annotations.name))];
+}
+
+/** Groups are restored in turn, so a member with old data would rejoin peers that still have the new. */
+export function runningPeersProblem(
+  view: VolumeView,
+  names: readonly string[],
+): string | undefined {
+  const uses = usesByName(view);
+  const members = dataGroupsOf(view, names).flatMap((group) =>
+    group.names
+      .flatMap((name) => uses.get(name)?.filter(isInUse) ?? [])
+      .flatMap(({ service: { spec } }) => {
+        const keys = peerKeysOf(spec.annotations, spec.task);
+        return keys ? { group, series: keys.series, name: spec.annotations.name } : [];
+      }),
+  );
+  const peers = members.filter(({ group, series, name }) =>
+    members.some((each) => each.series === series && each.group !== group && each.name !== name),
+  );
+  if (peers.length === 0) return undefined;
+  return (
+    `${listNames([...new Set(peers.map(({ name }) => name))])} may replicate each other, and would mix restored and current data: ` +
+    'stop them with "skein compose stop", restore, and run "skein compose start". If they are independent, restore one at a time'
+  );
 }

@@ -12,7 +12,12 @@ import { volumeNameProblem } from "../../../../model/task/named-volumes.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import { returnedHost } from "../../../../manager/volumes/core/identity.ts";
 import { inventoryProblem } from "../../../../manager/volumes/core/problems.ts";
-import { dataGroupsOf, innerDirectories, survivorProblem } from "../../core/restore-plan.ts";
+import {
+  dataGroupsOf,
+  innerDirectories,
+  runningPeersProblem,
+  survivorProblem,
+} from "../../core/restore-plan.ts";
 import { BACKUP_RECORDS, BACKUP_SETTINGS } from "../../../../manager/volumes/backup-records.ts";
 import { untilStored, type CommandCall } from "../../../volumes/manager/command-call.ts";
 import { VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
@@ -116,6 +121,8 @@ async function untilSettled({ store, clock, signal, report }: RestoreCall): Prom
 
 /** Omits the directories that are restored with an outer one. */
 function named(tx: ReadTx, { names }: RestoreVolumesRequest): readonly string[] {
+  const problem = runningPeersProblem(volumeView(tx), names);
+  if (problem !== undefined) precondition(problem);
   return [...new Set(names)].filter((name) => {
     const parent = BACKUP_RECORDS.get(tx, name)?.parent;
     if (parent && !names.includes(parent))
