@@ -113,3 +113,10 @@ test.serial("lost host: a backup that is newer than the standby is restored", as
 
   t.regex(contents(), /data=newest.* wal=newest/);
 });
+
+test.serial("risks: manual rebalancing is no risk once it has been chosen", async (t) => {
+  const scene = await VolumeScene.up();
+  await follow(scene, "skein swarm update --rebalance manual");
+
+  t.deepEqual(await risksOf(scene, /^rebalancing/), []);
+});

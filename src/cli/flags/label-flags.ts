@@ -2,7 +2,7 @@ import { ok, type Result } from "../../base/result.ts";
 import type { Labels, Scope } from "../../model/labels/schema/label.ts";
 import { labelWarnings } from "../../model/labels/schema/checks.ts";
 import { labelValue } from "../../model/labels/schema/value-types.ts";
-import { settingsOf, type SettingLabel } from "../../model/labels/table.ts";
+import { LABELS, settingsOf, type SettingLabel } from "../../model/labels/table.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 import type { Flag } from "./flag.ts";
 import type { FlagTable } from "./parse-flags.ts";
@@ -37,9 +37,11 @@ export function labelFlag(
     fallback && `default: ${fallback}`,
     `label ${key}`,
   ];
+  // Without this label, `risks` would take the choice of "manual" for an upgraded cluster's default.
+  const dropsDefault = scope === "cluster" && key !== LABELS.rebalance.key;
   const accept = (input: string, before?: string | null): Result<string | null, string> => {
     const word = input.toLowerCase();
-    const isDefault = word === DEFAULT || (scope === "cluster" && word === row.default);
+    const isDefault = word === DEFAULT || (dropsDefault && word === row.default);
     if (command === "update" && isDefault) return ok(null);
     return labelValue(type, type.separator && before ? before + type.separator + input : input);
   };
