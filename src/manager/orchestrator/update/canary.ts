@@ -55,8 +55,9 @@ interface CanarySlots {
 export function planCanary(view: UpdateView, cache: UpdateSlots): UpdatePlan {
   const { service } = view;
   const slots = cache.list(view);
+  const stops = slots.flatMap((slot) => finishEarlierUpdate(view, slot));
   if (canaryPhaseOf(service) === "failed")
-    return { verdict: { kind: "goOn" }, steps: cancelPulls(slots) };
+    return { verdict: { kind: "goOn" }, steps: [...cancelPulls(slots), ...stops] };
   const failed = failedCanary(view);
   if (failed) return { verdict: failure(service, failed), steps: [] };
   const chosen = chooseSlots(view, slots);
@@ -69,9 +70,21 @@ export function planCanary(view: UpdateView, cache: UpdateSlots): UpdatePlan {
   const inMs = Math.min(waitMs, plan.lookAgainInMs ?? Infinity);
   return {
     ...health,
-    steps: [...plan.steps, ...revertOne(slots, chosen)],
+    steps: [...plan.steps, ...stops, ...revertOne(slots, chosen)],
     lookAgainInMs: inMs === Infinity ? undefined : inMs,
   };
+}
+
+/** A start-first update to the stable spec may have left its old task running beside the new one. */
+function finishEarlierUpdate(view: SlotsView, { clean, dirty }: UpdateSlot): readonly UpdateStep[] {
+  if (clean.length > 0 || dirty.length < 2) return [];
+  const stable = stableService(view.service);
+  const outdated = dirty.filter((task) => isDirty(stable, task, undefined));
+  const isReplaced = dirty.some(
+    (task) =>
+      !outdated.includes(task) && isServing(task) && !isInvalidNode(view.findNode(task.nodeId)),
+  );
+  return isReplaced ? outdated.map(({ id }) => ({ kind: "stopTask", taskId: id })) : [];
 }
 
 /** Slots with an earlier canary go first, so that at most two specs remain. */
