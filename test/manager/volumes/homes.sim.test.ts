@@ -163,6 +163,18 @@ test.serial("volume home: no task starts after the volume has vanished", async (
   t.is(scene.hostOf("db"), home);
 });
 
+test.serial("volume home: the advice for a vanished volume names the down nodes", async (t) => {
+  const [scene, home] = await withDatabase();
+  const other = home === "w1" ? "w2" : "w1";
+  await scene.lose(other);
+  await scene.lose(home);
+  scene.cluster.machine(home).engine.wipe();
+
+  await scene.recover(home);
+
+  t.regex(scene.waitOf("db"), new RegExp(`first bring back ${other}: `));
+});
+
 test.serial(
   "volume home: an agent refuses a vanished volume before the leader knows",
   async (t) => {

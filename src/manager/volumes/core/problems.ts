@@ -55,7 +55,7 @@ export function dataProblem(view: VolumeView, home: VolumeHome): string | undefi
   if (!node)
     return `volume ${name} was on ${hostname}, which was removed: ${waysOut(view, home, olderCopy(view, home))}. If that host still has the data, let it join again instead`;
   if (isCreated && hasCopy(view, nodeId, name) === false) {
-    return `volume ${name} has vanished from ${displayName(node)}: restore it there, as by mounting its disk, or ${waysOut(view, home, olderCopy(view, home))}`;
+    return `volume ${name} has vanished from ${displayName(node)}: restore it there, as by mounting its disk, or ${waysOut(view, home, olderCopy(view, home))}${unseenCopy(view, home)}`;
   }
   if (isRecreated(view, name)) return recreatedProblem(view, home, node);
   if (isMarked(view, nodeId, name)) return supersededProblem(view, name, nodeId);
@@ -187,6 +187,16 @@ function olderCopy(view: VolumeView, { name, nodeId }: HomeName): string {
     .filter(({ id, status }) => id !== nodeId && status.state === NodeStatus_State.READY);
   if (nodes.length === 0) return "";
   return `. ${chooseCommand(view, name, nodes)} returns to a superseded copy, which lacks all later writes`;
+}
+
+/** A restored cluster does not know of a move since its backup. */
+function unseenCopy(view: VolumeView, { nodeId }: HomeName): string {
+  const hosts = view.nodes
+    .all()
+    .filter(({ id, status }) => id !== nodeId && status.state === NodeStatus_State.DOWN)
+    .map(displayName);
+  if (hosts.length === 0) return "";
+  return `. If this cluster was restored from a backup, first bring back ${listNames(hosts.sort())}: the volume may have moved there since`;
 }
 
 /** Returns the likeliest copies: that on the home's own host, or else those without a mark. */
