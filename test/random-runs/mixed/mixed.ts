@@ -177,4 +177,8 @@ async function repair(scene: Scene, { name, repair }: Feature): Promise<void> {
     if (count === REPAIR_ATTEMPTS) sim.fail(new Error(`Cannot repair ${name}`));
     await sim.advance(500);
   }
+  // The next repair may have to change every node.
+  const haveJoined = (): boolean =>
+    scene.rejoined.every((machine) => scene.cluster.memberOf(machine)?.hasSession === true);
+  await sim.runUntil(haveJoined, 60_000, "the lost managers to join");
 }

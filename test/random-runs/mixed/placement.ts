@@ -91,10 +91,10 @@ export const VOLUMES: Feature = {
       copy?.isSuperseded !== false ||
       isOtherData(recordedIdentity(VOLUME_HOMES.get(tx, VOLUME)), copy.identity);
     // If it has moved to its standby, a failover leads to the same data.
-    const failovers = scene.cluster.machines
+    const ways = scene.cluster.machines
       .filter(({ engine }) => engine.volumes.get(VOLUME)?.isSuperseded === false)
-      .map(({ name }) => `failover db" to use the copy on ${name} `);
-    const advice = new RegExp(["skein volume choose", ...failovers].join("|"));
+      .map(({ name }) => `failover db" to use the copy on ${name} |first bring back [^:]*${name}`);
+    const advice = new RegExp(["skein volume choose", ...ways].join("|"));
     return scene.isRestored && hasMoved ? advice : undefined;
   },
   async repair(scene) {
@@ -217,7 +217,9 @@ export const RESTORE: Feature = {
       if (hasMachine(scene, node)) continue;
       await operator.removeNode(node.id);
       const machine = cluster.machine(node.description?.hostname ?? "");
-      if (machine.engine.volumes.has(VOLUME)) cluster.join(machine, "worker", prng);
+      if (!machine.engine.volumes.has(VOLUME)) continue;
+      cluster.join(machine, "worker", prng);
+      scene.rejoined.push(machine);
     }
   },
 };

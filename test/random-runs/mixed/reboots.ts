@@ -9,6 +9,7 @@ import {
   releasedSpec,
 } from "../../../src/model/node/hold.ts";
 import { hasStopped } from "../../../src/model/status/stored-texts.ts";
+import type { SimMachine } from "../../simulator/machine.ts";
 import { shutDown } from "../../simulator/shut-down.ts";
 import type { Feature } from "./feature.ts";
 import { labelled, type Scene } from "./scene.ts";
@@ -22,7 +23,8 @@ export const REBOOTS: Feature = {
     const machines = cluster.members.filter((each) => cluster.memberOf(each)?.shutDown);
     if (machines.length === 0) return;
     const machine = prng.pick(machines);
-    const killed = await shutDown(cluster, machine);
+    const forgotten = forgottenServices(machine);
+    const killed = (await shutDown(cluster, machine)).filter((name) => !forgotten.includes(name));
     assert(killed.length === 0, `${machine.name} did not stop ${killed.join(", ")}`);
     await cluster.sim.advance(prng.pick([500, 8000]));
     machine.start();
@@ -55,6 +57,14 @@ export const REBOOT_HOLDS: Feature = {
     tx.nodes.all().some(isHeld) || tx.tasks.all().some(isWaitingSuccessor) ? /held/ : undefined,
   repair: releaseAll,
 };
+
+/** After the loss of its journal, a node knows its containers only once a leader has assigned them again. */
+function forgottenServices(machine: SimMachine): readonly string[] {
+  const { contents } = machine.disk("tasks");
+  return machine.engine.running
+    .filter(({ task }) => !contents.has(`task/${task.id}`))
+    .map(({ task }) => task.serviceAnnotations.name);
+}
 
 async function releaseAll(scene: Scene): Promise<void> {
   for (const { id } of scene.view((tx) => tx.nodes.all().filter(hasHoldLabel)))

@@ -14,6 +14,7 @@ import type { Backup } from "../../../src/node/state-backup/read-backup.ts";
 import { ControlService } from "../../../src/wire/generated/services.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
 import type { Operator } from "../../simulator/operator.ts";
+import type { SimMachine } from "../../simulator/machine.ts";
 import type { SimRun } from "../run.ts";
 import { AddressChecker } from "./addresses.ts";
 
@@ -35,6 +36,8 @@ export class Scene {
   load = 2;
   backup: Backup | undefined;
   isRestored = false;
+  /** The lost managers that have joined the restored cluster. */
+  readonly rejoined: SimMachine[] = [];
   #serial = 0;
 
   constructor(cluster: SimCluster, run: SimRun) {
