@@ -159,3 +159,19 @@ test.serial("volume import: a slot's volume goes where its task's other data is"
 
   t.deepEqual(scene.hostsOf("web"), [scene.hostOf("db")]);
 });
+
+test.serial("volume choose: it unmarks the copy of a node that has only just joined", async (t) => {
+  const scene = await withDatabase();
+  const { cluster } = scene;
+  const machine = cluster.machine("w1");
+  await scene.move("data", "w2");
+  await scene.lose("w1");
+  await scene.lose("w2");
+  cluster.wipe(machine, "state");
+  cluster.join(machine, "worker", cluster.sim.fork("join"));
+  await cluster.sim.runUntil(() => cluster.memberOf(machine)?.hasSession === true, 45_000);
+
+  await scene.setHome("data", "w1");
+
+  t.like(scene.volumesOn("w1").get("data"), { isSuperseded: false });
+});

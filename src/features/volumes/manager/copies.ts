@@ -5,14 +5,14 @@ import type {
   VolumeCopy,
   VolumeSize,
 } from "../../../model/generated/types.ts";
-import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
+import { owesInventory, unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { planRemoval } from "../../../manager/volumes/core/removal.ts";
 import { isMarked, hasCopy } from "../../../manager/volumes/core/volume-view.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
 import { VOLUME_HOMES, volumeView, removeHome } from "../../../manager/volumes/volume-records.ts";
 import { precondition, orPrecondition } from "../../../manager/validation/refuse.ts";
-import { untilListed, type CommandCall, untilStopped } from "./command-call.ts";
+import { untilInventory, untilListed, type CommandCall, untilStopped } from "./command-call.ts";
 import { changeHome } from "../../../manager/volumes/locks.ts";
 import { checkReplaceable, optionalNode, usesOf } from "../../../manager/control-api/volumes.ts";
 import { markCopies, linkDirectory } from "./tidy.ts";
@@ -32,6 +32,9 @@ export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeReques
   const { store, locks, relay, signal } = call;
   return locks.whileLocked([name], signal, async () => {
     store.view((tx) => checkReplaceable(tx, name));
+    const chosen = store.view((tx) => optionalNode(tx, nodeId));
+    // A node that has just joined has not told yet whether it has a copy, or a marked one.
+    if (chosen) await untilInventory(call, chosen, (view) => !owesInventory(view, chosen));
     await findDirectory(call, name, nodeId);
     const marked = store.view((tx) => {
       usesOf(tx, name);

@@ -161,7 +161,7 @@ export function inventoryProblem(view: VolumeView, name: string): string | undef
   );
 }
 
-function owesInventory(view: VolumeView, node: Node): boolean {
+export function owesInventory(view: VolumeView, node: Node): boolean {
   return (
     node.status.state === NodeStatus_State.READY &&
     hasFeature(node, FEATURES.volumeHomes) &&
