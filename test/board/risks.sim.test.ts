@@ -145,6 +145,14 @@ test.serial("risks: a lack of room names the node, and what the closest one lack
   });
 });
 
+test.serial("risks: a node that was added as a worker is not offered for promotion", async (t) => {
+  const worker = node("n3", { labels: { [LABELS.mayManage.key]: "false" } });
+  const scene = new BoardScene(1, [node("n1"), node("n2"), worker]);
+  await scene.createService(webService(3));
+
+  t.like(await riskOf(scene, "managers"), { command: "skein node add root@HOST" });
+});
+
 test.serial("risks: with one manager, its failure replaces nothing", async (t) => {
   const scene = new BoardScene(1, [node("n1"), node("n2"), node("n3")]);
   await scene.createService(webService(3));

@@ -55,6 +55,7 @@ function managerRisks({ tx, managers }: RiskView): readonly FoundRisk[] {
   const workers = tx.nodes
     .all()
     .filter((node) => isReady(node) && !managers.some(({ nodeId }) => nodeId === node.id))
+    .filter(({ spec }) => LABELS.mayManage.read(spec.annotations.labels) !== "false")
     .map(({ id }) => nodeArgument(tx, id))
     .sort(compareNames);
   const hosts = ["root@HOST", "root@OTHER"].slice(0, missing - workers.length);
