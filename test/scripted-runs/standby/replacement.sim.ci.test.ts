@@ -41,3 +41,12 @@ test.serial("standby: it continues with differences if its successor fails", asy
   t.like(status, { hostname, state: "current" });
   t.regex(status.problem, new RegExp(`${hostname}, which is drained`));
 });
+
+test.serial("standby: the problem of one that is down does not blame the network", async (t) => {
+  const scene = await Scene.up(databaseSpec("manual"));
+
+  for (const host of ["w1", "w2", "w3"]) if (host !== scene.home) scene.machine(host).losePower();
+  await scene.advance(90_000);
+
+  t.regex((await scene.status()).problem, / behind: .*is down/);
+});
