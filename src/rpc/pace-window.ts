@@ -57,7 +57,8 @@ class WindowPacer {
 
   async run(): Promise<void> {
     this.#setWindow(MIN_WINDOW_BYTES);
-    this.#session.setLocalWindowSize(this.#maxBytes);
+    // The connection's window is renewed in halves too, and must not run out before a stream's.
+    this.#session.setLocalWindowSize(2 * this.#maxBytes);
     while (!this.#closed.signal.aborted) {
       if (await this.#receivesData(QUIET_MS)) await this.#followTransfer();
       this.#setWindow(MIN_WINDOW_BYTES);

@@ -10,11 +10,8 @@ import {
   VolumesService,
 } from "../wire/generated/services.ts";
 
-/**
- * With 4 MiB, bursts made a distant link drop so many of Raft's packets that the leader lost its term.
- * It is also the most that a receiver buffers for a stream whose reader has stalled.
- */
-export const BULK_WINDOW_BYTES = 1 << 20;
+/** The limit of a paced window, and so the most that a receiver buffers for a stream whose reader has stalled. */
+export const BULK_WINDOW_BYTES = 4 << 20;
 
 /** Metadata with the widest window that a client asks for. It promises that the connection carries no heartbeats. */
 export const WINDOW_HEADER = "skein-window";
