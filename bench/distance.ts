@@ -9,11 +9,13 @@ import { Cluster } from "../test/e2e/skein/cluster.ts";
 import type { Daemon } from "../test/e2e/skein/daemon.ts";
 import { volumeDirectory } from "../test/e2e/skein/volume-files.ts";
 import { exactMedian } from "./swarm/statistics.ts";
-import { peakMib, timeOf } from "./volume.ts";
+import { limitRate, peakMib, timeOf, timesLogged } from "./volume.ts";
 
 const ROUND_TRIP_MS = 80;
 const MEGABYTES = Number(process.env["MEGABYTES"] ?? 200);
 const LOG_MEGABYTES = Math.ceil(MEGABYTES / 10);
+/** A link that a move saturates, with a queue that is longer than the election timeout. */
+const SLOW_LINK = { rate: "20mbit", queueMs: 1000, megabytes: 30 };
 const PORT = 7000;
 
 interface Scene {
@@ -27,21 +29,15 @@ interface Scene {
 
 /** Each returns megabytes per second. */
 const STREAMS: Readonly<Record<string, (scene: Scene) => Promise<number>>> = {
-  "plain TCP": ({ home, other }) =>
-    rateOf(MEGABYTES, () =>
-      Promise.all([
-        other.host.exec(["socat", "-u", `TCP-LISTEN:${PORT},reuseaddr`, "/dev/null"]),
-        home.host.exec([
-          ...["socat", "-u", "-b", "262144", join(volumeDirectory(home.host, "shop_data"), "file")],
-          `TCP:${other.host.address}:${PORT},retry=100,interval=0.02`,
-        ]),
-      ]),
-    ),
-  move: async ({ home, other }) => {
-    const rate = await rateOf(MEGABYTES, () => other.must("volume", "move", "spare", other.name));
-    await other.must("volume", "choose", "--yes", "spare", home.name);
-    await other.must("volume", "rm", "--yes", "--superseded", "spare");
-    return rate;
+  "plain TCP": ({ home, other }) => tcpRate([home, other]),
+  "relayed TCP": ({ home, leader, other }) => tcpRate([home, leader, other]),
+  move: (scene) => moveRate(scene, "spare", MEGABYTES),
+  "slow link": async (scene) => {
+    const { rate, queueMs, megabytes } = SLOW_LINK;
+    await limitRate(scene.leader.host, rate, queueMs);
+    return moveRate(scene, "small", megabytes).finally(() =>
+      scene.leader.host.exec("tc qdisc del dev eth0 root".split(" ")),
+    );
   },
   export: ({ folder }) =>
     rateOf(MEGABYTES, () => folder.runShell("skein volume export spare >/dev/null")),
@@ -73,6 +69,9 @@ export async function benchDistance(
   const scene = await deployShop(cluster);
   await spreadOut(cluster.rig, cluster.rig.hosts, ROUND_TRIP_MS);
   const peakBeforeMib = cluster.daemons.map(peakMib);
+  const countElections = (): number =>
+    cluster.daemons.reduce((sum, daemon) => sum + timesLogged(daemon, "elected leader"), 0);
+  const earlierElections = countElections();
   const up = parts?.includes("up") === false ? undefined : await compareUp(scene, rounds);
   const rates: Record<string, number[]> = {};
   for (let round = 1; round <= rounds; round++) {
@@ -80,15 +79,17 @@ export async function benchDistance(
       if (parts?.includes(name) === false) continue;
       const { rate, slowestPingMs } = await whilePinging(scene, measure);
       (rates[name] ??= []).push(rate);
-      const { name: leader } = await cluster.leader();
-      print(`${name}: ${rate} MB/s, slowest ping ${slowestPingMs} ms, ${leader} leads`);
+      const elections = countElections() - earlierElections;
+      print(
+        `${name}: ${rate} MB/s, slowest ping ${slowestPingMs} ms, ${elections} elections so far`,
+      );
     }
   }
   const medians = Object.entries(rates).map(([name, each]) => [name, exactMedian(each)] as const);
   return {
     up,
     megabytesPerSecond: Object.fromEntries(medians),
-    hasSameLeader: (await cluster.leader()) === scene.leader,
+    elections: countElections() - earlierElections,
     peakBeforeMib,
     peakAfterMib: cluster.daemons.map(peakMib),
   };
@@ -111,12 +112,36 @@ async function deployShop(cluster: Cluster): Promise<Scene> {
   const folder = await ProjectFolder.create(other, "shop");
   await folder.write("compose.yaml", file);
   await folder.run("skein up");
-  await home.host.docker("volume", "create", "spare");
-  for (const volume of ["shop_data", "spare"])
-    await home.host.exec(["sh", "-c", `head -c ${MEGABYTES}000000 /dev/urandom > file`], {
+  for (const volume of ["spare", "small"]) await home.host.docker("volume", "create", volume);
+  const sizes = { shop_data: MEGABYTES, spare: MEGABYTES, small: SLOW_LINK.megabytes };
+  for (const [volume, megabytes] of Object.entries(sizes))
+    await home.host.exec(["sh", "-c", `head -c ${megabytes}000000 /dev/urandom > file`], {
       cwd: volumeDirectory(home.host, volume),
     });
   return { leader, home, other, folder };
+}
+
+/** Sends a file from the first host to the last, through those between them. */
+function tcpRate(path: readonly Daemon[]): Promise<number> {
+  const forward = ({ host }: Daemon, at: number): Promise<unknown> => {
+    const next = path[at + 1]?.host.address;
+    const from =
+      at === 0 ? join(volumeDirectory(host, "shop_data"), "file") : `TCP-LISTEN:${PORT},reuseaddr`;
+    const to = next === undefined ? "/dev/null" : `TCP:${next}:${PORT},retry=100,interval=0.02`;
+    return host.exec(["socat", "-u", "-b", "262144", from, to]);
+  };
+  return rateOf(MEGABYTES, () => Promise.all(path.map(forward)));
+}
+
+async function moveRate(
+  { home, other }: Scene,
+  volume: string,
+  megabytes: number,
+): Promise<number> {
+  const rate = await rateOf(megabytes, () => other.must("volume", "move", volume, other.name));
+  await other.must("volume", "choose", "--yes", volume, home.name);
+  await other.must("volume", "rm", "--yes", "--superseded", volume);
+  return rate;
 }
 
 async function compareUp({ leader, other, folder }: Scene, rounds: number): Promise<object> {

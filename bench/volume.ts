@@ -68,8 +68,9 @@ async function pipeTar(source: Host, target: Host): Promise<void> {
   ]);
 }
 
-async function limitRate(host: Host, rate: string | undefined): Promise<void> {
-  const queue = rate === undefined ? "pfifo" : `tbf rate ${rate} burst 512k latency 20ms`;
+/** The link drops what would wait longer than `queueMs`. */
+export async function limitRate(host: Host, rate: string | undefined, queueMs = 20): Promise<void> {
+  const queue = rate === undefined ? "pfifo" : `tbf rate ${rate} burst 512k latency ${queueMs}ms`;
   await host.exec(`tc qdisc replace dev eth0 root ${queue}`.split(" "));
 }
 
@@ -86,6 +87,10 @@ export function peakMib({ pid }: Daemon): number {
 }
 
 /** An agent opens a new session after a single heartbeat that is late. */
-function lostSessions({ logFile }: Daemon): number {
-  return readFileSync(logFile, "utf8").split('"msg":"no session"').length - 1;
+function lostSessions(daemon: Daemon): number {
+  return timesLogged(daemon, "no session");
+}
+
+export function timesLogged({ logFile }: Daemon, message: string): number {
+  return readFileSync(logFile, "utf8").split(`"msg":"${message}"`).length - 1;
 }
