@@ -176,6 +176,24 @@ test.serial("risks: nodes that are down do not count as future managers", async 
   t.like(await riskOf(scene, "managers"), { command: "skein node add root@HOST root@OTHER" });
 });
 
+test.serial("risks: a lost manager is a risk unless another may fail", async (t) => {
+  const scene = new BoardScene(
+    1,
+    ["n1", "n2", "n3", "n4", "n5"].map((id) => node(id)),
+  );
+  scene.members.push(member("n2"), member("n3", { reachable: false }));
+  await scene.createService(webService(1));
+
+  t.like(await riskOf(scene, "managers"), {
+    title: "Only 2 of 3 managers are reachable",
+    command: "skein node replace host-n3 root@HOST",
+  });
+
+  scene.members.push(member("n4"), member("n5"));
+  await scene.createService(webService(1, { id: "other" }));
+  t.is(await riskOf(scene, "managers"), undefined);
+});
+
 test.serial("risks: 50 nodes and 1,000 tasks are covered in short turns", async (t) => {
   const scene = new BoardScene(
     1,

@@ -1,10 +1,12 @@
 import { groupBy } from "../../../base/object/group-by.ts";
+import { listNames } from "../../../base/text.ts";
 import { isAccepted, type Risk } from "../../../model/board/risks.ts";
 import { compareNames, spelled } from "../../../model/board/text.ts";
 import { TURN_ON_REBALANCING } from "../../../model/labels/rows/balancing.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
 import { isReady } from "../../../scheduler/filters.ts";
+import { spareManagers } from "../problems/cluster-problems.ts";
 import { serviceName } from "../rows.ts";
 import { backupRisks } from "./backup-risks.ts";
 import { constraintRisks } from "./constraint-risks.ts";
@@ -30,6 +32,7 @@ export function findRisks(view: RiskView, all: readonly Fate[]): readonly Risk[]
     ...homelessRisks(view, fates),
     ...tx.services.all().flatMap((service) => portRisks(view, service)),
     ...managerRisks(view),
+    ...unreachableManagerRisks(view),
     // With one node, the only cure for any outage is another.
     ...(tx.nodes.size > 1 ? outageRisks(view, fates) : []),
     ...settingRisks(view),
@@ -72,6 +75,23 @@ function managerRisks({ tx, managers }: RiskView): readonly FoundRisk[] {
         workers.length >= missing
           ? `skein node promote ${workers.slice(0, missing).join(" ")}`
           : `skein node add ${hosts.join(" ")}`,
+    },
+  ];
+}
+
+function unreachableManagerRisks({ tx, managers }: RiskView): readonly FoundRisk[] {
+  if (managers.length < SAFE_MANAGERS || spareManagers(managers) > 0) return [];
+  const names = managers
+    .filter(({ isReachable }) => !isReachable)
+    .map(({ nodeId }) => nodeArgument(tx, nodeId))
+    .sort(compareNames);
+  return [
+    {
+      key: "managers",
+      title: `Only ${managers.length - names.length} of ${managers.length} managers are reachable`,
+      detail: "If another fails, no task is replaced, and nothing can be changed.",
+      advice: `Bring back ${listNames(names)}. If a host is lost, replace it:`,
+      command: `skein node replace ${names.length === 1 ? names.join() : "NODE"} root@HOST`,
     },
   ];
 }
