@@ -2,6 +2,7 @@ import type { ReadTx } from "../../../manager/store/store.ts";
 import { orPrecondition, precondition } from "../../../manager/validation/refuse.ts";
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import { stoppableUses } from "../../../manager/volumes/core/move-plan.ts";
+import { POOL_ACTIVITIES } from "../../../manager/volumes/core/problems.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import { checkRestartable, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
@@ -34,7 +35,7 @@ export async function relocate(
   const isOn = group.mode !== undefined;
   const names = isOn ? group.strays : group.names.filter((name) => !group.strays.includes(name));
   const id = isOn ? group.poolId || newId(entropy) : "";
-  const activity = isOn ? "prepared for its standby" : "moved back from its pool";
+  const activity = isOn ? POOL_ACTIVITIES.into : POOL_ACTIVITIES.outOf;
   const lock = { id: newId(entropy), activity };
   const runningIn = (tx: ReadTx): readonly VolumeUse[] => {
     const { uses } = sameGroup(tx, group);

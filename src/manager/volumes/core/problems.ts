@@ -40,8 +40,17 @@ export function homeProblem(view: VolumeView, home: VolumeHome): string | undefi
   return dataProblem(view, home) ?? (node && nodeProblem(view, home.name, node));
 }
 
+/** Activities of the locks that the leader takes without a command. */
+export const POOL_ACTIVITIES = {
+  into: "prepared for its standby",
+  outOf: "moved back from its pool",
+};
+
 export function lockProblem(name: string, { activity }: VolumeHold): string {
-  return `volume ${name} is being ${activity}: wait until that command ends, or interrupt it`;
+  const advice = Object.values(POOL_ACTIVITIES).includes(activity)
+    ? "its services start again once the last changes are copied"
+    : "wait until that command ends, or interrupt it";
+  return `volume ${name} is being ${activity}: ${advice}`;
 }
 
 /** Says why the home's copy is missing or may be stale. */
