@@ -18,6 +18,7 @@ import { displayName } from "../../model/node/node-name.ts";
 import { redactSettings } from "../../model/access/rules/redact.ts";
 import type { Role } from "../../model/access/rules/role.ts";
 import { exposedNodes, plainOverlaysWarning } from "../../model/labels/encryption.ts";
+import { reportsRemoval } from "../../model/status/stored-texts.ts";
 import { listNames } from "../../base/text.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -56,7 +57,8 @@ async function swarmSection(
   role: Role,
 ): Promise<JsonObject> {
   const status = node.status();
-  const cluster = status.controlAvailable ? await clusterSection(node, clock, signal, role) : {};
+  const hasCluster = status.controlAvailable && !reportsRemoval(status.error);
+  const cluster = hasCluster ? await clusterSection(node, clock, signal, role) : {};
   const managers = status.remoteManagers.map(({ nodeId, address }) => ({
     NodeID: nodeId,
     Addr: address,

@@ -18,6 +18,8 @@ export const RESTARTING = "restarting: ";
 export const HOST_SHUTDOWN = "the host is shutting down or rebooting";
 /** Starts the fault of a node that cannot write to its state directory. */
 export const DISK_FAILURE = "disk failure: ";
+/** Starts the error in `info` of a node that the managers refuse. */
+export const REMOVED_FROM_SWARM = "This node was removed from the swarm";
 export const OUT_OF_MEMORY = "out of memory";
 export const PULL_FAILURE = "failure to pull the image on";
 /** Swarm's status message of an evicted task. Evictions do not count as failures. */
@@ -135,4 +137,9 @@ export function backupCommandFailure(volume: string): string {
 export function splitCommandOutput(error: string): readonly [own: string, output: string] {
   const [own = error] = /^.*?the backup command of volume \S+ failed/s.exec(error) ?? [];
   return [own, error.slice(own.length + ": ".length)];
+}
+
+/** `error` is that of the node's `info`. */
+export function reportsRemoval(error: string | undefined): boolean {
+  return error?.startsWith(REMOVED_FROM_SWARM) === true;
 }

@@ -27,6 +27,7 @@ import { epochOfCluster, epochOfLog } from "./epochs.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { MemberState } from "./member-state.ts";
 import type { ContainerAttachments, NetworkMembers } from "../../api/node-control.ts";
+import { REMOVED_FROM_SWARM } from "../../model/status/stored-texts.ts";
 import { SessionExtensionCodec } from "../../wire/generated/codecs.ts";
 import type { ShutdownHooks } from "../../worker/agent/shut-down.ts";
 
@@ -37,7 +38,7 @@ type Deps = Omit<MemberDeps, "engine" | "describe">;
 const CONTACT_MS = 10_000;
 
 export const REMOVED =
-  "This node was removed from the swarm. To use it again, run " +
+  `${REMOVED_FROM_SWARM}. To use it again, run ` +
   '"skein leave --force" here, then "skein join" with a token of the swarm ("skein join-token" on a ' +
   "manager prints it). Its containers keep running until it leaves";
 

@@ -1,4 +1,5 @@
 import type { NodeStatus } from "../../api/node-control.ts";
+import { reportsRemoval } from "../../model/status/stored-texts.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { hostOf } from "../../base/notation/host-port.ts";
 import { REMOVED_SUFFIX } from "../state/replaced-logs.ts";
@@ -118,7 +119,8 @@ export function isAgentStarting(phase: Phase): boolean {
 
 export function memberStatus(member: Member, error: string): NodeStatus {
   const { state, manager, fault, managers } = member;
-  const failed = error !== "" || (fault !== "" && !manager);
+  // A manager that was removed while it was down still runs, but never finds a leader.
+  const reason = error || (manager && !reportsRemoval(fault) ? "" : fault);
   const own = asManager(state);
   const others = state.managers.filter((address) => address !== own[0]?.address);
   const remoteManagers =
@@ -126,12 +128,12 @@ export function memberStatus(member: Member, error: string): NodeStatus {
       ? managers
       : [...own, ...others.map((address) => ({ nodeId: "", address }))];
   return {
-    localState: failed ? "error" : state.phase === "joining" ? "pending" : "active",
+    localState: reason !== "" ? "error" : state.phase === "joining" ? "pending" : "active",
     nodeId: state.nodeId,
     clusterId: state.clusterId,
     nodeAddress: hostOf(state.advertiseAddress),
     controlAvailable: manager !== undefined,
-    error: error || (manager ? "" : fault),
+    error: reason,
     ...(state.replacedLog !== undefined && { warning: replacedWarning(state.replacedLog) }),
     remoteManagers,
   };

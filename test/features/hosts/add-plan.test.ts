@@ -163,6 +163,17 @@ for (const [name, fields, fix] of [
     },
     /manager of another cluster(?!.*leave)/,
   ],
+  [
+    "a removed manager",
+    {
+      swarm: {
+        NodeID: "x",
+        ControlAvailable: true,
+        Error: "This node was removed from the swarm.",
+      },
+    },
+    /was removed.*skein leave --force/,
+  ],
   ["a locked manager", { swarm: { LocalNodeState: "locked" } }, /swarm unlock/],
   ["a banner", { hasBanner: true }, /bashrc/],
   ["a stopped node", { hasState: true }, /systemctl start skeind/],

@@ -1,5 +1,5 @@
 import test from "ava";
-import { NodeStatus_State } from "../../../src/model/generated/types.ts";
+import { NodeRole, NodeStatus_State } from "../../../src/model/generated/types.ts";
 import { StateDirectory } from "../../../src/node/state/state-directory.ts";
 import { Machine, until } from "../machines.ts";
 
@@ -95,3 +95,27 @@ test.serial(
     t.deepEqual(await first.managers(), [first.address]);
   },
 );
+
+test.serial("leave: a manager removed while it was down reports how to rejoin", async (t) => {
+  t.timeout(120_000);
+  const [first, second, lost] = (await Machine.boot(t, 3)) as [Machine, Machine, Machine];
+  await first.init();
+  for (const machine of [second, lost]) await machine.join(first, "manager");
+  await until("three are managers", async () => (await first.managers()).length === 3);
+  const { nodeId } = lost;
+  await lost.stop();
+  await first.updateNode(nodeId, { desiredRole: NodeRole.WORKER });
+  await until("it is demoted", async () => (await first.node(nodeId))?.role === NodeRole.WORKER);
+  await first.removeNode(nodeId, { force: true });
+
+  await lost.start();
+  await until("it reports its removal while its manager runs", () => {
+    const { localState, controlAvailable } = lost.daemon.status();
+    return localState === "error" && controlAvailable;
+  });
+  t.regex(lost.daemon.status().error, /was removed from the swarm/);
+
+  await lost.leave({ force: true });
+  await lost.join(first, "worker");
+  t.not(lost.nodeId, nodeId);
+});

@@ -4,6 +4,7 @@ import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import type { Cluster } from "../../../cli/engine-api/swarm.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
+import { reportsRemoval } from "../../../model/status/stored-texts.ts";
 import { engineRefusal } from "./engine-refusal.ts";
 import type { ClusterPorts } from "./firewall.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
@@ -147,6 +148,8 @@ function membershipRefusal(facts: HostFacts): string | undefined {
   if (isLocked(facts)) return "it is a locked manager: run 'skein swarm unlock' there";
   if (!swarm && hasState)
     return "it belongs to a cluster, but skeind is stopped: run 'systemctl start skeind' there";
+  if (reportsRemoval(swarm?.Error))
+    return "it was removed from its cluster: run 'skein leave --force' there, which keeps its volumes";
   // Leaving could erase that cluster.
   if (
     swarm?.ControlAvailable === true ||
