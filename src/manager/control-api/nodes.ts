@@ -107,14 +107,18 @@ function membersById(members: readonly ManagerMember[]): ReadonlyMap<string, Man
 function withManagerStatus(node: Node, members: ReadonlyMap<string, ManagerMember>): Node {
   const member = members.get(node.id);
   if (!member) return node.managerStatus ? { ...node, managerStatus: undefined } : node;
-  const { raftId, address, leader, reachable } = member;
-  const reachability = reachable
-    ? RaftMemberStatus_Reachability.REACHABLE
-    : RaftMemberStatus_Reachability.UNREACHABLE;
+  const { raftId, address, leader } = member;
+  const reachability = reachabilityOf(member);
   return {
     ...node,
     managerStatus: makeManagerStatus({ raftId, addr: address, leader, reachability }),
   };
+}
+
+/** Clients count reachable managers towards the quorum, which a learner is not part of yet. */
+function reachabilityOf({ reachable, learner }: ManagerMember): RaftMemberStatus_Reachability {
+  if (!reachable) return RaftMemberStatus_Reachability.UNREACHABLE;
+  return learner ? RaftMemberStatus_Reachability.UNKNOWN : RaftMemberStatus_Reachability.REACHABLE;
 }
 
 /** Reads a node's description and spec only if a filter needs them: a list may have thousands. */

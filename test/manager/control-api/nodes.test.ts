@@ -90,6 +90,15 @@ async function update(
   return answer.node;
 }
 
+test("GetNode: a manager is not shown as reachable until it votes", async (t) => {
+  const scene = await sceneOf(node("m2", { role: "MANAGER" }));
+  scene.members = [member("m2", { learner: true })];
+
+  const answer = await scene.call(ControlService.GetNode, makeGetNodeRequest({ nodeId: "m2" }));
+
+  t.is(answer.node?.managerStatus?.reachability, RaftMemberStatus_Reachability.UNKNOWN);
+});
+
 test("GetNode: the manager status comes from Raft", async (t) => {
   const scene = await sceneOf(node("m1", { role: "MANAGER" }), node("w1"));
   scene.members = [member("m1", { leader: true, reachable: false })];

@@ -182,6 +182,8 @@ async function promote(
     await waitFor(context, { what: "the new managers", limitMs: JOIN_MS, advice }, async () => {
       const nodes = await client.get<Node[]>("/nodes");
       const late = nodes.find((node) => ids.includes(node.ID) && !isVoting(node));
+      if (late?.ManagerStatus?.Reachability === "unknown")
+        return `${nameOf(late)} is still copying the cluster's state`;
       return late && `the leader does not reach ${nameOf(late)} at ${addressOf(late)}`;
     });
   } catch (error) {
