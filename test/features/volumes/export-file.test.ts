@@ -1,4 +1,6 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
@@ -17,4 +19,19 @@ test("volume export: replaces only the named file, and only on success", async (
 
   t.deepEqual(await filesAfter({ status: 503, message: "h1 is down" }), ["old", "old"]);
   t.deepEqual(await filesAfter({ text: "new" }), ["new", "old"]);
+});
+
+test("volume export: names a leader change among the causes of a cut stream", async (t) => {
+  await using server = createServer(({ method, socket }, outgoing) => {
+    outgoing.writeHead(200, { "Api-Version": "1.51" });
+    if (method === "HEAD") outgoing.end();
+    else outgoing.write("part", () => socket.end());
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const host = `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`;
+
+  const { code, stderr } = await skein(["volume", "export", "db"], { host });
+
+  t.is(code, 1);
+  t.regex(stderr, /The export of db is incomplete.*the leader changed/);
 });

@@ -49,7 +49,7 @@ export const exportCommand = defineCommand({
     } catch (error) {
       if (reasonOf(error) !== "unreachable") throw error;
       refuse(
-        `The export of ${name} is incomplete. ${messageOf(error)} If not, its reader stalled for a minute, or the log of the volume's node has the cause.`,
+        `The export of ${name} is incomplete. ${messageOf(error)} If not, the leader changed, the export's reader stalled for a minute, or the log of the volume's node has the cause.`,
       );
     }
   },
