@@ -1,5 +1,6 @@
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
+import { until } from "../rig/shell.ts";
 import { shareCluster } from "../skein/shared-cluster.ts";
 import { ProjectFolder } from "./project-folder.ts";
 
@@ -35,11 +36,15 @@ rigTest(
   async (t) => {
     const { folder, update } = await project("healthy");
 
-    t.is(await update(CHECK), "updating");
+    // On a slow machine, the period may end before the state is read. An `up` that waits never passes.
+    const untilLeftUpdating = (more: object): Promise<void> =>
+      until("up leaves an update in progress", async () => (await update(more)) === "updating");
+
+    await untilLeftUpdating(CHECK);
     t.regex(await folder.run("docker ps -q --filter name=healthy_web"), /^\w+\n$/);
 
     await folder.write("Dockerfile", `FROM ${IMAGE}\nHEALTHCHECK --interval=200ms CMD true`);
-    t.is(await update({ image: undefined, build: "." }), "updating");
+    await untilLeftUpdating({ image: undefined, build: "." });
   },
 );
 
