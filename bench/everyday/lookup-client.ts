@@ -6,11 +6,11 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../test/e2e/rig/shell.ts";
 
-const WARM_UP_MS = 400;
-const MEASURE_MS = 600;
 const IN_FLIGHT = 16;
 
 const [mode, server = "", name = "", expected] = process.argv.slice(2);
+// A client and a server that fill both cores feel every other process, so that needs a longer sample.
+const [warmUpMs, measureMs] = mode === "latency" ? [400, 600] : [1500, 3500];
 const resolver = new Resolver({ timeout: 2000 });
 resolver.setServers([server]);
 let answered = 0;
@@ -43,9 +43,9 @@ await until(`${name} has ${expected} addresses`, async () => {
   return addresses.length === Number(expected);
 });
 void (mode === "latency" ? lookUpSerially() : lookUpConcurrently());
-await sleep(WARM_UP_MS);
+await sleep(warmUpMs);
 const [answeredBefore, startMs] = [answered, performance.now()];
-await sleep(MEASURE_MS);
+await sleep(measureMs);
 const msPerLookup = (performance.now() - startMs) / (answered - answeredBefore);
 console.log(mode === "latency" ? msPerLookup : 1000 / msPerLookup);
 process.exit();
