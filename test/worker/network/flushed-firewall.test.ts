@@ -69,6 +69,7 @@ test("hasEngineRules: needs the engine's chain, and a rule for each bridge with 
   for (const rule of [
     "-A DOCKER-ISOLATION-STAGE-1 -i skb4098 ! -o skb4098 -j DOCKER-ISOLATION-STAGE-2",
     "-A DOCKER-FORWARD -i skb4098 -j ACCEPT",
+    "-A FORWARD -i skb4098 ! -o skb4098 -j ACCEPT",
   ])
     t.true(hasEngineRules(`-N DOCKER\n${rule}\n`, plans));
   t.false(hasEngineRules("-N DOCKER\n-A DOCKER-USER -i skb4098 -j DROP\n", plans));

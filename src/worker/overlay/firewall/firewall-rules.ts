@@ -75,9 +75,13 @@ export function areRulesFlushed(
 /** True if the output of `iptables -S` has the engine's chain, and its rules for each network with IPv4. */
 export function hasEngineRules(listing: string, networks: readonly NetworkPlan[]): boolean {
   const lines = listing.split("\n");
+  // After a reload of firewalld, engines before 28 restore all rules but those that isolate a bridge.
+  // Overlays are isolated by the node's own table.
+  const hasRules = (bridge: string): boolean =>
+    isManaged(lines, bridge) || lines.includes(`-A FORWARD -i ${bridge} ! -o ${bridge} -j ACCEPT`);
   return (
     lines.includes("-N DOCKER") &&
-    networks.every(({ bridge, subnets }) => isManaged(lines, bridge) || subnets.every(isIpv6))
+    networks.every(({ bridge, subnets }) => hasRules(bridge) || subnets.every(isIpv6))
   );
 }
 
