@@ -22,6 +22,8 @@ export interface Command {
    * may only mean that both sides were still starting.
    */
   readonly settles?: true;
+  /** Docker's text in stderr, and what Skein prints in its place on purpose. */
+  readonly reworded?: readonly [dockers: string, skeins: string];
   /** Expected exit code. Defaults to 0. */
   readonly code?: number;
 }
@@ -51,7 +53,7 @@ export async function compareCommand(
 }
 
 async function compareOnce(sides: BothSides, command: Command): Promise<string | undefined> {
-  const { line, via = 2, input, saveAs, compare = "all", code = 0 } = command;
+  const { line, via = 2, input, saveAs, compare = "all", code = 0, reworded } = command;
   const words = wordsOf(line);
   const runOn = async (side: Side): Promise<CommandOutput> => {
     let output = await sides.run(side, via, words, input);
@@ -67,7 +69,8 @@ async function compareOnce(sides: BothSides, command: Command): Promise<string |
   const [ours, theirs] = await Promise.all([runOn(sides.ours), runOn(sides.theirs)]);
   const report = `docker ${line}\n  ours   ${show(ours)}\n  theirs ${show(theirs)}`;
   if (ours.code !== code) return `exit ${code} expected: ${report}`;
-  return comparablePart(ours, compare) === comparablePart(theirs, compare) ? undefined : report;
+  const expected = reworded ? { ...theirs, err: theirs.err.replace(...reworded) } : theirs;
+  return comparablePart(ours, compare) === comparablePart(expected, compare) ? undefined : report;
 }
 
 function comparablePart(

@@ -1,3 +1,4 @@
+import { IN_SWARM, IN_USED_SWARM } from "../../../src/node/membership/docker-errors.ts";
 import type { Command } from "./command.ts";
 
 /** `docker secret` and `docker config`, and services that use both. */
@@ -147,7 +148,8 @@ export const LOCKED: readonly Command[] = [
     "swarm unlock-key",
     "swarm update --autolock=false",
   ].map((line): Command => ({ line, via: 3, code: 1 })),
-  { line: "swarm init", via: 3, code: 1 },
+  // Docker advises to leave, which would erase a locked manager.
+  { line: "swarm init", via: 3, code: 1, reworded: [IN_SWARM, IN_USED_SWARM] },
   { line: "swarm unlock", via: 3, code: 1, input: `SWMKEY-1-${"A".repeat(43)}` },
   { line: "swarm unlock", via: 3, code: 1, input: "nonsense" },
   { line: "swarm unlock", via: 3, input: "{key}" },
