@@ -24,7 +24,9 @@ export const REBOOTS: Feature = {
     if (machines.length === 0) return;
     const machine = prng.pick(machines);
     const forgotten = forgottenServices(machine);
-    const killed = (await shutDown(cluster, machine)).filter((name) => !forgotten.includes(name));
+    const killed = [...(await shutDown(cluster, machine))];
+    // Each forgotten container excuses one, not all of its service.
+    for (const name of forgotten) if (killed.includes(name)) killed.splice(killed.indexOf(name), 1);
     assert(killed.length === 0, `${machine.name} did not stop ${killed.join(", ")}`);
     await cluster.sim.advance(prng.pick([500, 8000]));
     machine.start();
