@@ -37,6 +37,11 @@ export class LogWriter {
     this.#describeDropped = describeDropped;
   }
 
+  /** True while lines wait for the reader. */
+  get isBlocked(): boolean {
+    return this.#isBlocked;
+  }
+
   /** Never throws. `line` must end with a newline. */
   write(line: string): void {
     // After a failed write (a full disk, for example), each new line triggers a retry.

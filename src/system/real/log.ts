@@ -99,8 +99,15 @@ export function printFatalError(text: string): void {
 /** All logs on stderr share one writer, which keeps their lines in order. */
 function writerOf(descriptor: number): LogWriter {
   if (descriptor !== STANDARD_ERROR) return new LogWriter(descriptor, droppedLine);
+  if (!standardError) process.on("uncaughtExceptionMonitor", queueCrashReport);
   standardError ??= new LogWriter(descriptor, droppedLine);
   return standardError;
+}
+
+/** Node.js tries only once to write its own report, which is lost if the socket is full. */
+function queueCrashReport(error: unknown): void {
+  if (!standardError?.isBlocked || process.listenerCount("uncaughtException") > 0) return;
+  standardError.writeLast(`${stackOf(error).stack ?? scrub(describeError(error))}\n`);
 }
 
 function droppedLine(count: number): string {

@@ -104,6 +104,15 @@ for (const kind of ["socket", "pipe"] as const) {
     t.is(await logging.exit, 1);
   });
 
+  kindTest(`log: an exception reaches a full ${kind} if Node.js cannot print it`, async (t) => {
+    const script = `const { closeSync } = await import("node:fs"); write(0, 5_000);
+      process.on("exit", () => closeSync(2)); process.stdout.write("ending"); throw new Error("a bug");`;
+    const logging = start(script, kind);
+    await once(logging.stdout, "data");
+    t.regex(await logging.read(), /"count":4999,.*\nError: a bug\n/);
+    t.is(await logging.exit, 1);
+  });
+
   kindTest(`log: a ${kind} that is never read does not keep the process from ending`, async (t) => {
     t.is(await start(`write(0, 20_000); process.exit(3);`, kind).exit, 3);
     t.is(await start(`write(0, 20_000); throw new Error("a bug");`, kind).exit, 1);
