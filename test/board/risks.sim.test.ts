@@ -184,14 +184,14 @@ test.serial("risks: a lost manager is a risk unless another may fail", async (t)
   scene.members.push(member("n2"), member("n3", { reachable: false }));
   await scene.createService(webService(1));
 
-  t.like(await riskOf(scene, "managers"), {
+  t.like(await riskOf(scene, "unreachable-managers"), {
     title: "Only 2 of 3 managers are reachable",
     command: "skein node replace host-n3 root@HOST",
   });
 
   scene.members.push(member("n4"), member("n5"));
   await scene.createService(webService(1, { id: "other" }));
-  t.is(await riskOf(scene, "managers"), undefined);
+  t.is(await riskOf(scene, "unreachable-managers"), undefined);
 });
 
 test.serial("risks: 50 nodes and 1,000 tasks are covered in short turns", async (t) => {

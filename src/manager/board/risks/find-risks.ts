@@ -87,7 +87,7 @@ function unreachableManagerRisks({ tx, managers }: RiskView): readonly FoundRisk
     .sort(compareNames);
   return [
     {
-      key: "managers",
+      key: "unreachable-managers",
       title: `Only ${managers.length - names.length} of ${managers.length} managers are reachable`,
       detail: "If another fails, no task is replaced, and nothing can be changed.",
       advice: `Bring back ${listNames(names)}. If a host is lost, replace it:`,
