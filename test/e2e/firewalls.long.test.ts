@@ -74,7 +74,35 @@ rigTest("ufw and firewalld: the documented ports suffice, and others stay closed
   await deploy("encrypted");
   await verify("ufw rejects, and a network is added");
   t.deepEqual(await closedPortAnswers(), [undefined, undefined]);
+
+  // Older engines lose their own isolation rules in a reload.
+  await firewalld.exec(["firewall-cmd", "--reload"]);
+  await verify("firewalld is reloaded again");
+  t.deepEqual(await networksThatReach(cluster, "encrypted"), ["encrypted"]);
 });
+
+/** Lists the networks from which the service's task on the host with firewalld answers. */
+async function networksThatReach(cluster: Cluster, target: Service): Promise<readonly string[]> {
+  const daemon = cluster.daemon(2);
+  const inTask = async (service: Service): Promise<string[]> => [
+    "exec",
+    ...(await cluster.containersOn(daemon, service)),
+  ];
+  const address = await daemon.host.docker(...(await inTask(target)), "hostname", "-i");
+  const script = `timeout 2 wget -Y off -qO- http://${address.trim()}/hostname || true`;
+  const sources = {
+    plain: await inTask("plain"),
+    internal: await inTask("internal"),
+    encrypted: await inTask("encrypted"),
+    bridge: ["run", "--rm", IMAGE],
+  };
+  const reaching: string[] = [];
+  for (const [network, command] of Object.entries(sources)) {
+    const answer = await daemon.host.docker(...command, "sh", "-c", script);
+    if (answer.includes("on-h2")) reaching.push(network);
+  }
+  return reaching;
+}
 
 async function runManual(host: Host, heading: string): Promise<void> {
   const env = { NODES: host.address.replace(/\d+$/, "0/24") };
