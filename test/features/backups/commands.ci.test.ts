@@ -110,6 +110,10 @@ test("restore --from --at: records its backup, and does not continue with anothe
   t.is(await run("backups ls --format {{.Time}}"), time);
   await run(`${restore} 2099-01-01`, 1, /has the state of another backup/);
   t.regex(await run(`${restore} ${time.trim()}`), /already restored/);
+
+  await run(`${restore.replace(" --no-volumes", "")} ${time.trim()}`);
+  await run(`${restore} ${time.trim()}`, 1, /already part of a swarm/);
+  await run(`${restore} 2099-01-01`, 1, /has the state of another backup/);
 });
 
 test("restore --adopt --from: replaces an empty cluster, and the lost node with its host's name", async (t) => {

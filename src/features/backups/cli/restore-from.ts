@@ -72,9 +72,8 @@ export async function stageOf(
   const { settings, records = [] } =
     (await fetchOverview(context.client).catch(() => undefined)) ?? {};
   if (settings?.location !== locationOf(options)) return "other";
-  if (!settings.isRestoring) return "complete";
   if (options.at !== undefined) await checkSameState(context, records, point);
-  return "restoring";
+  return settings.isRestoring ? "restoring" : "complete";
 }
 
 /** Returns the request's body. It contains the key and the credentials. */
