@@ -23,8 +23,7 @@ const OF_THE_IMAGE: readonly (keyof ProjectService)[] = ["user", "entrypoint", "
 
 /** Returns the job of a step: the service's container, with the step's settings merged over it. */
 export function stepService(owner: ProjectService, step: PreStartStep): ProjectService {
-  const variables = [...(owner.environment ?? [])].filter(([name]) => !isHookVariable(`${name}=`));
-  const service = owner.environment ? { ...owner, environment: new Map(variables) } : owner;
+  const service = inheritedBy(step, owner);
   const { at } = step;
   const omitted: readonly string[] = [
     ...NOT_INHERITED,
@@ -57,6 +56,18 @@ export function stepService(owner: ProjectService, step: PreStartStep): ProjectS
       ...omitUndefined({ placement }),
       ...(limits && { resources: { at, limits } }),
     },
+  };
+}
+
+/** Removes the items of the service's lists that must not be merged into the step's. */
+function inheritedBy(step: PreStartStep, owner: ProjectService): ProjectService {
+  const variables = [...(owner.environment ?? [])].filter(([name]) => !isHookVariable(`${name}=`));
+  // A step asks for root to do what its service may not, such as `chown`. Compose 5.5 allows it no `cap_add`.
+  const asksForRoot = /^(root|0)(:|$)/.test(step.user ?? "");
+  return {
+    ...owner,
+    ...(owner.environment && { environment: new Map(variables) }),
+    ...(owner.cap_drop && asksForRoot && { cap_drop: [] }),
   };
 }
 

@@ -91,12 +91,12 @@ test("rollout: a step shares its service's data, but gets none of its traffic", 
   const web =
     "container_name: front, hostname: front, ports: ['80:80'], labels: {traefik.enable: 'true'}, scale: 3, cap_drop: [ALL], mem_limit: 64m, " +
     "volumes: ['data:/data', /cache], environment: {A: a, B: b}, " +
-    "pre_start: [{command: [chown, '1', /data], user: root, privileged: true, environment: {B: own}}]";
+    "pre_start: [{command: [chown, '1', /data], user: admin, privileged: true, environment: {B: own}}]";
   const { spec } = await translate(file({ web }, "volumes: {data: {}}"));
   const { Mode, EndpointSpec, TaskTemplate } = spec("web-pre-start-1");
   const { Args, User, Env, Labels, Hostname, Mounts = [] } = TaskTemplate.ContainerSpec ?? {};
 
-  t.deepEqual([Args, User, Env], [["chown", "1", "/data"], "root", ["A=a", "B=own"]]);
+  t.deepEqual([Args, User, Env], [["chown", "1", "/data"], "admin", ["A=a", "B=own"]]);
   t.deepEqual(Mounts.map(({ Source }) => Source).sort(), ["shop_data", "shop_web.cache.1"]);
   t.deepEqual(Labels, { "com.docker.stack.namespace": "shop" });
   t.like(spec("web-pre-start-1").Labels, { "skein.privileged": "true" });
@@ -132,6 +132,20 @@ test("rollout: a step inherits its service's settings, and may change them", asy
     Mounts: [{ Source: "shop_seeds" }],
   });
   t.like(foreign, { Image: "tool:latest", User: undefined, Command: undefined, Dir: "/app" });
+});
+
+test("rollout: a step that asks for root keeps the capabilities that its service drops", async (t) => {
+  const droppedBy = async (step: string): Promise<unknown> => {
+    const web = `user: root, cap_drop: [ALL], pre_start: [{${step}}]`;
+    const { spec } = await translate(file({ web }));
+    t.deepEqual(spec("web").TaskTemplate.ContainerSpec?.CapabilityDrop, ["ALL"]);
+    return spec("web-pre-start-1").TaskTemplate.ContainerSpec?.CapabilityDrop;
+  };
+
+  t.is(await droppedBy("user: root"), undefined);
+  t.deepEqual(await droppedBy("user: '0:0', cap_drop: [NET_RAW]"), ["CAP_NET_RAW"]);
+  t.deepEqual(await droppedBy("user: rooter"), ["ALL"]);
+  t.deepEqual(await droppedBy("command: [migrate]"), ["ALL"]);
 });
 
 test("rollout: a step has its service's backup method, but not its command", async (t) => {
