@@ -84,6 +84,8 @@ rigTest("no leader: a crashed database restarts in place, but not after a reboot
   await worker.start();
   await untilRuns(3);
   await untilRefused("it has used its restart attempts");
+  // The program may answer before the engine lists its container.
+  await until("the engine lists db", async () => (await running("db")).length > 0);
   t.deepEqual(await Promise.all(names.map(running)), [[db], [], [], [], []]);
 
   await cluster.rig.network.heal("h1");
