@@ -187,6 +187,9 @@ test.serial(
       const scene = await newScene(seed);
       const before = await settle(scene);
       for (let cycle = 0; cycle < 25; cycle++) await randomEvent(scene);
+      // Scaling down removes failed tasks first, which can empty a node. The comparison needs a task on each.
+      await scene.cluster.updateService("web", withReplicas(3 * BASE_REPLICAS));
+      await scene.cluster.sim.advance(60_000);
 
       t.deepEqual(await settle(scene), before);
       const running = scene.cluster.running("web");
