@@ -7,7 +7,7 @@ import { isWireGuardKey } from "../../model/node/wireguard-keys.ts";
 import { BY_WIREGUARD } from "../../model/status/stored-texts.ts";
 import { bareAddress, preferIpv4 } from "../overlay/addresses.ts";
 import { withLikelyCauses } from "../overlay/failures/traffic-trials.ts";
-import type { NetworkPlan } from "../overlay/network-plan.ts";
+import type { Link, NetworkPlan } from "../overlay/network-plan.ts";
 import type { OverlayPlan } from "../overlay/overlay-plan.ts";
 import { FLUSHED_FIREWALL } from "./flushed-firewall.ts";
 import { bridgeFaults, bridgeSpec } from "./links/bridge-spec.ts";
@@ -56,7 +56,7 @@ export async function checkNetwork(
       bridgeSpec(network, mtu),
       links.find(({ name }) => name === network.bridge),
     ),
-    ...(tunnel && !tunnel.up ? [`tunnel ${network.tunnel} is down`] : []),
+    ...(tunnel ? tunnelFaults(network, tunnel) : []),
   ];
   const encrypted = network.encryption ? BY_WIREGUARD : "";
   const up = makeNetworkFinding({
@@ -89,6 +89,13 @@ export async function checkNetwork(
     ...nameFindings(deps.plan, network),
     ...(await deps.rules.findings(networkId, signal)),
   ];
+}
+
+function tunnelFaults({ tunnelPort }: NetworkPlan, { name, up, port }: Link): readonly string[] {
+  if (!up) return [`tunnel ${name} is down`];
+  // The plan changes before the kernel does. Probes through the former tunnel would prove nothing.
+  if (port === undefined || port === tunnelPort) return [];
+  return [`tunnel ${name} has not changed from port ${port} to ${tunnelPort} yet`];
 }
 
 function overlapFindings(

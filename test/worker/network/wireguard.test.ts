@@ -180,3 +180,21 @@ for (const [lack, port] of [
     await machine.stop();
   });
 }
+
+test("NodeNetworks: a check passes only once the tunnel has changed over", async (t) => {
+  const machine = new Machine();
+  const { sim, networks } = machine;
+  const check = async () =>
+    (await sim.finish(networks.check("net2", new AbortController().signal)))[0];
+  await machine.send({ complete: true, networks: [network(2)] });
+  await sim.advance(500);
+
+  for (const next of [encrypted(2), network(2)]) {
+    await machine.send({ networks: [next] });
+    await sim.advance(0);
+    t.like(await check(), { ok: false });
+    await sim.advance(500);
+    t.like(await check(), { ok: true });
+  }
+  await machine.stop();
+});
