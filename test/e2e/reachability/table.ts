@@ -117,7 +117,7 @@ export const EXCEPTIONS: readonly Exception[] = [
       },
     ],
     are: "varies",
-    text: "UDP replies from a `mode=host` port can be lost, because the engine's `docker-proxy` sends them from another address than the one called. This affects containers on the same node, and IPv6 clients of a node's second address.",
+    text: "UDP replies from a `mode=host` port can be lost, because the engine's `docker-proxy` sends them from another address than the one called. This affects containers on the same node, and IPv6 clients of a node's second address.\n  Let such containers use the service's name on a shared network, and such clients the node's first address.",
   },
   {
     cells: [
@@ -134,6 +134,6 @@ export const EXCEPTIONS: readonly Exception[] = [
   {
     cells: [{ target: ["loopback"], port: ["mesh"], protocol: ["udp"], family: [6] }],
     are: "closed",
-    text: "The routing mesh does not serve UDP on ::1, because Linux cannot route that address to a container.",
+    text: "The routing mesh does not serve UDP on ::1, because Linux cannot route that address to a container.\n  A client on the host must use another of its addresses.",
   },
 ];
