@@ -5,7 +5,7 @@ export const DOCKER_DIFFERENCES: readonly Exception[] = [
   {
     cells: [{ source: ["host"], target: ["task", "ingressTask", "internalTask"] }],
     are: "closed",
-    text: "**A node reaches the tasks on its networks.** On Docker it does not, because overlays are in separate namespaces. Skein's overlays are bridges of the host, whose daemon relays connections and probes tasks.",
+    text: "**A node reaches the tasks on its networks.** On Docker it does not, because overlays are in separate namespaces. Skein's overlays are bridges of the host, because its daemon must connect to tasks, for example to check that they answer.",
   },
   {
     cells: [{ target: ["gateway"], placement: ["other"] }],
@@ -32,6 +32,6 @@ export const DOCKER_DIFFERENCES: readonly Exception[] = [
       { target: ["serviceName", "tasksName", "internalName"], family: [6] },
     ],
     are: "closed",
-    text: "**Tasks have IPv6.** On Docker's overlays with `--ipv6`, tasks on different nodes got the same address and some failed to start. Docker was therefore measured with IPv4 overlays, on which tasks have no IPv6.",
+    text: "**Tasks have IPv6 on overlays with `--ipv6`.** On such overlays of Docker, tasks on different nodes got the same address and some failed to start. Docker was therefore measured with IPv4 overlays, on which tasks have no IPv6.",
   },
 ];

@@ -52,7 +52,7 @@ ${EXCEPTIONS.map(({ text }) => `- ${text}`).join("\n")}
 
 ## Deliberate differences from Docker
 
-If you come from Docker Swarm, expect the following differences. They were measured with Docker's swarm mode on Engines 20.10 and 26.1, on Linux 6.1 with IPVS. All other cells are the same.
+If you come from Docker Swarm, expect the following differences. They were measured with Docker's swarm mode on Engines 20.10 and 26.1, on Linux 6.1, with the kernel's load balancer IPVS, which Docker needs. All other cells are the same.
 
 ${DOCKER_DIFFERENCES.map(({ text }) => `- ${text}`).join("\n")}
 `;

@@ -8,9 +8,9 @@ export const SOURCES = {
   standalone: "a container of `docker run` on the target's overlay",
   other: "a task on another overlay",
   ingress: "a task that publishes a port and has no other network",
-  internal: "a task on an `--internal` overlay",
+  internal: "a task on an overlay created with `--internal`, which has no route to anything else",
   none: "a task without networks, which runs on the engine's default bridge",
-  host: "a process of the node",
+  host: "a process of a node that runs a task on the called network",
   outside: "a machine on the LAN that routes the overlays' subnets to the nodes",
 } as const;
 export type Source = keyof typeof SOURCES;
@@ -65,8 +65,8 @@ export const TARGETS = {
   secondary:        { reach: "yes    yes   yes   yes   yes   no    yes   yes   yes", ports: NODE, title: "node's second address" },
   gateway:          { reach: "yes    yes   yes   yes   yes   no    local n/a   n/a", ports: NODE, title: "node's address on the source's network" },
   docker0:          { reach: "yes    yes   yes   yes   yes   no    yes   yes   n/a", ports: NODE, title: "own node's `docker0` address", placement: "same", family: 4 },
-  loopback:         { reach: "no     no    no    no    no    no    no    yes   n/a", ports: NODE, title: "127.0.0.1 and ::1", placement: "same" },
-  unpublished:      { reach: "no     no    no    no    no    no    no    no    no ", ports: ["unpublished"], title: "unpublished port at a node's address" },
+  loopback:         { reach: "no     no    no    no    no    no    no    yes   n/a", ports: NODE, title: "host's 127.0.0.1 and ::1", placement: "same" },
+  unpublished:      { reach: "no     no    no    no    no    no    no    no    no ", ports: ["unpublished"], title: "task's unpublished port at a node's address" },
   lan:              { reach: "yes    yes   yes   yes   yes   no    yes   yes   n/a", ports: ["host"], title: "machine on the LAN", placement: "other" },
   serviceName:      { reach: "yes    yes   yes   no    no    no    no    no    no ", ports: DNS, title: "DNS: service name" },
   tasksName:        { reach: "yes    yes   yes   no    no    no    no    no    no ", ports: DNS, title: "DNS: `tasks.NAME`" },
@@ -117,7 +117,7 @@ export const EXCEPTIONS: readonly Exception[] = [
       },
     ],
     are: "varies",
-    text: "UDP replies from a `mode=host` port can be lost, because the engine's `docker-proxy` sends them from another address than the one called. This affects containers on the same node, and IPv6 clients of a node's second address.\n  Let such containers use the service's name on a shared network, and such clients the node's first address.",
+    text: "UDP replies from a `mode=host` port can be lost, because the engine's `docker-proxy` sends them from another address than the one called. This affects containers on the same node, and IPv6 clients of a node's second address.\n  Let such containers use the service's name on a shared network, and such clients the node's advertised address.",
   },
   {
     cells: [
