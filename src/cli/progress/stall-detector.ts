@@ -61,7 +61,9 @@ export class StallDetector {
     const isBetweenBatches = isUpdating && !awaitsNode && !tasks.some(isBlocked);
     if (busy.length > 0 || assessment.converged || isBetweenBatches) history.lastBusyMs = nowMs;
 
-    if (assessment.converged || nowMs - this.#lastProgressMs < this.limitMs) return false;
+    // In a fast crash loop, every poll may find a running task.
+    const isSteady = assessment.converged && (assessment.isJob || newFailures.length === 0);
+    if (isSteady || nowMs - this.#lastProgressMs < this.limitMs) return false;
     // A new task may need the port or the memory of an old task that is still stopping.
     const grace = isUpdating ? service.Spec.TaskTemplate.ContainerSpec?.StopGracePeriod : 0;
     const idleMs = nowMs - history.lastBusyMs - Number(grace ?? 0) / NS_PER_MS;

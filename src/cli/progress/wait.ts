@@ -18,11 +18,11 @@ import {
   slotProblem,
   type Assessment,
 } from "./assess.ts";
+import { MonitorPeriod } from "./monitor-period.ts";
 import { ProgressDisplay } from "./progress-display.ts";
 import { SERVICE_STALL_MS, StallDetector, type Observation } from "./stall-detector.ts";
 import { pausedError, stalledError } from "./wait-errors.ts";
 import { POLL_MS, inBackground, outageTolerance, type OutageTolerance } from "./poll.ts";
-import { DEFAULT_MONITOR_MS } from "../../model/task/update-defaults.ts";
 
 /** A job with no active task for this long has failed. Shorter gaps between tasks are normal. */
 const STUCK_MS = 5000;
@@ -78,8 +78,7 @@ class ServiceWatcher {
   readonly #startMs: number;
   readonly #tolerate: OutageTolerance;
   readonly #createdMs: number;
-  /** End of the monitor period. Undefined while the service has not converged. */
-  #stableAtMs: number | undefined;
+  readonly #monitor = new MonitorPeriod();
   #hasConverged = false;
   #stuckMs: number | undefined;
   #last: Assessment | undefined;
@@ -107,7 +106,7 @@ class ServiceWatcher {
 
   /** Time until the next poll. One of them falls on the end of the monitor period. */
   get pauseMs(): number {
-    const waitedMs = this.#context.clock.monotonicMs() - (this.#stableAtMs ?? this.#createdMs);
+    const waitedMs = this.#context.clock.monotonicMs() - (this.#monitor.endMs ?? this.#createdMs);
     if (waitedMs < 0) return Math.min(POLL_MS, Math.ceil(-waitedMs));
     return this.#options.pauseMs?.(waitedMs) ?? POLL_MS;
   }
@@ -116,7 +115,7 @@ class ServiceWatcher {
   async poll(): Promise<boolean> {
     if (this.#context.interrupt.aborted) throw new OperationalError("cancelled", "Interrupted");
     this.#checkTimeout();
-    const mustBeNew = this.#context.clock.monotonicMs() >= (this.#stableAtMs ?? Infinity);
+    const mustBeNew = this.#context.clock.monotonicMs() >= (this.#monitor.endMs ?? Infinity);
     const observation = await this.#tolerate(
       this.#options.observe?.(mustBeNew) ?? observe(this.#context.client, this.#reference),
     );
@@ -139,7 +138,7 @@ class ServiceWatcher {
     const { State: state = "", Message: message = "" } = this.#updateStatus(service) ?? {};
     if (state.startsWith("rollback")) this.#rollbackReason ||= message;
     if (state === "paused" || state === "rollback_paused") throw pausedError(observation);
-    if (state === "completed" && this.#stableAtMs === undefined && !assessment.converged) {
+    if (state === "completed" && this.#monitor.endMs === undefined && !assessment.converged) {
       // An update does not wait for the replicas that were added with it.
       const isStarting = assessment.slots.some((slot) => slot.share < 1 && !slotProblem(slot));
       if (!isStarting) return true; // Trust the orchestrator: it also counts tasks that our filter hides.
@@ -162,12 +161,13 @@ class ServiceWatcher {
     }
   }
 
-  #checkConverged({ service, assessment }: Observation, state: string): boolean {
+  #checkConverged(observation: Observation, state: string): boolean {
+    const { service, assessment } = observation;
     const nowMs = this.#context.clock.monotonicMs();
     const rollingBack = state.startsWith("rollback");
     const rolledBack = rollingBack && this.#options.rollbackAsked !== true;
     if (!assessment.converged) {
-      this.#stableAtMs = undefined;
+      this.#monitor.reset();
       const verify = this.#hasConverged ? { verify: "Detected task failure" } : {};
       this.#display.show(assessment, { rollingBack, ...verify });
       this.#checkStuck(assessment, nowMs);
@@ -179,10 +179,9 @@ class ServiceWatcher {
       return true;
     }
     this.#hasConverged = true;
-    this.#stableAtMs ??= nowMs + monitorMs(service);
+    const leftMs = this.#monitor.record(observation, nowMs);
     const { unchanged, isStable = unchanged !== undefined } = this.#options;
-    const leftMs = isStable ? 0 : this.#stableAtMs - nowMs;
-    if (leftMs > 0) {
+    if (!isStable && leftMs > 0) {
       const seconds = Math.ceil(Math.round(leftMs) / 1000);
       const verify = `Waiting ${seconds} seconds to verify that tasks are stable...`;
       this.#display.show(assessment, { rollingBack, verify });
@@ -248,11 +247,6 @@ export async function withPulls(
   ]);
   const pulls = describePulls(await client.get<Task[]>("/tasks", { filters: labelled }), nodes);
   return { service, tasks, assessment: { ...assessment, pulls } };
-}
-
-export function monitorMs({ Spec: { UpdateConfig: policy } }: Service): number {
-  const monitor = Number(policy?.Monitor ?? 0);
-  return monitor === 0 ? DEFAULT_MONITOR_MS : monitor / NS_PER_MS;
 }
 
 function describeShortfall(assessment: Assessment | undefined): string {

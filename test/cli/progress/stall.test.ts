@@ -39,6 +39,7 @@ const CASES: readonly (readonly [string, Service, Timeline, number?])[] = [
   ["a global service without tasks", service({ Mode: { Global: {} } }), () => [], 30],
   ["a failed task that is not restarted", WEB, () => crashLoop(0).slice(0, 1), 30],
   ["a crash loop", service(), crashLoop, 40],
+  ["a crash loop with a running task at every poll", service(), (at) => crashLoop(at * 5 + 4), 31],
   ["a command that exits with 0", WEB, (at) => crashLoop(at, { State: "complete" }), 40],
   ["an update behind a long grace period", SLOW_STOP, () => [BLOCKED], 130],
   ["a running task on a down node", service(), () => [task(1, "running", LOST)], 60],

@@ -103,6 +103,18 @@ test("waitForService: a task failure restarts the monitor period", async (t) => 
   t.is(daemon.calls.filter((call) => call === "GET /tasks").length, 9000 / 200 + 1);
 });
 
+test("waitForService: a task that is replaced between two polls restarts the monitor period", async (t) => {
+  const clock = new InstantClock();
+  const replaced = [task(1, "running"), task(2, "running", { ID: "successor" })];
+  const stages = [
+    { fromMs: 0, tasks: RUNNING },
+    { fromMs: 3000, tasks: replaced },
+  ];
+  const { code } = await runStages(stages, { clock });
+
+  t.deepEqual([code, clock.elapsedMs], [0, 8000]);
+});
+
 test("waitForService: prints why a task is pending", async (t) => {
   const pending = task(1, "pending", {
     Status: {

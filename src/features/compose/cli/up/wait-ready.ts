@@ -2,10 +2,11 @@ import { messageOf } from "../../../../base/errors.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import { lastOutput } from "../../../../cli/logs/last-output.ts";
 import { EXIT, ExitError, exitCodeOf } from "../../../../cli/exit.ts";
+import { MonitorPeriod } from "../../../../cli/progress/monitor-period.ts";
 import { pollPauseMs } from "../../../../cli/progress/poll.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { describeCauses, hasFailed } from "../../../../cli/progress/task-failure.ts";
-import { monitorMs, waitForService, type WaitOptions } from "../../../../cli/progress/wait.ts";
+import { waitForService, type WaitOptions } from "../../../../cli/progress/wait.ts";
 import { checkImageVolumes } from "./unnamed-volumes.ts";
 import { HealthWatch } from "./health-watch.ts";
 import { alwaysRestarts, hasExited, hasPartlyExited } from "./service-state.ts";
@@ -96,12 +97,12 @@ function partialExitTracker(
   { clock }: CommandContext,
   { unchanged }: ReadyOptions,
 ): (observation: Observation) => boolean {
-  let sinceMs: number | undefined;
+  const monitor = new MonitorPeriod();
   return (observation) => {
-    const nowMs = clock.monotonicMs();
-    sinceMs = hasPartlyExited(observation) ? (sinceMs ?? nowMs) : undefined;
-    const waitMs = unchanged ? 0 : monitorMs(observation.service);
-    return sinceMs !== undefined && nowMs - sinceMs >= waitMs;
+    if (hasPartlyExited(observation))
+      return !!unchanged || monitor.record(observation, clock.monotonicMs()) <= 0;
+    monitor.reset();
+    return false;
   };
 }
 
@@ -149,7 +150,8 @@ class TaskFailures {
   /** A node rejects a task for reasons that no other service changes, such as a missing image. */
   isHopeless({ assessment }: Observation): boolean {
     const count = this.#rejectedIds.size + this.crashCount - this.#excusedCount;
-    return !assessment.converged && count >= MAX_FAILURES * Math.max(1, assessment.wanted ?? 1);
+    const isComplete = assessment.isJob && assessment.converged;
+    return !isComplete && count >= MAX_FAILURES * Math.max(1, assessment.wanted ?? 1);
   }
 }
 

@@ -1,11 +1,11 @@
 import test from "ava";
 import { EngineClient } from "../../../../../src/cli/client/client.ts";
-import type { UpdateConfig } from "../../../../../src/cli/engine-api/service.ts";
+import type { Service, UpdateConfig } from "../../../../../src/cli/engine-api/service.ts";
 import type { Task } from "../../../../../src/cli/engine-api/task.ts";
 import { assess } from "../../../../../src/cli/progress/assess.ts";
 import { waitUntilReady } from "../../../../../src/features/compose/cli/up/wait-ready.ts";
 import { node, service, task } from "../../../../cli/cluster.ts";
-import { RecordedDaemon } from "../../../../cli/recorded-daemon.ts";
+import { RecordedDaemon, type Routes } from "../../../../cli/recorded-daemon.ts";
 import { InstantClock, inProcessCli } from "../../../../cli/run-in-process.ts";
 
 const CHECK = { Test: ["CMD", "true"] };
@@ -23,6 +23,32 @@ interface Update {
   readonly hasCrashed?: boolean;
 }
 
+/** `poll` returns the service and its tasks at the clock's time. */
+async function waitForWeb(
+  clock: InstantClock,
+  routes: Routes,
+  poll: () => readonly [Service, readonly Task[]],
+): Promise<string> {
+  await using daemon = await new RecordedDaemon(routes).listen();
+  const cli = inProcessCli({ clock });
+  const address = {
+    kind: "unix",
+    path: daemon.host.replace("unix://", ""),
+    text: daemon.host,
+  } as const;
+  const client = new EngineClient(address, cli.interrupt);
+  return await waitUntilReady({ ...cli, program: "skein", client }, "web", {
+    timeout: undefined,
+    promotes: false,
+    mayRecover: () => false,
+    onProgress: () => undefined,
+    observe: () => {
+      const [web, tasks] = poll();
+      return Promise.resolve({ service: web, tasks, assessment: assess(web, tasks, [node("n1")]) });
+    },
+  }).finally(() => client.close());
+}
+
 /** Returns the whole seconds that the wait takes on a virtual clock. */
 async function secondsFor(update: Update): Promise<number> {
   const { check, imageCheck, policy, oldMs = 0, hasCrashed = false } = update;
@@ -32,35 +58,20 @@ async function secondsFor(update: Update): Promise<number> {
       ID: "old",
       DesiredState: "shutdown",
     });
-  await using daemon = await new RecordedDaemon({
+  const routes = {
     "GET /tasks": () => ({ json: [HEALTHY, old()] }),
     "GET /containers/new/json": { json: { Config: { Healthcheck: imageCheck } } },
-  }).listen();
-  const cli = inProcessCli({ clock });
-  const address = {
-    kind: "unix",
-    path: daemon.host.replace("unix://", ""),
-    text: daemon.host,
-  } as const;
-  const client = new EngineClient(address, cli.interrupt);
+  };
   const spec = {
     TaskTemplate: { ContainerSpec: { ...(check && { Healthcheck: check }) } },
     UpdateConfig: { Parallelism: 1, MaxFailureRatio: 0, Order: "start-first", ...policy },
   };
   const afterCrash = [task(1, "failed", { DesiredState: "shutdown" }), HEALTHY];
-  await waitUntilReady({ ...cli, program: "skein", client }, "web", {
-    timeout: undefined,
-    promotes: false,
-    mayRecover: () => false,
-    onProgress: () => undefined,
-    observe: () => {
-      const State = clock.elapsedMs < 5000 ? "updating" : "completed";
-      const web = service(spec, { UpdateStatus: { State } });
-      const crashing = clock.elapsedMs === 0 ? [task(1, "starting")] : afterCrash;
-      const tasks = hasCrashed ? crashing : [HEALTHY];
-      return Promise.resolve({ service: web, tasks, assessment: assess(web, tasks, [node("n1")]) });
-    },
-  }).finally(() => client.close());
+  await waitForWeb(clock, routes, () => {
+    const State = clock.elapsedMs < 5000 ? "updating" : "completed";
+    const crashing = clock.elapsedMs === 0 ? [task(1, "starting")] : afterCrash;
+    return [service(spec, { UpdateStatus: { State } }), hasCrashed ? crashing : [HEALTHY]];
+  });
   return Math.floor(clock.elapsedMs / 1000);
 }
 
@@ -79,5 +90,27 @@ const CASES: readonly (readonly [condition: string, update: Update, seconds: num
 for (const [condition, update, seconds] of CASES) {
   test(`waitUntilReady: with ${condition}, it returns after ${seconds} s`, async (t) => {
     t.is(await secondsFor(update), seconds);
+  });
+}
+
+const FINISHED = task(2, "complete", { DesiredState: "shutdown" });
+
+for (const [subject, others] of [
+  ["a replica", []],
+  ["the last unfinished replica", [FINISHED]],
+] as const) {
+  test(`waitUntilReady: it fails if ${subject} keeps restarting between two polls`, async (t) => {
+    const clock = new InstantClock();
+    const web = service({
+      Mode: { Replicated: { Replicas: 1 + others.length } },
+      TaskTemplate: { RestartPolicy: { Condition: "on-failure" } },
+    });
+    const wait = waitForWeb(clock, {}, () => {
+      const attempt = Math.floor(clock.elapsedMs / 2000);
+      const crashed = task(1, "failed", { ID: `attempt${attempt}`, DesiredState: "shutdown" });
+      return [web, [crashed, task(1, "running", { ID: `attempt${attempt + 1}` }), ...others]];
+    });
+
+    await t.throwsAsync(wait, { message: /^service web keeps failing/ });
   });
 }
