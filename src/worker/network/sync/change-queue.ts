@@ -28,6 +28,16 @@ export class ChangeQueue {
     return this.#changes.length >= MAX_QUEUED;
   }
 
+  /** True if a queued change may replace or remove the network itself. */
+  affects(networkId: string): boolean {
+    return this.#changes.some(
+      ({ complete, networks, removedNetworks }) =>
+        complete ||
+        removedNetworks.includes(networkId) ||
+        networks.some(({ id }) => id === networkId),
+    );
+  }
+
   put(change: OverlayChange, stream = this.#stream): void {
     // A complete state supersedes all queued changes.
     if (change.complete) this.#changes = [];

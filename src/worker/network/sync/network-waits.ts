@@ -1,6 +1,7 @@
 import type { Condition } from "../../../system/async/condition.ts";
 import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
 import type { NetworkPlan } from "../../overlay/network-plan.ts";
+import type { ChangeQueue } from "./change-queue.ts";
 import type { SubnetGuard } from "./subnet-guard.ts";
 
 interface Deps {
@@ -8,6 +9,7 @@ interface Deps {
   readonly condition: Condition;
   /** Live view of the networks that are up. */
   readonly up: ReadonlyMap<string, NetworkPlan>;
+  readonly queue: ChangeQueue;
   readonly guard: SubnetGuard;
   readonly names: OverlayNames;
 }
@@ -26,12 +28,11 @@ export class NetworkWaits {
 
   /** Throws if one of the networks would cut this node off. */
   async ready(networkIds: readonly string[], signal: AbortSignal): Promise<void> {
-    const { condition, up, guard } = this.#deps;
-    while (
-      !this.isUnsupported &&
-      !networkIds.every((id) => up.has(id) && this.served.has(id)) &&
-      !signal.aborted
-    ) {
+    const { condition, up, queue, guard } = this.#deps;
+    // A container on an outdated bridge would keep the engine from replacing it.
+    const isUsable = (id: string): boolean =>
+      up.has(id) && this.served.has(id) && !queue.affects(id);
+    while (!this.isUnsupported && !networkIds.every(isUsable) && !signal.aborted) {
       guard.refuseBlocked(networkIds);
       await condition.wait(signal);
     }

@@ -110,8 +110,8 @@ export class NodeNetworks {
     this.#finder = new ContainerFinder({ engine, clock, log: this.#log, onFound: wake });
     const [condition, finder, rules] = [this.#condition, this.#finder, this.#rules];
     this.#waits = new ContainerWaits({ ...deps, condition, finder, rules, names: this.names });
-    const [up, guard] = [this.#links.up, this.#guard];
-    this.#readiness = new NetworkWaits({ condition, up, guard, names: this.names });
+    const [up, queue, guard] = [this.#links.up, this.#queue, this.#guard];
+    this.#readiness = new NetworkWaits({ condition, up, queue, guard, names: this.names });
     this.#ports = new PublishedPorts({ ...common, mesh: this.#mesh });
     this.#resetter = new ConnectionResetter({ ...common, rules });
     this.#replies = new ReplyRouteSync({ ...common, rules, repairs: this.#repairs });

@@ -226,6 +226,36 @@ test("NodeNetworks: a failed network is not ready and does not block other netwo
   await machine.stop();
 });
 
+const READDRESSED = { networks: [{ ...network(1), gateways: ["10.0.1.9/24"] }] };
+
+for (const [kind, change] of Object.entries({
+  removal: { removedNetworks: ["net1"] },
+  "new address": READDRESSED,
+  "complete state": { complete: true },
+})) {
+  test(`NodeNetworks: with a queued ${kind}, no task starts on the outdated bridge`, async (t) => {
+    const machine = new Machine();
+    await machine.send({ complete: true, networks: [network(1)] });
+    await machine.sim.advance(1_000);
+    // The pass for this network keeps the next change in the queue.
+    await machine.send({ networks: [network(2)] });
+    await machine.sim.advance(1);
+
+    await machine.send(change);
+    const started = machine.networks
+      .ready(["net1"], new AbortController().signal)
+      .then(() => machine.host.startContainer(container("c1", 11, 1)));
+    await machine.sim.advance(1_000);
+    await machine.send(READDRESSED);
+    await machine.sim.advance(5_000);
+
+    t.deepEqual(machine.networks.applied?.failed, {});
+    t.deepEqual(machine.host.networks.get("net1")?.gateways, ["10.0.1.9"]);
+    await machine.sim.finish(started);
+    await machine.stop();
+  });
+}
+
 test("NodeNetworks: a slow container inspect does not delay the removal of a dead backend", async (t) => {
   const machine = new Machine();
   await machine.send({
