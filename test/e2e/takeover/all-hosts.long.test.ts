@@ -73,7 +73,11 @@ rigTest(
     await until(
       "all nodes are as before",
       async () => (await manager.sh(`${LIST_NODES}; ${LIST_TASKS}`)) === before,
-    );
+    ).catch(async (error: unknown) => {
+      t.log(before);
+      t.log(await manager.sh(`${LIST_NODES}; docker service ps --no-trunc client db web`));
+      throw error;
+    });
     t.is(
       await manager.sh("xargs < /root/balancer"),
       "-h1 +h1 -h2 +h2 -h3 +h3 -h2 +h2 -h3 +h3 -h1 +h1",
