@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { REASON_HEADER, type Reason } from "../../src/base/errors.ts";
 import type { Node } from "../../src/cli/engine-api/node.ts";
 import type { Service } from "../../src/cli/engine-api/service.ts";
 import type { Swarm } from "../../src/cli/engine-api/swarm.ts";
@@ -21,7 +22,7 @@ export interface ReceivedRequest {
 /** A canned response. The status defaults to 200. */
 export type FakeResponse =
   | { readonly json: unknown; readonly status?: number }
-  | { readonly status: number; readonly message: string }
+  | { readonly status: number; readonly message: string; readonly reason?: Reason }
   | { readonly text: string; readonly status?: number }
   /** Leaves the request hanging. */
   | { readonly silent: true };
@@ -53,6 +54,7 @@ export class RecordedDaemon implements AsyncDisposable {
         outgoing.writeHead(response.status, {
           "Content-Type": "application/json",
           "Api-Version": apiVersion,
+          ...(response.reason && { [REASON_HEADER]: response.reason }),
         });
         outgoing.end(request.method === "HEAD" ? undefined : response.text);
       });
@@ -114,7 +116,7 @@ function requestOf(incoming: IncomingMessage, text: string): ReceivedRequest {
 function responseTo(
   routes: Routes,
   request: ReceivedRequest,
-): { status: number; text: string } | undefined {
+): { status: number; text: string; reason?: Reason | undefined } | undefined {
   if (request.path === "/_ping") return { status: 200, text: "OK" };
   const route = routes[`${request.method} ${request.path}`];
   if (route === undefined) return { status: 404, text: '{"message":"page not found"}\n' };
@@ -125,5 +127,6 @@ function responseTo(
   return {
     status: response.status ?? 200,
     text: body === undefined ? "" : `${JSON.stringify(body)}\n`,
+    reason: "message" in response ? response.reason : undefined,
   };
 }

@@ -1,5 +1,5 @@
 import process from "node:process";
-import { errorCodeOf, messageOf, reasonOf } from "../../../base/errors.ts";
+import { errorCodeOf, messageOf, reasonOf, type Reason } from "../../../base/errors.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { retry } from "../../../system/async/retry.ts";
 import { checkSocket, returnSocket, takeSocket } from "../../../worker/socket/socket-move.ts";
@@ -33,17 +33,24 @@ const STALL_MS = 90_000;
 /** Tasks have grace periods, pulls and health checks. */
 const TASKS_MS = 600_000;
 const HEARTBEAT_NS = 1e9;
+const TEMPORARY = new Set<Reason | undefined>(["unreachable", "noLeader", "notLeader"]);
 
-/** Waits for an election, which an interrupted run may have begun. */
-export function fetchPlan(
-  { client, clock, interrupt: signal }: CommandContext,
+/** Waits for a manager's restart or an election, which may have interrupted an earlier run. */
+export async function fetchPlan(
+  { client, clock, stderr, interrupt: signal }: CommandContext,
   goal: Goal,
   { hosts, pilotPort, plan }: SwitchOptions & { readonly hosts: "all" | "own" },
 ): Promise<SwitchPlan> {
   const query = { goal, pilotPort, all: hosts === "all", preview: plan };
-  const backoff = (error: unknown, failureCount: number): number | undefined => {
-    const isElection = reasonOf(error) === "noLeader" || reasonOf(error) === "notLeader";
-    return isElection && failureCount * RETRY_MS < STALL_MS ? RETRY_MS : undefined;
+  await client.version(); // Fails at once if this host's skeind does not run.
+  const deadlineMs = clock.monotonicMs() + STALL_MS;
+  let lastText = "";
+  const backoff = (error: unknown): number | undefined => {
+    if (!TEMPORARY.has(reasonOf(error)) || clock.monotonicMs() >= deadlineMs) return undefined;
+    const text = retryText(error);
+    if (text !== lastText) stderr.write(`${text}\n`);
+    lastText = text;
+    return RETRY_MS;
   };
   return retry({ clock, signal, backoff }, () =>
     client.post<SwitchPlan>("/swarm/switch/plan", undefined, { query }),
@@ -133,8 +140,11 @@ function socketDeps({ stdout, interrupt }: CommandContext, { EngineSocket }: Ste
 async function retryAfter({ clock, interrupt }: CommandContext, error: unknown): Promise<StepJson> {
   if (interrupt.aborted || errorCodeOf(error) === "invalidArgument") throw error;
   await clock.sleep(RETRY_MS, interrupt);
-  const Text = `Trying again after: ${messageOf(error)}`;
-  return { Kind: "wait", Name: "retry", Text, EngineSocket: "" };
+  return { Kind: "wait", Name: "retry", Text: retryText(error), EngineSocket: "" };
+}
+
+function retryText(error: unknown): string {
+  return `Trying again after: ${messageOf(error)}`;
 }
 
 async function askForKey(context: CommandContext, rejected: string): Promise<string> {
