@@ -2,12 +2,12 @@ import { Counter } from "../base/object/counter.ts";
 import { parseConstraints, satisfies, type Constraint } from "../model/constraint.ts";
 import {
   NodeSpec_Availability,
-  NodeStatus_State,
   type Node,
   type Resources,
   type Task,
 } from "../model/generated/types.ts";
 import { LABELS } from "../model/labels/table.ts";
+import { isDown, takesTasks } from "../model/node/condition.ts";
 import { missingForOptions } from "../model/node/container-support.ts";
 import { constraintsOf, supportsPlatform } from "../model/task/requirements.ts";
 import { isHeld, isWaitingSuccessor } from "../model/node/hold.ts";
@@ -18,10 +18,8 @@ import { nearestByResources } from "./nearest.ts";
 import { describeMissingPlugins, missingPlugin } from "./plugins.ts";
 
 /** True if the node accepts new tasks. */
-export function isReady({ status, spec }: Node): boolean {
-  return (
-    status.state === NodeStatus_State.READY && spec.availability === NodeSpec_Availability.ACTIVE
-  );
+export function isReady(node: Node): boolean {
+  return takesTasks(node) && node.spec.availability === NodeSpec_Availability.ACTIVE;
 }
 
 /** A paused node takes back the tasks that its hold or a volume command has stopped. */
@@ -29,7 +27,7 @@ export function isReadyFor(node: Node, task: Task): boolean {
   if (node.spec.availability !== NodeSpec_Availability.PAUSE) return isReady(node);
   const returns =
     isWaitingSuccessor(task) || LABELS.returnsTo.read(task.annotations.labels) === node.id;
-  return node.status.state === NodeStatus_State.READY && returns && !isHeld(node);
+  return takesTasks(node) && returns && !isHeld(node);
 }
 
 const ready: Filter = (task) => ({
@@ -45,11 +43,11 @@ function describeUnready(nodes: readonly NodeInfo[]): string {
 }
 
 function unreadyReason(node: Node): string {
-  const { status, spec } = node;
+  const { spec } = node;
   if (isHeld(node)) return "held";
   if (spec.availability === NodeSpec_Availability.DRAIN) return "drained";
   if (spec.availability === NodeSpec_Availability.PAUSE) return "paused";
-  return status.state === NodeStatus_State.DOWN ? "down" : "not connected";
+  return isDown(node) ? "down" : "not connected";
 }
 
 const resources: Filter = ({ spec }) => {

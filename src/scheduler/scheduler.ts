@@ -1,5 +1,6 @@
 import { assert } from "../base/assert.ts";
 import { TaskState, type GenericResource, type Node, type Task } from "../model/generated/types.ts";
+import { presenceOf, takesTasks } from "../model/node/condition.ts";
 import { isTerminal } from "../model/task/task-state.ts";
 import { timestampMs } from "../model/time.ts";
 import { LABELS } from "../model/labels/table.ts";
@@ -281,7 +282,8 @@ function isSameForScheduling(before: Node, after: Node): boolean {
     before.spec === after.spec &&
     before.description === after.description &&
     before.role === after.role &&
-    before.status.state === after.status.state &&
+    presenceOf(before) === presenceOf(after) &&
+    takesTasks(before) === takesTasks(after) &&
     before.status.addr === after.status.addr
   );
 }

@@ -24,7 +24,7 @@ export const MIXED_MUTANTS: readonly Mutant[] = [
     name: "mixed: restart in place on shared storage",
     bug: "A node that is cut off restarts a writer beside its replacement.",
     file: "src/worker/task/in-place-restart.ts",
-    find: "if (isPinned(task)) return undefined;",
+    find: "if (isTiedToNode(task)) return undefined;",
     replace: "return undefined;",
     ...PROFILE_ONLY,
   },

@@ -1,5 +1,6 @@
 import { drainLimitMs } from "../../../src/model/labels/service-options.ts";
 import { durationText } from "../../../src/model/duration-text.ts";
+import { isDown } from "../../../src/model/node/condition.ts";
 import { taskStateName } from "../../../src/model/task/task-state.ts";
 import { timestampMs } from "../../../src/model/time.ts";
 import { type Task } from "../../../src/model/generated/types.ts";
@@ -11,7 +12,7 @@ import {
   tasksInSlotOf,
   type ClusterView,
 } from "../../../src/manager/orchestrator/explain/cluster-view.ts";
-import { isDown, isInvalidNode } from "../../../src/manager/orchestrator/node-fitness.ts";
+import { isInvalidNode } from "../../../src/manager/orchestrator/node-fitness.ts";
 import { byAge, isLive, isWanted, stateOf } from "../../../src/manager/orchestrator/task-order.ts";
 
 /** Reports a node's task count and, if it is down or drained, why tasks remain on it. */

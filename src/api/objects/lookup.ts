@@ -1,5 +1,4 @@
 import {
-  NodeStatus_State,
   makeGetServiceRequest,
   makeListNodesRequest_Filters,
   makeListServicesRequest_Filters,
@@ -8,6 +7,7 @@ import {
   type Service,
   type Task,
 } from "../../model/generated/types.ts";
+import { isDown } from "../../model/node/condition.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { ApiError, badRequest } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
@@ -100,8 +100,7 @@ export function findNode(control: ControlCall, input: string, signal: AbortSigna
   return lookUp(
     {
       kind: "node",
-      describe: ({ id, status }) =>
-        `${id} (${status.state === NodeStatus_State.DOWN ? "down" : "not down"})`,
+      describe: (node) => `${node.id} (${isDown(node) ? "down" : "not down"})`,
       byId: (nodeId) =>
         ignoreNotFound(control(GetNode, { nodeId }, signal).then(({ node }) => node)),
       byName: (name) => list({ names: [name] }),

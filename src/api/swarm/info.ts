@@ -1,6 +1,7 @@
 import { messageOf } from "../../base/errors.ts";
-import { NodeStatus_State, type Cluster, type Node } from "../../model/generated/types.ts";
+import type { Cluster, Node } from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
+import { isUp } from "../../model/node/condition.ts";
 import type { Clock } from "../../system/clock.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { controlOf, type ControlCall } from "../control-client.ts";
@@ -138,7 +139,7 @@ function exposureWarnings(cluster: Cluster, nodes: readonly Node[]): readonly st
 
 /** A tunnel has one IP version. Names the nodes that use the less common one. */
 function familyWarnings(nodes: readonly Node[]): readonly string[] {
-  const ready = nodes.filter(({ status }) => status.state === NodeStatus_State.READY);
+  const ready = nodes.filter(isUp);
   const ipv4 = ready.filter((node) => dataPathAddressOf(node).includes("."));
   const ipv6 = ready.filter((node) => dataPathAddressOf(node).includes(":"));
   const [minority, family] = ipv4.length < ipv6.length ? [ipv4, "IPv6"] : [ipv6, "IPv4"];

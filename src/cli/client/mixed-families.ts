@@ -1,3 +1,4 @@
+import { isUp } from "../../model/node/condition.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Task } from "../engine-api/task.ts";
 import { filterQuery } from "../flags/filter-flag.ts";
@@ -20,7 +21,7 @@ export async function mixedFamiliesWarning(
   const managers = await client.get<Node[]>("/nodes", {
     filters: filterQuery([["role", "manager"]]),
   });
-  const ready = [...used, ...managers].filter((node) => node.Status.State === "ready");
+  const ready = [...used, ...managers].filter(isUp);
   const ipv4 = ready.filter((node) => addressOf(node).includes("."));
   const ipv6 = ready.filter((node) => addressOf(node).includes(":"));
   if (ipv4.length === 0 || ipv6.length === 0) return undefined;

@@ -1,3 +1,4 @@
+import { isDown } from "../../model/node/condition.ts";
 import type { EngineClient, Query } from "./client.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Service, ServiceSpec, ServiceStatus } from "../engine-api/service.ts";
@@ -44,7 +45,7 @@ export async function withTaskCounts(
   if (services.every(({ ServiceStatus: status }) => status !== undefined)) return services;
   const tasks = await client.get<Task[]>("/tasks");
   const nodes = await client.get<Node[]>("/nodes");
-  const up = new Set(nodes.filter(({ Status: s }) => s.State !== "down").map(({ ID: id }) => id));
+  const up = new Set(nodes.filter((node) => !isDown(node)).map(({ ID: id }) => id));
   return services.map((service) => {
     const serviceTasks = tasks.filter(({ ServiceID: id }) => id === service.ID);
     return {

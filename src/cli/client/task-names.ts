@@ -1,4 +1,5 @@
 import { ignoreNotFound } from "../../base/errors.ts";
+import { isDown } from "../../model/node/condition.ts";
 import type { EngineClient } from "./client.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Service } from "../engine-api/service.ts";
@@ -30,7 +31,7 @@ export async function nameTasks(
     for (const id of new Set(tasks.map((task) => task.NodeID ?? "").filter((id) => id !== ""))) {
       const node = await findObject<Node>(client, `/nodes/${id}`);
       if (node) onNode?.(node);
-      if (node?.Status.State === "down") downIds.add(id);
+      if (isDown(node)) downIds.add(id);
       const name = node?.Spec.Name ?? node?.Description.Hostname;
       if (name) nodes.set(id, name);
     }

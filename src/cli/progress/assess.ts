@@ -1,4 +1,5 @@
 import { LABELS } from "../../model/labels/table.ts";
+import { isDown } from "../../model/node/condition.ts";
 import type { Labels } from "../engine-api/common.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Service } from "../engine-api/service.ts";
@@ -132,7 +133,7 @@ function lostTasks(
 ): readonly LostTask[] {
   const downNames = new Map(
     nodes
-      .filter(({ Status: status }) => status.State === "down")
+      .filter(isDown)
       .map(({ ID: id, Description: description }) => [id, description.Hostname ?? id]),
   );
   return tasks.flatMap((task) => {
@@ -213,8 +214,8 @@ function slotKey(task: Task, isGlobal: boolean): string {
 }
 
 /** Drained nodes are excluded for global services, because their tasks will never run. */
-function isEligibleNode({ Status: status, Spec: spec }: Node, isGlobal: boolean): boolean {
-  return status.State !== "down" && !(isGlobal && spec.Availability === "drain");
+function isEligibleNode(node: Node, isGlobal: boolean): boolean {
+  return !isDown(node) && !(isGlobal && node.Spec.Availability === "drain");
 }
 
 function isDone(task: Task, goal: Goal): boolean {

@@ -1,3 +1,4 @@
+import { isUp, stateWordOf } from "../../model/node/condition.ts";
 import type { CommandContext } from "../command.ts";
 import type { TlsInfo } from "../engine-api/common.ts";
 import type { Node } from "../engine-api/node.ts";
@@ -43,7 +44,7 @@ function assess(
   const behind = nodes.filter((node) => !isUpToDate(node));
   const subject = isRotating ? "new certificates" : "the new root";
   const done = `${nodes.length - behind.length} of ${nodes.length} nodes have ${subject}`;
-  const notReady = behind.filter(({ Status: status }) => status.State !== "ready");
+  const notReady = behind.filter((node) => !isUp(node));
   const line = notReady.length === 0 ? done : `${done}; waiting for ${namesOf(notReady)}`;
   return { line, isDone: !isRotating && behind.length === 0 };
 }
@@ -51,10 +52,7 @@ function assess(
 function namesOf(nodes: readonly Node[]): string {
   const names = nodes
     .slice(0, MAX_LISTED_NODES)
-    .map(
-      ({ ID: id, Description: { Hostname: name = id }, Status: { State: state = "unknown" } }) =>
-        name === "" ? `${id}, which is ${state}` : `${name}, which is ${state}`,
-    );
+    .map((node) => `${node.Description.Hostname || node.ID}, which is ${stateWordOf(node)}`);
   const more = nodes.length > MAX_LISTED_NODES ? [`${nodes.length - MAX_LISTED_NODES} more`] : [];
   return [...names, ...more].join("; ");
 }

@@ -1,4 +1,5 @@
 import { reasonOf } from "../../base/errors.ts";
+import { isUp } from "../../model/node/condition.ts";
 import { nodePath, updateNode } from "../client/nodes.ts";
 import type { CommandContext } from "../command.ts";
 import type { Node, NodeSpec } from "../engine-api/node.ts";
@@ -40,6 +41,6 @@ async function awaitsSuccessor({ client }: CommandContext, name: string): Promis
   const { Spec: spec, ManagerStatus: manager } = await client.get<Node>(nodePath(name));
   if (spec.Role !== "manager" || manager?.Reachability !== "reachable") return false;
   return (await client.get<Node[]>("/nodes")).some(
-    (node) => node.Spec.Role === "manager" && node.Status.State === "ready" && !node.ManagerStatus,
+    (node) => node.Spec.Role === "manager" && isUp(node) && !node.ManagerStatus,
   );
 }

@@ -1,3 +1,4 @@
+import { isDown } from "../../model/node/condition.ts";
 import {
   conflictOf,
   gateRefusal,
@@ -70,18 +71,14 @@ function gatedSpec({ Name, Labels, EndpointSpec, TaskTemplate: task }: ServiceSp
   return serviceSpec.read({ Name, Labels, EndpointSpec, TaskTemplate }, "");
 }
 
-function gatedNode({
-  ID: id,
-  Description: description,
-  Spec: spec,
-  Status: status,
-}: Node): GatedNode {
+function gatedNode(node: Node): GatedNode {
+  const { ID: id, Description: description, Spec: spec } = node;
   const { Hostname: hostname = "", Engine: engine } = description;
   return {
     id,
     hostname,
     isManager: spec.Role === "manager",
-    isDown: status.State === "down",
+    isDown: isDown(node),
     labels: hostname === "" ? undefined : (engine?.Labels ?? {}),
   };
 }

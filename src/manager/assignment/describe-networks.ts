@@ -1,5 +1,4 @@
 import {
-  NodeStatus_State,
   PortConfig_PublishMode,
   TaskState,
   makeOverlayEndpoint,
@@ -18,6 +17,7 @@ import {
 } from "../../model/generated/types.ts";
 import { parseIpOfCidr, containsIp, parseIpSubnet } from "../../model/ip-address.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
+import { isShutDown, serves } from "../../model/node/condition.ts";
 import { isEncrypted, mtuOf, vxlanIdsOf } from "../../model/overlay-options.ts";
 import {
   affinitySeconds,
@@ -39,7 +39,7 @@ import {
   requestedPort,
 } from "../../model/labels/restricted-ports.ts";
 import { hasOneAddress, isOfProject, stableHostnameOf } from "../../model/task/project-habits.ts";
-import { hasStopped, isShutDown, servesWithFailedDisk } from "../../model/status/stored-texts.ts";
+import { hasStopped } from "../../model/status/stored-texts.ts";
 import { replicaAddressOf } from "../../model/task/replica-address.ts";
 
 // Converts store objects to the overlay entries sent to nodes. Each `describe…` function returns
@@ -67,12 +67,6 @@ export function isStartingMember(task: Task | undefined): boolean {
 /** The desired state of a job's running task is COMPLETE. */
 export function isStopping(task: Task | undefined): boolean {
   return task !== undefined && task.desiredState > TaskState.COMPLETE;
-}
-
-/** True if the node's tasks may get traffic. */
-export function isRoutable(node: Node | undefined): boolean {
-  if (!node) return false;
-  return node.status.state !== NodeStatus_State.DOWN || servesWithFailedDisk(node.status);
 }
 
 export function describeNetwork(
@@ -129,7 +123,7 @@ export function describeEndpoint(
   const attachment = task.networks.find(({ network }) => network.id === networkId);
   const node = tx.nodes.get(task.nodeId);
   if (!attachment || attachment.addresses.length === 0) return undefined;
-  const down = !isRoutable(node);
+  const down = !serves(node);
   const subnet = hasFeature(node, FEATURES.meshIpv6)
     ? derivedSubnetOf(attachment.network.driverState)
     : undefined;
@@ -149,7 +143,7 @@ export function describeEndpoint(
     serving: isServing(task) && !down,
     starting: isStartingMember(task) && !down && !isIngress(attachment.network),
     // During a shutdown, the task finishes its requests within its grace period.
-    givenUp: isStopping(task) && down && !isShutDown(node?.status),
+    givenUp: isStopping(task) && down && !isShutDown(node),
   });
 }
 

@@ -1,15 +1,10 @@
 import type { Network, Node, Service, Task } from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
+import { presenceOf, serves } from "../../model/node/condition.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
 import type { Change, ReadTx } from "../store/store.ts";
-import {
-  isOnNetwork,
-  isRoutable,
-  isServing,
-  isStartingMember,
-  isStopping,
-} from "./describe-networks.ts";
+import { isOnNetwork, isServing, isStartingMember, isStopping } from "./describe-networks.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 
 export type EntryKind = "network" | "peer" | "endpoint" | "service";
@@ -105,7 +100,7 @@ export class NetworkUsage {
       dataPathAddressOf(before) !== dataPathAddressOf(after) ||
       hasFeature(before, FEATURES.meshIpv6) !== hasFeature(after, FEATURES.meshIpv6);
     const stateChanged =
-      before?.status.state !== after?.status.state || isRoutable(before) !== isRoutable(after);
+      presenceOf(before) !== presenceOf(after) || serves(before) !== serves(after);
     const rekeyed = wireGuardKeyOf(before) !== wireGuardKeyOf(after);
     const changed = addressChanged || rekeyed || before?.attachments !== after?.attachments;
     const all = changed ? [...new Set([...left, ...joined])] : [];

@@ -6,10 +6,9 @@ import type {
   BoardUpdate,
 } from "../../model/board/messages.ts";
 import type { Node, Service, Task } from "../../model/generated/types.ts";
-import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
+import { isDown, serves } from "../../model/node/condition.ts";
 import { isScheduledJob } from "../../model/task/service-mode.ts";
 import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
-import { isDown } from "../orchestrator/node-fitness.ts";
 import type { Change, ReadTx } from "../store/store.ts";
 import { Totals, nodeRow, serviceRow } from "./rows.ts";
 import { tileOf } from "./tiles.ts";
@@ -135,8 +134,5 @@ export class Projection {
 }
 
 function hasSameTiles(before: Node, after: Node): boolean {
-  return (
-    isDown(before) === isDown(after) &&
-    servesWithFailedDisk(before.status) === servesWithFailedDisk(after.status)
-  );
+  return isDown(before) === isDown(after) && serves(before) === serves(after);
 }

@@ -2,16 +2,16 @@ import type { BoardNode, BoardService, BoardTask } from "../../model/board/messa
 import {
   NodeRole,
   NodeSpec_Availability,
-  NodeStatus_State,
   type Node,
   type Service,
   type TaskSpec,
 } from "../../model/generated/types.ts";
+import { isDown, isUp } from "../../model/node/condition.ts";
 import { timestampMs } from "../../model/time.ts";
 import { isHeld } from "../../model/node/hold.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 import { isJob, isPerNode } from "../orchestrator/mode.ts";
-import { availabilityOf, isDown } from "../orchestrator/node-fitness.ts";
+import { availabilityOf } from "../orchestrator/node-fitness.ts";
 import type { ReadTx } from "../store/store.ts";
 import { Counter } from "../../base/object/counter.ts";
 
@@ -96,5 +96,5 @@ function nodeState(node: Node): BoardNode["state"] {
   if (availabilityOf(node) === NodeSpec_Availability.DRAIN) return "drained";
   if (isHeld(node)) return "held";
   if (availabilityOf(node) === NodeSpec_Availability.PAUSE) return "paused";
-  return node.status.state === NodeStatus_State.READY ? "ready" : "unknown";
+  return isUp(node) ? "ready" : "unknown";
 }

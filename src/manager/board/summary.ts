@@ -1,8 +1,8 @@
 import type { BoardService, Problem, Summary } from "../../model/board/messages.ts";
 import { capitalized, counted, figure, spelled } from "../../model/board/text.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { serves } from "../../model/node/condition.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
-import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
 import {
   exposureProblems,
   networkProblems,
@@ -59,9 +59,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
   }
   const problems = joinByCause(situation, [...services, ...quorum, ...others]);
   const running = nodes.reduce((sum, node) => sum + node.running, 0);
-  const up = nodes.filter(
-    ({ id, state }) => state !== "down" || servesWithFailedDisk(tx.nodes.get(id)?.status),
-  ).length;
+  const up = nodes.filter(({ id }) => serves(tx.nodes.get(id))).length;
   const spare = spareManagers(managers);
   const tolerance = spare > 0 ? `can lose ${spelled(spare, "manager")}` : "has no spare manager";
   return {

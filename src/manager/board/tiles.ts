@@ -1,11 +1,10 @@
 import type { BoardTask, Health } from "../../model/board/messages.ts";
 import { TaskState, type Task } from "../../model/generated/types.ts";
-import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
+import { isDown, serves } from "../../model/node/condition.ts";
 import { NO_RESOURCES, reservedBy } from "../../model/task/requirements.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { ClusterView } from "../orchestrator/explain/cluster-view.ts";
 import { isCompletedJobTask } from "../orchestrator/mode.ts";
-import { isDown } from "../orchestrator/node-fitness.ts";
 import { completedOrFailed } from "../orchestrator/restart.ts";
 import {
   byAge,
@@ -72,7 +71,7 @@ export function hasFailed(task: Task): boolean {
 export function isLost(view: ClusterView, task: Task): boolean {
   const node = view.nodes.get(task.nodeId);
   if (node === undefined || !isDown(node)) return false;
-  return !(servesWithFailedDisk(node.status) && isServing(task));
+  return !(serves(node) && isServing(task));
 }
 
 export function healthOf(

@@ -1,6 +1,7 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
-import { NodeStatus_State, makeRootCA } from "../../model/generated/types.ts";
+import { makeRootCA } from "../../model/generated/types.ts";
 import type { Cluster, Node, RootRotation } from "../../model/generated/types.ts";
+import { isUp } from "../../model/node/condition.ts";
 import { newRootRecord, type Certificates, type RootInfo } from "../../system/certificates.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
@@ -107,14 +108,15 @@ function isCertifiedBy({ description }: Node, root: RootInfo): boolean {
  * timeout.
  */
 function isReportPending(
-  { id, status, certificate }: Node,
+  node: Node,
   { crossSignedCaCert }: RootRotation,
   unreported: UnreportedNodes,
   nowMs: number,
 ): boolean {
+  const { id, certificate } = node;
   // Every certificate of this rotation contains the cross-signed root.
   const isIssued = textOf(certificate?.certificate).includes(textOf(crossSignedCaCert));
-  if (!isIssued || status.state !== NodeStatus_State.READY) {
+  if (!isIssued || !isUp(node)) {
     unreported.delete(id);
     return isIssued;
   }

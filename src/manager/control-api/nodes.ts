@@ -4,7 +4,6 @@ import { withBlacklisted } from "../../model/node/blacklist.ts";
 import {
   NodeRole,
   NodeSpec_Availability,
-  NodeStatus_State,
   RaftMemberStatus_Reachability,
   TaskState,
   makeGetNodeResponse,
@@ -18,6 +17,7 @@ import {
   type Node,
   type NodeSpec,
 } from "../../model/generated/types.ts";
+import { isUp } from "../../model/node/condition.ts";
 import { durationMs, timestampOf } from "../../model/time.ts";
 import { serve, type CallContext, type Route } from "../../system/rpc.ts";
 import { ControlService } from "../../wire/generated/services.ts";
@@ -181,7 +181,7 @@ function checkQuorumKept(
 
 /** `successors` are promoted, and do not vote yet. */
 function successorAdvice(tx: ReadTx, successors: readonly Node[]): string {
-  const ready = successors.filter(({ status }) => status.state === NodeStatus_State.READY);
+  const ready = successors.filter(isUp);
   const names = (nodes: readonly Node[]): string =>
     `${listNames(nodes.map(({ id }) => nodeName(tx, id)))} ${nodes.length === 1 ? "is" : "are"}`;
   return ready.length === 0
@@ -222,17 +222,18 @@ async function removeNode(
 }
 
 function checkRemovable(
-  { id, status }: Node,
+  node: Node,
   members: readonly ManagerMember[],
   { force }: { readonly force: boolean },
 ): void {
+  const { id } = node;
   if (members.some(({ nodeId }) => nodeId === id)) {
     precondition(
       `node ${id} is a cluster manager and is a member of the raft cluster. ` +
         "It must be demoted to worker before removal",
     );
   }
-  if (!force && status.state === NodeStatus_State.READY) {
+  if (!force && isUp(node)) {
     precondition(`node ${id} is not down and can't be removed`);
   }
 }

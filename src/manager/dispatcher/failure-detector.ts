@@ -1,7 +1,6 @@
 import { NodeStatus_State, type Node, type WeightedPeer } from "../../model/generated/types.ts";
+import { conditionOf, isDown, lastFaultOf, serves } from "../../model/node/condition.ts";
 import { timestampMs } from "../../model/time.ts";
-import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
-import { LABELS } from "../../model/labels/table.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -143,8 +142,7 @@ export class FailureDetector {
     const wallMs = this.#deps.clock.wallMs();
     const agoMs = Math.max(0, wallMs - (timestampMs(node.meta.updatedAt) || wallMs));
     // A node that serves with a failed disk must register like any other to keep its traffic.
-    const isSilent = node.status.state === DOWN.state && !servesWithFailedDisk(node.status);
-    const downForMs = isSilent ? agoMs : undefined;
+    const downForMs = serves(node) ? undefined : agoMs;
     this.#apply(nodeId, { kind: "inherited", node, downForMs });
   }
 
@@ -167,7 +165,7 @@ export class FailureDetector {
   async #writeUnknown(nodeIds: readonly string[], signal: AbortSignal): Promise<void> {
     const { store, log } = this.#deps;
     const ids = nodeIds.filter(
-      (id) => this.isMissing(id) && this.#findNode(id)?.status.state !== UNKNOWN.state,
+      (id) => this.isMissing(id) && conditionOf(this.#findNode(id)) !== "unknown",
     );
     try {
       await writeState(store, ids, UNKNOWN, (id) => this.isMissing(id));
@@ -199,10 +197,10 @@ export class FailureDetector {
 
   #logDown(nodeId: string, phase: Phase): void {
     const node = this.#findNode(nodeId);
-    if (node?.status.state !== DOWN.state) return; // It returned before the write.
+    if (!node || !isDown(node)) return; // It returned before the write.
     const hostname = node.description?.hostname ?? "";
     // A node with a failed disk reports that and disconnects.
-    const fault = LABELS.engineMissing.read(node.description?.engine?.labels);
+    const fault = lastFaultOf(node);
     const reason =
       fault === undefined ? CAUSES[phase] : `it reported "${fault}", then ${CAUSES[phase]}`;
     this.#deps.log.warn("node down", { nodeId, hostname, reason });

@@ -2,10 +2,10 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { NodeStatus_State, TaskState, makeNodeStatus } from "../../model/generated/types.ts";
 import type { Node, NodeDescription, NodeStatus, Task } from "../../model/generated/types.ts";
+import { conditionOf } from "../../model/node/condition.ts";
 import { RELEASE_FEATURES, FEATURES, hasFeature } from "../../model/node/features.ts";
 import { timestampOf } from "../../model/time.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
-import { servesWithFailedDisk } from "../../model/status/stored-texts.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import type { ReadTx, Store } from "../store/store.ts";
@@ -122,7 +122,7 @@ export async function writeState(
           const node = tx.nodes.get(nodeId);
           if (node === undefined || !stillApplies(nodeId)) continue;
           // A node with a failed disk is already down. Only a new message ends its traffic.
-          const hasServed = servesWithFailedDisk(node.status);
+          const hasServed = conditionOf(node) === "diskFailed";
           if (node.status.state === status.state && !hasServed) continue;
           const message = hasServed
             ? `${status.message}, after a ${node.status.message}`

@@ -1,5 +1,5 @@
 import { OperationalError, notLeading } from "../../base/errors.ts";
-import { NodeStatus_State, makeSubscribeLogsMessage } from "../../model/generated/types.ts";
+import { makeSubscribeLogsMessage } from "../../model/generated/types.ts";
 import type {
   LogMessage,
   PublishLogsMessage,
@@ -7,6 +7,7 @@ import type {
   SubscribeLogsRequest,
   SubscriptionMessage,
 } from "../../model/generated/types.ts";
+import { isDown } from "../../model/node/condition.ts";
 import { childController, untilAborted } from "../../system/async/deadline.ts";
 import { newId } from "../../system/entropy.ts";
 import type { Change, Store } from "../store/store.ts";
@@ -214,8 +215,8 @@ export class LeadingBroker {
       if (hasChanged)
         for (const subscription of this.#subscriptions) subscription.onTaskChange(object);
     } else if (change.kind === "node" && change.action !== "create") {
-      const { id, status } = change.object;
-      const isGone = change.action === "remove" || status.state === NodeStatus_State.DOWN;
+      const { id } = change.object;
+      const isGone = change.action === "remove" || isDown(change.object);
       if (isGone) for (const subscription of this.#subscriptions) subscription.onNodeLost(id);
     }
   }

@@ -1,6 +1,5 @@
 import {
   LogStream,
-  NodeStatus_State,
   makeLogContext,
   makeLogMessage,
   makeLogSubscriptionOptions,
@@ -14,6 +13,7 @@ import type {
   Task,
 } from "../../model/generated/types.ts";
 import { LogPosition, compareTimes } from "../../model/log-position.ts";
+import { isDownOrRemoved } from "../../model/node/condition.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Store } from "../store/store.ts";
@@ -210,7 +210,7 @@ export class Subscription {
     stream.state = "absent";
     const isGone = this.#deps.store.view((tx) => {
       const node = tx.nodes.get(stream.nodeId);
-      return node === undefined || node.status.state === NodeStatus_State.DOWN;
+      return isDownOrRemoved(node);
     });
     if (isGone) this.#markLost(stream, problem);
     else stream.cancel = this.#deps.clock.after(GRACE_MS, () => this.#markLost(stream, problem));

@@ -1,8 +1,5 @@
-import { NodeSpec_Availability, NodeStatus_State, type Node } from "../../model/generated/types.ts";
-
-export function isDown({ status }: Node): boolean {
-  return status.state === NodeStatus_State.DOWN;
-}
+import { NodeSpec_Availability, type Node } from "../../model/generated/types.ts";
+import { isDown } from "../../model/node/condition.ts";
 
 export function availabilityOf({ spec }: Node): NodeSpec_Availability {
   return spec.availability;
@@ -18,5 +15,5 @@ export function isVacated(node: Node | undefined): boolean {
  * change, are valid. Source: swarmkit orchestrator.InvalidNode.
  */
 export function isInvalidNode(node: Node | undefined): boolean {
-  return node === undefined || isDown(node) || isVacated(node);
+  return isDown(node) || isVacated(node);
 }

@@ -5,6 +5,7 @@ import {
   type Node,
   type Task,
 } from "../../model/generated/types.ts";
+import { isDown, isShutDown } from "../../model/node/condition.ts";
 import { isRetriedSuccessor } from "../../model/node/hold.ts";
 import { hookLimitMs } from "../../model/task/hooks.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
@@ -15,7 +16,7 @@ import { durationMs, timestampMs } from "../../model/time.ts";
 import { patienceMs as servicePatienceMs } from "../../model/labels/service-options.ts";
 import { tasksInSlotOf, type ClusterView } from "./explain/cluster-view.ts";
 import { isCompletedJobTask, isScheduledTask } from "./mode.ts";
-import { availabilityOf, isDown, isInvalidNode, isVacated } from "./node-fitness.ts";
+import { availabilityOf, isInvalidNode, isVacated } from "./node-fitness.ts";
 import {
   byAge,
   createdAtMs,
@@ -27,12 +28,7 @@ import {
   reachedAtMs,
   stateOf,
 } from "./task-order.ts";
-import {
-  hasStopped,
-  isShutDown,
-  wasEvicted,
-  wasInterrupted,
-} from "../../model/status/stored-texts.ts";
+import { hasStopped, wasEvicted, wasInterrupted } from "../../model/status/stored-texts.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { failsLikeScript, restartDelayMs } from "../../model/task/restart-policy.ts";
 
@@ -183,7 +179,7 @@ export function stoppingPredecessor(
 
 /** A node that shuts down is down at once, but its writers still get their grace period. */
 function isStopAwaited({ spec, status }: Task, node: Node): boolean {
-  return !isDown(node) || (isShutDown(node.status) && writesStorage(spec) && !hasStopped(status));
+  return !isDown(node) || (isShutDown(node) && writesStorage(spec) && !hasStopped(status));
 }
 
 function isStopping(task: Task): boolean {

@@ -1,20 +1,20 @@
 import { OperationalError } from "../../base/errors.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
+import { isDown } from "../../model/node/condition.ts";
 import { unsupportedNetworkReason } from "../../model/node/network-support.ts";
 import { isReservation } from "../../model/labels/reservation.ts";
 import { hasOneAddress } from "../../model/task/project-habits.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { routesOf } from "../../model/proxy/routes.ts";
 import { isEncrypted } from "../../model/overlay-options.ts";
-import {
-  NodeStatus_State,
-  type CheckNetworkResponse,
-  type NetworkFinding,
-  type OverlayChange,
-  type OverlayCheck,
-  type Task,
-  type FindListenersRequest,
-  type FindListenersResponse,
+import type {
+  CheckNetworkResponse,
+  NetworkFinding,
+  OverlayChange,
+  OverlayCheck,
+  Task,
+  FindListenersRequest,
+  FindListenersResponse,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
 import { forwardAbort, untilAborted } from "../../system/async/deadline.ts";
@@ -280,7 +280,7 @@ export class LeadingOverlays {
 
   #isLiveEngine(nodeId: string): boolean {
     const node = this.#store.view((tx) => tx.nodes.get(nodeId));
-    if (!node || node.status.state === NodeStatus_State.DOWN) return false;
+    if (!node || isDown(node)) return false;
     return isDockerEngine(node);
   }
 }
@@ -303,5 +303,5 @@ function hasSameState(task: Task, previous: Task): boolean {
 }
 
 function isLost({ action, object }: ChangeOf<"node">): boolean {
-  return action === "remove" || object.status.state === NodeStatus_State.DOWN;
+  return action === "remove" || isDown(object);
 }

@@ -1,5 +1,4 @@
 import {
-  NodeStatus_State,
   makeOverlayCheck,
   type FindListenersRequest,
   type FindListenersResponse,
@@ -7,6 +6,7 @@ import {
   type NetworkFinding,
   type OverlayCheck,
 } from "../../model/generated/types.ts";
+import { isUp } from "../../model/node/condition.ts";
 import { LISTENERS } from "../../model/node/listeners.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import type { Clock } from "../../system/clock.ts";
@@ -68,7 +68,7 @@ function queriesByNode(
     const containerIds = tasks
       .filter(({ nodeId }) => nodeId === node.id)
       .flatMap(({ status }) => status.container?.containerId ?? []);
-    if (node.status.state === NodeStatus_State.READY && hostPorts.length + containerIds.length > 0)
+    if (isUp(node) && hostPorts.length + containerIds.length > 0)
       queries.set(node.id, { hostPorts, containerIds });
   }
   return queries;

@@ -1,7 +1,8 @@
 import { OperationalError } from "../../base/errors.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { NodeStatus_State, type Node, type Task } from "../../model/generated/types.ts";
+import type { Node, Task } from "../../model/generated/types.ts";
+import { isUp } from "../../model/node/condition.ts";
 import { taskName } from "../../model/task/task-name.ts";
 import type { ReadTx } from "../store/store.ts";
 
@@ -43,7 +44,7 @@ export function notListeningError(
       `${location}, whose daemon runs with --no-remote-containers: connect to that host`,
     );
   }
-  if (node.status.state !== NodeStatus_State.READY) {
+  if (!isUp(node)) {
     return new OperationalError("unavailable", `${location}, which is down`);
   }
   return new OperationalError(

@@ -1,11 +1,11 @@
 import { satisfiesAll } from "../../model/constraint.ts";
 import type { Task } from "../../model/generated/types.ts";
+import { isDown, isDownOrRemoved } from "../../model/node/condition.ts";
 import { waitReason } from "../../model/status/reasons.ts";
 import { isAnchor, namedVolumesOf } from "../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
 import { isPerNode } from "../orchestrator/mode.ts";
 import { awaitsNode } from "../orchestrator/moves/down-node.ts";
-import { isDown } from "../orchestrator/node-fitness.ts";
 import { isServing, isUnassigned, isWanted } from "../orchestrator/task-order.ts";
 import { currentHome, type VolumeView } from "../volumes/core/volume-view.ts";
 
@@ -30,6 +30,6 @@ function lostHomeId(view: VolumeView, task: Task): string | undefined {
     .flatMap(({ name }) => (isAnchor(name) ? [] : (currentHome(view, name)?.nodeId ?? [])))
     .find((id) => {
       const node = view.nodes.get(id);
-      return !node || isDown(node);
+      return isDownOrRemoved(node);
     });
 }

@@ -3,13 +3,13 @@ import { listNames } from "../../base/text.ts";
 import type { Step } from "../../model/board/messages.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import type { Node, Service, Task } from "../../model/generated/types.ts";
+import { isDown } from "../../model/node/condition.ts";
 import { labelCommand } from "../../model/node/missing-labels.ts";
 import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import { isOfProject } from "../../model/task/project-habits.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
 import { sharedStorageOf } from "../../model/task/shared-storage.ts";
 import { isReady } from "../../scheduler/filters.ts";
-import { isDown } from "../orchestrator/node-fitness.ts";
 import { settingOf, type VolumeView } from "../volumes/core/volume-view.ts";
 
 /** Returns the steps that let another node take the tasks whose constraints match only down nodes. */

@@ -1,7 +1,8 @@
 import { listNames } from "../../base/text.ts";
 import type { Step } from "../../model/board/messages.ts";
 import { ageText } from "../../model/board/text.ts";
-import { NodeStatus_State, type StandbyStatus, type Task } from "../../model/generated/types.ts";
+import type { StandbyStatus, Task } from "../../model/generated/types.ts";
+import { isUp } from "../../model/node/condition.ts";
 import { isAnchor, namedVolumesOf } from "../../model/task/named-volumes.ts";
 import { backupWith, restoreOf } from "../volumes/core/backup-advice.ts";
 import { standbyRecordOf, standbyStatusOf } from "../volumes/core/standby.ts";
@@ -61,8 +62,7 @@ export function volumesOn(view: VolumeView, nodeId: string): readonly string[] {
 /** Returns the volume's standby if it has a complete copy, on a node that is ready. */
 export function completeStandby(view: VolumeView, name: string): StandbyStatus | undefined {
   const status = standbyStatusOf(view, name);
-  const state = view.nodes.get(status?.nodeId ?? "")?.status.state;
-  return status?.copiedMs && state === NodeStatus_State.READY ? status : undefined;
+  return status?.copiedMs && isUp(view.nodes.get(status.nodeId)) ? status : undefined;
 }
 
 /** Returns one step for each group of the volumes that has such a standby. */

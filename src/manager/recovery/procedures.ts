@@ -2,11 +2,10 @@
 
 import type { Procedure, Step } from "../../model/board/messages.ts";
 import { NodeRole, type Node, type Task } from "../../model/generated/types.ts";
-import { LABELS } from "../../model/labels/table.ts";
+import { conditionOf, isShutDown, lastFaultOf } from "../../model/node/condition.ts";
 import { isHeld } from "../../model/node/hold.ts";
 import { displayName, nodeArgument } from "../../model/node/node-name.ts";
 import { waitReason } from "../../model/status/reasons.ts";
-import { isShutDown, servesWithFailedDisk } from "../../model/status/stored-texts.ts";
 import type { VolumeView } from "../volumes/core/volume-view.ts";
 import { constraintSteps } from "./constraint-steps.ts";
 import { dataSteps, failoverSteps, volumesOn } from "./data-steps.ts";
@@ -59,12 +58,11 @@ export function repairStep(node: Node): Required<Step> | undefined {
   const name = displayName(node);
   const command = "skein doctor";
   // A restart of the daemon on that disk would take the traffic from its containers.
-  if (servesWithFailedDisk(node.status)) {
+  if (conditionOf(node) === "diskFailed") {
     const text = `Free space on ${name}, or repair its disk. It then resumes without a restart. On ${name}:`;
     return { text, command };
   }
-  if (!LABELS.engineMissing.isSet(node.description?.engine?.labels) || isShutDown(node.status))
-    return undefined;
+  if (lastFaultOf(node) === undefined || isShutDown(node)) return undefined;
   return { text: `Repair the fault that ${name} has reported. On ${name}:`, command };
 }
 

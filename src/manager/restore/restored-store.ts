@@ -9,9 +9,9 @@ import {
 } from "../../model/generated/types.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { isDown } from "../../model/node/condition.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { releasedSpec } from "../../model/node/hold.ts";
-import { isDown } from "../orchestrator/node-fitness.ts";
 import { stateOf } from "../orchestrator/task-order.ts";
 import { adoptGateways, type WorkerSurvey } from "./adopt-gateways.ts";
 import { adoptTasks, byId, slotKey, type RejectedTask } from "./adopt-tasks.ts";

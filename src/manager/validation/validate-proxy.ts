@@ -2,7 +2,6 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { satisfiesAll } from "../../model/constraint.ts";
 import {
   NodeSpec_Availability,
-  NodeStatus_State,
   PortConfig_Protocol,
   TaskState,
   type Cluster,
@@ -10,6 +9,7 @@ import {
   type ServiceSpec,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { isDown } from "../../model/node/condition.ts";
 import { PROXY_NAME, PUBLISHED_PORTS, findProxy } from "../../model/proxy/proxy-service.ts";
 import {
   MAX_ROUTES,
@@ -72,8 +72,8 @@ function checkConstraints(tx: ReadTx, constraints: readonly string[]): void {
   const tasks = tx.tasks.ofService(findProxy(tx.services)?.id ?? "");
   const isRunning = tasks.some(({ desiredState }) => desiredState <= TaskState.RUNNING);
   if (constraints.length === 0 || !isRunning) return;
-  const isUsable = ({ spec, status }: Node): boolean =>
-    spec.availability === NodeSpec_Availability.ACTIVE && status.state !== NodeStatus_State.DOWN;
+  const isUsable = (node: Node): boolean =>
+    node.spec.availability === NodeSpec_Availability.ACTIVE && !isDown(node);
   if (tx.nodes.all().some((node) => isUsable(node) && satisfiesAll(node, constraints))) return;
   precondition(
     `no node that is up and active has ${constraints.join(" and ")}, so the proxy would stop serving all routes. ` +

@@ -1,4 +1,5 @@
-import { NodeRole, NodeStatus_State, type Node, type StoredImage } from "../generated/types.ts";
+import { NodeRole, type Node, type StoredImage } from "../generated/types.ts";
+import { isDown } from "../node/condition.ts";
 import { displayName } from "../node/node-name.ts";
 import { listNames } from "../../base/text.ts";
 
@@ -26,7 +27,7 @@ export function availabilityOf(
   const holders = holdersOf(image, nodeOf);
   const names = listNames(holders.map(displayName).sort());
   const subject = `Image ${image.name}`;
-  if (holders.some(({ status }) => status.state !== NodeStatus_State.DOWN))
+  if (holders.some((node) => !isDown(node)))
     return { isAvailable: true, sentence: `${subject} is stored on ${names}.` };
   const problem =
     holders.length === 0

@@ -1,5 +1,6 @@
 import { UpdateConfig_UpdateOrder, type Cluster, type Service } from "../generated/types.ts";
 import { failsOverAlone } from "../node/leases.ts";
+import { FAILOVER_PATIENCE_MS, SINGLE_REPLICA_PATIENCE_MS } from "../node/timers.ts";
 import { writesStorage } from "../task/shared-storage.ts";
 import { LABELS } from "./table.ts";
 
@@ -17,11 +18,6 @@ export function drainLimitMs({ spec }: Service): number {
 export function updateLimitMs({ spec }: Service): number {
   return LABELS.updateLimit.read(spec.annotations.labels);
 }
-
-/** Outlasts a brief interruption of the network, during which a replacement would run beside the task. */
-const SINGLE_REPLICA_PATIENCE_MS = 10_000;
-/** Outlasts an election or a restart of skeind, and lets a failover end within a minute. */
-const FAILOVER_PATIENCE_MS = 20_000;
 
 /**
  * Returns the service's label, else the cluster's, else the default for its kind of task.

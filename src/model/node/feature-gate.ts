@@ -1,6 +1,5 @@
 import {
   NodeRole,
-  NodeStatus_State,
   type Cluster,
   type Node,
   type Resource,
@@ -16,6 +15,7 @@ import { isProxy } from "../proxy/proxy-service.ts";
 import { hasHooks } from "../task/hooks.ts";
 import { recordsHomes } from "../task/named-volumes.ts";
 import { tokenNames } from "../access/api-token.ts";
+import { isDown } from "./condition.ts";
 import { FEATURES, announces, type Feature } from "./features.ts";
 import { isScheduledJob } from "../task/service-mode.ts";
 import { listNames } from "../../base/text.ts";
@@ -215,12 +215,13 @@ export interface GatedNode {
   readonly labels: Readonly<Record<string, string>> | undefined;
 }
 
-export function gatedNode({ id, description, role, spec, status }: Node): GatedNode {
+export function gatedNode(node: Node): GatedNode {
+  const { id, description, role, spec } = node;
   return {
     id,
     hostname: description?.hostname ?? "",
     isManager: role === NodeRole.MANAGER || spec.desiredRole === NodeRole.MANAGER,
-    isDown: status.state === NodeStatus_State.DOWN,
+    isDown: isDown(node),
     labels: description?.engine?.labels,
   };
 }

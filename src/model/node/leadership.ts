@@ -1,5 +1,6 @@
 import type { Node } from "../generated/types.ts";
 import { LABELS } from "../labels/table.ts";
+import { mayLead } from "./condition.ts";
 import { isHeld } from "./hold.ts";
 
 /** A member of the Raft group, as one of the members sees it. */
@@ -60,6 +61,6 @@ function rankIn(members: readonly Contender[]): (member: Contender) => number {
   return ({ isDocker, node }) => {
     if (isDocker) return isEnding ? Infinity : 0;
     if (isPilot(node)) return 2;
-    return isHeld(node) ? 1 : 3;
+    return isHeld(node) || !mayLead(node) ? 1 : 3;
   };
 }

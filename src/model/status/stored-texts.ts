@@ -1,7 +1,7 @@
 // Only this module reads state out of a stored sentence: one of Docker, of an earlier release, or of
 // an agent. Earlier releases match the same words, so writers must keep them.
 import { textBefore } from "../../base/text.ts";
-import { TaskState, type NodeStatus, type TaskStatus } from "../generated/types.ts";
+import { TaskState, type TaskStatus } from "../generated/types.ts";
 
 /** Starts the error of a task that waits for its lease. */
 export const LEASE_WAIT = "at most one may run";
@@ -104,14 +104,11 @@ export const namesSkeinMethod = (error: string): boolean => error.includes("skei
 export const reportsEncryption = (detail: string): boolean => detail.endsWith(BY_WIREGUARD);
 export const describesRestart = (cause = ""): boolean => /^task \S+ ended/.test(cause);
 export const hasStopped = ({ err }: TaskStatus): boolean => err === CONTAINER_STOPPED;
-export const isShutDown = (status?: NodeStatus): boolean => status?.message === HOST_SHUTDOWN;
+export const isHostShutdown = (fault = ""): boolean => fault === HOST_SHUTDOWN;
+export const isAdoptionWait = (text: string): boolean => text === AWAITING_ADOPTION;
 export const isDiskFailure = (fault = ""): boolean => fault.startsWith(DISK_FAILURE);
-/** True if the node is down only for its disk: its agent is connected, and its tasks keep running. */
-export const servesWithFailedDisk = (status?: NodeStatus): boolean =>
-  isDiskFailure(status?.message);
 export const wasInterrupted = ({ err }: TaskStatus): boolean => err.includes(INTERRUPTED);
 export const wasEvicted = ({ message }: TaskStatus): boolean => message === ENFORCER_MESSAGE;
-export const awaitsAdoption = ({ message }: NodeStatus): boolean => message === AWAITING_ADOPTION;
 
 /** Agents keep the message of the state that failed. */
 export function failedBeforeRunning({ message }: TaskStatus): boolean {

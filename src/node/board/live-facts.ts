@@ -8,13 +8,13 @@ import { IMAGES } from "../../manager/images/image-records.ts";
 import { volumeView } from "../../manager/volumes/volume-records.ts";
 import type { BoardManager } from "../../model/board/messages.ts";
 import {
-  NodeStatus_State,
   RaftMemberStatus_Reachability,
   makeGetNodeRequest,
   type Network,
   type ProxyStatus,
   type Service,
 } from "../../model/generated/types.ts";
+import { isDown } from "../../model/node/condition.ts";
 import { isReplicating } from "../../raft/status.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { ControlService, OverlaysService } from "../../wire/generated/services.ts";
@@ -151,8 +151,7 @@ function managersOf(
   unreachableIds: () => readonly string[] | undefined,
 ): readonly BoardManager[] {
   const { members, leading } = manager.status();
-  const isUp = (id: string): boolean =>
-    manager.store.view((tx) => tx.nodes.get(id)?.status.state !== NodeStatus_State.DOWN);
+  const isPresent = (id: string): boolean => manager.store.view((tx) => !isDown(tx.nodes.get(id)));
   return members
     .filter(({ learner }) => !learner)
     .map((member) => {
@@ -160,7 +159,7 @@ function managersOf(
       // Followers do not contact each other, so they rely on the node's state and on the leader.
       const isReachable = leading
         ? isReplicating(member)
-        : leader || (isUp(nodeId) && unreachableIds()?.includes(nodeId) !== true);
+        : leader || (isPresent(nodeId) && unreachableIds()?.includes(nodeId) !== true);
       return { nodeId, address, isLeader: leader, isReachable };
     });
 }

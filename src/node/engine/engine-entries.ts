@@ -15,13 +15,13 @@ import {
   makeLibnetworkEndpointRecord,
   makeLibnetworkPeerRecord,
   makeLibnetworkPortConfig,
-  NodeStatus_State,
   TaskState,
   type LibnetworkEndpointRecord,
   type LibnetworkPortConfig,
   type OverlayEndpoint,
   type OverlayService,
 } from "../../model/generated/types.ts";
+import { isDown, isShutDown } from "../../model/node/condition.ts";
 import { vxlanIdsOf } from "../../model/overlay-options.ts";
 import {
   LibnetworkEndpointRecordCodec,
@@ -31,7 +31,6 @@ import { bareAddress, hardwareAddress, preferIpv4 } from "../../worker/overlay/a
 import { enginePorts } from "../../worker/overlay/balancing/engine-ports.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { stableHostnameOf } from "../../model/task/project-habits.ts";
-import { isShutDown } from "../../model/status/stored-texts.ts";
 
 /** Docker's gossip tables. Source: moby libnetwork, agent.go and drivers/overlay. */
 const ENDPOINT_TABLE = "endpoint_table";
@@ -62,9 +61,7 @@ export function entriesForEngines(
   }
   if (entries.size === 0) return entries;
   const engineIds = new Set(engines.map(({ id }) => id));
-  const skeinNodes = nodes.filter(
-    ({ id, status }) => !engineIds.has(id) && status.state !== NodeStatus_State.DOWN,
-  );
+  const skeinNodes = nodes.filter((node) => !engineIds.has(node.id) && !isDown(node));
   for (const [networkId, rows] of entries) {
     const { tasks } = usage.on(networkId);
     for (const taskId of tasks) {
@@ -105,7 +102,7 @@ function taskEntries(tx: ReadTx, networkId: string, taskId: string): readonly Ta
 function isDraining(tx: ReadTx, { taskId, serviceId, nodeId, givenUp }: OverlayEndpoint): boolean {
   const task = tx.tasks.get(taskId);
   const isRunning = task?.status.state === TaskState.RUNNING;
-  const isLeaving = isStopping(task) || isShutDown(tx.nodes.get(nodeId)?.status);
+  const isLeaving = isStopping(task) || isShutDown(tx.nodes.get(nodeId));
   return serviceId !== "" && isRunning && isLeaving && !givenUp;
 }
 

@@ -1,6 +1,6 @@
 import { joinHostPort, portOf } from "../../base/notation/host-port.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
-import { NodeStatus_State } from "../../model/generated/types.ts";
+import { isDown } from "../../model/node/condition.ts";
 
 /**
  * Returns `host:port` of the nodes that are down, which may be managers of a cluster that split
@@ -13,7 +13,7 @@ export function lostNodes(
   const port = portOf(advertiseAddress);
   return store
     .view((tx) => tx.nodes.all())
-    .filter(({ status }) => status.state === NodeStatus_State.DOWN)
+    .filter(isDown)
     .map(({ status }) => status.addr)
     .filter((host) => host !== "")
     .map((host) => joinHostPort(host, port))

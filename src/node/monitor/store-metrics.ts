@@ -1,10 +1,10 @@
 import type { AddressAllocator } from "../../manager/allocator/address-allocator.ts";
 import { TASK_LEASES } from "../../manager/replicated-store/records/lease-records.ts";
 import { isRestart } from "../../manager/orchestrator/explain/cause.ts";
-import { isDown } from "../../manager/orchestrator/node-fitness.ts";
 import { stateOf } from "../../manager/orchestrator/task-order.ts";
 import type { ChangeOf, ReadTx, Store } from "../../manager/store/store.ts";
 import { NodeStatus_State, TaskState } from "../../model/generated/types.ts";
+import { isDown } from "../../model/node/condition.ts";
 import { taskStateName } from "../../model/task/task-state.ts";
 import { timestampMs } from "../../model/time.ts";
 import {

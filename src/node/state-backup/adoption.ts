@@ -2,12 +2,12 @@ import { hostOf, portOf, isUnspecified } from "../../base/notation/host-port.ts"
 import { withoutPullOptions } from "../../manager/restore/adopt-tasks.ts";
 import { isLive, isWanted } from "../../manager/orchestrator/task-order.ts";
 import {
-  NodeStatus_State,
   makeInviteRequest,
   makeSurveyResponse,
   type Node,
   type SurveyResponse,
 } from "../../model/generated/types.ts";
+import { awaitsAdoption, isUp } from "../../model/node/condition.ts";
 import { epochOf } from "../../raft/core/epoch.ts";
 import { grpcTransport } from "../../rpc/rpc-transport.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
@@ -20,7 +20,6 @@ import { sourceAddressFor } from "../addresses/resolve.ts";
 import type { Member } from "../membership/member.ts";
 import { CALL_MS, MAX_CALLS, callWorker, canCall } from "./call-worker.ts";
 import { inviteCall } from "./invite-call.ts";
-import { awaitsAdoption } from "../../model/status/stored-texts.ts";
 
 /** Two polls without a session open a worker's port, so an election does not. */
 const POLL_MS = 2000;
@@ -134,6 +133,6 @@ async function inviteMissing(
   await Promise.all(nodes.filter((node) => isMissing(node) && canCall(node)).map(invite));
 }
 
-function isMissing({ status }: Node): boolean {
-  return status.state !== NodeStatus_State.READY || awaitsAdoption(status);
+function isMissing(node: Node): boolean {
+  return !isUp(node) || awaitsAdoption(node);
 }

@@ -1,11 +1,11 @@
 import { OperationalError, messageOf } from "../../base/errors.ts";
-import { isDown } from "../../manager/orchestrator/node-fitness.ts";
 import {
   NodeRole,
   makeSurveyRequest,
   type Node,
   type SurveyResponse,
 } from "../../model/generated/types.ts";
+import { isDown } from "../../model/node/condition.ts";
 import { grpcDialer } from "../../rpc/dialer.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { Semaphore } from "../../system/async/semaphore.ts";

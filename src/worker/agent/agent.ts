@@ -7,6 +7,7 @@ import type {
   Task,
   SessionRequestExtension,
 } from "../../model/generated/types.ts";
+import { isShutDown } from "../../model/node/condition.ts";
 import { attemptTimeoutMs } from "../../model/node/reconnect.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { Log } from "../../system/log.ts";
@@ -35,7 +36,6 @@ import { TaskSet } from "./tasks/task-set.ts";
 import { EndpointJournal } from "./standalone/endpoint-journal.ts";
 import { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 import { reportStuckStarts } from "./tasks/stuck-starts.ts";
-import { isShutDown } from "../../model/status/stored-texts.ts";
 import { shutDown } from "./shut-down.ts";
 
 /**
@@ -321,7 +321,7 @@ class Sessions {
     const { managers, journal, tasks } = this.#components;
     if (message.node?.description) tasks.setNode(message.node.description);
     this.#sessionId = message.sessionId;
-    this.isShutdownStored = isShutDown(message.node?.status);
+    this.isShutdownStored = isShutDown(message.node);
     if (managers.replace(message.managers)) journal.putManagers(managers.addresses);
     this.#deps.onSession(message, channel);
   }

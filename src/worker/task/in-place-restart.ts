@@ -98,7 +98,7 @@ function writerRefusal({ task, slotTasks, externalVolumes }: EndedTask): string 
   // Such a task may have started only because this container ended.
   const rival = slotTasks.find(({ status }) => !isTerminal(status.state));
   if (rival) return `task ${rival.id} has the same slot`;
-  if (isPinned(task)) return undefined;
+  if (isTiedToNode(task)) return undefined;
   const shared = mountsOf(task.spec).find(
     (mount) => writesData(mount) && !isOnlyHere(task, mount, externalVolumes),
   );
@@ -121,7 +121,7 @@ function isOnlyHere(task: Task, mount: Mount, externalVolumes: readonly string[]
 }
 
 /** True for a global task, which has slot 0, and for one whose constraints name its node. */
-function isPinned({ slot, spec }: Task): boolean {
+function isTiedToNode({ slot, spec }: Task): boolean {
   const namesNode = (text: string): boolean => {
     const parsed = parseConstraint(text);
     if (!parsed.ok || parsed.value.operator !== "==") return false;

@@ -1,8 +1,8 @@
 import test from "ava";
 import { makeEngineDescription, makeNodeDescription } from "../../../src/model/generated/types.ts";
+import { serves } from "../../../src/model/node/condition.ts";
 import { FEATURES, featureLabels } from "../../../src/model/node/features.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
-import { isRoutable } from "../../../src/manager/assignment/describe-networks.ts";
 import { Scene } from "./scene.ts";
 
 test.serial("dispatcher: the log quotes the disk failure that a down node reported", async (t) => {
@@ -62,12 +62,12 @@ for (const when of ["under the same leader", "during an election"]) {
       labels: { [LABELS.engineMissing.key]: "disk failure: full" },
     });
     await agent.register(makeNodeDescription({ engine }));
-    t.true(isRoutable(scene.node("n1")));
+    t.true(serves(scene.node("n1")));
 
     if (when === "during an election") await scene.stepDown();
     agent.disconnect();
     if (when === "during an election") scene.lead();
-    await scene.sim.runUntil(() => !isRoutable(scene.node("n1")), 120_000, "the withdrawal");
+    await scene.sim.runUntil(() => !serves(scene.node("n1")), 120_000, "the withdrawal");
 
     t.regex(scene.node("n1").status.message, /^heartbeat failure/);
   });

@@ -6,8 +6,8 @@ import type { Task } from "../../../cli/engine-api/task.ts";
 import { filterQuery } from "../../../cli/flags/filter-flag.ts";
 import { isBlocked } from "../../../cli/progress/task-failure.ts";
 import { satisfiesAll } from "../../../model/constraint.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { waitFor } from "../../hosts/cli/host-loop.ts";
-import { isReady } from "../../hosts/core/nodes.ts";
 import { startWait } from "../core/recovery.ts";
 
 /** Above the default patience of a database for its lost node. */
@@ -49,7 +49,7 @@ function isStranded(service: Service, nodes: readonly Node[]): boolean {
   const isWanted = service.Spec.Mode?.Global
     ? matching.length > 0
     : startWait([service]) !== undefined;
-  return isWanted && !matching.some(isReady);
+  return isWanted && !matching.some(isUp);
 }
 
 /** The scheduler's reason names the host that has the service's data, which must get the label. */

@@ -8,6 +8,7 @@ import { refuse, type CommandContext } from "../../../cli/command.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
 import type { Swarm } from "../../../cli/engine-api/swarm.ts";
 import { confirm } from "../../../cli/prompts/confirm.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import {
   UNCHANGED,
   addHosts,
@@ -25,7 +26,7 @@ import type { OpenShell } from "../../hosts/cli/host-shell.ts";
 import { demoteNode, removeLostNode } from "../../hosts/cli/lost-nodes.ts";
 import { findPackages } from "../../hosts/cli/package/packages.ts";
 import { addPlanLines, type AddOptions, type ProbedHost } from "../../hosts/core/add-plan.ts";
-import { isReady, nameOf } from "../../hosts/core/nodes.ts";
+import { nameOf } from "../../hosts/core/nodes.ts";
 import type { PackageSource } from "../../hosts/core/packages.ts";
 import { afterLeaving, nodeOf, unnamedNodes, withPredecessors } from "../core/recovery.ts";
 import { awaitServices } from "./await-services.ts";
@@ -204,7 +205,7 @@ async function complete(
   else for (const node of replaced) await removeLostNode(context, node);
   const host = await contextHost(context, client.host);
   await learnManagers(client, contextPaths(name, context).managers, host);
-  for (const node of (await client.get<Node[]>("/nodes")).filter((each) => !isReady(each)))
+  for (const node of (await client.get<Node[]>("/nodes")).filter((each) => !isUp(each)))
     stdout.write(
       `${nameOf(node)} is lost. To give its labels to a host, run 'skein node replace ${nameOf(node)} root@HOST', and otherwise 'skein node rm ${nameOf(node)}'.\n`,
     );

@@ -3,10 +3,11 @@
 import type { Node } from "../../../cli/engine-api/node.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { VolumeSummary } from "../../../model/generated/types.ts";
+import { isDown, isUp } from "../../../model/node/condition.ts";
 import type { ProbedHost } from "../../hosts/core/add-plan.ts";
-import { isReady, nameOf } from "../../hosts/core/nodes.ts";
+import { nameOf } from "../../hosts/core/nodes.ts";
 import { isLasting } from "../../hosts/core/rolling.ts";
-import { findPredecessor, isDown } from "../../hosts/core/succession.ts";
+import { findPredecessor } from "../../hosts/core/succession.ts";
 
 /**
  * Pairs each host with the lost node of its name. Once the restore is complete, the cluster may be the
@@ -47,7 +48,7 @@ export function unnamedNodes(
   nodes: readonly Node[],
 ): readonly string[] {
   const named = hosts.map((host) => nodeOf(host, nodes));
-  return nodes.filter((node) => isReady(node) && !named.includes(node)).map(nameOf);
+  return nodes.filter((node) => isUp(node) && !named.includes(node)).map(nameOf);
 }
 
 /** Takes services that were listed with their status. */

@@ -1,5 +1,6 @@
-import { NodeStatus_State, type Node, type Service } from "../../../model/generated/types.ts";
+import type { Node, Service } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { isInside } from "../../../model/task/directories.ts";
 import { namedVolumesOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
@@ -75,7 +76,7 @@ export function innerDirectories(view: VolumeView, name: string): readonly strin
 
 export function readyHome(view: VolumeView, name: string): Node | undefined {
   const node = view.nodes.get(currentHome(view, name)?.nodeId ?? "");
-  return node?.status.state === NodeStatus_State.READY ? node : undefined;
+  return isUp(node) ? node : undefined;
 }
 
 /** A copy that is not known to be stale may be newer than the backup, so the user must decide. */
@@ -86,7 +87,7 @@ export function survivorProblem(view: VolumeView, name: string): string | undefi
   const superseded = supersededIdsOf(view, name).filter((id) => !isLater(id));
   const node = view.nodes
     .all()
-    .filter(({ id, status }) => status.state === NodeStatus_State.READY && !superseded.includes(id))
+    .filter((each) => isUp(each) && !superseded.includes(each.id))
     .find(({ id }) => hasCopy(view, id, name) === true);
   return (
     node &&

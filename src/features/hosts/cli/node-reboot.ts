@@ -12,6 +12,7 @@ import { filterQuery } from "../../../cli/flags/filter-flag.ts";
 import { switchFlag } from "../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
 import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { nameOf, runsSkein } from "../core/nodes.ts";
 import {
   cancellationOf,
@@ -209,9 +210,9 @@ async function rebootHost(
   await afterWithdrawal(context, current, flags, () => holdNode(context, flags, target, down));
   let cancellation: string | undefined;
   await waitFor(context, { ...wait, what: "its tasks to stop" }, async () => {
-    const { Status, Spec } = await client.get<Node>(`/nodes/${node.ID}`);
-    cancellation = cancellationOf(Spec);
-    if (Status.State === "down" || cancellation !== undefined) return undefined;
+    const held = await client.get<Node>(`/nodes/${node.ID}`);
+    cancellation = cancellationOf(held.Spec);
+    if (isDown(held) || cancellation !== undefined) return undefined;
     return stopWait(
       await client.get<Task[]>("/tasks", { filters: filterQuery([["node", node.ID]]) }),
     );

@@ -9,8 +9,9 @@ import { filterQuery } from "../../../cli/flags/filter-flag.ts";
 import { durationFlag, switchFlag, textFlag, valueFlag } from "../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import type { HostFacts } from "../core/host-facts.ts";
-import { addressOf, isReady, nameOf, removalCommands } from "../core/nodes.ts";
+import { addressOf, nameOf, removalCommands } from "../core/nodes.ts";
 import {
   expectedCounts,
   isHostOf,
@@ -86,7 +87,7 @@ export async function logIn(
     client.host.startsWith("unix://") && (await client.get<Info>("/info")).Swarm?.NodeID;
   const advice = `${UNCHANGED} Set the login with --ssh, or name only the other nodes.`;
   const ifLost = nodes
-    .filter((node) => !isReady(node))
+    .filter((node) => !isUp(node))
     .map((node) => `${nameOf(node)} is down. If it is lost, run ${removalCommands(node)}.`);
   return checkEach(nodes, [advice, ...ifLost], async (node) => {
     const { ID: NodeID, Spec: spec } = node;

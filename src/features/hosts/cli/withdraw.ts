@@ -5,7 +5,8 @@ import type { CommandContext } from "../../../cli/command.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
 import { switchFlag } from "../../../cli/flags/flag.ts";
 import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
-import { isReady, nameOf, withWithdrawal } from "../core/nodes.ts";
+import { isUp } from "../../../model/node/condition.ts";
+import { nameOf, withWithdrawal } from "../core/nodes.ts";
 import { waitFor } from "./host-loop.ts";
 
 const NS_PER_MS = 1e6;
@@ -38,7 +39,7 @@ export async function afterWithdrawal(
 ): Promise<void> {
   const { client, stderr, interrupt } = context;
   // Waiting helps no visitor of a node that is down.
-  const status = skipEntry || !isReady(node) ? undefined : await readEntry(context);
+  const status = skipEntry || !isUp(node) ? undefined : await readEntry(context);
   if (!status) return stop();
   const waitMs = Math.max(...status.Jobs.map(({ WaitSeconds }) => WaitSeconds * 1000));
   const limitMs = timeout === undefined ? JOB_LIMIT_MS + waitMs : timeout / NS_PER_MS;

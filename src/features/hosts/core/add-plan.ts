@@ -3,12 +3,13 @@ import { err, ok, type Result } from "../../../base/result.ts";
 import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import type { Cluster } from "../../../cli/engine-api/swarm.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
 import { reportsRemoval } from "../../../model/status/stored-texts.ts";
 import { engineRefusal } from "./engine-refusal.ts";
 import type { ClusterPorts } from "./firewall.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
-import { addressOf, isReady, nameOf, runsSkein } from "./nodes.ts";
+import { addressOf, nameOf, runsSkein } from "./nodes.ts";
 import { packageToAdd, packageText, type DebianPackage, type PackageSource } from "./packages.ts";
 import { reachabilityRefusals } from "./reachability.ts";
 import { choosePools, subnetRefusal, type NetworkSubnets } from "./subnets.ts";
@@ -202,7 +203,7 @@ function choosePromotions(
   );
   const candidates = [
     ...new Set([
-      ...nodes.filter((node) => node.Spec.Role === "manager" && isReady(node)).map(nameOf),
+      ...nodes.filter((node) => node.Spec.Role === "manager" && isUp(node)).map(nameOf),
       ...additions.map(({ name }) => name),
       ...nodes.filter(mayManage).map(nameOf),
     ]),
@@ -217,7 +218,7 @@ export function promotedIds(
   names: readonly string[],
 ): Result<readonly string[], string> {
   const ids = nodes
-    .filter((node) => mayManage(node) || (node.Spec.Role === "manager" && isReady(node)))
+    .filter((node) => mayManage(node) || (node.Spec.Role === "manager" && isUp(node)))
     .flatMap((node) => (names.includes(nameOf(node)) ? node.ID : []));
   if (ids.length === names.length) return ok(ids);
   return err(
@@ -245,7 +246,7 @@ export function oldNodeRefusal(added: readonly Node[]): string | undefined {
 
 /** A manager holds every secret. So a worker that joined by hand, or with `--worker`, stays one. */
 function mayManage(node: Node): boolean {
-  return isReady(node) && runsSkein(node) && LABELS.mayManage.read(node.Spec.Labels) === "true";
+  return isUp(node) && runsSkein(node) && LABELS.mayManage.read(node.Spec.Labels) === "true";
 }
 
 /** `init` describes the first host's step, if that is not the creation of an empty cluster. */

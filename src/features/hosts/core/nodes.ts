@@ -2,6 +2,7 @@ import { hostOf } from "../../../base/notation/host-port.ts";
 import type { NodeFindings } from "../../../cli/engine-api/network.ts";
 import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isUp } from "../../../model/node/condition.ts";
 
 export function nameOf(node: Node): string {
   return node.Description.Hostname ?? node.ID;
@@ -13,10 +14,6 @@ export function addressOf({ ManagerStatus: manager, Status: status }: Node): str
 
 export function runsSkein(node: Node): boolean {
   return LABELS.version.isSet(node.Description.Engine?.Labels);
-}
-
-export function isReady(node: Node): boolean {
-  return node.Status.State === "ready";
 }
 
 export function isVoting(node: Node): boolean {
@@ -42,7 +39,7 @@ export function pathProblems(
   nodes: readonly Node[],
   ids: readonly string[],
 ): readonly string[] {
-  const names = new Map(nodes.filter(isReady).map((node) => [node.ID, nameOf(node)]));
+  const names = new Map(nodes.filter(isUp).map((node) => [node.ID, nameOf(node)]));
   return results.flatMap(({ NodeID, Findings }) =>
     Findings.flatMap(({ Kind, Subject, OK, Detail }) => {
       if (OK || !["network", "path", "mtu"].includes(Kind)) return [];

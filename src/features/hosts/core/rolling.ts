@@ -1,5 +1,6 @@
 // Decisions that `upgrade` and `node reboot` share.
 
+import { isUp, stateWordOf } from "../../../model/node/condition.ts";
 import { isAtMostOne } from "../../../model/node/leases.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
@@ -7,7 +8,7 @@ import { ENDED_STATES, type Task } from "../../../cli/engine-api/task.ts";
 import { compareNames } from "../../../model/board/text.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isLocked, nodeIdsOf, type HostFacts } from "./host-facts.ts";
-import { isReady, isVoting, nameOf } from "./nodes.ts";
+import { isVoting, nameOf } from "./nodes.ts";
 
 export interface Workload {
   readonly nodes: readonly Node[];
@@ -62,7 +63,7 @@ export function isHostOf(facts: HostFacts, node: Node): boolean {
 
 /** Returns the reason why the node is not back yet. */
 export function nodeWait(node: Node): string | undefined {
-  if (!isReady(node)) return `the node is ${node.Status.State ?? "unknown"}`;
+  if (!isUp(node)) return `the node is ${stateWordOf(node)}`;
   return node.ManagerStatus && !isVoting(node) ? "its manager is unreachable" : undefined;
 }
 

@@ -3,18 +3,15 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isReady, nameOf } from "./nodes.ts";
-
-export function isDown(node: Node): boolean {
-  return node.Status.State === "down";
-}
+import { isUp, mayLoseData } from "../../../model/node/condition.ts";
+import { nameOf } from "./nodes.ts";
 
 /** Finds the node to replace. Its successor may already have the same name. */
 export function findLostNode(nodes: readonly Node[], reference: string): Result<Node, string> {
   const named = nodes.filter((node) => [node.ID, nameOf(node)].includes(reference));
   const matches =
     named.length > 0 ? named : nodes.filter(({ ID }) => reference && ID.startsWith(reference));
-  const [lost, other] = matches.filter(isDown);
+  const [lost, other] = matches.filter(mayLoseData);
   if (matches.length === 0) return err(`No such node: ${reference}. See 'skein node ls'`);
   if (!lost)
     return err(
@@ -33,7 +30,7 @@ export function findPredecessor(
   ownId: string | undefined,
 ): Node | undefined {
   const lost = nodes.filter(
-    (node) => nameOf(node) === hostname && node.ID !== ownId && !isReady(node),
+    (node) => nameOf(node) === hostname && node.ID !== ownId && !isUp(node),
   );
   return lost.length === 1 ? lost[0] : undefined;
 }

@@ -2,26 +2,17 @@ import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { MAX_LAG_MS, lagMsOf } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
-import {
-  NodeRole,
-  NodeStatus_State,
-  TaskState,
-  type Node,
-} from "../../../model/generated/types.ts";
+import { NodeRole, TaskState, type Node } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { conditionOf, isDownOrRemoved, isUp } from "../../../model/node/condition.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { isShutDown } from "../../../model/status/stored-texts.ts";
+import { FAILOVER_SILENCE_MS, REBOOT_MS } from "../../../model/node/timers.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isExcluded } from "./candidates.ts";
 import type { StandbyGroup } from "./groups.ts";
-
-/** A host that has announced its reboot gets this long to boot again, because waiting loses nothing. */
-export const REBOOT_MS = 180_000;
-/** Takes the place of a lease if no task had one. */
-const SILENCE_MS = 30_000;
 
 /** What the leader has timed about a group's home. */
 export interface HomeSilence {
@@ -46,7 +37,7 @@ export function manualProblem(view: VolumeView, group: StandbyGroup): string | u
   const home = view.nodes.get(group.homeId);
   const isRunning = ({ task }: VolumeUse): boolean =>
     task.nodeId === home?.id && task.status.state === TaskState.RUNNING;
-  const use = home?.status.state === NodeStatus_State.READY && group.uses.find(isRunning);
+  const use = home && isUp(home) && group.uses.find(isRunning);
   if (!use) return promotionProblem(view, group);
   return `${use.service.spec.annotations.name} is running on ${displayName(home)}: "skein volume move ${use.name}" switches to the standby without losing a write`;
 }
@@ -64,11 +55,7 @@ export function autoObstacle(view: VolumeView, group: StandbyGroup): string | un
     return `${writer.service.spec.annotations.name} writes ${writer.name} without a lease: set ${LABELS.standby.key}=auto on it too, or mount the volume read-only`;
   if (home && hasHoldLabel(home)) return `${displayName(home)} is held for a reboot or takeover`;
   const managers = view.nodes.all().filter(({ role }) => role === NodeRole.MANAGER);
-  if (
-    home?.role === NodeRole.MANAGER &&
-    home.status.state === NodeStatus_State.READY &&
-    managers.length < 3
-  )
+  if (home?.role === NodeRole.MANAGER && isUp(home) && managers.length < 3)
     return `the cluster has no leader without ${displayName(home)}: it needs three managers`;
   return undefined;
 }
@@ -80,14 +67,14 @@ export function isFailoverDue(
   { downMs, leaseMs }: HomeSilence,
 ): boolean {
   const home = view.nodes.get(group.homeId);
-  if (group.mode !== "auto" || (home && home.status.state !== NodeStatus_State.DOWN)) return false;
+  if (group.mode !== "auto" || !isDownOrRemoved(home)) return false;
   if (!wantsTasks(group) || (isRebootAnnounced(home) && downMs < REBOOT_MS)) return false;
-  const hasStopped = leaseMs === undefined ? downMs >= SILENCE_MS : leaseMs <= 0;
+  const hasStopped = leaseMs === undefined ? downMs >= FAILOVER_SILENCE_MS : leaseMs <= 0;
   return hasStopped && autoObstacle(view, group) === undefined;
 }
 
 export function isRebootAnnounced(node: Node | undefined): boolean {
-  return isShutDown(node?.status) && !LABELS.poweringOff.isSet(node?.description?.engine?.labels);
+  return conditionOf(node) === "rebooting";
 }
 
 export function wantsTasks({ services }: StandbyGroup): boolean {

@@ -3,17 +3,16 @@ import { dataProblem, unreachableProblem } from "../../../manager/volumes/core/p
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import {
   NodeSpec_Availability,
-  NodeStatus_State,
   TaskState,
   UpdateStatus_UpdateState,
   type Node,
 } from "../../../model/generated/types.ts";
+import { isShutDown, isUp } from "../../../model/node/condition.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
-import { isShutDown } from "../../../model/status/stored-texts.ts";
+import { REBOOT_MS, STANDBY_ABSENCE_MS } from "../../../model/node/timers.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isExcluded } from "./candidates.ts";
 import {
-  REBOOT_MS,
   isFailoverDue,
   isRebootAnnounced,
   promotionProblem,
@@ -24,8 +23,6 @@ import { hasService, type StandbyGroup } from "./groups.ts";
 
 /** A move into or out of a pool restarts the services, so it waits for the end of a deployment. */
 const SETTLE_MS = 20_000;
-/** A new standby needs all data again, so a short absence is waited for. */
-const ABSENCE_MS = 30_000;
 /** Rounds that may fail in a row on the standby before another node is tried. */
 const MAX_FAULTS = 5;
 /** Once a host that shuts down is off, each attempt takes 15 s, in which no failover begins. */
@@ -78,7 +75,7 @@ export function neededSteps(
     relocate:
       isSettled && isReady(home) && (mode === undefined ? isPooled : isWanted && strays.length > 0),
     choose: isWanted && isPooled && (!node || isUnfit(group, node, history)),
-    copy: isPooled && group.refusal === undefined && node?.status.state === NodeStatus_State.READY,
+    copy: isPooled && group.refusal === undefined && isUp(node),
     measure: isPooled && record !== undefined,
   };
   return URGENCY.filter((step) => isNeeded[step]);
@@ -114,7 +111,7 @@ function isSendingLastWrites(
   group: StandbyGroup,
   { failedRounds }: GroupHistory,
 ): boolean {
-  const isShuttingDown = isShutDown(view.nodes.get(group.homeId)?.status);
+  const isShuttingDown = isShutDown(view.nodes.get(group.homeId));
   return (
     isShuttingDown &&
     failedRounds < MAX_LAST_ATTEMPTS &&
@@ -139,6 +136,6 @@ function isUnfit(
   { standbyDownMs, standbyFaults }: GroupHistory,
 ): boolean {
   const isExpected = hasHoldLabel(node) || isRebootAnnounced(node);
-  const isAway = standbyDownMs >= (isExpected ? REBOOT_MS : ABSENCE_MS);
+  const isAway = standbyDownMs >= (isExpected ? REBOOT_MS : STANDBY_ABSENCE_MS);
   return isAway || standbyFaults >= MAX_FAULTS || isExcluded(group, node);
 }

@@ -1,5 +1,6 @@
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
-import { NodeStatus_State, type Standby } from "../../../model/generated/types.ts";
+import type { Standby } from "../../../model/generated/types.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { autoObstacle } from "./failover-rule.ts";
 import type { StandbyGroup } from "./groups.ts";
 
@@ -20,7 +21,7 @@ export function currentRecord(
   const mode = group.mode ?? "manual";
   const isSeen =
     heardMs !== undefined &&
-    view.nodes.get(group.homeId)?.status.state === NodeStatus_State.READY &&
+    isUp(view.nodes.get(group.homeId)) &&
     Math.abs(heardMs - record.seenMs) >= SEEN_MS;
   const next = {
     ...record,

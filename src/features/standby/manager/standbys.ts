@@ -2,7 +2,7 @@ import { OperationalError, messageOf, notLeading } from "../../../base/errors.ts
 import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
-import { NodeStatus_State } from "../../../model/generated/types.ts";
+import { isDownOrRemoved } from "../../../model/node/condition.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import { WaitGroup } from "../../../system/async/wait-group.ts";
 import { Wake } from "../../../system/async/wake.ts";
@@ -93,7 +93,8 @@ export class Standbys {
   #startSteps(tx: ReadTx): void {
     const [view, nowMs] = [volumeView(tx), this.#term.clock.monotonicMs()];
     if (this.#term.signal.aborted) return;
-    for (const id of this.#downSinceMs.keys()) if (!isDown(tx, id)) this.#downSinceMs.delete(id);
+    for (const id of this.#downSinceMs.keys())
+      if (!isDownOrRemoved(tx.nodes.get(id))) this.#downSinceMs.delete(id);
     const readyIds = tx.nodes
       .all()
       .flatMap((node) => (isReady(node) ? node.id : []))
@@ -190,17 +191,12 @@ export class Standbys {
   }
 
   #downMs(tx: ReadTx, nodeId: string): number {
-    if (nodeId === "" || !isDown(tx, nodeId)) return 0;
+    if (nodeId === "" || !isDownOrRemoved(tx.nodes.get(nodeId))) return 0;
     const nowMs = this.#term.clock.monotonicMs();
     const sinceMs = this.#downSinceMs.get(nodeId) ?? nowMs;
     this.#downSinceMs.set(nodeId, sinceMs);
     return nowMs - sinceMs;
   }
-}
-
-/** Also true for a node that was removed. */
-function isDown(tx: ReadTx, nodeId: string): boolean {
-  return (tx.nodes.get(nodeId)?.status.state ?? NodeStatus_State.DOWN) === NodeStatus_State.DOWN;
 }
 
 function ignoreOperational(error: unknown): void {

@@ -1,4 +1,5 @@
 import { errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { isShutDown } from "../../../model/node/condition.ts";
 import type { WaitGroup } from "../../../system/async/wait-group.ts";
 import { imagesOf } from "../../volumes/manager/move.ts";
 import type { StandbyGroup } from "../core/groups.ts";
@@ -11,7 +12,6 @@ import { relocate } from "./relocate.ts";
 import { copyOnce } from "./round.ts";
 import { homeNodeOf, measurePool, standbyOf, type StandbyCall } from "./standby-call.ts";
 import { switchOver } from "./switch-over.ts";
-import { isShutDown } from "../../../model/status/stored-texts.ts";
 
 /** The cleanup of unused images may have removed them since. */
 const PULL_AGAIN_MS = 3_600_000;
@@ -55,7 +55,7 @@ async function copy(call: StepCall, group: StandbyGroup): Promise<void> {
   };
   pullImages(call, group);
   const bytes = await copyOnce(call, group, { isWhole: pacing.needsWholeCopy, onStandbyFault });
-  pacing.copied(startMs, bytes, isShutDown(homeNodeOf(call, group).status));
+  pacing.copied(startMs, bytes, isShutDown(homeNodeOf(call, group)));
 }
 
 /** A failover must not wait for a registry. */

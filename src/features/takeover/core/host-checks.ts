@@ -2,11 +2,11 @@ import { isNodeLocal } from "../../../manager/allocator/attachments.ts";
 import { counted } from "../../../model/board/text.ts";
 import {
   NodeSpec_Availability,
-  NodeStatus_State,
   RaftMemberStatus_Reachability,
   type Node,
   type Task,
 } from "../../../model/generated/types.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { featuresNeededBy } from "../../../model/node/feature-use.ts";
 import { FEATURES } from "../../../model/node/features.ts";
 import { hasHoldLabel, releasedSpec } from "../../../model/node/hold.ts";
@@ -24,11 +24,7 @@ export function nodeChecks(facts: ClusterFacts, workload: Workload): readonly Fi
   const storedIds = new Set([...facts.secrets.map(({ id }) => id), ...facts.configIds]);
   const isActive = releasedSpec(node.spec).availability === NodeSpec_Availability.ACTIVE;
   return [
-    ...refuse(
-      node.status.state === NodeStatus_State.DOWN,
-      "The node is down",
-      'Start it, or remove it with "docker node rm".',
-    ),
+    ...refuse(isDown(node), "The node is down", 'Start it, or remove it with "docker node rm".'),
     ...refuse(node.role !== node.spec.desiredRole, "Its role is changing", "Wait for that to end."),
     ...refuse(
       tasks.flatMap((task) => removedFilesOf(task, storedIds)),

@@ -2,13 +2,13 @@ import { isCompletedJobTask } from "../../../manager/orchestrator/mode.ts";
 import { byAge } from "../../../manager/orchestrator/task-order.ts";
 import {
   NodeRole,
-  NodeStatus_State,
   RaftMemberStatus_Reachability,
   TaskState,
   type Node,
   type Task,
 } from "../../../model/generated/types.ts";
 import { isDockerEngine } from "../../../model/labels/engine-kind.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { hasHoldLabel, holdProgress } from "../../../model/node/hold.ts";
 import { isPilot, yieldsToDocker } from "../../../model/node/leadership.ts";
 import { displayName } from "../../../model/node/node-name.ts";
@@ -79,12 +79,12 @@ export function swarmViewOf(node: Node, nodes: readonly Node[], tasks: readonly 
   const namesOf = (some: readonly Task[]): readonly string[] =>
     sortedNames(some.map((task) => serviceNameOf(task) || "a standalone container"));
   const isDependent = (other: Node): boolean =>
-    hasHoldLabel(other) || (kindOf(other) === "skein" && isReady(other));
+    hasHoldLabel(other) || (kindOf(other) === "skein" && isUp(other));
   return {
     nodeId: node.id,
     isManager: node.role === NodeRole.MANAGER,
     isHeld: hasHoldLabel(node),
-    connected: isReady(node) ? programOf(node) : "none",
+    connected: isUp(node) ? programOf(node) : "none",
     live: namesOf(live),
     waiting: namesOf(waiting),
     started: namesOf(tasks.filter(hasStarted)),
@@ -129,8 +129,4 @@ function kindOf(node: Node): MemberView["kind"] {
 
 function programOf(node: Node): Program {
   return isDockerEngine(node) ? "docker" : "skein";
-}
-
-function isReady({ status }: Node): boolean {
-  return status.state === NodeStatus_State.READY;
 }

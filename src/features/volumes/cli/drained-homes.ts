@@ -3,6 +3,7 @@ import type { CommandContext } from "../../../cli/command.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
 import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
 import type { VolumeSummary } from "../../../model/generated/types.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { homeOf, volumesAt } from "./volume-client.ts";
 
 const GUARD_MS = 8_000;
@@ -31,8 +32,8 @@ export async function untilGuarded(
   { client, clock, stderr, interrupt }: CommandContext,
   node: string,
 ): Promise<void> {
-  const { Status: status } = await client.get<Node>(`/nodes/${encodeURIComponent(node)}`);
-  const endMs = clock.monotonicMs() + (status.State === "ready" ? GUARD_MS : 0);
+  const drained = await client.get<Node>(`/nodes/${encodeURIComponent(node)}`);
+  const endMs = clock.monotonicMs() + (isUp(drained) ? GUARD_MS : 0);
   for (;;) {
     const exposed = (await volumesAt(client, node))
       .filter(

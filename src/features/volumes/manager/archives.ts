@@ -1,12 +1,12 @@
-import {
-  NodeStatus_State,
-  type ExportVolumeRequest,
-  type ImportVolumeRequest,
-  type Node,
-  type VolumeChunk,
-  type VolumeHold,
+import type {
+  ExportVolumeRequest,
+  ImportVolumeRequest,
+  Node,
+  VolumeChunk,
+  VolumeHold,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { plainVolumeNamesOf, volumeNameProblem } from "../../../model/task/named-volumes.ts";
 import { isInUse } from "../../../manager/volumes/core/copies.ts";
@@ -184,10 +184,8 @@ async function updateVolume(
 function checkImport(tx: ReadTx, { name, replace }: ImportVolumeRequest): void {
   const user = usesByName(volumeView(tx))
     .get(name)
-    ?.find(
-      (use) =>
-        isInUse(use) && tx.nodes.get(use.task.nodeId)?.status.state === NodeStatus_State.READY,
-    )?.service.spec.annotations.name;
+    ?.find((use) => isInUse(use) && isUp(tx.nodes.get(use.task.nodeId)))?.service.spec
+    .annotations.name;
   if (user !== undefined)
     precondition(`volume ${name} is in use by ${user}: run "skein service scale ${user}=0" first`);
   const copy = summaryIn(tx, name).copies.find(({ role }) => role === "home" || role === "other");

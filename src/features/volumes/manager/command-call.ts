@@ -1,12 +1,12 @@
 import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
-import {
-  type MoveVolumeRequest,
-  type Node,
-  type VolumeProgress,
-  type VolumeReply,
-  NodeStatus_State,
-  type Task,
+import type {
+  MoveVolumeRequest,
+  Node,
+  VolumeProgress,
+  VolumeReply,
+  Task,
 } from "../../../model/generated/types.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { hasCopy, isMarked, type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
@@ -112,7 +112,7 @@ export function untilStopped(
     namedVolumesOf(task).some(({ name }) => names.includes(name));
   const isStopped = (tx: ReadTx): boolean => {
     if (!tx.tasks.onNode(node.id).some(isStopping)) return true;
-    if (tx.nodes.get(node.id)?.status.state === NodeStatus_State.READY) return false;
+    if (isUp(tx.nodes.get(node.id))) return false;
     throw new OperationalError(
       "unavailable",
       `${displayName(node)} is down: start it, and try again`,

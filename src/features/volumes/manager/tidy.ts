@@ -1,5 +1,6 @@
 import { messageOf } from "../../../base/errors.ts";
 import { unmarkedCopies, withoutLock } from "../../../manager/volumes/core/home-change.ts";
+import { presenceOf } from "../../../model/node/condition.ts";
 import type { Wake } from "../../../system/async/wake.ts";
 import {
   VOLUME_HOMES,
@@ -46,7 +47,7 @@ function mayNeedOrders(change: Change): boolean {
   if (change.action !== "update") return false;
   const { previous, object } = change;
   return (
-    previous.status.state !== object.status.state ||
+    presenceOf(previous) !== presenceOf(object) ||
     previous.spec.availability !== object.spec.availability
   );
 }

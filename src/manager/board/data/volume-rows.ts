@@ -1,12 +1,8 @@
 import type { BoardVolume, SpecRow } from "../../../model/board/details.ts";
 import { ageText, bytesText, compareNames } from "../../../model/board/text.ts";
 import { listNames } from "../../../base/text.ts";
-import {
-  Mount_Type,
-  NodeStatus_State,
-  type Mount,
-  type Service,
-} from "../../../model/generated/types.ts";
+import { Mount_Type, type Mount, type Service } from "../../../model/generated/types.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import {
   STATE_RECORD,
   backupProblem,
@@ -37,8 +33,8 @@ export function volumeRow(view: DataView, name: string, uses: readonly VolumeUse
   const { volumes, nowMs } = view;
   const { path, services, copies, standby, backup } = summaryOf(volumes, name, uses);
   const home = currentHome(volumes, name) ? copies[0] : undefined;
-  const isDown = volumes.nodes.get(home?.nodeId ?? "")?.status.state === NodeStatus_State.DOWN;
-  const state = home?.role === "missing" ? ", missing" : isDown ? ", down" : "";
+  const isHomeDown = isDown(volumes.nodes.get(home?.nodeId ?? ""));
+  const state = home?.role === "missing" ? ", missing" : isHomeDown ? ", down" : "";
   const bytes = home && sizeOf(view, home.nodeId, name);
   const others = listNames(copies.map(({ hostname }) => hostname).sort(compareNames));
   const homeless = isExternal(volumes, name)

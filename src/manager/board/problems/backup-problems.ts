@@ -1,7 +1,7 @@
 import { listNames, textBefore } from "../../../base/text.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { backupProblem } from "../../../model/status/backup-status.ts";
 import type { Finding, Situation } from "../situation.ts";
-import { isDown } from "../../orchestrator/node-fitness.ts";
 import { splitCommandOutput } from "../../../model/status/stored-texts.ts";
 
 /** Backups with the same cause, such as a store that is down, are one problem. */

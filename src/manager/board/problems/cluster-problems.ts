@@ -1,8 +1,14 @@
 import { hostOf } from "../../../base/notation/host-port.ts";
 import type { BoardManager, BoardNode, Problem } from "../../../model/board/messages.ts";
 import { ageText, counted, figure } from "../../../model/board/text.ts";
-import { NodeStatus_State } from "../../../model/generated/types.ts";
 import { canonicalIp } from "../../../model/ip-address.ts";
+import {
+  conditionOf,
+  isDown,
+  isShutDown,
+  isUp,
+  lastFaultOf,
+} from "../../../model/node/condition.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { largestUser, networkRemedy } from "./network-remedy.ts";
@@ -11,11 +17,9 @@ import { isLow, type Finding, type Situation } from "../situation.ts";
 import { featureConflicts } from "../../../model/node/feature-gate.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isHeld } from "../../../model/node/hold.ts";
-import { isShutDown, servesWithFailedDisk } from "../../../model/status/stored-texts.ts";
 import { prematureNodeProblems, prematureRootProblem } from "./premature-certificates.ts";
 import { diskProblems } from "./disk-problems.ts";
 import { repairStep } from "../../recovery/procedures.ts";
-import { isDown } from "../../orchestrator/node-fitness.ts";
 import { PLAIN_OVERLAYS_RISK, exposedNodes } from "../../../model/labels/encryption.ts";
 
 export const NO_LEADER_KEY = "no-leader";
@@ -54,9 +58,9 @@ function addressProblem(
   { tx }: Situation,
   { nodeId, address, isReachable }: BoardManager,
 ): Problem | undefined {
-  const status = tx.nodes.get(nodeId)?.status;
-  if (isReachable || status?.state !== NodeStatus_State.READY) return undefined;
-  const source = canonicalIp(status.addr);
+  const node = tx.nodes.get(nodeId);
+  if (isReachable || !node || !isUp(node)) return undefined;
+  const source = canonicalIp(node.status.addr);
   const advertised = canonicalIp(hostOf(address));
   if (source === undefined || source === advertised) return undefined;
   const name = nodeName(tx, nodeId);
@@ -99,7 +103,7 @@ function spareProblems(
   const detail = `${names} cannot be reached. After one more failure, no task could be started or moved.`;
   const downIds = nodeIds.filter((id) => {
     const node = tx.nodes.get(id);
-    return node !== undefined && isDown(node);
+    return isDown(node);
   });
   if (downIds.length === nodeIds.length)
     return [{ ...problem, detail, nodeIds, causeId: downIds[0] }];
@@ -208,20 +212,17 @@ function downProblem(
     title: `${name} is down`,
   } as const;
   const node = tx.nodes.get(id);
-  const [fault, repair] = [
-    LABELS.engineMissing.read(node?.description?.engine?.labels),
-    node && repairStep(node),
-  ];
+  const [fault, repair] = [lastFaultOf(node), node && repairStep(node)];
   if (fault === undefined || !repair) {
     return {
       ...problem,
-      detail: `${isShutDown(node?.status) ? "Shut down or rebooting" : "Silent"} for at least ${age}.${moved}`,
+      detail: `${isShutDown(node) ? "Shut down or rebooting" : "Silent"} for at least ${age}.${moved}`,
       advice: "If the machine will not return:",
       command: `skein node ${isManager ? "demote" : "rm"} ${argument}`,
     };
   }
   const remedy = { advice: repair.text, command: repair.command };
-  if (!servesWithFailedDisk(node?.status))
+  if (conditionOf(node) !== "diskFailed")
     return { ...problem, detail: `Its last report: ${fault}.${moved}`, ...remedy };
   const title = `${name} cannot write to its state directory`;
   const detail = `It counts as down, but its tasks keep their traffic until they are replaced. It reports a ${fault}.${moved}`;

@@ -1,6 +1,6 @@
 import { listNames } from "../../../base/text.ts";
 import { satisfiesAll } from "../../../model/constraint.ts";
-import { NodeStatus_State } from "../../../model/generated/types.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
@@ -56,9 +56,7 @@ function secondNode(view: RiskView, fate: Fate): Change {
 export function reactivationFor({ tx }: RiskView, { task }: Fate): Change | undefined {
   const idle = tx.nodes
     .all()
-    .filter(
-      (node) => node.status.state === NodeStatus_State.READY && !isReady(node) && !isHeld(node),
-    )
+    .filter((node) => isUp(node) && !isReady(node) && !isHeld(node))
     .find((node) => node.id !== task.nodeId && satisfiesAll(node, constraintsOf(task.spec)));
   return (
     idle && {

@@ -1,14 +1,11 @@
 import type { Task } from "../../../model/generated/types.ts";
 import { needsLease } from "../../../model/node/leases.ts";
+import { HEARTBEAT_MS, MISSED_HEARTBEATS } from "../../../model/node/timers.ts";
 import { durationMs } from "../../../model/time.ts";
 import { downPatienceMs } from "../../orchestrator/moves/down-node.ts";
 import { newLease } from "../../orchestrator/moves/leases.ts";
 import type { ReadTx } from "../../store/store.ts";
 import type { FailedView } from "./failed-view.ts";
-
-/** A node is down after three heartbeats, by default of 1 s. */
-const MISSED_HEARTBEATS = 3;
-const DEFAULT_HEARTBEAT_MS = 1000;
 
 /** Counted from the failure. */
 interface Times {
@@ -25,7 +22,7 @@ export function replacementTimes(
   tasks: readonly Task[],
 ): (task: Task) => Times {
   const period = tx.clusters.all()[0]?.spec.dispatcher?.heartbeatPeriod;
-  const downMs = MISSED_HEARTBEATS * (durationMs(period, 0) || DEFAULT_HEARTBEAT_MS);
+  const downMs = MISSED_HEARTBEATS * (durationMs(period, 0) || HEARTBEAT_MS);
   const leaseMsOf = (task: Task): number => {
     const service = needsLease(task) ? tx.services.get(task.serviceId) : undefined;
     return service ? newLease(tx, task, service).holdMs : 0;

@@ -5,6 +5,7 @@ import {
   type RenewLeasesRequest,
   type TaskLease,
 } from "../../../model/generated/types.ts";
+import { keepsLeases } from "../../../model/node/condition.ts";
 import { MAX_LEASES_PER_CALL } from "../../../model/node/leases.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
@@ -78,7 +79,7 @@ export class Leases {
   }
 
   #renew(tx: WriteTx, nodeId: string, request: RenewLeasesRequest): readonly LeaseResult[] {
-    if (!tx.nodes.get(nodeId)) notFound("node", nodeId);
+    if (!keepsLeases(tx.nodes.get(nodeId))) notFound("node", nodeId);
     for (const taskId of request.releasedTaskIds) {
       const lease = TASK_LEASES.get(tx, taskId);
       if (lease?.nodeId === nodeId) removeLease(tx, lease);

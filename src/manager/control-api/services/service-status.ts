@@ -1,12 +1,12 @@
 import { memoize } from "../../../base/object/memoize.ts";
 import {
-  NodeStatus_State,
   TaskState,
   makeListServiceStatusesResponse_ServiceStatus,
   type ListServiceStatusesResponse_ServiceStatus,
   type Node,
   type Task,
 } from "../../../model/generated/types.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import type { ReadTx } from "../../store/store.ts";
 
 /**
@@ -52,7 +52,7 @@ export function serviceStatus(
 const NO_IDS: ReadonlySet<string> = new Set();
 /** Keyed by the store's list of nodes. Reading each task's node took most of `service ls`. */
 const downNodeIds = memoize((nodes: readonly Node[]): ReadonlySet<string> => {
-  const down = nodes.filter(({ status }) => status.state === NodeStatus_State.DOWN);
+  const down = nodes.filter(isDown);
   return down.length === 0 ? NO_IDS : new Set(down.map(({ id }) => id));
 });
 

@@ -1,3 +1,12 @@
+import {
+  HEARTBEAT_MS,
+  MISSED_HEARTBEATS,
+  ORPHAN_AFTER_MS,
+  RECONNECT_GRACE_MS,
+  RESTART_GRACE_MS,
+  UNKNOWN_AFTER_MS,
+} from "../../../model/node/timers.ts";
+
 /** Dispatcher timeouts and limits. The defaults are tuned for Skein nodes. */
 export interface DispatcherOptions {
   /** Used if the cluster spec sets no heartbeat period. */
@@ -43,14 +52,14 @@ export interface DispatcherOptions {
 }
 
 export const DISPATCHER_DEFAULTS: DispatcherOptions = {
-  heartbeatPeriodMs: 1_000,
+  heartbeatPeriodMs: HEARTBEAT_MS,
   heartbeatJitter: 0.1,
-  missedBeats: 3,
-  reconnectGraceMs: 1_800,
-  restartGraceMs: 15_000,
+  missedBeats: MISSED_HEARTBEATS,
+  reconnectGraceMs: RECONNECT_GRACE_MS,
+  restartGraceMs: RESTART_GRACE_MS,
   unknownGraceFactor: 3,
-  unknownAfterMs: 1_000,
-  orphanAfterMs: 24 * 3_600_000,
+  unknownAfterMs: UNKNOWN_AFTER_MS,
+  orphanAfterMs: ORPHAN_AFTER_MS,
   maxRegistrations: 32,
   registrationWindowMs: 8_000,
   statusFlushMs: 20,

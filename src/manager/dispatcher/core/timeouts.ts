@@ -1,12 +1,12 @@
-import { NodeStatus_State, type Node } from "../../../model/generated/types.ts";
+import type { Node } from "../../../model/generated/types.ts";
 import { isDockerEngine } from "../../../model/labels/engine-kind.ts";
+import { awaitsAdoption, conditionOf } from "../../../model/node/condition.ts";
 import {
   ADOPTION_LIMIT_MS,
   engineReconnectLimitMs,
   reconnectLimitMs,
 } from "../../../model/node/reconnect.ts";
 import type { DispatcherOptions } from "./options.ts";
-import { awaitsAdoption } from "../../../model/status/stored-texts.ts";
 
 /** What the failure detector reads about the cluster. Times are monotonic. */
 export interface ClusterFacts {
@@ -59,11 +59,11 @@ export function failoverTimeoutMs(facts: ClusterFacts, node: Node): number {
 export function registrationTimeoutMs(facts: ClusterFacts, node: Node): number {
   const timeoutMs = heartbeatTimeoutMs(facts);
   const minMs = timeoutMs * facts.options.unknownGraceFactor;
-  if (awaitsAdoption(node.status)) return Math.max(minMs, ADOPTION_LIMIT_MS);
+  if (awaitsAdoption(node)) return Math.max(minMs, ADOPTION_LIMIT_MS);
   if (isDockerEngine(node))
     return Math.max(minMs, engineReconnectLimitMs(facts.lostManagerCount()));
   // An UNKNOWN node never reached the previous leader either, so its outage has no known length.
-  const isUnknown = node.status.state === NodeStatus_State.UNKNOWN;
+  const isUnknown = conditionOf(node) === "unknown";
   return Math.max(minMs, reconnectLimitMs(isUnknown ? Infinity : facts.leaderlessMs() + timeoutMs));
 }
 

@@ -1,6 +1,5 @@
 import {
   NodeRole,
-  NodeStatus_State,
   makeUsageReport,
   makeUsageTotal,
   makeUsageTotals,
@@ -9,6 +8,7 @@ import {
   type Disk,
   type Node,
 } from "../../../model/generated/types.ts";
+import { isDownOrRemoved } from "../../../model/node/condition.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
 import { UsageService } from "../../../wire/generated/services.ts";
@@ -38,9 +38,8 @@ export function usageCalls({
 }): readonly Route[] {
   const latest = new Map<string, NodeUsage & { readonly atMs: number }>();
   const dropStale = (tx: ReadTx): void => {
-    const { DOWN } = NodeStatus_State;
     for (const [nodeId, { atMs }] of latest) {
-      const isGone = (tx.nodes.get(nodeId)?.status.state ?? DOWN) === DOWN;
+      const isGone = isDownOrRemoved(tx.nodes.get(nodeId));
       if (isGone || clock.monotonicMs() - atMs > MAX_AGE_MS) latest.delete(nodeId);
     }
   };

@@ -1,11 +1,9 @@
 import type { Node } from "../../../model/generated/types.ts";
+import { isDown } from "../../../model/node/condition.ts";
+import { STEADY_MS } from "../../../model/node/timers.ts";
 import { timestampMs } from "../../../model/time.ts";
 import type { Clock } from "../../../system/clock.ts";
-import { isDown } from "../../orchestrator/node-fitness.ts";
 import type { ChangeOf } from "../../store/store.ts";
-
-/** A node is flapping if it went down this soon after a return, until it has been up this long. */
-export const STEADY_MS = 10 * 60_000;
 
 interface Arrival {
   /** Monotonic. */

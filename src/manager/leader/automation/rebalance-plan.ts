@@ -6,6 +6,7 @@ import {
   type TaskMove,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { STEADY_MS } from "../../../model/node/timers.ts";
 import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { Balance, type BalancingMove } from "../../../scheduler/balance.ts";
 import { volumeRuleOf } from "../../volumes/core/volume-rule.ts";
@@ -16,7 +17,6 @@ import { isWanted } from "../../orchestrator/task-order.ts";
 import { volumeView } from "../../volumes/volume-records.ts";
 import type { ReadTx } from "../../store/store.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
-import { STEADY_MS } from "./node-returns.ts";
 
 const MAX_NOTES = 20;
 /** A preview ends after this much work. */

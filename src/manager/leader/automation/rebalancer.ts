@@ -6,6 +6,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { displayName } from "../../../model/node/node-name.ts";
+import { URGENT_REBALANCE_MS } from "../../../model/node/timers.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import {
@@ -29,8 +30,6 @@ const POLL_MS = 250;
 const RETRY_MS = 1000;
 /** While automatic rebalancing waits for a service, a flapping node, or a second node that fits. */
 const RECHECK_MS = 30_000;
-/** Replaces the default of `skein.rebalance.after` for a service that the loss of one node would stop. */
-const URGENT_AFTER_MS = 10_000;
 /** Such a service retries a failed move after this time: a registry or its database may be back. */
 const URGENT_RETRY_MS = 300_000;
 const MAX_PREVIEW_MOVES = 500;
@@ -77,7 +76,9 @@ export class Rebalancer {
     const [cluster, nodes] = store.view((tx) => [tx.clusters.all()[0], tx.nodes.all()] as const);
     const labels = cluster?.spec.annotations.labels;
     const settleMs = LABELS.rebalanceAfter.read(labels);
-    const nodeMs = isUrgent ? (LABELS.rebalanceAfter.find(labels) ?? URGENT_AFTER_MS) : settleMs;
+    const nodeMs = isUrgent
+      ? (LABELS.rebalanceAfter.find(labels) ?? URGENT_REBALANCE_MS)
+      : settleMs;
     const waitFor = (name: string, upMs: number, ms: number) => ({ name, ms, inMs: ms - upMs });
     const { name, ms, inMs } = nodes
       .filter((node) => isReady(node) && !this.#returns.isFlapping(node))

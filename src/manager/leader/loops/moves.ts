@@ -1,4 +1,5 @@
 import type { Task } from "../../../model/generated/types.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { departureCause } from "../../orchestrator/explain/cause.ts";
 import {
@@ -8,7 +9,7 @@ import {
 } from "../../orchestrator/moves/down-node.ts";
 import { nextDrainStep } from "../../orchestrator/moves/drain.ts";
 import type { MoveStep } from "../../orchestrator/moves/replacement.ts";
-import { availabilityOf, isDown, isInvalidNode } from "../../orchestrator/node-fitness.ts";
+import { availabilityOf, isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { byAge, isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
 import { splitSlot } from "../../specs/successor.ts";
 import type { ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";

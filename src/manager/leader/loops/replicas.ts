@@ -1,16 +1,16 @@
 import { memoize } from "../../../base/object/memoize.ts";
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { unreachable } from "../../../base/assert.ts";
+import { presenceOf, serves } from "../../../model/node/condition.ts";
 import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
 import { isHeld } from "../../../model/node/hold.ts";
-import { servesWithFailedDisk } from "../../../model/status/stored-texts.ts";
 import { homeSlotsOf } from "../../volumes/core/homes.ts";
 import { isThrottled } from "../../orchestrator/creation-limit.ts";
 import { reconcileGlobal } from "../../orchestrator/modes/global.ts";
 import { reconcileJob } from "../../orchestrator/modes/jobs.ts";
 import { isCompletedJobTask, isJob, isPerNode } from "../../orchestrator/mode.ts";
 import { initialDesiredState, type TaskSlot } from "../../orchestrator/new-task.ts";
-import { isDown, isInvalidNode } from "../../orchestrator/node-fitness.ts";
+import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import {
   reconcileReplicas,
   removalOf,
@@ -123,8 +123,7 @@ function isStillValid(tx: ReadTx, serviceId: string, decision: Decision): boolea
 
 /** A node that is drained or has a full disk serves until its tasks are replaced. */
 function hasTraffic(node: Node | undefined): boolean {
-  if (node === undefined || isHeld(node)) return false;
-  return !isDown(node) || servesWithFailedDisk(node.status);
+  return serves(node) && !isHeld(node);
 }
 
 function decide(tx: ReadTx, serviceId: string, service: Service | undefined): readonly Decision[] {
@@ -229,8 +228,8 @@ function affectsGlobalServices(change: ChangeOf<"node">): boolean {
   );
 }
 
-function stateAndAddress({ status }: Node): string {
-  return `${status.state} ${status.addr}`;
+function stateAndAddress(node: Node): string {
+  return `${presenceOf(node)} ${node.status.addr}`;
 }
 
 /** Keyed by the store's list of services, so that a burst of node changes scans it once. */

@@ -1,3 +1,4 @@
+import { presenceOf } from "../../../model/node/condition.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import type { ReadTx } from "../../store/store.ts";
@@ -20,7 +21,7 @@ export function returningHosts(deps: LoopDeps): Reconciler {
       if (change.kind !== "node")
         return VOLUME_INVENTORIES.isChangedBy(change) ? returnedNames(tx) : [];
       const isSame =
-        change.action === "update" && change.previous.status.state === change.object.status.state;
+        change.action === "update" && presenceOf(change.previous) === presenceOf(change.object);
       return isSame ? [] : returnedNames(tx);
     },
 

@@ -1,7 +1,6 @@
 import {
   NodeRole,
   NodeSpec_Availability,
-  NodeStatus_State,
   type EntryList,
   type Node,
   type Service,
@@ -9,12 +8,13 @@ import {
 } from "../../../model/generated/types.ts";
 import { entryAddress } from "../../../model/labels/schema/entry-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { getsVisitors, isDown } from "../../../model/node/condition.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
 import { findProxy } from "../../../model/proxy/proxy-service.ts";
 import { compareNames } from "../../../model/board/text.ts";
-import { availabilityOf, isDown } from "../node-fitness.ts";
+import { availabilityOf } from "../node-fitness.ts";
 import { isServing } from "../task-order.ts";
 
 /** The parts of the store that decide which nodes should get visitors. */
@@ -67,7 +67,7 @@ export function entryCandidates(
     if (isDown(node)) return "down";
     if (addresses.length === 0) return "noAddress";
     if (isPublic && !labelled && !addresses.some(isPublicAddress)) return "private";
-    if (node.status.state !== NodeStatus_State.READY) return "unknown";
+    if (!getsVisitors(node)) return "unknown";
     if (proxy && !proxyNodeIds.has(node.id)) return "noProxy";
     return LABELS.entryWithdrawn.isSet(labels) ? "withdrawn" : undefined;
   };

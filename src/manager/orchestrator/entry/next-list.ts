@@ -1,10 +1,7 @@
 import type { EntryList, EntryNode } from "../../../model/generated/types.ts";
+import { ENTRY_LEAVE_MS, ENTRY_RETURN_MS } from "../../../model/node/timers.ts";
 import type { Candidate } from "./candidates.ts";
 
-/** A failed node stays this long, so that a short silence changes nothing. */
-export const LEAVE_MS = 5_000;
-/** A node must be healthy this long before it is added, so that one that keeps failing stays out. */
-export const RETURN_MS = 60_000;
 /** Bounds the record, the job's environment and the DNS answer. */
 export const MAX_ENTRY_NODES = 32;
 
@@ -40,9 +37,9 @@ export function nextEntryList(
   const listed = list.nodes.flatMap(({ nodeId }) => byId.get(nodeId) ?? []);
   const leavesInMs = (each: Candidate): number => {
     if (each.obstacle === undefined || each.obstacle === "unknown") return Infinity;
-    return hasFailed(each) ? LEAVE_MS - steadyMs(each.nodeId) : 0;
+    return hasFailed(each) ? ENTRY_LEAVE_MS - steadyMs(each.nodeId) : 0;
   };
-  const returnsInMs = ({ nodeId }: Candidate): number => RETURN_MS - steadyMs(nodeId);
+  const returnsInMs = ({ nodeId }: Candidate): number => ENTRY_RETURN_MS - steadyMs(nodeId);
   const kept = listed.filter((each) => leavesInMs(each) > 0);
   const waiting = candidates.filter((each) => !each.obstacle && !listed.includes(each));
   const added = kept.length > 0 ? waiting.filter((each) => returnsInMs(each) <= 0) : waiting;

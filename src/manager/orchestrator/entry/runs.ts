@@ -13,10 +13,10 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { specVersionOf } from "../../../model/labels/early-pull.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { hasStop } from "../../../model/task/stopped.ts";
-import { isDown } from "../node-fitness.ts";
 import { hasStarted, lastRun, type RunResult } from "../schedules/runs.ts";
 import { isLive, isWanted } from "../task-order.ts";
 

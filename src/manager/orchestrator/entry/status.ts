@@ -8,11 +8,12 @@ import type {
   Service,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { ENTRY_RETURN_MS } from "../../../model/node/timers.ts";
 import { hasStop } from "../../../model/task/stopped.ts";
 import { runText } from "../schedules/run-text.ts";
 import { lastRun } from "../schedules/runs.ts";
 import { OBSTACLES, type Candidate } from "./candidates.ts";
-import { EMPTY_LIST, MAX_ENTRY_NODES, RETURN_MS, addressesIn, nextEntryList } from "./next-list.ts";
+import { EMPTY_LIST, MAX_ENTRY_NODES, addressesIn, nextEntryList } from "./next-list.ts";
 import { appliedSinceMs, hasApplied } from "./runs.ts";
 
 export interface EntryJob {
@@ -45,7 +46,7 @@ export function entryStatus(view: EntryView): EntryStatus {
   });
   const pending =
     list.nodes.length < MAX_ENTRY_NODES
-      ? `it is added once it has been healthy for ${durationText(RETURN_MS)}`
+      ? `it is added once it has been healthy for ${durationText(ENTRY_RETURN_MS)}`
       : `the list has its limit of ${MAX_ENTRY_NODES} nodes`;
   const others = candidates
     .filter(({ nodeId }) => !listedIds.has(nodeId))

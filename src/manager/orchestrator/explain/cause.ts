@@ -1,9 +1,10 @@
 import { NodeSpec_Availability, type Task } from "../../../model/generated/types.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { isRetriedSuccessor } from "../../../model/node/hold.ts";
 import { createdBecause } from "../../../model/labels/task-cause.ts";
 import { isTerminal, taskStateName } from "../../../model/task/task-state.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
-import { availabilityOf, isDown } from "../node-fitness.ts";
+import { availabilityOf } from "../node-fitness.ts";
 import { completedOrFailed, countRestarts } from "../restart.ts";
 import { stateOf } from "../task-order.ts";
 import { LABELS } from "../../../model/labels/table.ts";

@@ -1,5 +1,6 @@
 import { durationText } from "../../../model/duration-text.ts";
 import { TaskState, type Task } from "../../../model/generated/types.ts";
+import { isShutDown } from "../../../model/node/condition.ts";
 import { WithheldStarts } from "../../../model/task/withheld-starts.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { needsLease } from "../../../model/node/leases.ts";
@@ -9,7 +10,7 @@ import { downPatienceMs, exhaustedReplacementOf, isPinned } from "../moves/down-
 import { mayRestart } from "../restart.ts";
 import { byAge, isWanted, stateOf } from "../task-order.ts";
 import { nodeName, slotName, tasksInSlotOf, type ClusterView } from "./cluster-view.ts";
-import { hasStopped, isShutDown } from "../../../model/status/stored-texts.ts";
+import { hasStopped } from "../../../model/status/stored-texts.ts";
 
 /** Says what a task waits for, if a hold has tied it to its node. */
 export function explainHold(view: ClusterView, task: Task): string | undefined {
@@ -24,9 +25,7 @@ export function explainHold(view: ClusterView, task: Task): string | undefined {
 export function explainSilence(view: ClusterView, task: Task): string {
   const limit = needsLease(task) ? " and stops it when its lease runs out" : "";
   const state = hasStopped(task.status) ? "has stopped" : "may still be running";
-  const cause = isShutDown(view.nodes.get(task.nodeId)?.status)
-    ? " for a shutdown or reboot"
-    : limit;
+  const cause = isShutDown(view.nodes.get(task.nodeId)) ? " for a shutdown or reboot" : limit;
   const start = `${slotName(view, task)} ${state} on ${nodeName(view, task.nodeId)}, which is down${cause}`;
   const slotTasks = tasksInSlotOf(view, task);
   const exhausted = exhaustedReplacementOf(task, slotTasks);

@@ -5,9 +5,10 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { isCompletedJobTask } from "../mode.ts";
-import { availabilityOf, isDown, isVacated } from "../node-fitness.ts";
+import { availabilityOf, isVacated } from "../node-fitness.ts";
 import { tasksFillingSlot, removalOf, type Decision } from "./replicated.ts";
 import { isWanted } from "../task-order.ts";
 

@@ -1,9 +1,11 @@
 import { satisfiesAll } from "../../../model/constraint.ts";
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
+import { isDown, isShutDown } from "../../../model/node/condition.ts";
+import { RESTART_GRACE_MS } from "../../../model/node/timers.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { isJob, isPerNode } from "../mode.ts";
-import { isDown, isVacated } from "../node-fitness.ts";
+import { isVacated } from "../node-fitness.ts";
 import { mayRestart, patienceOf } from "../restart.ts";
 import { byAge, isWanted, newestOf, stateOf, isServing } from "../task-order.ts";
 import type { MoveStep, MoveView } from "./replacement.ts";
@@ -12,11 +14,8 @@ import type { ClusterView } from "../explain/cluster-view.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import { stopMsOf } from "../../../model/task/hooks.ts";
-import { hasStopped, isShutDown } from "../../../model/status/stored-texts.ts";
+import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
-
-/** A reboot gets as much time as a restart of skeind, which is down only after this delay. */
-const REBOOT_MS = 15_000;
 
 export interface DownNodeView extends MoveView {
   /** Time since this leader first saw the node down. */
@@ -27,7 +26,7 @@ export interface DownNodeView extends MoveView {
 
 /** True if the task may still be running on its down node, and has not been given up. */
 export function awaitsNode(task: Task, node: Node | undefined): boolean {
-  const isSilent = node !== undefined && isDown(node) && !isVacated(node);
+  const isSilent = isDown(node) && !isVacated(node);
   return isSilent && isWanted(task) && !isTerminal(stateOf(task));
 }
 
@@ -37,9 +36,10 @@ export function awaitsNode(task: Task, node: Node | undefined): boolean {
  */
 export function downPatienceMs(view: ClusterView, task: Task): number {
   const patienceMs = patienceOf(view, task);
-  if (!isShutDown(view.nodes.get(task.nodeId)?.status)) return patienceMs;
+  if (!isShutDown(view.nodes.get(task.nodeId))) return patienceMs;
   const hasData = writesStorage(task.spec) || needsLease(task);
-  if (hasData) return patienceMs + REBOOT_MS + (hasStopped(task.status) ? 0 : stopMsOf(task));
+  if (hasData)
+    return patienceMs + RESTART_GRACE_MS + (hasStopped(task.status) ? 0 : stopMsOf(task));
   if (!hasStopped(task.status)) return patienceMs;
   const labels = view.services.get(task.serviceId)?.spec.annotations.labels;
   return LABELS.patience.find(labels) ?? 0;

@@ -6,7 +6,8 @@ import {
 } from "../../../model/generated/types.ts";
 import { drainLimitMs, drainsStartFirst } from "../../../model/labels/service-options.ts";
 import { durationText } from "../../../model/duration-text.ts";
-import { availabilityOf, isDown, isInvalidNode } from "../node-fitness.ts";
+import { isDown } from "../../../model/node/condition.ts";
+import { availabilityOf, isInvalidNode } from "../node-fitness.ts";
 import { byAge, createdAtMs, isWanted, isServing, type AgeOf } from "../task-order.ts";
 import { resolveCancelledMove, type MoveStep, type MoveView } from "./replacement.ts";
 

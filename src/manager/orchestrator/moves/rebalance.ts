@@ -1,9 +1,9 @@
+import { conditionOf, isUp } from "../../../model/node/condition.ts";
 import { isAtMostOne } from "../../../model/node/leases.ts";
 import { shortened } from "../../../base/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import {
   Mount_Type,
-  NodeStatus_State,
   PortConfig_PublishMode,
   TaskState,
   UpdateStatus_UpdateState,
@@ -56,8 +56,7 @@ export function findObstacle(view: ClusterView, service: Service): Obstacle | un
   const wanted = view.tasks.ofService(service.id).filter(isWanted);
   if (isChanging(view, service, wanted)) return { text: "it is being updated", isTemporary: true };
   const serves = (task: Task): boolean =>
-    stateOf(task) === TaskState.RUNNING &&
-    view.nodes.get(task.nodeId)?.status.state === NodeStatus_State.READY;
+    stateOf(task) === TaskState.RUNNING && isUp(view.nodes.get(task.nodeId));
   const isSettled = wanted.length === service.spec.replicated?.replicas && wanted.every(serves);
   return isSettled ? undefined : { text: "not all of its tasks are running", isTemporary: true };
 }
@@ -147,7 +146,7 @@ export function nextRebalanceStep(
   if (isChanging(view, service, [old, task])) return { kind: "cancel", because: "an update began" };
   const node = view.nodes.get(task.nodeId);
   // After a leader change, a node is unknown until its agent registers.
-  if (node?.status.state === NodeStatus_State.UNKNOWN) return { kind: "wait" };
+  if (conditionOf(node) === "unknown") return { kind: "wait" };
   if (!node || !acceptsNewTasks(node))
     return { kind: "cancel", because: `${move.to} became unavailable` };
   if (stateOf(task) === TaskState.RUNNING) {

@@ -10,8 +10,8 @@ import {
 } from "../../../model/generated/types.ts";
 import type { Timetable } from "../../../model/labels/schema/schedule-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { timestampMs } from "../../../model/time.ts";
-import { isDown } from "../node-fitness.ts";
 import { isLive, isOfIteration, isUnassigned, isWanted } from "../task-order.ts";
 import { firstUnhandledMs, handledUntilMs, latestTimeMs, withSpan } from "./handled-times.ts";
 import { timeText } from "./run-text.ts";
@@ -185,10 +185,10 @@ function missTimes(view: ScheduleView, firstMs: number): ScheduleStep | undefine
  */
 function isBusy({ history, tasks, nodes, addresses }: ScheduleView): boolean {
   if (addresses?.length === 0) return true;
-  const isUp = (nodeId: string): boolean =>
+  const isPresent = (nodeId: string): boolean =>
     nodes.some((node) => node.id === nodeId && !isDown(node));
   const mayRun = (task: Task): boolean =>
-    isUnassigned(task) ? isWanted(task) : isLive(task) && isUp(task.nodeId);
+    isUnassigned(task) ? isWanted(task) : isLive(task) && isPresent(task.nodeId);
   return openRun(history) !== undefined || tasks.some(mayRun);
 }
 

@@ -1,11 +1,7 @@
 // An anchor holds no data, so any copy will do, and its home changes without a move.
 
-import {
-  NodeSpec_Availability,
-  NodeStatus_State,
-  type Service,
-  type Task,
-} from "../../../model/generated/types.ts";
+import { NodeSpec_Availability, type Service, type Task } from "../../../model/generated/types.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { isAnchor, namedVolumesOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
 import { isActive } from "../../../scheduler/node-info.ts";
 import { isInUse, usesBy, usesLike, type VolumeUse } from "./copies.ts";
@@ -46,9 +42,5 @@ export function strandedTasks(view: VolumeView, service: Service): readonly Task
 
 function keepsTasks(view: VolumeView, nodeId: string): boolean {
   const node = view.nodes.get(nodeId);
-  return (
-    !!node &&
-    node.status.state !== NodeStatus_State.DOWN &&
-    node.spec.availability !== NodeSpec_Availability.DRAIN
-  );
+  return !!node && !isDown(node) && node.spec.availability !== NodeSpec_Availability.DRAIN;
 }

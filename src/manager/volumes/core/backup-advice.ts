@@ -1,5 +1,6 @@
 import { ageText } from "../../../model/board/text.ts";
-import { NodeStatus_State, type BackupRecord, type Task } from "../../../model/generated/types.ts";
+import type { BackupRecord, Task } from "../../../model/generated/types.ts";
+import { mayLoseData } from "../../../model/node/condition.ts";
 import { isAnchor, namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { isRecreated } from "./identity.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
@@ -10,9 +11,8 @@ const MAX_NAMES = 5;
 export function isLost(view: VolumeView, name: string): boolean {
   const home = currentHome(view, name);
   if (!home || isAnchor(name)) return false;
-  const state = view.nodes.get(home.nodeId)?.status.state ?? NodeStatus_State.DOWN;
   const hasVanished = home.isCreated && hasCopy(view, home.nodeId, name) === false;
-  return state === NodeStatus_State.DOWN || hasVanished || isRecreated(view, name);
+  return mayLoseData(view.nodes.get(home.nodeId)) || hasVanished || isRecreated(view, name);
 }
 
 /** Returns undefined without a backup. */

@@ -1,11 +1,6 @@
-import {
-  NodeStatus_State,
-  TaskState,
-  type Node,
-  type Service,
-  type Task,
-} from "../../../model/generated/types.ts";
+import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isDown, presenceOf } from "../../../model/node/condition.ts";
 import { hostPathOf, isInside } from "../../../model/task/directories.ts";
 import { mountsNamedVolume, mountsOf, namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { isActive } from "../../../scheduler/node-info.ts";
@@ -67,17 +62,12 @@ export function awaitedServices(
   nodeId: string,
   locks: Pick<ReadonlySet<string>, "has">,
 ): readonly string[] | undefined {
-  if (view.nodes.get(nodeId)?.status.state === NodeStatus_State.DOWN) return undefined;
+  if (isDown(view.nodes.get(nodeId))) return undefined;
   const busy = busyServices(view, nodeId);
   // After a change of leader, each node either reconnects or is marked as down.
   const isSettling = view.nodes
     .all()
-    .some(
-      ({ status, description }) =>
-        description &&
-        status.state !== NodeStatus_State.READY &&
-        status.state !== NodeStatus_State.DOWN,
-    );
+    .some((node) => node.description && presenceOf(node) === "awaited");
   const isLocked = volumesToMove(view, nodeId).some(
     (name) => locks.has(name) || view.homes.get(name)?.hold,
   );

@@ -1,12 +1,12 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import {
-  NodeStatus_State,
   makeVolumeHome,
   type Node,
   type Task,
   type VolumeHome,
   type VolumeInventory,
 } from "../../../model/generated/types.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { needsHome } from "../../../model/task/named-volumes.ts";
@@ -78,7 +78,7 @@ function emptiedHome(view: VolumeView, { name, nodeId, path }: VolumeHome): Node
 
 function inUseText(view: VolumeView, { name, service, task }: VolumeUse): string | undefined {
   const node = view.nodes.get(task.nodeId);
-  if (node?.status.state !== NodeStatus_State.READY) return undefined;
+  if (!node || !isUp(node)) return undefined;
   const user = service.spec.annotations.name;
   return `volume ${name} is in use by ${user} on ${displayName(node)}: run "skein service scale ${user}=0" first`;
 }
@@ -123,6 +123,6 @@ export function withoutLock(view: VolumeView, home: VolumeHome): VolumeHome {
 
 /** The inventory of a node that is down may be outdated. */
 function lacksCopy(view: VolumeView, nodeId: string, name: string): boolean {
-  const isReady = view.nodes.get(nodeId)?.status.state === NodeStatus_State.READY;
+  const isReady = isUp(view.nodes.get(nodeId));
   return isReady && hasCopy(view, nodeId, name) === false;
 }

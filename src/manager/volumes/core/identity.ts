@@ -1,4 +1,5 @@
-import { NodeStatus_State, type Node, type VolumeHome } from "../../../model/generated/types.ts";
+import type { Node, VolumeHome } from "../../../model/generated/types.ts";
+import { isDown, isUp } from "../../../model/node/condition.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { isOtherData } from "../../../model/task/data-identity.ts";
 import { isMarked, type VolumeView } from "./volume-view.ts";
@@ -40,14 +41,10 @@ export function withReportedIdentity(view: VolumeView, home: VolumeHome): Volume
 export function returnedHost(view: VolumeView, home: VolumeHome): Node | undefined {
   const { name, hold, supersededNodeIds } = home;
   const [former, recorded] = [view.nodes.get(home.nodeId), recordedIdentity(home)];
-  if (hold || recorded === "" || (former && former.status.state !== NodeStatus_State.DOWN))
-    return undefined;
+  if (hold || recorded === "" || (former && !isDown(former))) return undefined;
   const hosts = view.nodes
     .byHostname(former ? displayName(former) : home.hostname)
-    .filter(
-      ({ id, status }) =>
-        status.state === NodeStatus_State.READY && !supersededNodeIds.includes(id),
-    )
+    .filter((each) => isUp(each) && !supersededNodeIds.includes(each.id))
     .filter(({ id }) => {
       const found = identityOn(view, id, name);
       return found !== "" && !isOtherData(recorded, found) && !isMarked(view, id, name);

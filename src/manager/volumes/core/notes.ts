@@ -1,12 +1,7 @@
 import { satisfiesAll } from "../../../model/constraint.ts";
-import {
-  NodeStatus_State,
-  type Node,
-  type Service,
-  type Task,
-  type VolumeHome,
-} from "../../../model/generated/types.ts";
+import type { Node, Service, Task, VolumeHome } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import {
   mountsNamedVolume,
@@ -115,8 +110,7 @@ function noteOf(view: VolumeView, use: VolumeUse): VolumeNote | undefined {
   const problem = home ? homeProblem(view, home) : homelessProblem(view, task);
   if (problem !== undefined) {
     // A node that is down or paused is reported on its own.
-    const isWarning =
-      node.status.state === NodeStatus_State.READY && home?.rivalNodeIds.length !== 0;
+    const isWarning = isUp(node) && home?.rivalNodeIds.length !== 0;
     return { volume, isWarning, text: `The next task will wait, because ${problem}.` };
   }
   if (!home) return undefined;

@@ -1,11 +1,11 @@
 import {
   NodeSpec_Availability,
-  NodeStatus_State,
   type Node,
   type VolumeHold,
   type VolumeHome,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { isDown, isShutDown, isUp, lastFaultOf } from "../../../model/node/condition.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { isHeld } from "../../../model/node/hold.ts";
@@ -19,7 +19,6 @@ import {
 import { listNames } from "../../../base/text.ts";
 import { isRecreated } from "./identity.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
-import { isShutDown } from "../../../model/status/stored-texts.ts";
 import { failoverAdviceOf, lastCopyAdviceOf } from "./standby.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
 
@@ -111,11 +110,11 @@ export function supersededProblem(view: VolumeView, name: string, nodeId: string
 /** Says why the node with the volume takes no tasks. */
 export function nodeProblem(view: VolumeView, name: string, node: Node): string | undefined {
   const start = `volume ${name} is on ${displayName(node)}, which is`;
-  if (node.status.state !== NodeStatus_State.READY) {
-    const state = node.status.state === NodeStatus_State.DOWN ? "down" : "not connected";
+  if (!isUp(node)) {
+    const state = isDown(node) ? "down" : "not connected";
     // Such as a full disk. The data is intact, so no other copy is offered.
-    const fault = LABELS.engineMissing.read(node.description?.engine?.labels);
-    if (fault !== undefined && !isShutDown(node.status))
+    const fault = lastFaultOf(node);
+    if (fault !== undefined && !isShutDown(node))
       return `${start} ${state}: repair that node, which reports "${fault}"`;
     return `${start} ${state}: start that node, or ${waysOut(view, { name, nodeId: node.id, hostname: displayName(node) })}`;
   }
@@ -129,7 +128,7 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
 /** Says why the leader cannot read, write or remove the node's volumes. */
 export function unreachableProblem(view: VolumeView, node: Node): string | undefined {
   const host = displayName(node);
-  if (node.status.state !== NodeStatus_State.READY)
+  if (!isUp(node))
     return isHeld(node)
       ? `${host} is held: try again when its reboot, takeover or hand-back has finished`
       : `${host} is down: start it, or remove the node`;
@@ -172,9 +171,9 @@ export function inventoryProblem(view: VolumeView, name: string): string | undef
 
 export function owesInventory(view: VolumeView, node: Node): boolean {
   return (
-    node.status.state === NodeStatus_State.READY &&
+    isUp(node) &&
     hasFeature(node, FEATURES.volumeHomes) &&
-    LABELS.engineMissing.read(node.description?.engine?.labels) === undefined &&
+    lastFaultOf(node) === undefined &&
     view.inventoryOf(node.id) === undefined
   );
 }
@@ -193,7 +192,7 @@ function otherCopy(view: VolumeView, home: HomeName): string {
 function olderCopy(view: VolumeView, { name, nodeId }: HomeName): string {
   const nodes = supersededIdsOf(view, name)
     .flatMap((id) => view.nodes.get(id) ?? [])
-    .filter(({ id, status }) => id !== nodeId && status.state === NodeStatus_State.READY);
+    .filter((node) => node.id !== nodeId && isUp(node));
   if (nodes.length === 0) return "";
   return `. ${chooseCommand(view, name, nodes)} returns to a superseded copy, which lacks all later writes`;
 }
@@ -202,7 +201,7 @@ function olderCopy(view: VolumeView, { name, nodeId }: HomeName): string {
 function unseenCopy(view: VolumeView, { nodeId }: HomeName): string {
   const hosts = view.nodes
     .all()
-    .filter(({ id, status }) => id !== nodeId && status.state === NodeStatus_State.DOWN)
+    .filter((node) => node.id !== nodeId && isDown(node))
     .map(displayName);
   if (hosts.length === 0) return "";
   return `. If this cluster was restored from a backup, first bring back ${listNames(hosts.sort())}: the volume may have moved there since`;
@@ -215,7 +214,7 @@ function otherNodesWithCopy(
 ): readonly Node[] {
   const others = view.nodes
     .all()
-    .filter(({ id, status }) => id !== nodeId && status.state === NodeStatus_State.READY)
+    .filter((node) => node.id !== nodeId && isUp(node))
     .filter(({ id }) => hasCopy(view, id, name) === true);
   const unmarked = others.filter(({ id }) => !isMarked(view, id, name));
   const sameHost = unmarked.filter((node) => displayName(node) === hostname);

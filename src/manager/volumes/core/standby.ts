@@ -1,13 +1,13 @@
 // Reads the records of src/features/standby, for the lists, the board and the advice of the core.
 
 import {
-  NodeStatus_State,
   makeStandbyStatus,
   type Failover,
   type Node,
   type Standby,
   type StandbyStatus,
 } from "../../../model/generated/types.ts";
+import { isDown, isUp } from "../../../model/node/condition.ts";
 import { isDrainedByUser } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { wholeSeconds } from "../../../model/status/standby-status.ts";
@@ -68,9 +68,7 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
 }
 
 function lagCause(node: Node | undefined): string {
-  return node?.status.state === NodeStatus_State.DOWN
-    ? "that node is down"
-    : "the network or a disk is slower than the writes";
+  return isDown(node) ? "that node is down" : "the network or a disk is slower than the writes";
 }
 
 function obstacleText(name: string, { failoverObstacle }: Standby, node: Node | undefined): string {
@@ -94,11 +92,11 @@ export function failoverAdviceOf(view: VolumeView, name: string): string | undef
  * home would delete that copy.
  */
 export function lastCopyAdviceOf(view: VolumeView, name: string): string | undefined {
-  const isReady = (id = ""): boolean => view.nodes.get(id)?.status.state === NodeStatus_State.READY;
+  const isNodeUp = (id = ""): boolean => isUp(view.nodes.get(id));
   const homeId = currentHome(view, name)?.nodeId ?? "";
   const isAtHome =
-    isReady(homeId) && hasCopy(view, homeId, name) !== false && !isRecreated(view, name);
-  return !isAtHome && isReady(standbyRecordOf(view, name)?.nodeId)
+    isNodeUp(homeId) && hasCopy(view, homeId, name) !== false && !isRecreated(view, name);
+  return !isAtHome && isNodeUp(standbyRecordOf(view, name)?.nodeId)
     ? failoverAdviceOf(view, name)
     : undefined;
 }

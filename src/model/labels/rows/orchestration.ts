@@ -1,3 +1,4 @@
+import { DEFAULT_PATIENCE_MS } from "../../node/timers.ts";
 import { SWITCH } from "../schema/container-types.ts";
 import { label } from "../schema/label.ts";
 import { choice, durationMs } from "../schema/value-types.ts";
@@ -117,7 +118,7 @@ export const ORCHESTRATION_LABELS = {
     scopes: ["service", "cluster"],
     // Tasks of a node that is down for a day are orphaned.
     type: durationMs(24),
-    default: "30s",
+    default: `${DEFAULT_PATIENCE_MS / 1000}s`,
     description:
       "Time that tasks stay on a down node before they are replaced. Without a writable volume, " +
       "several replicas wait only if their service sets it, and a single replica defaults to at most 10s",

@@ -2,12 +2,12 @@ import { OperationalError, errorCodeOf } from "../../../../base/errors.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
 import { invalid, notFound, precondition } from "../../../../manager/validation/refuse.ts";
 import {
-  NodeStatus_State,
   makeRestoreProgress,
   type Node,
   type RestoreProgress,
   type RestoreVolumesRequest,
 } from "../../../../model/generated/types.ts";
+import { isDown, isUp } from "../../../../model/node/condition.ts";
 import { volumeNameProblem } from "../../../../model/task/named-volumes.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import { returnedHost } from "../../../../manager/volumes/core/identity.ts";
@@ -28,7 +28,6 @@ import { restoreGroup } from "./restore-group.ts";
 import { isLost } from "../../../../manager/volumes/core/backup-advice.ts";
 import { chooseBackups, forgetAdvice } from "./choose-backups.ts";
 
-const { READY, DOWN } = NodeStatus_State;
 const MAX_NAMES = 1000;
 /** Above the time after which an adopted node that does not connect is down. */
 const SETTLE_MS = 150_000;
@@ -100,8 +99,8 @@ function checkRequest(
 async function untilSettled({ store, clock, signal, report }: RestoreCall): Promise<void> {
   const isSettled = (tx: ReadTx): boolean => {
     const view = volumeView(tx);
-    const isKnown = ({ description, status: { state } }: Node): boolean =>
-      state === DOWN || (state === READY && description !== undefined);
+    const isKnown = (node: Node): boolean =>
+      isDown(node) || (isUp(node) && node.description !== undefined);
     return (
       tx.nodes.all().every(isKnown) &&
       inventoryProblem(view, "") === undefined &&

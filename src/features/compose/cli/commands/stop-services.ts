@@ -3,6 +3,7 @@ import type { Node } from "../../../../cli/engine-api/node.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { isScheduled } from "../../../../cli/progress/assess.ts";
 import { isCurrent } from "../../../../cli/progress/task-failure.ts";
+import { isUp } from "../../../../model/node/condition.ts";
 import { FEATURES, announces } from "../../../../model/node/features.ts";
 import { runConcurrently } from "../../../../system/async/run-concurrently.ts";
 import { stopOrder, type Services } from "../../core/up/order.ts";
@@ -59,8 +60,8 @@ async function checkTimeoutSupport(
   timeout: number,
 ): Promise<void> {
   const older = (await client.get<Node[]>("/nodes")).find(
-    ({ Status: status, Description: { Engine: engine } }) =>
-      status.State === "ready" && !announces(engine?.Labels ?? {}, FEATURES.stopTimeouts),
+    (node) =>
+      isUp(node) && !announces(node.Description.Engine?.Labels ?? {}, FEATURES.stopTimeouts),
   );
   if (!older) return;
   for (const service of services) checkGracePeriod(service, timeout);

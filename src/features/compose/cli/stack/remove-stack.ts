@@ -9,6 +9,7 @@ import { ENDED_STATES, type Task } from "../../../../cli/engine-api/task.ts";
 import { ExitError, EXIT, gather, throwFailures } from "../../../../cli/exit.ts";
 import { servicePath } from "../../../../cli/client/services.ts";
 import { outageTolerance, pollPauseMs } from "../../../../cli/progress/poll.ts";
+import { isDown } from "../../../../model/node/condition.ts";
 import { WITH_ONE_OFFS, listStackObjects } from "./stack-labels.ts";
 import { isNetworkApiMissing } from "./stack-networks.ts";
 import { counted } from "../../../../model/board/text.ts";
@@ -181,9 +182,9 @@ async function withoutDownNodes(
   // The list only shortens the wait, so a failure must not leave the stack half removed.
   const nodes = await client.get<readonly Node[]>("/nodes").catch(() => []);
   let rest = tasks;
-  for (const { ID: id, Description: description, Status: status } of nodes) {
+  for (const { ID: id, Description: description } of nodes.filter(isDown)) {
     const count = rest.filter(({ NodeID: nodeId }) => nodeId === id).length;
-    if (status.State !== "down" || count === 0) continue;
+    if (count === 0) continue;
     stderr.write(
       `Not waiting for ${counted(count, "task")} on node ${description.Hostname ?? id}, which is down. ` +
         "Its containers may keep running until it reconnects.\n",

@@ -1,7 +1,7 @@
 import { counted } from "../../../../model/board/text.ts";
 import { satisfiesAll } from "../../../../model/constraint.ts";
 import type { Node, TaskSpec } from "../../../../model/generated/types.ts";
-import { LABELS } from "../../../../model/labels/table.ts";
+import { lastFaultOf } from "../../../../model/node/condition.ts";
 import {
   capacityOf,
   constraintsOf,
@@ -44,8 +44,8 @@ export function placementProblem(demand: Demand, nodes: readonly Node[]): string
 }
 
 /** A node that is joining, or whose engine is down, may turn out to fit. */
-function isDescribed({ description }: Node): boolean {
-  return Boolean(description?.hostname) && !LABELS.engineMissing.isSet(description?.engine?.labels);
+function isDescribed(node: Node): boolean {
+  return Boolean(node.description?.hostname) && lastFaultOf(node) === undefined;
 }
 
 /** The API shows only the desired role, which the node will have soon. */

@@ -1,11 +1,8 @@
 import { err, ok, type Result } from "../../../../base/result.ts";
 import { satisfiesAll } from "../../../../model/constraint.ts";
-import {
-  NodeSpec_Availability,
-  NodeStatus_State,
-  type Node,
-} from "../../../../model/generated/types.ts";
+import { NodeSpec_Availability, type Node } from "../../../../model/generated/types.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
+import { takesTasks } from "../../../../model/node/condition.ts";
 import { displayName } from "../../../../model/node/node-name.ts";
 import { isExternal } from "../fields/read-resources.ts";
 import { scopedName } from "../model.ts";
@@ -154,10 +151,8 @@ export function preferActive(nodes: readonly [Node, ...Node[]]): readonly [Node,
 }
 
 /** A paused node counts, because a pause is brief and data stays. */
-function isUsable({ spec, status }: Node): boolean {
-  return (
-    status.state === NodeStatus_State.READY && spec.availability !== NodeSpec_Availability.DRAIN
-  );
+function isUsable(node: Node): boolean {
+  return takesTasks(node) && node.spec.availability !== NodeSpec_Availability.DRAIN;
 }
 
 export function constraintsOf(service: ProjectService | undefined): readonly string[] {

@@ -1,7 +1,6 @@
 // Reads the progress of the proxy's rollout from its service and tasks.
 
 import { acceptsNewTasks } from "../../../../manager/orchestrator/modes/global.ts";
-import { isDown } from "../../../../manager/orchestrator/node-fitness.ts";
 import { createdAtMs, isWanted, stateOf } from "../../../../manager/orchestrator/task-order.ts";
 import type { Change, ReadTx } from "../../../../manager/store/store.ts";
 import {
@@ -12,6 +11,7 @@ import {
   type Task,
 } from "../../../../model/generated/types.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
+import { isDown } from "../../../../model/node/condition.ts";
 import { findProxy, isProxy } from "../../../../model/proxy/proxy-service.ts";
 import { timestampMs } from "../../../../model/time.ts";
 import { CONFIG_SECRET_PREFIX } from "./proxy-spec.ts";

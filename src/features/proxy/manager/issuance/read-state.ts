@@ -1,5 +1,5 @@
 import type { ReadTx } from "../../../../manager/store/store.ts";
-import { NodeStatus_State } from "../../../../model/generated/types.ts";
+import { isDown } from "../../../../model/node/condition.ts";
 import { routedHosts } from "../../../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../../../model/proxy/settings.ts";
 import type { ReportInput } from "../../core/certificates/report.ts";
@@ -20,7 +20,7 @@ export function readState(tx: ReadTx, settings: ProxySettings): CertificateState
 export function readReportInput(tx: ReadTx, settings: ProxySettings, nowMs: number): ReportInput {
   const nodeAddresses = tx.nodes.all().map((node) => ({
     address: node.status.addr,
-    isDown: node.status.state === NodeStatus_State.DOWN,
+    isDown: isDown(node),
   }));
   return { ...readState(tx, settings), nodeAddresses, nowMs };
 }

@@ -1,5 +1,4 @@
 import { listNames } from "../../../../base/text.ts";
-import { isDown } from "../../../../manager/orchestrator/node-fitness.ts";
 import { createdAtMs, stateOf } from "../../../../manager/orchestrator/task-order.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
 import {
@@ -12,6 +11,7 @@ import {
   type Task,
 } from "../../../../model/generated/types.ts";
 import { publicationOf } from "../../../../model/labels/restricted-ports.ts";
+import { isDown } from "../../../../model/node/condition.ts";
 import { isLoopback, portConflicts } from "../../../../model/node/listeners.ts";
 import { displayName } from "../../../../model/node/node-name.ts";
 import { PUBLISHED_PORTS, findProxy } from "../../../../model/proxy/proxy-service.ts";

@@ -1,0 +1,129 @@
+// Swarm stores "down" for a silent host, for one that reboots, and for one that serves with a full
+// disk. Only this module reads a node's state and status message, and tells those cases apart.
+// A drain, a pause or a hold (hold.ts) is the operator's choice, and can accompany any condition.
+
+import { NodeStatus_State, type Node } from "../generated/types.ts";
+import type { Labels } from "../labels/schema/label.ts";
+import { LABELS } from "../labels/table.ts";
+import { isAdoptionWait, isDiskFailure, isHostShutdown } from "../status/stored-texts.ts";
+
+export type NodeCondition =
+  | "ready"
+  /** Has not registered with this leader yet. */
+  | "unknown"
+  /** Is changing its manager. Only Docker's managers store this. */
+  | "disconnected"
+  /** Cannot write to its state directory. Its agent is connected, and its tasks keep running. */
+  | "diskFailed"
+  /** Reports that it cannot run tasks, usually because its engine does not answer. */
+  | "faulty"
+  | "rebooting"
+  | "poweringOff"
+  /** Its heartbeats have stopped. The host may be off, or cut off and still running. */
+  | "silent"
+  | "removed";
+
+export interface Consequences {
+  /** A node that is up carries out the leader's orders. An awaited one will soon be up or down. */
+  readonly presence: "up" | "awaited" | "down" | "removed";
+  /** Its running tasks keep their traffic. */
+  readonly serves: boolean;
+  readonly takesTasks: boolean;
+  /** It qualifies for the entry list. */
+  readonly getsVisitors: boolean;
+  /** A leader that hands over prefers such a manager. Raft's elections ignore this. */
+  readonly mayLead: boolean;
+  /** The leader renews its leases on request. */
+  readonly keepsLeases: boolean;
+  /** A backup or a new host may take the place of its volumes. */
+  readonly mayLoseData: boolean;
+}
+
+// prettier-ignore
+export const CONDITIONS: Readonly<Record<NodeCondition, Consequences>> = {
+  ready:        { presence: "up",      serves: true,  takesTasks: true,  getsVisitors: true,  mayLead: true,  keepsLeases: true,  mayLoseData: false },
+  unknown:      { presence: "awaited", serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
+  disconnected: { presence: "awaited", serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
+  diskFailed:   { presence: "down",    serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
+  faulty:       { presence: "down",    serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
+  rebooting:    { presence: "down",    serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
+  poweringOff:  { presence: "down",    serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
+  silent:       { presence: "down",    serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
+  removed:      { presence: "removed", serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: false, mayLoseData: true  },
+};
+
+/** A node in Docker's JSON, as commands receive it. */
+interface ListedNode {
+  readonly Status: { readonly State?: string; readonly Message?: string };
+  readonly Description?: { readonly Engine?: { readonly Labels?: Labels } };
+}
+
+/** Undefined stands for a node that was removed. */
+type AnyNode = Node | ListedNode | undefined;
+
+const STATE_NAMES: Readonly<Record<NodeStatus_State, string>> = {
+  [NodeStatus_State.UNKNOWN]: "unknown",
+  [NodeStatus_State.DOWN]: "down",
+  [NodeStatus_State.READY]: "ready",
+  [NodeStatus_State.DISCONNECTED]: "disconnected",
+};
+
+export function conditionOf(node: AnyNode): NodeCondition {
+  if (node === undefined) return "removed";
+  const state = "status" in node ? STATE_NAMES[node.status.state] : node.Status.State;
+  if (state === "ready" || state === "disconnected") return state;
+  if (state !== "down") return "unknown";
+  const message = "status" in node ? node.status.message : (node.Status.Message ?? "");
+  if (isHostShutdown(message))
+    return LABELS.poweringOff.isSet(engineLabelsOf(node)) ? "poweringOff" : "rebooting";
+  if (isDiskFailure(message)) return "diskFailed";
+  return message === lastFaultOf(node) ? "faulty" : "silent";
+}
+
+const rowOf = (node: AnyNode): Consequences => CONDITIONS[conditionOf(node)];
+
+export const presenceOf = (node: AnyNode): Consequences["presence"] => rowOf(node).presence;
+export const serves = (node: AnyNode): boolean => rowOf(node).serves;
+export const takesTasks = (node: AnyNode): boolean => rowOf(node).takesTasks;
+export const getsVisitors = (node: AnyNode): boolean => rowOf(node).getsVisitors;
+export const mayLead = (node: AnyNode): boolean => rowOf(node).mayLead;
+export const keepsLeases = (node: AnyNode): boolean => rowOf(node).keepsLeases;
+export const mayLoseData = (node: AnyNode): boolean => rowOf(node).mayLoseData;
+
+export function isUp(node: AnyNode): boolean {
+  return presenceOf(node) === "up";
+}
+
+/** True if the node's tasks are to be replaced, once their patience has ended. */
+export function isDown(node: AnyNode): boolean {
+  return presenceOf(node) === "down";
+}
+
+export function isDownOrRemoved(node: AnyNode): boolean {
+  return node === undefined || isDown(node);
+}
+
+/** True from the announcement of a reboot or a power-off until the node returns. */
+export function isShutDown(node: AnyNode): boolean {
+  const condition = conditionOf(node);
+  return condition === "rebooting" || condition === "poweringOff";
+}
+
+/** Returns Swarm's word for the condition, as `node ls` prints it. */
+export function stateWordOf(node: AnyNode): string {
+  return isDown(node) ? "down" : conditionOf(node);
+}
+
+/** True if the node has not registered since the cluster was restored. */
+export function awaitsAdoption({ status }: Node): boolean {
+  return isAdoptionWait(status.message);
+}
+
+/** Returns why the node could not run tasks at its last report. It may have fallen silent since. */
+export function lastFaultOf(node: AnyNode): string | undefined {
+  return node && LABELS.engineMissing.read(engineLabelsOf(node));
+}
+
+function engineLabelsOf(node: Node | ListedNode): Labels | undefined {
+  return "status" in node ? node.description?.engine?.labels : node.Description?.Engine?.Labels;
+}

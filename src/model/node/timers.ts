@@ -1,0 +1,43 @@
+// The waits that follow a change of a node's condition (condition.ts), in the order in which they
+// apply. leases.ts and reconnect.ts derive further times from them and from the cluster's settings.
+
+// Until a node is down.
+
+/** Used if the cluster's spec sets no heartbeat period. */
+export const HEARTBEAT_MS = 1_000;
+/** A node is silent after this many periods without a heartbeat. Source: swarmkit dispatcher. */
+export const MISSED_HEARTBEATS = 3;
+/** A new leader marks the nodes that have not registered by then as unknown. */
+export const UNKNOWN_AFTER_MS = 1_000;
+/** Least time to reconnect after a broken connection. It exceeds a daemon's startup time. */
+export const RECONNECT_GRACE_MS = 1_800;
+/** Time for an announced restart of skeind. A rebooting host is down at once, so its writers get this later. */
+export const RESTART_GRACE_MS = 15_000;
+
+// While it is down.
+
+/** It stays on the entry list, so that a short silence changes nothing. */
+export const ENTRY_LEAVE_MS = 5_000;
+/** Outlasts a brief interruption of the network, during which a replacement would run beside the task. */
+export const SINGLE_REPLICA_PATIENCE_MS = 10_000;
+/** The lease of `standby: auto`. Outlasts an election or a restart of skeind, and lets a failover end within a minute. */
+export const FAILOVER_PATIENCE_MS = 20_000;
+/** Default of `skein.patience`, for tasks with data, global services and jobs. */
+export const DEFAULT_PATIENCE_MS = 30_000;
+/** Delays a failover in place of a lease, if no task had one. */
+export const FAILOVER_SILENCE_MS = 30_000;
+/** A new standby needs all data again, so a short absence of the old one is waited for. */
+export const STANDBY_ABSENCE_MS = 30_000;
+/** A host that has announced its reboot gets this long to boot again, because waiting loses nothing. */
+export const REBOOT_MS = 180_000;
+/** Its tasks are orphaned, which frees their addresses. Source: swarmkit dispatcher. */
+export const ORPHAN_AFTER_MS = 24 * 3_600_000;
+
+// After its return.
+
+/** Replaces the default of `skein.rebalance.after` for a service that the loss of one node would stop. */
+export const URGENT_REBALANCE_MS = 10_000;
+/** It joins the entry list only then, so that a node that keeps failing stays out. */
+export const ENTRY_RETURN_MS = 60_000;
+/** A node flaps if it fails again this soon after a return, until it has been up this long. */
+export const STEADY_MS = 10 * 60_000;
