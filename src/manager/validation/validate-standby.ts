@@ -1,7 +1,8 @@
 import type { ServiceSpec } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { directoriesOf } from "../../model/task/directories.ts";
-import { isAnchor, isNamedVolume, mountsOf, usesOneCopy } from "../../model/task/named-volumes.ts";
+import { isAnchor, mountsOf, usesOneCopy } from "../../model/task/named-volumes.ts";
+import { isNamedVolume } from "../../model/task/mount-kind.ts";
 import { invalid } from "./refuse.ts";
 
 /** Refuses a standby that could not bring the service back. A job inherits the label from its service. */

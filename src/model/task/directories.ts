@@ -17,8 +17,3 @@ export function hostPathOf({ type, source, volumeOptions }: Mount): string | und
 export function isInside(path: string, directory: string): boolean {
   return path === directory || path.startsWith(directory.replace(/\/?$/, "/"));
 }
-
-/** True for devices, sockets and the host's settings, which are not data. */
-export function isSystemPath(path: string): boolean {
-  return /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/.test(path);
-}

@@ -1,5 +1,4 @@
 import {
-  Mount_Type,
   makeNodeDescription,
   type Mount,
   type ServiceSpec,
@@ -10,12 +9,11 @@ import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { withExpandedSources } from "./task-templates.ts";
 import { directoriesOf, hostPathOf, isInside } from "./directories.ts";
+import { isNamedVolume } from "./mount-kind.ts";
 import { memoize } from "../../base/object/memoize.ts";
 import { groupBy } from "../../base/object/group-by.ts";
 
 export const PER_SLOT = /\{\{[^{}]*\.Task\.Slot\b/;
-export const PER_TASK = /\{\{[^{}]*\.Task\.(?:ID|Name)\b/;
-const PER_NODE = /\{\{[^{}]*\.Node\b/;
 
 /** Limit of each list in a node's inventory. Every change rewrites the inventory in the Raft log. */
 export const MAX_INVENTORY_NAMES = 2000;
@@ -155,18 +153,4 @@ export function isAnonymousVolume(name: string): boolean {
 
 export function mountsOf({ container }: TaskSpec): readonly Mount[] {
   return container?.mounts ?? [];
-}
-
-export function isNamedVolume(mount: Mount): boolean {
-  const { type, source } = mount;
-  if (type !== Mount_Type.VOLUME || source === "") return false;
-  return !PER_TASK.test(source) && !PER_NODE.test(source) && hasLocalDriver(mount);
-}
-
-/** True if a volume that this mount creates is on the node's own disk. */
-export function hasLocalDriver({ volumeOptions }: Mount): boolean {
-  const driver = volumeOptions?.driverConfig;
-  return (
-    !driver || (["", "local"].includes(driver.name) && Object.keys(driver.options).length === 0)
-  );
 }

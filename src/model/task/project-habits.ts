@@ -11,6 +11,7 @@ import {
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { sharedStorageOf } from "./shared-storage.ts";
+import { mountsWith } from "./mount-policies.ts";
 
 /** That of a short container id. */
 const HOSTNAME_LENGTH = 12;
@@ -44,7 +45,7 @@ export function hasTraefikRoute(labels: Labels = {}): boolean {
 
 /** True if failed checks do not end the task before its first success: it may be upgrading or recovering its data. */
 export function awaitsFirstHealth(task: Task): boolean {
-  return isProjectServer(task) && hasData(task);
+  return isProjectServer(task) && sharedStorageOf(task.spec).length > 0;
 }
 
 /**
@@ -61,7 +62,8 @@ export function stableHostnameOf(task: Task): string | undefined {
       ({ type, source }) => type === Mount_Type.BIND && isEngineSocket(source),
     );
   if (needsEngineDefault) return undefined;
-  const version = hasData(task) ? 0 : (specVersion?.index ?? 0);
+  const hasData = mountsWith("hostname", spec).some(({ source }) => source !== "");
+  const version = hasData ? 0 : (specVersion?.index ?? 0);
   const hash = fnv1a(`${slot || nodeId} ${version} ${serviceId}`);
   return hash.toString(16).slice(-HOSTNAME_LENGTH);
 }
@@ -78,8 +80,4 @@ export function discoveryLabelsOf({ serviceAnnotations, spec, networks }: Task):
 
 function isProjectServer({ serviceAnnotations, jobIteration }: Task): boolean {
   return isOfProject(serviceAnnotations) && jobIteration === undefined;
-}
-
-function hasData({ spec }: Task): boolean {
-  return sharedStorageOf(spec).length > 0;
 }

@@ -1,8 +1,9 @@
-import { Mount_Type, type Mount, type TaskSpec } from "../generated/types.ts";
+import { Mount_Type, type TaskSpec } from "../generated/types.ts";
+import { mountsWith } from "./mount-policies.ts";
 
 /** True if the task has a writable volume or bind mount, so that moving it may leave data behind. */
 export function writesStorage(spec: TaskSpec | undefined): boolean {
-  return spec?.container?.mounts.some(isWritable) ?? false;
+  return mountsWith("data", spec).length > 0;
 }
 
 /**
@@ -10,16 +11,11 @@ export function writesStorage(spec: TaskSpec | undefined): boolean {
  * write too. Anonymous volumes and sockets are left out.
  */
 export function sharedStorageOf(spec: TaskSpec | undefined): readonly string[] {
-  return (spec?.container?.mounts ?? [])
-    .filter((mount) => writesData(mount) && mount.source !== "")
+  return mountsWith("oneWriter", spec)
+    .filter(({ source }) => source !== "")
     .map(({ type, source }) =>
       type === Mount_Type.BIND ? `path ${withoutExtraSlashes(source)}` : `volume ${source}`,
     );
-}
-
-/** False for read-only mounts, tmpfs, pipes and sockets. */
-export function writesData(mount: Mount): boolean {
-  return isWritable(mount) && !isSocket(mount);
 }
 
 /**
@@ -54,14 +50,6 @@ function parentPathsOf(storage: string): readonly string[] {
 
 function partKeyOf(storage: string): string {
   return `part of ${storage}`;
-}
-
-function isWritable({ type, readonly }: Mount): boolean {
-  return !readonly && type !== Mount_Type.TMPFS && type !== Mount_Type.NPIPE;
-}
-
-function isSocket({ type, source }: Mount): boolean {
-  return type === Mount_Type.BIND && source.endsWith(".sock");
 }
 
 function withoutExtraSlashes(path: string): string {

@@ -1,6 +1,7 @@
 import type { TaskSpec } from "../generated/types.ts";
-import { PER_SLOT, PER_TASK } from "./named-volumes.ts";
+import { PER_SLOT } from "./named-volumes.ts";
 import { sharedStorageOf } from "./shared-storage.ts";
+import { PER_TASK } from "./mount-kind.ts";
 
 /**
  * Names the storage that normally has one writer. Replicas share all other storage in any case,

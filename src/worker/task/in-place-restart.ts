@@ -2,7 +2,6 @@
 // tell a lost quorum from a partition, so it assumes that a leader acts on the other side.
 import { parseConstraint } from "../../model/constraint.ts";
 import {
-  Mount_Type,
   RestartPolicy_RestartCondition,
   TaskState,
   type Mount,
@@ -11,16 +10,16 @@ import {
 } from "../../model/generated/types.ts";
 import { needsLease } from "../../model/node/leases.ts";
 import { CONTAINER_STOPPED, RESTARTING } from "../../model/status/stored-texts.ts";
-import { directoriesOf, hostPathOf, isInside } from "../../model/task/directories.ts";
-import { acceptsAnyCopy, hasLocalDriver, mountsOf } from "../../model/task/named-volumes.ts";
+import { acceptsAnyCopy } from "../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
 import {
   failsLikeScript,
   restartDelayMs,
   type RestartPermit,
 } from "../../model/task/restart-policy.ts";
-import { writesData } from "../../model/task/shared-storage.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
+import { mountKindOf } from "../../model/task/mount-kind.ts";
+import { mountsWith } from "../../model/task/mount-policies.ts";
 import { durationMs, timestampMs, timestampOf } from "../../model/time.ts";
 
 const { NONE, ON_FAILURE } = RestartPolicy_RestartCondition;
@@ -99,25 +98,19 @@ function writerRefusal({ task, slotTasks, externalVolumes }: EndedTask): string 
   const rival = slotTasks.find(({ status }) => !isTerminal(status.state));
   if (rival) return `task ${rival.id} has the same slot`;
   if (isTiedToNode(task)) return undefined;
-  const shared = mountsOf(task.spec).find(
-    (mount) => writesData(mount) && !isOnlyHere(task, mount, externalVolumes),
+  const shared = mountsWith("oneWriter", task.spec).find((mount) =>
+    mayBeShared(task, mount, externalVolumes),
   );
   return shared && `a replacement on another node may write the storage of ${shared.target}`;
 }
 
-/** True if no replacement on another node could reach the mount's files. */
-function isOnlyHere(task: Task, mount: Mount, externalVolumes: readonly string[]): boolean {
-  const path = hostPathOf(mount);
-  // The type of its file system proves nothing: this node may export it.
-  if (path !== undefined)
-    return (
-      !acceptsAnyCopy(task) && directoriesOf(task.spec).some((each) => isInside(path, each.path))
-    );
-  return (
-    mount.type === Mount_Type.VOLUME &&
-    hasLocalDriver(mount) &&
-    !externalVolumes.includes(mount.source)
-  );
+/** True if a replacement on another node could reach the mount's files. */
+function mayBeShared(task: Task, mount: Mount, externalVolumes: readonly string[]): boolean {
+  if (mountsWith("shared", task.spec).includes(mount)) return true;
+  // The type of a directory's file system proves nothing: this node may export it.
+  return mountKindOf(mount, task.spec) === "directory"
+    ? acceptsAnyCopy(task)
+    : externalVolumes.includes(mount.source);
 }
 
 /** True for a global task, which has slot 0, and for one whose constraints name its node. */

@@ -1,6 +1,5 @@
 import test from "ava";
 import { coverageOf } from "../../../src/features/backups/core/coverage.ts";
-import { SYSTEM_PATH } from "../../../src/features/compose/core/up/staying-paths.ts";
 import { homelessFiles } from "../../../src/manager/board/risks/homeless-files.ts";
 import { findObstacle } from "../../../src/manager/orchestrator/moves/rebalance.ts";
 import {
@@ -18,6 +17,7 @@ import { LABELS } from "../../../src/model/labels/table.ts";
 import { mountsNamedVolume } from "../../../src/model/task/named-volumes.ts";
 import { awaitsFirstHealth, stableHostnameOf } from "../../../src/model/task/project-habits.ts";
 import { sharedStorageOf } from "../../../src/model/task/shared-storage.ts";
+import { isOnEveryNode } from "../../../src/model/task/system-paths.ts";
 import { nextInPlaceStep } from "../../../src/worker/task/in-place-restart.ts";
 import { task as buildTask } from "../../support/build.ts";
 import { mounting, withDirectory } from "../../support/volumes.ts";
@@ -136,7 +136,7 @@ for (const [title, mount, writable, readOnly] of CASES) {
 test("mount policies: up gives no home to the paths that every node has", (t) => {
   const own = "/ /tmp /tmp/.X11-unix/X0 /lib/modules /dev /proc/1 /sys /run/a /var/run /a.sock";
   for (const path of [...own.split(" "), "/etc/localtime", "/etc/timezone"])
-    t.true(SYSTEM_PATH.test(path), path);
+    t.true(isOnEveryNode(path, "write"), path);
   for (const path of ["/tmp/a", "/etc", "/devel", "/a.sock/b", "/etc/timezone/a", "/srv/run"])
-    t.false(SYSTEM_PATH.test(path), path);
+    t.false(isOnEveryNode(path, "write"), path);
 });

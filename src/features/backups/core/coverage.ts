@@ -1,23 +1,8 @@
 import { err, type Result } from "../../../base/result.ts";
-import {
-  Mount_Type,
-  type CopySource,
-  type Mount,
-  type Service,
-} from "../../../model/generated/types.ts";
+import { type CopySource, type Mount, type Service } from "../../../model/generated/types.ts";
 import { isProxy } from "../../../model/proxy/proxy-service.ts";
-import {
-  directoriesOf,
-  hostPathOf,
-  isInside,
-  isSystemPath,
-} from "../../../model/task/directories.ts";
-import {
-  isAnchor,
-  isNamedVolume,
-  mountsOf,
-  plainVolumesOf,
-} from "../../../model/task/named-volumes.ts";
+import { hostPathOf, isInside } from "../../../model/task/directories.ts";
+import { isAnchor, mountsOf, plainVolumesOf } from "../../../model/task/named-volumes.ts";
 import { isInUse, type VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import { copySourceOf } from "../../../manager/volumes/core/copy-method.ts";
 import { usesByName } from "../../../manager/volumes/core/summaries.ts";
@@ -31,6 +16,7 @@ import { constraintsOf } from "../../../model/task/requirements.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isReplacedName } from "../../../model/task/replaced-name.ts";
+import { mountsWith } from "../../../model/task/mount-policies.ts";
 import { shortened } from "../../../base/text.ts";
 import { groupBy } from "../../../base/object/group-by.ts";
 
@@ -182,8 +168,6 @@ function omittedMounts(
   const reasonOf = (mount: Mount): string | undefined => {
     const path = hostPathOf(mount);
     if (path !== undefined) {
-      const hasHome = directoriesOf(task).some((each) => isInside(path, each.path));
-      if (hasHome || isSystemPath(path)) return undefined;
       // Release 0.2.0 tied such a service to its node with a constraint.
       const tied = view.homes
         .all()
@@ -199,13 +183,12 @@ function omittedMounts(
         ? `its files are in ${tied.name}, but the service would not follow them to another host: run "skein up --force-recreate"`
         : "it is a host path without a home";
     }
-    if (mount.type !== Mount_Type.VOLUME || isNamedVolume(mount)) return undefined;
     return mount.volumeOptions?.driverConfig
       ? DRIVER_REASON
       : "each task or node has its own volume";
   };
-  return (isProxy(annotations) ? [] : mountsOf(task)).flatMap((mount) => {
-    const reason = mount.readonly ? undefined : reasonOf(mount);
+  return (isProxy(annotations) ? [] : mountsWith("omitted", task)).flatMap((mount) => {
+    const reason = reasonOf(mount);
     const [name, stack] = [`${annotations.name}:${mount.target}`, annotations.labels[STACK_LABEL]];
     return reason === undefined ? [] : { name, reason, stack };
   });

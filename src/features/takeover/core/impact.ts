@@ -15,8 +15,9 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { isWaitingSuccessor } from "../../../model/node/hold.ts";
-import { PER_TASK, mountsNamedVolume, mountsOf } from "../../../model/task/named-volumes.ts";
+import { mountsNamedVolume, mountsOf } from "../../../model/task/named-volumes.ts";
 import { PROTOCOL_NAMES } from "../../../model/task/port-key.ts";
+import { PER_TASK } from "../../../model/task/mount-kind.ts";
 import { isCurrent, nameOf, type ClusterFacts } from "./facts.ts";
 import { sortedNames, warn, type Finding } from "./findings.ts";
 import { serviceAsRun } from "../../../manager/orchestrator/dirty.ts";

@@ -1,18 +1,6 @@
-import { Mount_Type } from "../../../model/generated/types.ts";
-import {
-  directoriesOf,
-  hostPathOf,
-  isInside,
-  isSystemPath,
-} from "../../../model/task/directories.ts";
-import {
-  acceptsAnyCopy,
-  hasLocalDriver,
-  isAnchor,
-  isNamedVolume,
-  namedVolumesOf,
-} from "../../../model/task/named-volumes.ts";
-import { writesData } from "../../../model/task/shared-storage.ts";
+import { hostPathOf } from "../../../model/task/directories.ts";
+import { acceptsAnyCopy, isAnchor, namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { mountsWith } from "../../../model/task/mount-policies.ts";
 import { currentHome, isExternal, type VolumeView } from "../../volumes/core/volume-view.ts";
 import type { Fate } from "./forecast.ts";
 
@@ -23,16 +11,11 @@ export function homelessFiles(view: VolumeView, { task, obstacles }: Fate): read
   const volumes = namedVolumesOf(task)
     .filter(({ name, mount }) => !mount.readonly && !isAnchor(name) && !isExternal(view, name))
     .flatMap(({ name }) => (currentHome(view, name)?.nodeId === task.nodeId ? [] : name));
-  const written = (task.spec.container?.mounts ?? []).filter(writesData);
-  // Anonymous volumes, and those with a name per task or node. The backups list them in the same way.
-  const unnamed = written
-    .filter(
-      (mount) => mount.type === Mount_Type.VOLUME && hasLocalDriver(mount) && !isNamedVolume(mount),
-    )
+  const homeless = mountsWith("homeless", task.spec);
+  // The backups list these volumes in the same way.
+  const unnamed = homeless
+    .filter((mount) => hostPathOf(mount) === undefined)
     .map(({ target }) => `${task.serviceAnnotations.name}:${target}`);
-  const paths = written
-    .flatMap((mount) => hostPathOf(mount) ?? [])
-    .filter((path) => !isSystemPath(path))
-    .filter((path) => !directoriesOf(task.spec).some((each) => isInside(path, each.path)));
+  const paths = homeless.flatMap((mount) => hostPathOf(mount) ?? []);
   return [...volumes, ...unnamed, ...paths];
 }

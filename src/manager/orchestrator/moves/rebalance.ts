@@ -3,7 +3,6 @@ import { isAtMostOne } from "../../../model/node/leases.ts";
 import { shortened } from "../../../base/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import {
-  Mount_Type,
   PortConfig_PublishMode,
   TaskState,
   UpdateStatus_UpdateState,
@@ -11,7 +10,6 @@ import {
   type Service,
   type Task,
   type TaskMove,
-  type Mount,
 } from "../../../model/generated/types.ts";
 import { drainLimitMs } from "../../../model/labels/service-options.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -23,6 +21,7 @@ import { acceptsNewTasks } from "../modes/global.ts";
 import { isLive, isUnassigned, isWanted, stateOf } from "../task-order.ts";
 import { isUpdating } from "../update/update-slots.ts";
 import { DEFAULT_MONITOR_MS } from "../../../model/task/update-defaults.ts";
+import { mountsWith } from "../../../model/task/mount-policies.ts";
 
 /** The new task is preassigned, so it would wait indefinitely for a node that has filled up. */
 const SCHEDULING_LIMIT_MS = 15_000;
@@ -34,8 +33,6 @@ const MAX_RELATED_FAILURES = 3;
 /** This many stop all moves, which also bounds the stored list. */
 const MAX_FAILURES = 20;
 const MAX_ERROR_LENGTH = 300;
-/** Many Compose files mount these, and any node's copy will do. */
-const TIME_ZONE_FILES = ["/etc/localtime", "/etc/timezone"];
 
 /** Why a service's tasks stay where they are. The text completes "because". */
 export interface Obstacle {
@@ -87,7 +84,7 @@ function settingObstacle(view: ClusterView, service: Service): string | undefine
   if ((LABELS.placement.find(labels) ?? LABELS.placement.read(clusterLabels)) === "binpack") {
     return "its placement is binpack";
   }
-  const hasStorage = spec.task.container?.mounts.some(dependsOnNode);
+  const hasStorage = mountsWith("stays", spec.task).length > 0;
   const hasHostPort = spec.endpoint?.ports.some(
     ({ publishMode }) => publishMode === PortConfig_PublishMode.HOST,
   );
@@ -101,12 +98,6 @@ function settingObstacle(view: ClusterView, service: Service): string | undefine
   const risk = found.find(([name]) => !allowed.includes(name));
   const all = found.map(([name]) => name).join(",");
   return risk && `it has ${risk[1]}. ${LABELS.rebalanceAllow.key}=${all} allows the move`;
-}
-
-/** Even a read-only mount can differ on another node, and the new task would still count as healthy. */
-function dependsOnNode({ type, source, readonly }: Mount): boolean {
-  if (type === Mount_Type.BIND) return !readonly || !TIME_ZONE_FILES.includes(source);
-  return type !== Mount_Type.TMPFS;
 }
 
 /** Includes a paused update and a canary, whose other tasks are outdated. */

@@ -7,7 +7,8 @@ import {
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { directoriesOf, hostPathOf, isInside } from "../../../model/task/directories.ts";
-import { isNamedVolume, mountsOf } from "../../../model/task/named-volumes.ts";
+import { mountsOf } from "../../../model/task/named-volumes.ts";
+import { isNamedVolume } from "../../../model/task/mount-kind.ts";
 import type { VolumeUse } from "./copies.ts";
 import { memoize } from "../../../base/object/memoize.ts";
 import { groupBy } from "../../../base/object/group-by.ts";

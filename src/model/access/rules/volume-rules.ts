@@ -1,7 +1,7 @@
 // The managers know a volume only by its name, and it outlives its stack. `shop_x_data` fits the
 // stacks `shop` and `shop_x`, so the first deployer that uses such a name is recorded as its owner.
 
-import { mountsOf, isNamedVolume } from "../../task/named-volumes.ts";
+import { mountsOf } from "../../task/named-volumes.ts";
 import {
   deny,
   isShared,
@@ -16,6 +16,7 @@ import { LABELS } from "../../labels/table.ts";
 import type { ServiceSpec } from "../../generated/types.ts";
 import { memoize } from "../../../base/object/memoize.ts";
 import { requestedTasks } from "../../task/task-limits.ts";
+import { isNamedVolume } from "../../task/mount-kind.ts";
 import { replicaRangeOf } from "../../labels/autoscaling.ts";
 
 /** Any other template could expand to a volume of another stack. */

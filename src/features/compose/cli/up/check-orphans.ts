@@ -5,7 +5,7 @@ import type { Task, TaskSpec } from "../../../../cli/engine-api/task.ts";
 import { isScheduled } from "../../../../cli/progress/assess.ts";
 import { IMAGE_LABEL, STACK_LABEL, serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import { isInside } from "../../../../model/task/directories.ts";
-import { SYSTEM_PATH } from "../../core/up/staying-paths.ts";
+import { isOnEveryNode } from "../../../../model/task/system-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { isLive } from "../stack/remove-stack.ts";
@@ -117,7 +117,7 @@ function claimsOf(
 
 /** Returns a volume's name or a path. Volumes of different names can have the same device. */
 function writtenBy({ Source: source, ReadOnly, VolumeOptions: options }: Mount): readonly string[] {
-  if (ReadOnly === true || source === undefined || SYSTEM_PATH.test(source)) return [];
+  if (ReadOnly === true || source === undefined || isOnEveryNode(source, "write")) return [];
   const device = options?.DriverConfig?.Options?.["device"] ?? "";
   return device.includes("/") ? [source, device] : [source];
 }

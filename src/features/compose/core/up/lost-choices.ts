@@ -2,8 +2,8 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import { canonicalImage, hasDigest, type Pin } from "../../../../model/images/pins.ts";
 import type { VolumeUse } from "../fields/read-volume.ts";
 import type { ProjectModel } from "../project/project-service.ts";
-import { SYSTEM_PATH } from "./staying-paths.ts";
 import type { StackTrust } from "./stack-trust.ts";
+import { isOnEveryNode } from "../../../../model/task/system-paths.ts";
 
 export interface PinnedProject {
   readonly model: ProjectModel;
@@ -39,5 +39,7 @@ function lossText({ deployer }: StackTrust, key: string, lost: string): string {
 }
 
 function holdsData({ type, source = "", read_only: isReadOnly }: VolumeUse): boolean {
-  return type === "volume" || (type === "bind" && isReadOnly !== true && !SYSTEM_PATH.test(source));
+  return (
+    type === "volume" || (type === "bind" && isReadOnly !== true && !isOnEveryNode(source, "write"))
+  );
 }

@@ -1,5 +1,6 @@
 import { LABELS } from "../../../../model/labels/table.ts";
 import { chunkTarget } from "../../../../model/task/task-file.ts";
+import { isOnEveryNode } from "../../../../model/task/system-paths.ts";
 import type { FileUse } from "../fields/read-service.ts";
 import type { VolumeUse } from "../fields/read-volume.ts";
 import type { ProjectModel, ProjectService } from "../project/project-service.ts";
@@ -13,7 +14,6 @@ import {
   type Storage,
 } from "./host-path.ts";
 import { isGlobal, runsAnywhere, withServiceLabels } from "./service-labels.ts";
-import { SYSTEM_PATH } from "./staying-paths.ts";
 import { withConstraint } from "./volume-groups.ts";
 
 /** The contents of a path that travels with the deployment. */
@@ -91,7 +91,7 @@ function rewriteService(
  */
 function isCreated(path: HostPath, service: ProjectService, choices: PathChoices): boolean {
   if (path.relative === undefined)
-    return isWritten(path) && !SYSTEM_PATH.test(path.source) && !runsAnywhere(service);
+    return isWritten(path) && !isOnEveryNode(path.source, "write") && !runsAnywhere(service);
   const { nodeId, subpath } = choices.storage.get(path) ?? {};
   const { nodes, hasGroups } = choices.cluster;
   const node = nodes.find(({ id }) => id === nodeId);

@@ -1,17 +1,11 @@
 import { must } from "../../../../base/assert.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { isInside } from "../../../../model/task/directories.ts";
+import { isOnEveryNode } from "../../../../model/task/system-paths.ts";
 import type { ProjectService } from "../project/project-service.ts";
 import { admits, staysOn } from "./choose-storage.ts";
 import { isWritten, type HostPath, type PathInput, type ProjectMount } from "./host-path.ts";
 import { isGlobal, runsAnywhere, serviceLabelsOf } from "./service-labels.ts";
-
-/** Every node has its own of these, and they hold no data of a service. */
-export const SYSTEM_PATH =
-  /^\/(?:(?:dev|proc|sys|run|var\/run|lib\/modules|tmp\/\.X11-unix)(?:\/|$)|(?:etc\/(?:localtime|timezone)|tmp)?$)|\.sock$/;
-/** A service that only reads these means those of the node on which it runs. */
-const SYSTEM_FILES =
-  /^\/(?:(?:etc|usr|var|var\/log)$|(?:boot|s?bin|lib(?:64)?|usr\/(?:s?bin|lib(?:64)?|share\/(?:zoneinfo|fonts|ca-certificates))|var\/(?:lib\/docker|log\/journal)|etc\/(?:passwd|group|hosts|hostname|machine-id|os-release|resolv\.conf|pki|ssl\/certs))(?:\/|$))/;
 
 /** Returns the paths whose data is on one node. The others travel, or are each node's own. */
 export function stayingPaths(
@@ -46,8 +40,7 @@ export function isLive(path: ProjectMount, input: PathInput): boolean {
 /** True for an absolute path that may differ between nodes, unless the user has allowed for that. */
 export function isHostData(path: HostPath, input: PathInput): boolean {
   const service = serviceOf(path, input);
-  const isSystem =
-    SYSTEM_PATH.test(path.source) || (!isWritten(path) && SYSTEM_FILES.test(path.source));
+  const isSystem = isOnEveryNode(path.source, isWritten(path) ? "write" : "read");
   return path.kind !== "special" && !isSystem && !isGlobal(service) && !runsAnywhere(service);
 }
 
