@@ -170,6 +170,15 @@ export class SimEngineHost {
     this.files.clear();
   }
 
+  /** Adds the containers of a disk image, as the engine finds them at boot. */
+  loadContainers(containers: readonly SimContainer[]): void {
+    for (const each of containers) {
+      const unused = { beganMs: 0, lines: [], cancelEnd: () => undefined };
+      this.#containers.set(each.task.id, { ...each, ...unused, watchers: new Set() });
+    }
+    this.losePower();
+  }
+
   /** Makes a running container exit now. */
   endContainer(taskId: string, exitCode: number): void {
     const container = this.#containers.get(taskId);

@@ -52,6 +52,10 @@ export class SimMachine {
     return [...this.#disks.values()];
   }
 
+  get diskNames(): readonly string[] {
+    return [...this.#disks.keys()];
+  }
+
   /** The daemon's process, if it is alive. */
   get process(): SimProcess | undefined {
     return this.#process?.isAlive === true ? this.#process : undefined;

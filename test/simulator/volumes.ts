@@ -23,6 +23,12 @@ interface SimVolume extends EngineVolume {
   readonly isRehearsal?: boolean;
 }
 
+export interface VolumesImage {
+  readonly volumes: readonly SimVolume[];
+  readonly paths: ReadonlyMap<string, string>;
+  readonly createdCount: number;
+}
+
 /** The named volumes of one host's engine. They survive a power loss. */
 export class SimVolumes {
   freeBytes = 1 << 30;
@@ -111,6 +117,18 @@ export class SimVolumes {
     this.#byName.clear();
     this.paths.clear();
     this.#notify();
+  }
+
+  takeImage(): VolumesImage {
+    const volumes = [...this.#byName.values()];
+    return { volumes, paths: new Map(this.paths), createdCount: this.#createdCount };
+  }
+
+  /** The volumes keep their identities, as on a block-level copy. */
+  loadImage({ volumes, paths, createdCount }: VolumesImage): void {
+    for (const volume of volumes) this.#byName.set(volume.name, volume);
+    for (const [path, data] of paths) this.paths.set(path, data);
+    this.#createdCount = Math.max(this.#createdCount, createdCount);
   }
 
   /** Creates the client of one agent process. */

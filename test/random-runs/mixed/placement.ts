@@ -14,6 +14,7 @@ import { recordedIdentity } from "../../../src/manager/volumes/core/identity.ts"
 import { VOLUME_HOMES } from "../../../src/manager/volumes/volume-records.ts";
 import { VolumesService } from "../../../src/wire/generated/services.ts";
 import { watchWriters } from "../../scripted-runs/at-most-one/writers.ts";
+import { takeImage } from "../../simulator/disk-image.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
 import { addressOf } from "../../simulator/node.ts";
 import { backUp, restoreOn } from "../../simulator/restore.ts";
@@ -228,6 +229,7 @@ async function loseManagersAndRestore(scene: Scene): Promise<void> {
   const { cluster, backup } = scene;
   const { sim } = cluster;
   if (!backup) return;
+  scene.oldCluster = cluster.members.map(takeImage);
   for (const machine of cluster.members.filter(({ name }) => name.startsWith("m"))) {
     machine.losePower();
     cluster.wipe(machine, "state");

@@ -13,6 +13,7 @@ import {
 import type { Backup } from "../../../src/node/state-backup/read-backup.ts";
 import { ControlService } from "../../../src/wire/generated/services.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
+import type { DiskImage } from "../../simulator/disk-image.ts";
 import type { Operator } from "../../simulator/operator.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
 import type { SimRun } from "../run.ts";
@@ -36,6 +37,8 @@ export class Scene {
   load = 2;
   backup: Backup | undefined;
   isRestored = false;
+  /** The disks of all members, from just before the managers were lost. */
+  oldCluster: readonly DiskImage[] = [];
   /** The lost managers that have joined the restored cluster. */
   readonly rejoined: SimMachine[] = [];
   #serial = 0;
