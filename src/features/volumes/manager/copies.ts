@@ -21,6 +21,7 @@ import {
   linkedPath,
   unsupportedProblem,
 } from "../../../manager/volumes/core/directories.ts";
+import { isPromotedOn } from "../../../manager/volumes/core/standby.ts";
 
 /** Time for the sizes of all volumes, and for those of one. Counting many files is slow. */
 const MEASURE_ALL_MS = 3_000;
@@ -31,10 +32,12 @@ const MEASURED_NODES = 64;
 export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeRequest): Promise<void> {
   const { store, locks, relay, signal } = call;
   return locks.whileLocked([name], signal, async () => {
-    store.view((tx) => checkReplaceable(tx, name));
     const chosen = store.view((tx) => optionalNode(tx, nodeId));
     // A node that has just joined has not told yet whether it has a copy, or a marked one.
     if (chosen) await untilInventory(call, chosen, (view) => !owesInventory(view, chosen));
+    store.view((tx) => {
+      if (!isPromotedOn(volumeView(tx), nodeId, name)) checkReplaceable(tx, name);
+    });
     await findDirectory(call, name, nodeId);
     const marked = store.view((tx) => {
       usesOf(tx, name);

@@ -101,6 +101,12 @@ export function lastCopyAdviceOf(view: VolumeView, name: string): string | undef
     : undefined;
 }
 
+/** True if the node's volume is the standby's own copy. A restored cluster does not know of a promotion since its backup. */
+export function isPromotedOn(view: VolumeView, nodeId: string, name: string): boolean {
+  const record = standbyRecordOf(view, name);
+  return nodeId !== "" && record?.nodeId === nodeId && poolOn(view, nodeId, name) === record.poolId;
+}
+
 /** Says why the volume must not get other data yet. */
 export function lastCopyProblem(view: VolumeView, name: string): string | undefined {
   const advice = lastCopyAdviceOf(view, name);
