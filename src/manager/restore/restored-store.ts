@@ -17,6 +17,8 @@ import { adoptGateways, type WorkerSurvey } from "./adopt-gateways.ts";
 import { adoptTasks, byId, slotKey, type RejectedTask } from "./adopt-tasks.ts";
 import { AWAITING_ADOPTION } from "../../model/status/stored-texts.ts";
 
+const ID_RADIX = 36;
+
 export interface RestoredStore {
   readonly store: StoreSnapshot;
   readonly rejected: readonly RejectedTask[];
@@ -59,7 +61,11 @@ export function adoptingStore(
     tasks.filter(({ nodeId }) => nodeId === id),
   );
   const current = adoptGateways(backup, surveys);
-  const { tasks, rejected } = adoptTasks(current, running);
+  const { tasks: merged, rejected } = adoptTasks(current, running);
+  // The lost cluster may have placed these tasks since the backup, and an id must never run twice.
+  const tasks = merged.map((task) =>
+    task.nodeId === "" ? { ...task, id: shiftedId(task.id, manager.id) } : task,
+  );
   const workers = current.nodes.map((node) => ({
     ...node,
     role: NodeRole.WORKER,
@@ -69,6 +75,14 @@ export function adoptingStore(
     status: makeNodeStatus({ ...node.status, ...statusOf(node, surveys) }),
   }));
   return { store: { ...current, nodes: [...workers, manager], tasks }, rejected };
+}
+
+/** Adds the random id `offset` to `id`, digit by digit, so that distinct ids stay distinct. */
+function shiftedId(id: string, offset: string): string {
+  const digitOf = (text: string, at: number): number => parseInt(text.charAt(at), ID_RADIX) || 0;
+  return Array.from({ length: id.length }, (_, at) =>
+    ((digitOf(id, at) + digitOf(offset, at)) % ID_RADIX).toString(ID_RADIX),
+  ).join("");
 }
 
 function withoutWithdrawal(spec: NodeSpec): NodeSpec {
