@@ -24,7 +24,8 @@ import { initAddresses } from "../addresses/resolve.ts";
 import { resolveDataPath } from "../addresses/data-path.ts";
 import type { MemberOptions } from "../membership/member-deps.ts";
 import type { MemberFiles } from "../state/member-files.ts";
-import type { NodeState } from "../state/state-file.ts";
+import type { DataPath, NodeState } from "../state/state-file.ts";
+import type { Caller } from "./call-worker.ts";
 import { createFirstManager } from "./first-manager.ts";
 import { readBackup, type Backup } from "./read-backup.ts";
 import { checkManagersLost, surveyWorkers, type Survey } from "./survey.ts";
@@ -32,7 +33,7 @@ import { TOKENS } from "../../manager/access/token-records.ts";
 import { LABELS } from "../../model/labels/table.ts";
 
 /** Object versions are raft indexes. The gap avoids reusing those issued after the backup. */
-export const INDEX_GAP = 100_000_000;
+const INDEX_GAP = 100_000_000;
 
 export interface PreparedRestore {
   /** In phase `joining`, so that a crash before the commit leaves the node outside any swarm. */
@@ -48,6 +49,16 @@ export interface RestoreHooks {
   readonly beforeCommit: () => Promise<void>;
 }
 
+/** The inputs of a restore that come from a file, the host's interfaces and other nodes. */
+export interface RestoreInputs
+  extends
+    Pick<RestoreRequest, "adopt" | "availability">,
+    Pick<NodeState, "listenAddress" | "advertiseAddress"> {
+  readonly dataPath: DataPath;
+  readonly backup: Backup;
+  readonly survey: (caller: Caller) => Promise<Survey>;
+}
+
 /** Reads a backup and builds the new cluster in memory. Changes nothing, here or on other nodes. */
 export async function prepareRestore(
   request: RestoreRequest,
@@ -55,18 +66,38 @@ export async function prepareRestore(
   signal: AbortSignal,
   hooks?: RestoreHooks,
 ): Promise<PreparedRestore> {
-  const { clock, entropy, log } = context;
-  const { adopt, availability } = request;
   const { listen, advertise } = initAddresses(request.listenAddress, request.advertiseAddress);
   const backup = await readBackup(request.file, request.passphrase);
+  const inputs: RestoreInputs = {
+    ...request,
+    listenAddress: listen,
+    advertiseAddress: advertise,
+    dataPath: resolveDataPath(request.dataPathAddress, advertise),
+    backup,
+    async survey(caller) {
+      await checkManagersLost(caller, backup, signal);
+      return surveyWorkers(caller, backup, signal);
+    },
+  };
+  return planRestore(inputs, context, signal, hooks);
+}
+
+/** Uses only seams, so that simulations restore in the same way. */
+export async function planRestore(
+  inputs: RestoreInputs,
+  context: Context,
+  signal: AbortSignal,
+  hooks?: RestoreHooks,
+): Promise<PreparedRestore> {
+  const { clock, entropy, log } = context;
+  const { adopt, availability, backup, listenAddress, advertiseAddress: advertise } = inputs;
   const clusterId = adopt ? backup.cluster.id : newId(entropy);
   const isRehearsal = !adopt && availability !== NodeSpec_Availability.ACTIVE;
   const labels = isRehearsal ? { [LABELS.rehearsal.key]: "true" } : {};
   const settings = { clusterId, advertiseAddress: advertise, availability, labels };
   const { node, credentials, facts } = await createFirstManager(backup, settings, context, signal);
   const caller = { clock, credentials, advertiseAddress: advertise };
-  if (adopt) await checkManagersLost(caller, backup, signal);
-  const survey = adopt ? await surveyWorkers(caller, backup, signal) : undefined;
+  const survey = adopt ? await inputs.survey(caller) : undefined;
   if (signal.aborted) throw new OperationalError("cancelled", "The restore was interrupted");
   const restored = survey
     ? adoptingStore(backup.store, node, survey.responses)
@@ -79,9 +110,9 @@ export async function prepareRestore(
     phase: "joining",
     nodeId: node.id,
     clusterId,
-    listenAddress: listen,
+    listenAddress,
     advertiseAddress: advertise,
-    dataPath: resolveDataPath(request.dataPathAddress, advertise),
+    dataPath: inputs.dataPath,
     managers: [advertise],
     ...(adopt && { formerManagers: backup.managers.filter((each) => each !== advertise) }),
   };

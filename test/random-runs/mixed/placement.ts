@@ -1,4 +1,3 @@
-import { must } from "../../../src/base/assert.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import { TASK_LEASES } from "../../../src/manager/replicated-store/records/lease-records.ts";
 import {
@@ -9,15 +8,13 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { isOtherData } from "../../../src/model/task/data-identity.ts";
-import { surveyOf } from "../../../src/node/state-backup/adoption.ts";
 import { recordedIdentity } from "../../../src/manager/volumes/core/identity.ts";
 import { VOLUME_HOMES } from "../../../src/manager/volumes/volume-records.ts";
 import { VolumesService } from "../../../src/wire/generated/services.ts";
 import { watchWriters } from "../../scripted-runs/at-most-one/writers.ts";
 import { takeImage } from "../../simulator/disk-image.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
-import { addressOf } from "../../simulator/node.ts";
-import { backUp, restoreOn } from "../../simulator/restore.ts";
+import { backUp, restoreCluster } from "../../simulator/restore.ts";
 import { watchHomes } from "../homes-workload.ts";
 import type { Command, Feature } from "./feature.ts";
 import { SERVICES, labelled, type Scene } from "./scene.ts";
@@ -31,8 +28,6 @@ const VOLUME = "db";
 const DIRECTORY = { name: "files", path: "/srv/files" };
 /** The machine on which a backup is restored. */
 export const SPARE = "spare";
-/** Workers answer a survey once they have had no manager for this long. */
-const STRANDED_MS = 4000;
 
 export const DRAINS: Feature = {
   name: "drains",
@@ -227,39 +222,17 @@ export const RESTORE: Feature = {
 
 async function loseManagersAndRestore(scene: Scene): Promise<void> {
   const { cluster, backup } = scene;
-  const { sim } = cluster;
   if (!backup) return;
   scene.oldCluster = cluster.members.map(takeImage);
   for (const machine of cluster.members.filter(({ name }) => name.startsWith("m"))) {
     machine.losePower();
     cluster.wipe(machine, "state");
   }
-  await sim.advance(STRANDED_MS);
-  const workers = cluster.members.map((machine) => ({
-    machine,
-    member: must(cluster.memberOf(machine), `${machine.name} is down`),
-  }));
-  const surveys = new Map(
-    workers.map(({ machine, member }) => [
-      member.state.nodeId,
-      surveyOf(member, scene.addresses.survey(machine)),
-    ]),
+  await restoreCluster(cluster, cluster.machine(SPARE), backup, (machine) =>
+    scene.addresses.survey(machine),
   );
-  const spare = cluster.machine(SPARE);
-  spare.kill();
-  const process = sim.process(SPARE);
-  await sim.finish(restoreOn(spare, process, backup, surveys));
-  process.kill();
-  spare.start();
   scene.isRestored = true;
   scene.run.count("restore: done");
-  await sim.runUntil(() => cluster.leader === spare, 10_000, "the restored manager");
-  const invite = (): void => {
-    for (const member of workers.map(({ machine }) => cluster.memberOf(machine)))
-      if (member?.hasSession === false) member.addManager?.(addressOf(spare));
-    sim.schedule(2000, invite);
-  };
-  invite();
 }
 
 function hasMachine({ cluster }: Scene, { id }: Node): boolean {
