@@ -9,6 +9,8 @@ import {
 import { bareAddress } from "../../../src/worker/overlay/addresses.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
+import type { SimRun } from "../run.ts";
+import { excuse } from "./excuses.ts";
 
 /**
  * Checks after each commit that no address has two owners, in the store or on the hosts. A host's
@@ -16,9 +18,11 @@ import type { SimMachine } from "../../simulator/machine.ts";
  */
 export class AddressChecker {
   readonly #cluster: SimCluster;
+  readonly #run: SimRun;
   readonly #bridges = new Map<SimMachine, readonly NetworkAttachment[]>();
 
-  constructor(cluster: SimCluster) {
+  constructor(cluster: SimCluster, run: SimRun) {
+    this.#run = run;
     this.#cluster = cluster;
     cluster.witness(({ changes }, tx) => {
       if (changes.some(({ kind }) => kind !== "resource")) this.#check(tx);
@@ -56,6 +60,7 @@ export class AddressChecker {
       const tasks = machine.engine.running.flatMap(({ task }) =>
         tx.tasks.get(task.id) ? task : [],
       );
+      excuse(this.#run, "unadopted", tasks.length < machine.engine.running.length);
       for (const { id, networks } of tasks) claim(`task ${id}`, networks);
       this.#syncBridges(machine, tasks, tx.nodes.get(nodeId)?.attachments ?? []);
       claim(`node ${nodeId}`, this.#bridgesOf(machine));

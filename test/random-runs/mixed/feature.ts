@@ -31,7 +31,7 @@ export interface Feature {
   readonly effects?: Readonly<Record<string, (change: Change) => boolean>>;
   /** Describes the feature's unfinished work, if it has any. */
   readonly pending?: (tx: ReadTx, scene: Scene) => string | undefined;
-  /** If the feature keeps tasks of the service from running, returns what `explain` must say. */
+  /** If the feature keeps tasks of the service from running, returns what `explain` must say. A named group is an `Excuse`. */
   readonly cause?: (service: Service, tx: ReadTx, scene: Scene) => RegExp | undefined;
   /** Removes such causes, as an operator would. It is repeated after an error. */
   readonly repair?: (scene: Scene, prng: Prng) => Promise<unknown>;

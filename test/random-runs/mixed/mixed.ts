@@ -10,6 +10,7 @@ import { chance } from "../../support/random.ts";
 import type { SimRun } from "../run.ts";
 import { drawAction } from "../workloads.ts";
 import { hasRolledBackToBroken, isUpdating } from "./deployments.ts";
+import { ALL_EXCUSES, excuse } from "./excuses.ts";
 import { DEFAULT_SHARE, type Command, type Feature } from "./feature.ts";
 import { FEATURES } from "./features.ts";
 import { SPARE } from "./placement.ts";
@@ -44,6 +45,7 @@ export async function mixed(run: SimRun): Promise<void> {
       cluster.complaints()[0] ??
       features.flatMap(({ finalProblem }) => finalProblem?.(scene) ?? [])[0],
   );
+  excuse(run, "sharedSlot", cluster.tasks.moves.hasReplacements);
   run.count("virtual seconds", Math.round(sim.nowMs / 1000));
   run.fingerprint = sim.trace.fingerprint;
 }
@@ -70,6 +72,7 @@ async function setUp(run: SimRun, features: readonly Feature[]): Promise<Scene> 
 
 /** Counters start at 0, so that a report shows what never occurred. */
 function countEffects({ cluster, run }: Scene): void {
+  for (const name of ALL_EXCUSES) excuse(run, name, false);
   for (const { name, effects = {} } of FEATURES) {
     for (const [effect, isShownBy] of Object.entries(effects)) {
       const counter = `${name}: ${effect}`;
@@ -146,19 +149,19 @@ async function checkCommand(
   await settle(scene, features);
   if (isDone && command.keepsReplicas !== true) return;
   scene.run.count(`checks: tasks survived a ${isDone ? "harmless" : "failed"} command`);
+  excuse(scene.run, "updating", before.length < SERVICES.length);
   for (const { name, replicas, tasks, status } of before) {
     const service = scene.service(name);
-    if (isDone && !deepEqual(status, service.updateStatus) && hasRolledBackToBroken(service))
-      continue;
+    const hasUpdated = isDone && !deepEqual(status, service.updateStatus);
+    if (excuse(scene.run, "brokenRollback", hasUpdated && hasRolledBackToBroken(service))) continue;
     const running = scene.running(name);
     const ids = running.flatMap(({ id, annotations }) => [
       id,
       LABELS.rebalancedTask.read(annotations.labels),
     ]);
-    const kept =
-      isDone || command.mayFailHalfway === true
-        ? running
-        : tasks.filter(({ id }) => ids.includes(id));
+    const same = tasks.filter(({ id }) => ids.includes(id));
+    const hasRestarted = command.mayFailHalfway === true && same.length < tasks.length;
+    const kept = isDone || excuse(scene.run, "failedHalfway", hasRestarted) ? running : same;
     const scaledDown = Math.max(0, replicas - replicasOf(name));
     assert(
       kept.length >= Math.min(tasks.length, replicas) - scaledDown,

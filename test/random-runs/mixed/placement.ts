@@ -87,10 +87,13 @@ export const VOLUMES: Feature = {
       copy?.isSuperseded !== false ||
       isOtherData(recordedIdentity(VOLUME_HOMES.get(tx, VOLUME)), copy.identity);
     // If it has moved to its standby, a failover leads to the same data.
-    const ways = scene.cluster.machines
+    const hosts = scene.cluster.machines
       .filter(({ engine }) => engine.volumes.get(VOLUME)?.isSuperseded === false)
-      .map(({ name }) => `failover db" to use the copy on ${name} |first bring back [^:]*${name}`);
-    const advice = new RegExp(["skein volume choose", ...ways].join("|"));
+      .map(({ name }) => name);
+    const holder = `(${hosts.join("|") || "no host"})`;
+    const advice = new RegExp(
+      `skein volume choose|(?<failoverAdvice>failover db" to use the copy on ${holder} )|(?<returnAdvice>first bring back [^:]*${holder})`,
+    );
     return scene.isRestored && hasMoved ? advice : undefined;
   },
   async repair(scene) {

@@ -11,6 +11,7 @@ import {
 import { hasStopped } from "../../../src/model/status/stored-texts.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
 import { shutDown } from "../../simulator/shut-down.ts";
+import { excuse } from "./excuses.ts";
 import type { Feature } from "./feature.ts";
 import { labelled, type Scene } from "./scene.ts";
 
@@ -18,7 +19,7 @@ import { labelled, type Scene } from "./scene.ts";
 export const REBOOTS: Feature = {
   name: "reboots",
   share: 0.5,
-  async midway({ cluster }, prng) {
+  async midway({ cluster, run }, prng) {
     await cluster.sim.advance(prng.pick([500, 5000]));
     const machines = cluster.members.filter((each) => cluster.memberOf(each)?.shutDown);
     if (machines.length === 0) return;
@@ -26,7 +27,9 @@ export const REBOOTS: Feature = {
     const forgotten = forgottenServices(machine);
     const killed = [...(await shutDown(cluster, machine))];
     // Each forgotten container excuses one, not all of its service.
-    for (const name of forgotten) if (killed.includes(name)) killed.splice(killed.indexOf(name), 1);
+    for (const name of forgotten)
+      if (excuse(run, "forgottenTask", killed.includes(name)))
+        killed.splice(killed.indexOf(name), 1);
     assert(killed.length === 0, `${machine.name} did not stop ${killed.join(", ")}`);
     await cluster.sim.advance(prng.pick([500, 8000]));
     machine.start();

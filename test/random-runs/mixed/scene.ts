@@ -47,7 +47,7 @@ export class Scene {
     this.cluster = cluster;
     this.operator = cluster.operator;
     this.run = run;
-    this.addresses = new AddressChecker(cluster);
+    this.addresses = new AddressChecker(cluster, run);
   }
 
   /** Returns a name that has not been used. */

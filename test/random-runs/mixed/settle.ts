@@ -7,6 +7,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { ExplanationsService } from "../../../src/wire/generated/services.ts";
 import { isUpdating } from "./deployments.ts";
+import { ALL_EXCUSES, excuse } from "./excuses.ts";
 import type { Feature } from "./feature.ts";
 import { SERVICES, type Scene } from "./scene.ts";
 
@@ -82,8 +83,9 @@ async function serviceProblem(
       .call(ExplanationsService.Explain, request)
       .then(({ sentences }) => sentences.join(" "), String),
   );
-  if (!causes.some((cause) => cause.test(text)))
-    return `${state}, and explain omits ${causes.join(" or ")}: ${text}`;
+  const match = causes.map((cause) => cause.exec(text)).find((each) => each !== null);
+  if (!match) return `${state}, and explain omits ${causes.join(" or ")}: ${text}`;
+  for (const each of ALL_EXCUSES) excuse(scene.run, each, match.groups?.[each] !== undefined);
   scene.run.count("checks: explain named the cause");
   return undefined;
 }

@@ -6,6 +6,7 @@ import { isReady } from "../../../src/scheduler/filters.ts";
 import { settledStateOf } from "../../../src/features/standby/core/next-step.ts";
 import { dataProblem } from "../../../src/manager/volumes/core/problems.ts";
 import { directoriesOf } from "../../../src/model/task/directories.ts";
+import { excuse } from "./excuses.ts";
 import type { Feature } from "./feature.ts";
 import { labelled } from "./scene.ts";
 
@@ -37,7 +38,7 @@ export const STANDBY: Feature = {
       change.kind === "resource" &&
       STANDBYS.valuesIn([change.object]).some(({ snapshot }) => snapshot !== ""),
   },
-  pending(tx) {
+  pending(tx, { run }) {
     const view = volumeView(tx);
     const isAboutToMove = standbyGroups(view).some((group) => {
       const [node, home] = [tx.nodes.get(group.homeId), view.homes.get("db")];
@@ -45,12 +46,12 @@ export const STANDBY: Feature = {
       const isRefused = group.record?.error.includes("complete the update of db first") === true;
       return (
         !isPlaced &&
-        !isRefused &&
         node &&
         isReady(node) &&
         home &&
         !dataProblem(view, home) &&
-        settledStateOf(group) !== undefined
+        settledStateOf(group) !== undefined &&
+        !excuse(run, "refusedPool", isRefused)
       );
     });
     return isAboutToMove ? "the volume is about to move into or out of its pool" : undefined;

@@ -13,6 +13,10 @@ export class MoveTracker {
   /** Ids of the tasks that a task was created beside, by the id of that task. */
   readonly #originals = new Map<string, readonly string[]>();
 
+  get hasReplacements(): boolean {
+    return this.#originals.size > 0;
+  }
+
   /** Call it with each commit. */
   observe(changes: readonly Change[], tx: ReadTx): void {
     for (const { kind, action, object: task } of changes) {

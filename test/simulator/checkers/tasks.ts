@@ -27,7 +27,7 @@ export function stateOf(task: Task): TaskState {
  */
 export class TaskChecker {
   readonly #removed = new Set<string>();
-  readonly #moves = new MoveTracker();
+  readonly moves = new MoveTracker();
   /** Node id of every task ever assigned. */
   readonly #nodes = new Map<string, string>();
 
@@ -51,8 +51,8 @@ export class TaskChecker {
       services.add(change.object.serviceId);
       this.#checkTask(version, change);
     }
-    this.#moves.observe(changes, tx);
-    for (const serviceId of services) checkService(version, changes, serviceId, tx, this.#moves);
+    this.moves.observe(changes, tx);
+    for (const serviceId of services) checkService(version, changes, serviceId, tx, this.moves);
   };
 
   #checkTask(version: number, change: Extract<Change, { kind: "task" }>): void {
