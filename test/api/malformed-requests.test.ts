@@ -12,11 +12,12 @@ test("malformed requests: each succeeds or gets a 4xx", async (t) => {
   const client = new MalformedClient(scene.socket, "own");
   await client.prepare();
 
+  const seed = Number(process.env["SEED"] ?? 1);
   const faults: string[] = [];
-  for (const request of [...REPORTED, ...malformedRequests(1, COUNT)]) {
+  for (const request of [...REPORTED, ...malformedRequests(seed, COUNT)]) {
     const answer = await client.send(request);
     const fault = answer.status === NOT_AS_DESCRIBED ? undefined : faultOf(request, answer);
-    if (fault !== undefined) faults.push(fault);
+    if (fault !== undefined) faults.push(`SEED=${seed}: ${fault}`);
   }
 
   t.deepEqual(faults, []);

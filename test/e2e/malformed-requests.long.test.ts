@@ -8,6 +8,7 @@ import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
 import { Cluster, type NodeJson } from "./skein/cluster.ts";
 import type { Daemon } from "./skein/daemon.ts";
+import { commitSeed } from "../random-runs/first-seed.ts";
 
 const rigTest = await rigTests();
 const COUNT = Number(process.env["SKEIN_REQUESTS"] ?? 300);
@@ -31,9 +32,11 @@ rigTest(
     const done = new AbortController();
     const bystander = useCluster(daemons, done.signal);
 
+    const seed = commitSeed();
+    t.log(`SEED=${seed}`);
     const faults = await Promise.all(
       daemons.map(async (daemon, index) => [
-        ...(await sendRequests(daemon, index + 1)),
+        ...(await sendRequests(daemon, seed + index)),
         ...(await sendFiles(daemon, index)),
       ]),
     );

@@ -14,3 +14,11 @@ export function firstSeedOf(root: string): number {
   }
   return hash.digest().readUInt32BE() % 1_000_000_000;
 }
+
+/** Returns the first seed of a long test: the variable SEED, or else this commit's. */
+export function commitSeed(): number {
+  const text = process.env["SEED"];
+  if (text === undefined) return firstSeedOf(".");
+  if (!/^\d{1,15}$/.test(text)) throw new Error(`SEED=${text}: it must be a whole number`);
+  return Number(text);
+}

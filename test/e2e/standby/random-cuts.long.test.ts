@@ -11,11 +11,12 @@ import { Cluster } from "../skein/cluster.ts";
 import type { Daemon } from "../skein/daemon.ts";
 import { PATIENCE, StandbyScene } from "./scene.ts";
 import { WRITERS, confirmedRows, serviceOf } from "./writers.ts";
+import { commitSeed } from "../../random-runs/first-seed.ts";
 
 const rigTest = await rigTests();
 const NAMES = Object.keys(WRITERS);
 const FAULTS = Number(process.env["FAULTS"] ?? 20);
-const SEED = Number(process.env["SEED"] ?? 1);
+const SEED = commitSeed();
 /** Around the end of a lease, when the leader decides. */
 const MAX_BRIEF_MS = 45_000;
 
@@ -26,6 +27,7 @@ rigTest(
     await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });
     const scene = new StandbyScene(cluster);
     const ledgers = new Ledgers(t, scene, join(dirname(cluster.rig.host(1).directory), "logs"));
+    t.log(`SEED=${SEED}`);
     const prng = new Prng(SEED);
     await scene.explain(t, async () => {
       await ledgers.deploy();

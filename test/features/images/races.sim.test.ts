@@ -8,6 +8,7 @@ import { blobsOf } from "../../simulator/blobs.ts";
 import { ImageScene, imageOf } from "./scene.ts";
 
 const SEEDS = Number(process.env["IMAGE_SEEDS"] ?? 2);
+const FIRST_SEED = Number(process.env["SEED"] ?? 1);
 const STEPS = 150;
 /** Shared layers let the deletion of one image race with the push of another. */
 const IMAGES = [imageOf("a", "x", "y"), imageOf("b", "y", "z"), imageOf("c", "z", "x")];
@@ -55,7 +56,7 @@ function act(scene: ImageScene, prng: Prng, outcomes: string[]): void {
 
 test.serial("image races: pushes, deletions and crashes never lose a stored image", async (t) => {
   const outcomes: string[] = [];
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     const scene = await ImageScene.up({ workers: 0 }, seed);
     const { sim, machines } = scene.cluster;
     const prng = sim.fork("images");

@@ -4,7 +4,9 @@ import { Prng } from "../../../src/base/prng.ts";
 import { SUSPECT, adminDay, type Step } from "./admin-day.ts";
 import { deployerWrites, workerWrites } from "./hostile-writes.ts";
 import type { SharedCluster } from "./shared-cluster.ts";
+import { commitSeed } from "../../random-runs/first-seed.ts";
 
+const FIRST_SEED = commitSeed();
 const SEEDS = 6;
 let undisturbed: Promise<readonly Step[]> | undefined;
 
@@ -33,7 +35,7 @@ async function compare(
   }
 }
 
-for (let seed = 1; seed <= SEEDS; seed++) {
+for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
   test.serial(`a hostile deployer, seed ${seed}: steers none of an admin's commands`, async (t) => {
     const prng = new Prng(seed);
     await compare(t, /deployer token:ci/, (shop) => deployerWrites(shop, prng));
