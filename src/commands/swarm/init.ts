@@ -154,7 +154,7 @@ async function refusePlainIngress(client: EngineClient): Promise<void> {
   const { Options: options } = await client.get<{ Options?: Labels | null }>("/networks/ingress");
   if (options?.[ENCRYPTED_OPTION] !== undefined) return;
   refuse(
-    "--encrypt: this daemon ignores the setting. Networks stay plain until it runs the latest skeind",
+    "--encrypt: this daemon ignores the setting. Networks stay plain until it runs skeind 0.3.0 or newer",
   );
 }
 

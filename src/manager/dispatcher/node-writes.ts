@@ -3,7 +3,12 @@ import { OperationalError } from "../../base/errors.ts";
 import { NodeStatus_State, TaskState, makeNodeStatus } from "../../model/generated/types.ts";
 import type { Node, NodeDescription, NodeStatus, Task } from "../../model/generated/types.ts";
 import { conditionOf } from "../../model/node/condition.ts";
-import { RELEASE_FEATURES, FEATURES, hasFeature } from "../../model/node/features.ts";
+import {
+  RELEASE_FEATURES,
+  FEATURES,
+  featureLabels,
+  hasFeature,
+} from "../../model/node/features.ts";
 import { timestampOf } from "../../model/time.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -83,8 +88,9 @@ function currentDescription(
   const current = reported?.engine?.labels;
   if (current?.[LABELS.engineMissing.key] === undefined || !previous?.engine)
     return reported ?? previous;
+  const ofRelease = featureLabels(RELEASE_FEATURES);
   const kept = Object.entries(previous.engine.labels).filter(
-    ([key]) => !RELEASE_FEATURES.some(({ label }) => label === key),
+    ([key]) => !Object.hasOwn(ofRelease, key),
   );
   const labels = { ...Object.fromEntries(kept), ...current };
   return { ...previous, engine: { ...previous.engine, labels } };

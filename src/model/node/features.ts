@@ -1,22 +1,43 @@
 import type { Node } from "../generated/types.ts";
-import type { Labels } from "../labels/schema/label.ts";
+import type { Label, Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
+import {
+  LEVEL_RELEASES,
+  PROTOCOL_LEVELS,
+  announcedLevel,
+  type ProtocolLevel,
+  type Release,
+} from "./protocol-level.ts";
 
 /** A capability that some nodes do not have. Managers and workers announce it with an engine label. */
 export interface Feature {
   /** Noun phrase for messages. */
   readonly title: string;
   readonly label: string;
+  /** Absent if the feature has a label of its own. */
+  readonly level?: ProtocolLevel;
+  /** First release in which every node has the feature. Absent if it depends on the host. */
+  readonly since?: Release;
   /** For a label that carries data. Other labels have the value "true". */
   readonly isValid?: (value: string) => boolean;
   /** Engine label in which a node reports why it does not have the feature. */
   readonly reasonLabel?: string;
   /** What a node must run to have the feature. */
   readonly requirement?: string;
-  /** False if every node of this release has the feature. */
-  readonly dependsOnHost: boolean;
   /** True if Docker Engines have the feature without announcing it. */
   readonly inDockerEngine: boolean;
+}
+
+type ReleaseFeature = Feature & { readonly requirement: string };
+
+export function sinceLevel(level: ProtocolLevel, title: string): ReleaseFeature {
+  return { ...labelled(LEVEL_RELEASES[level], LABELS.protocolLevel, title), level };
+}
+
+/** Releases before 0.5.0 announce and read one label per feature. */
+function labelled(since: Release, { key }: Label, title: string): ReleaseFeature {
+  const requirement = `skeind ${since} or newer`;
+  return { title, label: key, since, requirement, inDockerEngine: false };
 }
 
 export const FEATURES = {
@@ -26,209 +47,71 @@ export const FEATURES = {
     // Exactly 32 bytes in base64. Strict, because peers' keys are written to a configuration file.
     isValid: (key: string) => /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/.test(key),
     reasonLabel: LABELS.encryptionMissing.key,
-    dependsOnHost: true,
     inDockerEngine: true,
-  },
-  clusterEncryption: {
-    title: "encryption of all networks",
-    label: LABELS.encryptSupport.key,
-    requirement: "the latest skeind",
-    dependsOnHost: false,
-    inDockerEngine: false,
   },
   meshIpv6: {
     title: "IPv6 addresses on the ingress network",
     label: LABELS.meshIpv6.key,
-    dependsOnHost: true,
     inDockerEngine: false,
   },
   ipv6Only: {
     title: "networks without IPv4",
     label: LABELS.ipv6Only.key,
     requirement: "skeind on Docker Engine 28 or newer",
-    dependsOnHost: true,
     inDockerEngine: false,
   },
-  portAddresses: {
-    title: "ports on chosen addresses",
-    label: LABELS.portAddresses.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  sharedPorts: {
-    title: "one port for several services",
-    label: LABELS.sharedPorts.key,
-    requirement: "the latest skeind",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  earlyPulls: {
-    title: "pulls ahead of an update",
-    label: LABELS.earlyPulls.key,
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  canaries: {
-    title: "canaries",
-    label: LABELS.canarySupport.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  volumeHomes: {
-    title: "homes for volumes",
-    label: LABELS.volumeHomes.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  dataGroups: {
-    title: "homes for directories and groups",
-    label: LABELS.dataGroups.key,
-    requirement: "skeind 0.3.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  twoPassMoves: {
-    title: "moves in two passes",
-    label: LABELS.twoPassMoves.key,
-    requirement: "skeind 0.3.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  atMostOne: {
-    title: "at-most-one tasks",
-    label: LABELS.leases.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  standby: {
-    title: "standby copies",
-    label: LABELS.standbySupport.key,
-    requirement: "the latest skeind",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  autoscaling: {
-    title: "autoscaling",
-    label: LABELS.loadReports.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  containerOptions: {
-    title: "container options",
-    label: LABELS.containerOptions.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  hooks: {
-    title: "post_start and pre_stop hooks",
-    label: LABELS.hookSupport.key,
-    requirement: "the latest skeind",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  schedules: {
-    title: "scheduled jobs",
-    label: LABELS.scheduleSupport.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  runTimeouts: {
-    title: "time limits for runs",
-    label: LABELS.runTimeoutSupport.key,
-    requirement: "skeind 0.3.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  entry: {
-    title: "jobs for the entry list",
-    label: LABELS.entrySupport.key,
-    requirement: "the latest skeind",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  oneOffJobs: {
-    title: "one-off jobs",
-    label: LABELS.oneOffSupport.key,
-    requirement: "skeind 0.3.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  stopTimeouts: {
-    title: "timeouts for stopping a project",
-    label: LABELS.stopTimeoutSupport.key,
-    requirement: "the latest skeind",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  imageStore: {
-    title: "images of the cluster's store",
-    label: LABELS.imageStore.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  cleanup: {
-    title: "cleanup of images and logs",
-    label: LABELS.cleanupSupport.key,
-    requirement: "skeind 0.3.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  backups: {
-    title: "backups of volumes",
-    label: LABELS.backupSupport.key,
-    requirement: "the latest skeind",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  tokens: {
-    title: "API tokens",
-    label: LABELS.tokenSupport.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  deployers: {
-    title: "services of deployers",
-    label: LABELS.deployerSupport.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  proxy: {
-    title: "the HTTPS proxy",
-    label: LABELS.proxySupport.key,
-    requirement: "skeind 0.2.0 or newer",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
-  routeSettings: {
-    title: "settings for routes and load balancers",
-    label: LABELS.routeSettingsSupport.key,
-    requirement: "the latest skeind",
-    dependsOnHost: false,
-    inDockerEngine: false,
-  },
+  portAddresses: labelled("0.2.0", LABELS.portAddresses, "ports on chosen addresses"),
+  earlyPulls: labelled("0.2.0", LABELS.earlyPulls, "pulls ahead of an update"),
+  canaries: labelled("0.2.0", LABELS.canarySupport, "canaries"),
+  volumeHomes: labelled("0.2.0", LABELS.volumeHomes, "homes for volumes"),
+  atMostOne: labelled("0.2.0", LABELS.leases, "at-most-one tasks"),
+  autoscaling: labelled("0.2.0", LABELS.loadReports, "autoscaling"),
+  containerOptions: labelled("0.2.0", LABELS.containerOptions, "container options"),
+  schedules: labelled("0.2.0", LABELS.scheduleSupport, "scheduled jobs"),
+  imageStore: labelled("0.2.0", LABELS.imageStore, "images of the cluster's store"),
+  tokens: labelled("0.2.0", LABELS.tokenSupport, "API tokens"),
+  deployers: labelled("0.2.0", LABELS.deployerSupport, "services of deployers"),
+  proxy: labelled("0.2.0", LABELS.proxySupport, "the HTTPS proxy"),
+  clusterEncryption: labelled("0.3.0", LABELS.encryptSupport, "encryption of all networks"),
+  sharedPorts: labelled("0.3.0", LABELS.sharedPorts, "one port for several services"),
+  dataGroups: labelled("0.3.0", LABELS.dataGroups, "homes for directories and groups"),
+  twoPassMoves: labelled("0.3.0", LABELS.twoPassMoves, "moves in two passes"),
+  runTimeouts: labelled("0.3.0", LABELS.runTimeoutSupport, "time limits for runs"),
+  oneOffJobs: labelled("0.3.0", LABELS.oneOffSupport, "one-off jobs"),
+  cleanup: labelled("0.3.0", LABELS.cleanupSupport, "cleanup of images and logs"),
+  backups: labelled("0.3.0", LABELS.backupSupport, "backups of volumes"),
+  routeSettings: labelled(
+    "0.3.0",
+    LABELS.routeSettingsSupport,
+    "settings for routes and load balancers",
+  ),
+  standby: labelled("0.4.0", LABELS.standbySupport, "standby copies"),
+  hooks: labelled("0.4.0", LABELS.hookSupport, "post_start and pre_stop hooks"),
+  entry: labelled("0.4.0", LABELS.entrySupport, "jobs for the entry list"),
+  stopTimeouts: labelled("0.4.0", LABELS.stopTimeoutSupport, "timeouts for stopping a project"),
+  // Each further feature is a row of `sinceLevel`.
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */
-export const RELEASE_FEATURES: readonly Feature[] = Object.values(FEATURES).filter(
-  ({ dependsOnHost }) => !dependsOnHost,
+export const RELEASE_FEATURES: readonly Feature[] = Object.values<Feature>(FEATURES).filter(
+  ({ since }) => since !== undefined,
 );
 
-/** Returns the engine labels that announce the features. */
+/** Returns the engine labels that announce the features. A level needs all features up to it. */
 export function featureLabels(features: readonly Feature[]): Labels {
-  return Object.fromEntries(features.map(({ label }) => [label, "true"]));
+  const missing = RELEASE_FEATURES.filter((each) => !features.includes(each));
+  const reached = PROTOCOL_LEVELS.findLast((each) =>
+    missing.every(({ level = 0 }) => level > each),
+  );
+  const withLabels = features.filter(({ level }) => level === undefined);
+  return {
+    ...Object.fromEntries(withLabels.map(({ label }) => [label, "true"])),
+    ...(reached !== undefined && { [LABELS.protocolLevel.key]: String(reached) }),
+  };
 }
 
 export function announces(labels: Labels, feature: Feature): boolean {
+  if (feature.level !== undefined) return announcedLevel(labels) >= feature.level;
   if (feature.inDockerEngine && LABELS.version.read(labels) === undefined) return true;
   const value = labels[feature.label];
   return value !== undefined && (feature.isValid?.(value) ?? value === "true");

@@ -214,7 +214,7 @@ test.serial(
     }
 
     await t.throwsAsync(skein("backups run"), {
-      message: /w1 cannot back up volumes: run the latest skeind/,
+      message: /w1 cannot back up volumes: run skeind 0\.3\.0 or newer/,
     });
     await t.throwsAsync(skein("backups enable /other"), { message: /not supported by manager m1/ });
   },

@@ -216,7 +216,10 @@ test.serial(
     });
     await scene.advance(60_000);
 
-    t.regex((await scene.status()).problem, /has no standby: no other node runs the latest skeind/);
+    t.regex(
+      (await scene.status()).problem,
+      /has no standby: no other node runs skeind 0\.4\.0 or newer/,
+    );
     t.is(scene.home, "w1");
   },
 );

@@ -241,7 +241,7 @@ export function rootProblems({ tx, facts, nowMs }: Situation): readonly Problem[
 export function featureProblems({ tx }: Situation): readonly Problem[] {
   const conflicts = featureConflicts(tx.services.all(), () => tx.nodes.all(), tx.clusters.all()[0]);
   return conflicts.map(({ feature, nodeIds, warning }) => ({
-    key: `feature/${feature.label}`,
+    key: `feature/${feature.level === undefined ? feature.label : feature.title}`,
     tone: "waiting",
     title: `${counted(nodeIds.length, "node")} without support for ${feature.title}`,
     detail: `There is ${warning}.`,

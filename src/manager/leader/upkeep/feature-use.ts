@@ -5,7 +5,11 @@ import {
   gatedNode,
   storedFeatureUses,
 } from "../../../model/node/feature-gate.ts";
-import { featuresInUse, recordFeaturesInUse } from "../../replicated-store/features-in-use.ts";
+import {
+  featuresInUse,
+  recordFeaturesInUse,
+  recordedName,
+} from "../../replicated-store/features-in-use.ts";
 import type { Change, ReadTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
@@ -59,6 +63,7 @@ function isRelevant(change: Change, tx: ReadTx): boolean {
   const versions = isUpdate ? [change.object, change.previous] : [change.object];
   // Another user of a recorded feature changes nothing, and every service of a deployer is one.
   return featureUses(versions, tx.clusters.all()[0]).some(
-    ({ gate }) => change.action !== "create" || !featuresInUse(tx).includes(gate.feature.label),
+    ({ gate }) =>
+      change.action !== "create" || !featuresInUse(tx).includes(recordedName(gate.feature)),
   );
 }

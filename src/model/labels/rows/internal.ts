@@ -175,6 +175,11 @@ export const INTERNAL_LABELS = {
     "Always `0.1.0` on a Skein node, because constraints compare with it; absent on a Docker Engine",
   ),
   release: internalLabel("io.skein.release", "engine", "Version of skeind; absent in 0.1.0"),
+  protocolLevel: internalLabel(
+    "io.skein.protocol",
+    "engine",
+    "Protocol level, which stands for all features of a release; absent before 0.5.0",
+  ),
   poweringOff: internalLabel(
     "io.skein.host.powering-off",
     "engine",
