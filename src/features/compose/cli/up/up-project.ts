@@ -16,6 +16,7 @@ import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
 import { checkExisting } from "./check-existing.ts";
 import { checkOrphans, checkOtherStacks, checkUnpulled } from "./check-orphans.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
+import { keepEarlierSteps } from "./earlier-steps.ts";
 import { readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { isJobService, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
@@ -210,6 +211,8 @@ async function resolveProject(
   }
   let { project } = images;
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
+  const trusted = existing.filter((each) => trust?.keeps(each) !== false);
+  project = withServices(project, keepEarlierSteps(context, project, trusted));
   project = paths.withSharing(project);
   return { project, paths, images, existing, inputs };
 }

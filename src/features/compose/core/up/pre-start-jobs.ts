@@ -11,7 +11,7 @@ export function ownerOf(name: string): string {
   return name.replace(/-pre-start-\d+$/, "");
 }
 
-function jobName(service: string, index: number): string {
+export function jobName(service: string, index: number): string {
   return `${service}-pre-start-${index + 1}`;
 }
 

@@ -5,6 +5,7 @@ import type { VolumeUse } from "../fields/read-volume.ts";
 import { LIST_KEYS, MAP_KEYS, REPLACING_KEYS, type PreStartStep } from "../project/pre-start.ts";
 import type { ProjectService } from "../project/project-service.ts";
 import { serviceLabelsOf } from "./service-labels.ts";
+import { dropsCommand } from "./shell-entrypoint.ts";
 
 /** Container labels that complete the description of the mounts. */
 const MOUNT_LABELS = [LABELS.archives, LABELS.directories, LABELS.sentFiles, LABELS.relabel].map(
@@ -28,6 +29,7 @@ export function stepService(owner: ProjectService, step: PreStartStep): ProjectS
   const omitted: readonly string[] = [
     ...NOT_INHERITED,
     ...(step.image === undefined ? [] : OF_THE_IMAGE),
+    ...(dropsCommand(owner.entrypoint ?? [], step.command ?? []) ? ["entrypoint"] : []),
   ];
   const labels = [...(service.labels ?? [])].filter(([key]) => MOUNT_LABELS.includes(key));
   const { placement, resources: { limits } = {} } = service.deploy ?? {};

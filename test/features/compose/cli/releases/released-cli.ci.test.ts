@@ -101,3 +101,35 @@ test.serial(`up: replicas keep the tasks and restart policy of ${SOURCE}`, async
   await scene.run("up");
   t.is((await scene.service("api")).Spec.TaskTemplate.RestartPolicy?.Condition, "on-failure");
 });
+
+test.serial(
+  `up: a step keeps the entrypoint that it had with the skein of ${SOURCE}`,
+  async (t) => {
+    const scene = await ProjectScene.open(t);
+    const write = (version: string, word: string): void => {
+      const pre_start = [{ command: ["sh", "-c", scene.log(`${word}$$V$$W`)] }];
+      scene.write({
+        web: server(version, { entrypoint: ["env", "W=+"], command: ["sleep", "600"], pre_start }),
+      });
+    };
+    write("1", "a");
+    const flags = [
+      "-H",
+      `unix://${scene.roles.adminSocket}`,
+      "up",
+      "-f",
+      scene.path("compose.yaml"),
+    ];
+    await run([process.execPath, join(BIN, "skein.js"), ...flags]);
+    const isEarlier = RELEASE === "25dc23c" || RELEASE === "eae472f5";
+
+    for (const version of ["2", "3"]) {
+      write(version, "a");
+      t.is((await scene.run("up")).includes("keeps running without the entrypoint"), isEarlier);
+    }
+    write("4", "b");
+    t.is((await scene.run("up")).includes("now passes its command"), isEarlier);
+
+    t.is(scene.events, isEarlier ? "a1 a2 a3 b4+" : "a1+ a2+ a3+ b4+");
+  },
+);
