@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { below, type Files } from "./archives.ts";
+import { RECIPE_FILES, manualFiles } from "./documents.ts";
 
 const ROOT = fileURLToPath(new URL("../../../../../../", import.meta.url));
 export const BUILD_RECORD_PATH = "build/package-files.json";
@@ -48,6 +49,7 @@ export function runtimeFiles({ licenses }: BuildRecord, nodeArchitecture: string
 
 /** Returns a relocatable installation, laid out like `/usr/local`, without Node.js and restic. */
 export function prefixFiles(record: BuildRecord, nodeArchitecture: string): Files {
+  const manual = manualFiles((path) => readFileSync(join(ROOT, path), "utf8"));
   return new Map([
     ...below("lib/skein", runtimeFiles(record, nodeArchitecture)),
     ...["skein", "skeind"].map((name) => [`bin/${name}`, Buffer.from(launcher(name))] as const),
@@ -58,7 +60,7 @@ export function prefixFiles(record: BuildRecord, nodeArchitecture: string): File
     ["share/doc/skein/changelog.gz", gzipSync(readFileSync(join(ROOT, "CHANGELOG.md")))],
     ["share/doc/skein/copyright", Buffer.from(record.licenses)],
     // Messages cite these pages, which link to the recipes.
-    ...below("share/doc/skein", readFiles("docs", "deploy/entry", "SECURITY.md")),
+    ...below("share/doc/skein", readFiles(...manual, ...RECIPE_FILES, "SECURITY.md")),
   ]);
 }
 
