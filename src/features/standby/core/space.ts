@@ -25,10 +25,14 @@ export function leastSizeFor(dataBytes: number): number {
   return dataBytes + Math.max(512 * MIB, dataBytes * 0.1);
 }
 
+/** Returns how much of the host's free space the pools may take. */
+export function spareBytesOf(host: Space): number {
+  return host.freeBytes - Math.min(GIB, host.sizeBytes * 0.05);
+}
+
 /** Returns the size to give the pool's file. It never shrinks, and leaves room for the host's other files. */
 export function plannedSize(fileBytes: number, dataBytes: number, host: Space): number {
   const wantedBytes = dataBytes + Math.max(2 * GIB, dataBytes * 0.6);
-  const spareBytes = host.freeBytes - Math.min(GIB, host.sizeBytes * 0.05);
-  const bytes = Math.floor(Math.min(wantedBytes, fileBytes + spareBytes) / MIB) * MIB;
+  const bytes = Math.floor(Math.min(wantedBytes, fileBytes + spareBytesOf(host)) / MIB) * MIB;
   return bytes - fileBytes < MIN_GROWTH_BYTES ? fileBytes : bytes;
 }

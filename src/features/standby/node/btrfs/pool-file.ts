@@ -1,6 +1,6 @@
 import { mkdir, rename, rm, rmdir, stat, statfs, writeFile } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
-import { errnoOf } from "../../../../base/errors.ts";
+import { dirname, join } from "node:path";
+import { OperationalError, errnoOf } from "../../../../base/errors.ts";
 import { bytesText } from "../../../../model/board/text.ts";
 import { POOL_FILE_PREFIX, POOL_MOUNTS } from "../../../../model/task/pools.ts";
 import { SerialQueue } from "../../../../system/async/serial-queue.ts";
@@ -9,6 +9,7 @@ import { exists, refusal } from "../../../../worker/engine/volumes/directories.t
 import { runToEnd } from "../../../../worker/engine/volumes/programs.ts";
 import { leastSizeFor, plannedSize, type Space } from "../../core/space.ts";
 import { run } from "./programs.ts";
+import { checkReserved, extend, fillHoles, hostSpaceOf, turnOffDiscards } from "./reservation.ts";
 
 const BTRFS_MAGIC = 0x9123683e;
 /** Half-done steps would leave a device attached, or a file that is larger than its file system. */
@@ -19,6 +20,8 @@ export class PoolFile {
   readonly path: string;
   readonly mountPoint: string;
   readonly #changes = new SerialQueue();
+  /** False until this daemon has checked the reservation. */
+  #isChecked = false;
 
   /** The engine takes only directories in `volumesRoot` for volumes. */
   constructor(volumesRoot: string, id: string) {
@@ -37,7 +40,8 @@ export class PoolFile {
 
   /** Returns false if the file does not exist. */
   async mount(): Promise<boolean> {
-    return (await this.space()) !== undefined || this.#changes.run(() => this.#mount());
+    if (this.#isChecked && (await this.space())) return true;
+    return this.#changes.run(() => this.#mount());
   }
 
   /** Creates the pool, or grows it as far as the host allows. Throws if that is too small for the data. */
@@ -45,9 +49,7 @@ export class PoolFile {
     return this.#changes.run(async () => {
       const isNew = !(await this.#mount());
       const fileBytes = isNew ? 0 : (await stat(this.path)).size;
-      const { blocks, bavail, bsize } = await statfs(dirname(this.path));
-      const host = { sizeBytes: blocks * bsize, freeBytes: bavail * bsize };
-      const bytes = plannedSize(fileBytes, dataBytes, host);
+      const bytes = plannedSize(fileBytes, dataBytes, await hostSpaceOf(this.path));
       const isEnough = bytes >= leastSizeFor(dataBytes);
       if (isNew && isEnough) await this.#create(bytes);
       else if (bytes > ((await this.space())?.sizeBytes ?? Infinity)) await this.#grow(bytes);
@@ -72,7 +74,8 @@ export class PoolFile {
       await writeFile(draft, "", { mode: 0o600 });
       // On a host with Btrfs, writes would otherwise need new blocks. Other file systems lack the flag.
       await runToEnd("chattr", ["+C", draft], UNCANCELLED);
-      await run("fallocate", ["--length", String(bytes), draft], UNCANCELLED);
+      await extend(draft, bytes, UNCANCELLED);
+      await checkReserved(draft);
       // A second copy of the metadata would be on the same disk, and slow down every commit.
       await run(
         "mkfs.btrfs",
@@ -92,18 +95,25 @@ export class PoolFile {
   }
 
   async #mount(): Promise<boolean> {
-    if (await this.space()) return true;
-    if (!(await exists(this.path))) return false;
+    if (!(await this.space())) {
+      if (!(await exists(this.path))) return false;
+      await this.#attach();
+    } else if (this.#isChecked) return true;
+    // The data must stay available if the repair fails.
+    await this.#repairReservation().catch((error: unknown) => {
+      if (!(error instanceof OperationalError) && errnoOf(error) === "") throw error;
+    });
+    this.#isChecked = true;
+    return true;
+  }
+
+  /** Reuses the file's device, because two would corrupt it. A mounted device is freed at the last unmount. */
+  async #attach(): Promise<void> {
     await mkdir(this.mountPoint, { recursive: true, mode: 0o700 });
-    await this.#withDevice(async (device) => {
-      // `fstrim` would otherwise punch holes into the file, and so undo the reservation.
-      await writeFile(`/sys/block/${basename(device)}/queue/discard_max_bytes`, "0").catch(
-        (error: unknown) => {
-          throw refusal(
-            `it cannot turn off discards on ${device} (${errnoOf(error)}): run skeind as root on the host`,
-          );
-        },
-      );
+    const args = ["--find", "--show", "--nooverlap", "--sector-size", "4096", this.path];
+    const device = (await run("losetup", args, UNCANCELLED)).trim();
+    try {
+      await turnOffDiscards(device);
       // Spares a second page cache, where the host's file system allows it.
       await runToEnd("losetup", ["--direct-io=on", device], UNCANCELLED);
       await run(
@@ -111,24 +121,34 @@ export class PoolFile {
         ["-t", "btrfs", "-o", "noatime,nodiscard", device, this.mountPoint],
         UNCANCELLED,
       );
-    });
-    return true;
-  }
-
-  async #grow(bytes: number): Promise<void> {
-    await run("fallocate", ["--length", String(bytes), this.path], UNCANCELLED);
-    await this.#withDevice((device) => run("losetup", ["--set-capacity", device], UNCANCELLED));
-    await run("btrfs", ["filesystem", "resize", "max", this.mountPoint], UNCANCELLED);
-  }
-
-  /** Reuses the file's device, because two would corrupt it. A mounted device is freed at the last unmount. */
-  async #withDevice(work: (device: string) => Promise<unknown>): Promise<void> {
-    const args = ["--find", "--show", "--nooverlap", "--sector-size", "4096", this.path];
-    const device = (await run("losetup", args, UNCANCELLED)).trim();
-    try {
-      await work(device);
     } finally {
       await run("losetup", ["--detach", device], UNCANCELLED);
     }
+  }
+
+  /** A mount outlasts an upgrade, and a growth by 0.4.0 could turn discards on. */
+  async #repairReservation(): Promise<void> {
+    await turnOffDiscards(await this.#device());
+    await fillHoles(this.path, UNCANCELLED);
+  }
+
+  async #grow(bytes: number): Promise<void> {
+    await extend(this.path, bytes, UNCANCELLED);
+    await run("losetup", ["--set-capacity", await this.#device()], UNCANCELLED);
+    await run("btrfs", ["filesystem", "resize", "max", this.mountPoint], UNCANCELLED);
+    await this.#repairReservation();
+  }
+
+  /** `losetup --find` would configure the device again, which turns discards on in Linux 6.1. */
+  async #device(): Promise<string> {
+    const args = [
+      "--noheadings",
+      "--first-only",
+      "--output",
+      "SOURCE",
+      "--mountpoint",
+      this.mountPoint,
+    ];
+    return (await run("findmnt", args, UNCANCELLED)).trim();
   }
 }

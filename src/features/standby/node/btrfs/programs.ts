@@ -4,6 +4,9 @@ import { runToEnd, type ProgramEnd } from "../../../../worker/engine/volumes/pro
 /** The status of `env` for a program that does not exist. */
 const NOT_FOUND = 127;
 
+export const CANNOT_RESERVE =
+  "the file system of its volumes cannot reserve space: use ext4 or XFS there";
+
 /** Runs a program that prints little, and returns its output. */
 export async function run(
   program: string,
@@ -30,7 +33,6 @@ function adviceFor(program: string, status: number | null, message: string): str
     return "its kernel lacks Btrfs: install the kernel's modules, or use another host";
   if (program === "losetup")
     return `it cannot use a loop device (${message}): run skeind as root on the host, not in a container`;
-  if (program === "fallocate" && message.includes("not supported"))
-    return "the file system of its volumes cannot reserve space: use ext4 or XFS there";
+  if (program === "fallocate" && message.includes("not supported")) return CANNOT_RESERVE;
   return undefined;
 }

@@ -1,0 +1,32 @@
+// Runs in the guest. After each step, it trims a pool and records whether its file has kept all blocks.
+
+import { stat, writeFile } from "node:fs/promises";
+import { PoolFile } from "../../../src/features/standby/node/btrfs/pool-file.ts";
+import { attempt, run } from "../rig/shell.ts";
+import { SHARED } from "../rig/virtual-machine.ts";
+
+const pool = new PoolFile("/mnt", "trimmed");
+const isReserved: Record<string, boolean> = {};
+
+async function trimAfter(step: string): Promise<void> {
+  await attempt(["fstrim", pool.mountPoint]);
+  const { size, blocks } = await stat(pool.path);
+  console.log(`${step}: ${blocks * 512} of ${size} bytes are reserved`);
+  isReserved[step] = blocks * 512 >= size;
+}
+
+await pool.reserve(0);
+await trimAfter("creation");
+await pool.reserve(2 ** 30);
+await trimAfter("growth");
+
+// A growth by 0.4.0 has this effect on Linux 6.1.
+const TURN_ON = "cd /sys/block/loop0/queue; cat discard_max_hw_bytes > discard_max_bytes";
+await run(["sh", "-ec", TURN_ON]);
+await trimAfter("discards");
+await new PoolFile("/mnt", "trimmed").mount();
+// Btrfs skips the ranges that it has already trimmed.
+const discardBytes = await run(["cat", "/sys/block/loop0/queue/discard_max_bytes"]);
+await trimAfter("restart");
+
+await writeFile(`${SHARED}/result.json`, JSON.stringify({ isReserved, discardBytes }));
