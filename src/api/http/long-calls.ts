@@ -4,6 +4,7 @@ import { OperationalError, errorCodeOf, messageOf, reasonOf } from "../../base/e
 import type { CallOptions } from "../../system/rpc.ts";
 import { ApiError } from "../api-error.ts";
 import type { ApiRequest } from "./request.ts";
+import { CURRENT_RELEASE } from "../../model/node/protocol-level.ts";
 
 export function optionsOf({ signal, caller }: ApiRequest): CallOptions {
   return { signal, metadata: callerMetadata(caller) };
@@ -34,7 +35,7 @@ export function rethrow(error: unknown): never {
 
 function translate(error: unknown): unknown {
   if (errorCodeOf(error) === "unimplemented")
-    return new ApiError(404, "the leader cannot reach volumes: upgrade it", {
+    return new ApiError(404, `the leader cannot reach volumes: upgrade it to ${CURRENT_RELEASE}`, {
       reason: "unknownRoute",
     });
   if (reasonOf(error) === "notLeader")

@@ -6,6 +6,7 @@ import { textFlag } from "../../cli/flags/flag.ts";
 import { renderInspection } from "../../cli/format/inspect.ts";
 import { lastOutput, type LastOutput } from "../../cli/logs/last-output.ts";
 import type { ExplanationJson } from "../../api/json/explanation-json.ts";
+import { CURRENT_RELEASE } from "../../model/node/protocol-level.ts";
 
 interface Explanation extends ExplanationJson {
   /** Added by this command. */
@@ -48,7 +49,7 @@ export const explain = defineCommand({
           throw cause;
         }
         throw new ExitError(
-          `the daemon at ${client.host} does not support explain: it is not skeind, or it is too old`,
+          `the daemon at ${client.host} does not support explain: it is not skeind, or it is too old. Run skeind ${CURRENT_RELEASE} there`,
           undefined,
           { cause },
         );

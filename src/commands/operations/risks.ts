@@ -49,7 +49,7 @@ export const risks = defineCommand({
     const report =
       (await readRisks(client)) ??
       refuse(
-        `The daemon at ${client.host} reports no risks: connect to a manager with a newer skeind`,
+        `The daemon at ${client.host} reports no risks: connect to a manager with skeind 0.4.0 or newer`,
       );
     if (accept.length + reopen.length > 0) {
       if (names.length > 0) refuse("--accept and --reopen take one key each: repeat the flag");

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import { defineCommand, entryOf, refuse, type CommandGroup } from "../../cli/command.ts";
+import { CURRENT_RELEASE } from "../../model/node/protocol-level.ts";
 
 const dump = defineCommand({
   name: "dump",
@@ -24,7 +25,9 @@ const dump = defineCommand({
       refuse("The archive is binary: redirect it or name a file");
     const archive = await buffer(client.stream("/skein/support-dump")).catch((error: unknown) => {
       if (errorCodeOf(error) !== "notFound") throw error;
-      return refuse(`The daemon at ${client.host} cannot write support dumps: upgrade skeind`);
+      return refuse(
+        `The daemon at ${client.host} cannot write support dumps: upgrade skeind to ${CURRENT_RELEASE}`,
+      );
     });
     if (name === "-") return stdout.writeBytes(archive);
     const time = new Date(clock.wallMs()).toISOString().replace(/[-:]|\.\d+/g, "");

@@ -61,7 +61,7 @@ export async function readOverview(client: EngineClient, signal?: AbortSignal): 
   } catch (error) {
     if (errorCodeOf(error) !== "notFound") throw error;
     return refuse(
-      `The daemon at ${client.host} has no board: connect to a manager with a newer skeind`,
+      `The daemon at ${client.host} has no board: connect to a manager with skeind 0.2.0 or newer`,
     );
   }
 }

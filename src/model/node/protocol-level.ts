@@ -9,6 +9,9 @@ export type ProtocolLevel = keyof typeof LEVEL_RELEASES;
 /** In ascending order. This build has the last one. */
 export const PROTOCOL_LEVELS = Object.keys(LEVEL_RELEASES).map(Number) as readonly ProtocolLevel[];
 
+/** A release with every feature of this build, for a refusal that knows only that a call is missing. */
+export const CURRENT_RELEASE = Object.values(LEVEL_RELEASES).reduce((_, later) => later);
+
 export type Release = "0.2.0" | "0.3.0" | "0.4.0" | (typeof LEVEL_RELEASES)[ProtocolLevel];
 
 /** Returns 0 for a Docker Engine, for a release before 0.5.0, and for an invalid label. */

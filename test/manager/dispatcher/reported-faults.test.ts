@@ -1,7 +1,7 @@
 import test from "ava";
 import { makeEngineDescription, makeNodeDescription } from "../../../src/model/generated/types.ts";
 import { serves } from "../../../src/model/node/condition.ts";
-import { FEATURES, featureLabels } from "../../../src/model/node/features.ts";
+import { FEATURES, RELEASE_FEATURES, featureLabels } from "../../../src/model/node/features.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { Scene } from "./scene.ts";
 
@@ -38,7 +38,7 @@ test.serial(
     };
     const [ofHost, ofRelease] = [
       featureLabels([FEATURES.ipv6Only]),
-      featureLabels([FEATURES.portAddresses]),
+      featureLabels(RELEASE_FEATURES),
     ];
     const fault = { [LABELS.engineMissing.key]: "no engine" };
     await labelsAfter(ofHost);

@@ -16,7 +16,7 @@ import {
   type Snapshot,
   type StoreAction,
 } from "../../../src/model/generated/types.ts";
-import { FEATURES } from "../../../src/model/node/features.ts";
+import { FEATURES, sinceLevel } from "../../../src/model/node/features.ts";
 import { InternalRaftRequestCodec, SnapshotCodec } from "../../../src/wire/generated/codecs.ts";
 import { testStore } from "../support/test-store.ts";
 
@@ -104,4 +104,14 @@ test("recordFeaturesInUse: keeps the features of a newer release", async (t) => 
   await store.update((tx) => recordFeaturesInUse(tx, []));
 
   t.deepEqual(store.view(featuresInUse), ["io.skein.newer"]);
+});
+
+test("recordFeaturesInUse: records a level once, with its release, until its last use", async (t) => {
+  const { store } = testStore();
+
+  await store.update((tx) => recordFeaturesInUse(tx, [sinceLevel(1, "a"), sinceLevel(1, "b")]));
+  t.deepEqual(store.view(featuresInUse), ["protocol level 1 of skeind 0.5.0"]);
+
+  await store.update((tx) => recordFeaturesInUse(tx, []));
+  t.deepEqual(store.view(featuresInUse), []);
 });

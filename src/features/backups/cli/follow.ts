@@ -19,7 +19,9 @@ export const BACKUPS_PATH = "/skein/backups";
 export async function fetchOverview(client: CommandContext["client"]): Promise<BackupOverview> {
   const json = await client.get(BACKUPS_PATH).catch((error: unknown) => {
     if (reasonOf(error) !== "unknownRoute") throw error;
-    return refuse(`The cluster at ${client.host} cannot back up volumes: upgrade its managers`);
+    return refuse(
+      `The cluster at ${client.host} cannot back up volumes: upgrade its managers to 0.3.0 or newer`,
+    );
   });
   return backupOverview.read(json, "");
 }

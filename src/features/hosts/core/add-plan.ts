@@ -241,7 +241,7 @@ export function addedSpec(spec: NodeSpec, login: string, { worker }: AddOptions)
 export function oldNodeRefusal(added: readonly Node[]): string | undefined {
   const old = added.find((node) => !LABELS.encryptSupport.isSet(node.Description.Engine?.Labels));
   if (!old) return undefined;
-  return `${nameOf(old)}: its skeind is too old to encrypt all networks. Run 'skein upgrade' with a newer package, then this command again`;
+  return `${nameOf(old)}: its skeind is too old to encrypt all networks. Run 'skein upgrade' with a package of 0.3.0 or newer, then this command again`;
 }
 
 /** A manager holds every secret. So a worker that joined by hand, or with `--worker`, stays one. */

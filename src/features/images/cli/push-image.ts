@@ -25,7 +25,7 @@ export async function listImages({ client }: CommandContext): Promise<readonly I
   return client.get<Image[]>(IMAGES_PATH).catch((error: unknown) => {
     if (reasonOf(error) !== "unknownRoute") throw error;
     return refuse(
-      `The cluster at ${client.host} has no image store: upgrade its managers, or use a registry`,
+      `The cluster at ${client.host} has no image store: upgrade its managers to 0.2.0 or newer, or use a registry`,
     );
   });
 }

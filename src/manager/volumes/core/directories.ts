@@ -73,7 +73,7 @@ export function pathProblem(view: VolumeView, { name, path }: Directory): string
 export function unsupportedProblem(view: VolumeView, node: Node, name: string): string | undefined {
   if (directoryPath(view, name) === "" || view.inventoryOf(node.id)?.listsDirectories === true)
     return undefined;
-  return `${displayName(node)} cannot read or write directories such as ${name}: upgrade its skeind`;
+  return `${displayName(node)} cannot read or write directories such as ${name}: upgrade its skeind to 0.3.0 or newer`;
 }
 
 /** Returns the directories that share files with this one, and that a move must not leave behind. */

@@ -121,7 +121,7 @@ export const pull = defineCommand({
       async (held, context) => {
         if (!held.record)
           refuse(
-            "The managers cannot record images: upgrade them, or use 'skein up --pull always'",
+            "The managers cannot record images: upgrade them to 0.3.0 or newer, or use 'skein up --pull always'",
           );
         const services = await listStackObjects<Service>(context.client, "services", project.name);
         const pins = new ProjectPins(context, held.record.images, services, {

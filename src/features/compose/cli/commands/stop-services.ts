@@ -66,7 +66,9 @@ async function checkTimeoutSupport(
   if (!older) return;
   for (const service of services) checkGracePeriod(service, timeout);
   const name = older.Description.Hostname ?? older.ID;
-  stderr.write(`WARNING: tasks may get their whole stop_grace_period: upgrade node ${name}\n`);
+  stderr.write(
+    `WARNING: tasks may get their whole stop_grace_period: upgrade node ${name} to 0.4.0 or newer\n`,
+  );
 }
 
 async function stopService(

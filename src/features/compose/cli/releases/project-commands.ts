@@ -14,7 +14,7 @@ import { authorOf, changesOf, resultOf } from "../../../../model/projects/releas
 import { listProjects, readProjectRecord } from "./project-client.ts";
 
 const IGNORED = "Accepted for docker compose's command lines, and ignored";
-const NO_RECORDS = "the managers keep no record of projects: upgrade them";
+const NO_RECORDS = "the managers keep no record of projects: upgrade them to 0.3.0 or newer";
 
 export const list = defineCommand({
   name: "ls",

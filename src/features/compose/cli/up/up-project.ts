@@ -41,7 +41,7 @@ import { confirmNewMounts } from "./unnamed-volumes.ts";
 import { confirmOwnImages } from "./privileged-services.ts";
 
 const NO_RECORD =
-  "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them\n";
+  "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them to 0.3.0 or newer\n";
 
 export interface UpOptions extends Pick<UpRequest, "timeout" | "isRelease" | "noRecreate"> {
   /** Overrides each service's `pull_policy`. */
