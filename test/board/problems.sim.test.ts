@@ -79,7 +79,7 @@ test.serial(
     const problems = await scene.problems();
 
     t.is(problems.length, 1);
-    t.like(problems, [{ title: "a; b is down", command: "skein node rm n2" }]);
+    t.like(problems, [{ title: "a; b is down", command: "skein node replace n2 root@HOST" }]);
     t.regex(problems[0]!.detail, /10 of its tasks moved to other nodes/);
   },
 );

@@ -3,6 +3,7 @@ import { backedUp } from "../features/backups/backed-up.ts";
 import { runLine } from "../features/volumes/command-line.ts";
 import { withDatabase } from "../features/volumes/data-problems.ts";
 import type { VolumeScene } from "../features/volumes/scene.ts";
+import { shutDown } from "../simulator/shut-down.ts";
 import { problemsOf } from "./cluster-board.ts";
 
 /** Returns the commands for a lost host, which the only problem and `explain` must both have. */
@@ -21,7 +22,9 @@ async function lostCommands(t: ExecutionContext, scene: VolumeScene): Promise<re
 
 async function follow(scene: VolumeScene, commands: readonly string[]): Promise<void> {
   for (const command of commands) {
-    await runLine(scene.cluster, command.replaceAll("'", ""));
+    // A new host needs SSH, so this takes the alternative that the step names.
+    const line = command.replace(/node replace (\S+) root@HOST/, "node rm $1");
+    await runLine(scene.cluster, line.replaceAll("'", ""));
     await scene.cluster.sim.advance(2000);
   }
   await scene.cluster.sim.advance(40_000);
@@ -45,7 +48,11 @@ for (const [constraint, first] of [
     await scene.lose("w1");
 
     const commands = await lostCommands(t, scene);
-    const expected = [...first, /^skein volume restore data wal$/, /^skein node rm w1$/];
+    const expected = [
+      ...first,
+      /^skein volume restore data wal$/,
+      /^skein node replace w1 root@HOST$/,
+    ];
     t.is(commands.length, expected.length, commands.join("\n"));
     expected.forEach((pattern, at) => t.regex(commands[at]!, pattern));
     t.regex(await scene.explain("db"), /The last backup of data is \d+ (s|min) old/);
@@ -72,7 +79,7 @@ test.serial("lost host: a volume without a backup is named as such", async (t) =
   await scene.lose("w1");
 
   const commands = await lostCommands(t, scene);
-  t.deepEqual(commands, ["skein volume forget data", "skein node rm w1"]);
+  t.deepEqual(commands, ["skein volume forget data", "skein node replace w1 root@HOST"]);
   await follow(scene, commands);
 
   t.not(scene.hostOf("db"), "w1");
@@ -101,7 +108,7 @@ test.serial("lost host: a manual standby comes before the backup", async (t) => 
   await scene.lose("w1");
 
   const commands = await lostCommands(t, scene);
-  t.deepEqual(commands, ["skein volume failover data", "skein node rm w1"]);
+  t.deepEqual(commands, ["skein volume failover data", "skein node replace w1 root@HOST"]);
   await follow(scene, commands);
 
   t.is(contents(), "data=new wal=new");
@@ -119,3 +126,22 @@ test.serial("lost host: the skipped runs of a job on its data are a consequence"
   t.true(problem!.consequences!.some(({ key }) => key.startsWith("run-overlap/")));
   t.deepEqual(others, []);
 });
+
+test.serial(
+  "rebooting host: no view or restore gives up its data before its time is over",
+  async (t) => {
+    const { scene, cluster, skein, contents } = await backedUp();
+    await shutDown(cluster, cluster.machine("w1"));
+    await cluster.sim.advance(60_000);
+
+    const advice = JSON.stringify([await problemsOf(cluster), await scene.explain("db")]);
+    t.notRegex(advice, /node replace|volume (restore|forget)/);
+    for (const selection of ["--lost", "data wal"])
+      t.regex(await skein(`volume restore ${selection}`), /w1 is rebooting, not lost/);
+    t.deepEqual(scene.hostsWith("data"), ["w1"]);
+
+    await cluster.sim.advance(120_000);
+    await follow(scene, await lostCommands(t, scene));
+    t.is(contents(), "data=old wal=old");
+  },
+);

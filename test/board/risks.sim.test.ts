@@ -184,6 +184,9 @@ test.serial("risks: a lost manager is a risk unless another may fail", async (t)
   scene.members.push(member("n2"), member("n3", { reachable: false }));
   await scene.createService(webService(1));
 
+  t.like(await riskOf(scene, "unreachable-managers"), { command: "skein doctor" });
+
+  await scene.killNode("n3");
   t.like(await riskOf(scene, "unreachable-managers"), {
     title: "Only 2 of 3 managers are reachable",
     command: "skein node replace host-n3 root@HOST",

@@ -1,5 +1,12 @@
 import { NodeStatus_State, type Node, type WeightedPeer } from "../../model/generated/types.ts";
-import { conditionOf, isDown, lastFaultOf, serves } from "../../model/node/condition.ts";
+import {
+  conditionOf,
+  isConnected,
+  isDown,
+  lastFaultOf,
+  serves,
+} from "../../model/node/condition.ts";
+import { REBOOT_MS } from "../../model/node/timers.ts";
 import { timestampMs } from "../../model/time.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
@@ -42,7 +49,10 @@ const UNKNOWN = {
 };
 const DOWN = { state: NodeStatus_State.DOWN, message: "heartbeat failure" };
 
-const CAUSES: Readonly<Record<Phase, string>> = {
+type Cause = Phase | "reboot";
+
+const CAUSES: Readonly<Record<Cause, string>> = {
+  reboot: "it did not return in time",
   heard: "its heartbeats stopped while its connection was open",
   disconnected: "its connection closed and it did not reconnect",
   restarting: "its daemon was stopped and did not return",
@@ -56,16 +66,14 @@ export class FailureDetector {
   readonly #deps: FailureDetectorDeps;
   readonly #states: NodeStates;
   readonly #liveness: Liveness;
-  /** Nodes to write as DOWN, with the phase that timed out. */
-  readonly #pendingDown = new Map<string, Phase>();
+  /** Nodes to write as DOWN, with the wait that ran out. */
+  readonly #pendingDown = new Map<string, Cause>();
   readonly #wake = new Wake();
 
   constructor(deps: FailureDetectorDeps) {
     this.#deps = deps;
     this.#states = new NodeStates(factsOf(deps), deps.clock.monotonicMs());
-    this.#liveness = new Liveness(deps.clock, deps.stallMs, (nodeId) =>
-      this.#applyToStored(nodeId, "deadline"),
-    );
+    this.#liveness = new Liveness(deps.clock, deps.stallMs, (nodeId) => this.#onDeadline(nodeId));
   }
 
   /** `forwardedBy` is the manager that forwarded the call, if any. */
@@ -118,11 +126,30 @@ export class FailureDetector {
     if (state === undefined) return;
     if (state.phase !== "down") {
       this.#liveness.expect(nodeId, Math.max(0, state.deadlineMs - nowMs));
-    } else if (state.after !== undefined) {
-      this.#pendingDown.set(nodeId, state.after);
-      this.#wake.set();
+      return;
+    }
+    if (state.after !== undefined) {
+      this.#queueDown(nodeId, state.after);
       this.#deps.onDown(nodeId);
     }
+    this.#awaitReboot(nodeId);
+  }
+
+  #queueDown(nodeId: string, cause: Cause): void {
+    this.#pendingDown.set(nodeId, cause);
+    this.#wake.set();
+  }
+
+  #awaitReboot(nodeId: string): void {
+    if (conditionOf(this.#findNode(nodeId)) !== "rebooting") return;
+    const waitMs = this.#rebootWaitMs(nodeId);
+    if (waitMs > 0) this.#liveness.expect(nodeId, waitMs);
+    else this.#queueDown(nodeId, "reboot");
+  }
+
+  #onDeadline(nodeId: string): void {
+    if (this.#states.get(nodeId)?.phase === "down") this.#awaitReboot(nodeId);
+    else this.#applyToStored(nodeId, "deadline");
   }
 
   #applyToStored(nodeId: string, kind: "disconnected" | "deadline"): void {
@@ -141,13 +168,20 @@ export class FailureDetector {
     // The time is not recorded, so use the node's last update as an upper bound.
     const wallMs = this.#deps.clock.wallMs();
     const agoMs = Math.max(0, wallMs - (timestampMs(node.meta.updatedAt) || wallMs));
-    // A node that serves with a failed disk must register like any other to keep its traffic.
-    const downForMs = serves(node) ? undefined : agoMs;
+    // A node that is down for a reported fault must register like any other, or it becomes silent.
+    const downForMs = isDown(node) && !isConnected(node) ? agoMs : undefined;
     this.#apply(nodeId, { kind: "inherited", node, downForMs });
   }
 
-  #isDown(nodeId: string): boolean {
-    return this.#states.get(nodeId)?.phase === "down";
+  #isSilent(nodeId: string): boolean {
+    return this.#states.get(nodeId)?.phase === "down" && this.#rebootWaitMs(nodeId) <= 0;
+  }
+
+  /** Returns the time that a host without heartbeats has left for its announced reboot. */
+  #rebootWaitMs(nodeId: string): number {
+    const state = this.#states.get(nodeId);
+    if (state?.phase !== "down" || conditionOf(this.#findNode(nodeId)) !== "rebooting") return 0;
+    return state.sinceMs + REBOOT_MS - this.#deps.clock.monotonicMs();
   }
 
   /** Marks nodes that have not registered as UNKNOWN, until they do or are marked down. */
@@ -164,9 +198,11 @@ export class FailureDetector {
 
   async #writeUnknown(nodeIds: readonly string[], signal: AbortSignal): Promise<void> {
     const { store, log } = this.#deps;
-    const ids = nodeIds.filter(
-      (id) => this.isMissing(id) && conditionOf(this.#findNode(id)) !== "unknown",
-    );
+    const ids = nodeIds.filter((id) => {
+      const node = this.#findNode(id);
+      // The mark must not give traffic to a node that had none.
+      return this.isMissing(id) && serves(node) && conditionOf(node) !== "unknown";
+    });
     try {
       await writeState(store, ids, UNKNOWN, (id) => this.isMissing(id));
     } catch (error) {
@@ -183,26 +219,26 @@ export class FailureDetector {
       const pending = new Map(this.#pendingDown);
       this.#pendingDown.clear();
       try {
-        await writeState(store, [...pending.keys()], DOWN, (id) => this.#isDown(id));
-        for (const [nodeId, phase] of pending) this.#logDown(nodeId, phase);
+        await writeState(store, [...pending.keys()], DOWN, (id) => this.#isSilent(id));
+        for (const [nodeId, cause] of pending) this.#logDown(nodeId, cause);
       } catch (error) {
         if (signal.aborted) return;
         log.warn("nodes not marked down", { count: pending.size, retryInMs: RETRY_MS, error });
-        for (const [nodeId, phase] of pending) this.#pendingDown.set(nodeId, phase);
+        for (const [nodeId, cause] of pending) this.#pendingDown.set(nodeId, cause);
         await clock.sleep(RETRY_MS, signal);
         this.#wake.set();
       }
     }
   }
 
-  #logDown(nodeId: string, phase: Phase): void {
+  #logDown(nodeId: string, cause: Cause): void {
     const node = this.#findNode(nodeId);
     if (!node || !isDown(node)) return; // It returned before the write.
     const hostname = node.description?.hostname ?? "";
     // A node with a failed disk reports that and disconnects.
     const fault = lastFaultOf(node);
     const reason =
-      fault === undefined ? CAUSES[phase] : `it reported "${fault}", then ${CAUSES[phase]}`;
+      fault === undefined ? CAUSES[cause] : `it reported "${fault}", then ${CAUSES[cause]}`;
     this.#deps.log.warn("node down", { nodeId, hostname, reason });
   }
 

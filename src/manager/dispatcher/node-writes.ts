@@ -127,18 +127,26 @@ export async function writeState(
         for (const nodeId of chunk) {
           const node = tx.nodes.get(nodeId);
           if (node === undefined || !stillApplies(nodeId)) continue;
-          // A node with a failed disk is already down. Only a new message ends its traffic.
-          const hasServed = conditionOf(node) === "diskFailed";
-          if (node.status.state === status.state && !hasServed) continue;
-          const message = hasServed
-            ? `${status.message}, after a ${node.status.message}`
-            : status.message;
+          const message = nextMessage(node, status);
+          if (message === undefined) continue;
           tx.update("node", { ...node, status: { ...node.status, ...status, message } });
         }
       },
       { divisible: true },
     );
   }
+}
+
+/** Returns undefined if nothing changes. A node that is down for a reported cause becomes silent by its message alone. */
+function nextMessage(
+  node: Node,
+  { state, message }: Pick<NodeStatus, "state" | "message">,
+): string | undefined {
+  const condition = conditionOf(node);
+  if (condition === "diskFailed") return `${message}, after a ${node.status.message}`;
+  if (condition === "faulty") return `${message}, after it reported: ${node.status.message}`;
+  if (condition === "rebooting") return `${message}, after it began a reboot`;
+  return node.status.state === state ? undefined : message;
 }
 
 /** Keeps log entries small. */

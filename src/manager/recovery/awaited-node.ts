@@ -28,8 +28,5 @@ export function awaitedNodeId(view: VolumeView, task: Task): string | undefined 
 function lostHomeId(view: VolumeView, task: Task): string | undefined {
   return namedVolumesOf(task)
     .flatMap(({ name }) => (isAnchor(name) ? [] : (currentHome(view, name)?.nodeId ?? [])))
-    .find((id) => {
-      const node = view.nodes.get(id);
-      return isDownOrRemoved(node);
-    });
+    .find((id) => isDownOrRemoved(view.nodes.get(id)));
 }

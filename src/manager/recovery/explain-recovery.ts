@@ -1,6 +1,7 @@
 import { groupBy } from "../../base/object/group-by.ts";
 import type { Procedure } from "../../model/board/messages.ts";
 import type { Task } from "../../model/generated/types.ts";
+import { stepSentence } from "../../model/node/remedies.ts";
 import { backupAdvice } from "../volumes/core/backup-advice.ts";
 import type { VolumeView } from "../volumes/core/volume-view.ts";
 import { awaitedNodeId } from "./awaited-node.ts";
@@ -29,7 +30,7 @@ export function explainRecovery(
 
 function sentencesOf(host: string, { condition, steps }: Procedure): readonly string[] {
   const start = `${condition.replace(/\bit\b/, () => host)}:`;
-  const texts = steps.map(({ text, command }) => (command ? `${text} "${command}"` : text));
+  const texts = steps.map(stepSentence);
   if (texts.length === 1) return [`${start} ${texts.join()}`];
   return [start, ...texts.map((text, at) => `${at + 1}. ${text}`)];
 }

@@ -9,7 +9,7 @@ import {
 } from "../../model/generated/types.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { isDown } from "../../model/node/condition.ts";
+import { isDown, mayLoseData } from "../../model/node/condition.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { releasedSpec } from "../../model/node/hold.ts";
 import { stateOf } from "../orchestrator/task-order.ts";
@@ -93,7 +93,8 @@ function withoutWithdrawal(spec: NodeSpec): NodeSpec {
 function statusOf(node: Node, surveys: ReadonlyMap<string, unknown>): Partial<Node["status"]> {
   const { READY, DOWN, UNKNOWN } = NodeStatus_State;
   if (surveys.has(node.id)) return { state: READY, message: AWAITING_ADOPTION };
-  if (isDown(node)) return {};
+  // A reboot or a fault at the time of the backup says nothing about the node now.
+  if (isDown(node)) return mayLoseData(node) ? {} : { message: "down before the restore" };
   if (node.role === NodeRole.MANAGER)
     return { state: DOWN, message: "manager lost before the restore" };
   // Docker Engines cannot respond to a survey.

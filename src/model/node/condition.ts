@@ -17,6 +17,7 @@ export type NodeCondition =
   | "diskFailed"
   /** Reports that it cannot run tasks, usually because its engine does not answer. */
   | "faulty"
+  /** Becomes silent if it does not return within `REBOOT_MS`. */
   | "rebooting"
   | "poweringOff"
   /** Its heartbeats have stopped. The host may be off, or cut off and still running. */
@@ -26,6 +27,8 @@ export type NodeCondition =
 export interface Consequences {
   /** A node that is up carries out the leader's orders. An awaited one will soon be up or down. */
   readonly presence: "up" | "awaited" | "down" | "removed";
+  /** Its agent sends heartbeats. If they stop, the node becomes silent. */
+  readonly isConnected: boolean;
   /** Its running tasks keep their traffic. */
   readonly serves: boolean;
   readonly takesTasks: boolean;
@@ -41,15 +44,15 @@ export interface Consequences {
 
 // prettier-ignore
 export const CONDITIONS: Readonly<Record<NodeCondition, Consequences>> = {
-  ready:        { presence: "up",      serves: true,  takesTasks: true,  getsVisitors: true,  mayLead: true,  keepsLeases: true,  mayLoseData: false },
-  unknown:      { presence: "awaited", serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
-  disconnected: { presence: "awaited", serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
-  diskFailed:   { presence: "down",    serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
-  faulty:       { presence: "down",    serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
-  rebooting:    { presence: "down",    serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
-  poweringOff:  { presence: "down",    serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
-  silent:       { presence: "down",    serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
-  removed:      { presence: "removed", serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: false, mayLoseData: true  },
+  ready:        { presence: "up",      isConnected: true,  serves: true,  takesTasks: true,  getsVisitors: true,  mayLead: true,  keepsLeases: true,  mayLoseData: false },
+  unknown:      { presence: "awaited", isConnected: false, serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
+  disconnected: { presence: "awaited", isConnected: false, serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
+  diskFailed:   { presence: "down",    isConnected: true,  serves: true,  takesTasks: false, getsVisitors: false, mayLead: false, keepsLeases: true,  mayLoseData: false },
+  faulty:       { presence: "down",    isConnected: true,  serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
+  rebooting:    { presence: "down",    isConnected: false, serves: false, takesTasks: false, getsVisitors: false, mayLead: false, keepsLeases: true,  mayLoseData: false },
+  poweringOff:  { presence: "down",    isConnected: false, serves: false, takesTasks: false, getsVisitors: false, mayLead: false, keepsLeases: true,  mayLoseData: true  },
+  silent:       { presence: "down",    isConnected: false, serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
+  removed:      { presence: "removed", isConnected: false, serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: false, mayLoseData: true  },
 };
 
 /** A node in Docker's JSON, as commands receive it. */
@@ -83,6 +86,7 @@ export function conditionOf(node: AnyNode): NodeCondition {
 const rowOf = (node: AnyNode): Consequences => CONDITIONS[conditionOf(node)];
 
 export const presenceOf = (node: AnyNode): Consequences["presence"] => rowOf(node).presence;
+export const isConnected = (node: AnyNode): boolean => rowOf(node).isConnected;
 export const serves = (node: AnyNode): boolean => rowOf(node).serves;
 export const takesTasks = (node: AnyNode): boolean => rowOf(node).takesTasks;
 export const getsVisitors = (node: AnyNode): boolean => rowOf(node).getsVisitors;
@@ -103,7 +107,6 @@ export function isDownOrRemoved(node: AnyNode): boolean {
   return node === undefined || isDown(node);
 }
 
-/** True from the announcement of a reboot or a power-off until the node returns. */
 export function isShutDown(node: AnyNode): boolean {
   const condition = conditionOf(node);
   return condition === "rebooting" || condition === "poweringOff";

@@ -44,7 +44,7 @@ rigTest(
     }
 
     await failAsPredicted(t, cluster, cluster.daemon(3));
-    for (const command of commands.slice(0, 4))
+    for (const command of [...commands.slice(0, 2), "skein node demote h3", "skein node rm h3"])
       await folder.run(command.replace("restore", "restore --yes"));
     await untilCounts(cluster, cluster.daemons.slice(0, 2), [4, 1, 2, 2, 1]);
   },
@@ -97,7 +97,7 @@ async function showsIncident(t: ExecutionContext, page: Page): Promise<readonly 
   const commands = await page.locator(".steps code").allInnerTexts();
   t.regex(
     commands.join("\n"),
-    /^.*--label-add db=true h.\n.*restore shop_data\n.*demote h3\n.*rm h3\n/,
+    /^.*--label-add db=true h.\n.*restore shop_data\nskein node replace h3 root@HOST$/,
   );
   return commands;
 }

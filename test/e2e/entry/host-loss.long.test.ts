@@ -28,17 +28,6 @@ const VOLUME = "skein volume ls --format '{{.Home}} {{.Standby}}'";
 /** The home, then a standby whose copy is less than 20 s old. */
 const PROTECTED = /^(host\d) host\d \(1?\d s\w* old\)$/m;
 
-/** A standby's pool needs loop devices, which the rig's systemd hosts lack. */
-const LOOP_UNIT = `[Unit]
-Before=skeind.service
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=/bin/sh -ec 'mknod /dev/loop-control c 10 237; for n in $$(seq 0 63); do mknod /dev/loop$$n b 7 $$n; done'
-[Install]
-WantedBy=skeind.service
-`;
-
 /** Replaces the page's public names and images with the rig's. */
 function adapt(text: string, server: string): string {
   return text
@@ -54,10 +43,7 @@ function adapt(text: string, server: string): string {
 rigTest("host loss: the manual's site is served within 90 s after any host is off", async (t) => {
   t.timeout(1_800_000);
   await using scene = await startHosts(["python", "postgres", "bind"]);
-  for (const system of scene.systems) {
-    await system.write("/etc/systemd/system/rig-loop.service", LOOP_UNIT);
-    await system.sh("systemctl --quiet enable --now rig-loop");
-  }
+  await scene.addLoopDevices();
   const server = scene.laptop.address;
   await copyRecipe(scene, "nsupdate", "bind", { "key.conf": await startBind(scene.laptop) });
   for (const [, language, block = ""] of STEPS.flatMap((step) => [...step.matchAll(BLOCK)])) {

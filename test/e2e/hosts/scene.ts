@@ -36,6 +36,17 @@ echo '${SSH_UNIT}' > etc/systemd/system/rig-ssh.service
 systemctl --quiet --root=. add-wants multi-user.target rig-ssh.service`;
 }
 
+/** A standby's pool needs loop devices, which the rig's systemd hosts lack. */
+const LOOP_UNIT = `[Unit]
+Before=skeind.service
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/sh -ec 'mknod /dev/loop-control c 10 237; for n in $$(seq 0 63); do mknod /dev/loop$$n b 7 $$n; done'
+[Install]
+WantedBy=skeind.service
+`;
+
 const REMOVE_SKEIN = `systemctl --quiet disable --now skeind
   rm -rf /usr/bin/skein /usr/bin/skeind /lib/systemd/system/skeind.service /run/skein /var/lib/skein/*`;
 
@@ -119,6 +130,13 @@ export class HostsScene {
     };
     await Promise.all([work().finally(() => (isWorking = false)), ...this.systems.map(watch)]);
     return names;
+  }
+
+  async addLoopDevices(): Promise<void> {
+    for (const system of this.systems) {
+      await system.write("/etc/systemd/system/rig-loop.service", LOOP_UNIT);
+      await system.sh("systemctl --quiet enable --now rig-loop");
+    }
   }
 
   /** Gives the host an empty disk without Skein, under the same name and address. */

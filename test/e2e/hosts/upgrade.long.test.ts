@@ -76,7 +76,7 @@ async function checkLateHost(t: ExecutionContext, scene: HostsScene): Promise<vo
   );
   t.regex(
     (await scene.attempt("skein upgrade --plan")).stderr,
-    /h3 is down. If it is lost, run 'skein node demote \w+' and 'skein node rm \w+'/,
+    /h3 is down. If h3 is lost, replace it: "skein node replace \w+ root@HOST"/,
   );
   await scene.booting(() => until("h3 boots", () => !third.isOff));
   t.log(await scene.sh("skein node reboot h3"));

@@ -2,6 +2,7 @@ import test from "ava";
 import type { Node } from "../../../src/cli/engine-api/node.ts";
 import {
   afterLeaving,
+  isFailingOver,
   standbyRefusal,
   unnamedNodes,
   withPredecessors,
@@ -14,6 +15,7 @@ import {
 import {
   demotedSpec,
   findLostNode,
+  joinOptionsOf,
   successorSpec,
 } from "../../../src/features/hosts/core/succession.ts";
 import { makeStandbyStatus, makeVolumeSummary } from "../../../src/model/generated/types.ts";
@@ -51,6 +53,67 @@ test("findLostNode: takes the node that is down, also beside its successor", (t)
   t.regex(find("d", lostWorker("d", {}, "unknown")), /^d is not down/);
 });
 
+for (const [fault, refusal] of [
+  ["disk failure: full", /^d is connected, not lost.*Free space on d.*switch it off first$/],
+  ["Docker Engine does not answer", /^d is connected, not lost.*"skein doctor"/],
+  ["the host is shutting down or rebooting", /^d is rebooting, not lost/],
+] as const) {
+  test(`findLostNode: a node that reports "${fault}" is lost only once it is silent`, (t) => {
+    const Description = { Hostname: "d", Engine: { Labels: { "io.skein.engine.missing": fault } } };
+    const find = (Message: string): string => {
+      const found = findLostNode(
+        [{ ...lostWorker("d"), Description, Status: { State: "down", Message } }],
+        "d",
+      );
+      return found.ok ? found.value.ID : found.error;
+    };
+
+    t.regex(find(fault), refusal);
+    t.is(find("heartbeat failure"), "old-d");
+  });
+}
+
+test("findLostNode: a held node is refused, with the command that ends the hold", (t) => {
+  const Spec = { Availability: "pause", Labels: { "skein.hold": "active" } };
+  const found = findLostNode([{ ...lostWorker("d"), Spec }], "d");
+
+  t.regex(found.ok ? "" : found.error, /^d is held.*--availability active old-d"$/);
+});
+
+test("joinOptionsOf: keeps a drain, also after the demotion, and confines a worker that joined by hand", (t) => {
+  const drained = { ...LOST.Spec, Availability: "drain" };
+
+  for (const Spec of [drained, demotedSpec(drained, 3)!])
+    t.deepEqual(joinOptionsOf({ ...LOST, Spec }), { worker: false, availability: "drain" });
+  t.true(joinOptionsOf(lostWorker("d")).worker);
+  t.false(joinOptionsOf(lostWorker("d", { "skein.may-manage": "true" })).worker);
+});
+
+test("planAdd: a demoted node whose seat was filled since adds no fourth manager", (t) => {
+  const replaces = { ...LOST, Spec: demotedSpec(LOST.Spec, 3)! };
+
+  t.notRegex(
+    plan([{ ...host("c"), replaces }], [...OTHERS, node("d", "follower"), replaces]),
+    /Promote/,
+  );
+});
+
+test("isFailingOver: only a current, automatic standby on a node that is up is waited for", (t) => {
+  const waits = (fields: object): boolean => {
+    const standby = makeStandbyStatus({ mode: "auto", state: "current", nodeId: "b", ...fields });
+    return isFailingOver(makeVolumeSummary({ standby }), [...OTHERS, LOST]);
+  };
+
+  t.true(waits({}));
+  for (const fields of [
+    { mode: "manual" },
+    { state: "behind" },
+    { problem: "x" },
+    { nodeId: "old" },
+  ])
+    t.false(waits(fields));
+});
+
 test("successorSpec: inherits the user's labels and --worker, but no login or directory", (t) => {
   const confined = lostWorker("c", { "skein.may-manage": "false", zone: "old" });
   const entryOf = (value: string): unknown =>
@@ -65,7 +128,7 @@ test("successorSpec: inherits the user's labels and --worker, but no login or di
 });
 
 test("planAdd: a manager's successor is promoted, also after its demotion and among five", (t) => {
-  const demoted = { ...LOST, Spec: demotedSpec(LOST.Spec)! };
+  const demoted = { ...LOST, Spec: demotedSpec(LOST.Spec, 3)! };
   const five = [...OTHERS, node("d", "follower"), node("e", "follower")];
   const expected = /place of the lost c and its labels db=true\nPromote to manager: c$/;
 
@@ -73,6 +136,7 @@ test("planAdd: a manager's successor is promoted, also after its demotion and am
     [LOST, OTHERS],
     [demoted, OTHERS],
     [LOST, five],
+    [{ ...LOST, Spec: demotedSpec(LOST.Spec, 5)! }, five],
   ] as const)
     t.regex(plan([{ ...host("c"), replaces }], [...nodes, replaces]), expected);
 });

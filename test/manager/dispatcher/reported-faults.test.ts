@@ -1,8 +1,10 @@
 import test from "ava";
 import { makeEngineDescription, makeNodeDescription } from "../../../src/model/generated/types.ts";
-import { serves } from "../../../src/model/node/condition.ts";
 import { FEATURES, RELEASE_FEATURES, featureLabels } from "../../../src/model/node/features.ts";
+import { conditionOf, serves } from "../../../src/model/node/condition.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
+import { REBOOT_MS } from "../../../src/model/node/timers.ts";
+import { HOST_SHUTDOWN } from "../../../src/model/status/stored-texts.ts";
 import { Scene } from "./scene.ts";
 
 test.serial("dispatcher: the log quotes the disk failure that a down node reported", async (t) => {
@@ -71,4 +73,29 @@ for (const when of ["under the same leader", "during an election"]) {
 
     t.regex(scene.node("n1").status.message, /^heartbeat failure/);
   });
+}
+
+for (const when of ["under the same leader", "during an election"]) {
+  for (const [condition, fault, lastsMs] of [
+    ["faulty", "no engine", 1500],
+    ["rebooting", HOST_SHUTDOWN, REBOOT_MS - 5000],
+  ] as const) {
+    test.serial(`dispatcher: a ${condition} node that dies ${when} becomes silent`, async (t) => {
+      const scene = await Scene.begin();
+      await scene.addNode("n1");
+      scene.lead();
+      const agent = scene.worker("n1");
+      const engine = makeEngineDescription({ labels: { [LABELS.engineMissing.key]: fault } });
+      await agent.register(makeNodeDescription({ engine }));
+
+      if (when === "during an election") await scene.stepDown();
+      agent.disconnect();
+      if (when === "during an election") scene.lead();
+      await scene.sim.advance(lastsMs);
+      t.is(conditionOf(scene.node("n1")), condition);
+
+      await scene.sim.advance(30_000);
+      t.is(conditionOf(scene.node("n1")), "silent");
+    });
+  }
 }

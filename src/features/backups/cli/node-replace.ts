@@ -1,11 +1,16 @@
 import { listNames } from "../../../base/text.ts";
+import { nodePath } from "../../../cli/client/nodes.ts";
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../../../cli/command.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
 import { switchFlag } from "../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
 import { humanDuration } from "../../../cli/format/ago.ts";
 import { requireConsent } from "../../../cli/prompts/confirm.ts";
+import { ageText } from "../../../model/board/text.ts";
 import type { VolumeSummary } from "../../../model/generated/types.ts";
+import { mayLoseData } from "../../../model/node/condition.ts";
+import { fenceStep, repairableFault } from "../../../model/node/remedies.ts";
+import { REBOOT_MS } from "../../../model/node/timers.ts";
 import {
   NETWORK_FLAGS,
   addHosts,
@@ -13,15 +18,19 @@ import {
   planHosts,
   probeHosts,
 } from "../../hosts/cli/add-hosts.ts";
+import { waitFor } from "../../hosts/cli/host-loop.ts";
 import { withShells, type OpenShell } from "../../hosts/cli/host-shell.ts";
 import { demoteNode, removeLostNode } from "../../hosts/cli/lost-nodes.ts";
 import { FROM_FLAG, findPackages } from "../../hosts/cli/package/packages.ts";
-import { addPlanLines } from "../../hosts/core/add-plan.ts";
-import { nameOf } from "../../hosts/core/nodes.ts";
-import { findLostNode } from "../../hosts/core/succession.ts";
+import { addPlanLines, type AddPlan } from "../../hosts/core/add-plan.ts";
+import { diagnose, nameOf } from "../../hosts/core/nodes.ts";
+import { findLostNode, joinOptionsOf } from "../../hosts/core/succession.ts";
 import { homeOf, listVolumes } from "../../volumes/cli/volume-client.ts";
-import { standbyRefusal } from "../core/recovery.ts";
+import { isFailingOver, standbyRefusal } from "../core/recovery.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
+
+/** Covers the wait for a home after a blackout, and then its lease. */
+const FAILOVER_LIMIT_MS = REBOOT_MS + 60_000;
 
 const FLAGS = {
   from: FROM_FLAG,
@@ -35,9 +44,9 @@ export const replace = defineCommand({
   usage: "[OPTIONS] NODE [USER@]HOST[:PORT]",
   summary: "Replace a lost node with a new host, and restore its volumes",
   details:
-    "Installs Skein on the host over SSH, and gives it the role and the labels of NODE, which must be " +
-    "down. It then restores that node's volumes there from their backups, and removes the node. " +
-    "After an interruption, run the command again.",
+    "Installs Skein on the host over SSH, and gives it the role, availability and labels of NODE, which must be " +
+    "silent or switched off. It waits for an automatic failover, restores the node's other volumes from their " +
+    "backups, and removes the node. After an interruption, run the command again.",
   examples: [
     ["skein node replace --plan host3 root@host4", "Show the steps and the age of the backups"],
     ["skein node replace host3 root@host3", "Replace a host that was installed again"],
@@ -57,8 +66,11 @@ async function run(
   login: string,
 ): Promise<void> {
   const { client, stdout, clock } = context;
-  const lost = orRefuse(findLostNode(await client.get<Node[]>("/nodes"), name));
-  const volumes = await volumesOf(context, lost);
+  const nodes = await client.get<Node[]>("/nodes");
+  const lost = orRefuse(findLostNode(nodes, name));
+  const all = await volumesOf(context, lost);
+  const failingOver = all.filter((each) => isFailingOver(each, nodes));
+  const volumes = all.filter((each) => !failingOver.includes(each));
   const refusal = standbyRefusal(volumes);
   if (refusal !== undefined) refuse(refusal);
   const packages = await findPackages(context, flags.from);
@@ -66,10 +78,16 @@ async function run(
     ...each,
     replaces: lost,
   }));
-  const plan = await planHosts(context, open, { ...flags, hosts, packages, hasCluster: true });
+  const options = { ...flags, ...joinOptionsOf(lost) };
+  const plan = await planHosts(context, open, { ...options, hosts, packages, hasCluster: true });
   const saved = volumes.filter(hasBackup).map((each) => each.name);
   const lines = [
+    absenceLine(lost, clock.wallMs()),
+    ...failingOver.map(
+      (each) => `Wait until ${each.name} has failed over to ${each.standby?.hostname ?? ""}`,
+    ),
     ...addPlanLines(plan),
+    ...availabilityLines(plan, options.availability),
     ...volumes.map((each) => volumeLine(each, clock.wallMs())),
     saved.length === volumes.length
       ? `Remove ${nameOf(lost)} (${lost.ID})`
@@ -80,8 +98,13 @@ async function run(
   if (flags.yes !== true) await requireConsent(context, `Replace ${nameOf(lost)}?`);
 
   const contentsOf = await loadPackagesOf(context, plan, { needsRestic: saved.length > 0 });
+  await awaitFailovers(context, lost, failingOver);
+  // The node may have returned during the question or the wait.
+  orRefuse(findLostNode(await client.get<Node[]>("/nodes"), lost.ID));
   await demoteNode(context, lost);
-  const [nodeId = ""] = await addHosts(context, open, { ...flags, plan, contentsOf });
+  const [successorId = ""] = await addHosts(context, open, { ...options, plan, contentsOf });
+  // Otherwise the leader chooses a node that takes tasks.
+  const nodeId = options.availability === "active" ? successorId : "";
   if (saved.length > 0)
     checkComplete(await followRestore(context, { lost: true, names: saved, nodeId }));
   const left = (await volumesOf(context, lost)).map((each) => each.name);
@@ -91,6 +114,40 @@ async function run(
         `which lets the services start empty, and 'skein node rm ${lost.ID}'`,
     );
   await removeLostNode(context, lost);
+}
+
+/** Also ends if the node returns. */
+async function awaitFailovers(
+  context: CommandContext,
+  lost: Node,
+  volumes: readonly VolumeSummary[],
+): Promise<void> {
+  if (volumes.length === 0) return;
+  const advice = `Nothing was changed. ${standbyRefusal(volumes) ?? ""}`;
+  await waitFor(context, { what: "the failover", limitMs: FAILOVER_LIMIT_MS, advice }, async () => {
+    if (!mayLoseData(await context.client.get<Node>(nodePath(lost.ID)))) return undefined;
+    const left = await volumesOf(context, lost);
+    const name = left.find((each) => volumes.some((one) => one.name === each.name))?.name;
+    return name && `${name} is still on ${nameOf(lost)}`;
+  });
+}
+
+/** The store has only the time of the node's latest change. */
+function absenceLine(lost: Node, nowMs: number): string {
+  const age = ageText(Math.max(0, nowMs - Date.parse(lost.UpdatedAt)));
+  const diagnosis = diagnose(lost);
+  const fault = repairableFault(diagnosis);
+  const report = fault === undefined ? "" : `, after it reported ${JSON.stringify(fault)}`;
+  return `${nameOf(lost)} has been down for at least ${age}${report}. ${fenceStep(diagnosis).text}`;
+}
+
+function availabilityLines({ additions }: AddPlan, availability: string): readonly string[] {
+  return additions
+    .filter(({ step }) => step === "join" && availability !== "active")
+    .map(
+      ({ name }) =>
+        `Give ${name} the lost node's availability, ${availability}: it gets no tasks until 'skein node update --availability active ${name}'`,
+    );
 }
 
 async function volumesOf(

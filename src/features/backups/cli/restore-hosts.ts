@@ -9,6 +9,7 @@ import type { Node } from "../../../cli/engine-api/node.ts";
 import type { Swarm } from "../../../cli/engine-api/swarm.ts";
 import { confirm } from "../../../cli/prompts/confirm.ts";
 import { isUp } from "../../../model/node/condition.ts";
+import { replaceCommand } from "../../../model/node/remedies.ts";
 import {
   UNCHANGED,
   addHosts,
@@ -26,7 +27,7 @@ import type { OpenShell } from "../../hosts/cli/host-shell.ts";
 import { demoteNode, removeLostNode } from "../../hosts/cli/lost-nodes.ts";
 import { findPackages } from "../../hosts/cli/package/packages.ts";
 import { addPlanLines, type AddOptions, type ProbedHost } from "../../hosts/core/add-plan.ts";
-import { nameOf } from "../../hosts/core/nodes.ts";
+import { diagnose, nameOf } from "../../hosts/core/nodes.ts";
 import type { PackageSource } from "../../hosts/core/packages.ts";
 import { afterLeaving, nodeOf, unnamedNodes, withPredecessors } from "../core/recovery.ts";
 import { awaitServices } from "./await-services.ts";
@@ -207,7 +208,7 @@ async function complete(
   await learnManagers(client, contextPaths(name, context).managers, host);
   for (const node of (await client.get<Node[]>("/nodes")).filter((each) => !isUp(each)))
     stdout.write(
-      `${nameOf(node)} is lost. To give its labels to a host, run 'skein node replace ${nameOf(node)} root@HOST', and otherwise 'skein node rm ${nameOf(node)}'.\n`,
+      `${nameOf(node)} is lost. To give its labels to a host, run '${replaceCommand(diagnose(node, nameOf(node)))}', and otherwise 'skein node rm ${nameOf(node)}'.\n`,
     );
   if (!options.noVolumes) await awaitServices(context);
 }

@@ -2,7 +2,7 @@ import { err, ok, type Result } from "../../../base/result.ts";
 import { listNames } from "../../../base/text.ts";
 import type { Node, RestoreItem, RestoreVolumesRequest } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
+import { isLost, livingHomeProblem } from "../../../manager/volumes/core/backup-advice.ts";
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import { directoryPath, occupiedProblem } from "../../../manager/volumes/core/directories.ts";
 import { stoppableUses } from "../../../manager/volumes/core/move-plan.ts";
@@ -68,6 +68,8 @@ export function usesToStop(
   if (newName !== "" && summaryOf(view, newName, uses.get(newName) ?? []).copies.length > 0)
     return err(`--as: volume ${newName} exists: choose another name`);
   for (const { name } of items) {
+    const living = livingHomeProblem(view, name);
+    if (living !== undefined) return err(living);
     if (lost && !isLost(view, name)) return err(`volume ${name} is back, and was left as it is`);
     if (isExternalOn(view, target.id, name))
       return err(`${displayName(target)} has a volume ${name} with a driver or options: use --as`);

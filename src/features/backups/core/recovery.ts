@@ -60,6 +60,12 @@ export function startWait(services: readonly Service[]): string | undefined {
   return short.length > 0 ? short.sort().join(", ") : undefined;
 }
 
+/** True if the leader will promote the volume's standby without a command. */
+export function isFailingOver({ standby }: VolumeSummary, nodes: readonly Node[]): boolean {
+  if (standby?.mode !== "auto" || standby.state !== "current") return false;
+  return standby.problem === "" && isUp(nodes.find(({ ID }) => ID === standby.nodeId));
+}
+
 /** A standby's copy is usually newer than the backup, so the user must choose. */
 export function standbyRefusal(lostVolumes: readonly VolumeSummary[]): string | undefined {
   const { name, standby } = lostVolumes.find((each) => (each.standby?.copiedMs ?? 0) > 0) ?? {};

@@ -15,7 +15,7 @@ import {
   type AddPlan,
   type Addition,
 } from "../core/add-plan.ts";
-import { addressOf, isVoting, nameOf } from "../core/nodes.ts";
+import { addressOf, adviceFor, isVoting, nameOf } from "../core/nodes.ts";
 import { nodeWait } from "../core/rolling.ts";
 import { successorSpec } from "../core/succession.ts";
 import { checkPaths, withPublishedPort } from "./check-paths.ts";
@@ -131,6 +131,7 @@ async function join(
     // By default, the daemon takes the address that reaches the manager.
     AdvertiseAddr: adding.interface === undefined ? "" : address,
     RemoteAddrs: [leader],
+    Availability: adding.availability,
     JoinToken: (await client.get<Swarm>("/swarm")).JoinTokens.Worker,
   });
   return nodes.map(({ ID: id }) => id);
@@ -156,10 +157,8 @@ export async function finishAdding(
   if (plan.promotions.length > 0) await promote(context, plan.promotions, advice);
   const managers = (await client.get<Node[]>("/nodes")).filter((node) => node.ManagerStatus);
   if (nodes.length > 1) stdout.write(`${firewall(nodes)}\n\n`);
-  for (const name of managers.filter((node) => !isVoting(node)).map(nameOf))
-    context.stderr.write(
-      `WARNING: manager ${name} is unreachable. If it is lost, run 'skein node demote ${name}' and repeat this command\n`,
-    );
+  for (const node of managers.filter((each) => !isVoting(each)))
+    context.stderr.write(`WARNING: manager ${nameOf(node)} is unreachable. ${adviceFor(node)}\n`);
   stdout.write(
     `The cluster has ${counted(nodes.length, "node")} and ${counted(managers.length, "manager")}.\n`,
   );

@@ -11,7 +11,8 @@ const DEMOTION_MS = 60_000;
 /** Returns once the node has left the Raft group. Does nothing for a worker. */
 export async function demoteNode(context: CommandContext, node: Node): Promise<void> {
   const { client } = context;
-  await updateNode(client, node.ID, ({ Spec }) => demotedSpec(Spec));
+  const managers = (await client.get<Node[]>("/nodes")).filter((each) => each.ManagerStatus);
+  await updateNode(client, node.ID, ({ Spec }) => demotedSpec(Spec, managers.length));
   const wait = {
     what: `the demotion of ${nameOf(node)}`,
     limitMs: DEMOTION_MS,

@@ -11,7 +11,7 @@ import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isUp } from "../../../model/node/condition.ts";
 import type { HostFacts } from "../core/host-facts.ts";
-import { addressOf, nameOf, removalCommands } from "../core/nodes.ts";
+import { addressOf, adviceFor, nameOf } from "../core/nodes.ts";
 import {
   expectedCounts,
   isHostOf,
@@ -88,7 +88,7 @@ export async function logIn(
   const advice = `${UNCHANGED} Set the login with --ssh, or name only the other nodes.`;
   const ifLost = nodes
     .filter((node) => !isUp(node))
-    .map((node) => `${nameOf(node)} is down. If it is lost, run ${removalCommands(node)}.`);
+    .map((node) => `${nameOf(node)} is down. ${adviceFor(node)}`);
   return checkEach(nodes, [advice, ...ifLost], async (node) => {
     const { ID: NodeID, Spec: spec } = node;
     const [Role, IsLocal] = [spec.Role ?? "", NodeID === ownId];

@@ -5,15 +5,16 @@ import type { Cluster } from "../../../cli/engine-api/swarm.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isUp } from "../../../model/node/condition.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
+import { replaceCommand } from "../../../model/node/remedies.ts";
 import { reportsRemoval } from "../../../model/status/stored-texts.ts";
 import { engineRefusal } from "./engine-refusal.ts";
 import type { ClusterPorts } from "./firewall.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
-import { addressOf, nameOf, runsSkein } from "./nodes.ts";
+import { addressOf, diagnose, nameOf, runsSkein } from "./nodes.ts";
 import { packageToAdd, packageText, type DebianPackage, type PackageSource } from "./packages.ts";
 import { reachabilityRefusals } from "./reachability.ts";
 import { choosePools, subnetRefusal, type NetworkSubnets } from "./subnets.ts";
-import { staysWorker, successionText } from "./succession.ts";
+import { leavesSeat, staysWorker, successionText } from "./succession.ts";
 
 const MANAGER_COUNT = 3;
 
@@ -32,6 +33,8 @@ export interface ProbedHost {
 
 export interface AddOptions {
   readonly worker?: boolean;
+  /** Of the hosts that join. */
+  readonly availability?: string;
   readonly encrypt?: boolean | undefined;
   readonly interface?: string | undefined;
   readonly defaultAddrPool?: readonly string[];
@@ -124,7 +127,7 @@ function planHost(request: AddRequest, host: ProbedHost): Result<Addition, strin
   const namesake = nodes.find((node) => nameOf(node) === name);
   if (namesake) {
     return err(
-      `the cluster has another node called ${name}. If that node is lost, run 'skein node replace ${name} ${host.login}'. Otherwise, ${rename}`,
+      `the cluster has another node called ${name}. If that node is lost, run '${replaceCommand(diagnose(namesake, name), host.login)}'. Otherwise, ${rename}`,
     );
   }
   const install = packageToAdd(facts, request.packages);
@@ -199,7 +202,8 @@ function choosePromotions(
     ),
   ];
   const successors = additions.filter(
-    ({ name, replaces }) => replaces?.Spec.Role === "manager" && !managers.includes(name),
+    ({ name, replaces }) =>
+      replaces && leavesSeat(replaces, managers.length) && !managers.includes(name),
   );
   const candidates = [
     ...new Set([

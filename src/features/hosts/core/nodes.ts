@@ -2,7 +2,8 @@ import { hostOf } from "../../../base/notation/host-port.ts";
 import type { NodeFindings } from "../../../cli/engine-api/network.ts";
 import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isUp } from "../../../model/node/condition.ts";
+import { conditionOf, isUp, lastFaultOf } from "../../../model/node/condition.ts";
+import { mainStep, stepSentence, type Diagnosis } from "../../../model/node/remedies.ts";
 
 export function nameOf(node: Node): string {
   return node.Description.Hostname ?? node.ID;
@@ -28,9 +29,15 @@ export function withWithdrawal(spec: NodeSpec, isWithdrawn: boolean): NodeSpec |
   return { ...spec, Labels: isWithdrawn ? { ...others, [key]: "true" } : others };
 }
 
-export function removalCommands(node: Node, reference = node.ID): string {
-  const demote = node.Spec.Role === "manager" ? `'skein node demote ${reference}' and ` : "";
-  return `${demote}'skein node rm ${reference}'`;
+export function diagnose(node: Node, argument = node.ID): Diagnosis {
+  const isHeld = node.Spec.Availability === "pause" && LABELS.hold.isSet(node.Spec.Labels);
+  const [name, condition, lastFault] = [nameOf(node), conditionOf(node), lastFaultOf(node)];
+  return { name, argument, condition, isHeld, lastFault };
+}
+
+/** Returns the advice for a node that a command has found to be away. */
+export function adviceFor(node: Node): string {
+  return stepSentence(mainStep(diagnose(node)));
 }
 
 /** Returns the failed checks of the tunnels between the nodes `ids` and the other ready nodes. */

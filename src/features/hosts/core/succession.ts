@@ -3,21 +3,32 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isUp, mayLoseData } from "../../../model/node/condition.ts";
-import { nameOf } from "./nodes.ts";
+import { isDown, isUp } from "../../../model/node/condition.ts";
+import { lossRefusal } from "../../../model/node/remedies.ts";
+import { diagnose, nameOf } from "./nodes.ts";
 
 /** Finds the node to replace. Its successor may already have the same name. */
 export function findLostNode(nodes: readonly Node[], reference: string): Result<Node, string> {
   const named = nodes.filter((node) => [node.ID, nameOf(node)].includes(reference));
   const matches =
     named.length > 0 ? named : nodes.filter(({ ID }) => reference && ID.startsWith(reference));
-  const [lost, other] = matches.filter(mayLoseData);
-  if (matches.length === 0) return err(`No such node: ${reference}. See 'skein node ls'`);
-  if (!lost)
-    return err(
-      `${reference} is not down. To replace a running host, add the new one with 'skein node add', and drain this one (docs/operate/operations.md#replace-a-host)`,
-    );
-  return other ? err(`Several nodes match ${reference}: use ${lost.ID} or ${other.ID}`) : ok(lost);
+  const [first, other] = matches.filter(isDown);
+  const node = first ?? matches[0];
+  if (!node) return err(`No such node: ${reference}. See 'skein node ls'`);
+  if (other) return err(`Several nodes match ${reference}: use ${node.ID} or ${other.ID}`);
+  const refusal = lossRefusal(diagnose(node));
+  return refusal === undefined ? ok(node) : err(refusal);
+}
+
+/** Returns how the successor joins. Of the workers, only those that `node add` has marked may ever manage. */
+export function joinOptionsOf({ Spec: spec }: Node): {
+  readonly worker: boolean;
+  readonly availability: string;
+} {
+  return {
+    worker: spec.Role !== "manager" && LABELS.mayManage.read(spec.Labels) !== "true",
+    availability: spec.Availability ?? "active",
+  };
 }
 
 /**
@@ -58,10 +69,21 @@ export function staysWorker({ Role: role, Labels: labels }: NodeSpec): boolean {
   return role !== "manager" && LABELS.mayManage.read(labels) === "false";
 }
 
-/** The label tells a repeated command that the successor may manage. */
-export function demotedSpec(spec: NodeSpec): NodeSpec | undefined {
+/** The labels tell a repeated command that the successor is to manage. */
+export function demotedSpec(spec: NodeSpec, managerCount: number): NodeSpec | undefined {
   if (spec.Role !== "manager") return undefined;
-  return { ...spec, Role: "worker", Labels: { ...spec.Labels, [LABELS.mayManage.key]: "true" } };
+  const role = {
+    [LABELS.mayManage.key]: "true",
+    [LABELS.formerManagers.key]: String(managerCount),
+  };
+  return { ...spec, Role: "worker", Labels: { ...spec.Labels, ...role } };
+}
+
+/** True if the lost node is a manager, or was one and no other node has been promoted since. */
+export function leavesSeat({ Spec: spec }: Node, otherManagers: number): boolean {
+  return (
+    spec.Role === "manager" || Number(LABELS.formerManagers.read(spec.Labels) ?? 0) > otherManagers
+  );
 }
 
 export function successionText(lost: Node): string {

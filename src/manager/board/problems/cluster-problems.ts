@@ -1,14 +1,10 @@
+import { must } from "../../../base/assert.ts";
 import { hostOf } from "../../../base/notation/host-port.ts";
 import type { BoardManager, BoardNode, Problem } from "../../../model/board/messages.ts";
 import { ageText, counted, figure } from "../../../model/board/text.ts";
 import { canonicalIp } from "../../../model/ip-address.ts";
-import {
-  conditionOf,
-  isDown,
-  isShutDown,
-  isUp,
-  lastFaultOf,
-} from "../../../model/node/condition.ts";
+import { isDown, isShutDown, isUp } from "../../../model/node/condition.ts";
+import { diagnosisOf, mainStep, repairableFault } from "../../../model/node/remedies.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { largestUser, networkRemedy } from "./network-remedy.ts";
@@ -19,7 +15,6 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { prematureNodeProblems, prematureRootProblem } from "./premature-certificates.ts";
 import { diskProblems } from "./disk-problems.ts";
-import { repairStep } from "../../recovery/procedures.ts";
 import { PLAIN_OVERLAYS_RISK, exposedNodes } from "../../../model/labels/encryption.ts";
 
 export const NO_LEADER_KEY = "no-leader";
@@ -101,10 +96,7 @@ function spareProblems(
   }
   const names = nodeIds.map((id) => nodeName(tx, id)).join(", ");
   const detail = `${names} cannot be reached. After one more failure, no task could be started or moved.`;
-  const downIds = nodeIds.filter((id) => {
-    const node = tx.nodes.get(id);
-    return isDown(node);
-  });
+  const downIds = nodeIds.filter((id) => isDown(tx.nodes.get(id)));
   if (downIds.length === nodeIds.length)
     return [{ ...problem, detail, nodeIds, causeId: downIds[0] }];
   const silent = nodeIds
@@ -192,10 +184,7 @@ function heldProblem({ id, name, state }: BoardNode): Problem {
   };
 }
 
-function downProblem(
-  { tx, projection, nowMs }: Situation,
-  { id, name, isManager }: BoardNode,
-): Problem {
+function downProblem({ tx, projection, nowMs }: Situation, { id, name }: BoardNode): Problem {
   const targets = projection.suspectsOf(id).flatMap(({ movedTo }) => movedTo ?? []);
   const waiting = targets.filter((nodeId) => nodeId === "").length;
   const moved =
@@ -204,29 +193,27 @@ function downProblem(
       : ` ${figure(targets.length - waiting)} of its tasks moved${waiting > 0 ? `, ${counted(waiting, "waits", "wait")}` : " to other nodes"}.`;
   // The store has only the time of the node's latest change.
   const age = ageText(nowMs - timestampMs(tx.nodes.get(id)?.meta?.updatedAt));
-  const argument = nodeArgument(tx, id);
+  const node = must(tx.nodes.get(id), "node of a row");
+  const diagnosis = diagnosisOf(node, nodeArgument(tx, id));
+  const { text: advice, ...remedy } = mainStep(diagnosis);
   const problem = {
     key: `down/${id}`,
     tone: "lost",
     nodeIds: [id],
     title: `${name} is down`,
+    advice,
+    ...remedy,
   } as const;
-  const node = tx.nodes.get(id);
-  const [fault, repair] = [lastFaultOf(node), node && repairStep(node)];
-  if (fault === undefined || !repair) {
-    return {
-      ...problem,
-      detail: `${isShutDown(node) ? "Shut down or rebooting" : "Silent"} for at least ${age}.${moved}`,
-      advice: "If the machine will not return:",
-      command: `skein node ${isManager ? "demote" : "rm"} ${argument}`,
-    };
+  const fault = repairableFault(diagnosis);
+  if (fault === undefined) {
+    const state = isShutDown(node) ? "Shut down or rebooting" : "Silent";
+    return { ...problem, detail: `${state} for at least ${age}.${moved}` };
   }
-  const remedy = { advice: repair.text, command: repair.command };
-  if (conditionOf(node) !== "diskFailed")
-    return { ...problem, detail: `Its last report: ${fault}.${moved}`, ...remedy };
+  if (diagnosis.condition !== "diskFailed")
+    return { ...problem, detail: `Its last report: ${fault}.${moved}` };
   const title = `${name} cannot write to its state directory`;
   const detail = `It counts as down, but its tasks keep their traffic until they are replaced. It reports a ${fault}.${moved}`;
-  return { ...problem, title, detail, ...remedy };
+  return { ...problem, title, detail };
 }
 
 export function rootProblems({ tx, facts, nowMs }: Situation): readonly Problem[] {

@@ -5,6 +5,7 @@ import { compareNames, spelled } from "../../../model/board/text.ts";
 import { TURN_ON_REBALANCING } from "../../../model/labels/rows/balancing.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
+import { diagnosisOf, mainStep } from "../../../model/node/remedies.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { spareManagers } from "../problems/cluster-problems.ts";
 import { serviceName } from "../rows.ts";
@@ -81,17 +82,20 @@ function managerRisks({ tx, managers }: RiskView): readonly FoundRisk[] {
 
 function unreachableManagerRisks({ tx, managers }: RiskView): readonly FoundRisk[] {
   if (managers.length < SAFE_MANAGERS || spareManagers(managers) > 0) return [];
-  const names = managers
-    .filter(({ isReachable }) => !isReachable)
-    .map(({ nodeId }) => nodeArgument(tx, nodeId))
-    .sort(compareNames);
+  const ids = managers.flatMap(({ nodeId, isReachable }) => (isReachable ? [] : nodeId));
+  const diagnoses = ids
+    .flatMap((id) => tx.nodes.get(id) ?? [])
+    .map((node) => diagnosisOf(node, nodeArgument(tx, node.id)))
+    .sort((a, b) => compareNames(a.name, b.name));
+  const names = diagnoses.map(({ name }) => name);
+  const { text = "", command = "skein node ls" } = diagnoses.map(mainStep)[0] ?? {};
   return [
     {
       key: "unreachable-managers",
-      title: `Only ${managers.length - names.length} of ${managers.length} managers are reachable`,
+      title: `Only ${managers.length - ids.length} of ${managers.length} managers are reachable`,
       detail: "If another fails, no task is replaced, and nothing can be changed.",
-      advice: `Bring back ${listNames(names)}. If a host is lost, replace it:`,
-      command: `skein node replace ${names.length === 1 ? names.join() : "NODE"} root@HOST`,
+      advice: `Bring back ${listNames(names)}. ${text}`,
+      command,
     },
   ];
 }

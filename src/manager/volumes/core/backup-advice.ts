@@ -1,18 +1,27 @@
 import { ageText } from "../../../model/board/text.ts";
 import type { BackupRecord, Task } from "../../../model/generated/types.ts";
-import { mayLoseData } from "../../../model/node/condition.ts";
+import { isDown, mayLoseData } from "../../../model/node/condition.ts";
+import { nodeArgument } from "../../../model/node/node-name.ts";
+import { diagnosisOf, lossRefusal } from "../../../model/node/remedies.ts";
 import { isAnchor, namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { isRecreated } from "./identity.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
 
 const MAX_NAMES = 5;
 
-/** True if the volume's home is down, was removed or no longer has the data. */
+/** True if the volume's home is silent, off or removed, or no longer has the data. */
 export function isLost(view: VolumeView, name: string): boolean {
   const home = currentHome(view, name);
   if (!home || isAnchor(name)) return false;
   const hasVanished = home.isCreated && hasCopy(view, home.nodeId, name) === false;
   return mayLoseData(view.nodes.get(home.nodeId)) || hasVanished || isRecreated(view, name);
+}
+
+/** Says why the data of a home that counts as down must not be given up: it is intact, and may be in use. */
+export function livingHomeProblem(view: VolumeView, name: string): string | undefined {
+  const node = view.nodes.get(currentHome(view, name)?.nodeId ?? "");
+  if (!node || !isDown(node) || isAnchor(name) || isLost(view, name)) return undefined;
+  return lossRefusal(diagnosisOf(node, nodeArgument(view, node.id)));
 }
 
 /** Returns undefined without a backup. */

@@ -5,10 +5,11 @@ import {
   type VolumeHome,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isDown, isShutDown, isUp, lastFaultOf } from "../../../model/node/condition.ts";
+import { conditionOf, isDown, isUp, lastFaultOf } from "../../../model/node/condition.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { isHeld } from "../../../model/node/hold.ts";
+import { diagnosisOf, repairableFault } from "../../../model/node/remedies.ts";
 import {
   hasCopy,
   isExternalOn,
@@ -113,9 +114,9 @@ export function nodeProblem(view: VolumeView, name: string, node: Node): string 
   if (!isUp(node)) {
     const state = isDown(node) ? "down" : "not connected";
     // Such as a full disk. The data is intact, so no other copy is offered.
-    const fault = lastFaultOf(node);
-    if (fault !== undefined && !isShutDown(node))
-      return `${start} ${state}: repair that node, which reports "${fault}"`;
+    const fault = repairableFault(diagnosisOf(node));
+    if (fault !== undefined) return `${start} ${state}: repair that node, which reports "${fault}"`;
+    if (conditionOf(node) === "rebooting") return `${start} ${state}: wait for its reboot`;
     return `${start} ${state}: start that node, or ${waysOut(view, { name, nodeId: node.id, hostname: displayName(node) })}`;
   }
   if (node.spec.availability === NodeSpec_Availability.ACTIVE) return undefined;

@@ -76,6 +76,11 @@ export const INTERNAL_LABELS = {
     "node",
     "`true` if a later `node add` may promote the node, `false` after `--worker`",
   ),
+  formerManagers: internalLabel(
+    "skein.former-managers",
+    "node",
+    "Number of managers before `node replace` demoted the node",
+  ),
   heldTask: internalLabel(
     "skein.held",
     "task",

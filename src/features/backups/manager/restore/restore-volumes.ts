@@ -25,7 +25,7 @@ import type { BackupSeams } from "../seams.ts";
 import { settingsOf } from "../settings.ts";
 import { planGroup, type RestoreCall } from "./plan-group.ts";
 import { restoreGroup } from "./restore-group.ts";
-import { isLost } from "../../../../manager/volumes/core/backup-advice.ts";
+import { isLost, livingHomeProblem } from "../../../../manager/volumes/core/backup-advice.ts";
 import { chooseBackups, forgetAdvice } from "./choose-backups.ts";
 
 const MAX_NAMES = 1000;
@@ -138,6 +138,10 @@ function restorable(tx: ReadTx, { request, report }: RestoreCall): readonly stri
   const selected =
     request.names.length > 0 ? [...new Set(request.names)] : VOLUME_HOMES.keys(tx).toSorted();
   for (const name of selected) if (!view.homes.get(name)) notFound("volume", name);
+  for (const name of selected) {
+    const message = livingHomeProblem(view, name);
+    if (message !== undefined) report({ step: "failed", name, message });
+  }
   const lost = selected.filter((name) => isLost(view, name));
   const saved = lost.filter((name) => {
     const record = BACKUP_RECORDS.get(tx, name);
