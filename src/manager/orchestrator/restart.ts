@@ -15,7 +15,7 @@ import { isTerminal } from "../../model/task/task-state.ts";
 import { durationMs, timestampMs } from "../../model/time.ts";
 import { patienceMs as servicePatienceMs } from "../../model/labels/service-options.ts";
 import { tasksInSlotOf, type ClusterView } from "./explain/cluster-view.ts";
-import { isCompletedJobTask, isScheduledTask } from "./mode.ts";
+import { isCompletedJobTask, isScheduledTask, isJobTask } from "./mode.ts";
 import { availabilityOf, isInvalidNode, isVacated } from "./node-fitness.ts";
 import {
   byAge,
@@ -28,9 +28,16 @@ import {
   reachedAtMs,
   stateOf,
 } from "./task-order.ts";
-import { hasStopped, wasEvicted, wasInterrupted } from "../../model/status/stored-texts.ts";
+import {
+  hasStopped,
+  wasEvicted,
+  wasInterrupted,
+  hasLostLease,
+} from "../../model/status/stored-texts.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { failsLikeScript, restartDelayMs } from "../../model/task/restart-policy.ts";
+import { needsLease } from "../../model/node/leases.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 /** Shortest limit on the wait for the old task to stop. Source: swarmkit defaultOldTaskTimeout. */
 const OLD_TASK_TIMEOUT_MS = 60_000;
@@ -72,7 +79,7 @@ export function decideRestart({ task, slotTasks, node, isGlobal }: RestartView):
 export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
   const policy = task.spec.restart;
   if (isCompletedJobTask(task)) return false;
-  if (isRetriedSuccessor(task)) return true;
+  if (isRetriedSuccessor(task) || wasFenced(task)) return true;
   // Swarm's default of endless attempts would block all later runs.
   if (policy === undefined && isScheduledTask(task) && completedOrFailed(task)) return false;
   switch (policy?.condition ?? RestartPolicy_RestartCondition.ANY) {
@@ -111,8 +118,27 @@ export function countRestarts(task: Task, slotTasks: readonly Task[]): number {
       isOfIteration(other, task.jobIteration) &&
       completedOrFailed(other) &&
       !isRetriedSuccessor(other) &&
+      !hadMoved(other, slotTasks) &&
       reachedAtMs(other) > sinceMs,
   ).length;
+}
+
+/** True if the task's node reported its end only after a failover or move had replaced it. */
+function hadMoved(task: Task, slotTasks: readonly Task[]): boolean {
+  if (isJobTask(task)) return false;
+  const [next] = slotTasks.filter((other) => byAge(other, task) > 0).sort(byAge);
+  if (!next || next.nodeId === task.nodeId || LABELS.restartOf.isSet(next.annotations.labels))
+    return false;
+  return createdAtMs(next) < timestampMs(task.status.appliedAt);
+}
+
+/**
+ * True if the node has stopped a task because its lease ended, which a shutdown of the host also
+ * causes. A job's run still fails, because its work may not be safe to repeat.
+ */
+function wasFenced(task: Task): boolean {
+  if (!needsLease(task) || isJobTask(task)) return false;
+  return hasLostLease(task.status) || (isWanted(task) && stateOf(task) === TaskState.SHUTDOWN);
 }
 
 /**
@@ -127,7 +153,7 @@ export function endedEarly(task: Task): boolean {
 export function completedOrFailed(task: Task): boolean {
   const state = stateOf(task);
   if (state === TaskState.REJECTED) return !wasEvicted(task.status);
-  return state === TaskState.COMPLETE || state === TaskState.FAILED;
+  return state === TaskState.COMPLETE || (state === TaskState.FAILED && !wasFenced(task));
 }
 
 /**

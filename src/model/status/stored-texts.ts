@@ -5,6 +5,8 @@ import { TaskState, type TaskStatus } from "../generated/types.ts";
 
 /** Starts the error of a task that waits for its lease. */
 export const LEASE_WAIT = "at most one may run";
+/** Part of the error of a task that its node has stopped, or not started, for lack of a lease. */
+export const LEASE_EXPIRED = "its node could not renew the lease, and at most one may run";
 /** Fails a task even if it exits with 0, because the program had not finished its work. */
 export const INTERRUPTED = "interrupted by a shutdown of the engine or host";
 /** Error of a project's task with data that has failed its health checks since its start. */
@@ -108,6 +110,7 @@ export const isHostShutdown = (fault = ""): boolean => fault === HOST_SHUTDOWN;
 export const isAdoptionWait = (text: string): boolean => text === AWAITING_ADOPTION;
 export const isDiskFailure = (fault = ""): boolean => fault.startsWith(DISK_FAILURE);
 export const wasInterrupted = ({ err }: TaskStatus): boolean => err.includes(INTERRUPTED);
+export const hasLostLease = ({ err }: TaskStatus): boolean => err.includes(LEASE_EXPIRED);
 export const wasEvicted = ({ message }: TaskStatus): boolean => message === ENFORCER_MESSAGE;
 
 /** Agents keep the message of the state that failed. */

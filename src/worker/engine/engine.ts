@@ -19,6 +19,7 @@ import type { Labels } from "../../model/labels/schema/label.ts";
 import type { RestartPermit } from "../../model/task/restart-policy.ts";
 import type { TaskFile } from "../../model/task/task-file.ts";
 import type { MeasuredDisk } from "./disks/measure.ts";
+import { LEASE_EXPIRED } from "../../model/status/stored-texts.ts";
 
 /**
  * Runs tasks on this node. Implemented with Docker Engine, with plain processes and in the
@@ -139,8 +140,6 @@ export interface Watchdog {
   /** Ends background work in this daemon. The deadlines stay in force. */
   close(): void;
 }
-
-export const LEASE_EXPIRED = "its node could not renew the lease, and at most one may run";
 
 export function holdsLease(watchdog: Watchdog | undefined, taskId: string): boolean {
   return watchdog !== undefined && (watchdog.get(taskId)?.stopAtMs ?? 0) > watchdog.nowMs();

@@ -10,7 +10,7 @@ import { needsLease } from "../../../model/node/leases.ts";
 import type { AgentPools } from "../volumes/carry-out.ts";
 import { checkVolumes } from "../volumes/check-volumes.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
-import { LEASE_EXPIRED, holdsLease, isTemporary } from "../../engine/engine.ts";
+import { holdsLease, isTemporary } from "../../engine/engine.ts";
 import type {
   Engine,
   Exit,
@@ -31,6 +31,7 @@ import { isReservation } from "../../../model/labels/reservation.ts";
 import { untilAborted } from "../../../system/async/deadline.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
 import { keptNetworks } from "../../../model/proxy/reload.ts";
+import { LEASE_EXPIRED } from "../../../model/status/stored-texts.ts";
 
 /**
  * Wraps an engine. Before a task is prepared or started, it waits for the task's networks, expands
@@ -83,7 +84,15 @@ export class ExpandingEngine implements Engine {
 
   async start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void> {
     await this.#withFiles(task, signal, (expanded) =>
-      this.#engine.start(expanded, signal, onUnchecked),
+      this.#engine.start(expanded, signal, onUnchecked).catch((cause: unknown) => {
+        // The watchdog also stops a container that is not healthy yet.
+        const hasFailed = cause instanceof OperationalError && !isTemporary(cause);
+        if (!hasFailed || !this.watchdog?.get(task.id) || holdsLease(this.watchdog, task.id))
+          throw cause;
+        throw new OperationalError("failedPrecondition", `not started: ${LEASE_EXPIRED}`, {
+          cause,
+        });
+      }),
     );
   }
 

@@ -1,0 +1,62 @@
+import test from "ava";
+import {
+  RestartPolicy_RestartCondition,
+  makeRestartPolicy,
+  type RestartPolicy,
+} from "../../../src/model/generated/types.ts";
+import { shutDown } from "../../simulator/shut-down.ts";
+import { databaseSpec } from "./ledger.ts";
+import { Scene } from "./scene.ts";
+
+const { NONE, ANY } = RestartPolicy_RestartCondition;
+
+function sceneWith(mode: string, policy: Partial<RestartPolicy>): Promise<Scene> {
+  const spec = databaseSpec(mode);
+  return Scene.up({ ...spec, task: { ...spec.task, restart: makeRestartPolicy(policy) } });
+}
+
+/** Returns true if the database runs again. */
+async function crash(scene: Scene): Promise<boolean> {
+  const { engine } = scene.machine(scene.home);
+  engine.endContainer(engine.running[0]!.task.id, 1);
+  await scene.advance(20_000);
+  return scene.volumes.hostsOf("db").length > 0;
+}
+
+test.serial(
+  "restart policy: none does not apply to a lost quorum, a reboot or a failover",
+  async (t) => {
+    const scene = await sceneWith("auto", { condition: NONE });
+    const [{ home, volumes }, { hostname: standby }] = [scene, await scene.status()];
+
+    await volumes.lose("m1");
+    t.deepEqual(scene.machine(home).engine.running, []);
+    await volumes.recover("m1");
+    t.deepEqual(volumes.hostsOf("db"), [home]);
+    await shutDown(volumes.cluster, scene.machine(home));
+    await volumes.recover(home);
+    t.deepEqual(volumes.hostsOf("db"), [home]);
+    await volumes.lose(home);
+    t.deepEqual(volumes.hostsOf("db"), [standby]);
+
+    t.false(await crash(scene));
+  },
+);
+
+for (const mode of ["auto", "manual"])
+  test.serial(
+    `restart policy: a lost quorum and a failover use no attempt, with ${mode}`,
+    async (t) => {
+      const scene = await sceneWith(mode, { condition: ANY, maxAttempts: 1 });
+      const { home, volumes } = scene;
+
+      await volumes.lose("m1");
+      await volumes.recover("m1");
+      await volumes.lose(home);
+      if (mode === "manual") await scene.failOver();
+      await volumes.recover(home);
+
+      t.not(scene.home, home);
+      t.deepEqual([await crash(scene), await crash(scene)], [true, false]);
+    },
+  );
