@@ -19,6 +19,7 @@ import { invalid, notFound, precondition } from "../validation/refuse.ts";
 import { MAX_IDENTITY_CHARS } from "../../model/task/data-identity.ts";
 import { isPoolId } from "../../model/task/pools.ts";
 import { withReportedIdentity } from "../volumes/core/identity.ts";
+import { homesWithRenamedCopies } from "../volumes/core/failovers.ts";
 
 export function volumeListCalls({
   store,
@@ -83,6 +84,8 @@ function putInventory(tx: WriteTx, nodeId: string, inventory: VolumeInventory): 
     const changed = home && withoutLostMark(home, nodeId, inventory);
     if (changed) VOLUME_HOMES.put(tx, name, changed);
   }
+  for (const home of homesWithRenamedCopies(volumeView(tx), nodeId, inventory.names))
+    VOLUME_HOMES.put(tx, home.name, home);
   if (!deepEqual(VOLUME_INVENTORIES.get(tx, nodeId), inventory))
     VOLUME_INVENTORIES.put(tx, nodeId, inventory);
   for (const name of inventory.names) {

@@ -1671,6 +1671,7 @@ export interface VolumeSummary {
   readonly backup?: BackupRecord | undefined;
   readonly standby?: StandbyStatus | undefined;
   readonly failover?: Failover | undefined;
+  readonly openFailovers: readonly Failover[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1684,6 +1685,7 @@ export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSu
     problem: "",
     path: "",
     identity: "",
+    openFailovers: NOTHING,
     ...fields,
   };
 }
@@ -2243,6 +2245,7 @@ export interface VolumeHome {
   readonly forgottenMs: number;
   readonly standbyId: string;
   readonly failover?: Failover | undefined;
+  readonly earlierFailovers: readonly Failover[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2262,6 +2265,7 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
     unfinishedNodeId: "",
     forgottenMs: 0,
     standbyId: "",
+    earlierFailovers: NOTHING,
     ...fields,
   };
 }
@@ -2305,6 +2309,8 @@ export interface Failover {
   readonly lostSinceMs: number;
   readonly nodeId: string;
   readonly hostname: string;
+  readonly keptAs: string;
+  readonly ordinal: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2316,6 +2322,8 @@ export function makeFailover(fields: Partial<Failover> = {}): Failover {
     lostSinceMs: 0,
     nodeId: "",
     hostname: "",
+    keptAs: "",
+    ordinal: 0,
     ...fields,
   };
 }

@@ -25,8 +25,12 @@ export function standbySentence(
   return `volume ${name} has a standby on ${hostname} with the writes until ${instantText(copiedMs)}, which ${way}`;
 }
 
-export function failoverText(name: string, { atMs, lostSinceMs, hostname }: Failover): string {
-  return `volume ${name} failed over at ${instantText(atMs)}, and writes since ${instantText(lostSinceMs)} are only in its superseded copy on ${hostname}`;
+export function failoverText(
+  name: string,
+  { atMs, lostSinceMs, hostname, keptAs }: Failover,
+): string {
+  const copy = keptAs === "" ? "its superseded copy" : `volume ${keptAs}`;
+  return `volume ${name} failed over at ${instantText(atMs)}, and writes since ${instantText(lostSinceMs)} are only in ${copy} on ${hostname}`;
 }
 
 export function wholeSeconds(ms: number): string {

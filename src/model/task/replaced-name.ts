@@ -6,6 +6,10 @@ export function replacedName(name: string, orderId: string): string {
   return `${name.slice(0, MAX_KEPT_CHARS)}.replaced-${orderId.slice(-8)}`;
 }
 
+export function isReplacedNameOf(name: string, candidate: string): boolean {
+  return candidate === replacedName(name, candidate);
+}
+
 export function isReplacedName(name: string): boolean {
   return /\.replaced-[\w-]{8}$/.test(name);
 }

@@ -2,6 +2,7 @@ import type { ReadTx } from "../../manager/store/store.ts";
 import { standbyStatuses } from "../../manager/volumes/core/standby.ts";
 import { volumeView } from "../../manager/volumes/volume-records.ts";
 import { gauge, type MetricFamily, type Sample } from "../../system/metrics.ts";
+import { openFailoversOf } from "../../manager/volumes/core/failovers.ts";
 
 export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFamily[] {
   const view = volumeView(tx);
@@ -10,6 +11,10 @@ export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFa
     .all()
     .flatMap(({ name: volume, failover }) => (failover ? { volume, ...failover } : []))
     .slice(0, maxSeries);
+  const open = view.homes.all().flatMap(({ name: volume }): Sample[] => {
+    const { length } = openFailoversOf(view, volume);
+    return length > 0 ? [[{ volume }, length]] : [];
+  });
   return [
     gauge(
       "skein_volume_standby_lag_seconds",
@@ -32,6 +37,11 @@ export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFa
       "skein_volume_failover_lost_since_timestamp_seconds",
       "Writes from this time until the failover are only on the former home.",
       failovers.map(({ volume, lostSinceMs }): Sample => [{ volume }, lostSinceMs / 1000]),
+    ),
+    gauge(
+      "skein_volume_failover_copies",
+      "Copies on former homes that have the writes which a failover lost.",
+      open.slice(0, maxSeries),
     ),
   ];
 }

@@ -5445,6 +5445,10 @@ export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
     w.uint32(82);
     writeFailover(w.fork(), m.failover).ldelim();
   }
+  for (const item of m.openFailovers) {
+    w.uint32(402);
+    writeFailover(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -5460,6 +5464,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
   let backup: model.VolumeSummary["backup"] = undefined;
   let standby: model.VolumeSummary["standby"] = undefined;
   let failover: model.VolumeSummary["failover"] = undefined;
+  let openFailovers: model.VolumeSummary["openFailovers"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -5510,6 +5515,11 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
         failover = readFailover(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 50: {
+        rt.checkWire(tag, 2);
+        (openFailovers = rt.grown(openFailovers)).push(readFailover(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -5526,6 +5536,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
     backup,
     standby,
     failover,
+    openFailovers,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -7517,6 +7528,10 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(266);
     writeFailover(w.fork(), m.failover).ldelim();
   }
+  for (const item of m.earlierFailovers) {
+    w.uint32(402);
+    writeFailover(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7537,6 +7552,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let forgottenMs: model.VolumeHome["forgottenMs"] = 0;
   let standbyId: model.VolumeHome["standbyId"] = "";
   let failover: model.VolumeHome["failover"] = undefined;
+  let earlierFailovers: model.VolumeHome["earlierFailovers"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7612,6 +7628,11 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         failover = readFailover(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 50: {
+        rt.checkWire(tag, 2);
+        (earlierFailovers = rt.grown(earlierFailovers)).push(readFailover(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7633,6 +7654,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     forgottenMs,
     standbyId,
     failover,
+    earlierFailovers,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -7802,6 +7824,14 @@ export function writeFailover(w: Writer, m: model.Failover): Writer {
     w.uint32(34);
     w.string(m.hostname);
   }
+  if (m.keptAs !== "") {
+    w.uint32(42);
+    w.string(m.keptAs);
+  }
+  if (m.ordinal !== 0) {
+    w.uint32(48);
+    w.uint32(m.ordinal);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7812,6 +7842,8 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
   let lostSinceMs: model.Failover["lostSinceMs"] = 0;
   let nodeId: model.Failover["nodeId"] = "";
   let hostname: model.Failover["hostname"] = "";
+  let keptAs: model.Failover["keptAs"] = "";
+  let ordinal: model.Failover["ordinal"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7837,6 +7869,16 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
         hostname = r.string();
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        keptAs = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        ordinal = r.uint32();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7848,6 +7890,8 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
     lostSinceMs,
     nodeId,
     hostname,
+    keptAs,
+    ordinal,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -5,7 +5,7 @@ import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import { hasCopy, type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { changeHome } from "../../../manager/volumes/locks.ts";
 import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
-import type { Failover } from "../../../model/generated/types.ts";
+import { makeFailover, type Failover } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { instantText } from "../../../model/time.ts";
 import { untilListed, type CommandCall } from "../../volumes/manager/command-call.ts";
@@ -15,6 +15,7 @@ import { isSnapshotName, takenMsOf } from "../core/snapshots.ts";
 import { sameGroup } from "./records.ts";
 import { giveUpCopy } from "./round.ts";
 import { noFacts, poolOrder, standbyOf } from "./standby-call.ts";
+import { withFailover } from "../../../manager/volumes/core/failovers.ts";
 
 /** Says why the promotion must not happen, or no longer. */
 export type Objection = (tx: ReadTx, group: StandbyGroup) => string | undefined;
@@ -39,7 +40,12 @@ export async function failOver(
     check(tx, sameGroup(tx, group));
     const hostname = VOLUME_HOMES.get(tx, group.names[0] ?? "")?.hostname ?? "";
     const atMs = Math.floor(call.clock.wallMs());
-    changeHomes(tx, call, group, { atMs, lostSinceMs, nodeId: group.homeId, hostname });
+    changeHomes(
+      tx,
+      call,
+      group,
+      makeFailover({ atMs, lostSinceMs, nodeId: group.homeId, hostname }),
+    );
   });
   const reason = `writes since ${instantText(lostSinceMs)} are lost`;
   call.log.warn("failed over to a standby", {
@@ -104,7 +110,7 @@ export function changeHomes(
   for (const name of names) {
     changeHome(tx, call, name, node);
     const home = VOLUME_HOMES.get(tx, name);
-    if (home && failover) VOLUME_HOMES.put(tx, name, { ...home, failover });
+    if (home && failover) VOLUME_HOMES.put(tx, name, withFailover(home, failover));
   }
 }
 

@@ -193,11 +193,14 @@ function warningsOf({
   problem,
   standby,
   failover,
+  openFailovers,
   copies,
 }: VolumeSummary): readonly string[] {
   const isKept = copies.some(({ nodeId }) => nodeId === failover?.nodeId);
-  const lost = failover && isKept ? failoverText(name, failover) : "";
-  return [problem, standby?.problem ?? "", lost].filter((text) => text !== "");
+  // An older leader names only the last failover.
+  const open = openFailovers.length === 0 && failover && isKept ? [failover] : openFailovers;
+  const lost = open.map((each) => failoverText(name, each));
+  return [problem, standby?.problem ?? "", ...lost].filter((text) => text !== "");
 }
 
 function volumeRow(each: VolumeSummary, nowMs: number): Row {

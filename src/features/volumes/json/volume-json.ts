@@ -40,6 +40,8 @@ const failover = record(makeFailover, {
   lostSinceMs: always("LostSince", epochTime),
   nodeId: always("NodeID", text),
   hostname: always("Hostname", text),
+  keptAs: omitEmpty("KeptAs", text),
+  ordinal: HIDDEN,
 });
 
 export const volumeSummary = named(
@@ -54,6 +56,7 @@ export const volumeSummary = named(
     backup: omitEmpty("Backup", backupRecord),
     standby: omitEmpty("Standby", standbyStatus),
     failover: omitEmpty("Failover", failover),
+    openFailovers: omitEmpty("OpenFailovers", listOf(failover)),
   }),
 );
 

@@ -9,9 +9,11 @@ import { constraintsOf } from "../../../model/task/requirements.ts";
 import { instantText } from "../../../model/time.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
-import { openFailoverOf, standbyStatuses } from "../../volumes/core/standby.ts";
+import { standbyStatuses } from "../../volumes/core/standby.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import type { Finding, Situation } from "../situation.ts";
+import { nodeArgument } from "../../../model/node/node-name.ts";
+import { openFailoversOf } from "../../volumes/core/failovers.ts";
 
 /** After this, only `volume ls` and `explain` mention a failover. */
 const FAILOVER_SHOWN_MS = 24 * 3_600_000;
@@ -63,27 +65,32 @@ export function isFailoverKey(key: string): boolean {
 /** Reports the writes that a failover has left behind, until the user removes the old copy. */
 export function failoverProblems({ tx, facts, nowMs }: Situation): readonly Finding[] {
   const view = facts.volumes(tx);
-  const homes = view.homes.all().flatMap(({ name, hostname }) => {
-    const failover = openFailoverOf(view, name);
-    return failover && nowMs - failover.atMs < FAILOVER_SHOWN_MS
-      ? { name, hostname, failover }
-      : [];
-  });
+  const homes = view.homes.all().flatMap(({ name, hostname, failover: last }) =>
+    openFailoversOf(view, name)
+      .filter(({ atMs }) => nowMs - atMs < FAILOVER_SHOWN_MS)
+      .map((failover) => ({ name, failover, target: failover === last ? ` to ${hostname}` : "" })),
+  );
   return [
     ...groupBy(homes, ({ failover }) => `${failover.nodeId} ${failover.atMs}`).values(),
   ].flatMap((group) => {
     const [first] = group;
     if (!first) return [];
     const names = group.map(({ name }) => name).sort();
-    const { lostSinceMs, hostname, nodeId } = first.failover;
+    const { lostSinceMs, hostname, nodeId, ordinal } = first.failover;
+    const kept = group.map(({ name, failover }) => failover.keptAs || name).sort();
+    const isRenamed = group.some(({ failover }) => failover.keptAs !== "");
+    // `--superseded` would also delete the copies of the other failovers.
+    const isAlone = !isRenamed && names.every((name) => openFailoversOf(view, name).length === 1);
     return {
-      key: `failover/${names[0]}`,
+      key: `failover/${names[0]}${ordinal > 0 ? `/${ordinal + 1}` : ""}`,
       tone: "waiting",
-      title: `${listNames(names)} failed over from ${hostname} to ${first.hostname}`,
-      detail: `Writes since ${instantText(lostSinceMs)} are only in the superseded copy on ${hostname}.`,
+      title: `${listNames(names)} failed over from ${hostname}${first.target}`,
+      detail: `Writes since ${instantText(lostSinceMs)} are only in ${isRenamed ? listNames(kept) : "the superseded copy"} on ${hostname}.`,
       causeId: ifDown(view, nodeId),
       advice: `Once ${hostname} is back and you have what you need from that copy:`,
-      command: `skein volume rm --superseded ${names.join(" ")}`,
+      command: isAlone
+        ? `skein volume rm --superseded ${names.join(" ")}`
+        : `skein volume rm --node ${nodeArgument(view, nodeId)} ${kept.join(" ")}`,
     };
   });
 }

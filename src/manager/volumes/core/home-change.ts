@@ -16,6 +16,7 @@ import { dataProblem, unreachableProblem } from "./problems.ts";
 import { follows } from "./volume-rule.ts";
 import { currentHome, hasCopy, isMarked, type VolumeView } from "./volume-view.ts";
 import { directoryPath } from "./directories.ts";
+import { failoversBeside } from "./failovers.ts";
 
 export interface HomeChange {
   readonly home: VolumeHome;
@@ -52,6 +53,7 @@ export function planHomeChange(
         unfinishedNodeId: "",
         standbyId: "",
         failover: undefined,
+        earlierFailovers: failoversBeside(view, name, ""),
       };
   const displaced = uses.filter(
     (use) =>

@@ -17,6 +17,7 @@ import { currentHome, hasCopy, settingOf, type VolumeView } from "./volume-view.
 import { directoryPath } from "./directories.ts";
 import { groupOf } from "./groups.ts";
 import { identityOn } from "./identity.ts";
+import { failoversBeside } from "./failovers.ts";
 
 /** Returns the record that makes `node` the volume's home. It keeps the marks of other copies. */
 export function homeOn(view: VolumeView, name: string, node: Node, owner?: VolumeUse): VolumeHome {
@@ -33,6 +34,7 @@ export function homeOn(view: VolumeView, name: string, node: Node, owner?: Volum
     unfinishedNodeId: "",
     standbyId: "",
     failover: undefined,
+    earlierFailovers: failoversBeside(view, name, node.id),
   };
 }
 

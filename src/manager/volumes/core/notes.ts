@@ -15,7 +15,8 @@ import { claims, follows, volumeRuleOf, writerOf } from "./volume-rule.ts";
 import { currentHome, isExternal, settingOf, type VolumeView } from "./volume-view.ts";
 import { capitalized } from "../../../model/board/text.ts";
 import { failoverText, standbySentence } from "../../../model/status/standby-status.ts";
-import { openFailoverOf, standbyStatusOf } from "./standby.ts";
+import { standbyStatusOf } from "./standby.ts";
+import { openFailoversOf } from "./failovers.ts";
 
 export const TURN_ON_HOMES = "skein swarm update --volumes home";
 
@@ -64,12 +65,12 @@ export function standbyNotes(view: VolumeView, service: Service): readonly Volum
   if (!mountsNamedVolume(service.spec.task)) return [];
   const names = new Set(usesBy(service, view.tasks.ofService(service.id)).map(({ name }) => name));
   return [...names].flatMap((volume) => {
-    const [status, failover] = [standbyStatusOf(view, volume), openFailoverOf(view, volume)];
+    const [status, failovers] = [standbyStatusOf(view, volume), openFailoversOf(view, volume)];
     const texts = [
       status && (status.problem || standbySentence(volume, status)),
-      failover && failoverText(volume, failover),
+      ...failovers.map((failover) => failoverText(volume, failover)),
     ];
-    const isWarning = failover !== undefined || !!status?.problem;
+    const isWarning = failovers.length > 0 || !!status?.problem;
     return texts.flatMap((text) =>
       text ? { volume, text: `${capitalized(text)}.`, isWarning } : [],
     );

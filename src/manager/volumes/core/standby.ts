@@ -2,7 +2,6 @@
 
 import {
   makeStandbyStatus,
-  type Failover,
   type Node,
   type Standby,
   type StandbyStatus,
@@ -124,14 +123,4 @@ export function standbyStatuses(view: VolumeView): ReadonlyMap<string, StandbySt
     if (status && !byKey.has(key)) byKey.set(key, [name, status]);
   }
   return new Map(byKey.values());
-}
-
-/** Returns the failover that made the home, while the former home still has the writes that it lost. */
-export function openFailoverOf(view: VolumeView, name: string): Failover | undefined {
-  const failover = currentHome(view, name)?.failover;
-  return failover &&
-    view.nodes.get(failover.nodeId) &&
-    hasCopy(view, failover.nodeId, name) === true
-    ? failover
-    : undefined;
 }

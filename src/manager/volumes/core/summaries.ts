@@ -14,6 +14,7 @@ import { currentHome, hasCopy, supersededIdsOf, type VolumeView } from "./volume
 import { directoryPath } from "./directories.ts";
 import { standbyStatusOf } from "./standby.ts";
 import { isRecreated, recordedIdentity } from "./identity.ts";
+import { openFailoversOf } from "./failovers.ts";
 
 /** Returns the uses of every volume that is mounted, has a home or is on a node. */
 export function usesByName(view: VolumeView): ReadonlyMap<string, readonly VolumeUse[]> {
@@ -57,6 +58,7 @@ export function summaryOf(
     backup: view.backupOf?.(name),
     standby: standbyStatusOf(view, name),
     failover: home?.failover,
+    openFailovers: openFailoversOf(view, name),
     identity: home?.path ? recordedIdentity(home) : "",
     copies: home ? [homeCopy(view, home), ...others] : others,
     services: [...new Set(services.map(({ spec }) => spec.annotations.name))].sort(),

@@ -1,0 +1,48 @@
+import test from "ava";
+import { instantText } from "../../../src/model/time.ts";
+import { standbyMetrics } from "../../../src/node/monitor/standby-metrics.ts";
+import { problemsOf } from "../../board/cluster-board.ts";
+import { runLine } from "../../features/volumes/command-line.ts";
+import { Scene } from "./scene.ts";
+
+test.serial(
+  "failover notices: each lasts until its own copy is removed, in every view",
+  async (t) => {
+    const scene = await Scene.up();
+    const { volumes, ledger } = scene;
+    const { cluster } = volumes;
+    // The third failover returns to a former home, which renames its copy.
+    for (let count = 0; count < 3; count++) {
+      const { home } = scene;
+      await volumes.lose(home);
+      await volumes.recover(home);
+    }
+    t.is(await volumes.move("data", undefined), "");
+
+    const problems = await problemsOf(cluster);
+    const views = [
+      await volumes.explain("db"),
+      await runLine(cluster, "skein volume ls"),
+      problems,
+    ];
+    for (const view of views.map((each) => JSON.stringify(each))) {
+      t.regex(view, /are only in (volume )?data\.replaced-/);
+      for (const { lostSinceMs } of ledger.failovers)
+        t.regex(view, new RegExp(`since ${instantText(lostSinceMs)}`));
+    }
+    t.deepEqual(
+      problems.map(({ key }) => key),
+      ["failover/data", "failover/data/2", "failover/data/3"],
+    );
+    const metric = cluster
+      .view((tx) => standbyMetrics(tx, 10))
+      .find(({ name }) => name === "skein_volume_failover_copies");
+    t.regex(JSON.stringify(metric), /"data"\}\D+3/);
+
+    for (const [at, { command }] of problems.entries()) {
+      await runLine(cluster, command!.replace(" rm ", " rm --yes "));
+      await scene.advance(5_000);
+      t.is((await volumes.volume("data"))?.openFailovers.length, 2 - at);
+    }
+  },
+);
