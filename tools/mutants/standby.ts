@@ -32,7 +32,7 @@ export const STANDBY_MUTANTS: readonly Mutant[] = [
   {
     name: "standby promoted however old it is",
     bug: "An automatic failover gives up hours of writes.",
-    find: "lagMsOf(group.record) > MAX_LAG_MS",
+    find: "contactLagMsOf(group.record) > MAX_LAG_MS",
     replace: "false",
     ...RULE,
   },

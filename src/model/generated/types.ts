@@ -2278,6 +2278,7 @@ export interface Standby {
   readonly names: readonly string[];
   readonly copiedMs: number;
   readonly seenMs: number;
+  readonly writableMs: number;
   readonly error: string;
   readonly spaceWarning: string;
   readonly failoverObstacle: string;
@@ -2296,6 +2297,7 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     names: NOTHING,
     copiedMs: 0,
     seenMs: 0,
+    writableMs: 0,
     error: "",
     spaceWarning: "",
     failoverObstacle: "",
@@ -2368,6 +2370,7 @@ export interface TaskLease {
   readonly leaseMs: number;
   readonly holdMs: number;
   readonly hostname: string;
+  readonly renewedMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2382,6 +2385,7 @@ export function makeTaskLease(fields: Partial<TaskLease> = {}): TaskLease {
     leaseMs: 0,
     holdMs: 0,
     hostname: "",
+    renewedMs: 0,
     ...fields,
   };
 }

@@ -18,7 +18,7 @@ export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFa
   return [
     gauge(
       "skein_volume_standby_lag_seconds",
-      "Age of the standby's copy when the home was last seen.",
+      "Time for which the home may have written since the standby's copy.",
       statuses.flatMap(([volume, { copiedMs, lagMs }]): Sample[] =>
         copiedMs > 0 ? [[{ volume }, lagMs / 1000]] : [],
       ),

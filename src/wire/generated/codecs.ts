@@ -7690,6 +7690,10 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(56);
     rt.writeInt64(w, m.seenMs);
   }
+  if (m.writableMs !== 0) {
+    w.uint32(400);
+    rt.writeInt64(w, m.writableMs);
+  }
   if (m.error !== "") {
     w.uint32(66);
     w.string(m.error);
@@ -7719,6 +7723,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let names: model.Standby["names"] = rt.NOTHING;
   let copiedMs: model.Standby["copiedMs"] = 0;
   let seenMs: model.Standby["seenMs"] = 0;
+  let writableMs: model.Standby["writableMs"] = 0;
   let error: model.Standby["error"] = "";
   let spaceWarning: model.Standby["spaceWarning"] = "";
   let failoverObstacle: model.Standby["failoverObstacle"] = "";
@@ -7763,6 +7768,11 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
         seenMs = rt.readUint64(r);
         break;
       }
+      case 50: {
+        rt.checkWire(tag, 0);
+        writableMs = rt.readUint64(r);
+        break;
+      }
       case 8: {
         rt.checkWire(tag, 2);
         error = r.string();
@@ -7797,6 +7807,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     names,
     copiedMs,
     seenMs,
+    writableMs,
     error,
     spaceWarning,
     failoverObstacle,
@@ -8021,6 +8032,10 @@ export function writeTaskLease(w: Writer, m: model.TaskLease): Writer {
     w.uint32(58);
     w.string(m.hostname);
   }
+  if (m.renewedMs !== 0) {
+    w.uint32(64);
+    rt.writeInt64(w, m.renewedMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8034,6 +8049,7 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
   let leaseMs: model.TaskLease["leaseMs"] = 0;
   let holdMs: model.TaskLease["holdMs"] = 0;
   let hostname: model.TaskLease["hostname"] = "";
+  let renewedMs: model.TaskLease["renewedMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8074,6 +8090,11 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
         hostname = r.string();
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 0);
+        renewedMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8088,6 +8109,7 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
     leaseMs,
     holdMs,
     hostname,
+    renewedMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

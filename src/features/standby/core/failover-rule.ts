@@ -1,5 +1,5 @@
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
-import { MAX_LAG_MS, lagMsOf } from "../../../manager/volumes/core/standby.ts";
+import { MAX_LAG_MS, contactLagMsOf } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { NodeRole, TaskState, type Node } from "../../../model/generated/types.ts";
@@ -9,10 +9,10 @@ import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { FAILOVER_SILENCE_MS, REBOOT_MS } from "../../../model/node/timers.ts";
-import { isTerminal } from "../../../model/task/task-state.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isExcluded } from "./candidates.ts";
 import type { StandbyGroup } from "./groups.ts";
+import { mayWriteOn } from "./write-times.ts";
 
 /** What the leader has timed about a group's home. */
 export interface HomeSilence {
@@ -47,7 +47,7 @@ export function autoObstacle(view: VolumeView, group: StandbyGroup): string | un
   const [home, node] = [view.nodes.get(group.homeId), view.nodes.get(group.record?.nodeId ?? "")];
   const problem = promotionProblem(view, group);
   if (problem !== undefined || !node || !group.record) return problem;
-  if (lagMsOf(group.record) > MAX_LAG_MS) return "its copy is too old";
+  if (contactLagMsOf(group.record) > MAX_LAG_MS) return "its copy is too old";
   if (!isReady(node) || isExcluded(group, node))
     return `${displayName(node)} is paused, drained or excluded by a constraint`;
   const writer = group.uses.find((use) => writesWithoutLease(use, group.homeId));
@@ -82,11 +82,8 @@ export function wantsTasks({ services }: StandbyGroup): boolean {
 }
 
 /** A job's run is exempt: it is not continued on the new home. */
-function writesWithoutLease({ task, mount, service }: VolumeUse, homeId: string): boolean {
-  const mayRun =
-    task.nodeId === homeId &&
-    task.status.state >= TaskState.ASSIGNED &&
-    !isTerminal(task.status.state);
+function writesWithoutLease(use: VolumeUse, homeId: string): boolean {
+  const { task, service } = use;
   const isJob = service.spec.replicatedJob ?? service.spec.globalJob;
-  return mayRun && !mount.readonly && !isJob && !needsLease(task);
+  return mayWriteOn(homeId, use) && !isJob && !needsLease(task);
 }

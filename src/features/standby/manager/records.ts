@@ -4,19 +4,26 @@ import { shortened } from "../../../base/text.ts";
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { recordHome } from "../../../manager/volumes/locks.ts";
 import { STANDBYS, VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
-import { makeStandby, type Standby } from "../../../model/generated/types.ts";
+import { makeStandby, type Standby, type TaskLease } from "../../../model/generated/types.ts";
 import { newId } from "../../../system/entropy.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { currentRecord } from "../core/record.ts";
+import type { HomeContact } from "../core/write-times.ts";
+import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
 
 /** Nodes write these texts. */
 const MAX_TEXT_CHARS = 400;
 
 type Deps = Pick<CommandCall, "clock" | "entropy" | "relay">;
 
-function heardMs({ clock, relay }: Deps, { homeId }: StandbyGroup): number | undefined {
-  return relay.calls.isListening(homeId) ? clock.wallMs() : undefined;
+function contactOf(tx: ReadTx, { clock, relay }: Deps, group: StandbyGroup): HomeContact {
+  const isConnected = relay.calls.isListening(group.homeId);
+  return { wallMs: clock.wallMs(), isConnected, leases: homeLeases(tx, group) };
+}
+
+export function homeLeases(tx: ReadTx, { homeId, services }: StandbyGroup): readonly TaskLease[] {
+  return services.flatMap(({ spec }) => leasesOf(tx, spec.annotations.name)).filter(({ nodeId }) => nodeId === homeId);
 }
 
 /** Returns the group as it is now. Throws if its home or standby has changed since `planned` was read. */
@@ -34,7 +41,7 @@ export function isRecordCurrent(tx: ReadTx, deps: Deps, group: StandbyGroup): bo
   if (!record) return mode === undefined;
   return (
     names.every((name) => VOLUME_HOMES.get(tx, name)?.standbyId === record.id) &&
-    deepEqual(record, currentRecord(volumeView(tx), group, record, heardMs(deps, group)))
+    deepEqual(record, currentRecord(volumeView(tx), group, record, contactOf(tx, deps, group)))
   );
 }
 
@@ -43,7 +50,7 @@ export function refreshRecord(tx: WriteTx, deps: Deps, name: string): void {
   const group = groupWith(volumeView(tx), name);
   if (!group || (!group.record && group.mode === undefined)) return;
   const record = group.record ?? makeStandby({ id: newId(deps.entropy) });
-  linkRecord(tx, group, currentRecord(volumeView(tx), group, record, heardMs(deps, group)));
+  linkRecord(tx, group, currentRecord(volumeView(tx), group, record, contactOf(tx, deps, group)));
 }
 
 /** Makes `record` the group's standby. Without one, the group has none. The former copy is then deleted. */

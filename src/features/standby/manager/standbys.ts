@@ -1,5 +1,4 @@
 import { OperationalError, messageOf, notLeading } from "../../../base/errors.ts";
-import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import { isDownOrRemoved } from "../../../model/node/condition.ts";
@@ -12,7 +11,7 @@ import { standbyGroups, type StandbyGroup } from "../core/groups.ts";
 import { neededSteps, settledStateOf, type Step } from "../core/next-step.ts";
 import { discardCopy } from "./choose.ts";
 import { Pacing } from "./pacing.ts";
-import { abandonedRecords, changeRecord, isRecordCurrent, refreshRecord } from "./records.ts";
+import { abandonedRecords, changeRecord, isRecordCurrent, refreshRecord, homeLeases } from "./records.ts";
 import type { LeaseTimer, StandbyCall } from "./standby-call.ts";
 import { STEPS, type StepCall } from "./steps.ts";
 import { isReady } from "../../../scheduler/filters.ts";
@@ -180,14 +179,10 @@ export class Standbys {
     return done;
   }
 
-  #silenceOf(tx: ReadTx, { homeId, services }: StandbyGroup): HomeSilence {
-    const remainingMs = services
-      .flatMap(({ spec }) => leasesOf(tx, spec.annotations.name))
-      .flatMap(({ nodeId, taskId }) =>
-        nodeId === homeId ? this.#leaseTimer.remainingMs(tx, taskId) : [],
-      );
+  #silenceOf(tx: ReadTx, group: StandbyGroup): HomeSilence {
+    const remainingMs = homeLeases(tx, group).map(({ taskId }) => this.#leaseTimer.remainingMs(tx, taskId));
     const leaseMs = remainingMs.length > 0 ? Math.max(...remainingMs) : undefined;
-    return { downMs: this.#downMs(tx, homeId), leaseMs };
+    return { downMs: this.#downMs(tx, group.homeId), leaseMs };
   }
 
   #downMs(tx: ReadTx, nodeId: string): number {

@@ -29,11 +29,16 @@ export function poolOn(view: VolumeView, nodeId: string, name: string): string {
 }
 
 /**
- * The time for which the home may have written since the copy. It stands still while the home is down.
+ * The lag at the last contact with the home. Its limit leaves out the lease, whose length the user has chosen.
  * A clock that was set back must not make an old copy look current.
  */
-export function lagMsOf({ seenMs, copiedMs }: Standby): number {
+export function contactLagMsOf({ seenMs, copiedMs }: Standby): number {
   return copiedMs === 0 ? 0 : Math.abs(seenMs - copiedMs);
+}
+
+/** The time for which the home may have written since the copy. */
+function lagMsOf(record: Standby): number {
+  return Math.max(contactLagMsOf(record), record.writableMs - record.copiedMs);
 }
 
 /** Returns undefined for a volume without a standby. */
@@ -45,13 +50,13 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
   const hostname = node ? displayName(node) : "";
   const isCopied = node !== undefined && volumes.includes(name);
   const lagMs = isCopied ? lagMsOf(record) : 0;
-  const copyState = lagMs > MAX_LAG_MS ? "behind" : "current";
+  const copyState = (mode === "auto" ? contactLagMsOf(record) : lagMs) > MAX_LAG_MS ? "behind" : "current";
   const state = isCopied ? copyState : node ? "copying" : "missing";
   const cause = error === "" ? "" : `: ${error}`;
   const problems = {
     missing: error && `volume ${name} has no standby${cause}`,
     copying: error && `volume ${name} has no complete copy on ${hostname}${cause}`,
-    behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind: ${error || lagCause(node)}`,
+    behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind: ${lagCause(record, node)}`,
     current: obstacleText(name, record, node),
   };
   return makeStandbyStatus({
@@ -66,7 +71,9 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
   });
 }
 
-function lagCause(node: Node | undefined): string {
+function lagCause(record: Standby, node: Node | undefined): string {
+  if (contactLagMsOf(record) <= MAX_LAG_MS) return "its home is down, but keeps writing if it is only cut off";
+  if (record.error !== "") return record.error;
   return isDown(node) ? "that node is down" : "the network or a disk is slower than the writes";
 }
 
