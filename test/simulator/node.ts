@@ -32,6 +32,7 @@ import { SimFiles } from "./node-files.ts";
 import type { SimProcess } from "./process.ts";
 import { SimRepositories } from "./repositories.ts";
 import * as standby from "../../src/features/standby/manager/commands.ts";
+import { hostOf } from "../../src/base/notation/host-port.ts";
 
 /** Arguments of `skein join`. */
 export interface JoinArguments {
@@ -100,6 +101,9 @@ export async function runNode(
     openManager,
     ...SimRepositories.on(network).connect(machine, clock),
     openStandby: async () => standby,
+    probeHost: async (address) =>
+      network.links.passes(machine.name, hostOf(address)) &&
+      network.links.passes(hostOf(address), machine.name),
     pools: engine.pools,
     ...loadReporting(machine.engine, clock),
     describe: async (signal) => describeSkein(await engine.describe(signal), machine, facts.nodeId),

@@ -1,5 +1,6 @@
 import type { SimCluster } from "./cluster.ts";
 import type { SimMachine } from "./machine.ts";
+import { announceStop } from "../../src/node/membership/announce-stop.ts";
 
 /** As in deploy/skeind.service. */
 const STOP_TIMEOUT_MS = 30_000;
@@ -27,4 +28,16 @@ export async function shutDown(
   await sim.advance(100);
   machine.losePower();
   return killed;
+}
+
+/** Stops only the daemon, as `systemctl stop skeind` does. */
+export async function stopDaemon(cluster: SimCluster, machine: SimMachine): Promise<void> {
+  const [member, { process }] = [cluster.memberOf(machine), machine];
+  if (!member || !process) return;
+  const stop = async (): Promise<void> => {
+    await member.manager?.transferLeadership();
+    await announceStop(() => member.dialManager(), process, member.assignedTasks());
+  };
+  await cluster.sim.finish(stop());
+  machine.kill();
 }

@@ -22,6 +22,8 @@ export interface DispatcherDeps extends Pick<Context, "clock" | "entropy" | "log
    * True if this leader was elected by a leadership transfer, as happens on a graceful shutdown.
    */
   readonly tookOver: () => boolean;
+  /** Called when a node announces that its daemon stops. The node waits for the result. */
+  readonly onStopping?: (nodeId: string) => Promise<void>;
   /** If absent, stop requests are sent to agents immediately. */
   readonly stops?: StopGate;
 }

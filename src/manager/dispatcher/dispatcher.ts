@@ -72,6 +72,7 @@ function sessionRoutes(
     }),
     serve(AgentsService.AnnounceStop, async (_request, context) => {
       leading().onStopping(callerIdOf(context));
+      await deps.onStopping?.(callerIdOf(context));
       return makeAnnounceStopResponse();
     }),
     serve(AgentsService.ReportCopy, async (_request, context) => {

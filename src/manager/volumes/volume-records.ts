@@ -1,5 +1,6 @@
 import type { VolumeView } from "./core/volume-view.ts";
 import {
+  AwaitedHomeCodec,
   StandbyCodec,
   VolumeHomeCodec,
   VolumeInventoryCodec,
@@ -21,6 +22,8 @@ export const VOLUME_INVENTORIES = new ResourceKind(
 
 /** By ID. Each round of copying writes one. */
 export const STANDBYS = new ResourceKind(STANDBY_KIND, StandbyCodec);
+/** By node ID. */
+export const AWAITED_HOMES = new ResourceKind("skein.v1.AwaitedHome", AwaitedHomeCodec);
 
 export function volumeView(tx: ReadTx): VolumeView {
   const { nodes, services, tasks, clusters } = tx;
@@ -36,6 +39,7 @@ export function volumeView(tx: ReadTx): VolumeView {
     inventoryOf: (nodeId) => VOLUME_INVENTORIES.get(tx, nodeId),
     backupOf: (name) => BACKUP_RECORDS.get(tx, name),
     standbyOf: (id) => STANDBYS.get(tx, id),
+    awaitedHomeOf: (nodeId) => AWAITED_HOMES.get(tx, nodeId),
   };
 }
 

@@ -2306,6 +2306,22 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
   };
 }
 
+export interface AwaitedHome {
+  readonly cause: string;
+  readonly sinceMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AwaitedHome. Omitted fields are absent or zero. */
+export function makeAwaitedHome(fields: Partial<AwaitedHome> = {}): AwaitedHome {
+  return {
+    cause: "",
+    sinceMs: 0,
+    ...fields,
+  };
+}
+
 export interface Failover {
   readonly atMs: number;
   readonly lostSinceMs: number;

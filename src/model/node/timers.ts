@@ -28,13 +28,15 @@ export const DEFAULT_PATIENCE_MS = 30_000;
 export const FAILOVER_SILENCE_MS = 30_000;
 /** A new standby needs all data again, so a short absence of the old one is waited for. */
 export const STANDBY_ABSENCE_MS = 30_000;
-/** A host that has announced its reboot gets this long to boot again, because waiting loses nothing. */
+/** Time for a host to boot, after it has announced a reboot or a stop of skeind, or after an outage of the managers. */
 export const REBOOT_MS = 180_000;
 /** Its tasks are orphaned, which frees their addresses. Source: swarmkit dispatcher. */
 export const ORPHAN_AFTER_MS = 24 * 3_600_000;
 
 // After its return.
 
+/** A home that has announced a stop of skeind is back once it is connected this much later. */
+export const STOP_RETURN_MS = 5_000;
 /** Replaces the default of `skein.rebalance.after` for a service that the loss of one node would stop. */
 export const URGENT_REBALANCE_MS = 10_000;
 /** It joins the entry list only then, so that a node that keeps failing stays out. */

@@ -163,7 +163,11 @@ export class Supervisor {
     if (!running) return;
     // Transferring leadership first saves the cluster an election timeout.
     await running.member.manager?.transferLeadership();
-    await announceStop(() => running.member.dialManager(), this.#deps);
+    await announceStop(
+      () => running.member.dialManager(),
+      this.#deps,
+      running.member.assignedTasks(),
+    );
     await stopMember(running);
   }
 

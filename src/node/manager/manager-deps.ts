@@ -31,6 +31,8 @@ export interface ManagerContext extends Context {
   readonly openBackups?: () => Promise<Backups>;
   /** Called once a service or volume has a standby. */
   readonly openStandby?: () => Promise<StandbyFeature>;
+  /** Resolves to true if a host runs at `host:port`, even if nothing listens there. */
+  readonly probeHost?: (address: string, signal: AbortSignal) => Promise<boolean>;
   /** Called when the node's state, raft status or store may have changed. Must be cheap. */
   readonly onStatusChange?: () => void;
 }

@@ -57,6 +57,8 @@ import { LazyBackups } from "../backups/lazy-backups.ts";
 import { LazyStandbys } from "../standby/lazy-standbys.ts";
 import { fencingStore } from "../../manager/access/fencing-store.ts";
 import { featureCalls } from "./features.ts";
+import { hostAnswers } from "../standby/host-answers.ts";
+import { recordStop } from "../../manager/volumes/record-stop.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -103,7 +105,7 @@ export class ManagerServices {
     this.images = this.#createImageReplica(link);
     const fenced = fencingStore(store);
     this.#leases = new Leases({ store, clock, epoch: () => epochOf(raft.status().term) });
-    this.#standbys = new LazyStandbys(deps.openStandby, this.#leases);
+    this.#standbys = this.#createStandbys();
     const volumeDeps = { store: fenced, clock, entropy, log: log.child("volumes") };
     this.#volumes = new VolumeCommands({ ...volumeDeps, moveToStandby: this.#standbys.move });
     this.#backups = new LazyBackups(this.#volumes, deps.openBackups);
@@ -251,6 +253,14 @@ export class ManagerServices {
           .members.some((peer) => peer.nodeId === id && (peer.steadySinceMs ?? Infinity) > sinceMs),
       leaderlessMs: () => this.outage.lengthMs(),
       tookOver: () => raft.tookOver,
+      onStopping: (id) => recordStop(store, id, clock.wallMs()),
+    });
+  }
+
+  #createStandbys(): LazyStandbys {
+    return new LazyStandbys(this.#deps.openStandby, this.#leases, {
+      leaderlessMs: () => this.outage.lengthMs(),
+      hostAnswers: (id, signal) => hostAnswers(this.#deps, id, signal),
     });
   }
 

@@ -1,27 +1,38 @@
 import { messageOf } from "../../base/errors.ts";
-import { makeAnnounceStopRequest } from "../../model/generated/types.ts";
+import { makeAnnounceStopRequest, type Task } from "../../model/generated/types.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
 import { AgentsService } from "../../wire/generated/services.ts";
+import { failsOverAlone } from "../../model/node/leases.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
+import { retry } from "../../system/async/retry.ts";
 
-/** Limits how long the announcement can delay shutdown. */
+/** Limits each attempt. */
 const ANNOUNCE_MS = 1_000;
+/** Outlasts an election. Without the announcement, a standby would take over and lose writes. */
+const HOME_RETRIES_MS = 5_000;
+const RETRY_MS = 200;
 
-/** Notifies the managers of a planned stop, so that they wait for this node to return. */
+/** Notifies the managers of a planned stop, so that they wait for this node, which has `tasks`, to return. */
 export async function announceStop(
   dialManager: () => Channel,
   { clock, log }: Pick<Context, "clock" | "log">,
+  tasks: readonly Task[] = [],
 ): Promise<void> {
+  const isHome = tasks.some(
+    (task) => failsOverAlone(task.serviceAnnotations.labels) && !isTerminal(task.status.state),
+  );
+  const endMs = clock.monotonicMs() + (isHome ? HOME_RETRIES_MS : 0);
+  const backoff = (): number | undefined => (clock.monotonicMs() < endMs ? RETRY_MS : undefined);
+  const never = new AbortController().signal;
   try {
-    const channel = dialManager();
-    try {
-      await withDeadline(clock, ANNOUNCE_MS, new AbortController().signal, (signal) =>
+    await retry({ clock, signal: never, backoff }, async () => {
+      const channel = dialManager();
+      await withDeadline(clock, ANNOUNCE_MS, never, (signal) =>
         channel.unary(AgentsService.AnnounceStop, makeAnnounceStopRequest(), { signal }),
-      );
-    } finally {
-      channel.close();
-    }
+      ).finally(() => channel.close());
+    });
   } catch (error) {
     log.info("failed to notify the managers of the stop", { reason: messageOf(error) });
   }

@@ -29,6 +29,7 @@ import { nodeDisks } from "../disks/node-disks.ts";
 import type { NodeDescription } from "../../model/generated/types.ts";
 import { LazyPools } from "../standby/lazy-pools.ts";
 import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
+import { probeHost } from "../../system/real/probe-host.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -167,7 +168,10 @@ function engineFallback(deps: DaemonDeps): Pick<MemberDeps, "describeWithoutEngi
 function hostSeams(
   deps: DaemonDeps,
   member: () => Member,
-): Pick<MemberDeps, "gossip" | "loadIssuance" | "openBackups" | "openStandby" | "backupOrders"> {
+): Pick<
+  MemberDeps,
+  "gossip" | "loadIssuance" | "openBackups" | "openStandby" | "probeHost" | "backupOrders"
+> {
   const { clock } = deps;
   const path = resolve(deps.options.stateDirectory);
   return {
@@ -177,6 +181,7 @@ function hostSeams(
     async *backupOrders(call) {
       yield* (await import("../backups/orders.ts")).carryOutBackup(call, path);
     },
+    probeHost,
     gossip: { network: gossipSockets, cipher: gossipCipher },
     loadIssuance: async () =>
       (await import("../../features/proxy/node/site-crypto.ts")).realSeams(clock),

@@ -12,6 +12,9 @@ import { LABELS } from "../../model/labels/table.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { VolumesService } from "../../wire/generated/services.ts";
+import type { HomeWatchDeps } from "../../features/standby/manager/home-watch.ts";
+import { supervised } from "../../manager/leader/supervise.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
 
 export type StandbyFeature = typeof Feature;
 
@@ -24,6 +27,7 @@ interface Loaded {
 export class LazyStandbys {
   readonly #open: (() => Promise<StandbyFeature>) | undefined;
   readonly #leaseTimer: LeaseTimer;
+  readonly #watchDeps: HomeWatchDeps;
   /** Loads the feature for the present term. */
   #load: (() => Promise<Loaded>) | undefined;
 
@@ -33,7 +37,12 @@ export class LazyStandbys {
     return feature.moveToStandby(standbys, call, request, onProgress);
   };
 
-  constructor(open: (() => Promise<StandbyFeature>) | undefined, leaseTimer: LeaseTimer) {
+  constructor(
+    open: (() => Promise<StandbyFeature>) | undefined,
+    leaseTimer: LeaseTimer,
+    watchDeps: HomeWatchDeps,
+  ) {
+    this.#watchDeps = watchDeps;
     this.#open = open;
     this.#leaseTimer = leaseTimer;
   }
@@ -68,7 +77,12 @@ export class LazyStandbys {
     try {
       if (!term.store.view(isInUse)) await needed.wait(term.signal);
       unsubscribe();
-      if (!term.signal.aborted) await (await load()).standbys.run();
+      if (term.signal.aborted) return;
+      const { feature, standbys } = await load();
+      const homes = new feature.HomeWatch(term, this.#watchDeps);
+      await homes.awaitAfterOutage();
+      const watch = supervised(term, "standby", (signal) => homes.run(signal));
+      await runConcurrently(term.signal, [watch, () => standbys.run()]);
     } finally {
       this.#load = undefined;
     }

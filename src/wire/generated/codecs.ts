@@ -7818,6 +7818,53 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
 
 export const StandbyCodec: Codec<model.Standby> = rt.codec("Standby", writeStandby, readStandby);
 
+export function writeAwaitedHome(w: Writer, m: model.AwaitedHome): Writer {
+  if (m.cause !== "") {
+    w.uint32(10);
+    w.string(m.cause);
+  }
+  if (m.sinceMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.sinceMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAwaitedHome(r: Reader, end: number, depth: number): model.AwaitedHome {
+  rt.checkDepth(depth);
+  let cause: model.AwaitedHome["cause"] = "";
+  let sinceMs: model.AwaitedHome["sinceMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        cause = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        sinceMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    cause,
+    sinceMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AwaitedHomeCodec: Codec<model.AwaitedHome> = rt.codec("AwaitedHome", writeAwaitedHome, readAwaitedHome);
+
 export function writeFailover(w: Writer, m: model.Failover): Writer {
   if (m.atMs !== 0) {
     w.uint32(8);

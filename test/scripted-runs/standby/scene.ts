@@ -20,8 +20,9 @@ export class Scene {
   static async up(
     spec = databaseSpec("auto"),
     prepare?: (volumes: VolumeScene) => unknown,
+    managers = 1,
   ): Promise<Scene> {
-    const scene = new Scene(await VolumeScene.up());
+    const scene = new Scene(await VolumeScene.up(managers));
     await prepare?.(scene.volumes);
     await scene.volumes.do(() => scene.volumes.cluster.operator.declare(spec));
     return scene;

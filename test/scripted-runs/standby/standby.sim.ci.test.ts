@@ -346,7 +346,9 @@ test.serial(
     for (const machine of machines) machine.losePower();
     await scene.advance(120_000);
     for (const machine of machines) if (machine.name !== home) machine.start();
-    await scene.advance(90_000);
+    await scene.advance(170_000);
+    t.deepEqual(scene.ledger.failovers, []);
+    await scene.advance(25_000);
 
     t.deepEqual(scene.volumes.hostsOf("db"), [standby]);
   },

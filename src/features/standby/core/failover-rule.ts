@@ -13,6 +13,7 @@ import { isReady } from "../../../scheduler/filters.ts";
 import { isExcluded } from "./candidates.ts";
 import type { StandbyGroup } from "./groups.ts";
 import { mayWriteOn } from "./write-times.ts";
+import { isAwaitedHome } from "../../../manager/volumes/core/awaited-homes.ts";
 
 /** What the leader has timed about a group's home. */
 export interface HomeSilence {
@@ -69,6 +70,7 @@ export function isFailoverDue(
   const home = view.nodes.get(group.homeId);
   if (group.mode !== "auto" || !isDownOrRemoved(home)) return false;
   if (!wantsTasks(group) || (isRebootAnnounced(home) && downMs < REBOOT_MS)) return false;
+  if (isAwaitedHome(view, group.homeId)) return false;
   const hasStopped = leaseMs === undefined ? downMs >= FAILOVER_SILENCE_MS : leaseMs <= 0;
   return hasStopped && autoObstacle(view, group) === undefined;
 }

@@ -33,7 +33,10 @@ export function writeTimes(
   if (isConnected && isUp(home)) return { seenMs: advanced(record.seenMs, SEEN_MS), writableMs: 0 };
   // Except in a shutdown, a node may restart a container that has stopped.
   const isUnfenced = uses.some(
-    (use) => mayWriteOn(homeId, use) && !needsLease(use.task) && !(isShutDown(home) && hasStopped(use.task.status)),
+    (use) =>
+      mayWriteOn(homeId, use) &&
+      !needsLease(use.task) &&
+      !(isShutDown(home) && hasStopped(use.task.status)),
   );
   const seenMs =
     isUnfenced && isConnected
@@ -47,5 +50,7 @@ export function writeTimes(
 
 export function mayWriteOn(nodeId: string, { task, mount }: VolumeUse): boolean {
   const { state } = task.status;
-  return task.nodeId === nodeId && state >= TaskState.ASSIGNED && !isTerminal(state) && !mount.readonly;
+  return (
+    task.nodeId === nodeId && state >= TaskState.ASSIGNED && !isTerminal(state) && !mount.readonly
+  );
 }

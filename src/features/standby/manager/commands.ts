@@ -15,6 +15,7 @@ import { copyOnce } from "./round.ts";
 import type { Standbys } from "./standbys.ts";
 import { planSwitch, switchOver } from "./switch-over.ts";
 
+export { HomeWatch } from "./home-watch.ts";
 export { Standbys } from "./standbys.ts";
 
 const LAST_WRITES_MS = 20_000;

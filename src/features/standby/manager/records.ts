@@ -23,7 +23,9 @@ function contactOf(tx: ReadTx, { clock, relay }: Deps, group: StandbyGroup): Hom
 }
 
 export function homeLeases(tx: ReadTx, { homeId, services }: StandbyGroup): readonly TaskLease[] {
-  return services.flatMap(({ spec }) => leasesOf(tx, spec.annotations.name)).filter(({ nodeId }) => nodeId === homeId);
+  return services
+    .flatMap(({ spec }) => leasesOf(tx, spec.annotations.name))
+    .filter(({ nodeId }) => nodeId === homeId);
 }
 
 /** Returns the group as it is now. Throws if its home or standby has changed since `planned` was read. */

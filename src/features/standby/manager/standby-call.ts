@@ -55,3 +55,7 @@ export async function measurePool(call: CommandCall, group: StandbyGroup): Promi
 export function noFacts(node: Node): never {
   throw new OperationalError("dataLoss", `${displayName(node)} did not describe its pool`);
 }
+
+export function ignoreOperational(error: unknown): void {
+  if (!(error instanceof OperationalError)) throw error;
+}

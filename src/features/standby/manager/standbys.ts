@@ -11,8 +11,14 @@ import { standbyGroups, type StandbyGroup } from "../core/groups.ts";
 import { neededSteps, settledStateOf, type Step } from "../core/next-step.ts";
 import { discardCopy } from "./choose.ts";
 import { Pacing } from "./pacing.ts";
-import { abandonedRecords, changeRecord, isRecordCurrent, refreshRecord, homeLeases } from "./records.ts";
-import type { LeaseTimer, StandbyCall } from "./standby-call.ts";
+import {
+  abandonedRecords,
+  changeRecord,
+  isRecordCurrent,
+  refreshRecord,
+  homeLeases,
+} from "./records.ts";
+import { ignoreOperational, type LeaseTimer, type StandbyCall } from "./standby-call.ts";
 import { STEPS, type StepCall } from "./steps.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 
@@ -180,7 +186,9 @@ export class Standbys {
   }
 
   #silenceOf(tx: ReadTx, group: StandbyGroup): HomeSilence {
-    const remainingMs = homeLeases(tx, group).map(({ taskId }) => this.#leaseTimer.remainingMs(tx, taskId));
+    const remainingMs = homeLeases(tx, group).map(({ taskId }) =>
+      this.#leaseTimer.remainingMs(tx, taskId),
+    );
     const leaseMs = remainingMs.length > 0 ? Math.max(...remainingMs) : undefined;
     return { downMs: this.#downMs(tx, group.homeId), leaseMs };
   }
@@ -192,8 +200,4 @@ export class Standbys {
     this.#downSinceMs.set(nodeId, sinceMs);
     return nowMs - sinceMs;
   }
-}
-
-function ignoreOperational(error: unknown): void {
-  if (!(error instanceof OperationalError)) throw error;
 }

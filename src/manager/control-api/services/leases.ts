@@ -94,8 +94,9 @@ export class Leases {
           : this.#acquire(tx, nodeId, claim, recoveredMs);
       if (typeof outcome === "string") return makeLeaseResult({ taskId, refusal: outcome });
       // A node also claims a lease that has run out, until its engine confirms the task's end.
-const renewedMs = own && !claim.isHeld ? own.lease.renewedMs : Math.floor(this.#deps.clock.wallMs());
-putLease(tx, { ...outcome, renewedMs });
+      const renewedMs =
+        own && !claim.isHeld ? own.lease.renewedMs : Math.floor(this.#deps.clock.wallMs());
+      putLease(tx, { ...outcome, renewedMs });
       return makeLeaseResult({ taskId, leaseMs: outcome.leaseMs });
     });
   }

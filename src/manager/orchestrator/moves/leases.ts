@@ -35,7 +35,7 @@ export function newLease(view: ClusterView, task: Task, service: Service): TaskL
     slot: task.slot,
     leaseMs,
     holdMs: leaseLifetimeMs(task, leaseMs),
-renewedMs: 0,
+    renewedMs: 0,
   };
 }
 

@@ -14,6 +14,7 @@ import { instantText } from "../../../model/time.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
 import { isRecreated } from "./identity.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
+import { homeWaitText } from "./awaited-homes.ts";
 
 /** A copy that lags more is reported, and not promoted without a command. */
 export const MAX_LAG_MS = 60_000;
@@ -50,14 +51,15 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
   const hostname = node ? displayName(node) : "";
   const isCopied = node !== undefined && volumes.includes(name);
   const lagMs = isCopied ? lagMsOf(record) : 0;
-  const copyState = (mode === "auto" ? contactLagMsOf(record) : lagMs) > MAX_LAG_MS ? "behind" : "current";
+  const copyState =
+    (mode === "auto" ? contactLagMsOf(record) : lagMs) > MAX_LAG_MS ? "behind" : "current";
   const state = isCopied ? copyState : node ? "copying" : "missing";
   const cause = error === "" ? "" : `: ${error}`;
   const problems = {
     missing: error && `volume ${name} has no standby${cause}`,
     copying: error && `volume ${name} has no complete copy on ${hostname}${cause}`,
     behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind: ${lagCause(record, node)}`,
-    current: obstacleText(name, record, node),
+    current: obstacleText(name, record, node) || (homeWaitText(view, name) ?? ""),
   };
   return makeStandbyStatus({
     mode,
@@ -72,7 +74,8 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
 }
 
 function lagCause(record: Standby, node: Node | undefined): string {
-  if (contactLagMsOf(record) <= MAX_LAG_MS) return "its home is down, but keeps writing if it is only cut off";
+  if (contactLagMsOf(record) <= MAX_LAG_MS)
+    return "its home is down, but keeps writing if it is only cut off";
   if (record.error !== "") return record.error;
   return isDown(node) ? "that node is down" : "the network or a disk is slower than the writes";
 }

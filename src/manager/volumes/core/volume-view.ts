@@ -1,4 +1,5 @@
 import type {
+  AwaitedHome,
   BackupRecord,
   Cluster,
   Node,
@@ -29,6 +30,7 @@ export interface VolumeView {
   readonly inventoryOf: (nodeId: string) => VolumeInventory | undefined;
   readonly backupOf?: (name: string) => BackupRecord | undefined;
   readonly standbyOf?: (id: string) => Standby | undefined;
+  readonly awaitedHomeOf?: (nodeId: string) => AwaitedHome | undefined;
 }
 
 export function settingOf(view: VolumeView, { spec }: Service): "home" | "any" | undefined {
