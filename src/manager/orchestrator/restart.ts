@@ -79,7 +79,7 @@ export function decideRestart({ task, slotTasks, node, isGlobal }: RestartView):
 export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
   const policy = task.spec.restart;
   if (isCompletedJobTask(task)) return false;
-  if (isRetriedSuccessor(task) || wasFenced(task)) return true;
+  if (isRetriedSuccessor(task) || wasFenced(task) || followsStandby(task)) return true;
   // Swarm's default of endless attempts would block all later runs.
   if (policy === undefined && isScheduledTask(task) && completedOrFailed(task)) return false;
   switch (policy?.condition ?? RestartPolicy_RestartCondition.ANY) {
@@ -121,6 +121,12 @@ export function countRestarts(task: Task, slotTasks: readonly Task[]): number {
       !hadMoved(other, slotTasks) &&
       reachedAtMs(other) > sinceMs,
   ).length;
+}
+
+/** A task that has not ended must start on its standby, whether its node is down, drained or removed. */
+function followsStandby(task: Task): boolean {
+  const hasStandby = LABELS.standby.isSet(task.serviceAnnotations.labels) && !isJobTask(task);
+  return hasStandby && isWanted(task) && !isTerminal(stateOf(task));
 }
 
 /** True if the task's node reported its end only after a failover or move had replaced it. */

@@ -3,6 +3,7 @@ import {
   RestartPolicy_RestartCondition,
   makeRestartPolicy,
   type RestartPolicy,
+  NodeSpec_Availability,
 } from "../../../src/model/generated/types.ts";
 import { shutDown } from "../../simulator/shut-down.ts";
 import { databaseSpec } from "./ledger.ts";
@@ -24,7 +25,7 @@ async function crash(scene: Scene): Promise<boolean> {
 }
 
 test.serial(
-  "restart policy: none does not apply to a lost quorum, a reboot or a failover",
+  "restart policy: none does not apply to a lost quorum, a reboot, a failover or a drain",
   async (t) => {
     const scene = await sceneWith("auto", { condition: NONE });
     const [{ home, volumes }, { hostname: standby }] = [scene, await scene.status()];
@@ -38,6 +39,10 @@ test.serial(
     t.deepEqual(volumes.hostsOf("db"), [home]);
     await volumes.lose(home);
     t.deepEqual(volumes.hostsOf("db"), [standby]);
+    const { hostname: third } = await scene.status();
+    await volumes.setAvailability(standby, NodeSpec_Availability.DRAIN);
+    await scene.advance(30_000);
+    t.deepEqual(volumes.hostsOf("db"), [third]);
 
     t.false(await crash(scene));
   },
