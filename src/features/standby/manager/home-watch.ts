@@ -5,6 +5,8 @@ import { isUp } from "../../../model/node/condition.ts";
 import { FAILOVER_PATIENCE_MS, REBOOT_MS, STOP_RETURN_MS } from "../../../model/node/timers.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { ignoreOperational } from "./standby-call.ts";
+import { retry } from "../../../system/async/retry.ts";
+import { OperationalError } from "../../../base/errors.ts";
 
 const POLL_MS = 1_000;
 const IDLE_POLL_MS = 5_000;
@@ -43,9 +45,13 @@ export class HomeWatch {
     );
     if (ids.length === 0) return;
     const awaited = { cause: "outage", sinceMs: Math.floor(term.clock.wallMs()) };
-    await term.update((tx) => {
-      for (const id of ids) if (!AWAITED_HOMES.get(tx, id)) AWAITED_HOMES.put(tx, id, awaited);
-    });
+    const backoff = (error: unknown): number | undefined =>
+      error instanceof OperationalError ? POLL_MS : undefined;
+    await retry({ ...term, backoff }, () =>
+      term.update((tx) => {
+        for (const id of ids) if (!AWAITED_HOMES.get(tx, id)) AWAITED_HOMES.put(tx, id, awaited);
+      }),
+    );
   }
 
   async run(signal: AbortSignal): Promise<void> {
