@@ -17,6 +17,8 @@ export class SimMachine {
   archive: Readonly<Record<"raft" | "files", SimDisk["contents"]>> | undefined;
   /** The features that its daemon announces. An earlier release has fewer. */
   features = RELEASE_FEATURES;
+  /** From its next start, the daemon reports an engine that is away, as it does for Docker. */
+  reportsMissingEngine = false;
   readonly #sim: Simulation;
   readonly #links: Links;
   readonly #daemon: Daemon;

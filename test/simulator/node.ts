@@ -5,6 +5,7 @@ import {
   NodeSpec_Availability,
   makeEngineDescription,
   type NodeDescription,
+  makeNodeDescription,
 } from "../../src/model/generated/types.ts";
 import { featureLabels } from "../../src/model/node/features.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
@@ -105,6 +106,9 @@ export async function runNode(
       network.links.passes(machine.name, hostOf(address)) &&
       network.links.passes(hostOf(address), machine.name),
     pools: engine.pools,
+    ...(machine.reportsMissingEngine && {
+      describeWithoutEngine: () => describeSkein(withoutEngine(machine), machine, facts.nodeId),
+    }),
     ...loadReporting(machine.engine, clock),
     describe: async (signal) => describeSkein(await engine.describe(signal), machine, facts.nodeId),
   };
@@ -142,6 +146,11 @@ function describeSkein(
     [LABELS.wireGuardKey.key]: Buffer.from(nodeId.padEnd(32)).toString("base64"),
   };
   return { ...description, engine: { ...engine, labels } };
+}
+
+function withoutEngine({ name }: SimMachine): NodeDescription {
+  const labels = { [LABELS.engineMissing.key]: "its engine does not answer" };
+  return makeNodeDescription({ hostname: name, engine: makeEngineDescription({ labels }) });
 }
 
 function forever(): Promise<never> {

@@ -5,6 +5,7 @@ import { VolumesService } from "../../../src/wire/generated/services.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
 import { Ledger, databaseSpec } from "./ledger.ts";
+import { conditionOf } from "../../../src/model/node/condition.ts";
 
 /** A manager and three workers, with the service `db` under the checks of a `Ledger`. */
 export class Scene {
@@ -52,6 +53,19 @@ export class Scene {
     );
     await this.advance(5_000);
     return error;
+  }
+
+  /** Ends the host's engine but not its containers, and waits until the node has reported that. */
+  async loseEngine(host: string): Promise<void> {
+    const [machine, { cluster }, id] = [this.machine(host), this.volumes, this.volumes.idOf(host)];
+    machine.reportsMissingEngine = true;
+    machine.kill();
+    machine.start();
+    await this.advance(10_000);
+    machine.engine.setDown(true);
+    const isFaulty = (): boolean =>
+      cluster.view((tx) => conditionOf(tx.nodes.get(id))) === "faulty";
+    await cluster.sim.runUntil(isFaulty, 60_000, "the node to report its engine");
   }
 
   isolate(host: string): void {
