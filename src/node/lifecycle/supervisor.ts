@@ -161,13 +161,10 @@ export class Supervisor {
     await this.#restarting;
     const running = this.#detachMember();
     if (!running) return;
+    const { member } = running;
     // Transferring leadership first saves the cluster an election timeout.
-    await running.member.manager?.transferLeadership();
-    await announceStop(
-      () => running.member.dialManager(),
-      this.#deps,
-      running.member.assignedTasks(),
-    );
+    await member.manager?.transferLeadership();
+    await announceStop(() => member.dialManager(), this.#deps, member.assignedTasks());
     await stopMember(running);
   }
 
