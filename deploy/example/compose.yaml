@@ -17,6 +17,8 @@ services:
 
   redis:
     image: redis:7-alpine
+    # Without its log, Redis would lose up to an hour of visits in a crash.
+    command: redis-server --appendonly yes
     volumes:
       - data:/data
     healthcheck:

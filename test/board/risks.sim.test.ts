@@ -220,3 +220,28 @@ test.serial("risks: 50 nodes and 1,000 tasks are covered in short turns", async 
   t.is(reports[0], reports[1], "concurrent readers share the work");
   t.true(turns > 50, `${turns} turns`);
 });
+
+test.serial(
+  "risks: a Redis with data and without a log is named, unless it is a cache",
+  async (t) => {
+    const scene = threeManagers();
+    for (const [id, volumes, args] of [
+      ["plain", ["a"], []],
+      ["logged", ["b"], ["--appendonly", "yes"]],
+      ["cache", ["c"], ["--appendonly", "no"]],
+      ["bare", [], []],
+    ] as const) {
+      const { task, ...spec } = mounting(id, volumes);
+      const container = { ...task.container!, image: "redis:7", args };
+      await scene.createService(
+        webService(1, { id, spec: { ...spec, task: { ...task, container } } }),
+      );
+    }
+
+    const risk = await riskOf(scene, "unsaved:plain");
+
+    t.regex(risk!.detail, /loses up to an hour of writes/);
+    t.regex(risk!.advice, /config set appendonly yes.*"redis-server --appendonly yes"/);
+    t.is((await reportOf(scene)).risks.filter(({ key }) => key.startsWith("unsaved")).length, 1);
+  },
+);

@@ -100,6 +100,8 @@ rigTest("projects: the example in deploy/ counts visits", async (t) => {
   );
   await folder.replace("Dockerfile", "python:3-alpine", tagOf("python"));
   await folder.replace("compose.yaml", "redis:7-alpine", tagOf("redis"));
+  // Unlike the official build, Debian's refuses other hosts by default.
+  await folder.replace("compose.yaml", "redis-server", "redis-server /etc/redis.conf");
   await folder.run("skein up");
 
   t.regex(await request(cluster.rig.host(2), 8080, "/"), /^Visit 1 on /);

@@ -61,6 +61,7 @@ export type RiskReport = TypeOf<typeof RISK_REPORT>;
 export const NAMED_KINDS = [
   "backup",
   "files",
+  "unsaved",
   "port",
   "peers",
   "standby",

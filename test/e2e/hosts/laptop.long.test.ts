@@ -25,7 +25,7 @@ async function copyExample(scene: HostsScene, prefix: string): Promise<void> {
     }
   }
   await scene.sh(`cp ${join(prefix, "lib/node_modules/skein/deploy/example")}/* .
-    sed -i 's|python:3-alpine|${registry}/${tagOf("python")}|; s|redis:7-alpine|${registry}/${tagOf("redis")}|' Dockerfile compose.yaml`);
+    sed -i 's|python:3-alpine|${registry}/${tagOf("python")}|; s|redis:7-alpine|${registry}/${tagOf("redis")}|; s|redis-server|& /etc/redis.conf|' Dockerfile compose.yaml`);
 }
 
 const RUNS: readonly (readonly [first: Source, next: Source])[] = [

@@ -16,6 +16,7 @@ import { entryRisks } from "./entry-risks.ts";
 import type { Fate } from "./forecast.ts";
 import { peerRisks, roomRisks, serviceRisks } from "./placement-risks.ts";
 import { portRisks } from "./port-risks.ts";
+import { redisRisks } from "./redis-risks.ts";
 import type { FoundRisk, RiskView } from "./risk-view.ts";
 
 /** The fewest managers that keep their quorum when one fails. */
@@ -31,6 +32,7 @@ export function findRisks(view: RiskView, all: readonly Fate[]): readonly Risk[]
   return [
     ...backupRisks(view),
     ...homelessRisks(view, fates),
+    ...tx.services.all().flatMap(redisRisks),
     ...tx.services.all().flatMap((service) => portRisks(view, service)),
     ...managerRisks(view),
     ...unreachableManagerRisks(view),

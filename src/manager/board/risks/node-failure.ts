@@ -15,6 +15,7 @@ import { serviceName } from "../rows.ts";
 import { entryOutlook } from "./entry-risks.ts";
 import type { Fate, Forecast } from "./forecast.ts";
 import { homelessFiles } from "./homeless-files.ts";
+import { withUnsavedWrites } from "./redis-risks.ts";
 import type { RiskView } from "./risk-view.ts";
 
 const EFFECTS = ["away", "degraded", "interrupted"];
@@ -124,7 +125,7 @@ function dataLosses(view: RiskView, nodeId: string, fates: readonly Fate[]): rea
     .all()
     .filter((home) => home.nodeId === nodeId && !isAnchor(home.name))
     .filter(({ name }) => hasCopy(volumes, nodeId, name) !== false)
-    .map(({ name }) => lossOf(view, nodeId, name));
+    .map(({ name }) => withUnsavedWrites(lossOf(view, nodeId, name), fates));
   const homeless = [...new Set(fates.flatMap((fate) => homelessFiles(volumes, fate)))].map(
     (name): DataLoss => ({
       name,

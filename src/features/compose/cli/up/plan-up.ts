@@ -16,6 +16,7 @@ import type { CheckedStack } from "../stack/check-stack.ts";
 import { planService, type SpecInputs } from "../stack/service-change.ts";
 import { keepDeployed } from "./keep-deployed.ts";
 import { StackObserver } from "./stack-observer.ts";
+import { reportUnsavedWrites } from "./redis-logs.ts";
 import { reportFailedHooks } from "./report-hooks.ts";
 import { reportRoutes } from "./report-routes.ts";
 import { reportSharedNodes } from "./report-shared-nodes.ts";
@@ -82,6 +83,7 @@ export async function executeUp(
   );
   await reportFailedHooks(context, project.name, replaced);
   await reportRoutes(context, plan.steps);
+  reportUnsavedWrites(context, plan.steps);
   await reportSharedNodes(context, observer);
 }
 

@@ -18,6 +18,7 @@ import { checkOrphans, checkOtherStacks, checkUnpulled } from "./check-orphans.t
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { keepEarlierSteps } from "./earlier-steps.ts";
 import { readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
+import { confirmNewLogs } from "./redis-logs.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { isJobService, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
 import {
@@ -118,6 +119,7 @@ async function deployProject(
   const isForced = options.forceRecreate || options.renewAnonVolumes;
   const recreated = new Set(isForced ? named.keys() : options.repeated);
   const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
+  await confirmNewLogs(context, checked, options);
   if (options.plan === true) {
     return planStack(context, checked, {
       changesOf: async (inputs) => projectChanges(await planUp(context, inputs, request)),
