@@ -9,6 +9,7 @@ import { COPY_LABELS } from "./rows/copies.ts";
 import { ENTRY_LABELS } from "./rows/entry.ts";
 import { HOOK_LABELS } from "./rows/hooks.ts";
 import { INTERNAL_LABELS } from "./rows/internal.ts";
+import { RELEASED_FEATURE_LABELS } from "./rows/released-features.ts";
 import { NETWORKING_LABELS } from "./rows/networking.ts";
 import { ORCHESTRATION_LABELS } from "./rows/orchestration.ts";
 import { PROXY_LABELS } from "./rows/proxy.ts";
@@ -39,6 +40,7 @@ export const LABELS = {
   ...HOOK_LABELS,
   ...TAKEOVER_LABELS,
   ...INTERNAL_LABELS,
+  ...RELEASED_FEATURE_LABELS,
 };
 
 export const ALL_LABELS: readonly Label[] = Object.values(LABELS);
