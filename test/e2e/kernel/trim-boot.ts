@@ -5,6 +5,8 @@ import { PoolFile } from "../../../src/features/standby/node/btrfs/pool-file.ts"
 import { attempt, run } from "../rig/shell.ts";
 import { SHARED } from "../rig/virtual-machine.ts";
 
+const DISCARD_LIMIT = "/sys/block/loop0/queue/discard_max_bytes";
+
 const pool = new PoolFile("/mnt", "trimmed");
 const isReserved: Record<string, boolean> = {};
 
@@ -21,12 +23,11 @@ await pool.reserve(2 ** 30);
 await trimAfter("growth");
 
 // A growth by 0.4.0 has this effect on Linux 6.1.
-const TURN_ON = "cd /sys/block/loop0/queue; cat discard_max_hw_bytes > discard_max_bytes";
-await run(["sh", "-ec", TURN_ON]);
+await writeFile(DISCARD_LIMIT, String(2 ** 30));
 await trimAfter("discards");
 await new PoolFile("/mnt", "trimmed").mount();
 // Btrfs skips the ranges that it has already trimmed.
-const discardBytes = await run(["cat", "/sys/block/loop0/queue/discard_max_bytes"]);
+const discardBytes = await run(["cat", DISCARD_LIMIT]);
 await trimAfter("restart");
 
 await writeFile(`${SHARED}/result.json`, JSON.stringify({ isReserved, discardBytes }));
