@@ -9,10 +9,13 @@ import { rigTests } from "./rig/guard.ts";
 import { until } from "./rig/shell.ts";
 import { Cluster } from "./skein/cluster.ts";
 import { builtIn, type Daemon } from "./skein/daemon.ts";
+import { StandbyScene } from "./standby/scene.ts";
 
 const rigTest = await rigTests();
 
 const { release: RELEASE, name: SOURCE, build } = await upgradeSource();
+
+const HAS_STANDBY = RELEASE !== "25dc23c" && RELEASE !== "eae472f5";
 
 const FILES = {
   "compose.yaml": `
@@ -24,6 +27,7 @@ services:
     stop_signal: SIGKILL
     volumes: ["data:/data"]
     secrets: [password]
+    ${HAS_STANDBY ? "x-skein: { standby: auto }" : ""}
     environment: { ROUND: "\${ROUND:-1}" }
     deploy: { update_config: { monitor: 100ms }, placement: { constraints: [node.hostname!=h1] } }
   web:
@@ -49,7 +53,7 @@ secrets: { password: { file: password } }
   password: "hunter2",
 };
 
-rigTest(`rolling upgrade from ${SOURCE}: a project keeps its containers and data`, async (t) => {
+rigTest(`rolling upgrade from ${SOURCE}: a project keeps its tasks and data`, async (t) => {
   const installation = builtIn(await build());
   await using cluster = await Cluster.up({ hosts: 4 }, { managers: 3, nodes: 4, installation });
   const first = cluster.daemon(1);
@@ -65,12 +69,15 @@ rigTest(`rolling upgrade from ${SOURCE}: a project keeps its containers and data
     for (const id of await cluster.containersOn(daemon, "shop_db"))
       await daemon.host.docker("exec", id, "sh", "-c", "echo row >/data/index.html");
   }
+  const scene = new StandbyScene(cluster, 3);
+  if (HAS_STANDBY) await scene.untilCopied("shop_data");
   const before = await snapshot(cluster);
 
   // The manual's order: the followers, the leader, the worker.
   for (const daemon of [2, 3, 1, 4].map((number) => cluster.daemon(number))) {
     await upgrade(cluster, daemon);
     await untilServed(cluster);
+    if (HAS_STANDBY) await scene.untilCopied("shop_data");
     t.deepEqual(await snapshot(cluster), before, `after ${daemon.name}`);
   }
   t.is(await readFile(join(folder, "uploads/log"), "utf8"), "ran\n");
@@ -121,11 +128,12 @@ async function untilServed(cluster: Cluster): Promise<void> {
   }
 }
 
-/** The specs and the running containers of the project's servers. */
+/** The specs, the tasks and the running containers of the project's servers. */
 async function snapshot(cluster: Cluster, masked = {}): Promise<unknown> {
   return Promise.all(
     ["shop_db", "shop_web"].map(async (name) => [
       { ...(await cluster.daemon(1).read<{ Spec: object }>(`/services/${name}`)).Spec, ...masked },
+      (await cluster.daemon(1).must("service", "ps", "-q", name)).split("\n").sort(),
       await Promise.all(cluster.daemons.map((daemon) => cluster.containersOn(daemon, name))),
     ]),
   );

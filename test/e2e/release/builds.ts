@@ -27,6 +27,11 @@ const RELEASES = {
     "eae472f5aeab8822b012bff821d2ec69e5268c61",
     programsScript("tools/release/warm-up.ts"),
   ],
+  fc10e2b0: [
+    "fc10e2b075d3c635adeef74d458cefb37a209c77",
+    // Only packages need the record that this bundler has a tool write.
+    `mkdir -p build/tools/release; touch build/tools/release/build-record.js; ${programsScript()}`,
+  ],
 } as const;
 export type Release = keyof typeof RELEASES;
 export const RELEASED = Object.keys(RELEASES) as readonly Release[];
@@ -75,7 +80,7 @@ interface UpgradeSource {
 
 /** Returns the release from which a test upgrades: by default the last one, or `UPGRADE_FROM`. */
 export async function upgradeSource(): Promise<UpgradeSource> {
-  const name = process.env["UPGRADE_FROM"] ?? "eae472f5";
+  const name = process.env["UPGRADE_FROM"] ?? "fc10e2b0";
   const release = RELEASED.find((each) => each === name);
   if (release === undefined) throw new Error(`${name} is not one of ${RELEASED.join(", ")}`);
   if (await isAvailable(release)) return { release, name, build: () => releasedClone(release) };

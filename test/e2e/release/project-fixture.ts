@@ -23,8 +23,8 @@ export interface ProjectFacts {
 }
 
 /** Below /run, the images' program does not count as the project's data, so no backup has it. */
-export async function prepareProjectHost(host: Host): Promise<void> {
-  await prepareHost(host);
+export async function prepareProjectHost(host: Host, address?: string): Promise<void> {
+  await prepareHost(host, address);
   await host.exec(["mv", "/srv/busybox", "/run/busybox"]);
 }
 

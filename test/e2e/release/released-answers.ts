@@ -20,7 +20,7 @@ const CHANGING: Readonly<Record<string, readonly string[]>> = {
 /** Returns the daemon's answer and the released one. They are equal if the records have stayed. */
 export async function answerPair(
   daemon: Daemon,
-  { answers }: ProjectFacts,
+  { answers }: Pick<ProjectFacts, "answers">,
   path: string,
 ): Promise<readonly [current: unknown, released: unknown]> {
   const released =

@@ -1,10 +1,7 @@
 // Lets eae472f5 write the fixture of `released-project.test.ts`: node build/test/e2e/release/write-project-fixture.js
 
-import { webcrypto } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { KEY_ALGORITHM, generateKeys, keyPem } from "../../../src/security/keys.ts";
-import { x509 } from "../../../src/security/x509.ts";
 import { installBuildx, writeFolder } from "../images/support.ts";
 import { useRestic } from "../rig/backup-programs.ts";
 import { publish } from "../rig/publish.ts";
@@ -13,7 +10,8 @@ import { Rig } from "../rig/rig.ts";
 import { run } from "../rig/shell.ts";
 import { Daemon, builtIn } from "../skein/daemon.ts";
 import { releasedClone } from "./builds.ts";
-import { IN_THE_PAST, MANAGER_ADDRESS, PAST_MS, skeinOn } from "./fixture-host.ts";
+import { IN_THE_PAST, MANAGER_ADDRESS, skeinOn } from "./fixture-host.ts";
+import { longLivedRootFlags } from "./long-lived-root.ts";
 import {
   BACKUPS,
   PROJECT_FIXTURE,
@@ -22,7 +20,6 @@ import {
   type ProjectFacts,
 } from "./project-fixture.ts";
 
-const CENTURY_HOURS = 876_000;
 const REGISTRY = "127.0.0.1:5000";
 const COMPOSE_FILE = `
 x-server: &server
@@ -67,10 +64,9 @@ await prepareProjectHost(host);
 await installBuildx(host);
 daemon.installation = builtIn(await releasedClone("eae472f5"));
 await daemon.start(IN_THE_PAST);
-const ca = await writeFolder(host, "ca", await createLongLivedRoot());
 await skein(
   `init --advertise-addr ${MANAGER_ADDRESS} --encrypt --patience 1s --snapshot-interval 50 ` +
-    `--ca-cert ${ca}/certificate --ca-key ${ca}/key --cert-expiry ${CENTURY_HOURS - 24}h`,
+    (await longLivedRootFlags(host)),
 );
 await skein("token create --stack shop --for 3650d ci");
 
@@ -106,27 +102,6 @@ await run([
   ...["tar", "-czf", PROJECT_FIXTURE, "--numeric-owner", "-C", host.directory],
   ...["--exclude=backingFsBlockDev", "facts.json", "skein", "srv", "data/volumes"],
 ]);
-
-/** Skein's own roots expire after 20 years. */
-async function createLongLivedRoot(): Promise<Readonly<Record<string, string>>> {
-  const [lib, keys] = await Promise.all([x509(), generateKeys()]);
-  const certificate = await lib.X509CertificateGenerator.createSelfSigned(
-    {
-      name: "CN=swarm-ca",
-      notBefore: new Date(PAST_MS - 3_600_000),
-      notAfter: new Date(PAST_MS + CENTURY_HOURS * 3_600_000),
-      signingAlgorithm: KEY_ALGORITHM,
-      keys,
-      extensions: [
-        new lib.BasicConstraintsExtension(true, undefined, true),
-        new lib.KeyUsagesExtension(lib.KeyUsageFlags.keyCertSign, true),
-        await lib.SubjectKeyIdentifierExtension.create(keys.publicKey, false, webcrypto),
-      ],
-    },
-    webcrypto,
-  );
-  return { certificate: certificate.toString("pem"), key: await keyPem(keys) };
-}
 
 /** The image's `VOLUME` becomes an anonymous volume of the project. */
 async function pushDatabase(version: string): Promise<void> {

@@ -1,0 +1,3 @@
+// Load: busy
+process.env["UPGRADE_FROM"] = "eae472f5";
+await import("../upgrade.test.ts");
