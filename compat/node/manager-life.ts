@@ -38,6 +38,7 @@ export class ManagerLife {
       transport: adaptTransport(released.carrier),
       saveFormerManagers: () => undefined,
       onInvited: () => undefined,
+      memberState: { current: {}, change: () => Promise.resolve() },
       saveStateVersion: () => Promise.resolve(),
     };
     const handle = await openManager(deps, state, signal);

@@ -23,7 +23,10 @@ function withBegun<T extends { readonly directory: MemberFiles }>(deps: T): T {
 }
 
 export function wrapOpenManagerFiles(current: typeof openManager): typeof openManager {
-  const defaults: object = { saveStateVersion: () => Promise.resolve() };
+  const defaults: object = {
+    memberState: { current: {}, change: () => Promise.resolve() },
+    saveStateVersion: () => Promise.resolve(),
+  };
   return mapArguments(current, (deps, ...rest) => [{ ...defaults, ...withBegun(deps) }, ...rest]);
 }
 

@@ -139,6 +139,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The backup of {{ $labels.volume }} fails. Run: skein backup ls"
+      - alert: SkeinWriterPaused
+        expr: max by (job) (skein_writer_paused) == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Backups or entry jobs are paused, because this cluster may be a copy. Run: skein top"
       - alert: SkeinVolumeBackupOverdue
         expr: max by (job, volume) (skein_volume_backup_overdue) == 1
         for: 5m

@@ -25,7 +25,7 @@ import type { Client } from "./access/admit.ts";
 import { REBALANCE_ROUTES } from "./automation/rebalance.ts";
 import type { Context } from "../system/context.ts";
 import { returns, anyObject } from "./description/operation.ts";
-import { ENTRY_ROUTE } from "./automation/entry.ts";
+import { ADOPT_ENTRY_ROUTE, ENTRY_ROUTE } from "./automation/entry.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -76,6 +76,7 @@ export function apiRoutes(
     ...serviceRoutes({ entropy, engine }),
     ...JOB_ROUTES,
     ENTRY_ROUTE,
+    ADOPT_ENTRY_ROUTE,
     ...taskRoutes(clock),
     ...nodeRoutes(),
     ...networkRoutes({ engine, node }),

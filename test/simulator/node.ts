@@ -34,6 +34,7 @@ import type { SimProcess } from "./process.ts";
 import { SimRepositories } from "./repositories.ts";
 import * as standby from "../../src/features/standby/manager/commands.ts";
 import { hostOf } from "../../src/base/notation/host-port.ts";
+import { hardwareOf } from "./hardware.ts";
 
 /** Arguments of `skein join`. */
 export interface JoinArguments {
@@ -100,6 +101,7 @@ export async function runNode(
     timing: FAST_TIMING,
     limits,
     openManager,
+    identifyMachine: (address) => ({ hardware: hardwareOf(machine), system: "", address, mac: "" }),
     ...SimRepositories.on(network).connect(machine, clock),
     openStandby: async () => standby,
     probeHost: async (address) =>

@@ -11,8 +11,10 @@ import type { Clock } from "../../src/system/clock.ts";
 import type { SimMachine } from "./machine.ts";
 import type { SimNetwork } from "./network.ts";
 import { carryOutRestore, type Download } from "../../src/features/backups/node/restore-order.ts";
+import type { Simulation } from "./simulation.ts";
 
 const REQUEST_MS = 300;
+const READS = ["list", "verify"];
 
 interface SimRepository {
   readonly passwords: string[];
@@ -20,12 +22,16 @@ interface SimRepository {
   isDamaged?: boolean;
 }
 
-/** The backup storage that all machines of a network reach. Retention knows only `last`. */
+/** The backup storage that all machines of a simulation reach. Retention knows only `last`. */
 export class SimRepositories {
-  static readonly #byNetwork = new WeakMap<SimNetwork, SimRepositories>();
+  static readonly #bySimulation = new WeakMap<Simulation, SimRepositories>();
   readonly byUrl = new Map<string, SimRepository>();
   /** Called halfway through each request. It may throw. */
   onRequest: ((action: string, access: RepositoryAccess) => void) | undefined;
+  /** Called when a machine's request to change a repository arrives. */
+  readonly onWrite = new Map<SimMachine, (action: string, url: string) => void>();
+  /** Requests get no answer while it is set. */
+  isSilent = false;
   /** Returns how much longer an upload to the repository takes. */
   uploadMs: (url: string) => number = () => 0;
   /** Returns further tags that an upload reports. */
@@ -34,14 +40,15 @@ export class SimRepositories {
   stateWarning = "";
   #savedCount = 0;
 
-  static on(network: SimNetwork): SimRepositories {
-    const storage = this.#byNetwork.get(network) ?? new SimRepositories();
-    this.#byNetwork.set(network, storage);
+  static on({ sim }: SimNetwork): SimRepositories {
+    const storage = this.#bySimulation.get(sim) ?? new SimRepositories();
+    this.#bySimulation.set(sim, storage);
     return storage;
   }
 
-  connect({ engine }: SimMachine, clock: Clock): Pick<MemberDeps, "openBackups" | "backupOrders"> {
-    const open = (access: RepositoryAccess) => this.open(access, clock);
+  connect(machine: SimMachine, clock: Clock): Pick<MemberDeps, "openBackups" | "backupOrders"> {
+    const { engine } = machine;
+    const open = (access: RepositoryAccess) => this.open(access, clock, machine);
     const download: Download = async ({ repository, snapshot }, staging, _onProgress, signal) => {
       await open(repository!).snapshots(signal);
       this.onRequest?.("restore", repository!);
@@ -77,6 +84,7 @@ export class SimRepositories {
   open(
     access: RepositoryAccess,
     clock: Clock,
+    machine?: SimMachine,
   ): Repository & {
     save(read: () => string, options: SaveOptions, signal: AbortSignal): Promise<BackupSnapshot>;
   } {
@@ -84,8 +92,10 @@ export class SimRepositories {
     const request = async (action: string, signal: AbortSignal): Promise<SimRepository> => {
       await clock.sleep(REQUEST_MS / 2, signal);
       this.onRequest?.(action, access);
-      await clock.sleep(REQUEST_MS / 2, signal);
+      do await clock.sleep(REQUEST_MS / 2, signal);
+      while (this.isSilent && !signal.aborted);
       signal.throwIfAborted();
+      if (machine && !READS.includes(action)) this.onWrite.get(machine)?.(action, url);
       if (action === "create") {
         if (this.byUrl.has(url)) fail("failedPrecondition", `${url} exists`);
         this.byUrl.set(url, { passwords: [password], snapshots: [] });
@@ -99,6 +109,10 @@ export class SimRepositories {
       snapshots: async (signal) => oldestFirst((await request("list", signal)).snapshots),
       create: async (signal) => {
         await request("create", signal);
+      },
+      async saveEmpty(timeMs, tags, signal) {
+        const { snapshots } = await request("claim", signal);
+        snapshots.push({ id: String(snapshots.length), timeMs, tags, bytes: 0, data: "" });
       },
       addPassword: async (added, signal) =>
         void (await request("key", signal)).passwords.push(added),

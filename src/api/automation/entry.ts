@@ -22,7 +22,21 @@ export const ENTRY_ROUTE: ApiRoute = {
   },
 };
 
-function statusJson({ addresses, nodes, jobs }: EntryStatus): EntryStatusJson {
+export const ADOPT_ENTRY_ROUTE: ApiRoute = {
+  method: "POST",
+  path: `${ENTRY_PATH}/adopt`,
+  access: "update swarm",
+  summary: "Resume paused entry jobs and backups, in place of any other cluster.",
+  answers: returns("The entry list and its jobs.", () => ENTRY_STATUS),
+  handle: async ({ control, signal }) => {
+    const status = await control(EntryService.Adopt, {}, signal).catch(
+      adviseUpgrade("resume the entry jobs"),
+    );
+    return json(statusJson(status));
+  },
+};
+
+function statusJson({ addresses, nodes, jobs, pause }: EntryStatus): EntryStatusJson {
   return {
     Addresses: addresses,
     Nodes: nodes.map((node) => ({
@@ -39,5 +53,6 @@ function statusJson({ addresses, nodes, jobs }: EntryStatus): EntryStatusJson {
       Detail: job.detail,
       WaitSeconds: job.waitSeconds,
     })),
+    Pause: pause,
   };
 }

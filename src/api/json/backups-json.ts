@@ -74,6 +74,8 @@ export const backupOverview = named(
     records: always("Records", listOf(backupRecord)),
     isReadOnly: omitEmpty("ReadOnly", flag),
     nextRunMs: omitEmpty("NextRun", epochTime),
+    pause: omitEmpty("Pause", text),
+    isAdopting: omitEmpty("Adopting", flag),
   }),
 );
 

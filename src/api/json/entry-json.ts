@@ -15,5 +15,6 @@ export const ENTRY_STATUS = objectOf({
     }),
   ),
   Jobs: listSchema(objectOf({ Name: TEXT, Applied: BOOLEAN, Detail: TEXT, WaitSeconds: COUNT })),
+  Pause: TEXT,
 });
 export type EntryStatusJson = JsonOf<typeof ENTRY_STATUS>;

@@ -29,6 +29,7 @@ export const entry = defineCommand({
   examples: [
     ["skein entry", "The nodes, and whether the jobs have applied the list"],
     ["skein entry -q", "Only the addresses"],
+    ["skein entry --adopt", "Resume the jobs after the only manager has moved to another machine"],
   ],
   seeAlso: [
     "skein node update   set a node's public address: --label-add skein.entry=203.0.113.7",
@@ -38,9 +39,17 @@ export const entry = defineCommand({
   flags: {
     ...LISTING_FLAGS,
     quiet: switchFlag("quiet", "Print only the listed addresses", { short: "q" }),
+    adopt: switchFlag(
+      "adopt",
+      "Resume paused entry jobs and backups, in place of any other cluster",
+    ),
   },
-  run: async ({ client, stdout }, { quiet = false, format }) => {
-    const { Addresses, Nodes, Jobs } = await client.get<EntryStatusJson>(ENTRY_PATH);
+  run: async ({ client, stdout, stderr }, { quiet = false, adopt = false, format }) => {
+    const { Addresses, Nodes, Jobs, Pause } = await (adopt
+      ? client.post<EntryStatusJson>(`${ENTRY_PATH}/adopt`, undefined)
+      : client.get<EntryStatusJson>(ENTRY_PATH));
+    if (Pause)
+      stderr.write(`WARNING: entry jobs are paused: ${escapeForTerminal(stderr, Pause)}\n`);
     if (quiet) {
       stdout.write(Addresses.map((address) => `${address}\n`).join(""));
       return;

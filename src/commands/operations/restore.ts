@@ -21,6 +21,7 @@ import { withShells } from "../../features/hosts/cli/host-shell.ts";
 import type { Info } from "../../cli/engine-api/system.ts";
 import { NO_VOLUMES } from "./backup.ts";
 import { confirmCopyStart } from "../advice/rehearsal.ts";
+import { awaitClaim } from "../../features/backups/cli/await-claim.ts";
 
 const ONE_SOURCE = "give either a FILE or --from LOCATION";
 
@@ -144,7 +145,7 @@ async function confirmCopy(context: CommandContext): Promise<void> {
 async function printReport(
   context: CommandContext,
   report: RestoreReport,
-  query: { readonly dryRun?: boolean | undefined },
+  query: { readonly dryRun?: boolean | undefined; readonly adopt?: boolean | undefined },
   nextSteps: readonly string[],
 ): Promise<void> {
   const { client, stdout, stderr, program } = context;
@@ -164,6 +165,12 @@ async function printReport(
         `To revoke one, run '${program} token revoke NAME'\n`,
     );
   if (query.dryRun === true) return;
+  if (query.adopt === true) {
+    await awaitClaim(context);
+    stdout.write(
+      "Keep the old managers off. If an entry job updates DNS, replace its token: they have it too.\n",
+    );
+  }
   if (nextSteps.length > 0) stdout.write(`\n${nextSteps.join("\n")}\n`);
   const { Spec: spec } = await client.get<Swarm>("/swarm");
   if (spec.EncryptionConfig?.AutoLockManagers !== true) return;

@@ -13,6 +13,7 @@ import type {
 import type { VolumeView } from "../volumes/core/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Projection } from "./projection.ts";
+import type { WriterPause } from "../../model/status/writer-pause.ts";
 
 export interface Capacity {
   readonly free: number;
@@ -44,6 +45,7 @@ export interface Facts {
   /** In the store, but encoded. */
   volumes(tx: ReadTx): VolumeView;
   backups(tx: ReadTx): readonly BackupRecord[];
+  writerPause(tx: ReadTx): WriterPause | undefined;
   image(tx: ReadTx, key: string): StoredImage | undefined;
   scaling(tx: ReadTx, serviceId: string): ScalingRecord | undefined;
   rebalancing(tx: ReadTx): RebalanceState;

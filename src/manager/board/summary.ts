@@ -21,6 +21,7 @@ import { volumeRiskProblems, volumeDrainProblems } from "./problems/volume-probl
 import { rebalanceProblems } from "./problems/balancing-problems.ts";
 import { backupProblems } from "./problems/backup-problems.ts";
 import { failoverProblems, standbyProblems } from "./problems/standby-problems.ts";
+import { writerProblems } from "./problems/writer-problems.ts";
 
 /** Describes the cluster and its problems, those that affect users most first. */
 export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
@@ -35,6 +36,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...[...projection.services.values()].flatMap((row) => serviceProblems(situation, row)),
   ].sort((left, right) => severityOf(right) - severityOf(left));
   const others = [
+    ...writerProblems(situation),
     ...nodes
       .flatMap((node) => nodeProblems(situation, node))
       .sort((a, b) => Number(b.tone === "lost") - Number(a.tone === "lost")),

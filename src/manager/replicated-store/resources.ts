@@ -1,9 +1,12 @@
+import { must } from "../../base/assert.ts";
 import { memoize } from "../../base/object/memoize.ts";
 import {
   makeAnnotations,
   makeExtension,
   makeResource,
+  type Extension,
   type Resource,
+  type StoreSnapshot,
 } from "../../model/generated/types.ts";
 import { timestampMs } from "../../model/time.ts";
 import type { Codec } from "../../system/rpc.ts";
@@ -73,19 +76,24 @@ export class ResourceKind<T> {
 
   /** Creates the kind's `Extension` first. Source: swarmkit manager/state/store, confirmExtension. */
   put(tx: WriteTx, key: string, value: T): void {
-    const [kind, id] = [this.#kind, this.#idOf(key)];
-    if (!tx.extensions.byName(kind)) {
-      const annotations = makeAnnotations({ name: kind });
-      tx.create("extension", makeExtension({ id: kind, annotations }));
-    }
-    const payload = { typeUrl: `type.googleapis.com/${kind}`, value: this.#codec.encode(value) };
-    const stored = tx.resources.get(id);
-    if (stored) tx.update("resource", { ...stored, payload });
-    else {
-      // Names ignore case, but keys do not.
-      const annotations = makeAnnotations({ name: id.replace(/[A-Z]/g, "^$&") });
-      tx.create("resource", makeResource({ id, annotations, kind, payload }));
-    }
+    if (!tx.extensions.byName(this.#kind)) tx.create("extension", this.#extension());
+    const stored = tx.resources.get(this.#idOf(key));
+    if (stored) tx.update("resource", { ...stored, payload: this.#payload(value) });
+    else tx.create("resource", this.#resource(key, value));
+  }
+
+  /** Like `put`, for a backup. New objects get the version and the times of its cluster. */
+  putIn(store: StoreSnapshot, key: string, value: T): StoreSnapshot {
+    const { meta } = must(store.clusters[0], "a backup has a cluster");
+    const replace = <O extends Extension | Resource>(
+      objects: readonly O[],
+      added: O,
+    ): readonly O[] => [...objects.filter(({ id }) => id !== added.id), { ...added, meta }];
+    return {
+      ...store,
+      extensions: replace(store.extensions, this.#extension()),
+      resources: replace(store.resources, this.#resource(key, value)),
+    };
   }
 
   isChangedBy(change: Change): boolean {
@@ -95,6 +103,21 @@ export class ResourceKind<T> {
   /** Returns undefined for a change of another kind. */
   keyChangedBy(change: Change): string | undefined {
     return this.isChangedBy(change) ? change.object.id.slice(this.#idOf("").length) : undefined;
+  }
+
+  #extension(): Extension {
+    return makeExtension({ id: this.#kind, annotations: makeAnnotations({ name: this.#kind }) });
+  }
+
+  #resource(key: string, value: T): Resource {
+    const id = this.#idOf(key);
+    // Names ignore case, but keys do not.
+    const annotations = makeAnnotations({ name: id.replace(/[A-Z]/g, "^$&") });
+    return makeResource({ id, annotations, kind: this.#kind, payload: this.#payload(value) });
+  }
+
+  #payload(value: T): Resource["payload"] {
+    return { typeUrl: `type.googleapis.com/${this.#kind}`, value: this.#codec.encode(value) };
   }
 
   /** Unique among the resources of all kinds. */

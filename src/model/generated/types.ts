@@ -304,6 +304,8 @@ export interface BackupOverview {
   readonly records: readonly BackupRecord[];
   readonly isReadOnly: boolean;
   readonly nextRunMs: number;
+  readonly pause: string;
+  readonly isAdopting: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -314,9 +316,38 @@ export function makeBackupOverview(fields: Partial<BackupOverview> = {}): Backup
     records: NOTHING,
     isReadOnly: false,
     nextRunMs: 0,
+    pause: "",
+    isAdopting: false,
     ...fields,
   };
 }
+
+export interface WriterState {
+  readonly id: string;
+  readonly adoptedMs: number;
+  readonly pause: WriterState_Pause;
+  readonly pausedLocation: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a WriterState. Omitted fields are absent or zero. */
+export function makeWriterState(fields: Partial<WriterState> = {}): WriterState {
+  return {
+    id: "",
+    adoptedMs: 0,
+    pause: 0,
+    pausedLocation: "",
+    ...fields,
+  };
+}
+
+export const WriterState_Pause = {
+  NONE: 0,
+  MOVED: 1,
+  DISPLACED: 2,
+} as const;
+export type WriterState_Pause = (typeof WriterState_Pause)[keyof typeof WriterState_Pause];
 
 export interface BackupSettings {
   readonly location: string;
@@ -2485,6 +2516,7 @@ export interface EntryStatus {
   readonly addresses: readonly string[];
   readonly nodes: readonly EntryNodeStatus[];
   readonly jobs: readonly EntryJobStatus[];
+  readonly pause: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2495,6 +2527,7 @@ export function makeEntryStatus(fields: Partial<EntryStatus> = {}): EntryStatus 
     addresses: NOTHING,
     nodes: NOTHING,
     jobs: NOTHING,
+    pause: "",
     ...fields,
   };
 }

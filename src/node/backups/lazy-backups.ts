@@ -13,6 +13,8 @@ import type { CommandCall } from "../../features/volumes/manager/command-call.ts
 import type { VolumeCommands } from "../../features/volumes/manager/volume-commands.ts";
 import { BackupsService as Service } from "../../wire/generated/services.ts";
 import { Wake } from "../../system/async/wake.ts";
+import { runConcurrently } from "../../system/async/run-concurrently.ts";
+import type { WriterWatch } from "../../manager/leader/writer/writer-watch.ts";
 
 /** The leader's entry to src/features/backups, which loads only once backups are enabled. */
 export class LazyBackups {
@@ -60,15 +62,24 @@ export class LazyBackups {
     this.#open = open;
   }
 
-  /** Runs the schedule until the call's signal aborts. */
-  async run(term: CommandCall): Promise<void> {
+  /** Runs the schedule and `watch` until the call's signal aborts. */
+  async run(term: CommandCall, watch: WriterWatch): Promise<void> {
     const enabled = new Wake();
     const unsubscribe = term.store.onCommit(({ changes }) => {
       if (changes.some((change) => BACKUP_SETTINGS.isChangedBy(change))) enabled.set();
     });
     if (!isOn(term)) await enabled.wait(term.signal);
     unsubscribe();
-    if (!term.signal.aborted) await (await this.#load()).schedule(term);
+    if (term.signal.aborted) return;
+    const backups = await this.#load();
+    await runConcurrently(term.signal, [
+      (signal) => backups.schedule({ ...term, signal }),
+      (signal) =>
+        watch.run(
+          (isAfterOutage) => backups.checkWriter({ ...term, signal }, isAfterOutage),
+          signal,
+        ),
+    ]);
   }
 
   #follow(

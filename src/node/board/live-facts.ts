@@ -27,6 +27,7 @@ import {
 } from "../../manager/replicated-store/records/balancing-records.ts";
 import { JOB_HISTORIES } from "../../manager/replicated-store/records/job-histories.ts";
 import { backupRecords } from "../../manager/volumes/backup-records.ts";
+import { writerPause } from "../../manager/volumes/writer-records.ts";
 
 const OUTPUT_LINES = 3;
 const OUTPUT_REFRESH_MS = 10_000;
@@ -83,6 +84,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
     proxy: () => proxy("", (deadline) => observeProxy(deps, deadline)) ?? firstProxy,
     volumes: volumeView,
     backups: backupRecords,
+    writerPause,
     jobHistory: (tx, serviceId) => JOB_HISTORIES.get(tx, serviceId),
     image: (tx, key) => IMAGES.get(tx, key),
     scaling: (tx, serviceId) => SCALING_RECORDS.get(tx, serviceId),

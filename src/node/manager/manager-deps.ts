@@ -13,6 +13,7 @@ import type { NodeState, StateVersion } from "../state/state-file.ts";
 import type { InitialObjects } from "./initial-objects.ts";
 import type { Backups } from "../../features/backups/manager/backups.ts";
 import type { StandbyFeature } from "../standby/lazy-standbys.ts";
+import type { MachineIdentity } from "../state/machine-identity.ts";
 
 /** Dependencies that stay the same across restarts of this node's manager. */
 export interface ManagerContext extends Context {
@@ -27,6 +28,8 @@ export interface ManagerContext extends Context {
   readonly gossip?: GossipSeams | undefined;
   /** If absent, this manager obtains no certificates for the proxy. */
   readonly loadIssuance?: ProxyDeps["loadIssuance"];
+  /** Takes the advertised IP address. If absent, this manager does not notice a move. */
+  readonly identifyMachine?: (address: string) => MachineIdentity;
   /** Called once backups are enabled. */
   readonly openBackups?: () => Promise<Backups>;
   /** Called once a service or volume has a standby. */
@@ -50,6 +53,10 @@ export interface ManagerOptions {
   /** Persists the addresses of the managers that a forced cluster has abandoned. */
   readonly saveFormerManagers: (addresses: readonly string[]) => void;
   readonly saveStateVersion: (version: StateVersion) => Promise<void>;
+  readonly memberState: {
+    readonly current: Pick<NodeState, "machine" | "hasMoved">;
+    change(change: Pick<NodeState, "machine" | "hasMoved">): Promise<void>;
+  };
   /** Receives the `host:port` of a leader that calls this node because it is missing. */
   readonly onInvited: (address: string) => void;
 }
@@ -58,7 +65,10 @@ export interface ManagerOptions {
 export interface ManagerDeps
   extends
     Omit<ManagerContext, "transport" | "timing">,
-    Pick<ManagerOptions, "dialer" | "initialObjects" | "forceNewCluster" | "saveStateVersion">,
+    Pick<
+      ManagerOptions,
+      "dialer" | "initialObjects" | "forceNewCluster" | "saveStateVersion" | "memberState"
+    >,
     Pick<NodeState, "nodeId" | "clusterId" | "listenAddress" | "advertiseAddress"> {
   readonly stateVersion: StateVersion;
   readonly store: ReplicatedStore;

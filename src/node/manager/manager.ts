@@ -36,6 +36,7 @@ import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
 import { supervised } from "../../manager/leader/supervise.ts";
 import { volumeBackupMetrics } from "../state-backup/backup-metrics.ts";
 import { FEATURE_LOOPS } from "./features.ts";
+import { acceptMove, pauseIfMoved, recordMachine } from "../lifecycle/moved-manager.ts";
 
 /** With more nodes, a follower lists them from its own store. */
 const MAX_FORWARDED_NODES = 100;
@@ -72,6 +73,7 @@ export async function openManager(
     await storage?.close();
   };
   try {
+    await recordMachine(deps, advertiseAddress);
     storage = await deps.directory.openRaft({ mustExist: state.raftId !== undefined, log });
     const { raft, store } = await openRaft(deps, state, storage, signal);
     const stateVersion = state.version;
@@ -213,6 +215,7 @@ export class Manager {
       this.#demotions.watch(onRevoked),
       raft.observe(({ leaderId }) => this.#services.outage.observe(leaderId)),
       raft.observe((status) => this.#raftMetrics.observe(status)),
+      raft.observe((status) => acceptMove(this.#deps, status)),
       ...(this.#deps.metrics ? [this.#storeMetrics.watch(this.#deps.metrics)] : []),
       ...(onStatusChange ? [raft.observe(onStatusChange), store.onCommit(onStatusChange)] : []),
     ];
@@ -251,6 +254,8 @@ export class Manager {
   async #lead(leaderSignal: AbortSignal): Promise<void> {
     const { store, initialObjects, nodeId } = this.#deps;
     if (initialObjects) await writeInitialObjects(store, initialObjects);
+    await pauseIfMoved(this.#deps);
+    await this.#services.writer.beginTerm(this.#services.outage.lengthMs());
     if (this.#mustDemoteOthers) await demoteOthers(store, nodeId);
     this.#mustDemoteOthers = false;
     this.#deps.onStatusChange?.();
@@ -258,6 +263,7 @@ export class Manager {
       ...this.#deps,
       rebalance: (deps, signal) => this.#services.rebalancer.run(deps, signal),
       isNodeMissing: (nodeId) => this.#services.isNodeMissing(nodeId),
+      entryGate: this.#services.writer,
       onAllocator: (each) => (this.#storeMetrics.allocator = each),
     };
     await runConcurrently(leaderSignal, [

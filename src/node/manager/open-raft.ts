@@ -25,7 +25,7 @@ const JOIN_MS = 10_000;
 const JOIN_RETRY_MS = 500;
 
 type OpenRaftDeps = Omit<ManagerContext, "directory" | "transport" | "certificates"> &
-  Omit<ManagerOptions, "credentials" | "saveStateVersion" | "onInvited">;
+  Omit<ManagerOptions, "credentials" | "saveStateVersion" | "memberState" | "onInvited">;
 
 type RaftIdentity = Pick<
   NodeState,

@@ -59,6 +59,7 @@ import { fencingStore } from "../../manager/access/fencing-store.ts";
 import { featureCalls } from "./features.ts";
 import { hostAnswers } from "../standby/host-answers.ts";
 import { recordStop } from "../../manager/volumes/record-stop.ts";
+import { WriterWatch } from "../../manager/leader/writer/writer-watch.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -77,6 +78,7 @@ export class ManagerServices {
   /** Set while this manager leads a cluster with the proxy. */
   proxyMetrics: (() => readonly MetricFamily[]) | undefined;
   readonly rebalancer: Rebalancer;
+  readonly writer: WriterWatch;
   readonly #dispatcher: Dispatcher;
   readonly #overlays: Overlays;
   readonly #authority: CertificateAuthority;
@@ -109,6 +111,7 @@ export class ManagerServices {
     const volumeDeps = { store: fenced, clock, entropy, log: log.child("volumes") };
     this.#volumes = new VolumeCommands({ ...volumeDeps, moveToStandby: this.#standbys.move });
     this.#backups = new LazyBackups(this.#volumes, deps.openBackups);
+    this.writer = new WriterWatch({ ...deps, log: log.child("backups") });
     this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
     this.rebalancer = new Rebalancer(deps);
     const members = (): RaftStatus["members"] =>
@@ -178,7 +181,9 @@ export class ManagerServices {
         this.#volumes.run(
           signal,
           (term) =>
-            loop("backups", (inner) => this.#backups.run({ ...term, signal: inner }))(term.signal),
+            loop("backups", (inner) => this.#backups.run({ ...term, signal: inner }, this.writer))(
+              term.signal,
+            ),
           (term) =>
             loop("standby", (inner) => this.#standbys.run({ ...term, signal: inner }))(term.signal),
         ),

@@ -213,6 +213,7 @@ export class Member implements ManagerHost {
       initialObjects: this.#initialObjects,
       forceNewCluster: this.#forceNewCluster,
       saveFormerManagers: (addresses) => void this.#state.addFormerManagers(addresses),
+      memberState: this.#state,
       saveStateVersion: (version) => this.#state.change({ version }),
       onInvited: (address) => {
         if (!this.hasSession) this.addManager?.(address);

@@ -30,6 +30,7 @@ import type { NodeDescription } from "../../model/generated/types.ts";
 import { LazyPools } from "../standby/lazy-pools.ts";
 import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
 import { probeHost } from "../../system/real/probe-host.ts";
+import { identifyMachine } from "../addresses/identify-machine.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -170,7 +171,13 @@ function hostSeams(
   member: () => Member,
 ): Pick<
   MemberDeps,
-  "gossip" | "loadIssuance" | "openBackups" | "openStandby" | "probeHost" | "backupOrders"
+  | "gossip"
+  | "loadIssuance"
+  | "openBackups"
+  | "openStandby"
+  | "probeHost"
+  | "backupOrders"
+  | "identifyMachine"
 > {
   const { clock } = deps;
   const path = resolve(deps.options.stateDirectory);
@@ -182,6 +189,7 @@ function hostSeams(
       yield* (await import("../backups/orders.ts")).carryOutBackup(call, path);
     },
     probeHost,
+    identifyMachine,
     gossip: { network: gossipSockets, cipher: gossipCipher },
     loadIssuance: async () =>
       (await import("../../features/proxy/node/site-crypto.ts")).realSeams(clock),

@@ -27,6 +27,7 @@ import { CANARY_PHASES } from "../../model/status/stored-texts.ts";
 import { projectMetrics } from "../../features/compose/manager/project-metrics.ts";
 import { entryMetrics } from "./entry-metrics.ts";
 import { standbyMetrics } from "./standby-metrics.ts";
+import { writerMetric } from "./writer-metrics.ts";
 
 /** Limit of series per metric with a service or network label. The most alarming are kept. */
 const MAX_SERIES = 1000;
@@ -135,6 +136,7 @@ export class StoreMetrics {
     return [
       ...jobMetrics(tx, MAX_SERIES),
       ...entryMetrics(tx, MAX_SERIES),
+      writerMetric(tx),
       projectMetrics(tx),
       ...standbyMetrics(tx, MAX_SERIES),
       counter("skein_service_restarts_total", "Ended tasks that this manager replaced.", restarts),

@@ -31,6 +31,7 @@ import { readBackup, type Backup } from "./read-backup.ts";
 import { checkManagersLost, surveyWorkers, type Survey } from "./survey.ts";
 import { TOKENS } from "../../manager/access/token-records.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { withAdoption } from "../../manager/volumes/writer-records.ts";
 
 /** Object versions are raft indexes. The gap avoids reusing those issued after the backup. */
 const INDEX_GAP = 100_000_000;
@@ -99,8 +100,9 @@ export async function planRestore(
   const caller = { clock, credentials, advertiseAddress: advertise };
   const survey = adopt ? await inputs.survey(caller) : undefined;
   if (signal.aborted) throw new OperationalError("cancelled", "The restore was interrupted");
+  const adoption = { id: node.id, adoptedMs: Math.floor(clock.wallMs()) };
   const restored = survey
-    ? adoptingStore(backup.store, node, survey.responses)
+    ? adoptingStore(withAdoption(backup.store, adoption), node, survey.responses)
     : copiedStore(withCopiedEntryList(backup.store), node, clusterId);
   const store = hooks?.amend(restored.store) ?? restored.store;
   const term = survey ? adoptingTerm(backup, survey, context) : 1;

@@ -1,5 +1,6 @@
 import { isIP } from "node:net";
 import { OperationalError } from "../../base/errors.ts";
+import { isMachineIdentity, type MachineIdentity } from "./machine-identity.ts";
 
 /**
  * The same layout as version 1, on a manager whose cluster uses a gated feature. Releases without
@@ -45,6 +46,10 @@ export interface NodeState {
   readonly isCopy?: boolean;
   /** Set on a copy until a leader has recorded it for the board. */
   readonly mustReportCopy?: boolean;
+  /** The machine on which this node last ran as a manager. Absent in the files of earlier releases. */
+  readonly machine?: MachineIdentity;
+  /** Set from a change of `machine` until a quorum has accepted it, or the store has a pause. */
+  readonly hasMoved?: boolean;
   /** Folder of the newest archived log. */
   readonly replacedLog?: string;
 }
@@ -114,6 +119,8 @@ export function parseNodeState(text: string, path: string): NodeState {
   if (!isDataPath(fields["dataPath"])) return refuse(`has a "dataPath" without an IP address`);
   if (!isAdvertisedInterface(fields["advertisedInterface"]))
     return refuse(`has an "advertisedInterface" without a name and an address`);
+  if (fields["machine"] !== undefined && !isMachineIdentity(fields["machine"]))
+    return refuse(`has an incomplete "machine"`);
   return value as NodeState; // Every field was checked above.
 }
 

@@ -850,6 +850,14 @@ export function writeBackupOverview(w: Writer, m: model.BackupOverview): Writer 
     w.uint32(32);
     rt.writeInt64(w, m.nextRunMs);
   }
+  if (m.pause !== "") {
+    w.uint32(42);
+    w.string(m.pause);
+  }
+  if (m.isAdopting) {
+    w.uint32(48);
+    w.bool(m.isAdopting);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -860,6 +868,8 @@ export function readBackupOverview(r: Reader, end: number, depth: number): model
   let records: model.BackupOverview["records"] = rt.NOTHING;
   let isReadOnly: model.BackupOverview["isReadOnly"] = false;
   let nextRunMs: model.BackupOverview["nextRunMs"] = 0;
+  let pause: model.BackupOverview["pause"] = "";
+  let isAdopting: model.BackupOverview["isAdopting"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -885,6 +895,16 @@ export function readBackupOverview(r: Reader, end: number, depth: number): model
         nextRunMs = rt.readUint64(r);
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        pause = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        isAdopting = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -896,11 +916,82 @@ export function readBackupOverview(r: Reader, end: number, depth: number): model
     records,
     isReadOnly,
     nextRunMs,
+    pause,
+    isAdopting,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const BackupOverviewCodec: Codec<model.BackupOverview> = rt.codec("BackupOverview", writeBackupOverview, readBackupOverview);
+
+export function writeWriterState(w: Writer, m: model.WriterState): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.adoptedMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.adoptedMs);
+  }
+  if (m.pause !== 0) {
+    w.uint32(24);
+    w.int32(m.pause);
+  }
+  if (m.pausedLocation !== "") {
+    w.uint32(34);
+    w.string(m.pausedLocation);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readWriterState(r: Reader, end: number, depth: number): model.WriterState {
+  rt.checkDepth(depth);
+  let id: model.WriterState["id"] = "";
+  let adoptedMs: model.WriterState["adoptedMs"] = 0;
+  let pause: model.WriterState["pause"] = 0;
+  let pausedLocation: model.WriterState["pausedLocation"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        adoptedMs = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        pause = r.int32() as model.WriterState_Pause;
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        pausedLocation = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    adoptedMs,
+    pause,
+    pausedLocation,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const WriterStateCodec: Codec<model.WriterState> = rt.codec("WriterState", writeWriterState, readWriterState);
 
 export function writeBackupSettings(w: Writer, m: model.BackupSettings): Writer {
   if (m.location !== "") {
@@ -8382,6 +8473,10 @@ export function writeEntryStatus(w: Writer, m: model.EntryStatus): Writer {
     w.uint32(26);
     writeEntryJobStatus(w.fork(), item).ldelim();
   }
+  if (m.pause !== "") {
+    w.uint32(34);
+    w.string(m.pause);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8391,6 +8486,7 @@ export function readEntryStatus(r: Reader, end: number, depth: number): model.En
   let addresses: model.EntryStatus["addresses"] = rt.NOTHING;
   let nodes: model.EntryStatus["nodes"] = rt.NOTHING;
   let jobs: model.EntryStatus["jobs"] = rt.NOTHING;
+  let pause: model.EntryStatus["pause"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8411,6 +8507,11 @@ export function readEntryStatus(r: Reader, end: number, depth: number): model.En
         (jobs = rt.grown(jobs)).push(readEntryJobStatus(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        pause = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8421,6 +8522,7 @@ export function readEntryStatus(r: Reader, end: number, depth: number): model.En
     addresses,
     nodes,
     jobs,
+    pause,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -353,6 +353,13 @@ export const EntryService = {
     response: codecs.EntryStatusCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.GetEntryStatusRequest, model.EntryStatus>,
+  Adopt: {
+    path: "/skein.v1.Entry/Adopt",
+    kind: "unary",
+    request: codecs.GetEntryStatusRequestCodec,
+    response: codecs.EntryStatusCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.GetEntryStatusRequest, model.EntryStatus>,
 } as const;
 
 export const ExplanationsService = {

@@ -39,7 +39,7 @@ interface BackupStep extends Breakpoint {
 }
 
 const BACKUP_STEPS: Readonly<Record<string, BackupStep>> = {
-  "the check of the store": { pattern: "h1,restic,*,snapshots,*", when: RUNS },
+  "the check of the store": { pattern: "h1,restic,*,snapshots,*/cluster", when: RUNS },
   "a repository's creation": {
     pattern: "h1,restic,*,init,*",
     when: RUNS,

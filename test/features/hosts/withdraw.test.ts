@@ -12,6 +12,7 @@ function status(Wait: string, Listed = false): EntryStatusJson {
     Addresses: ["203.0.113.2"],
     Nodes: [{ ID: "n1", Hostname: "host1", Addresses, Listed, Reason: "it is down", Wait }],
     Jobs: [{ Name: "dns", Applied: false, Detail: "run 2 failed: exit 1", WaitSeconds: 1800 }],
+    Pause: "",
   };
 }
 

@@ -19,7 +19,7 @@ export const ARCHIVE = "archived rows";
  * Its input is `ARCHIVE`, and it gets "y" for any question.
  */
 export async function runLine(
-  cluster: SimCluster,
+  cluster: Pick<SimCluster, "sim" | "managers">,
   line: string,
   { onQuestion }: { readonly onQuestion?: () => void } = {},
 ): Promise<string> {
@@ -45,7 +45,7 @@ export async function runLine(
 
 /** Real I/O must not overlap with the simulation, which therefore runs only during a call. */
 export function steppingChannel(
-  cluster: SimCluster,
+  cluster: Pick<SimCluster, "sim" | "managers">,
   queue: SerialQueue,
   channel = cluster.managers[0]!.control(),
 ): Channel {

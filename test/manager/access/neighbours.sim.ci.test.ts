@@ -179,6 +179,7 @@ test("backupProblems: a command's output is not in the text for the webhook", (t
   const error =
     "h1: the backup command of volume db failed: exit status 1 postgres://anna:hunter2@db";
   const facts = {
+    writerPause: () => undefined,
     backups: () => [makeBackupRecord({ name: "db", error })],
     volumes: () => ({ homes: new Map() }),
   };

@@ -26,6 +26,7 @@ export const enable = defineCommand({
       "Back up every night",
     ],
     ["skein backup enable --schedule @hourly --keep hourly=24,daily=30", "Back up more often"],
+    ["skein backup enable --adopt", "Resume after the only manager has moved to another machine"],
   ],
   seeAlso: ["skein backup run   take the first backup now"],
   arity: { least: 0, most: 1 },
@@ -36,7 +37,10 @@ export const enable = defineCommand({
     schedule: textFlag("schedule", 'Cron expression, or "off" (default "0 3 * * *")'),
     timezone: textFlag("timezone", "Time zone of the schedule (default UTC)"),
     keep: textFlag("keep", `Backups to keep (default ${DEFAULT_KEEP})`),
-    adopt: switchFlag("adopt", "Continue and prune the backups of a cluster that is gone"),
+    adopt: switchFlag(
+      "adopt",
+      "Continue and prune the backups of another cluster, which then pauses",
+    ),
   },
   run: async (context, flags, [location]) => {
     const { client, stdout, stderr } = context;

@@ -12,6 +12,7 @@ import type {
 import { backupProblem, lastBackupText } from "../../../model/status/backup-status.ts";
 import { fetchOverview, fetchBackups } from "./follow.ts";
 import { switchFlag } from "../../../cli/flags/flag.ts";
+import { UNCLAIMED } from "./await-claim.ts";
 
 const RECORDS: ListingStyle = {
   table: "{{.Name}}\t{{.Last}}\t{{.Size}}\t{{.Method}}",
@@ -65,7 +66,10 @@ export const list = defineCommand({
 });
 
 export function printNotes({ stderr }: CommandContext, overview: BackupOverview): void {
-  const { settings, records, isReadOnly, nextRunMs } = escapeForTerminal(stderr, overview);
+  const { settings, records, isReadOnly, nextRunMs, pause, isAdopting } = escapeForTerminal(
+    stderr,
+    overview,
+  );
   if (!settings) return stderr.write('Backups are off: run "skein backup enable LOCATION".\n');
   const { location, schedule, timeZone, keep } = settings;
   const next =
@@ -75,6 +79,8 @@ export function printNotes({ stderr }: CommandContext, overview: BackupOverview)
       ? `WARNING: this cluster is a copy, and is not backed up. It only reads ${location}\n`
       : `Location:  ${location}\nSchedule:  ${schedule}${next}\nKeep:      ${keep}\n`,
   );
+  if (pause !== "") stderr.write(`WARNING: backups are paused: ${pause}\n`);
+  if (isAdopting) stderr.write(UNCLAIMED);
   for (const record of records) {
     const problem = backupProblem(record);
     if (record.omission !== "") stderr.write(`${record.name} is not covered: ${record.omission}\n`);

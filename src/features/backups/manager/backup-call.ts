@@ -37,13 +37,14 @@ export function accessOf(
 export function listBackups(
   { seams, clock, signal }: Pick<BackupCall, "seams" | "clock" | "signal">,
   access: RepositoryAccess,
+  limitMs = LIST_MS,
 ): Promise<readonly BackupSnapshot[]> {
-  return withDeadline(clock, LIST_MS, signal, (inner) => seams.open(access).snapshots(inner)).catch(
+  return withDeadline(clock, limitMs, signal, (inner) => seams.open(access).snapshots(inner)).catch(
     (error: unknown) => {
       if (errorCodeOf(error) !== "deadlineExceeded") throw error;
       throw new OperationalError(
         "failedPrecondition",
-        `${access.url} has not answered for ${LIST_MS / 1000} s`,
+        `${access.url} has not answered for ${limitMs / 1000} s`,
       );
     },
   );

@@ -14,29 +14,29 @@ import { volumeNameProblem } from "../../../model/task/named-volumes.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import { SerialQueue } from "../../../system/async/serial-queue.ts";
 import { WaitGroup } from "../../../system/async/wait-group.ts";
-import {
-  BACKUP_RECORDS,
-  BACKUP_SETTINGS,
-  backupRecords,
-} from "../../../manager/volumes/backup-records.ts";
+import { BACKUP_RECORDS, backupRecords } from "../../../manager/volumes/backup-records.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { VOLUME_HOMES } from "../../../manager/volumes/volume-records.ts";
 import { dueMs } from "../core/records.ts";
-import { accessOf, listBackups, type BackupCall } from "./backup-call.ts";
-import { checkGate, prepareSetup } from "./enable.ts";
+import { accessOf, attempt, listBackups, type BackupCall } from "./backup-call.ts";
+import { prepareSetup, storeSetup } from "./enable.ts";
 import { overviewOf, recallBackups, syncRecords, timetableOf } from "./records.ts";
 import { runBackup } from "./run.ts";
 import type { BackupSeams } from "./seams.ts";
-import { isReadOnly, putSettings, removeSettings, rootDigestOf } from "./settings.ts";
+import { checkNotPaused, isReadOnly, removeSettings, rootDigestOf } from "./settings.ts";
 import { restoreVolumes } from "./restore/restore-volumes.ts";
 import { Turns } from "./turns.ts";
 import { verifyBackup } from "./upkeep.ts";
 import { isDueAfterRotation } from "../core/root-rotation.ts";
+import { writerOf, writesBackups } from "../../../manager/volumes/writer-records.ts";
+import { checkClaims } from "./claims.ts";
 
 type Report = BackupCall["report"];
 
 /** Also gives the nodes time to connect to a new leader. */
 const POLL_MS = 15_000;
+/** Short, because a request that hangs delays the check before the next entry run. */
+const WRITER_CHECK_MS = 20_000;
 const MAX_WAITING = 16;
 /** Limits commands only. The schedule has at most one run for each volume. */
 const MAX_ACTIVE = 64;
@@ -44,6 +44,7 @@ const SETTINGS_CHANGED = new OperationalError(
   "aborted",
   "the backups were disabled, or their settings have changed",
 );
+const PAUSED = new OperationalError("aborted", 'the backups were paused: see "skein backup ls"');
 
 /** The key of `Turns` that keeps runs from starting while the settings change. */
 const SETTINGS_TURN = "(settings)";
@@ -81,16 +82,24 @@ export class Backups {
     }
   }
 
+  /** Pauses this cluster if another has adopted the location. Rejects if that cannot be read. */
+  async checkWriter(term: CommandCall, isAfterOutage: boolean): Promise<void> {
+    const call = this.#extend(term);
+    // A share that is not mounted yet has no claims either.
+    if (!(await checkClaims(call, WRITER_CHECK_MS)) && isAfterOutage)
+      await listBackups(call, accessOf(call, STATE_RECORD), WRITER_CHECK_MS);
+    if (call.store.view(writesBackups)) return;
+    for (const controller of this.#active.keys()) controller.abort(PAUSED);
+  }
+
   enable(call: CommandCall, request: EnableBackupsRequest): Promise<BackupOverview> {
     return this.#setups.run(async () => {
-      const { settings, destination, hasBackups } = await prepareSetup(this.#extend(call), request);
-      await this.#reconfigure(call, () =>
-        call.update((tx) => {
-          checkGate(tx);
-          putSettings(tx, settings, destination);
-        }),
-      );
-      if (hasBackups) await recallBackups(this.#extend(call));
+      const setup = await prepareSetup(this.#extend(call), request);
+      await this.#reconfigure(call, () => call.update((tx) => storeSetup(tx, setup)));
+      // After a failure, the overview has a warning, and the leader tries again.
+      if (call.store.view(writerOf).adoptedMs > 0)
+        await attempt(this.#extend(call), [STATE_RECORD], checkClaims);
+      if (setup.hasBackups) await recallBackups(this.#extend(call));
       return this.list(call);
     }, call.signal);
   }
@@ -123,6 +132,7 @@ export class Backups {
         precondition(
           'this cluster is a copy, and only reads the backups: run "skein backup enable" with another location',
         );
+      call.store.view(checkNotPaused);
       const covered = async (): Promise<readonly string[]> => {
         await syncRecords(call);
         return call.store.view((tx) => select(tx, names, ({ omission }) => omission));
@@ -218,7 +228,7 @@ export class Backups {
 
 /** A volume that is being moved or restored waits for its turn. */
 function dueNames(tx: ReadTx, { clock, locks }: CommandCall): readonly string[] {
-  if (!BACKUP_SETTINGS.get(tx, "") || isReadOnly(tx)) return [];
+  if (!writesBackups(tx)) return [];
   const timetable = timetableOf(tx);
   const isDue = (record: BackupRecord): boolean =>
     dueMs(record, timetable) <= clock.wallMs() ||

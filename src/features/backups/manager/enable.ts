@@ -1,11 +1,12 @@
 import { must } from "../../../base/assert.ts";
 import { ignoreNotFound } from "../../../base/errors.ts";
 import { isTimeZone, parseTimetable } from "../../../cron/timetable.ts";
-import type { ReadTx } from "../../../manager/store/store.ts";
+import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { invalid, precondition } from "../../../manager/validation/refuse.ts";
 import {
   makeBackupSettings,
   type BackupSettings,
+  type BackupSnapshot,
   type EnableBackupsRequest,
 } from "../../../model/generated/types.ts";
 import { GATES, gateRefusal, gatedNode } from "../../../model/node/feature-gate.ts";
@@ -14,7 +15,16 @@ import { BACKUP_SETTINGS } from "../../../manager/volumes/backup-records.ts";
 import { locationProblem, type Destination } from "../../../model/backups/location.ts";
 import { DEFAULT_KEEP, keepProblem } from "../../../model/backups/retention.ts";
 import { listBackups, type BackupCall } from "./backup-call.ts";
-import { clusterTag, destinationOf } from "./settings.ts";
+import { checkNotPaused, destinationOf, putSettings } from "./settings.ts";
+import {
+  changeWriter,
+  ownLocation,
+  resumeWriter,
+  writerOf,
+  writerPause,
+  type Adoption,
+} from "../../../manager/volumes/writer-records.ts";
+import { claimsAccess, writerTag } from "../core/claims.ts";
 
 const DEFAULTS = makeBackupSettings({ schedule: "0 3 * * *", timeZone: "UTC", keep: DEFAULT_KEEP });
 const MAX_SCHEDULE_CHARS = 200;
@@ -26,29 +36,56 @@ interface Setup {
   readonly destination: Destination;
 }
 
+interface PreparedSetup extends Setup {
+  readonly hasBackups: boolean;
+  readonly adoption: Adoption | undefined;
+}
+
 /** Checks the request, and opens or creates the repository of the state. Stores nothing. */
 export async function prepareSetup(
   call: BackupCall,
   request: EnableBackupsRequest,
-): Promise<Setup & { readonly hasBackups: boolean }> {
-  const { store, seams, entropy, signal } = call;
-  const setup = store.view((tx) => setupOf(tx, request, newId(entropy)));
+): Promise<PreparedSetup> {
+  const { store, seams, clock, entropy, signal } = call;
+  const id = newId(entropy);
+  const setup = store.view((tx) => setupOf(tx, request, id));
   const access = seams.stateAccess(setup.destination);
   const snapshots = await listBackups(call, access).catch(ignoreNotFound);
   if (!snapshots) await seams.open(access).create(signal);
-  else if (
-    snapshots.at(-1)?.tags.includes(clusterTag(setup.settings)) === false &&
-    !request.adopt
-  ) {
-    precondition(
-      `${setup.settings.location} has the backups of another cluster: use another location. ` +
-        "If that cluster is gone, --adopt continues its backups and prunes the old ones",
-    );
+  else if (!request.adopt) {
+    const claims = await listBackups(call, claimsAccess(access)).catch(ignoreNotFound);
+    store.view((tx) => checkOwner(tx, setup.settings, claims?.at(-1) ?? snapshots.at(-1)));
   }
-  return { ...setup, hasBackups: (snapshots ?? []).length > 0 };
+  const adoption = request.adopt ? { id, adoptedMs: Math.floor(clock.wallMs()) } : undefined;
+  return { ...setup, hasBackups: (snapshots ?? []).length > 0, adoption };
 }
 
-export function checkGate(tx: ReadTx): void {
+export function storeSetup(tx: WriteTx, { settings, destination, adoption }: PreparedSetup): void {
+  checkGate(tx);
+  // An adoption is of one location.
+  if (writerOf(tx).adoptedMs > 0 && ownLocation(tx) !== settings.location)
+    changeWriter(tx, { adoptedMs: 0 });
+  putSettings(tx, settings, destination);
+  if (!adoption) return;
+  changeWriter(tx, adoption);
+  if (writerPause(tx)?.includesBackups) resumeWriter(tx, adoption.adoptedMs);
+}
+
+function checkOwner(tx: ReadTx, settings: BackupSettings, last: BackupSnapshot | undefined): void {
+  const writer = writerOf(tx);
+  if (ownLocation(tx) === settings.location) {
+    checkNotPaused(tx);
+    // The claim may be waiting for the credentials of this request.
+    if (writer.adoptedMs > 0) return;
+  }
+  if (last?.tags.includes(writerTag(settings, writer)) === false)
+    precondition(
+      `${settings.location} has the backups of another cluster: use another location. ` +
+        "If that cluster is gone, --adopt continues its backups and prunes the old ones",
+    );
+}
+
+function checkGate(tx: ReadTx): void {
   const refusal = gateRefusal(GATES.backups, tx.nodes.all().map(gatedNode));
   if (refusal !== undefined) precondition(refusal);
 }

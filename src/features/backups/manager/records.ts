@@ -16,9 +16,10 @@ import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import { coverageOf } from "../core/coverage.ts";
 import { currentRecords, dueMs } from "../core/records.ts";
-import { isReadOnly, settingsOf } from "./settings.ts";
+import { backupPause, isReadOnly, settingsOf } from "./settings.ts";
 import { accessOf, listBackups, type BackupCall } from "./backup-call.ts";
 import { orPrecondition } from "../../../manager/validation/refuse.ts";
+import { writerOf, writesBackups } from "../../../manager/volumes/writer-records.ts";
 
 /** The largest records must fit into one transaction. */
 export const RECORDS_PER_WRITE = 32;
@@ -45,7 +46,9 @@ export function overviewOf(tx: ReadTx, nowMs: number): BackupOverview {
     settings,
     records,
     isReadOnly: isReadOnly(tx),
-    nextRunMs: nextMs === Infinity ? 0 : nextMs,
+    nextRunMs: nextMs === Infinity || !writesBackups(tx) ? 0 : nextMs,
+    pause: backupPause(tx),
+    isAdopting: writesBackups(tx) && writerOf(tx).adoptedMs > 0,
   };
 }
 

@@ -8,10 +8,11 @@ import { coverageOf, groupsOf, type Target } from "../core/coverage.ts";
 import { accessOf, attempt, listBackups, type BackupCall } from "./backup-call.ts";
 import { changeRecord, RECORDS_PER_WRITE } from "./records.ts";
 import { saveVolumes, type Saved, type Upload } from "./save-volumes.ts";
-import { clusterTag, settingsOf, rootDigestOf } from "./settings.ts";
+import { checkNotPaused, ownTag, settingsOf, rootDigestOf } from "./settings.ts";
 import { maintainGroup } from "./upkeep.ts";
 import { positionTags } from "../core/sequence.ts";
 import { rootTag } from "../core/root-rotation.ts";
+import { checkClaims } from "./claims.ts";
 
 /** A node saves one group at a time, to spare its disk. After this long, the next one starts anyway. */
 const NODE_TURN_MS = 10 * 60_000;
@@ -118,15 +119,21 @@ async function completeRound(
 
 async function checkStore(call: BackupCall): Promise<void> {
   const newest = (await listBackups(call, accessOf(call, STATE_RECORD))).at(-1);
-  const settings = call.store.view(settingsOf);
+  if (await checkWriter(call)) return;
+  // An earlier release adopts without a claim.
+  const [settings, tag] = [call.store.view(settingsOf), call.store.view(ownTag)];
   const own = call.store.view((tx) => BACKUP_RECORDS.get(tx, STATE_RECORD)?.last);
-  if (
-    own?.tags.includes(clusterTag(settings)) &&
-    newest?.tags.includes(clusterTag(settings)) === false
-  )
+  if (own?.tags.includes(tag) && newest?.tags.includes(tag) === false)
     precondition(
       `another cluster has adopted ${settings.location}: run "skein backup enable" with another location`,
     );
+}
+
+/** Throws unless this cluster may write. Returns true if a claim names it. */
+async function checkWriter(call: BackupCall): Promise<boolean> {
+  const isClaimed = await checkClaims(call);
+  call.store.view(checkNotPaused);
+  return isClaimed;
 }
 
 /** Stores the outcome of `save`. Returns undefined after a failure. */
@@ -173,10 +180,12 @@ async function saveState(call: BackupCall): Promise<readonly Upload[]> {
   const name = STATE_RECORD;
   const onProgress = (doneBytes: number, totalBytes: number): void =>
     report({ name, step: "uploading", doneBytes, totalBytes });
+  // The volumes may have taken hours. Pruning follows only a saved state.
+  await checkWriter(call);
   onProgress(0, 0);
   const timeMs = Math.floor(clock.wallMs());
   const tags = store.view((tx) => [
-    clusterTag(settingsOf(tx)),
+    ownTag(tx),
     rootTag(rootDigestOf(tx)),
     ...positionTags(BACKUP_RECORDS.get(tx, name)?.last, timeMs),
   ]);

@@ -16,6 +16,8 @@ export interface Repository {
   /** Oldest first. */
   snapshots(signal: AbortSignal): Promise<readonly BackupSnapshot[]>;
   create(signal: AbortSignal): Promise<void>;
+  /** Saves a snapshot without data. */
+  saveEmpty(timeMs: number, tags: readonly string[], signal: AbortSignal): Promise<void>;
   addPassword(password: string, signal: AbortSignal): Promise<void>;
   /**
    * Deletes the backups that neither `keep` nor a time from `spare` selects, and their data. `spare`

@@ -8,6 +8,9 @@ import {
 } from "../../../model/generated/types.ts";
 import { BACKUP_SETTINGS } from "../../../manager/volumes/backup-records.ts";
 import type { Destination } from "../../../model/backups/location.ts";
+import { writerOf, writerPause } from "../../../manager/volumes/writer-records.ts";
+import { pauseText } from "../../../model/status/writer-pause.ts";
+import { writerTag } from "../core/claims.ts";
 
 export function settingsOf(tx: ReadTx): BackupSettings {
   return (
@@ -50,9 +53,20 @@ export function putSettings(tx: WriteTx, settings: BackupSettings, destination: 
   BACKUP_SETTINGS.put(tx, "", { ...settings, location });
 }
 
-/** Marks the backups of the state with their owner. */
-export function clusterTag({ clusterId }: BackupSettings): string {
-  return `cluster=${clusterId}`;
+export function ownTag(tx: ReadTx): string {
+  return writerTag(settingsOf(tx), writerOf(tx));
+}
+
+/** Returns the reason and the remedies, or "" unless the backups are paused. */
+export function backupPause(tx: ReadTx): string {
+  const pause = writerPause(tx);
+  return pause?.includesBackups
+    ? `${pauseText(pause)}. To keep both clusters, run "skein backup enable" with another location`
+    : "";
+}
+
+export function checkNotPaused(tx: ReadTx): void {
+  if (backupPause(tx) !== "") precondition(`backups are paused: ${backupPause(tx)}`);
 }
 
 export function removeSettings(tx: WriteTx): void {

@@ -6,6 +6,7 @@ import { splitCommandOutput } from "../../../model/status/stored-texts.ts";
 
 /** Backups with the same cause, such as a store that is down, are one problem. */
 export function backupProblems({ tx, facts }: Situation): readonly Finding[] {
+  if (facts.writerPause(tx)?.includesBackups) return [];
   const byCause = new Map<string, readonly string[]>();
   for (const record of facts.backups(tx)) {
     const cause = backupProblem(record);

@@ -9,12 +9,22 @@ import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { storedEntryList } from "../../replicated-store/records/entry-records.ts";
 import { JOB_HISTORIES } from "../../replicated-store/records/job-histories.ts";
 import type { ReadTx } from "../../store/store.ts";
-import type { ControlDeps } from "../control-deps.ts";
+import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
+import { newId } from "../../../system/entropy.ts";
+import { changeWriter, resumeWriter, writerPause } from "../../volumes/writer-records.ts";
 
-export function entryCalls({ store, clock }: ControlDeps): readonly Route[] {
+export function entryCalls({ store, clock, entropy }: ControlDeps): readonly Route[] {
   return [
     serve(EntryService.GetStatus, async () =>
       store.view((tx) => readEntryStatus(tx, clock.wallMs())),
+    ),
+    serve(EntryService.Adopt, (_, context) =>
+      store.update((tx) => {
+        const [pause, nowMs] = [writerPause(tx), Math.floor(clock.wallMs())];
+        if (pause?.includesBackups) changeWriter(tx, { id: newId(entropy), adoptedMs: nowMs });
+        if (pause) resumeWriter(tx, nowMs);
+        return readEntryStatus(tx, nowMs);
+      }, onBehalfOf(context)),
     ),
   ];
 }
@@ -25,7 +35,8 @@ export function readEntryStatus(tx: ReadTx, nowMs: number): EntryStatus {
     .filter(({ spec }) => isEntryJob(spec))
     .map((service) => ({ service, history: JOB_HISTORIES.get(tx, service.id) }));
   const stored = storedEntryList(tx);
-  return entryStatus({ stored, candidates: entryCandidates(tx, stored), jobs, nowMs });
+  const candidates = entryCandidates(tx, stored);
+  return entryStatus({ stored, candidates, jobs, pause: writerPause(tx), nowMs });
 }
 
 /** True if the node's proxy has visitors whom an entry job can send elsewhere. */

@@ -30,6 +30,9 @@ import { explainRecovery } from "../../recovery/explain-recovery.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
 import { explainEntry } from "../../orchestrator/entry/status.ts";
 import { readEntryStatus } from "./entry.ts";
+import { pauseText } from "../../../model/status/writer-pause.ts";
+import { writerPause } from "../../volumes/writer-records.ts";
+import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 
 /** Keeps the explanation short for a service with a volume per slot. */
 const MAX_VOLUME_NOTES = 10;
@@ -52,6 +55,7 @@ export function explanationCalls({ store, clock }: ControlDeps): readonly Route[
               ...explainService(viewOf(tx), serviceId, nowMs),
               ...explainBalancing(tx, serviceId, nowMs),
               ...explainVolumes(tx, serviceId),
+              ...explainBackups(tx, serviceId),
               ...explainRecovery(
                 volumeView(tx),
                 tx.tasks.ofService(serviceId).filter(isWanted),
@@ -110,6 +114,13 @@ function explainVolumes(tx: ReadTx, serviceId: string): readonly string[] {
     ...standbyNotes(view, service),
   ].toSorted((a, b) => Number(b.isWarning) - Number(a.isWarning));
   return [...risks, ...notes.slice(0, MAX_VOLUME_NOTES).map(({ text }) => text)];
+}
+
+function explainBackups(tx: ReadTx, serviceId: string): readonly string[] {
+  const [service, pause] = [tx.services.get(serviceId), writerPause(tx)];
+  return service && pause?.includesBackups && mountsNamedVolume(service.spec.task)
+    ? [`Its backups are paused: ${pauseText(pause)}.`]
+    : [];
 }
 
 function explainFeatures(tx: ReadTx, serviceId: string): readonly string[] {

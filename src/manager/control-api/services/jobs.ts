@@ -11,7 +11,7 @@ import {
 import { labelsSetBy } from "../../../model/labels/schema/checks.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { formatCaller } from "../../../model/access/caller.ts";
-import { isJobSpec, isScheduledJob } from "../../../model/task/service-mode.ts";
+import { isJobSpec, isEntryJob, isScheduledJob } from "../../../model/task/service-mode.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
 import { JobsService } from "../../../wire/generated/services.ts";
 import { iterationOf, openRun } from "../../orchestrator/schedules/runs.ts";
@@ -20,6 +20,8 @@ import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { invalid, notFound, precondition } from "../../validation/refuse.ts";
 import { onBehalfOf, type ControlDeps } from "../control-deps.ts";
 import { ONE_OFF_LEASES } from "../../replicated-store/records/one-off-leases.ts";
+import { pauseText } from "../../../model/status/writer-pause.ts";
+import { writerPause } from "../../volumes/writer-records.ts";
 
 export function jobCalls({ store }: ControlDeps): readonly Route[] {
   return [
@@ -60,6 +62,8 @@ export function requestRun(
   requestedBy: string,
 ): number {
   const service = scheduledJob(tx, serviceId);
+  const pause = isEntryJob(service.spec) ? writerPause(tx) : undefined;
+  if (pause) precondition(`entry jobs are paused: ${pauseText(pause)}`);
   const history = JOB_HISTORIES.get(tx, serviceId) ?? makeJobHistory();
   const open = openRun(history);
   if (open && !replace) {

@@ -11,12 +11,15 @@ import {
 import type { Change, ReadTx } from "../../store/store.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
+import { ENTRY_LEAVE_MS } from "../../../model/node/timers.ts";
 
 /** Nodes often fail or return together, and each change of the list starts a run. */
 const BATCH_DELAY_MS = 200;
+/** Allowance for the time from a change of the list to the start of its run. */
+const RUN_START_MS = 3_000;
 
 /** Keeps the entry list while a job uses it. The loop "schedules" runs the jobs. */
-export function entryList({ clock }: LoopDeps): Reconciler {
+export function entryList({ clock, entryGate }: LoopDeps): Reconciler {
   const times = new SteadyTimes();
   return {
     name: "entry",
@@ -36,6 +39,7 @@ export function entryList({ clock }: LoopDeps): Reconciler {
       const candidates = entryCandidates(tx, stored);
       const steadyMs = times.observe(candidates, clock.monotonicMs());
       const { list, inMs } = nextEntryList(stored ?? EMPTY_LIST, candidates, steadyMs);
+      if (inMs <= ENTRY_LEAVE_MS) entryGate?.prepare(inMs + RUN_START_MS);
       if (deepEqual(list, stored)) return inMs === Infinity ? undefined : Math.ceil(inMs);
       ENTRY_LISTS.put(tx, ENTRY_KEY, list);
       // The candidates depend on the stored list.

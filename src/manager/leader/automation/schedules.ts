@@ -28,14 +28,16 @@ import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { EMPTY_LIST, addressesIn } from "../../orchestrator/entry/next-list.ts";
 import { ENTRY_LISTS, storedEntryList } from "../../replicated-store/records/entry-records.ts";
+import { WRITER, writerPause, writesBackups } from "../../volumes/writer-records.ts";
 
 /** Timers follow the monotonic clock, so a jump of the wall clock is noticed only this late. */
 const MAX_SLEEP_MS = 30_000;
 /** No task change announces that a node went down or a catch-up window closed. */
 const BLOCKED_RECHECK_MS = 1000;
+const GATE_POLL_MS = 100;
 
 /** Starts and ends the runs of scheduled jobs. The loop "replication" creates and stops their tasks. */
-export function schedules({ clock }: LoopDeps): Reconciler {
+export function schedules({ clock, entryGate }: LoopDeps): Reconciler {
   const cachedTimetableOf = memoize(timetableOf);
   return {
     name: "schedules",
@@ -56,18 +58,22 @@ export function schedules({ clock }: LoopDeps): Reconciler {
       const timetable = cachedTimetableOf(service.spec);
       const nowMs = Math.floor(clock.wallMs());
       const stored = JOB_HISTORIES.get(tx, serviceId) ?? makeJobHistory();
+      const isEntry = isEntryJob(service.spec);
+      const isPaused = isEntry && writerPause(tx) !== undefined;
+      // Without addresses, no run starts.
+      const list = (isPaused ? undefined : storedEntryList(tx)) ?? EMPTY_LIST;
       const view = {
         service,
         history: { ...stored, error: timetable.ok ? "" : timetable.error },
-        timetable: timetable.ok ? timetable.value : () => undefined,
+        timetable: timetable.ok && !isPaused ? timetable.value : () => undefined,
         tasks: tx.tasks.ofService(serviceId),
         nodes: tx.nodes.all(),
-        addresses: isEntryJob(service.spec)
-          ? addressesIn(storedEntryList(tx) ?? EMPTY_LIST)
-          : undefined,
+        addresses: isEntry ? addressesIn(list) : undefined,
         nowMs,
       };
       const { history, run } = nextScheduleStep(view);
+      const needsCheck = isEntry && run?.state === JobRun_State.RUNNING && writesBackups(tx);
+      if (needsCheck && entryGate?.tryPass() === false) return GATE_POLL_MS;
       if (!deepEqual(history, stored)) JOB_HISTORIES.put(tx, serviceId, history);
       if (run ?? !service.updateStatus) publish(tx, service, run ?? history.runs.at(-1), nowMs);
       const dueMs = nextStepMs({ ...view, history });
@@ -100,7 +106,11 @@ function affectedJobs(change: Change, tx: ReadTx): readonly string[] {
     const isOver = task.jobIteration && (isTerminal(stateOf(task)) || !isWanted(task));
     return isOver && isScheduledJob(tx.services.get(task.serviceId)?.spec) ? [task.serviceId] : [];
   }
-  if (ENTRY_LISTS.isChangedBy(change) || (change.kind === "node" && storedEntryList(tx)))
+  if (
+    ENTRY_LISTS.isChangedBy(change) ||
+    WRITER.isChangedBy(change) ||
+    (change.kind === "node" && storedEntryList(tx))
+  )
     return entryJobIds(tx.services.all());
   const serviceId = JOB_HISTORIES.keyChangedBy(change);
   return serviceId === undefined ? [] : [serviceId];

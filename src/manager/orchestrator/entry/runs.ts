@@ -19,6 +19,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { hasStop } from "../../../model/task/stopped.ts";
 import { hasStarted, lastRun, type RunResult } from "../schedules/runs.ts";
 import { isLive, isWanted } from "../task-order.ts";
+import { withSpan } from "../schedules/handled-times.ts";
 
 const VARIABLE = "SKEIN_ENTRY";
 const RETRY: Backoff = { firstMs: 2_000, maxMs: 60_000 };
@@ -73,6 +74,12 @@ export function interruptionOf(
   const lost = nodes.find((node) => nodeIds.has(node.id) && (isDown(node) || isHeld(node)));
   const reason = lost && `its node ${displayName(lost)} is ${isDown(lost) ? "down" : "held"}`;
   return reason === undefined ? undefined : { state: JobRun_State.FAILED, reason };
+}
+
+/** Requests a run. The scheduled times of the pause do not count as missed. */
+export function afterPause({ spec }: Service, history: JobHistory, nowMs: number): JobHistory {
+  const requestedBy = hasStop(spec) ? "" : "--adopt";
+  return { ...history, requestedBy, handled: withSpan(history.handled, nowMs) };
 }
 
 /** Returns the time of the first success among the latest runs whose addresses all meet `isAccepted`. */

@@ -15,6 +15,9 @@ import { lastRun } from "../schedules/runs.ts";
 import { OBSTACLES, type Candidate } from "./candidates.ts";
 import { EMPTY_LIST, MAX_ENTRY_NODES, addressesIn, nextEntryList } from "./next-list.ts";
 import { appliedSinceMs, hasApplied } from "./runs.ts";
+import { pauseText, type WriterPause } from "../../../model/status/writer-pause.ts";
+
+const PAUSED = { isApplied: false, detail: "it is paused" };
 
 export interface EntryJob {
   readonly service: Service;
@@ -26,12 +29,15 @@ export interface EntryView {
   readonly stored: EntryList | undefined;
   readonly candidates: readonly Candidate[];
   readonly jobs: readonly EntryJob[];
+  readonly pause: WriterPause | undefined;
   readonly nowMs: number;
 }
 
 /** Describes the list and its jobs. Without a job, the list is the one that a first job would get. */
 export function entryStatus(view: EntryView): EntryStatus {
-  const { stored, candidates, jobs } = view;
+  const { stored, candidates, pause } = view;
+  // A reboot or a drain does not wait for a paused job.
+  const jobs = pause ? [] : view.jobs;
   const list = stored ?? nextEntryList(EMPTY_LIST, candidates, () => 0).list;
   const addresses = addressesIn(list);
   const byId = new Map(candidates.map((each) => [each.nodeId, each]));
@@ -58,12 +64,17 @@ export function entryStatus(view: EntryView): EntryStatus {
   return {
     addresses,
     nodes: [...listed, ...others],
-    jobs: jobs.map((job) => jobStatus(job, addresses)),
+    jobs: view.jobs.map((job) => ({ ...jobStatus(job, addresses), ...(pause && PAUSED) })),
+    pause: pause ? pauseText(pause) : "",
   };
 }
 
 /** Returns the sentences that `skein explain` adds for such a job. */
-export function explainEntry({ addresses, jobs }: EntryStatus, name: string): readonly string[] {
+export function explainEntry(
+  { addresses, jobs, pause }: EntryStatus,
+  name: string,
+): readonly string[] {
+  if (pause !== "") return [`It is paused: ${pause}.`];
   if (addresses.length === 0)
     return ['No node has qualified for the entry list yet. "skein entry" names the reasons.'];
   const isApplied = jobs.some((job) => job.name === name && job.isApplied);

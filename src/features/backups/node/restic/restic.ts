@@ -60,15 +60,7 @@ export class Restic implements Repository {
     { timeMs, tags, onProgress }: SaveOptions,
     signal: AbortSignal,
   ): Promise<BackupSnapshot> {
-    const time = new Date(timeMs).toISOString().replace("T", " ").slice(0, -1);
-    const args = [
-      "backup",
-      UNGROUPED,
-      `--time=${time}`,
-      ...tags.map((tag) => `--tag=${tag}`),
-      "--",
-      ...entries,
-    ];
+    const args = [...backupArguments(timeMs, tags), "--", ...entries];
     const saved = { id: "", timeMs, bytes: 0, tags };
     try {
       const call = { args, directory, isBackground: true, mayMissFiles: true };
@@ -87,6 +79,11 @@ export class Restic implements Repository {
     }
     if (saved.id === "") throw new OperationalError("dataLoss", "restic saved no snapshot");
     return saved;
+  }
+
+  saveEmpty(timeMs: number, tags: readonly string[], signal: AbortSignal): Promise<void> {
+    // Restic needs a path. It records a device without reading it.
+    return this.#runLocking({ args: [...backupArguments(timeMs, tags), "/dev/null"] }, signal);
   }
 
   forget(id: string, signal: AbortSignal): Promise<void> {
@@ -172,6 +169,11 @@ export class Restic implements Repository {
     const input = Readable.from(runRestic(this.#access, { ...call, args }, signal));
     for await (const line of createInterface({ input })) onMessage?.(JsonView.parse(line));
   }
+}
+
+function backupArguments(timeMs: number, tags: readonly string[]): readonly string[] {
+  const time = new Date(timeMs).toISOString().replace("T", " ").slice(0, -1);
+  return ["backup", UNGROUPED, `--time=${time}`, ...tags.map((tag) => `--tag=${tag}`)];
 }
 
 /** Returns them oldest first. */
