@@ -11,6 +11,7 @@ import { QUORUM_LOSSES } from "./quorum-losses.ts";
 import { ENCRYPTION } from "./encryption.ts";
 import { STANDBY } from "./standby.ts";
 import { ENTRY } from "./entry.ts";
+import { COPIED_DISK, OLD_CLUSTER } from "./second-clusters.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
@@ -38,4 +39,6 @@ export const FEATURES: readonly Feature[] = [
   QUORUM_LOSSES,
   STANDBY,
   ENTRY,
+  COPIED_DISK,
+  OLD_CLUSTER,
 ];
