@@ -9,11 +9,12 @@ import { crowdingFor, type Crowding } from "./crowding.ts";
 import type { Restriction } from "./filter.ts";
 import { admitsAll, checksOf, explain, noSuitableNode } from "./fit.ts";
 import { groupKey, countsAsFailure, isActive, NodeInfo } from "./node-info.ts";
-import { spreadTree } from "./spread.ts";
+import { spreadTree, type SpreadOptions } from "./spread.ts";
 import { WaitingTasks } from "./waiting-tasks.ts";
 import type { WaitReason } from "../model/status/stored-texts.ts";
 import { fullDiskOf } from "../model/disks/space.ts";
 import { sharedStorageOf } from "../model/task/shared-storage.ts";
+import { tiersOf } from "./tiers.ts";
 
 export interface Placement {
   readonly taskId: string;
@@ -187,7 +188,7 @@ export class Scheduler {
     const mayAvoid = restriction !== undefined || sharedStorageOf(first.spec).length === 0;
     if (restriction && nodes.length > 1 && !round.crowdings.has(group))
       round.crowdings.set(group, crowdingFor(first, restriction));
-    const tree = spreadTree(nodes, {
+    const options: SpreadOptions = {
       serviceId: first.serviceId,
       preferences: first.spec.placement?.preferences ?? [],
       admits: (node) => admitsAll(checks, node),
@@ -197,14 +198,17 @@ export class Scheduler {
       crowdingOf: round.crowdings.get(group),
       packs: (placementOf(first) ?? this.#defaultPlacement) === "binpack",
       maxPlacements: tasks.length,
-    });
+    };
     let placedCount = 0;
-    for (const task of tasks) {
-      const node = tree.best?.node;
-      if (node === undefined) break;
-      round.placements.push(this.#place(task, node, { preassigned: false }));
-      tree.advance();
-      placedCount++;
+    for (const tier of tiersOf(first, nodes)) {
+      const tree = spreadTree(tier, options);
+      for (const task of tasks.slice(placedCount)) {
+        const node = tree.best?.node;
+        if (node === undefined) break;
+        round.placements.push(this.#place(task, node, { preassigned: false }));
+        tree.advance();
+        placedCount++;
+      }
     }
     const next = tasks[placedCount];
     if (next === undefined) {
