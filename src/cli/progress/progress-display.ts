@@ -1,6 +1,7 @@
 import { escapeForTerminal } from "../format/terminal-text.ts";
 import type { TextOutput } from "../cli-environment.ts";
 import { describeDownNodes, slotProblem, type Assessment, type SlotView } from "./assess.ts";
+import { awaitedLeaseIn } from "../../model/status/stored-texts.ts";
 
 /** With more slots, only the total is shown. Source: docker, progress.go maxProgressBars. */
 const MAX_BARS = 20;
@@ -36,6 +37,7 @@ export class ProgressDisplay {
       headline(assessment, notes),
       ...this.#bars(assessment),
       ...downNodeLines(assessment),
+      ...leaseLines(assessment),
       ...pullLines(assessment),
       ...verifyLines(notes),
     ];
@@ -114,6 +116,19 @@ function headline({ done, wanted, isJob }: Assessment, { rollingBack }: Progress
 function downNodeLines(assessment: Assessment): readonly Line[] {
   const text = describeDownNodes(assessment);
   return text === undefined ? [] : [{ id: "waiting", text }];
+}
+
+/** A bar cuts off this part of the task's error. */
+function leaseLines({ slots }: Assessment): readonly Line[] {
+  const [lease] = slots.flatMap(({ error }) => awaitedLeaseIn(error) ?? []);
+  if (!lease) return [];
+  return [
+    {
+      id: "lease",
+      text: `the task on ${lease.host} may run until ${lease.end}`,
+      isCountdown: true,
+    },
+  ];
 }
 
 function pullLines({ pulls }: Assessment): readonly Line[] {

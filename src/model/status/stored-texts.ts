@@ -64,6 +64,15 @@ export function endsWithFix(error: string): boolean {
   return error.startsWith("volume ") || error.includes("missing plugin");
 }
 
+/** Returns the host and the end of the lease that a task waits for, if any. */
+export function awaitedLeaseIn(
+  error = "",
+): { readonly host: string; readonly end: string } | undefined {
+  const [, host, end = ""] =
+    / on (\S+) has stopped, or its lease runs out at (\S+)$/.exec(error) ?? [];
+  return host === undefined ? undefined : { host, end };
+}
+
 export function differsOnlyInDetail(error: string, other: string): boolean {
   return textBefore(error, ": ") === textBefore(other, ": ");
 }
