@@ -7,6 +7,7 @@ import { isAnchor, namedVolumesOf } from "../../model/task/named-volumes.ts";
 import { backupWith, restoreOf } from "../volumes/core/backup-advice.ts";
 import { standbyRecordOf, standbyStatusOf } from "../volumes/core/standby.ts";
 import type { VolumeView } from "../volumes/core/volume-view.ts";
+import { isAwaitedHome } from "../volumes/core/awaited-homes.ts";
 
 /** Further volumes without a backup are named once these have been dealt with. */
 const MAX_FORGOTTEN = 3;
@@ -84,6 +85,7 @@ export function failoverSteps(
 
 /** True if the leader promotes the standby once the home's lease has run out. */
 export function failsOverAutomatically(view: VolumeView, name: string): boolean {
+  if (isAwaitedHome(view, view.homes.get(name)?.nodeId ?? "")) return false;
   const { mode, state } = completeStandby(view, name) ?? {};
   return (
     mode === "auto" && state === "current" && standbyRecordOf(view, name)?.failoverObstacle === ""

@@ -36,7 +36,7 @@ export interface Consequences {
   readonly getsVisitors: boolean;
   /** A leader that hands over prefers such a manager. Raft's elections ignore this. */
   readonly mayLead: boolean;
-  /** The leader renews its leases on request. */
+  /** The leader renews its leases even if a successor could start elsewhere. */
   readonly keepsLeases: boolean;
   /** A backup or a new host may take the place of its volumes. */
   readonly mayLoseData: boolean;
@@ -47,8 +47,8 @@ export const CONDITIONS: Readonly<Record<NodeCondition, Consequences>> = {
   ready:        { presence: "up",      isConnected: true,  serves: true,  takesTasks: true,  getsVisitors: true,  mayLead: true,  keepsLeases: true,  mayLoseData: false },
   unknown:      { presence: "awaited", isConnected: false, serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
   disconnected: { presence: "awaited", isConnected: false, serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
-  diskFailed:   { presence: "down",    isConnected: true,  serves: true,  takesTasks: false, getsVisitors: false, mayLead: false, keepsLeases: true,  mayLoseData: false },
-  faulty:       { presence: "down",    isConnected: true,  serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
+  diskFailed:   { presence: "down",    isConnected: true,  serves: true,  takesTasks: false, getsVisitors: false, mayLead: false, keepsLeases: false, mayLoseData: false },
+  faulty:       { presence: "down",    isConnected: true,  serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: false, mayLoseData: false },
   rebooting:    { presence: "down",    isConnected: false, serves: false, takesTasks: false, getsVisitors: false, mayLead: false, keepsLeases: true,  mayLoseData: false },
   poweringOff:  { presence: "down",    isConnected: false, serves: false, takesTasks: false, getsVisitors: false, mayLead: false, keepsLeases: true,  mayLoseData: true  },
   silent:       { presence: "down",    isConnected: false, serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },

@@ -5,7 +5,6 @@ import {
   type RenewLeasesRequest,
   type TaskLease,
 } from "../../../model/generated/types.ts";
-import { keepsLeases } from "../../../model/node/condition.ts";
 import { MAX_LEASES_PER_CALL } from "../../../model/node/leases.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
@@ -28,6 +27,8 @@ import { ResourceKind } from "../../replicated-store/resources.ts";
 import type { ReadTx, Store, WriteTx } from "../../store/store.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 import { LEASE_WAIT } from "../../../model/status/stored-texts.ts";
+import { isLeaseWithheld } from "../../recovery/withheld-leases.ts";
+import { volumeView } from "../../volumes/volume-records.ts";
 
 const RECOVERY_AGE = new ResourceKind("skein.v1.RecoveryAge", RecoveryAgeCodec);
 const RECOVERY_KEY = "cluster";
@@ -79,14 +80,17 @@ export class Leases {
   }
 
   #renew(tx: WriteTx, nodeId: string, request: RenewLeasesRequest): readonly LeaseResult[] {
-    if (!keepsLeases(tx.nodes.get(nodeId))) notFound("node", nodeId);
+    const node = tx.nodes.get(nodeId) ?? notFound("node", nodeId);
     for (const taskId of request.releasedTaskIds) {
       const lease = TASK_LEASES.get(tx, taskId);
       if (lease?.nodeId === nodeId) removeLease(tx, lease);
     }
     const recoveredMs = this.#recordRecoveryAge(tx);
+    const view = volumeView(tx);
     return request.claims.map((claim) => {
       const { taskId } = claim;
+      if (isLeaseWithheld(view, node, tx.tasks.get(taskId)))
+        return makeLeaseResult({ taskId, refusal: `${LEASE_WAIT}: its node has reported a fault` });
       const own = this.#find(tx, taskId);
       const outcome =
         own?.lease.nodeId === nodeId && (claim.isHeld || recoveredMs >= own.lease.holdMs)

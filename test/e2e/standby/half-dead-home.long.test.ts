@@ -1,0 +1,32 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { REBOOT_MS } from "../../../src/model/node/timers.ts";
+import { countOf, counterOn, counterTests, untilCounting } from "./counter.ts";
+
+const sceneTest = await counterTests();
+
+sceneTest("a stopped daemon is waited for, and a dead engine is not", "auto", async (t, scene) => {
+  const [home, standby] = [await scene.home("shop_data"), await scene.untilCopied("shop_data")];
+  const container = await counterOn(home);
+  await home.kill("SIGTERM");
+  await home.start();
+  await scene.untilCopied("shop_data");
+  t.is(await counterOn(home), container);
+
+  await home.kill("SIGTERM");
+  await sleep(REBOOT_MS + 15_000);
+  t.regex(await scene.skein("explain shop_db"), /whose skeind was stopped/);
+  const confirmed = Number(await home.host.docker("logs", "--tail", "1", container));
+  await home.start();
+  t.true((await countOf(scene)) >= confirmed);
+  t.is((await scene.volume("shop_data")).failover, undefined);
+
+  await scene.untilCopied("shop_data");
+  await home.host.killEngine();
+  await counterOn(standby);
+  const lastOnHome = (): Promise<string> =>
+    home.host.exec(["sh", "-c", "tail -n 1 /run/skein-pools/*/live/shop_data/data/log"]);
+  const last = await lastOnHome();
+  await untilCounting(scene);
+  await untilCounting(scene);
+  t.is(await lastOnHome(), last, "the former home no longer writes");
+});
