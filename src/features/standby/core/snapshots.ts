@@ -33,12 +33,15 @@ export function keptOnStandby(snapshots: readonly string[], base: string): reado
 
 /** Returns the newest snapshot that has at least the data of `base`. */
 export function snapshotToPromote(snapshots: readonly string[], base: string): string | undefined {
-  if (base === "") return undefined;
-  return keptOnStandby(snapshots, base)
+  return base === "" ? undefined : newestOf(keptOnStandby(snapshots, base));
+}
+
+export function newestOf(snapshots: readonly string[]): string | undefined {
+  return snapshots
     .toSorted((left, right) => roundOf(left) - roundOf(right) || takenMsOf(left) - takenMsOf(right))
     .at(-1);
 }
 
-function roundOf(snapshot: string): number {
+export function roundOf(snapshot: string): number {
   return Number(snapshot.split("-")[0]);
 }

@@ -1,0 +1,40 @@
+import type { Labels } from "../../../model/labels/schema/label.ts";
+import type { History } from "./history.ts";
+
+/** The facts that a pool's layout does not show. A pool of release 0.4 gets them with its next round. */
+export interface CopyMark {
+  /** The cluster that used the pool last, or "". */
+  readonly clusterId: string;
+  /** Volumes that another copy has replaced. */
+  readonly supersededNames: readonly string[];
+  /** Undefined until the pool has been a home under this release. */
+  readonly history: History | undefined;
+  /** What the latest check could not read, or "". */
+  readonly damage: string;
+}
+
+export const NO_MARK: CopyMark = {
+  clusterId: "",
+  supersededNames: [],
+  history: undefined,
+  damage: "",
+};
+
+export interface CopiedVolume {
+  readonly name: string;
+  /** Another node may have written them. */
+  readonly labels: Labels;
+  readonly isSuperseded: boolean;
+}
+
+/** A pool as its own disk describes it, without an engine or a cluster. */
+export interface Copy extends Pick<CopyMark, "clusterId" | "damage"> {
+  readonly poolId: string;
+  readonly role: "home" | "standby" | "superseded";
+  /** Sorted. Empty until a standby's first copy is complete. */
+  readonly volumes: readonly CopiedVolume[];
+  /** The newest snapshot that it has taken or received, or "". */
+  readonly snapshot: string;
+  /** It has every write from before this time, by the leader's clock, or 0. A home may have later ones. */
+  readonly copiedMs: number;
+}

@@ -1,0 +1,58 @@
+// A home's history names the snapshots whose writes its volumes have. It is stored in the pool, so it goes
+// back in time with the data. A standby with a snapshot outside that history has writes that the home lacks.
+
+import { roundOf, takenMsOf } from "./snapshots.ts";
+
+/** Consecutive snapshots, in which neither the round nor the time decreases. */
+interface Span {
+  readonly first: string;
+  readonly last: string;
+}
+
+/** The oldest span is first. */
+export type History = readonly Span[];
+
+/** Each new standby begins a span. The oldest are forgotten. */
+export const MAX_SPANS = 32;
+/** Release 0.4 may have sent the round after its last snapshot, and deleted it before a retry. */
+const RETRY_MS = 3_600_000;
+
+export function includes(history: History, snapshot: string): boolean {
+  return history.some(({ first, last }) => isInOrder(first, snapshot) && isInOrder(snapshot, last));
+}
+
+/** Adds the snapshot. The span of `base` is never forgotten, because the standby may still be there. */
+export function extended(history: History, snapshot: string, base = ""): History {
+  const span = history.at(-1);
+  if (includes(history, snapshot)) return history;
+  if (span && isInOrder(span.last, snapshot) && roundOf(snapshot) <= roundOf(span.last) + 1)
+    return [...history.slice(0, -1), { first: span.first, last: snapshot }];
+  const forgotten =
+    history.length < MAX_SPANS ? undefined : history.find((each) => !includes([each], base));
+  return [...history.filter((each) => each !== forgotten), { first: snapshot, last: snapshot }];
+}
+
+/** Completes a home's stored history with the snapshots in its pool. Returns undefined if neither exists. */
+export function historyOf(
+  stored: History | undefined,
+  snapshots: readonly string[],
+): History | undefined {
+  const sorted = snapshots.toSorted((left, right) => takenMsOf(left) - takenMsOf(right));
+  if (stored) return sorted.reduce((history, each) => extended(history, each), stored);
+  const latest = sorted.at(-1);
+  if (latest === undefined) return undefined;
+  const retried = (first: string): Span => ({
+    first,
+    last: `${roundOf(first) + 1}-${takenMsOf(first) + RETRY_MS}`,
+  });
+  return [...sorted.map(retried), { first: latest, last: latest }];
+}
+
+/** Returns the snapshot that the home took last, or "". */
+export function latestIn(history: History | undefined): string {
+  return history?.at(-1)?.last ?? "";
+}
+
+function isInOrder(earlier: string, later: string): boolean {
+  return roundOf(earlier) <= roundOf(later) && takenMsOf(earlier) <= takenMsOf(later);
+}
