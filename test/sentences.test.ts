@@ -32,6 +32,7 @@ const FOREIGN_TEXTS = [
   "worker/engine/volume-copies/pause.ts",
   "worker/engine/volumes/volume-mounts.ts",
   "features/standby/node/btrfs/programs.ts",
+  "features/standby/node/btrfs/scrub.ts",
   "worker/engine/create/container-starts.ts",
   "worker/engine/create/image-pulls.ts",
   "worker/engine/docker/docker-http.ts",

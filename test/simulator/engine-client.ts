@@ -72,7 +72,7 @@ export class SimEngine implements Engine {
     };
     const request: Request = (signal, work, ms = 0) => this.#request(ms, signal, work);
     this.volumes = host.volumes.connect(process, request);
-    this.pools = host.pools.connect(this.volumes, request);
+    this.pools = host.pools.connect(this.volumes, request, process.clock);
   }
 
   async describe(signal: AbortSignal): Promise<NodeDescription> {

@@ -3,10 +3,13 @@
 import { OperationalError } from "../../src/base/errors.ts";
 import { newVolumesOf } from "../../src/features/standby/node/new-volumes.ts";
 import { PoolOrders } from "../../src/features/standby/node/orders.ts";
-import type { Pools } from "../../src/features/standby/node/pools.ts";
+import type { Pools, PoolState } from "../../src/features/standby/node/pools.ts";
 import type { AgentPools } from "../../src/worker/agent/volumes/carry-out.ts";
 import type { EngineVolumes } from "../../src/worker/engine/engine.ts";
 import type { Request, SimVolumes } from "./volumes.ts";
+import { NO_MARK, type CopyMark } from "../../src/features/standby/core/copy.ts";
+import { newestOf } from "../../src/features/standby/core/snapshots.ts";
+import type { Clock } from "../../src/system/clock.ts";
 
 /** A stream has this many chunks, so that a fault can hit in between. */
 const CHUNKS = 3;
@@ -14,8 +17,14 @@ const STEP_MS = 200;
 
 type Files = Readonly<Record<string, string>>;
 
+type EngineCalls = "promote" | "demote" | "setAside" | "expect" | "adopt" | "dropIfEmpty";
+
 interface SimPool {
   hasVolumes: boolean;
+  /** Absent in a pool of release 0.4. */
+  mark?: CopyMark;
+  /** The name of a file that cannot be read. */
+  rot?: string;
   readonly snapshots: Map<string, Files>;
 }
 
@@ -25,6 +34,9 @@ export class SimPools {
   /** Makes new pools, and room for a stream, fail with this text. */
   refusal: string | undefined;
   spaceWarning = "";
+  /** Makes every use of the disk wait. */
+  isHung = false;
+  checkMs = 1_000;
   /** Called with the base of each stream that this host sends. */
   onSend: (base: string | undefined) => void = () => undefined;
   readonly #volumes: SimVolumes;
@@ -34,8 +46,17 @@ export class SimPools {
   }
 
   /** Creates the client of one agent process. */
-  connect(engine: EngineVolumes, request: Request): AgentPools {
-    const orders = new PoolOrders(this.#seam(engine, request));
+  connect(engine: EngineVolumes, request: Request, clock: Clock): AgentPools {
+    const disk: Request = async (signal, work, ms = 1) => {
+      await clock.sleep(ms, signal);
+      while (this.isHung && !signal.aborted) await clock.sleep(1_000, signal);
+      signal.throwIfAborted();
+      return work();
+    };
+    const orders = new PoolOrders(
+      { ...this.#diskSeam(disk), ...this.#engineSeam(engine, request) },
+      clock,
+    );
     return {
       carryOut: (call) => orders.carryOut(call),
       watchSends: () => orders.watchSends(),
@@ -51,22 +72,21 @@ export class SimPools {
     };
   }
 
-  #seam(engine: EngineVolumes, request: Request): Pools {
-    const step = <T>(signal: AbortSignal, work: () => T): Promise<T> =>
-      request(signal, work, STEP_MS);
+  #diskSeam(request: Request): Omit<Pools, EngineCalls> {
+    const step: Request = (signal, work) => request(signal, work, STEP_MS / 2);
     return {
-      inspect: (id, signal) =>
-        request(signal, () => {
-          const pool = this.byId.get(id);
-          return (
-            pool && {
-              ...pool,
-              snapshots: [...pool.snapshots.keys()],
-              usedBytes: 1,
-              spaceWarning: this.spaceWarning,
-            }
-          );
-        }),
+      inspect: (id, signal) => request(signal, () => this.#inspect(id)),
+      changeMark: (id, change, signal) => request(signal, () => this.#changeMark(id, change)),
+      check: (id, _isUrgent, signal) => {
+        const read = (): string => {
+          const damage = this.#pool(id).rot ?? "";
+          this.#changeMark(id, { damage });
+          return damage;
+        };
+        return request(signal, read, this.checkMs);
+      },
+      repeatSnapshot: (id, snapshot, base, signal) =>
+        step(signal, () => void this.#pool(id).snapshots.set(snapshot, this.#snapshot(id, base))),
       reserve: (id, _bytes, signal) => step(signal, () => void this.#reserve(id)),
       discard: (id, signal) => step(signal, () => void this.byId.delete(id)),
       takeSnapshot: (id, snapshot, signal) =>
@@ -86,6 +106,12 @@ export class SimPools {
           this.#pool(id).snapshots.set(snapshot, files);
         });
       },
+    };
+  }
+
+  #engineSeam(engine: EngineVolumes, request: Request): Pick<Pools, EngineCalls> {
+    const step: Request = (signal, work) => request(signal, work, STEP_MS);
+    return {
       promote: async (id, snapshot, names, signal) => {
         for (const name of names) await step(signal, () => this.#promote(id, snapshot, name));
       },
@@ -110,6 +136,20 @@ export class SimPools {
     };
   }
 
+  #inspect(id: string): PoolState | undefined {
+    const pool = this.byId.get(id);
+    if (!pool) return undefined;
+    const [{ hasVolumes, mark = NO_MARK }, snapshots] = [pool, [...pool.snapshots.keys()]];
+    const files = hasVolumes ? this.#filesIn(id) : pool.snapshots.get(newestOf(snapshots) ?? "");
+    const [names, { spaceWarning }] = [Object.keys(files ?? {}), this];
+    return { hasVolumes, mark, snapshots, names, spaceWarning, usedBytes: 1, hasNewErrors: false };
+  }
+
+  #changeMark(id: string, change: Partial<CopyMark>): void {
+    const pool = this.#pool(id);
+    pool.mark = { ...NO_MARK, ...pool.mark, ...change };
+  }
+
   async *#send(
     step: Request,
     id: string,
@@ -118,6 +158,7 @@ export class SimPools {
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
     this.onSend(base);
+    if (base === undefined && this.#pool(id).rot) refuse("btrfs: send ioctl failed");
     for (let at = 0; at < CHUNKS; at++) {
       // The padding makes a round count as one with changes.
       const text = await step(signal, () =>

@@ -46,6 +46,15 @@ export const STANDBY_MUTANTS: readonly Mutant[] = [
     profile: "standby",
   },
   {
+    name: "task started on a home that is older than its standby",
+    bug: "A database on a restored disk serves old data.",
+    file: "src/worker/agent/tasks/expanding-engine.ts",
+    find: "await this.#standby?.homes.confirm(task, volumes, signal);",
+    replace: "",
+    tests: ["build/test/scripted-runs/standby/older-home.sim.ci.test.js"],
+    profile: "standby",
+  },
+  {
     name: "standby switched without the last writes",
     bug: "A planned move loses what the service wrote while it stopped.",
     file: "src/features/standby/manager/switch-over.ts",

@@ -25,8 +25,8 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     name: "vanished volume created again",
     bug: "An agent starts an assigned task although its volume is gone.",
     file: "src/worker/agent/tasks/expanding-engine.ts",
-    find: "await checkVolumes(this.#engine.volumes, task, signal);",
-    replace: "",
+    find: "await checkVolumes(this.#engine.volumes, task, signal)",
+    replace: "[]",
     ...HOMES,
   },
   {

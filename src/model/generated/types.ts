@@ -1662,6 +1662,35 @@ export function makeLocateVolumesRequest(fields: Partial<LocateVolumesRequest> =
   };
 }
 
+export interface ConfirmHomeRequest {
+  readonly names: readonly string[];
+  readonly taskId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ConfirmHomeRequest. Omitted fields are absent or zero. */
+export function makeConfirmHomeRequest(fields: Partial<ConfirmHomeRequest> = {}): ConfirmHomeRequest {
+  return {
+    names: NOTHING,
+    taskId: "",
+    ...fields,
+  };
+}
+
+export interface ConfirmHomeResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ConfirmHomeResponse. Omitted fields are absent or zero. */
+export function makeConfirmHomeResponse(fields: Partial<ConfirmHomeResponse> = {}): ConfirmHomeResponse {
+  return {
+
+    ...fields,
+  };
+}
+
 export interface ListVolumeSummariesResponse {
   readonly volumes: readonly VolumeSummary[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -1730,6 +1759,10 @@ export interface StandbyStatus {
   readonly lagMs: number;
   readonly problem: string;
   readonly volumes: readonly string[];
+  readonly isAhead: boolean;
+  readonly damage: string;
+  readonly homeDamage: string;
+  readonly checkedMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1745,6 +1778,10 @@ export function makeStandbyStatus(fields: Partial<StandbyStatus> = {}): StandbyS
     lagMs: 0,
     problem: "",
     volumes: NOTHING,
+    isAhead: false,
+    damage: "",
+    homeDamage: "",
+    checkedMs: 0,
     ...fields,
   };
 }
@@ -2044,6 +2081,9 @@ export interface PoolOrder {
   readonly isFinal: boolean;
   readonly bytes: number;
   readonly identities: readonly string[];
+  readonly history: readonly SnapshotSpan[];
+  readonly isRepeat: boolean;
+  readonly isUrgent: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2058,6 +2098,25 @@ export function makePoolOrder(fields: Partial<PoolOrder> = {}): PoolOrder {
     isFinal: false,
     bytes: 0,
     identities: NOTHING,
+    history: NOTHING,
+    isRepeat: false,
+    isUrgent: false,
+    ...fields,
+  };
+}
+
+export interface SnapshotSpan {
+  readonly first: string;
+  readonly last: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SnapshotSpan. Omitted fields are absent or zero. */
+export function makeSnapshotSpan(fields: Partial<SnapshotSpan> = {}): SnapshotSpan {
+  return {
+    first: "",
+    last: "",
     ...fields,
   };
 }
@@ -2068,6 +2127,11 @@ export interface PoolFacts {
   readonly spaceWarning: string;
   readonly isLost: boolean;
   readonly snapshot: string;
+  readonly history: readonly SnapshotSpan[];
+  readonly names: readonly string[];
+  readonly damage: string;
+  readonly hasNewErrors: boolean;
+  readonly relocatedMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2080,6 +2144,11 @@ export function makePoolFacts(fields: Partial<PoolFacts> = {}): PoolFacts {
     spaceWarning: "",
     isLost: false,
     snapshot: "",
+    history: NOTHING,
+    names: NOTHING,
+    damage: "",
+    hasNewErrors: false,
+    relocatedMs: 0,
     ...fields,
   };
 }
@@ -2314,6 +2383,10 @@ export interface Standby {
   readonly spaceWarning: string;
   readonly failoverObstacle: string;
   readonly mode: string;
+  readonly conflict: string;
+  readonly hasUncheckedStart: boolean;
+  readonly homeCheck?: PoolCheck | undefined;
+  readonly copyCheck?: PoolCheck | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2333,6 +2406,24 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     spaceWarning: "",
     failoverObstacle: "",
     mode: "",
+    conflict: "",
+    hasUncheckedStart: false,
+    ...fields,
+  };
+}
+
+export interface PoolCheck {
+  readonly atMs: number;
+  readonly damage: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a PoolCheck. Omitted fields are absent or zero. */
+export function makePoolCheck(fields: Partial<PoolCheck> = {}): PoolCheck {
+  return {
+    atMs: 0,
+    damage: "",
     ...fields,
   };
 }

@@ -5,9 +5,12 @@ import { instantText } from "../time.ts";
 export const STANDBY_KIND = "skein.v1.Standby";
 
 /** Names the standby's node and the age of its copy, as in "host2 (4s old)". */
-export function standbyText({ state, hostname, copiedMs }: StandbyStatus, nowMs: number): string {
+export function standbyText(status: StandbyStatus, nowMs: number): string {
+  const { state, hostname, copiedMs, damage, isAhead } = status;
   if (state === "missing") return "none";
   if (state === "copying") return `${hostname} (first copy)`;
+  if (damage !== "") return `${hostname} (damaged)`;
+  if (isAhead) return `${hostname} (ahead of the home)`;
   return `${hostname} (${wholeSeconds(nowMs - copiedMs)} old)`;
 }
 

@@ -28,3 +28,8 @@ export function parseIdentity(text: string): DataIdentity {
   const [disk = "", birth = "", files] = text.split("/");
   return { disk, birth, hasUserFiles: files !== undefined };
 }
+
+/** Returns 0 if the file system records no birth times. */
+export function birthMsOf(identity = ""): number {
+  return Math.floor(parseInt(parseIdentity(identity).birth || "0", 36) / 1e6);
+}

@@ -217,6 +217,7 @@ export class ManagerServices {
       ...this.#logs.agentRoutes,
       ...this.#passages.agentRoutes,
       ...this.#volumes.agentRoutes,
+      ...this.#standbys.agentRoutes(this.#volumes),
       ...loadCalls(this.#autoscaler),
       ...inventoryCalls({ store }),
       ...takeoverCalls(() => this.local),

@@ -77,7 +77,7 @@ export function startMember(
   const { nodeId, dataPath } = memberOptions.state;
   const { engine, images, cleanup, pools } = openMemberEngine(
     deps,
-    nodeId,
+    memberOptions.state,
     () => member,
     async (containerId, signal) => hostNetworks?.networks.started(containerId, signal),
   );
@@ -208,7 +208,7 @@ function openFormerIdentities(deps: DaemonDeps, nodeId: string): FormerIdentitie
 /** Opens the engine, and for a Docker Engine the parts that look after its images and logs. */
 function openMemberEngine(
   deps: DaemonDeps,
-  nodeId: string,
+  { nodeId, clusterId }: MemberOptions["state"],
   member: () => Member,
   onStarted: (containerId: string, signal: AbortSignal) => Promise<void>,
 ): Pick<RunningMember, "engine" | "images" | "cleanup"> & {
@@ -221,7 +221,8 @@ function openMemberEngine(
   const cleanup = images && new NodeCleanup({ ...own, nodeId, ledgerPath });
   // Only a Docker Engine has volumes.
   const volumes = (): DockerVolumes => engine.volumes as DockerVolumes;
-  const pools = images && new LazyPools({ ...own, log: deps.log.child("standby"), volumes });
+  const pools =
+    images && new LazyPools({ ...own, log: deps.log.child("standby"), volumes, clusterId });
   const engine: Engine = openEngine(engineKind, nodeId, options, {
     ...deps,
     imageStore: images,

@@ -25,8 +25,21 @@ export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFa
     ),
     gauge(
       "skein_volume_standby_problem",
-      "1 if the standby is missing or behind, cannot take over alone, or its home runs out of space.",
+      "1 if the standby is missing, behind or damaged, cannot take over alone, or its home is outdated, damaged or out of space.",
       statuses.map(([volume, { problem }]): Sample => [{ volume }, Number(problem !== "")]),
+    ),
+    gauge(
+      "skein_volume_standby_damaged",
+      "1 if the latest check could not read all of this copy.",
+      statuses.flatMap(([volume, { damage, homeDamage }]): Sample[] => [
+        [{ volume, copy: "home" }, Number(homeDamage !== "")],
+        [{ volume, copy: "standby" }, Number(damage !== "")],
+      ]),
+    ),
+    gauge(
+      "skein_volume_standby_check_timestamp_seconds",
+      "The home and the standby have both been checked since this time, or 0.",
+      statuses.map(([volume, { checkedMs }]): Sample => [{ volume }, checkedMs / 1000]),
     ),
     gauge(
       "skein_volume_failover_timestamp_seconds",

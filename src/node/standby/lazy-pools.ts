@@ -3,7 +3,7 @@ import type { HostPools } from "../../features/standby/node/btrfs/host-pools.ts"
 import type { Task, VolumeReply } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
-import { POOL_FILE_PREFIX } from "../../model/task/pools.ts";
+import { POOL_FILE_PREFIX, POOL_MOUNTS } from "../../model/task/pools.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
 import type { AgentPools, OrderCall } from "../../worker/agent/volumes/carry-out.ts";
@@ -11,9 +11,14 @@ import { DockerHttp } from "../../worker/engine/docker/docker-http.ts";
 import { isTemporary } from "../../worker/engine/engine.ts";
 import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
 import type { InstantCopy, VolumePools } from "../../worker/engine/volumes/volume-pools.ts";
+import { readFileIfExists, writeFileAtomically } from "../../system/real/files.ts";
+
+/** Names the engine's directory of volumes for the next daemon of this boot. */
+const ROOT_FILE = `${POOL_MOUNTS}.root`;
 
 export interface LazyPoolsDeps extends Pick<Context, "clock" | "log"> {
   readonly socketPath: string;
+  readonly clusterId: string;
   readonly volumes: () => DockerVolumes;
 }
 
@@ -65,6 +70,15 @@ export class LazyPools implements AgentPools, VolumePools {
     await (await this.#open(signal)).setAside(name, kept, signal);
   }
 
+  async mark(
+    poolId: string,
+    name: string,
+    isSuperseded: boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    await (await this.#open(signal)).mark(poolId, name, isSuperseded);
+  }
+
   async snapshotOf(
     poolId: string,
     name: string,
@@ -93,7 +107,7 @@ export class LazyPools implements AgentPools, VolumePools {
   async #open(signal: AbortSignal): Promise<HostPools> {
     if (this.#pools) return this.#pools;
     const volumes = this.#deps.volumes();
-    const root = await volumes.root(signal);
+    const root = await rootOf(volumes, signal);
     this.#pools ??= import("../../features/standby/node/btrfs/host-pools.ts").then(
       ({ HostPools }) => {
         this.#http = new DockerHttp(this.#deps);
@@ -102,5 +116,18 @@ export class LazyPools implements AgentPools, VolumePools {
     );
     this.#opened.set();
     return this.#pools;
+  }
+}
+
+/** Containers can outlive their engine, and a daemon that starts then must still copy their writes. */
+async function rootOf(volumes: DockerVolumes, signal: AbortSignal): Promise<string> {
+  try {
+    const root = await volumes.root(signal);
+    await writeFileAtomically(ROOT_FILE, root, "open").catch(() => undefined);
+    return root;
+  } catch (error) {
+    const known = isTemporary(error) ? await readFileIfExists(ROOT_FILE) : undefined;
+    if (!known) throw error;
+    return known;
   }
 }

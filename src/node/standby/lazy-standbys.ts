@@ -10,11 +10,13 @@ import { STANDBYS, VOLUME_INVENTORIES, volumeView } from "../../manager/volumes/
 import type { Service } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { Wake } from "../../system/async/wake.ts";
-import { serve, type Route } from "../../system/rpc.ts";
+import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { VolumesService } from "../../wire/generated/services.ts";
 import type { HomeWatchDeps } from "../../features/standby/manager/home-watch.ts";
 import { supervised } from "../../manager/leader/supervise.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
+import { invalid } from "../../manager/validation/refuse.ts";
+import { MAX_INVENTORY_NAMES } from "../../model/task/named-volumes.ts";
 
 export type StandbyFeature = typeof Feature;
 
@@ -54,6 +56,20 @@ export class LazyStandbys {
           const { feature, standbys } = await this.#loaded();
           await feature.failOverVolume(standbys, call, name);
           return call.store.view((tx) => summaryIn(tx, name));
+        }),
+      ),
+    ];
+  }
+
+  agentRoutes(volumes: VolumeCommands): readonly Route[] {
+    return [
+      serve(VolumesService.ConfirmHome, (request, context) =>
+        volumes.call(context, async ({ signal }) => {
+          if (request.names.length > MAX_INVENTORY_NAMES)
+            invalid(`names: at most ${MAX_INVENTORY_NAMES}`);
+          if (!this.#open) return {};
+          await (await this.#loaded()).standbys.confirmHome(callerIdOf(context), request, signal);
+          return {};
         }),
       ),
     ];

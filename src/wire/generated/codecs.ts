@@ -5416,6 +5416,82 @@ export function readLocateVolumesRequest(r: Reader, end: number, depth: number):
 
 export const LocateVolumesRequestCodec: Codec<model.LocateVolumesRequest> = rt.codec("LocateVolumesRequest", writeLocateVolumesRequest, readLocateVolumesRequest);
 
+export function writeConfirmHomeRequest(w: Writer, m: model.ConfirmHomeRequest): Writer {
+  for (const item of m.names) {
+    w.uint32(10);
+    w.string(item);
+  }
+  if (m.taskId !== "") {
+    w.uint32(18);
+    w.string(m.taskId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readConfirmHomeRequest(r: Reader, end: number, depth: number): model.ConfirmHomeRequest {
+  rt.checkDepth(depth);
+  let names: model.ConfirmHomeRequest["names"] = rt.NOTHING;
+  let taskId: model.ConfirmHomeRequest["taskId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        taskId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    names,
+    taskId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ConfirmHomeRequestCodec: Codec<model.ConfirmHomeRequest> = rt.codec("ConfirmHomeRequest", writeConfirmHomeRequest, readConfirmHomeRequest);
+
+export function writeConfirmHomeResponse(w: Writer, m: model.ConfirmHomeResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readConfirmHomeResponse(r: Reader, end: number, depth: number): model.ConfirmHomeResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ConfirmHomeResponseCodec: Codec<model.ConfirmHomeResponse> = rt.codec("ConfirmHomeResponse", writeConfirmHomeResponse, readConfirmHomeResponse);
+
 export function writeListVolumeSummariesResponse(w: Writer, m: model.ListVolumeSummariesResponse): Writer {
   for (const item of m.volumes) {
     w.uint32(10);
@@ -5667,6 +5743,22 @@ export function writeStandbyStatus(w: Writer, m: model.StandbyStatus): Writer {
     w.uint32(66);
     w.string(item);
   }
+  if (m.isAhead) {
+    w.uint32(160);
+    w.bool(m.isAhead);
+  }
+  if (m.damage !== "") {
+    w.uint32(170);
+    w.string(m.damage);
+  }
+  if (m.homeDamage !== "") {
+    w.uint32(178);
+    w.string(m.homeDamage);
+  }
+  if (m.checkedMs !== 0) {
+    w.uint32(184);
+    rt.writeInt64(w, m.checkedMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -5681,6 +5773,10 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
   let lagMs: model.StandbyStatus["lagMs"] = 0;
   let problem: model.StandbyStatus["problem"] = "";
   let volumes: model.StandbyStatus["volumes"] = rt.NOTHING;
+  let isAhead: model.StandbyStatus["isAhead"] = false;
+  let damage: model.StandbyStatus["damage"] = "";
+  let homeDamage: model.StandbyStatus["homeDamage"] = "";
+  let checkedMs: model.StandbyStatus["checkedMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -5726,6 +5822,26 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
         (volumes = rt.grown(volumes)).push(r.string());
         break;
       }
+      case 20: {
+        rt.checkWire(tag, 0);
+        isAhead = r.bool();
+        break;
+      }
+      case 21: {
+        rt.checkWire(tag, 2);
+        damage = r.string();
+        break;
+      }
+      case 22: {
+        rt.checkWire(tag, 2);
+        homeDamage = r.string();
+        break;
+      }
+      case 23: {
+        rt.checkWire(tag, 0);
+        checkedMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -5741,6 +5857,10 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
     lagMs,
     problem,
     volumes,
+    isAhead,
+    damage,
+    homeDamage,
+    checkedMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -6769,6 +6889,18 @@ export function writePoolOrder(w: Writer, m: model.PoolOrder): Writer {
     w.uint32(58);
     w.string(item);
   }
+  for (const item of m.history) {
+    w.uint32(162);
+    writeSnapshotSpan(w.fork(), item).ldelim();
+  }
+  if (m.isRepeat) {
+    w.uint32(168);
+    w.bool(m.isRepeat);
+  }
+  if (m.isUrgent) {
+    w.uint32(176);
+    w.bool(m.isUrgent);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6782,6 +6914,9 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
   let isFinal: model.PoolOrder["isFinal"] = false;
   let bytes: model.PoolOrder["bytes"] = 0;
   let identities: model.PoolOrder["identities"] = rt.NOTHING;
+  let history: model.PoolOrder["history"] = rt.NOTHING;
+  let isRepeat: model.PoolOrder["isRepeat"] = false;
+  let isUrgent: model.PoolOrder["isUrgent"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6822,6 +6957,21 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
         (identities = rt.grown(identities)).push(r.string());
         break;
       }
+      case 20: {
+        rt.checkWire(tag, 2);
+        (history = rt.grown(history)).push(readSnapshotSpan(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 21: {
+        rt.checkWire(tag, 0);
+        isRepeat = r.bool();
+        break;
+      }
+      case 22: {
+        rt.checkWire(tag, 0);
+        isUrgent = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6836,11 +6986,61 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
     isFinal,
     bytes,
     identities,
+    history,
+    isRepeat,
+    isUrgent,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const PoolOrderCodec: Codec<model.PoolOrder> = rt.codec("PoolOrder", writePoolOrder, readPoolOrder);
+
+export function writeSnapshotSpan(w: Writer, m: model.SnapshotSpan): Writer {
+  if (m.first !== "") {
+    w.uint32(10);
+    w.string(m.first);
+  }
+  if (m.last !== "") {
+    w.uint32(18);
+    w.string(m.last);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSnapshotSpan(r: Reader, end: number, depth: number): model.SnapshotSpan {
+  rt.checkDepth(depth);
+  let first: model.SnapshotSpan["first"] = "";
+  let last: model.SnapshotSpan["last"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        first = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        last = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    first,
+    last,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SnapshotSpanCodec: Codec<model.SnapshotSpan> = rt.codec("SnapshotSpan", writeSnapshotSpan, readSnapshotSpan);
 
 export function writePoolFacts(w: Writer, m: model.PoolFacts): Writer {
   if (m.usedBytes !== 0) {
@@ -6863,6 +7063,26 @@ export function writePoolFacts(w: Writer, m: model.PoolFacts): Writer {
     w.uint32(42);
     w.string(m.snapshot);
   }
+  for (const item of m.history) {
+    w.uint32(162);
+    writeSnapshotSpan(w.fork(), item).ldelim();
+  }
+  for (const item of m.names) {
+    w.uint32(170);
+    w.string(item);
+  }
+  if (m.damage !== "") {
+    w.uint32(178);
+    w.string(m.damage);
+  }
+  if (m.hasNewErrors) {
+    w.uint32(184);
+    w.bool(m.hasNewErrors);
+  }
+  if (m.relocatedMs !== 0) {
+    w.uint32(192);
+    rt.writeInt64(w, m.relocatedMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6874,6 +7094,11 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
   let spaceWarning: model.PoolFacts["spaceWarning"] = "";
   let isLost: model.PoolFacts["isLost"] = false;
   let snapshot: model.PoolFacts["snapshot"] = "";
+  let history: model.PoolFacts["history"] = rt.NOTHING;
+  let names: model.PoolFacts["names"] = rt.NOTHING;
+  let damage: model.PoolFacts["damage"] = "";
+  let hasNewErrors: model.PoolFacts["hasNewErrors"] = false;
+  let relocatedMs: model.PoolFacts["relocatedMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6904,6 +7129,31 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
         snapshot = r.string();
         break;
       }
+      case 20: {
+        rt.checkWire(tag, 2);
+        (history = rt.grown(history)).push(readSnapshotSpan(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 21: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 22: {
+        rt.checkWire(tag, 2);
+        damage = r.string();
+        break;
+      }
+      case 23: {
+        rt.checkWire(tag, 0);
+        hasNewErrors = r.bool();
+        break;
+      }
+      case 24: {
+        rt.checkWire(tag, 0);
+        relocatedMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6916,6 +7166,11 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
     spaceWarning,
     isLost,
     snapshot,
+    history,
+    names,
+    damage,
+    hasNewErrors,
+    relocatedMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -7801,6 +8056,22 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(90);
     w.string(m.mode);
   }
+  if (m.conflict !== "") {
+    w.uint32(162);
+    w.string(m.conflict);
+  }
+  if (m.hasUncheckedStart) {
+    w.uint32(168);
+    w.bool(m.hasUncheckedStart);
+  }
+  if (m.homeCheck !== undefined) {
+    w.uint32(178);
+    writePoolCheck(w.fork(), m.homeCheck).ldelim();
+  }
+  if (m.copyCheck !== undefined) {
+    w.uint32(186);
+    writePoolCheck(w.fork(), m.copyCheck).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7819,6 +8090,10 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let spaceWarning: model.Standby["spaceWarning"] = "";
   let failoverObstacle: model.Standby["failoverObstacle"] = "";
   let mode: model.Standby["mode"] = "";
+  let conflict: model.Standby["conflict"] = "";
+  let hasUncheckedStart: model.Standby["hasUncheckedStart"] = false;
+  let homeCheck: model.Standby["homeCheck"] = undefined;
+  let copyCheck: model.Standby["copyCheck"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7884,6 +8159,26 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
         mode = r.string();
         break;
       }
+      case 20: {
+        rt.checkWire(tag, 2);
+        conflict = r.string();
+        break;
+      }
+      case 21: {
+        rt.checkWire(tag, 0);
+        hasUncheckedStart = r.bool();
+        break;
+      }
+      case 22: {
+        rt.checkWire(tag, 2);
+        homeCheck = readPoolCheck(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 23: {
+        rt.checkWire(tag, 2);
+        copyCheck = readPoolCheck(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7903,11 +8198,62 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     spaceWarning,
     failoverObstacle,
     mode,
+    conflict,
+    hasUncheckedStart,
+    homeCheck,
+    copyCheck,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const StandbyCodec: Codec<model.Standby> = rt.codec("Standby", writeStandby, readStandby);
+
+export function writePoolCheck(w: Writer, m: model.PoolCheck): Writer {
+  if (m.atMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.atMs);
+  }
+  if (m.damage !== "") {
+    w.uint32(18);
+    w.string(m.damage);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPoolCheck(r: Reader, end: number, depth: number): model.PoolCheck {
+  rt.checkDepth(depth);
+  let atMs: model.PoolCheck["atMs"] = 0;
+  let damage: model.PoolCheck["damage"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        atMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        damage = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    atMs,
+    damage,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PoolCheckCodec: Codec<model.PoolCheck> = rt.codec("PoolCheck", writePoolCheck, readPoolCheck);
 
 export function writeAwaitedHome(w: Writer, m: model.AwaitedHome): Writer {
   if (m.cause !== "") {

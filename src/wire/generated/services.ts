@@ -263,6 +263,13 @@ export const VolumesService = {
     response: codecs.ListVolumeSummariesResponseCodec,
     authorized: [NodeRole.WORKER, NodeRole.MANAGER],
   } satisfies UnaryMethod<model.LocateVolumesRequest, model.ListVolumeSummariesResponse>,
+  ConfirmHome: {
+    path: "/skein.v1.Volumes/ConfirmHome",
+    kind: "unary",
+    request: codecs.ConfirmHomeRequestCodec,
+    response: codecs.ConfirmHomeResponseCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ConfirmHomeRequest, model.ConfirmHomeResponse>,
   SetHome: {
     path: "/skein.v1.Volumes/SetHome",
     kind: "unary",

@@ -37,6 +37,7 @@ import { EndpointJournal } from "./standalone/endpoint-journal.ts";
 import { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 import { reportStuckStarts } from "./tasks/stuck-starts.ts";
 import { shutDown } from "./shut-down.ts";
+import { HomeConfirmations } from "./volumes/home-confirmations.ts";
 
 /**
  * Runs the tasks assigned to this node until `signal` aborts. Containers keep running afterwards.
@@ -44,10 +45,10 @@ import { shutDown } from "./shut-down.ts";
  * Source of the behaviour: swarmkit agent.
  */
 export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<void> {
-  const { clock, storage, dependencies } = deps;
+  const { clock, storage, dependencies, networks, pools } = deps;
   const earlier = new EarlierTasks(clock, deps.onEarlierTasksRejected);
-  const { networks, pools } = deps;
-  const engine = new ExpandingEngine(deps.engine, deps.describe, dependencies, networks, pools);
+  const standby = { pools, homes: new HomeConfirmations(clock) };
+  const engine = new ExpandingEngine(deps.engine, deps.describe, dependencies, networks, standby);
   const log = deps.log.child("agent");
   const options = { ...AGENT_DEFAULTS, ...deps.options };
   const journal = new TaskJournal(storage, clock);
@@ -86,7 +87,7 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   if (standalone) deps.onStandalone(standalone);
   const sessions = new Sessions(
     { ...deps, log, options },
-    { journal, reporter, tasks, pulls, logs, passages, orders, managers, standalone },
+    { journal, reporter, tasks, pulls, logs, passages, orders, managers, standalone, ...standby },
   );
   deps.onStarted?.((hooks) =>
     shutDown({ tasks, reporter, sessions, pools, clock, log }, hooks, signal),
@@ -149,6 +150,7 @@ interface AgentComponents {
   readonly logs: LogPublisher;
   readonly passages: PassageAcceptor | undefined;
   readonly orders: VolumeOrders | undefined;
+  readonly homes: HomeConfirmations;
   readonly managers: KnownManagers;
   readonly standalone: StandaloneNetworks | undefined;
 }
@@ -275,6 +277,7 @@ class Sessions {
               (each) => reporter.run(channel, sessionId, each),
               (each) => pulls.sync(channel, each),
               (each) => tasks.leases.renew(channel, each),
+              (each) => this.#components.homes.use(channel, each),
               (each) => reportVolumes({ ...this.#deps, channel }, each),
               async (each) => orders?.listen(channel, () => this.#dialAgain(target), each),
             ]),

@@ -276,6 +276,8 @@ export interface EngineVolume {
   readonly isGuarded?: boolean;
   /** ID of the pool that holds the files, if any. */
   readonly poolId?: string | undefined;
+  /** When its files were copied into or out of a pool. */
+  readonly relocatedMs?: number;
   /** True for the local driver without options, and for Skein's own bindings of a directory or pool. */
   readonly isPlain: boolean;
   readonly isSuperseded: boolean;

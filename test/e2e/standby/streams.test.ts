@@ -8,6 +8,10 @@ import { Subvolumes } from "../../../src/features/standby/node/btrfs/subvolumes.
 import { rigTests } from "../rig/guard.ts";
 import { run } from "../rig/shell.ts";
 import { AWKWARD_FILES, DESCRIBE, needPython } from "../skein/volume-files.ts";
+import { Pacing } from "../../../src/features/standby/manager/pacing.ts";
+import { readCopy } from "../../../src/features/standby/node/btrfs/read-copy.ts";
+import { findDamage } from "../../../src/features/standby/node/btrfs/scrub.ts";
+import { COLD_FILE, rotScript } from "./rot.ts";
 
 const rigTest = await rigTests();
 const { signal } = new AbortController();
@@ -119,3 +123,62 @@ rigTest("pools: a standby has the same files after each awkward change", async (
     );
   }
 });
+
+rigTest(
+  "pools: after a swap and a repeated snapshot, a clone of a deleted file arrives",
+  async (t) => {
+    const [first, second] = [await mountPool(t), await mountPool(t)];
+    await first.pool.createLive(undefined, signal);
+    await writeFile(join(first.pool.live, "file"), "row\n".repeat(100_000));
+    await copy(first.pool, second.pool, "1-1");
+    await second.pool.createLive("1-1", signal);
+    await run(["sh", "-ec", "cp --reflink=always file clone; rm file"], { cwd: second.pool.live });
+
+    await second.pool.repeat("2-1", "1-1", signal);
+    await first.pool.receive("2-1", second.pool.send("2-1", "1-1", signal), signal);
+    await copy(second.pool, first.pool, "3-3", "2-1");
+
+    t.is(await readFile(join(first.root, "snapshots/3-3/clone"), "utf8"), "row\n".repeat(100_000));
+  },
+);
+
+rigTest(
+  "pools: the smallest change gets the short interval, and no change the long one",
+  async (t) => {
+    const { pool } = await mountPool(t);
+    const nameOf = (round: number): string => `${round}-1800000000000`;
+    await pool.createLive(undefined, signal);
+    await writeFile(join(pool.live, "f"), "");
+    await pool.take(nameOf(1), signal);
+    const isShort = async (round: number): Promise<boolean> => {
+      const pacing = new Pacing();
+      pacing.copied(0, (await streamOf(pool, nameOf(round), nameOf(1))).length, false);
+      return pacing.isDue("copy", 5_000);
+    };
+
+    t.false(await isShort(999_999_999));
+    await run(["touch", "-d", "2020-01-01", "f"], { cwd: pool.live });
+    t.true(await isShort(2));
+  },
+);
+
+rigTest(
+  "pools: each side says what it is without a mark, and a check names its damaged file",
+  async (t) => {
+    await needPython();
+    const [home, standby] = [await mountPool(t), await mountPool(t)];
+    await home.pool.createLive(undefined, signal);
+    const script = `mkdir -p db/data; echo '{"a":"b"}' >db/labels; cd db/data; ${COLD_FILE}`;
+    await run(["sh", "-ec", script], { cwd: home.pool.live });
+    await copy(home.pool, standby.pool, "4-5000");
+    const volumes = [{ name: "db", labels: { a: "b" }, isSuperseded: false }];
+
+    for (const [role, { root }] of Object.entries({ home, standby })) {
+      const file = { path: join(root, "../image"), mountPoint: root };
+      t.like(await readCopy(file), { role, volumes, copiedMs: 5000 });
+      t.is(await findDamage(file, false, signal), "");
+      await run(["sh", "-ec", rotScript(file.path)]);
+      t.is(await findDamage(file, true, signal), "db/cold");
+    }
+  },
+);

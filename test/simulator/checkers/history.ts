@@ -32,6 +32,11 @@ export class HistoryChecker {
     return this.#last.version;
   }
 
+  /** Call it when the disk of the only manager goes back in time: its commits then begin a new history. */
+  forget(): void {
+    this.#checkpoints.length = 0;
+  }
+
   witness(witness: CommitListener): void {
     this.#listeners.push(witness);
   }

@@ -40,8 +40,12 @@ export const failoverCommand = defineCommand({
     print(
       `The copy of ${volumes} on ${standby.hostname} is from ${instantText(standby.copiedMs)}, ${age} ago.`,
     );
+    if (standby.damage !== "") print(`It is damaged: ${standby.damage} cannot be read.`);
     if (!yes)
       await requireConsent(context, `Use it, and give up what ${former} has written since?`);
+    print(
+      `Fetching the last writes if ${former} can send them, then opening the copy on ${standby.hostname}`,
+    );
     const path = `${volumePath(name)}/failover`;
     const after = volumeSummary.read(await client.post<unknown>(path, undefined), "");
     print(outcomeText(after, volumes));

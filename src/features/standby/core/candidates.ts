@@ -23,9 +23,11 @@ export function candidatesOf(
   { names, homeId, record }: StandbyGroup,
   tasks: readonly Task[],
 ): Result<readonly Node[], string> {
+  // A damaged copy is made again in a new pool, which may be on the same node.
+  const formerId = record?.copyCheck?.damage ? "" : record?.nodeId;
   const others = view.nodes
     .all()
-    .filter((node) => isReady(node) && node.id !== homeId && node.id !== record?.nodeId);
+    .filter((node) => isReady(node) && node.id !== homeId && node.id !== formerId);
   if (others.length === 0) return err("no other node is active: start or add one");
   const request = { names: [], tasks, node: undefined, sourceId: homeId, replace: false };
   const able = others.filter(
@@ -37,7 +39,8 @@ export function candidatesOf(
     return err(`no other node runs ${FEATURES.standby.requirement}: upgrade one`);
   const home = view.nodes.get(homeId);
   const isNear = (node: Node): boolean => home !== undefined && zoneOf(node) === zoneOf(home);
-  const hasOldCopy = ({ id }: Node): boolean => names.some((name) => hasCopy(view, id, name));
+  const hasOldCopy = ({ id }: Node): boolean =>
+    id === record?.nodeId || names.some((name) => hasCopy(view, id, name));
   const fitting = [able.filter((node) => !isNear(node)), able.filter(isNear)].flatMap((among) => {
     const found = targetsOf(view, request, among);
     return (found.ok ? found.value : []).toSorted(

@@ -11,6 +11,8 @@ export interface CopyMark {
   readonly history: History | undefined;
   /** What the latest check could not read, or "". */
   readonly damage: string;
+  /** The file system's count of failed reads after that check. */
+  readonly errorCount: number;
 }
 
 export const NO_MARK: CopyMark = {
@@ -18,6 +20,7 @@ export const NO_MARK: CopyMark = {
   supersededNames: [],
   history: undefined,
   damage: "",
+  errorCount: 0,
 };
 
 export interface CopiedVolume {

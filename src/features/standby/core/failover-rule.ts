@@ -39,7 +39,7 @@ export function manualProblem(view: VolumeView, group: StandbyGroup): string | u
   const isRunning = ({ task }: VolumeUse): boolean =>
     task.nodeId === home?.id && task.status.state === TaskState.RUNNING;
   const use = home && isUp(home) && group.uses.find(isRunning);
-  if (!use) return promotionProblem(view, group);
+  if (!use || group.record?.conflict) return promotionProblem(view, group);
   return `${use.service.spec.annotations.name} is running on ${displayName(home)}: "skein volume move ${use.name}" switches to the standby without losing a write`;
 }
 
@@ -48,9 +48,11 @@ export function autoObstacle(view: VolumeView, group: StandbyGroup): string | un
   const [home, node] = [view.nodes.get(group.homeId), view.nodes.get(group.record?.nodeId ?? "")];
   const problem = promotionProblem(view, group);
   if (problem !== undefined || !node || !group.record) return problem;
+  if (group.record.copyCheck?.damage) return "its copy is damaged";
+  if (group.record.conflict !== "") return conflictObstacle(group, node);
   if (contactLagMsOf(group.record) > MAX_LAG_MS) return "its copy is too old";
-  if (!isReady(node) || isExcluded(group, node))
-    return `${displayName(node)} is paused, drained or excluded by a constraint`;
+  const obstacle = placementObstacle(group, node);
+  if (obstacle !== undefined) return obstacle;
   const writer = group.uses.find((use) => writesWithoutLease(use, group.homeId));
   if (writer)
     return `${writer.service.spec.annotations.name} writes ${writer.name} without a lease: set ${LABELS.standby.key}=auto on it too, or mount the volume read-only`;
@@ -67,6 +69,8 @@ export function isFailoverDue(
   group: StandbyGroup,
   { downMs, leaseMs }: HomeSilence,
 ): boolean {
+  if (group.record?.conflict)
+    return group.mode === "auto" && wantsTasks(group) && autoObstacle(view, group) === undefined;
   const home = view.nodes.get(group.homeId);
   if (group.mode !== "auto" || !isDownOrRemoved(home)) return false;
   if (!wantsTasks(group) || (isRebootAnnounced(home) && downMs < REBOOT_MS)) return false;
@@ -77,6 +81,22 @@ export function isFailoverDue(
 
 export function isRebootAnnounced(node: Node | undefined): boolean {
   return conditionOf(node) === "rebooting";
+}
+
+/** A home that is older starts no task, and has nothing that the copy lacks. So neither leases nor the lag count. */
+function conflictObstacle(group: StandbyGroup, standby: Node): string | undefined {
+  if (group.record?.conflict !== "older" || runsOnHome(group))
+    return "its home may have writes that the copy lacks";
+  return placementObstacle(group, standby);
+}
+
+function placementObstacle(group: StandbyGroup, standby: Node): string | undefined {
+  if (isReady(standby) && !isExcluded(group, standby)) return undefined;
+  return `${displayName(standby)} is paused, drained or excluded by a constraint`;
+}
+
+export function runsOnHome({ uses, homeId }: StandbyGroup): boolean {
+  return uses.some(({ task }) => task.nodeId === homeId && task.status.state === TaskState.RUNNING);
 }
 
 export function wantsTasks({ services }: StandbyGroup): boolean {

@@ -13,7 +13,7 @@ interface Span {
 export type History = readonly Span[];
 
 /** Each new standby begins a span. The oldest are forgotten. */
-export const MAX_SPANS = 32;
+const MAX_SPANS = 32;
 /** Release 0.4 may have sent the round after its last snapshot, and deleted it before a retry. */
 const RETRY_MS = 3_600_000;
 
@@ -32,15 +32,12 @@ export function extended(history: History, snapshot: string, base = ""): History
   return [...history.filter((each) => each !== forgotten), { first: snapshot, last: snapshot }];
 }
 
-/** Completes a home's stored history with the snapshots in its pool. Returns undefined if neither exists. */
-export function historyOf(
-  stored: History | undefined,
-  snapshots: readonly string[],
-): History | undefined {
+/** Completes a home's stored history with the snapshots in its pool. */
+export function historyOf(stored: History | undefined, snapshots: readonly string[]): History {
   const sorted = snapshots.toSorted((left, right) => takenMsOf(left) - takenMsOf(right));
   if (stored) return sorted.reduce((history, each) => extended(history, each), stored);
   const latest = sorted.at(-1);
-  if (latest === undefined) return undefined;
+  if (latest === undefined) return [];
   const retried = (first: string): Span => ({
     first,
     last: `${roundOf(first) + 1}-${takenMsOf(first) + RETRY_MS}`,
@@ -49,8 +46,8 @@ export function historyOf(
 }
 
 /** Returns the snapshot that the home took last, or "". */
-export function latestIn(history: History | undefined): string {
-  return history?.at(-1)?.last ?? "";
+export function latestIn(history: History): string {
+  return history.at(-1)?.last ?? "";
 }
 
 function isInOrder(earlier: string, later: string): boolean {

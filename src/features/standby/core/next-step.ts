@@ -7,7 +7,7 @@ import {
   UpdateStatus_UpdateState,
   type Node,
 } from "../../../model/generated/types.ts";
-import { isShutDown, isUp } from "../../../model/node/condition.ts";
+import { conditionOf, isShutDown, isUp } from "../../../model/node/condition.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { REBOOT_MS, STANDBY_ABSENCE_MS } from "../../../model/node/timers.ts";
 import { isReady } from "../../../scheduler/filters.ts";
@@ -38,6 +38,8 @@ export type Step =
   | "relocate"
   | "choose"
   | "copy"
+  /** Compares the home with its standby while no round does. */
+  | "compare"
   /** Checks the home's pool while no round does. */
   | "measure";
 
@@ -48,6 +50,8 @@ export interface GroupHistory extends HomeSilence {
   /** Time since this leader first saw the standby's node down, or 0. */
   readonly standbyDownMs: number;
   readonly standbyFaults: number;
+  /** Rounds in a row in which the standby made no progress. */
+  readonly stalls: number;
   /** Rounds in a row that have failed, for any reason. */
   readonly failedRounds: number;
   /** Time for which `settledStateOf` has had its present value. */
@@ -63,19 +67,19 @@ export function neededSteps(
   const { mode, record, strays, poolId } = group;
   if (isFailoverDue(view, group, history)) return ["failOver"];
   const home = usableHome(view, group);
-  if (!home) return isSendingLastWrites(view, group, history) ? ["copy"] : [];
+  if (!home) return stepsWithoutHome(view, group, history);
   const isSettled = settledStateOf(group) !== undefined && history.settledMs >= SETTLE_MS;
   const node = view.nodes.get(record?.nodeId ?? "");
   const isPooled = poolId !== "";
   const isWanted = mode !== undefined && record !== undefined && group.refusal === undefined;
-  const isNeeded: Readonly<Record<Exclude<Step, "failOver">, boolean>> = {
+  const isNeeded: Readonly<Record<Exclude<Step, "failOver" | "compare">, boolean>> = {
     // The record stays until the volumes have left their pool, and shows why they cannot.
     drop: mode === undefined && record !== undefined && !isPooled,
     switch: isWanted && mustLeave(view, group, home, node),
     relocate:
       isSettled && isReady(home) && (mode === undefined ? isPooled : isWanted && strays.length > 0),
     choose: isWanted && isPooled && (!node || isUnfit(group, node, history)),
-    copy: isPooled && group.refusal === undefined && isUp(node),
+    copy: isPooled && group.refusal === undefined && takesRounds(node),
     measure: isPooled && record !== undefined,
   };
   return URGENCY.filter((step) => isNeeded[step]);
@@ -96,13 +100,39 @@ export function settledStateOf(group: StandbyGroup): string | undefined {
 }
 
 /** Returns the home if it takes orders, has the right data, and no command works on it. */
-export function usableHome(view: VolumeView, { homeId, names }: StandbyGroup): Node | undefined {
-  const node = view.nodes.get(homeId);
-  const isBlocked = (name: string): boolean => {
+function usableHome(view: VolumeView, group: StandbyGroup): Node | undefined {
+  const node = view.nodes.get(group.homeId);
+  return node && !unreachableProblem(view, node) && !isBlocked(view, group) ? node : undefined;
+}
+
+/** Rounds need only the daemon. A node without its engine counts as down, but its containers may still write. */
+export function takesRounds(node: Node | undefined): boolean {
+  return isUp(node) || ["faulty", "diskFailed"].includes(conditionOf(node));
+}
+
+export function canSend(view: VolumeView, group: StandbyGroup): boolean {
+  const { homeId, poolId, refusal } = group;
+  const isCopied = poolId !== "" && refusal === undefined;
+  return isCopied && takesRounds(view.nodes.get(homeId)) && !isBlocked(view, group);
+}
+
+function isBlocked(view: VolumeView, { names }: StandbyGroup): boolean {
+  return names.some((name) => {
     const home = view.homes.get(name);
     return home !== undefined && (home.hold ?? dataProblem(view, home)) !== undefined;
-  };
-  return node && !unreachableProblem(view, node) && !names.some(isBlocked) ? node : undefined;
+  });
+}
+
+function stepsWithoutHome(
+  view: VolumeView,
+  group: StandbyGroup,
+  history: GroupHistory,
+): readonly Step[] {
+  const { homeId, record } = group;
+  const [home, node] = [view.nodes.get(homeId), view.nodes.get(record?.nodeId ?? "")];
+  if (record?.conflict) return isUp(home) ? ["compare"] : [];
+  if (isSendingLastWrites(view, group, history)) return ["copy"];
+  return canSend(view, group) && takesRounds(node) ? ["copy"] : [];
 }
 
 /** A host that shuts down counts as down, but it waits for a round after its tasks have stopped. */
@@ -127,15 +157,20 @@ function mustLeave(
   node: Node | undefined,
 ): boolean {
   if (home.spec.availability !== NodeSpec_Availability.DRAIN || !wantsTasks(group)) return false;
+  if (group.record?.copyCheck?.damage) return false;
   return !!node && isReady(node) && !isExcluded(group, node) && !promotionProblem(view, group);
 }
 
 function isUnfit(
   group: StandbyGroup,
   node: Node,
-  { standbyDownMs, standbyFaults }: GroupHistory,
+  { standbyDownMs, standbyFaults, stalls }: GroupHistory,
 ): boolean {
   const isExpected = hasHoldLabel(node) || isRebootAnnounced(node);
   const isAway = standbyDownMs >= (isExpected ? REBOOT_MS : STANDBY_ABSENCE_MS);
-  return isAway || standbyFaults >= MAX_FAULTS || isExcluded(group, node);
+  const { homeCheck, copyCheck } = group.record ?? {};
+  // A damaged home cannot send all its data, and each attempt would hold up the rounds.
+  if (homeCheck?.damage) return isAway;
+  const isFailing = standbyFaults >= MAX_FAULTS || stalls > 0 || !!copyCheck?.damage;
+  return isAway || isFailing || isExcluded(group, node);
 }

@@ -3,6 +3,7 @@ import type { Standby } from "../../../model/generated/types.ts";
 import { autoObstacle } from "./failover-rule.ts";
 import type { StandbyGroup } from "./groups.ts";
 import { writeTimes, type HomeContact } from "./write-times.ts";
+import { dataProblem } from "../../../manager/volumes/core/problems.ts";
 
 /** Returns `record` as the group's present state makes it, apart from the results of rounds. */
 export function currentRecord(
@@ -19,8 +20,15 @@ export function currentRecord(
     // A home that names another record has changed since the snapshot, as in a restore.
     names: record.names.filter((name) => view.homes.get(name)?.standbyId === record.id),
     ...writeTimes(view, group, record, contact),
-    error: group.refusal ?? record.error,
+    error: group.refusal ?? pauseOf(view, record) ?? record.error,
   };
   const obstacle = mode === "auto" ? autoObstacle(view, { ...group, record: next }) : undefined;
   return { ...next, failoverObstacle: obstacle ?? "" };
+}
+
+/** No round runs while the home's data is in doubt, so the error of the last one would mislead. */
+function pauseOf(view: VolumeView, { names }: Standby): string | undefined {
+  const homes = names.flatMap((name) => view.homes.get(name) ?? []);
+  const home = homes.find((each) => !each.hold && dataProblem(view, each) !== undefined);
+  return home && `nothing is copied until the problem of volume ${home.name} is solved`;
 }

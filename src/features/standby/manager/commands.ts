@@ -9,11 +9,12 @@ import { withDeadline } from "../../../system/async/deadline.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { manualProblem, promotionProblem } from "../core/failover-rule.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
-import { usableHome } from "../core/next-step.ts";
+import { canSend } from "../core/next-step.ts";
 import { failOver } from "./promote.ts";
 import { copyOnce } from "./round.ts";
 import type { Standbys } from "./standbys.ts";
 import { planSwitch, switchOver } from "./switch-over.ts";
+import type { StandbyCall } from "./standby-call.ts";
 
 export { HomeWatch } from "./home-watch.ts";
 export { Standbys } from "./standbys.ts";
@@ -34,12 +35,12 @@ export function failOverVolume(standbys: Standbys, call: CommandCall, name: stri
 }
 
 /** A home whose services have stopped may still be able to send. If it cannot, the failover goes on. */
-async function fetchLastWrites(call: CommandCall, group: StandbyGroup): Promise<void> {
-  const canSend = call.store.view((tx) => {
+async function fetchLastWrites(call: StandbyCall, group: StandbyGroup): Promise<void> {
+  const isPossible = call.store.view((tx) => {
     const view = volumeView(tx);
-    return usableHome(view, group) !== undefined && manualProblem(view, group) === undefined;
+    return canSend(view, group) && manualProblem(view, group) === undefined;
   });
-  if (!canSend) return;
+  if (!isPossible) return;
   await withDeadline(call.clock, LAST_WRITES_MS, call.signal, (signal) =>
     copyOnce({ ...call, signal }, group),
   ).catch((error: unknown) => {

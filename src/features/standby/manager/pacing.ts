@@ -2,18 +2,20 @@ import { backoffMs, type Backoff } from "../../../base/backoff.ts";
 import type { Step } from "../core/next-step.ts";
 
 /** From the start of one round to the next. A failover loses at most this and the length of a round. */
-const ROUND_MS = 5_000;
+export const ROUND_MS = 5_000;
 /** A home that shuts down waits for a round. */
 const LAST_ROUND_MS = 1_000;
 const IDLE_ROUND_MS = 10_000;
-/** A stream without changes has about 100 bytes. */
-const IDLE_BYTES = 1_024;
+/** A stream without changes has 105 bytes and the snapshot's name. The smallest change adds about 60. */
+const IDLE_BYTES = 140;
+const COMPARE_MS = 10_000;
 const MEASURE_MS = 30_000;
 const CHOOSE_MS = 5_000;
 
 const RETRIES: Readonly<Record<Step, Backoff>> = {
   failOver: { firstMs: 1_000, maxMs: 15_000 },
   copy: { firstMs: 1_000, maxMs: 15_000 },
+  compare: { firstMs: COMPARE_MS, maxMs: COMPARE_MS },
   choose: { firstMs: 2_000, maxMs: 30_000 },
   measure: { firstMs: MEASURE_MS, maxMs: MEASURE_MS },
   drop: { firstMs: 1_000, maxMs: 15_000 },
@@ -27,6 +29,10 @@ const RESTARTS: Backoff = { firstMs: 60_000, maxMs: 6 * 3_600_000, factor: 5 };
 export class Pacing {
   /** Rounds in a row that the standby has failed. */
   standbyFaults = 0;
+  /** Rounds in a row in which the standby made no progress. */
+  stalls = 0;
+  /** True if the latest comparison found a task running on an outdated home. */
+  wasRunningOutdated = false;
   /** Set after the standby has rejected a difference. */
   needsWholeCopy = false;
   /** Set by the step in progress. */
@@ -61,7 +67,7 @@ export class Pacing {
   }
 
   copied(startMs: number, bytes: number, isShuttingDown: boolean): void {
-    [this.standbyFaults, this.needsWholeCopy] = [0, false];
+    [this.standbyFaults, this.stalls, this.needsWholeCopy] = [0, 0, false];
     const usualMs = bytes < IDLE_BYTES ? IDLE_ROUND_MS : ROUND_MS;
     this.#dueMs.set("copy", startMs + (isShuttingDown ? LAST_ROUND_MS : usualMs));
     this.#dueMs.set("measure", startMs + MEASURE_MS);
@@ -71,6 +77,7 @@ export class Pacing {
     this.#failures.delete(step);
     this.hasStoppedServices = false;
     if (step === "measure") this.#dueMs.set(step, nowMs + MEASURE_MS);
+    if (step === "compare") this.#dueMs.set(step, nowMs + COMPARE_MS);
     if (step === "choose") this.#dueMs.set(step, nowMs + CHOOSE_MS);
   }
 

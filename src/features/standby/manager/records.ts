@@ -13,7 +13,7 @@ import type { HomeContact } from "../core/write-times.ts";
 import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
 
 /** Nodes write these texts. */
-const MAX_TEXT_CHARS = 400;
+export const MAX_TEXT_CHARS = 400;
 
 type Deps = Pick<CommandCall, "clock" | "entropy" | "relay">;
 
@@ -77,6 +77,15 @@ export function changeRecord(tx: WriteTx, id: string, change: Partial<Standby>):
     spaceWarning: shortened(spaceWarning, MAX_TEXT_CHARS),
   };
   if (!deepEqual(record, next)) STANDBYS.put(tx, id, next);
+}
+
+/** Leaves the record without a copy. That moves to a record which no home names, and is then deleted. */
+export function releaseCopy(tx: WriteTx, { entropy }: Pick<Deps, "entropy">, id: string): void {
+  const record = STANDBYS.get(tx, id);
+  if (!record || record.nodeId === "") return;
+  const abandoned = { ...record, id: newId(entropy) };
+  STANDBYS.put(tx, abandoned.id, abandoned);
+  STANDBYS.put(tx, id, makeStandby({ id, mode: record.mode }));
 }
 
 /** Returns the records that no home names. */

@@ -16,8 +16,9 @@ import {
   type CommandCall,
 } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import { sameGroup } from "./records.ts";
+import { releaseCopy, sameGroup } from "./records.ts";
 import { homeNodeOf, poolOrder } from "./standby-call.ts";
+import { requireCurrentHome } from "./compare.ts";
 
 /**
  * Moves the group's volumes into its pool, or out of it if the standby was turned off. The home copies
@@ -54,6 +55,8 @@ export async function relocate(
   async function* permission(): AsyncGenerator<VolumeChunk> {
     await call.update((tx) => {
       const running = runningIn(tx);
+      // The copy belongs to the history of the pool that the volumes leave.
+      if (id !== group.poolId) releaseCopy(tx, call, group.record?.id ?? "");
       for (const name of names) putLock(tx, name, lock);
       interruptUses(tx, call, running, `volume ${names.join(", ")} is being ${activity}`);
     });
@@ -62,6 +65,7 @@ export async function relocate(
     yield makeVolumeChunk({ isEnd: true });
   }
   store.view((tx) => checkRestartable(tx, runningIn(tx)));
+  await requireCurrentHome(call, group);
   await locks.whileLocked(names, signal, async () => {
     await relay.call(home, poolOrder("relocate", { id }, names), signal, permission());
     await untilInventory(call, home, (view) =>

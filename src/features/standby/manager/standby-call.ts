@@ -16,6 +16,8 @@ import type { StandbyGroup } from "../core/groups.ts";
 export interface StandbyCall extends CommandCall {
   /** IDs of the records that no home names yet, but that a step in progress is about to link. */
   readonly pending: Set<string>;
+  /** IDs of the records whose latest round has succeeded in this term. They are known to match their standby. */
+  readonly matching: Set<string>;
 }
 
 export interface StandbyTarget {

@@ -21,6 +21,9 @@ import {
 import { ignoreOperational, type LeaseTimer, type StandbyCall } from "./standby-call.ts";
 import { STEPS, type StepCall } from "./steps.ts";
 import { isReady } from "../../../scheduler/filters.ts";
+import { Checks } from "./checks.ts";
+import { confirmHome } from "./confirm-home.ts";
+import type { ConfirmHomeRequest } from "../../../model/generated/types.ts";
 
 /** No event tells that a lease has run out, or that a round is due. */
 const POLL_MS = 1_000;
@@ -42,15 +45,19 @@ export class Standbys {
   /** By node ID. */
   readonly #downSinceMs = new Map<string, number>();
   readonly #background: WaitGroup;
+  readonly #checks: Checks;
+  readonly #startMs: number;
   readonly #wake = new Wake();
 
   constructor(term: CommandCall, leaseTimer: LeaseTimer) {
-    this.#term = { ...term, pending: new Set() };
+    this.#term = { ...term, pending: new Set(), matching: new Set() };
+    this.#startMs = term.clock.monotonicMs();
     this.#leaseTimer = leaseTimer;
     this.#background = new WaitGroup((error) => {
       if (!(error instanceof OperationalError))
         term.log.error("a step of a standby failed", { error });
     });
+    this.#checks = new Checks(this.#term, this.#background);
   }
 
   async run(): Promise<void> {
@@ -80,9 +87,13 @@ export class Standbys {
         controller.abort(new OperationalError("cancelled", "A command needs the volume"));
       return this.#occupy(names, call.signal, async (signal) => {
         await Promise.allSettled(earlier.map(({ done }) => done));
-        return work({ ...call, pending: this.#term.pending, signal });
+        return work({ ...this.#term, ...call, signal });
       });
     });
+  }
+
+  confirmHome(nodeId: string, request: ConfirmHomeRequest, signal: AbortSignal): Promise<void> {
+    return confirmHome({ ...this.#term, signal }, nodeId, request, this.#startMs);
   }
 
   async #refreshRecords(groups: readonly StandbyGroup[]): Promise<void> {
@@ -105,7 +116,9 @@ export class Standbys {
       .flatMap((node) => (isReady(node) ? node.id : []))
       .join();
     const pacings = new Map<string, Pacing>();
-    for (const group of standbyGroups(view)) {
+    const groups = standbyGroups(view);
+    this.#checks.startDue(tx, groups);
+    for (const group of groups) {
       // A move that was interrupted after some of its volumes has made progress, and continues soon.
       const key = [group.names[0], group.homeId, group.record?.id, ...group.strays].join(" ");
       const pacing = this.#pacings.get(key) ?? new Pacing();
@@ -115,6 +128,7 @@ export class Standbys {
         ...this.#silenceOf(tx, group),
         standbyDownMs: this.#downMs(tx, group.record?.nodeId ?? ""),
         standbyFaults: pacing.standbyFaults,
+        stalls: pacing.stalls,
         failedRounds: pacing.failedRounds,
         settledMs: pacing.settledMs(settledStateOf(group), nowMs),
       };
@@ -124,6 +138,7 @@ export class Standbys {
     }
     this.#pacings = pacings;
     for (const record of abandonedRecords(tx)) {
+      this.#term.matching.delete(record.id);
       if (this.#work.has(record.id) || this.#term.pending.has(record.id)) continue;
       this.#start([record.id], (signal) =>
         discardCopy({ ...this.#term, signal }, record).catch(() =>

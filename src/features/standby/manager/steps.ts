@@ -12,9 +12,14 @@ import { relocate } from "./relocate.ts";
 import { copyOnce } from "./round.ts";
 import { homeNodeOf, measurePool, standbyOf, type StandbyCall } from "./standby-call.ts";
 import { switchOver } from "./switch-over.ts";
+import { runsOnHome } from "../core/failover-rule.ts";
+import { askStandby, compareCopies } from "./compare.ts";
+import { STALL_MS } from "./stall.ts";
+import { backoffMs, type Backoff } from "../../../base/backoff.ts";
 
 /** The cleanup of unused images may have removed them since. */
 const PULL_AGAIN_MS = 3_600_000;
+const STALLS: Backoff = { firstMs: STALL_MS, maxMs: 32 * STALL_MS };
 
 export interface StepCall extends StandbyCall {
   readonly pacing: Pacing;
@@ -39,6 +44,7 @@ export const STEPS: Readonly<Record<Step, (call: StepCall, group: StandbyGroup) 
     relocate: (call, group) => relocate(call, group, () => (call.pacing.hasStoppedServices = true)),
     choose: chooseStandby,
     copy,
+    compare,
     async measure(call, group) {
       const { spaceWarning } = await measurePool(call, group);
       await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { spaceWarning }));
@@ -49,13 +55,29 @@ async function copy(call: StepCall, group: StandbyGroup): Promise<void> {
   const { pacing, clock } = call;
   const startMs = clock.monotonicMs();
   const onStandbyFault = (error: unknown): void => {
+    if (errorCodeOf(error) === "deadlineExceeded") pacing.stalls++;
     if (call.signal.aborted || errorCodeOf(error) !== "failedPrecondition") return;
     // One failure may be a stream that the home's side has cut.
     pacing.needsWholeCopy = ++pacing.standbyFaults % 3 === 0;
   };
   pullImages(call, group);
-  const bytes = await copyOnce(call, group, { isWhole: pacing.needsWholeCopy, onStandbyFault });
+  // A standby that is only slow, and that no node can replace, must finish in the end.
+  const stallMs = backoffMs(STALLS, pacing.stalls + 1);
+  const bytes = await copyOnce(call, group, {
+    isWhole: pacing.needsWholeCopy,
+    stallMs,
+    onStandbyFault,
+  });
   pacing.copied(startMs, bytes, isShutDown(homeNodeOf(call, group)));
+}
+
+async function compare(call: StepCall, group: StandbyGroup): Promise<void> {
+  // After a reboot, a task is stored as running for a moment. A machine restored with its memory keeps running it.
+  const isWriting = call.pacing.wasRunningOutdated && runsOnHome(group);
+  call.pacing.wasRunningOutdated = runsOnHome(group);
+  if (isWriting && group.record?.conflict === "older")
+    await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { conflict: "diverged" }));
+  else await compareCopies(call, group, await askStandby(call, group));
 }
 
 /** A failover must not wait for a registry. */

@@ -22,6 +22,10 @@ import { changeHomes, makeWay, markFormerCopies, openCopy } from "./promote.ts";
 import { linkRecord, sameGroup } from "./records.ts";
 import { copyOnce } from "./round.ts";
 import { poolOrder, standbyOf, type StandbyCall } from "./standby-call.ts";
+import { damageProblem } from "../../../manager/volumes/core/copy-faults.ts";
+import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import { checkPool, sidesOf } from "./checks.ts";
+import { ROUND_MS } from "./pacing.ts";
 
 /** The last round carries what was written during the one before it, so those repeat until one is this short. */
 const SHORT_ROUND_MS = 1_500;
@@ -47,6 +51,7 @@ export async function switchOver(
   const onBytes = (count: number): void => report("copying", count);
   report("pulling");
   await relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
+  await verifyCopy(call, group, () => report("checking"));
   await makeWay(call, group);
   for (
     let round = 0, tookMs = Infinity;
@@ -69,7 +74,7 @@ export async function switchOver(
   const copied = store.view((tx) => checked(tx, group));
   const { record } = standbyOf(call, copied);
   await openCopy(call, copied);
-  const reversed = { ...record, id: newId(entropy), nodeId: group.homeId, poolId: group.poolId };
+  const reversed = reversedRecord(record, group, newId(entropy));
   call.pending.add(reversed.id);
   try {
     await call.update((tx) => {
@@ -84,7 +89,54 @@ export async function switchOver(
     call.pending.delete(reversed.id);
   }
   await markFormerCopies(call, group);
+  if (isSwapped) await repeatSnapshot(call, reversed);
   report("moved");
+}
+
+/** Throws if the standby cannot read its copy. Rounds continue meanwhile, because that can take long. */
+async function verifyCopy(
+  call: StandbyCall,
+  group: StandbyGroup,
+  onStart: () => void,
+): Promise<void> {
+  const side = call.store
+    .view((tx) => sidesOf(tx, group))
+    .find(({ field }) => field === "copyCheck");
+  if (!side) return;
+  onStart();
+  const keepCopying = async (signal: AbortSignal): Promise<void> => {
+    for (;;) {
+      await call.clock.sleep(ROUND_MS, signal);
+      if (signal.aborted) return;
+      await copyOnce({ ...call, signal }, group).catch((error: unknown) => {
+        if (!signal.aborted) throw error;
+      });
+    }
+  };
+  await runConcurrently(
+    call.signal,
+    [(signal) => checkPool({ ...call, signal }, group, side, true), keepCopying],
+    { untilFirst: true },
+  );
+  call.signal.throwIfAborted();
+  call.store.view((tx) => checked(tx, group));
+}
+
+function reversedRecord(record: Standby, { homeId, poolId }: StandbyGroup, id: string): Standby {
+  const { homeCheck: copyCheck, copyCheck: homeCheck } = record;
+  return { ...record, id, nodeId: homeId, poolId, homeCheck, copyCheck };
+}
+
+/**
+ * Gives the former home a base that it has received. Before 6.10.1, `btrfs receive` does not find the source
+ * of a cloned file in a snapshot that was taken locally. If this fails, such a round falls back to all data.
+ */
+async function repeatSnapshot(call: StandbyCall, { names, nodeId }: Standby): Promise<void> {
+  const group = call.store.view((tx) => groupWith(volumeView(tx), names[0] ?? ""));
+  if (!group) return;
+  await copyOnce(call, group, { isRepeat: true }).catch((error: unknown) => {
+    call.log.warn("the first round after a move failed", { nodeId, reason: messageOf(error) });
+  });
 }
 
 /** Throws unless the standby has every volume, and can run the services. */
@@ -104,7 +156,10 @@ export function planSwitch(tx: ReadTx, planned: StandbyGroup, nowMs: number): Mo
 
 function checked(tx: ReadTx, planned: StandbyGroup): StandbyGroup {
   const group = sameGroup(tx, planned);
-  const problem = promotionProblem(volumeView(tx), group);
+  const { record, names } = group;
+  const problem = record?.copyCheck?.damage
+    ? damageProblem(volumeView(tx), names[0] ?? "", record)
+    : promotionProblem(volumeView(tx), group);
   return problem === undefined ? group : precondition(`cannot move to the standby: ${problem}`);
 }
 

@@ -1,32 +1,22 @@
 import { must } from "../../../base/assert.ts";
 import { OperationalError } from "../../../base/errors.ts";
-import { makePoolFacts, type PoolOrder, type VolumeReply } from "../../../model/generated/types.ts";
+import { makePoolFacts, type PoolOrder } from "../../../model/generated/types.ts";
 import { replacedName } from "../../../model/task/replaced-name.ts";
 import { isPoolId } from "../../../model/task/pools.ts";
 import { childController, unlessAborted } from "../../../system/async/deadline.ts";
-import {
-  archiveIn,
-  checkSource,
-  identify,
-  partOf,
-  type OrderCall,
-} from "../../../worker/agent/volumes/carry-out.ts";
-import { canReceive, isSnapshotName, keptOnStandby, snapshotToPromote } from "../core/snapshots.ts";
-import type { Pools, PoolState } from "./pools.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { identify, type OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
+import { historyOf } from "../core/history.ts";
+import { isSnapshotName, snapshotToPromote } from "../core/snapshots.ts";
+import { LOST, existing, refuse, type PoolCall, type Replies } from "./pool-call.ts";
+import type { Pools } from "./pools.ts";
 import { relocateVolumes } from "./relocate-order.ts";
+import { describe, receive, send } from "./round-orders.ts";
 
-type Replies = AsyncGenerator<Partial<VolumeReply>, void, undefined>;
-
-interface PoolCall extends OrderCall {
-  readonly host: Pools;
-  readonly pool: PoolOrder;
-}
-
-const LOST = { pool: makePoolFacts({ isLost: true }) };
-
-/** Carries out the leader's orders for pools, one at a time for each pool. */
+/** Carries out the leader's orders for pools, one at a time for each pool. Those that only read run beside the others. */
 export class PoolOrders {
   readonly #host: Pools;
+  readonly #clock: Clock;
   /** The latest order of each pool. */
   readonly #latest = new Map<
     string,
@@ -36,7 +26,8 @@ export class PoolOrders {
   /** The number of each pool's latest order, if that has sent a snapshot. */
   readonly #sent = new Map<string, number>();
 
-  constructor(host: Pools) {
+  constructor(host: Pools, clock: Clock) {
+    this.#clock = clock;
     this.#host = host;
   }
 
@@ -48,7 +39,7 @@ export class PoolOrders {
   /** Cancels the pool's earlier order: that may wait a long time for a leader that has lost its power. */
   async *carryOut(call: OrderCall): Replies {
     const pool = checked(must(call.order.pool, "a pool order"));
-    const [key, number] = [pool.id || call.staging, ++this.#orderCount];
+    const [key, number] = [queueOf(call, pool), ++this.#orderCount];
     const earlier = this.#latest.get(key);
     earlier?.controller.abort(new OperationalError("cancelled", "a later order needs the pool"));
     const { controller, release } = childController(call.signal);
@@ -58,6 +49,7 @@ export class PoolOrders {
       signal,
       input: () => call.input(signal),
       host: this.#host,
+      clock: this.#clock,
       pool,
     });
     let end = (): void => undefined;
@@ -81,12 +73,25 @@ export class PoolOrders {
   }
 }
 
+function queueOf({ order, staging }: OrderCall, { id }: PoolOrder): string {
+  if (id === "" || order.action === "pool-describe") return staging;
+  return order.action === "pool-check" ? `check of ${id}` : id;
+}
+
 async function* repliesTo(call: PoolCall): Replies {
   const { host, pool, order, signal } = call;
   switch (order.action) {
-    case "pool-measure":
-      yield { pool: makePoolFacts(factsOf(await existing(call))) };
-      return;
+    case "pool-measure": {
+      const { usedBytes, spaceWarning } = await existing(call);
+      return yield { pool: makePoolFacts({ usedBytes, spaceWarning }) };
+    }
+    case "pool-describe":
+      return yield* describe(call);
+    case "pool-check":
+      await existing(call);
+      return yield {
+        pool: makePoolFacts({ damage: await host.check(pool.id, pool.isUrgent, signal) }),
+      };
     case "pool-reserve":
       return host.reserve(pool.id, pool.bytes, signal);
     case "pool-send":
@@ -111,40 +116,6 @@ async function* repliesTo(call: PoolCall): Replies {
   }
 }
 
-/** Replies with the pool's facts, and then with the stream of a new snapshot. */
-async function* send(call: PoolCall): Replies {
-  const { host, pool, order, volumes, signal } = call;
-  const checkStopped = async (): Promise<void> => {
-    for (const name of pool.isFinal ? order.names : []) await volumes.checkUnused(name, signal);
-  };
-  const state = await existing(call);
-  for (const [at, name] of order.names.entries()) {
-    await checkSource(call, name, pool.identities[at] ?? "");
-    const volume = await volumes.inspect(name, signal);
-    if (volume?.poolId !== pool.id || volume.isSuperseded)
-      refuse(`volume ${name} has changed there`);
-  }
-  const base = pool.isWhole ? undefined : state.snapshots.find((each) => each === pool.base);
-  await host.keepSnapshots(pool.id, [pool.base], signal);
-  await checkStopped();
-  await host.takeSnapshot(pool.id, pool.snapshot, signal);
-  await checkStopped();
-  yield { pool: makePoolFacts({ ...factsOf(state), isWhole: base === undefined }) };
-  yield* partOf(host.send(pool.id, pool.snapshot, base, signal));
-}
-
-async function* receive({ host, pool, input, signal }: PoolCall): Replies {
-  const state = await host.inspect(pool.id, signal);
-  if (!state || !canReceive(state, pool.base)) return yield LOST;
-  const kept = keptOnStandby(state.snapshots, pool.base);
-  await host.keepSnapshots(pool.id, kept, signal);
-  // The present copy stays until the new one is complete.
-  const keptBytes = pool.isWhole && kept.length > 0 ? state.usedBytes : 0;
-  await host.reserve(pool.id, keptBytes + pool.bytes, signal);
-  await host.receive(pool.id, pool.snapshot, archiveIn(input()[Symbol.asyncIterator]()), signal);
-  yield { pool: makePoolFacts() };
-}
-
 /** Renames the volumes that have the names of those to promote. */
 async function vacate({ host, pool, order, volumes, signal }: PoolCall): Promise<void> {
   for (const name of order.names) {
@@ -165,23 +136,11 @@ async function* promote(call: PoolCall): Replies {
     // After a restore, the leader may not know that this pool has been a home since.
     if (volume?.isSuperseded === true) return yield LOST;
   }
+  const history = historyOf(state?.mark.history ?? [], state?.snapshots ?? []);
+  await host.changeMark(pool.id, { history }, signal);
   await host.promote(pool.id, snapshot, order.names, signal);
   for (const name of order.names)
     yield { facts: await identify(call, name), pool: makePoolFacts({ snapshot }) };
-}
-
-async function existing({ host, pool, signal }: PoolCall): Promise<PoolState> {
-  return (
-    (await host.inspect(pool.id, signal)) ??
-    refuse(`its pool ${pool.id} is missing: mount the disk of the engine's volumes`)
-  );
-}
-
-function factsOf({
-  usedBytes,
-  spaceWarning,
-}: PoolState): Pick<PoolState, "usedBytes" | "spaceWarning"> {
-  return { usedBytes, spaceWarning };
 }
 
 /** These become parts of paths. */
@@ -190,8 +149,4 @@ function checked(pool: PoolOrder): PoolOrder {
     (pool.id === "" || isPoolId(pool.id)) &&
     [pool.snapshot, pool.base].every((each) => each === "" || isSnapshotName(each));
   return isValid ? pool : refuse("the order names an invalid pool or snapshot");
-}
-
-function refuse(message: string): never {
-  throw new OperationalError("failedPrecondition", message);
 }

@@ -1,15 +1,21 @@
 import type { DirectoryTarget } from "../../../worker/engine/engine.ts";
 import type { PoolContents } from "../core/snapshots.ts";
+import type { CopyMark } from "../core/copy.ts";
 
 export interface PoolState extends PoolContents {
+  readonly mark: CopyMark;
+  /** The volumes of a home, or those in a standby's newest snapshot. */
+  readonly names: readonly string[];
+  /** True if a read has failed since the latest check. */
+  readonly hasNewErrors: boolean;
   readonly usedBytes: number;
   /** Why the pool cannot grow, if it is nearly full. Otherwise "". */
   readonly spaceWarning: string;
 }
 
 /**
- * The pools of one host. Implemented with Btrfs, and in the simulator. Calls for one pool are sequential.
- * A snapshot is complete only once it is on the disk, and `inspect` lists no others.
+ * The pools of one host. Implemented with Btrfs, and in the simulator. Calls for one pool are sequential,
+ * except `inspect`, `changeMark` and `check`. A snapshot is complete only once it is on the disk, and `inspect` lists no others.
  */
 export interface Pools {
   /** Returns undefined if the host has no such pool. */
@@ -19,6 +25,12 @@ export interface Pools {
   discard(id: string, signal: AbortSignal): Promise<void>;
   /** Takes a snapshot of all volumes in the pool, at one instant. */
   takeSnapshot(id: string, snapshot: string, signal: AbortSignal): Promise<void>;
+  /** Takes a snapshot with the same files as `base`. */
+  repeatSnapshot(id: string, snapshot: string, base: string, signal: AbortSignal): Promise<void>;
+  /** Also writes this node's cluster into the mark. */
+  changeMark(id: string, change: Partial<CopyMark>, signal: AbortSignal): Promise<void>;
+  /** Reads the whole pool from the disk. Returns what is damaged, or "", and writes that into the mark. */
+  check(id: string, isUrgent: boolean, signal: AbortSignal): Promise<string>;
   /** Deletes all other snapshots, also incomplete ones. */
   keepSnapshots(id: string, snapshots: readonly string[], signal: AbortSignal): Promise<void>;
   /** Streams the snapshot, or only its difference from `base`. */

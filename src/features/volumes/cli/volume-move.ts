@@ -172,6 +172,8 @@ function stepText(progress: VolumeProgress, previous: string, hasFirstPass: bool
       if (previous === "verifying") return "Copying the next volume\n";
       if (progress.isLive) return `${heading}Copying while the services run\n`;
       return hasFirstPass ? "Copying the changes\n" : "Copying\n";
+    case "checking":
+      return `Checking the copy on ${target}\n`;
     case "verifying":
       return "Verifying\n";
     case "waiting":

@@ -200,7 +200,7 @@ function warningsOf({
   // An older leader names only the last failover.
   const open = openFailovers.length === 0 && failover && isKept ? [failover] : openFailovers;
   const lost = open.map((each) => failoverText(name, each));
-  return [problem, standby?.problem ?? "", ...lost].filter((text) => text !== "");
+  return [...new Set([problem, standby?.problem ?? ""]), ...lost].filter((text) => text !== "");
 }
 
 function volumeRow(each: VolumeSummary, nowMs: number): Row {

@@ -33,6 +33,10 @@ const standbyStatus = record(makeStandbyStatus, {
   lagMs: always("LagMs", count),
   problem: always("Problem", text),
   volumes: always("Volumes", listOf(text)),
+  isAhead: omitEmpty("Ahead", flag),
+  damage: omitEmpty("Damage", text),
+  homeDamage: omitEmpty("HomeDamage", text),
+  checkedMs: omitEmpty("CheckedAt", epochTime),
 });
 
 const failover = record(makeFailover, {

@@ -22,6 +22,8 @@ import {
   unsupportedProblem,
 } from "../../../manager/volumes/core/directories.ts";
 import { isPromotedOn } from "../../../manager/volumes/core/standby.ts";
+import { standbyAheadOf } from "../../../manager/volumes/core/copy-faults.ts";
+import type { ReadTx } from "../../../manager/store/store.ts";
 
 /** Time for the sizes of all volumes, and for those of one. Counting many files is slow. */
 const MEASURE_ALL_MS = 3_000;
@@ -32,6 +34,11 @@ const MEASURED_NODES = 64;
 export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeRequest): Promise<void> {
   const { store, locks, relay, signal } = call;
   return locks.whileLocked([name], signal, async () => {
+    if (store.view((tx) => outdatedGroup(tx, name, nodeId)).length > 0)
+      return call.update((tx) => {
+        for (const each of outdatedGroup(tx, name, nodeId))
+          changeHome(tx, call, each, optionalNode(tx, nodeId));
+      });
     const chosen = store.view((tx) => optionalNode(tx, nodeId));
     // A node that has just joined has not told yet whether it has a copy, or a marked one.
     if (chosen) await untilInventory(call, chosen, (view) => !owesInventory(view, chosen));
@@ -56,6 +63,13 @@ export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeReques
     // If this fails, `tidy` repeats it.
     await markCopies(call, name).catch(() => undefined);
   });
+}
+
+/** Returns the volumes to choose together, if the node is a home that lacks writes of its standby. */
+function outdatedGroup(tx: ReadTx, name: string, nodeId: string): readonly string[] {
+  const view = volumeView(tx);
+  const names = standbyAheadOf(view, name)?.names ?? [];
+  return names.filter((each) => view.homes.get(each)?.nodeId === nodeId);
 }
 
 /** The user may have put a directory's files on a node that does not list them yet. */

@@ -9,6 +9,7 @@ import { usesByName } from "../../volumes/core/summaries.ts";
 import { follows } from "../../volumes/core/volume-rule.ts";
 import { replaceTasks } from "../../volumes/locks.ts";
 import { VOLUME_INVENTORIES, putHome, volumeView } from "../../volumes/volume-records.ts";
+import { poolOn } from "../../volumes/core/standby.ts";
 
 /** Gives homes back to a host that has joined again under a new node id. A key is a volume's name. */
 export function returningHosts(deps: LoopDeps): Reconciler {
@@ -37,6 +38,8 @@ export function returningHosts(deps: LoopDeps): Reconciler {
       );
       putHome(tx, {
         ...homeOn(view, name, node),
+        // The host may have returned with an older disk, which only its standby can show.
+        standbyId: poolOn(view, node.id, name) === "" ? "" : former.standbyId,
         // If the former id ever connects again, it has another disk.
         supersededNodeIds: [...former.supersededNodeIds, former.nodeId].filter((id) =>
           tx.nodes.get(id),

@@ -22,6 +22,7 @@ import { isRecreated } from "./identity.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
 import { failoverAdviceOf, lastCopyAdviceOf } from "./standby.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
+import { conflictProblem } from "./copy-faults.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
@@ -68,7 +69,9 @@ export function dataProblem(view: VolumeView, home: VolumeHome): string | undefi
   }
   if (isRecreated(view, name)) return recreatedProblem(view, home, node);
   if (isMarked(view, nodeId, name)) return supersededProblem(view, name, nodeId);
-  return rivals.length > 0 ? choiceProblem(view, name, [nodeId, ...rivals]) : undefined;
+  return rivals.length > 0
+    ? choiceProblem(view, name, [nodeId, ...rivals])
+    : conflictProblem(view, name);
 }
 
 function recreatedProblem(view: VolumeView, home: VolumeHome, node: Node): string {

@@ -15,6 +15,7 @@ import { ownValue } from "../../../base/object/own-value.ts";
 import { isRecreated } from "./identity.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
 import { homeWaitText } from "./awaited-homes.ts";
+import { conflictProblem, damageProblem, standbyAheadOf } from "./copy-faults.ts";
 
 /** A copy that lags more is reported, and not promoted without a command. */
 export const MAX_LAG_MS = 60_000;
@@ -68,9 +69,22 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     hostname,
     copiedMs: isCopied ? record.copiedMs : 0,
     lagMs,
-    problem: spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state],
+    problem:
+      conflictProblem(view, name) ??
+      damageProblem(view, name, record) ??
+      (spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state]),
     volumes,
+    ...faultsOf(record),
+    isAhead: standbyAheadOf(view, name) !== undefined,
   });
+}
+
+function faultsOf({ homeCheck, copyCheck }: Standby): Partial<StandbyStatus> {
+  return {
+    damage: copyCheck?.damage ?? "",
+    homeDamage: homeCheck?.damage ?? "",
+    checkedMs: Math.min(homeCheck?.atMs ?? 0, copyCheck?.atMs ?? 0),
+  };
 }
 
 function lagCause(record: Standby, node: Node | undefined): string {
@@ -90,9 +104,9 @@ function obstacleText(name: string, { failoverObstacle }: Standby, node: Node | 
 
 /** Returns the way out that a standby offers when the home is down or has lost the data. */
 export function failoverAdviceOf(view: VolumeView, name: string): string | undefined {
-  const { copiedMs = 0, hostname = "", mode, problem } = standbyStatusOf(view, name) ?? {};
+  const { copiedMs = 0, hostname = "", mode, problem, damage } = standbyStatusOf(view, name) ?? {};
   if (copiedMs === 0) return undefined;
-  const command = `run "skein volume failover ${name}" to use the copy on ${hostname} from ${instantText(copiedMs)}`;
+  const command = `run "skein volume failover ${name}" to use the ${damage ? "damaged " : ""}copy on ${hostname} from ${instantText(copiedMs)}`;
   return mode === "auto" && problem === "" ? `wait for the failover, or ${command}` : command;
 }
 
@@ -104,7 +118,10 @@ export function lastCopyAdviceOf(view: VolumeView, name: string): string | undef
   const isNodeUp = (id = ""): boolean => isUp(view.nodes.get(id));
   const homeId = currentHome(view, name)?.nodeId ?? "";
   const isAtHome =
-    isNodeUp(homeId) && hasCopy(view, homeId, name) !== false && !isRecreated(view, name);
+    isNodeUp(homeId) &&
+    hasCopy(view, homeId, name) !== false &&
+    !isRecreated(view, name) &&
+    !standbyAheadOf(view, name);
   return !isAtHome && isNodeUp(standbyRecordOf(view, name)?.nodeId)
     ? failoverAdviceOf(view, name)
     : undefined;

@@ -15,6 +15,7 @@ import type {
   Engine,
   Exit,
   EngineTask,
+  EngineVolume,
   EngineVolumes,
   LogLine,
   RestartPermits,
@@ -32,6 +33,12 @@ import { untilAborted } from "../../../system/async/deadline.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
 import { keptNetworks } from "../../../model/proxy/reload.ts";
 import { LEASE_EXPIRED } from "../../../model/status/stored-texts.ts";
+import type { HomeConfirmations } from "../volumes/home-confirmations.ts";
+
+interface StandbyHooks {
+  readonly pools: Pick<AgentPools, "prepare"> | undefined;
+  readonly homes: HomeConfirmations;
+}
 
 /**
  * Wraps an engine. Before a task is prepared or started, it waits for the task's networks, expands
@@ -43,7 +50,7 @@ export class ExpandingEngine implements Engine {
   readonly #describe: (signal: AbortSignal) => Promise<NodeDescription>;
   readonly #dependencies: DependencyReader;
   readonly #networks: Pick<AgentNetworks, "ready"> | undefined;
-  readonly #pools: Pick<AgentPools, "prepare"> | undefined;
+  readonly #standby: StandbyHooks | undefined;
   /** Tasks that start together wait for the first one's description. */
   readonly #describing = new Semaphore(1);
   #node: NodeDescription | undefined;
@@ -57,9 +64,9 @@ export class ExpandingEngine implements Engine {
     describe: (signal: AbortSignal) => Promise<NodeDescription>,
     dependencies: DependencyReader,
     networks?: Pick<AgentNetworks, "ready">,
-    pools?: Pick<AgentPools, "prepare">,
+    standby?: StandbyHooks,
   ) {
-    this.#pools = pools;
+    this.#standby = standby;
     this.#engine = engine;
     this.#describe = describe;
     this.#dependencies = dependencies;
@@ -83,8 +90,9 @@ export class ExpandingEngine implements Engine {
   }
 
   async start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void> {
-    await this.#withFiles(task, signal, (expanded) =>
-      this.#engine.start(expanded, signal, onUnchecked).catch((cause: unknown) => {
+    await this.#withFiles(task, signal, async (expanded, volumes) => {
+      await this.#standby?.homes.confirm(task, volumes, signal);
+      await this.#engine.start(expanded, signal, onUnchecked).catch((cause: unknown) => {
         // The watchdog also stops a container that is not healthy yet.
         const hasFailed = cause instanceof OperationalError && !isTemporary(cause);
         if (!hasFailed || !this.watchdog?.get(task.id) || holdsLease(this.watchdog, task.id))
@@ -92,8 +100,8 @@ export class ExpandingEngine implements Engine {
         throw new OperationalError("failedPrecondition", `not started: ${LEASE_EXPIRED}`, {
           cause,
         });
-      }),
-    );
+      });
+    });
   }
 
   /** Uses the files of the last run, because a restarted daemon has no secrets without a leader. */
@@ -197,7 +205,7 @@ export class ExpandingEngine implements Engine {
   async #withFiles(
     task: Task,
     signal: AbortSignal,
-    step: (expanded: Task) => Promise<void>,
+    step: (expanded: Task, volumes: readonly EngineVolume[]) => Promise<void>,
   ): Promise<void> {
     try {
       await this.#networks?.ready(networkIdsOf(task), signal);
@@ -208,9 +216,8 @@ export class ExpandingEngine implements Engine {
       const expanded = valueOrThrow(expandTask(task, node, budget));
       const files = valueOrThrow(taskFiles(expanded, node, this.#dependencies, budget));
       if (files.length > 0) await this.#engine.provide(expanded, files, signal);
-      await this.#pools?.prepare(task, signal);
-      await checkVolumes(this.#engine.volumes, task, signal);
-      await step(expanded);
+      await this.#standby?.pools?.prepare(task, signal);
+      await step(expanded, await checkVolumes(this.#engine.volumes, task, signal));
     } catch (error) {
       if (!signal.aborted && !isTemporary(error)) await this.#engine.withdraw(task.id);
       throw error;

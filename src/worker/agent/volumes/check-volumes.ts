@@ -7,7 +7,7 @@ import {
   requiredVolumesOf,
   mountsOf,
 } from "../../../model/task/named-volumes.ts";
-import type { EngineVolumes } from "../../engine/engine.ts";
+import type { EngineVolume, EngineVolumes } from "../../engine/engine.ts";
 import { hostPathOf, isInside } from "../../../model/task/directories.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -15,14 +15,15 @@ import { isOtherData } from "../../../model/task/data-identity.ts";
 
 /**
  * Throws if the task would start on an empty or stale volume. The leader may not know yet that a
- * volume is gone, and after a restore it does not know that one was superseded.
+ * volume is gone, and after a restore it does not know that one was superseded. Returns those that exist.
  */
 export async function checkVolumes(
   volumes: EngineVolumes | undefined,
   task: Task,
   signal: AbortSignal,
-): Promise<void> {
-  if (!volumes) return;
+): Promise<readonly EngineVolume[]> {
+  if (!volumes) return [];
+  const found: EngineVolume[] = [];
   await checkPinnedPaths(volumes, task, signal);
   for (const { name } of namedVolumesOf(task)) {
     if (isAnchor(name)) continue;
@@ -32,7 +33,9 @@ export async function checkVolumes(
     const recorded = LABELS.requiredData.read(task.annotations.labels)?.split(",")[at];
     if (isOtherData(recorded, volume?.identity)) refuse(name, "was created again on");
     if (volume?.isSuperseded === true && !acceptsAnyCopy(task)) refuse(name, "is superseded on");
+    if (volume) found.push(volume);
   }
+  return found;
 }
 
 /** A rollback can bring back a spec that an earlier `skein up` pinned to the former home of a directory. */

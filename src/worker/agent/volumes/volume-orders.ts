@@ -28,8 +28,8 @@ const DISCARD_RETRY_MS = 5_000;
 /** Also the longest time for which an order continues after the leader has given it up. */
 const KEEPALIVE_MS = 2_000;
 const STAGING_ACTIONS = ["write", "receive", "update", "backup", "restore", "pool-relocate"];
-/** These come every few seconds, and use only snapshots. */
-const ROUND_ACTIONS = ["pool-send", "pool-receive"];
+/** These come often or take long, and change no volume's files. */
+const ROUND_ACTIONS = ["pool-send", "pool-receive", "pool-describe", "pool-check"];
 const UNLOGGED_ACTIONS = ["measure", "space", "pool-measure", ...ROUND_ACTIONS];
 
 /** Carries out the leader's orders. They outlast the session in which they arrived. */

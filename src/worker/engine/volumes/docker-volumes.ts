@@ -293,6 +293,8 @@ export class DockerVolumes implements EngineVolumes {
     if (!volume || !isPlain(volume)) return;
     await writeMark(await visible(volume.at("Mountpoint").text()), exemptId);
     this.#watch.changed();
+    if (poolOf(volume) !== "")
+      await this.#pools?.mark(poolOf(volume), name, exemptId === "", signal);
   }
 
   async guard(names: readonly string[], signal: AbortSignal): Promise<void> {

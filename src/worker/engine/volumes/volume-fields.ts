@@ -9,6 +9,7 @@ import type { JsonView } from "../json-view.ts";
 import { exists, refusal } from "./directories.ts";
 import { inspectData, type SharedStats } from "./identity.ts";
 import { isSuperseded } from "./marks.ts";
+import { birthMsOf } from "../../../model/task/data-identity.ts";
 
 /** A reboot deletes these paths, and their services must start anyway. */
 const SCRATCH_PATH = /^\/tmp\/[^/]+$/;
@@ -33,7 +34,9 @@ export async function describe(
     ...(poolId !== "" && { poolId }),
     ...data,
     // A move into or out of a pool keeps the data, and so its identity.
-    ...(data && former && data.identity === actual && { identity: former }),
+    ...(data &&
+      former &&
+      data.identity === actual && { identity: former, relocatedMs: birthMsOf(actual) }),
     isPlain: isLocal,
     isSuperseded: isLocal && (await isSuperseded(volume.at("Mountpoint").text(), nodeId)),
   };

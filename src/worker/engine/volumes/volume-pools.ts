@@ -6,6 +6,8 @@ export interface VolumePools {
   deleteFiles(poolId: string, name: string, signal: AbortSignal): Promise<void>;
   /** Gives the volume's files to the new volume `kept`, and removes `name`. */
   setAside(name: string, kept: string, signal: AbortSignal): Promise<void>;
+  /** Notes in the pool whether the volume is superseded. */
+  mark(poolId: string, name: string, isSuperseded: boolean, signal: AbortSignal): Promise<void>;
   /** Prepares a snapshot, which lasts as long as the volume `staging`. */
   snapshotOf(
     poolId: string,

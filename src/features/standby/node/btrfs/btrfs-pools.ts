@@ -13,10 +13,17 @@ import { PoolFile } from "./pool-file.ts";
 import type { PooledVolumes } from "./pooled-volumes.ts";
 import { run } from "./programs.ts";
 import { Subvolumes, entriesOf } from "./subvolumes.ts";
+import { deepEqual } from "../../../../base/object/deep-equal.ts";
+import { SerialQueue } from "../../../../system/async/serial-queue.ts";
+import { writeFileAtomically } from "../../../../system/real/files.ts";
+import type { CopyMark } from "../../core/copy.ts";
+import { MARK_FILE, readCopy, readCopyMark } from "./read-copy.ts";
+import { errorCountOf, findDamage } from "./scrub.ts";
 
 interface Pool {
   readonly file: PoolFile;
   readonly subvolumes: Subvolumes;
+  readonly markWrites: SerialQueue;
   /** Ends the `send` in progress. */
   sending?: AbortController | undefined;
 }
@@ -27,9 +34,11 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   /** The pools in which this daemon has left a journal. */
   readonly unfinishedIds = new Set<string>();
   readonly #root: string;
+  readonly #clusterId: string;
   readonly #pools = new Map<string, Pool>();
 
-  constructor(volumesRoot: string, volumes: PooledVolumes) {
+  constructor(volumesRoot: string, volumes: PooledVolumes, clusterId = "") {
+    this.#clusterId = clusterId;
     this.#root = volumesRoot;
     this.volumes = volumes;
   }
@@ -43,7 +52,11 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     const known = this.#pools.get(id);
     if (known) return known;
     const file = new PoolFile(this.#root, id);
-    const pool = { file, subvolumes: new Subvolumes(file.mountPoint) };
+    const pool = {
+      file,
+      subvolumes: new Subvolumes(file.mountPoint),
+      markWrites: new SerialQueue(),
+    };
     this.#pools.set(id, pool);
     return pool;
   }
@@ -54,7 +67,47 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     if (!space) return undefined;
     const spaceWarning = await this.makeRoom(id, space);
     const [snapshots, hasVolumes] = [await subvolumes.complete(), await exists(subvolumes.live)];
-    return { snapshots, hasVolumes, usedBytes: space.sizeBytes - space.freeBytes, spaceWarning };
+    const mark = await readCopyMark(file.mountPoint);
+    const names = (await readCopy(file)).volumes.map(({ name }) => name);
+    const hasNewErrors = mark.damage === "" && (await errorCountOf(file)) > mark.errorCount;
+    const usedBytes = space.sizeBytes - space.freeBytes;
+    return { snapshots, hasVolumes, mark, names, hasNewErrors, usedBytes, spaceWarning };
+  }
+
+  changeMark(id: string, change: Partial<CopyMark>): Promise<void> {
+    return this.#writeMark(id, (mark) => ({
+      ...change,
+      clusterId: this.#clusterId || mark.clusterId,
+    }));
+  }
+
+  /** Repeats the mark of the engine's volume, which `docker volume rm` would delete without the files. */
+  markVolume(id: string, name: string, isSuperseded: boolean): Promise<void> {
+    return this.#writeMark(id, ({ supersededNames }) => {
+      const others = supersededNames.filter((each) => each !== name);
+      return { supersededNames: isSuperseded ? [...others, name].sort() : others };
+    });
+  }
+
+  #writeMark(id: string, changeOf: (mark: CopyMark) => Partial<CopyMark>): Promise<void> {
+    const { file, markWrites } = this.pool(id);
+    return markWrites.run(async () => {
+      if (!(await file.space())) return;
+      const mark = await readCopyMark(file.mountPoint);
+      const next = { ...mark, ...changeOf(mark) };
+      if (!deepEqual(mark, next))
+        await writeFileAtomically(join(file.mountPoint, MARK_FILE), JSON.stringify(next), "open");
+    });
+  }
+
+  async check(id: string, isUrgent: boolean, signal: AbortSignal): Promise<string> {
+    const { file } = this.pool(id);
+    const damage = await findDamage(file, isUrgent, signal);
+    // Damage can make the pool read-only, and must be reported all the more.
+    await this.changeMark(id, { damage, errorCount: await errorCountOf(file) }).catch(
+      () => undefined,
+    );
+    return damage;
   }
 
   /** Grows a pool that is low on space. Returns a warning if it stays so, or "". */
@@ -100,6 +153,10 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     const space = await file.space();
     if (space && isCritical(space)) throw noRoom();
     await subvolumes.take(snapshot, signal);
+  }
+
+  repeatSnapshot(id: string, snapshot: string, base: string, signal: AbortSignal): Promise<void> {
+    return this.pool(id).subvolumes.repeat(snapshot, base, signal);
   }
 
   keepSnapshots(id: string, snapshots: readonly string[], signal: AbortSignal): Promise<void> {
@@ -162,6 +219,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     for (const name of await this.volumes.namesIn(id, signal))
       await this.volumes.engine.removeFromEngine(name, signal);
     await subvolumes.deleteLive(signal);
+    await this.changeMark(id, { supersededNames: [] });
   }
 
   async setAside(name: string, kept: string, signal: AbortSignal): Promise<void> {
@@ -169,6 +227,9 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     if (!volume) return;
     if (poolOf(volume) !== "") await this.pool(poolOf(volume)).file.mount();
     await this.volumes.setAside(volume, kept, signal);
+    if (poolOf(volume) === "") return;
+    await this.markVolume(poolOf(volume), kept, true);
+    await this.markVolume(poolOf(volume), name, false);
   }
 
   async expect(
@@ -181,6 +242,8 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     await this.volumes.mounts.checkOnlyTasks(name, signal);
     if (id === "") return undefined;
     await this.pool(id).subvolumes.createLive(undefined, signal);
+    await this.changeMark(id, {});
+    await this.markVolume(id, name, false);
     return { path: await this.volumes.makeDirectory(id, name, labelsOf(volume)), replace: false };
   }
 

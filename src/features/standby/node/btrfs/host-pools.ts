@@ -30,6 +30,7 @@ export interface HostPoolsDeps extends Pick<Context, "clock" | "log"> {
   readonly volumes: DockerVolumes;
   /** The engine's directory of volumes. */
   readonly root: string;
+  readonly clusterId: string;
 }
 
 /** Connects a host's pools to its agent and engine, and keeps room in them. */
@@ -44,8 +45,12 @@ export class HostPools implements AgentPools, VolumePools {
 
   constructor(deps: HostPoolsDeps) {
     this.#deps = deps;
-    this.#pools = new BtrfsPools(deps.root, new PooledVolumes(deps.http, deps.volumes));
-    this.#orders = new PoolOrders(this.#pools);
+    this.#pools = new BtrfsPools(
+      deps.root,
+      new PooledVolumes(deps.http, deps.volumes),
+      deps.clusterId,
+    );
+    this.#orders = new PoolOrders(this.#pools, deps.clock);
   }
 
   /** Grows the pools ahead of need, and deletes the snapshots of finished backups, until `signal` aborts. */
@@ -96,6 +101,10 @@ export class HostPools implements AgentPools, VolumePools {
     return this.#pools.setAside(name, kept, signal);
   }
 
+  mark(poolId: string, name: string, isSuperseded: boolean): Promise<void> {
+    return this.#pools.markVolume(poolId, name, isSuperseded);
+  }
+
   async snapshotOf(poolId: string, name: string, staging: string): Promise<InstantCopy> {
     const { subvolumes, file } = this.#pools.pool(poolId);
     return {
@@ -116,6 +125,7 @@ export class HostPools implements AgentPools, VolumePools {
         const journal = (await file.mount()) ? await readJournal(id) : undefined;
         name = journal?.name;
         if (journal) await completeAdoption(this.#pools, id, journal);
+        await subvolumes.deleteChecks(signal);
         if (await exists(subvolumes.live)) await this.#pools.dropIfEmpty(id, signal);
         unrecovered.delete(id);
         this.#pools.unfinishedIds.delete(id);
@@ -158,8 +168,11 @@ export class HostPools implements AgentPools, VolumePools {
     try {
       await this.#pools.reserve(poolId, 0);
       await this.#pools.pool(poolId).subvolumes.createLive(undefined, signal);
-      for (const [name, labels] of labelsByName)
+      await this.#pools.changeMark(poolId, {});
+      for (const [name, labels] of labelsByName) {
+        await this.#pools.markVolume(poolId, name, false);
         await this.#pools.volumes.create(poolId, name, labels, signal);
+      }
     } catch (error) {
       if (signal.aborted || isTemporary(error)) throw error;
       this.#deps.log.warn("a new volume starts without a pool", { reason: messageOf(error) });

@@ -2,7 +2,7 @@ import { lstat, readFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { OperationalError } from "../../../../base/errors.ts";
 import type { Labels } from "../../../../model/labels/schema/label.ts";
-import { readFileIfExists } from "../../../../system/real/files.ts";
+import { unlessExhausted } from "../../../../worker/engine/exhaustion.ts";
 import { JsonView } from "../../../../worker/engine/json-view.ts";
 import { exists } from "../../../../worker/engine/volumes/directories.ts";
 import { readMark } from "../../../../worker/engine/volumes/marks.ts";
@@ -44,13 +44,15 @@ export async function readCopy({
   return { poolId, clusterId, role, volumes, snapshot, copiedMs, damage, directory };
 }
 
-export async function readCopyMark(mountPoint: string): Promise<CopyMark> {
-  const text = await readFileIfExists(join(mountPoint, MARK_FILE));
-  return { ...NO_MARK, ...(JSON.parse(text ?? "{}") as Partial<CopyMark>) }; // No stream can write it.
+/** A mark that cannot be read must not block the data, so it counts as missing. No stream can write one. */
+export function readCopyMark(mountPoint: string): Promise<CopyMark> {
+  return readFile(join(mountPoint, MARK_FILE), "utf8")
+    .then((text) => ({ ...NO_MARK, ...(JSON.parse(text) as Partial<CopyMark>) }))
+    .catch(unlessExhausted(NO_MARK));
 }
 
 /** Follows no link, because another node may have written the directory. */
-export async function volumeNamesIn(directory: string): Promise<readonly string[]> {
+async function volumeNamesIn(directory: string): Promise<readonly string[]> {
   const isDirectory = async (...parts: readonly string[]): Promise<boolean> =>
     (await lstat(join(directory, ...parts)).catch(() => undefined))?.isDirectory() === true;
   const names: string[] = [];

@@ -5,6 +5,8 @@
 //   snapshots/ROUND    read-only snapshots of `live`, taken here or received
 //   complete/ROUND     an empty file, written once that snapshot is on the disk
 //   backups/STAGING    a snapshot that a backup reads
+//   checks/files       a snapshot in which a check looks for damaged files
+//   copy.json          the pool's `CopyMark`
 
 import { lstat, mkdir, readdir, realpath, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -41,6 +43,24 @@ export class Subvolumes {
   async take(snapshot: string, signal: AbortSignal): Promise<void> {
     await this.#snapshotInto("snapshots", snapshot, signal);
     await this.#markComplete(snapshot);
+  }
+
+  /** A snapshot that is read-only from the start would count as received, like `base`. */
+  async repeat(snapshot: string, base: string, signal: AbortSignal): Promise<void> {
+    const path = this.#pathOf(snapshot);
+    await run("btrfs", ["subvolume", "snapshot", this.#pathOf(base), path], signal);
+    await run("btrfs", ["property", "set", "-ts", path, "ro", "true"], signal);
+    await syncFileSystem(path, signal);
+    await this.#markComplete(snapshot);
+  }
+
+  /** Returns the path of a snapshot of `source`. None of its files is in the page cache. */
+  takeForCheck(source: string, signal: AbortSignal): Promise<string> {
+    return this.#snapshotInto("checks", "files", signal, source);
+  }
+
+  deleteChecks(signal: AbortSignal): Promise<void> {
+    return this.#deleteIn("checks", () => true, signal);
   }
 
   async keep(snapshots: readonly string[], signal: AbortSignal): Promise<void> {
@@ -150,12 +170,17 @@ export class Subvolumes {
     return join(this.#root, "snapshots", snapshot);
   }
 
-  async #snapshotInto(directory: string, name: string, signal: AbortSignal): Promise<string> {
+  async #snapshotInto(
+    directory: string,
+    name: string,
+    signal: AbortSignal,
+    source = this.live,
+  ): Promise<string> {
     const path = join(this.#root, directory, name);
     await mkdir(join(this.#root, directory), { recursive: true });
     // The program would put the snapshot inside an existing directory.
     if (await exists(path)) await this.#deleteIn(directory, (each) => each === name, signal);
-    await run("btrfs", ["subvolume", "snapshot", "-r", this.live, path], signal);
+    await run("btrfs", ["subvolume", "snapshot", "-r", source, path], signal);
     return path;
   }
 

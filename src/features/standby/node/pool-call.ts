@@ -1,0 +1,26 @@
+import { OperationalError } from "../../../base/errors.ts";
+import { makePoolFacts, type PoolOrder, type VolumeReply } from "../../../model/generated/types.ts";
+import type { Clock } from "../../../system/clock.ts";
+import type { OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
+import type { Pools, PoolState } from "./pools.ts";
+
+export type Replies = AsyncGenerator<Partial<VolumeReply>, void, undefined>;
+
+export interface PoolCall extends OrderCall {
+  readonly clock: Clock;
+  readonly host: Pools;
+  readonly pool: PoolOrder;
+}
+
+export const LOST = { pool: makePoolFacts({ isLost: true }) };
+
+export async function existing({ host, pool, signal }: PoolCall): Promise<PoolState> {
+  return (
+    (await host.inspect(pool.id, signal)) ??
+    refuse(`its pool ${pool.id} is missing: mount the disk of the engine's volumes`)
+  );
+}
+
+export function refuse(message: string): never {
+  throw new OperationalError("failedPrecondition", message);
+}

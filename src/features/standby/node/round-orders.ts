@@ -1,0 +1,93 @@
+import { makePoolFacts } from "../../../model/generated/types.ts";
+import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
+import { archiveIn, checkSource, partOf } from "../../../worker/agent/volumes/carry-out.ts";
+import { isTemporary } from "../../../worker/engine/engine.ts";
+import { extended, historyOf, includes } from "../core/history.ts";
+import { canReceive, keptOnStandby, newestOf } from "../core/snapshots.ts";
+import { LOST, existing, refuse, type PoolCall, type Replies } from "./pool-call.ts";
+import type { PoolState } from "./pools.ts";
+
+/** A round waits no longer for the engine. */
+const ENGINE_MS = 2_000;
+
+/** Replies with how new the pool's data is. */
+export async function* describe({ host, pool, order, volumes, signal }: PoolCall): Replies {
+  if (pool.id === "") {
+    const timesMs: number[] = [];
+    for (const name of order.names)
+      timesMs.push((await volumes.inspect(name, signal))?.relocatedMs ?? 0);
+    const relocatedMs = timesMs.length > 0 ? Math.min(...timesMs) : 0;
+    return yield { pool: makePoolFacts({ relocatedMs }) };
+  }
+  const state = await host.inspect(pool.id, signal);
+  if (!state) return yield LOST;
+  const { mark, snapshots, names, hasVolumes } = state;
+  const history = hasVolumes ? historyOf(mark.history, snapshots) : [];
+  yield { pool: makePoolFacts({ history, names, snapshot: newestOf(snapshots) ?? "" }) };
+}
+
+/** Replies with the pool's facts, and then with the stream of a new snapshot. */
+export async function* send(call: PoolCall): Replies {
+  const { host, pool, order, volumes, signal } = call;
+  const checkStopped = async (): Promise<void> => {
+    for (const name of pool.isFinal ? order.names : []) await volumes.checkUnused(name, signal);
+  };
+  const state = await existing(call);
+  const { mark, snapshots, usedBytes, spaceWarning, hasNewErrors } = state;
+  await checkVolumes(call, state);
+  const before = historyOf(mark.history, snapshots);
+  if (pool.base !== "" && !includes(before, pool.base))
+    refuse('its data is older than the standby\'s: see "skein volume ls"');
+  // In a pool of release 0.4, only the snapshots show the history.
+  await host.changeMark(pool.id, { history: before }, signal);
+  const base = pool.isWhole ? undefined : snapshots.find((each) => each === pool.base);
+  await host.keepSnapshots(pool.id, [pool.base], signal);
+  await checkStopped();
+  if (pool.isRepeat) await host.repeatSnapshot(pool.id, pool.snapshot, pool.base, signal);
+  else await host.takeSnapshot(pool.id, pool.snapshot, signal);
+  await checkStopped();
+  const history = extended(before, pool.snapshot, pool.base);
+  await host.changeMark(pool.id, { history }, signal);
+  const isWhole = base === undefined;
+  yield { pool: makePoolFacts({ usedBytes, spaceWarning, hasNewErrors, history, isWhole }) };
+  yield* partOf(host.send(pool.id, pool.snapshot, base, signal));
+}
+
+export async function* receive({ host, pool, input, signal }: PoolCall): Replies {
+  const state = await host.inspect(pool.id, signal);
+  if (!state || !canReceive(state, pool.base)) return yield LOST;
+  const newest = newestOf(state.snapshots);
+  if (newest !== undefined && pool.history.length > 0 && !includes(pool.history, newest))
+    refuse('its copy has writes that the home lacks: see "skein volume ls"');
+  const kept = keptOnStandby(state.snapshots, pool.base);
+  await host.keepSnapshots(pool.id, kept, signal);
+  // The present copy stays until the new one is complete.
+  const keptBytes = pool.isWhole && kept.length > 0 ? state.usedBytes : 0;
+  await host.reserve(pool.id, keptBytes + pool.bytes, signal);
+  await host.changeMark(pool.id, {}, signal);
+  await host.receive(pool.id, pool.snapshot, archiveIn(input()[Symbol.asyncIterator]()), signal);
+  yield { pool: makePoolFacts() };
+}
+
+/** Containers can outlive their engine and keep writing. Without an engine, the pool's own facts suffice. */
+async function checkVolumes(call: PoolCall, { names, mark }: PoolState): Promise<void> {
+  const { pool, order, volumes, clock } = call;
+  const changed = (name: string): never => refuse(`volume ${name} has changed there`);
+  const askEngine = async (signal: AbortSignal): Promise<void> => {
+    for (const [at, name] of order.names.entries()) {
+      await checkSource({ ...call, signal }, name, pool.identities[at] ?? "");
+      const volume = await volumes.inspect(name, signal);
+      if (volume?.poolId !== pool.id || volume.isSuperseded) changed(name);
+    }
+  };
+  if (pool.isFinal) return askEngine(call.signal);
+  try {
+    await withDeadline(clock, ENGINE_MS, call.signal, (signal) =>
+      unlessAborted(askEngine(signal), signal),
+    );
+  } catch (error) {
+    if (call.signal.aborted || !isTemporary(error)) throw error;
+    for (const name of order.names)
+      if (!names.includes(name) || mark.supersededNames.includes(name)) changed(name);
+  }
+}

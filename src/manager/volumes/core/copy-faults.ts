@@ -1,0 +1,48 @@
+// Texts for a home that lacks writes of its standby, and for damaged copies.
+
+import type { Standby } from "../../../model/generated/types.ts";
+import { nodeArgument } from "../../../model/node/node-name.ts";
+import { instantText } from "../../../model/time.ts";
+import { restoreCommandOf } from "./backup-advice.ts";
+import { currentHome, type VolumeView } from "./volume-view.ts";
+
+/** Returns the volume's standby if that has writes which the home lacks. */
+export function standbyAheadOf(view: VolumeView, name: string): Standby | undefined {
+  const id = currentHome(view, name)?.standbyId;
+  const record = id ? view.standbyOf?.(id) : undefined;
+  const isAhead = record?.conflict && record.names.includes(name) && view.nodes.get(record.nodeId);
+  return isAhead ? record : undefined;
+}
+
+export function conflictProblem(view: VolumeView, name: string): string | undefined {
+  const record = standbyAheadOf(view, name);
+  if (!record) return undefined;
+  const [home, standby] = hostsOf(view, name, record);
+  const state =
+    record.conflict === "older"
+      ? "is older than its standby"
+      : "may lack writes that its standby has, and may have others";
+  return (
+    `volume ${name} on ${home} ${state}, as after a restore of its disk: ` +
+    `run "skein volume failover ${name}" to use the copy on ${standby} from ${instantText(record.copiedMs)}, ` +
+    `or "skein volume choose ${name} ${home}" to delete that copy of ${record.names.join(", ")}`
+  );
+}
+
+export function damageProblem(view: VolumeView, name: string, record: Standby): string | undefined {
+  const [atHome, inCopy] = [record.homeCheck?.damage, record.copyCheck?.damage];
+  if (!atHome && !inCopy) return undefined;
+  const [home, standby] = hostsOf(view, name, record);
+  if (!atHome)
+    return `the copy of volume ${name} on ${standby} is damaged (cannot read ${inCopy}): ${record.error || `check that disk. It is copied again while ${home} is up`}`;
+  const way =
+    !inCopy && record.names.includes(name)
+      ? `run "skein volume move ${name}" to use the copy on ${standby}`
+      : `replace what is damaged, or run ${restoreCommandOf(view, name) ?? `"skein volume import --replace ${name}" with an archive`}`;
+  const both = inCopy ? `, and so is its copy on ${standby} (cannot read ${inCopy})` : "";
+  return `volume ${name} on ${home} is damaged (cannot read ${atHome})${both}: check the disk, and ${way}`;
+}
+
+function hostsOf(view: VolumeView, name: string, { nodeId }: Standby): readonly [string, string] {
+  return [nodeArgument(view, view.homes.get(name)?.nodeId ?? ""), nodeArgument(view, nodeId)];
+}
