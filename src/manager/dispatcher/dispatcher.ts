@@ -70,19 +70,7 @@ function sessionRoutes(
       const session = dispatcher.sessionOf(callerIdOf(context), sessionId);
       return makeHeartbeatResponse({ period: dispatcher.heartbeat(session, context.forwardedBy) });
     }),
-    serve(AgentsService.AnnounceStop, async (_request, context) => {
-      leading().onStopping(callerIdOf(context));
-      await deps.onStopping?.(callerIdOf(context));
-      return makeAnnounceStopResponse();
-    }),
-    serve(AgentsService.ReportCopy, async (_request, context) => {
-      await recordCopy(deps, callerIdOf(context), addressOf(context, deps));
-      return makeReportCopyResponse();
-    }),
-    serve(AgentsService.SyncPulls, async ({ results }, context) => {
-      const pulls = await deps.store.update((tx) => syncPulls(tx, callerIdOf(context), results));
-      return makeSyncPullsResponse({ pulls });
-    }),
+    ...agentRoutes(deps, leading),
     serve(DispatcherService.UpdateTaskStatus, async ({ sessionId, updates }, context) => {
       const dispatcher = leading();
       const session = dispatcher.sessionOf(callerIdOf(context), sessionId);
@@ -115,4 +103,23 @@ function addressOf({ caller, remoteAddress }: CallContext, { managers }: Dispatc
   if (host !== "") return host;
   const own = managers().find(({ peer }) => peer?.nodeId === caller?.nodeId);
   return hostOf(own?.peer?.addr ?? "");
+}
+
+/** Skein's additions to the protocol, which need no session. */
+function agentRoutes(deps: DispatcherDeps, leading: () => LeadingDispatcher): readonly Route[] {
+  return [
+    serve(AgentsService.AnnounceStop, async (_request, context) => {
+      leading().onStopping(callerIdOf(context));
+      await deps.onStopping?.(callerIdOf(context));
+      return makeAnnounceStopResponse();
+    }),
+    serve(AgentsService.ReportCopy, async (_request, context) => {
+      await recordCopy(deps, callerIdOf(context), addressOf(context, deps));
+      return makeReportCopyResponse();
+    }),
+    serve(AgentsService.SyncPulls, async ({ results }, context) => {
+      const pulls = await deps.store.update((tx) => syncPulls(tx, callerIdOf(context), results));
+      return makeSyncPullsResponse({ pulls });
+    }),
+  ];
 }
