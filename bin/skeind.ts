@@ -23,9 +23,13 @@ process.once("SIGTERM", () => stop.abort());
 try {
   // Tasks of the process engine get a minimal login environment, not the daemon's.
   const { PATH = "/usr/local/bin:/usr/bin:/bin", HOME = "/", LANG = "C.UTF-8" } = process.env;
-  await daemonCommand(SKEIN_VERSION, (options, config) =>
-    runDaemon(options, { PATH, HOME, LANG }, stop.signal, config),
-  )
+  await daemonCommand(SKEIN_VERSION, async (options, config) => {
+    const mode = config?.values["release-volumes"];
+    if (mode !== "run" && mode !== "check")
+      return runDaemon(options, { PATH, HOME, LANG }, stop.signal, config);
+    const { runRelease } = await import("../src/node/standby/release-command.ts");
+    return runRelease(mode, options, (line) => process.stdout.write(`${line}\n`), stop.signal);
+  })
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : USAGE_ERROR))
     .parseAsync();
   process.exit(0);

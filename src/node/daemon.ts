@@ -39,6 +39,7 @@ import type { MemberOptions } from "./membership/member-deps.ts";
 import type { Member } from "./membership/member.ts";
 import type { DaemonDeps } from "./membership/start-member.ts";
 import type { NodeState } from "./state/state-file.ts";
+import { DaemonCopies } from "./standby/daemon-copies.ts";
 
 /**
  * The node behind the API. Membership changes (`init`, `join`, `leave`, `unlock`) run one at a time
@@ -46,12 +47,17 @@ import type { NodeState } from "./state/state-file.ts";
  */
 export class Daemon implements NodeControl {
   readonly defaultClusterSpec: ClusterSpec = DEFAULT_CLUSTER_SPEC;
+  readonly copies: DaemonCopies;
   readonly #deps: DaemonDeps;
   readonly #supervisor: Supervisor;
 
   constructor(deps: DaemonDeps) {
     this.#deps = deps;
-    this.#supervisor = new Supervisor(deps);
+    this.#supervisor = new Supervisor({
+      ...deps,
+      releaseVolumes: (signal) => this.copies.releaseNow(signal),
+    });
+    this.copies = new DaemonCopies(deps, this.#supervisor);
   }
 
   resume(): Promise<void> {

@@ -14,20 +14,23 @@ import type { Clock } from "../system/clock.ts";
 import { switchRoutes, type HostSwitch } from "../features/takeover/api/switch-routes.ts";
 import { volumeDataRoutes } from "../features/volumes/api/volume-data.ts";
 import { VOLUME_ROUTES } from "../features/volumes/api/volumes.ts";
+import { copyRoutes, type HostCopies } from "../features/standby/api/copies.ts";
 
 interface RouteDeps {
   readonly node: NodeControl;
   readonly clock: Clock;
   /** Absent without a Docker Engine. */
   readonly hostSwitch?: HostSwitch | undefined;
+  readonly copies?: HostCopies;
 }
 
 /** Lists the HTTP routes of all features. */
-export function featureRoutes({ node, clock, hostSwitch }: RouteDeps): readonly ApiRoute[] {
+export function featureRoutes({ node, clock, hostSwitch, copies }: RouteDeps): readonly ApiRoute[] {
   return [
     ...VOLUME_ROUTES,
     ...volumeDataRoutes(node),
     failoverRoute(node),
+    ...copyRoutes(copies),
     ...imageRoutes({ node, clock }),
     ...PROXY_ROUTES,
     ...CERTIFICATE_ROUTES,

@@ -117,7 +117,7 @@ async function serveApi(
   const hosts = [...options.hosts, ...[...inheritedSockets.keys()].map((path) => `unix://${path}`)];
   const access = { allowedHosts, socketGroup, inheritedSockets };
   const tokens = tokenAccess(daemon, context.clock, allowedHosts ?? []);
-  const features = featureRoutes({ ...context, node: daemon });
+  const features = featureRoutes({ ...context, node: daemon, copies: daemon.copies });
   let markStarted = (): void => undefined;
   const started = new Promise<void>((resolve) => (markStarted = resolve));
   // Open the API first: if its port is taken, a crash-looping daemon must not disturb the

@@ -8,8 +8,10 @@ import type { AgentPools } from "../../src/worker/agent/volumes/carry-out.ts";
 import type { EngineVolumes } from "../../src/worker/engine/engine.ts";
 import type { Request, SimVolumes } from "./volumes.ts";
 import { NO_MARK, type CopyMark } from "../../src/features/standby/core/copy.ts";
-import { newestOf } from "../../src/features/standby/core/snapshots.ts";
 import type { Clock } from "../../src/system/clock.ts";
+import { newestOf, takenMsOf } from "../../src/features/standby/core/snapshots.ts";
+import type { PoolCopy } from "../../src/model/generated/types.ts";
+import { Wake } from "../../src/system/async/wake.ts";
 
 /** A stream has this many chunks, so that a fault can hit in between. */
 const CHUNKS = 3;
@@ -58,6 +60,8 @@ export class SimPools {
       clock,
     );
     return {
+      copies: async () => this.#copies(),
+      copiesChanged: new Wake(),
       carryOut: (call) => orders.carryOut(call),
       watchSends: () => orders.watchSends(),
       prepare: async (task, signal) => {
@@ -70,6 +74,20 @@ export class SimPools {
         });
       },
     };
+  }
+
+  #copies(): readonly PoolCopy[] {
+    return [...this.byId].map(([poolId, { hasVolumes, snapshots, mark }]) => {
+      const snapshot = newestOf([...snapshots.keys()]) ?? "";
+      const files = hasVolumes ? this.#filesIn(poolId) : snapshots.get(snapshot);
+      return {
+        poolId,
+        names: Object.keys(files ?? {}).sort(),
+        snapshot,
+        copiedMs: takenMsOf(snapshot),
+        isDamaged: !!mark?.damage,
+      };
+    });
   }
 
   #diskSeam(request: Request): Omit<Pools, EngineCalls> {

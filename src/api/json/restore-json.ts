@@ -33,6 +33,7 @@ export const restoreVolumes = record(makeRestoreVolumesRequest, {
 export const restoreProgress = record(makeRestoreProgress, {
   name: always("Name", text),
   step: always("Step", text),
+  newerPoolId: omitEmpty("NewerCopy", text),
   snapshot: omitEmpty("Snapshot", backupSnapshot),
   hostname: omitEmpty("Hostname", text),
   services: omitEmpty("Services", listOf(text)),

@@ -6,6 +6,7 @@ import { listNames } from "../../base/text.ts";
 import { counted } from "../../model/board/text.ts";
 import { askOnTerminal } from "../../cli/prompts/confirm.ts";
 import { describeCluster, mustNameCluster } from "../../cli/prompts/remote-cluster.ts";
+import { followRelease, reportKeptCopies } from "../../features/standby/cli/follow-release.ts";
 
 export const leave = defineCommand({
   name: "leave",
@@ -14,7 +15,7 @@ export const leave = defineCommand({
   details:
     "The node's tasks are stopped and rescheduled on other nodes. Demote a manager first, so " +
     "that it no longer counts towards the quorum. If the last manager leaves, the cluster is " +
-    "erased. From another machine, a terminal asks first.",
+    "erased. From another machine, a terminal asks first. Volumes that have a standby become plain Docker volumes again.",
   examples: [
     ["skein leave", "Leave, on a worker"],
     ["skein leave --force", "Leave although this node is a manager"],
@@ -32,15 +33,18 @@ export const leave = defineCommand({
     yes: switchFlag("yes", "Do not ask", { short: "y" }),
   },
   run: async (context, { force = false, yes = false }) => {
-    const { client, stdout } = context;
+    const { client, stdout, stderr } = context;
     const mayAsk = !yes && (force ? mustNameCluster(context) : context.ask !== undefined);
     const isConfirmed = mayAsk && (await confirmErasure(context, force));
-    await client.post(
-      "/swarm/leave",
-      undefined,
-      force || isConfirmed ? { query: { force: 1 } } : {},
+    const options = force || isConfirmed ? { query: { force: 1 } } : {};
+    const problems = await followRelease(context, () =>
+      client.post("/swarm/leave", undefined, options),
     );
     stdout.write("Node left the swarm.\n");
+    await reportKeptCopies(context);
+    for (const problem of problems) stderr.write(`WARNING: ${problem}\n`);
+    if (problems.length > 0)
+      stderr.write('To try again, run "skein volume copies release" on that host.\n');
   },
 });
 

@@ -22,6 +22,7 @@ import { rebalanceProblems } from "./problems/balancing-problems.ts";
 import { backupProblems } from "./problems/backup-problems.ts";
 import { failoverProblems, standbyProblems } from "./problems/standby-problems.ts";
 import { writerProblems } from "./problems/writer-problems.ts";
+import { survivorProblems } from "./problems/survivor-problems.ts";
 
 /** Describes the cluster and its problems, those that affect users most first. */
 export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
@@ -45,6 +46,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...volumeRiskProblems(situation),
     ...volumeDrainProblems(situation),
     ...standbyProblems(situation),
+    ...survivorProblems(situation),
     ...failoverProblems(situation),
     ...backupProblems(situation),
     ...rebalanceProblems(situation),

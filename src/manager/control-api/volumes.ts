@@ -5,8 +5,13 @@ import {
   type Node,
   type VolumeInventory,
   type VolumeSummary,
+  type PoolCopy,
 } from "../../model/generated/types.ts";
-import { MAX_INVENTORY_NAMES, MAX_VOLUME_NAME_CHARS } from "../../model/task/named-volumes.ts";
+import {
+  MAX_INVENTORY_NAMES,
+  MAX_VOLUME_NAME_CHARS,
+  volumeNameProblem,
+} from "../../model/task/named-volumes.ts";
 import type { VolumeUse } from "../volumes/core/copies.ts";
 import { withoutLostMark } from "../volumes/core/home-change.ts";
 import { locationOf, summaryOf, usesByName } from "../volumes/core/summaries.ts";
@@ -20,6 +25,7 @@ import { MAX_IDENTITY_CHARS } from "../../model/task/data-identity.ts";
 import { isPoolId } from "../../model/task/pools.ts";
 import { withReportedIdentity } from "../volumes/core/identity.ts";
 import { homesWithRenamedCopies } from "../volumes/core/failovers.ts";
+import { withFormerHome } from "../volumes/core/former-homes.ts";
 
 export function volumeListCalls({
   store,
@@ -46,7 +52,10 @@ export function inventoryCalls({ store }: { readonly store: Store }): readonly R
         invalid(`identities: at most ${MAX_IDENTITY_CHARS} characters each`);
       if (!Object.values(inventory.pools).every(isPoolId)) invalid("pools: an ID is invalid");
       const keys = [identities, inventory.directories, inventory.pools].map(Object.keys);
-      const lists = [otherNames, supersededNames, fullNames, guardedNames];
+      if (!inventory.poolCopies.every(isValidCopy))
+        invalid("poolCopies: an ID, name or time is invalid");
+      const copied = inventory.poolCopies.flatMap(({ names }) => names);
+      const lists = [otherNames, supersededNames, fullNames, guardedNames, copied];
       for (const names of [inventory.names, ...keys, ...lists]) {
         if (
           names.length > MAX_INVENTORY_NAMES ||
@@ -72,6 +81,16 @@ export function inventoryCalls({ store }: { readonly store: Store }): readonly R
   ];
 }
 
+function isValidCopy({ poolId, names, snapshot, copiedMs }: PoolCopy): boolean {
+  const hasNames = names.length > 0 && names.every((name) => volumeNameProblem(name) === undefined);
+  return (
+    hasNames &&
+    isPoolId(poolId) &&
+    /^\d{1,15}-\d{1,15}$/.test(snapshot) &&
+    snapshot.endsWith(`-${copiedMs}`)
+  );
+}
+
 function putInventory(tx: WriteTx, nodeId: string, inventory: VolumeInventory): void {
   if (!tx.nodes.get(nodeId)) notFound("node", nodeId);
   for (const name of inventory.names) {
@@ -86,11 +105,15 @@ function putInventory(tx: WriteTx, nodeId: string, inventory: VolumeInventory): 
   }
   for (const home of homesWithRenamedCopies(volumeView(tx), nodeId, inventory.names))
     VOLUME_HOMES.put(tx, home.name, home);
+  const isNew = VOLUME_INVENTORIES.get(tx, nodeId) === undefined;
   if (!deepEqual(VOLUME_INVENTORIES.get(tx, nodeId), inventory))
     VOLUME_INVENTORIES.put(tx, nodeId, inventory);
   for (const name of inventory.names) {
     const home = VOLUME_HOMES.get(tx, name);
-    const changed = home?.nodeId === nodeId && withReportedIdentity(volumeView(tx), home);
+    const changed =
+      home?.nodeId === nodeId
+        ? withReportedIdentity(volumeView(tx), home)
+        : isNew && home && withFormerHome(volumeView(tx), home, nodeId);
     if (changed) VOLUME_HOMES.put(tx, name, changed);
   }
 }

@@ -38,6 +38,7 @@ export function volumeView(tx: ReadTx): VolumeView {
     },
     inventoryOf: (nodeId) => VOLUME_INVENTORIES.get(tx, nodeId),
     backupOf: (name) => BACKUP_RECORDS.get(tx, name),
+    standbys: () => STANDBYS.keys(tx).flatMap((id) => STANDBYS.get(tx, id) ?? []),
     standbyOf: (id) => STANDBYS.get(tx, id),
     awaitedHomeOf: (nodeId) => AWAITED_HOMES.get(tx, nodeId),
   };

@@ -591,6 +591,7 @@ export interface RestoreProgress {
   readonly totalBytes: number;
   readonly keptAs: string;
   readonly message: string;
+  readonly newerPoolId: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -606,6 +607,7 @@ export function makeRestoreProgress(fields: Partial<RestoreProgress> = {}): Rest
     totalBytes: 0,
     keptAs: "",
     message: "",
+    newerPoolId: "",
     ...fields,
   };
 }
@@ -1729,6 +1731,7 @@ export interface VolumeSummary {
   readonly path: string;
   readonly identity: string;
   readonly backup?: BackupRecord | undefined;
+  readonly survivors: readonly SurvivingCopy[];
   readonly standby?: StandbyStatus | undefined;
   readonly failover?: Failover | undefined;
   readonly openFailovers: readonly Failover[];
@@ -1745,6 +1748,7 @@ export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSu
     problem: "",
     path: "",
     identity: "",
+    survivors: NOTHING,
     openFailovers: NOTHING,
     ...fields,
   };
@@ -1796,6 +1800,48 @@ export interface FailOverVolumeRequest {
 export function makeFailOverVolumeRequest(fields: Partial<FailOverVolumeRequest> = {}): FailOverVolumeRequest {
   return {
     name: "",
+    ...fields,
+  };
+}
+
+export interface UseCopyRequest {
+  readonly name: string;
+  readonly poolId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a UseCopyRequest. Omitted fields are absent or zero. */
+export function makeUseCopyRequest(fields: Partial<UseCopyRequest> = {}): UseCopyRequest {
+  return {
+    name: "",
+    poolId: "",
+    ...fields,
+  };
+}
+
+export interface SurvivingCopy {
+  readonly poolId: string;
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly copiedMs: number;
+  readonly volumes: readonly string[];
+  readonly isOffered: boolean;
+  readonly isDamaged: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SurvivingCopy. Omitted fields are absent or zero. */
+export function makeSurvivingCopy(fields: Partial<SurvivingCopy> = {}): SurvivingCopy {
+  return {
+    poolId: "",
+    nodeId: "",
+    hostname: "",
+    copiedMs: 0,
+    volumes: NOTHING,
+    isOffered: false,
+    isDamaged: false,
     ...fields,
   };
 }
@@ -2309,6 +2355,7 @@ export interface VolumeInventory {
   readonly directories: Readonly<Record<string, string>>;
   readonly listsDirectories: boolean;
   readonly pools: Readonly<Record<string, string>>;
+  readonly poolCopies: readonly PoolCopy[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2326,6 +2373,29 @@ export function makeVolumeInventory(fields: Partial<VolumeInventory> = {}): Volu
     directories: NO_ENTRIES,
     listsDirectories: false,
     pools: NO_ENTRIES,
+    poolCopies: NOTHING,
+    ...fields,
+  };
+}
+
+export interface PoolCopy {
+  readonly poolId: string;
+  readonly names: readonly string[];
+  readonly snapshot: string;
+  readonly copiedMs: number;
+  readonly isDamaged: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a PoolCopy. Omitted fields are absent or zero. */
+export function makePoolCopy(fields: Partial<PoolCopy> = {}): PoolCopy {
+  return {
+    poolId: "",
+    names: NOTHING,
+    snapshot: "",
+    copiedMs: 0,
+    isDamaged: false,
     ...fields,
   };
 }
@@ -2343,6 +2413,7 @@ export interface VolumeHome {
   readonly path: string;
   readonly unfinishedNodeId: string;
   readonly forgottenMs: number;
+  readonly supersededIdentities: readonly string[];
   readonly standbyId: string;
   readonly failover?: Failover | undefined;
   readonly earlierFailovers: readonly Failover[];
@@ -2364,6 +2435,7 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
     path: "",
     unfinishedNodeId: "",
     forgottenMs: 0,
+    supersededIdentities: NOTHING,
     standbyId: "",
     earlierFailovers: NOTHING,
     ...fields,

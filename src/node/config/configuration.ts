@@ -6,7 +6,13 @@ import { decodeSavedText } from "../../system/decode-saved-text.ts";
 import type { Setting } from "./config-file.ts";
 
 export const DEFAULT_CONFIG = "/etc/skein/skeind.yaml";
-const COMMAND_LINE_ONLY = ["config", "check-config", "add-config-hosts", "version"];
+const COMMAND_LINE_ONLY = [
+  "config",
+  "check-config",
+  "release-volumes",
+  "add-config-hosts",
+  "version",
+];
 /** A larger file was named by mistake, and parsing it on a reload would stall the daemon. */
 const MAX_BYTES = 256 << 10;
 

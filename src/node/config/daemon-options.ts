@@ -155,6 +155,14 @@ function addConfigOptions(command: Command): void {
       `YAML file whose keys are these flags; flags override it (default: ${DEFAULT_CONFIG}, if it exists)`,
     )
     .option("--check-config", "check the configuration and exit")
+    .addOption(
+      new Option(
+        "--release-volumes [mode]",
+        "before uninstalling: turn the volumes that have a standby into plain ones, and exit",
+      )
+        .choices(["run", "check"])
+        .preset("run"),
+    )
     .option("--add-config-hosts", "listen on the file's hosts in addition to those of --host");
 }
 

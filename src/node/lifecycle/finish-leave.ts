@@ -44,8 +44,14 @@ export async function finishLeave(
     if (!isBestEffort || (error instanceof TasksRunningError && isForced !== true)) throw error;
     log.warn("containers or networks of the swarm remain on this host", { error });
   }
+  await endMembership(deps, signal);
+}
+
+/** The last steps of a leave, which need no readable state. */
+export async function endMembership(deps: DaemonDeps, signal: AbortSignal): Promise<void> {
+  await deps.releaseVolumes?.(signal);
   signal.throwIfAborted();
-  await directory.removeMembership();
+  await deps.directory.removeMembership();
 }
 
 /** Tolerates a failed `write` of the state file: a node with a full disk must be able to leave. */

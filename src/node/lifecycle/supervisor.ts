@@ -32,7 +32,7 @@ import type { NodeState } from "../state/state-file.ts";
 import { FaultReporter } from "./fault-reporter.ts";
 import { undoJoin } from "./undo-join.ts";
 import { checkUnforcedLeave } from "./unforced-leave.ts";
-import { finishLeave, recordLeave, type LeaveOptions } from "./finish-leave.ts";
+import { finishLeave, recordLeave, type LeaveOptions, endMembership } from "./finish-leave.ts";
 import { COPIED, retireCopy, withCopyCheck } from "./copied-node.ts";
 
 /** How long `init`, `join` and `unlock` wait for this node's manager to become ready. */
@@ -321,7 +321,7 @@ export class Supervisor {
     this.#phase = { kind: "leaving" };
     try {
       if (state) await finishLeave(state, this.#deps, options, signal);
-      else await this.#deps.directory.removeMembership();
+      else await endMembership(this.#deps, signal);
     } catch (cause) {
       const error = `This node has not finished leaving its swarm: ${messageOf(cause)}. It keeps retrying; "skein leave --force" skips the cleanup of the engine`;
       this.#phase = {

@@ -38,6 +38,8 @@ export interface DaemonDeps extends Context {
   readonly engineKind: EngineKind;
   /** Called when a disk failure stops the membership. The daemon retries regardless. */
   readonly onDiskFailure?: (error: Error) => void;
+  /** Runs in a leave, once the tasks are gone. */
+  readonly releaseVolumes?: (signal: AbortSignal) => Promise<void>;
   /** See `MemberDeps`. */
   readonly onEarlierTasksRejected?: (() => void) | undefined;
   /** Reason why this machine does not support overlay networks. */
@@ -54,6 +56,7 @@ export interface RunningMember {
   /** Undefined without a Docker Engine. */
   readonly images: NodeImages | undefined;
   readonly cleanup: NodeCleanup | undefined;
+  readonly pools: LazyPools | undefined;
   readonly controller: AbortController;
   /** Resolves when the member has stopped: with its error, or with undefined. */
   readonly ended: Promise<unknown>;
@@ -124,7 +127,7 @@ export function startMember(
       await hostNetworks?.close();
     }
   };
-  return { member, engine, hostNetworks, images, cleanup, controller, ended: run() };
+  return { member, engine, hostNetworks, images, cleanup, pools, controller, ended: run() };
 }
 
 async function describeMember(
@@ -211,9 +214,7 @@ function openMemberEngine(
   { nodeId, clusterId }: MemberOptions["state"],
   member: () => Member,
   onStarted: (containerId: string, signal: AbortSignal) => Promise<void>,
-): Pick<RunningMember, "engine" | "images" | "cleanup"> & {
-  readonly pools: LazyPools | undefined;
-} {
+): Pick<RunningMember, "engine" | "images" | "cleanup" | "pools"> {
   const { options, engineKind } = deps;
   const own = { ...deps, log: deps.log.child("images"), socketPath: options.dockerSocket, member };
   const ledgerPath = join(options.stateDirectory, PULLED_IMAGES);

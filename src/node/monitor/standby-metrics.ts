@@ -3,6 +3,7 @@ import { standbyStatuses } from "../../manager/volumes/core/standby.ts";
 import { volumeView } from "../../manager/volumes/volume-records.ts";
 import { gauge, type MetricFamily, type Sample } from "../../system/metrics.ts";
 import { openFailoversOf } from "../../manager/volumes/core/failovers.ts";
+import { allSurvivors } from "../../manager/volumes/core/survivors.ts";
 
 export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFamily[] {
   const view = volumeView(tx);
@@ -16,6 +17,11 @@ export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFa
     return length > 0 ? [[{ volume }, length]] : [];
   });
   return [
+    gauge(
+      "skein_volume_surviving_copies",
+      "Copies on the nodes' disks that this cluster does not use.",
+      [[{}, allSurvivors(view).length]],
+    ),
     gauge(
       "skein_volume_standby_lag_seconds",
       "Time for which the home may have written since the standby's copy.",

@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import type { HostPools } from "../../features/standby/node/btrfs/host-pools.ts";
-import type { Task, VolumeReply } from "../../model/generated/types.ts";
+import type { Task, VolumeReply, PoolCopy } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import { POOL_FILE_PREFIX, POOL_MOUNTS } from "../../model/task/pools.ts";
@@ -24,6 +24,7 @@ export interface LazyPoolsDeps extends Pick<Context, "clock" | "log"> {
 
 /** A node's entry to src/features/standby, which loads only if the host has a pool or is about to get one. */
 export class LazyPools implements AgentPools, VolumePools {
+  readonly copiesChanged = new Wake();
   readonly #deps: LazyPoolsDeps;
   readonly #opened = new Wake();
   #pools: Promise<HostPools> | undefined;
@@ -40,7 +41,7 @@ export class LazyPools implements AgentPools, VolumePools {
     try {
       await (await this.#pools)?.run(signal);
     } finally {
-      this.#http?.close();
+      this.close();
     }
   }
 
@@ -60,6 +61,19 @@ export class LazyPools implements AgentPools, VolumePools {
 
   async recover(signal: AbortSignal): Promise<void> {
     await (await this.#openIf(false, signal))?.recover(signal);
+  }
+
+  async copies(signal: AbortSignal): Promise<readonly PoolCopy[]> {
+    return (await (await this.#openIf(false, signal))?.local.reports()) ?? [];
+  }
+
+  /** Returns undefined if the host has no pool. */
+  existing(signal: AbortSignal): Promise<HostPools | undefined> {
+    return this.#openIf(false, signal);
+  }
+
+  close(): void {
+    this.#http?.close();
   }
 
   async deleteFiles(poolId: string, name: string, signal: AbortSignal): Promise<void> {

@@ -58,6 +58,13 @@ export class LazyStandbys {
           return call.store.view((tx) => summaryIn(tx, name));
         }),
       ),
+      serve(VolumesService.UseCopy, (request, context) =>
+        volumes.call(context, async (call) => {
+          const { feature, standbys } = await this.#loaded();
+          await feature.useSurvivor(standbys, call, request);
+          return call.store.view((tx) => summaryIn(tx, request.name));
+        }),
+      ),
     ];
   }
 

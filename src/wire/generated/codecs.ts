@@ -1971,6 +1971,10 @@ export function writeRestoreProgress(w: Writer, m: model.RestoreProgress): Write
     w.uint32(74);
     w.string(m.message);
   }
+  if (m.newerPoolId !== "") {
+    w.uint32(322);
+    w.string(m.newerPoolId);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1986,6 +1990,7 @@ export function readRestoreProgress(r: Reader, end: number, depth: number): mode
   let totalBytes: model.RestoreProgress["totalBytes"] = 0;
   let keptAs: model.RestoreProgress["keptAs"] = "";
   let message: model.RestoreProgress["message"] = "";
+  let newerPoolId: model.RestoreProgress["newerPoolId"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -2036,6 +2041,11 @@ export function readRestoreProgress(r: Reader, end: number, depth: number): mode
         message = r.string();
         break;
       }
+      case 40: {
+        rt.checkWire(tag, 2);
+        newerPoolId = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -2052,6 +2062,7 @@ export function readRestoreProgress(r: Reader, end: number, depth: number): mode
     totalBytes,
     keptAs,
     message,
+    newerPoolId,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -5604,6 +5615,10 @@ export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
     w.uint32(66);
     writeBackupRecord(w.fork(), m.backup).ldelim();
   }
+  for (const item of m.survivors) {
+    w.uint32(322);
+    writeSurvivingCopy(w.fork(), item).ldelim();
+  }
   if (m.standby !== undefined) {
     w.uint32(74);
     writeStandbyStatus(w.fork(), m.standby).ldelim();
@@ -5629,6 +5644,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
   let path: model.VolumeSummary["path"] = "";
   let identity: model.VolumeSummary["identity"] = "";
   let backup: model.VolumeSummary["backup"] = undefined;
+  let survivors: model.VolumeSummary["survivors"] = rt.NOTHING;
   let standby: model.VolumeSummary["standby"] = undefined;
   let failover: model.VolumeSummary["failover"] = undefined;
   let openFailovers: model.VolumeSummary["openFailovers"] = rt.NOTHING;
@@ -5672,6 +5688,11 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
         backup = readBackupRecord(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 40: {
+        rt.checkWire(tag, 2);
+        (survivors = rt.grown(survivors)).push(readSurvivingCopy(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       case 9: {
         rt.checkWire(tag, 2);
         standby = readStandbyStatus(r, rt.readEnd(r), depth + 1);
@@ -5701,6 +5722,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
     path,
     identity,
     backup,
+    survivors,
     standby,
     failover,
     openFailovers,
@@ -5902,6 +5924,155 @@ export function readFailOverVolumeRequest(r: Reader, end: number, depth: number)
 }
 
 export const FailOverVolumeRequestCodec: Codec<model.FailOverVolumeRequest> = rt.codec("FailOverVolumeRequest", writeFailOverVolumeRequest, readFailOverVolumeRequest);
+
+export function writeUseCopyRequest(w: Writer, m: model.UseCopyRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.poolId !== "") {
+    w.uint32(18);
+    w.string(m.poolId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readUseCopyRequest(r: Reader, end: number, depth: number): model.UseCopyRequest {
+  rt.checkDepth(depth);
+  let name: model.UseCopyRequest["name"] = "";
+  let poolId: model.UseCopyRequest["poolId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        poolId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    poolId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const UseCopyRequestCodec: Codec<model.UseCopyRequest> = rt.codec("UseCopyRequest", writeUseCopyRequest, readUseCopyRequest);
+
+export function writeSurvivingCopy(w: Writer, m: model.SurvivingCopy): Writer {
+  if (m.poolId !== "") {
+    w.uint32(10);
+    w.string(m.poolId);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.hostname !== "") {
+    w.uint32(26);
+    w.string(m.hostname);
+  }
+  if (m.copiedMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.copiedMs);
+  }
+  for (const item of m.volumes) {
+    w.uint32(42);
+    w.string(item);
+  }
+  if (m.isOffered) {
+    w.uint32(48);
+    w.bool(m.isOffered);
+  }
+  if (m.isDamaged) {
+    w.uint32(56);
+    w.bool(m.isDamaged);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSurvivingCopy(r: Reader, end: number, depth: number): model.SurvivingCopy {
+  rt.checkDepth(depth);
+  let poolId: model.SurvivingCopy["poolId"] = "";
+  let nodeId: model.SurvivingCopy["nodeId"] = "";
+  let hostname: model.SurvivingCopy["hostname"] = "";
+  let copiedMs: model.SurvivingCopy["copiedMs"] = 0;
+  let volumes: model.SurvivingCopy["volumes"] = rt.NOTHING;
+  let isOffered: model.SurvivingCopy["isOffered"] = false;
+  let isDamaged: model.SurvivingCopy["isDamaged"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        poolId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        copiedMs = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        isOffered = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        isDamaged = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    poolId,
+    nodeId,
+    hostname,
+    copiedMs,
+    volumes,
+    isOffered,
+    isDamaged,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SurvivingCopyCodec: Codec<model.SurvivingCopy> = rt.codec("SurvivingCopy", writeSurvivingCopy, readSurvivingCopy);
 
 export function writeVolumeCopy(w: Writer, m: model.VolumeCopy): Writer {
   if (m.nodeId !== "") {
@@ -7720,6 +7891,10 @@ export function writeVolumeInventory(w: Writer, m: model.VolumeInventory): Write
     w.string(item);
     w.ldelim();
   }
+  for (const item of m.poolCopies) {
+    w.uint32(322);
+    writePoolCopy(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7736,6 +7911,7 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
   let directories: model.VolumeInventory["directories"] = rt.NO_ENTRIES;
   let listsDirectories: model.VolumeInventory["listsDirectories"] = false;
   let pools: model.VolumeInventory["pools"] = rt.NO_ENTRIES;
+  let poolCopies: model.VolumeInventory["poolCopies"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7791,6 +7967,11 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
         pools = rt.readEntry(r, pools, () => "", () => r.string());
         break;
       }
+      case 40: {
+        rt.checkWire(tag, 2);
+        (poolCopies = rt.grown(poolCopies)).push(readPoolCopy(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7808,11 +7989,92 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
     directories,
     listsDirectories,
     pools,
+    poolCopies,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const VolumeInventoryCodec: Codec<model.VolumeInventory> = rt.codec("VolumeInventory", writeVolumeInventory, readVolumeInventory);
+
+export function writePoolCopy(w: Writer, m: model.PoolCopy): Writer {
+  if (m.poolId !== "") {
+    w.uint32(10);
+    w.string(m.poolId);
+  }
+  for (const item of m.names) {
+    w.uint32(18);
+    w.string(item);
+  }
+  if (m.snapshot !== "") {
+    w.uint32(26);
+    w.string(m.snapshot);
+  }
+  if (m.copiedMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.copiedMs);
+  }
+  if (m.isDamaged) {
+    w.uint32(40);
+    w.bool(m.isDamaged);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPoolCopy(r: Reader, end: number, depth: number): model.PoolCopy {
+  rt.checkDepth(depth);
+  let poolId: model.PoolCopy["poolId"] = "";
+  let names: model.PoolCopy["names"] = rt.NOTHING;
+  let snapshot: model.PoolCopy["snapshot"] = "";
+  let copiedMs: model.PoolCopy["copiedMs"] = 0;
+  let isDamaged: model.PoolCopy["isDamaged"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        poolId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        snapshot = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        copiedMs = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        isDamaged = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    poolId,
+    names,
+    snapshot,
+    copiedMs,
+    isDamaged,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PoolCopyCodec: Codec<model.PoolCopy> = rt.codec("PoolCopy", writePoolCopy, readPoolCopy);
 
 export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
   if (m.name !== "") {
@@ -7866,6 +8128,10 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(248);
     rt.writeInt64(w, m.forgottenMs);
   }
+  for (const item of m.supersededIdentities) {
+    w.uint32(322);
+    w.string(item);
+  }
   if (m.standbyId !== "") {
     w.uint32(258);
     w.string(m.standbyId);
@@ -7896,6 +8162,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let path: model.VolumeHome["path"] = "";
   let unfinishedNodeId: model.VolumeHome["unfinishedNodeId"] = "";
   let forgottenMs: model.VolumeHome["forgottenMs"] = 0;
+  let supersededIdentities: model.VolumeHome["supersededIdentities"] = rt.NOTHING;
   let standbyId: model.VolumeHome["standbyId"] = "";
   let failover: model.VolumeHome["failover"] = undefined;
   let earlierFailovers: model.VolumeHome["earlierFailovers"] = rt.NOTHING;
@@ -7964,6 +8231,11 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         forgottenMs = rt.readUint64(r);
         break;
       }
+      case 40: {
+        rt.checkWire(tag, 2);
+        (supersededIdentities = rt.grown(supersededIdentities)).push(r.string());
+        break;
+      }
       case 32: {
         rt.checkWire(tag, 2);
         standbyId = r.string();
@@ -7998,6 +8270,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     path,
     unfinishedNodeId,
     forgottenMs,
+    supersededIdentities,
     standbyId,
     failover,
     earlierFailovers,

@@ -312,6 +312,13 @@ export const VolumesService = {
     response: codecs.VolumeSummaryCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.FailOverVolumeRequest, model.VolumeSummary>,
+  UseCopy: {
+    path: "/skein.v1.Volumes/UseCopy",
+    kind: "unary",
+    request: codecs.UseCopyRequestCodec,
+    response: codecs.VolumeSummaryCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.UseCopyRequest, model.VolumeSummary>,
   Export: {
     path: "/skein.v1.Volumes/Export",
     kind: "serverStream",

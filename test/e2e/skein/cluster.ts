@@ -32,7 +32,7 @@ export class Cluster {
   readonly rig: Rig;
   readonly #daemons: Daemon[];
 
-  private constructor(rig: Rig, daemons: readonly Daemon[]) {
+  constructor(rig: Rig, daemons: readonly Daemon[]) {
     this.rig = rig;
     this.#daemons = [...daemons];
   }

@@ -19,6 +19,8 @@ export interface RestoreOutcome {
   readonly failed: readonly string[];
   /** The backup of each planned volume. */
   readonly snapshots: ReadonlyMap<string, BackupSnapshot>;
+  /** The ID of a surviving copy that is newer than the backup, by volume. */
+  readonly newerCopies: ReadonlyMap<string, string>;
 }
 
 /** Runs a restore of volumes, and prints its steps. */
@@ -28,7 +30,8 @@ export async function followRestore(
 ): Promise<RestoreOutcome> {
   const body = restoreVolumes.write(makeRestoreVolumesRequest(request));
   const snapshots = new Map<string, BackupSnapshot>();
-  const outcome = { planned: [] as string[], failed: [] as string[], snapshots };
+  const newerCopies = new Map<string, string>();
+  const outcome = { planned: [] as string[], failed: [] as string[], snapshots, newerCopies };
   let shown = { name: "", bar: new TransferBar(stdout, clock) };
   try {
     for await (const line of resultLines(client.download(`${BACKUPS_PATH}/restore`, { body }))) {
@@ -42,6 +45,7 @@ export async function followRestore(
       if (step === "copying") shown.bar.show(progress.doneBytes, progress.totalBytes);
       if (step === "planned" || step === "failed") outcome[step].push(name);
       if (step === "planned" && progress.snapshot) snapshots.set(name, progress.snapshot);
+      if (progress.newerPoolId !== "") newerCopies.set(name, progress.newerPoolId);
       stdout.write(stepText(progress, clock.wallMs()));
       if (message !== "")
         stderr.write(`${step === "failed" ? "" : "WARNING: "}${name}: ${message}\n`);
@@ -53,7 +57,7 @@ export async function followRestore(
 }
 
 export function checkComplete({ failed }: RestoreOutcome): void {
-  if (failed.length > 0) refuse(`Not restored: ${listNames(failed)}`);
+  if (failed.length > 0) refuse(`Not restored: ${listNames([...new Set(failed)])}`);
 }
 
 function stepText(progress: RestoreProgress, nowMs: number): string {

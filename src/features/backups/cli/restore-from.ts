@@ -13,11 +13,12 @@ import type { Info } from "../../../cli/engine-api/system.ts";
 import { removeLostNode } from "../../hosts/cli/lost-nodes.ts";
 import { findPredecessor, successionText, successorSpec } from "../../hosts/core/succession.ts";
 import { leaveIfEmpty } from "./empty-cluster.ts";
-import { checkComplete, followRestore } from "./follow-restore.ts";
+import { checkComplete } from "./follow-restore.ts";
 import { fetchOverview, fetchBackups } from "./follow.ts";
 import { parsePointInTime } from "./point-in-time.ts";
 import { STATE_RECORD } from "../../../model/status/backup-status.ts";
 import { backupAt, type PointInTime } from "../../../model/backups/point-in-time.ts";
+import { restoreOrUseCopies } from "./offer-copies.ts";
 
 export interface RestoreFromOptions {
   readonly from: string;
@@ -99,9 +100,10 @@ export async function restoreLost(
 ): Promise<void> {
   const { atMs } = pointOf(context, options);
   const dryRun = options.query["dryRun"] === true;
+  const mayAsk = !dryRun && options.yes !== true;
   const outcome = options.noVolumes
     ? undefined
-    : await followRestore(context, { lost: true, atMs, dryRun });
+    : await restoreOrUseCopies(context, { lost: true, atMs, dryRun }, { mayAsk });
   for (const node of replaced) await removeLostNode(context, node);
   if (outcome) checkComplete(outcome);
   else

@@ -4,6 +4,7 @@ import { requireConsent } from "../../../cli/prompts/confirm.ts";
 import { switchFlag, textFlag } from "../../../cli/flags/flag.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
 import { AT_FLAG, parsePointInTime } from "./point-in-time.ts";
+import { restoreOrUseCopies } from "./offer-copies.ts";
 
 export const restoreCommand = defineCommand({
   name: "restore",
@@ -43,7 +44,11 @@ export const restoreCommand = defineCommand({
       lost,
     };
     const mustAsk = !yes && !dryRun && newName === "";
-    let outcome = await followRestore(context, { ...request, dryRun: dryRun || mustAsk });
+    let outcome = await restoreOrUseCopies(
+      context,
+      { ...request, dryRun: dryRun || mustAsk },
+      { mayAsk: mustAsk },
+    );
     if (mustAsk && outcome.planned.length > 0) {
       await requireConsent(
         context,

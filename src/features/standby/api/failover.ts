@@ -1,4 +1,4 @@
-import { returns } from "../../../api/description/operation.ts";
+import { returns, stringParameter } from "../../../api/description/operation.ts";
 import { optionsOf, rethrow } from "../../../api/http/long-calls.ts";
 import { json, param, type ApiRoute } from "../../../api/http/request.ts";
 import type { NodeControl } from "../../../api/node-control.ts";
@@ -11,14 +11,15 @@ export function failoverRoute(node: Pick<NodeControl, "control">): ApiRoute {
     path: "/skein/volumes/{name}/failover",
     access: "update volume",
     summary: "Make the volume's standby its home, without the writes that the standby lacks.",
+    query: { copy: stringParameter("ID of a surviving copy to use instead of the standby.") },
     answers: returns("The volume.", volumeSummary.schema),
     handle: async (request) => {
-      const change = { name: param(request, "name") };
-      const volume = await node
-        .control()
-        .unary(VolumesService.FailOver, change, optionsOf(request))
-        .catch(rethrow);
-      return json(volumeSummary.write(volume));
+      const [name, poolId] = [param(request, "name"), request.query.get("copy")];
+      const call =
+        poolId === null
+          ? node.control().unary(VolumesService.FailOver, { name }, optionsOf(request))
+          : node.control().unary(VolumesService.UseCopy, { name, poolId }, optionsOf(request));
+      return json(volumeSummary.write(await call.catch(rethrow)));
     },
   };
 }

@@ -18,6 +18,7 @@ import type { StandbyCall } from "./standby-call.ts";
 
 export { HomeWatch } from "./home-watch.ts";
 export { Standbys } from "./standbys.ts";
+export { useSurvivor } from "./use-survivor.ts";
 
 const LAST_WRITES_MS = 20_000;
 

@@ -115,6 +115,9 @@ export function changeHomes(
 }
 
 /** If this fails, `tidy` repeats it. */
-export async function markFormerCopies(call: CommandCall, { names }: StandbyGroup): Promise<void> {
+export async function markFormerCopies(
+  call: CommandCall,
+  { names }: Pick<StandbyGroup, "names">,
+): Promise<void> {
   for (const name of names) await markCopies(call, name).catch(() => undefined);
 }

@@ -32,20 +32,13 @@ export const exportCommand = defineCommand({
     stop: switchFlag("stop", "Stop the volume's services until the export ends"),
     live: switchFlag("live", "Read the files while services may write them"),
   },
-  run: async (
-    { client, stdout, stderr, clock, folder },
-    { output: path = "-", ...query },
-    [name = ""],
-  ) => {
-    const output = path === "-" ? undefined : path;
-    if (output === undefined && stdout.isTerminal)
-      refuse("give a file with --output, or redirect the output");
-    const archive = new TransferBar(stderr, clock).follow(
-      client.download(`${volumePath(name)}/export`, { query }),
-    );
+  run: async (context, { output, ...query }, [name = ""]) => {
     try {
-      if (output !== undefined) await saveArchive(resolve(folder, output), archive);
-      else for await (const chunk of archive) await stdout.writeBytes(chunk);
+      await writeArchive(
+        context,
+        output,
+        context.client.download(`${volumePath(name)}/export`, { query }),
+      );
     } catch (error) {
       if (reasonOf(error) !== "unreachable") throw error;
       refuse(
@@ -92,6 +85,18 @@ export const importCommand = defineCommand({
     );
   },
 });
+
+/** Writes to the file of `--output`, or to standard output. */
+export async function writeArchive(
+  { stdout, stderr, clock, folder }: CommandContext,
+  output: string | undefined,
+  chunks: AsyncIterable<Uint8Array>,
+): Promise<void> {
+  const archive = new TransferBar(stderr, clock).follow(chunks);
+  if (output !== undefined && output !== "-") return saveArchive(resolve(folder, output), archive);
+  if (stdout.isTerminal) refuse("give a file with --output, or redirect the output");
+  for await (const chunk of archive) await stdout.writeBytes(chunk);
+}
 
 /** An incomplete archive never gets the file's name, so it cannot replace an earlier backup. */
 async function saveArchive(path: string, archive: AsyncIterable<Uint8Array>): Promise<void> {

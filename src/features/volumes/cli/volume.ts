@@ -15,6 +15,7 @@ import { lastBackupText } from "../../../model/status/backup-status.ts";
 import { failoverText, standbyText } from "../../../model/status/standby-status.ts";
 import type { VolumeSummary, VolumeCopy } from "../../../model/generated/types.ts";
 import { volumeSummary } from "../json/volume-json.ts";
+import { unusedCopyText } from "../../../model/status/survivor-text.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Home}}\t{{.Size}}\t{{.Copies}}\t{{.Services}}",
@@ -58,7 +59,9 @@ const list = defineCommand({
     const rows = volumes.map((each) => volumeRow(each, clock.wallMs()));
     printListing(stdout, rows, { ...STYLE, table }, quiet ? "{{.Name}}" : format);
     if (quiet || format !== undefined) return;
-    for (const problem of escapeForTerminal(stderr, volumes.flatMap(warningsOf)))
+    const unused = volumes.flatMap(({ survivors }) => survivors.filter((each) => !each.isOffered));
+    const warnings = [...volumes.flatMap(warningsOf), ...new Set(unused.map(unusedCopyText))];
+    for (const problem of escapeForTerminal(stderr, warnings))
       stderr.write(`WARNING: ${problem}\n`);
   },
 });
@@ -113,7 +116,8 @@ const forget = defineCommand({
   flags: { yes: YES_FLAG },
   run: async (context, { yes = false }, [name = ""]) => {
     const { client, stdout } = context;
-    const { copies } = volumeSummary.read(await client.get(volumePath(name)), "");
+    const volume = volumeSummary.read(await client.get(volumePath(name)), "");
+    const copies = [...volume.copies, ...volume.survivors];
     const where =
       copies.length === 0 ? "" : ` on ${copies.map((each) => each.hostname).join(", ")}`;
     if (!yes)
@@ -151,13 +155,16 @@ const remove = defineCommand({
     const { client, stdout, stderr } = context;
     if (node === "") refuse("--node: give the name or ID of a node");
     const what = superseded ? "the superseded copies" : "all data";
-    const paths = new Map((await listVolumes(client)).map(({ name, path }) => [name, path]));
+    const volumes = await listVolumes(client);
+    const paths = new Map(volumes.map(({ name, path }) => [name, path]));
     const verb = names.every((name) => paths.get(name)) ? "Stop tracking" : "Delete";
     const question = `${verb} ${what} of ${names.join(", ")} on ${node ?? "all nodes"}?`;
     if (!yes) await requireConsent(context, question);
     const { failure } = await gather(names, async (name) => {
       await removeVolume(client, name, { node, superseded });
       stdout.write(`${name}\n`);
+      for (const copy of volumes.find((each) => each.name === name)?.survivors ?? [])
+        stderr.write(`WARNING: ${escapeForTerminal(stderr, unusedCopyText(copy))}\n`);
       const path = paths.get(name);
       if (path && !superseded)
         stderr.write(
@@ -218,6 +225,7 @@ function volumeRow(each: VolumeSummary, nowMs: number): Row {
     Size: size === undefined ? "N/A" : formatBytes(size),
     Copies: [...texts]
       .flatMap(([copy, text]) => (copy === home ? [] : text))
+      .concat(each.survivors.map(({ hostname }) => `${hostname} (surviving)`))
       .sort()
       .join(", "),
     Services: each.services.join(", "),

@@ -5,6 +5,7 @@ import {
   makeVolumeProgress,
   makeVolumeSize,
   makeVolumeSummary,
+  makeSurvivingCopy,
 } from "../../../model/generated/types.ts";
 import { HIDDEN, always, named, omitEmpty, record } from "../../../api/json/codec/json-codec.ts";
 import { count, flag, listOf, text } from "../../../api/json/codec/values.ts";
@@ -48,6 +49,16 @@ const failover = record(makeFailover, {
   ordinal: HIDDEN,
 });
 
+const survivingCopy = record(makeSurvivingCopy, {
+  poolId: always("ID", text),
+  nodeId: always("NodeID", text),
+  hostname: always("Hostname", text),
+  copiedMs: always("CopiedAt", epochTime),
+  volumes: always("Volumes", listOf(text)),
+  isDamaged: omitEmpty("Damaged", flag),
+  isOffered: always("Offered", flag),
+});
+
 export const volumeSummary = named(
   "VolumeSummary",
   record(makeVolumeSummary, {
@@ -58,6 +69,7 @@ export const volumeSummary = named(
     services: always("Services", listOf(text)),
     problem: always("Problem", text),
     backup: omitEmpty("Backup", backupRecord),
+    survivors: omitEmpty("SurvivingCopies", listOf(survivingCopy)),
     standby: omitEmpty("Standby", standbyStatus),
     failover: omitEmpty("Failover", failover),
     openFailovers: omitEmpty("OpenFailovers", listOf(failover)),

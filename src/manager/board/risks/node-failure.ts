@@ -98,7 +98,7 @@ function serviceLoss(view: RiskView, impact: Impact): ServiceLoss | undefined {
   const loss = { id: service.id, name: serviceName(service), running };
   const stuck = fates.find((fate) => !isReplaced(fate));
   if (stuck?.obstacles.includes("global") === true && left > 0) return undefined;
-  const reason = stuck ? reasonOf(view, stuck) : "there is no quorum";
+  const reason = stuck ? reasonOf(view, stuck, keepsQuorum) : "there is no quorum";
   if (running === 0) return { ...loss, effect: "away", text: `stays away, because ${reason}` };
   const isShort = replaced.length < gone.length;
   const share = `runs ${figure(running)} of ${counted(left + gone.length, "replica")}, because ${reason}`;
@@ -108,12 +108,18 @@ function serviceLoss(view: RiskView, impact: Impact): ServiceLoss | undefined {
   return { ...loss, effect: isShort ? "degraded" : "interrupted", awayMs, text };
 }
 
-function reasonOf({ volumes: view }: RiskView, { obstacles: [obstacle], volumes }: Fate): string {
+function reasonOf(
+  { volumes: view }: RiskView,
+  { obstacles: [obstacle], volumes }: Fate,
+  keepsQuorum: boolean,
+): string {
   if (obstacle === "global") return "it runs on no other node";
   if (obstacle === "constraint") return "no other node satisfies its constraints";
   if (obstacle === "restart") return "its restart condition allows no replacement";
   if (obstacle === "room") return "no other node has room for it";
   const hasCopies = volumes.every((name) => completeStandby(view, name));
+  if (hasCopies && !keepsQuorum)
+    return "its standby can take over only after the cluster is recovered (docs/deploy/standby.md#if-the-cluster-is-lost)";
   return hasCopies
     ? `it waits for "skein volume failover ${volumes[0] ?? ""}"`
     : `it waits for its data in ${listNames(volumes)}`;

@@ -17,6 +17,7 @@ import { follows } from "./volume-rule.ts";
 import { currentHome, hasCopy, isMarked, type VolumeView } from "./volume-view.ts";
 import { directoryPath } from "./directories.ts";
 import { failoversBeside } from "./failovers.ts";
+import { supersededIdentitiesOf } from "./former-homes.ts";
 
 export interface HomeChange {
   readonly home: VolumeHome;
@@ -70,7 +71,9 @@ export function planHomeChange(
     (id) => id !== home.nodeId && view.nodes.get(id) !== undefined,
   );
   const tasks = new Set(displaced.map(({ task }) => task));
-  return ok({ home: withoutLock(view, { ...home, supersededNodeIds }), displaced: [...tasks] });
+  const supersededIdentities = supersededIdentitiesOf(view, former, home);
+  const changed = { ...home, supersededNodeIds, supersededIdentities };
+  return ok({ home: withoutLock(view, changed), displaced: [...tasks] });
 }
 
 /** A directory that the user has deleted starts again where it was, beside its project. */

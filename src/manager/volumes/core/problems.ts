@@ -23,6 +23,7 @@ import { isAnchor } from "../../../model/task/named-volumes.ts";
 import { failoverAdviceOf, lastCopyAdviceOf } from "./standby.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
 import { conflictProblem } from "./copy-faults.ts";
+import { survivorAdvice } from "./survivors.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
@@ -33,7 +34,8 @@ const FORGET = (view: VolumeView, name: string): string =>
 
 /** The ways out when the home's copy is out of reach. */
 const waysOut = (view: VolumeView, home: HomeName, lastResort = ""): string =>
-  lastCopyAdviceOf(view, home.name) ?? otherCopy(view, home) + FORGET(view, home.name) + lastResort;
+  lastCopyAdviceOf(view, home.name) ??
+  survivorAdvice(view, home.name) + otherCopy(view, home) + FORGET(view, home.name) + lastResort;
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
   if (home.hold) return lockProblem(home.name, home.hold);
@@ -78,7 +80,7 @@ function recreatedProblem(view: VolumeView, home: VolumeHome, node: Node): strin
   const [{ name }, host] = [home, nodeArgument(view, node.id)];
   const ways =
     lastCopyAdviceOf(view, name) ??
-    `run ${restoreCommandOf(view, name) ?? `"skein volume import --replace --node ${host} ${name}" with an archive`}, ` +
+    `${survivorAdvice(view, name)}run ${restoreCommandOf(view, name) ?? `"skein volume import --replace --node ${host} ${name}" with an archive`}, ` +
       `or "skein volume choose ${name} ${host}" to use it as it is${olderCopy(view, home)}`;
   return `volume ${name} on ${displayName(node)} was created again, and is not the one that held the data: mount its disk, or ${ways}`;
 }

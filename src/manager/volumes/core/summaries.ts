@@ -15,12 +15,14 @@ import { directoryPath } from "./directories.ts";
 import { standbyStatusOf } from "./standby.ts";
 import { isRecreated, recordedIdentity } from "./identity.ts";
 import { openFailoversOf } from "./failovers.ts";
+import { allSurvivors, survivorChoice, survivorsOf } from "./survivors.ts";
 
 /** Returns the uses of every volume that is mounted, has a home or is on a node. */
 export function usesByName(view: VolumeView): ReadonlyMap<string, readonly VolumeUse[]> {
   const uses = new Map<string, VolumeUse[]>();
   for (const { id } of view.nodes.all())
     for (const name of view.inventoryOf(id)?.names ?? []) uses.set(name, []);
+  for (const { volumes } of allSurvivors(view)) for (const name of volumes) uses.set(name, []);
   for (const { name, nodeId } of view.homes.all()) if (nodeId !== "") uses.set(name, []);
   for (const service of view.services.all().filter(({ spec }) => mountsNamedVolume(spec.task))) {
     for (const use of usesBy(service, view.tasks.ofService(service.id))) {
@@ -56,6 +58,7 @@ export function summaryOf(
     name,
     path: directoryPath(view, name),
     backup: view.backupOf?.(name),
+    survivors: survivorsOf(view, name),
     standby: standbyStatusOf(view, name),
     failover: home?.failover,
     openFailovers: openFailoversOf(view, name),
@@ -63,7 +66,8 @@ export function summaryOf(
     copies: home ? [homeCopy(view, home), ...others] : others,
     services: [...new Set(services.map(({ spec }) => spec.annotations.name))].sort(),
     problem:
-      (needsChoice ? choiceProblem(view, name, candidates) : home && homeProblem(view, home)) ?? "",
+      (home ? homeProblem(view, home) : survivorChoice(view, name, candidates)) ??
+      (needsChoice ? choiceProblem(view, name, candidates) : ""),
   });
 }
 

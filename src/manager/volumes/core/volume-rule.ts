@@ -48,6 +48,7 @@ import { dataBeside, keptNodeId } from "./anchors.ts";
 import { homeLabelCommand } from "./label-advice.ts";
 import { peerHomesOf } from "./peer-homes.ts";
 import { memoize } from "../../../base/object/memoize.ts";
+import { survivorChoice } from "./survivors.ts";
 
 /** Where a task's volumes let it run. */
 export interface VolumeRule extends Restriction {
@@ -233,9 +234,10 @@ function firstDemandOf(view: VolumeView, use: VolumeUse): Demand {
     (id) => !supersededIds.includes(id),
   );
   const problem =
-    copies.length > 1
+    survivorChoice(view, name, copies) ??
+    (copies.length > 1
       ? choiceProblem(view, name, copies)
-      : (inventoryProblem(view, name) ?? lostSuccessorProblem(view, name, copies, supersededIds));
+      : (inventoryProblem(view, name) ?? lostSuccessorProblem(view, name, copies, supersededIds)));
   const [nodeId] = copies;
   if (problem !== undefined) return { use, hasHome: false, problem, supersededIds };
   if (nodeId === undefined) return newDemandOf(view, use, supersededIds);

@@ -29,6 +29,7 @@ export interface VolumeView {
   /** Docker Engines and nodes of earlier releases have none. */
   readonly inventoryOf: (nodeId: string) => VolumeInventory | undefined;
   readonly backupOf?: (name: string) => BackupRecord | undefined;
+  readonly standbys?: () => readonly Standby[];
   readonly standbyOf?: (id: string) => Standby | undefined;
   readonly awaitedHomeOf?: (nodeId: string) => AwaitedHome | undefined;
 }

@@ -11,12 +11,13 @@ import {
 } from "../../../model/generated/types.ts";
 import type { Engine, EngineVolumes, DirectoryTarget } from "../../engine/engine.ts";
 import { isOtherData } from "../../../model/task/data-identity.ts";
+import type { PoolCopies } from "./copy-reader.ts";
 
 /** Carries out the orders that have a repository. */
 export type BackupOrders = (call: OrderCall) => AsyncIterable<Partial<VolumeReply>>;
 
 /** The agent's entry to src/features/standby. */
-export interface AgentPools {
+export interface AgentPools extends PoolCopies {
   /** Mounts the pools of the task's volumes. With a standby, it creates the new volumes in one. */
   prepare(task: Task, signal: AbortSignal): Promise<void>;
   carryOut(call: OrderCall): AsyncIterable<Partial<VolumeReply>>;

@@ -90,7 +90,7 @@ export class VolumeOrders {
       await this.#answer(order, staging, channel);
     } finally {
       channel.close();
-      this.#stagings.delete(staging);
+      if (this.#stagings.delete(staging)) this.#deps.pools?.copiesChanged.set();
       this.onCount(this.#stagings.size);
       if (STAGING_ACTIONS.includes(order.action)) this.#hasLeftovers.set();
     }

@@ -7,6 +7,9 @@ import type { Context } from "../../../system/context.ts";
 import type { Channel } from "../../../system/rpc.ts";
 import { VolumesService } from "../../../wire/generated/services.ts";
 import type { Engine, EngineVolume } from "../../engine/engine.ts";
+import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import { SerialQueue } from "../../../system/async/serial-queue.ts";
+import { CopyReader, type PoolCopies } from "./copy-reader.ts";
 
 const RETRY_MS = 1000;
 const TIMEOUT_MS = 10_000;
@@ -14,6 +17,7 @@ const TIMEOUT_MS = 10_000;
 export interface VolumeReportDeps extends Pick<Context, "clock" | "log"> {
   readonly channel: Channel;
   readonly engine: Pick<Engine, "volumes">;
+  readonly pools?: PoolCopies | undefined;
 }
 
 /** Keeps the managers' inventory of this node current, until `signal` aborts. */
@@ -21,12 +25,16 @@ export async function reportVolumes(deps: VolumeReportDeps, signal: AbortSignal)
   const {
     channel,
     engine: { volumes },
+    pools,
     clock,
     log,
   } = deps;
+  const [copies, reports] = [pools && new CopyReader(pools, clock), new SerialQueue()];
+  let listed: VolumeInventory | undefined;
   let reported: VolumeInventory | undefined;
-  const report = async (list: readonly EngineVolume[]): Promise<void> => {
-    const inventory = { ...inventoryOf(list), listsDirectories: volumes !== undefined };
+  const report = async (): Promise<void> => {
+    if (!listed) return;
+    const inventory = { ...listed, poolCopies: (await copies?.read(signal)) ?? [] };
     if (deepEqual(inventory, reported)) return;
     reported = undefined; // A failed call may still take effect.
     await withDeadline(clock, TIMEOUT_MS, signal, (deadline) =>
@@ -34,9 +42,23 @@ export async function reportVolumes(deps: VolumeReportDeps, signal: AbortSignal)
     );
     reported = inventory;
   };
+  const followEngine = async (inner: AbortSignal): Promise<void> => {
+    for await (const list of volumes?.watch(inner) ?? [[]]) {
+      const next = { ...inventoryOf(list), listsDirectories: volumes !== undefined };
+      if (deepEqual(next, listed)) continue;
+      listed = next;
+      await reports.run(report);
+    }
+  };
+  const followPools = async (inner: AbortSignal): Promise<void> => {
+    for (await copies?.wait(inner); !inner.aborted; await copies?.wait(inner))
+      await reports.run(report);
+  };
   while (!signal.aborted) {
     try {
-      for await (const list of volumes?.watch(signal) ?? [[]]) await report(list);
+      listed = undefined;
+      const loops = copies ? [followEngine, followPools] : [followEngine];
+      await runConcurrently(signal, loops, { untilFirst: true });
       if (!volumes) return;
     } catch (error) {
       // The manager runs an earlier release. Its upgrade ends this session.

@@ -27,6 +27,7 @@ import { planGroup, type RestoreCall } from "./plan-group.ts";
 import { restoreGroup } from "./restore-group.ts";
 import { isLost, livingHomeProblem } from "../../../../manager/volumes/core/backup-advice.ts";
 import { chooseBackups, forgetAdvice } from "./choose-backups.ts";
+import { withoutNewerCopies } from "./newer-copies.ts";
 
 const MAX_NAMES = 1000;
 /** Above the time after which an adopted node that does not connect is down. */
@@ -51,7 +52,8 @@ export async function restoreVolumes(
   const call = { ...command, seams, request, report };
   if (request.lost) await untilSettled(call);
   const sources = store.view((tx) => (request.lost ? restorable(tx, call) : named(tx, request)));
-  const backups = await chooseBackups(call, sources);
+  const chosen = await chooseBackups(call, sources);
+  const backups = store.view((tx) => withoutNewerCopies(volumeView(tx), call, chosen));
   // Volumes that are named together may be one database.
   const names = request.lost || failed.size === 0 ? backups.map(({ name }) => name) : [];
   for (const group of store.view((tx) => dataGroupsOf(volumeView(tx), names))) {

@@ -40,6 +40,7 @@ import { confirmSchedules } from "./confirm-schedules.ts";
 import { nameJobVolumes } from "./job-volumes.ts";
 import { confirmNewMounts } from "./unnamed-volumes.ts";
 import { confirmOwnImages } from "./privileged-services.ts";
+import { offerCopies } from "./offer-copies.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them to 0.3.0 or newer\n";
@@ -120,6 +121,7 @@ async function deployProject(
   const recreated = new Set(isForced ? named.keys() : options.repeated);
   const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
   await confirmNewLogs(context, checked, options);
+  await offerCopies(context, withServices(project, deployed), options);
   if (options.plan === true) {
     return planStack(context, checked, {
       changesOf: async (inputs) => projectChanges(await planUp(context, inputs, request)),

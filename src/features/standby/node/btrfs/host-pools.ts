@@ -21,6 +21,8 @@ import { PoolOrders } from "../orders.ts";
 import { completeAdoption, readJournal } from "./adoption.ts";
 import { BtrfsPools } from "./btrfs-pools.ts";
 import { PooledVolumes } from "./pooled-volumes.ts";
+import type { PoolCopies } from "../../../../worker/agent/volumes/copy-reader.ts";
+import { LocalCopies } from "./local-copies.ts";
 
 /** No event reports that a file system fills up. */
 const POLL_MS = 1_000;
@@ -34,7 +36,8 @@ export interface HostPoolsDeps extends Pick<Context, "clock" | "log"> {
 }
 
 /** Connects a host's pools to its agent and engine, and keeps room in them. */
-export class HostPools implements AgentPools, VolumePools {
+export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePools {
+  readonly local: LocalCopies;
   readonly #deps: HostPoolsDeps;
   readonly #pools: BtrfsPools;
   readonly #orders: PoolOrders;
@@ -51,6 +54,7 @@ export class HostPools implements AgentPools, VolumePools {
       deps.clusterId,
     );
     this.#orders = new PoolOrders(this.#pools, deps.clock);
+    this.local = new LocalCopies(deps.root, this.#pools);
   }
 
   /** Grows the pools ahead of need, and deletes the snapshots of finished backups, until `signal` aborts. */
