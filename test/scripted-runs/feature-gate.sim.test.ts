@@ -11,11 +11,17 @@ import {
   makeExtension,
   type ServiceSpec,
 } from "../../src/model/generated/types.ts";
-import { FEATURES, RELEASE_FEATURES, hasFeature } from "../../src/model/node/features.ts";
+import {
+  FEATURES,
+  RELEASE_FEATURES,
+  hasFeature,
+  type Feature,
+} from "../../src/model/node/features.ts";
 import { memberStatus } from "../../src/node/membership/phase.ts";
 import { GATED_VERSION } from "../../src/node/state/state-file.ts";
 import { SimCluster } from "../simulator/cluster.ts";
 import type { SimMachine } from "../simulator/machine.ts";
+import { featuresOf } from "../simulator/releases.ts";
 import { publishing } from "../support/restricted.ts";
 import { forSeeds } from "../support/seeds.ts";
 
@@ -226,3 +232,25 @@ test.serial("manager: one that has stopped keeps its node ready, and can be demo
     await cluster.converge(LIMIT_MS);
   });
 });
+
+test.serial(
+  "protocol level: it follows a downgrade and an upgrade, which replace no task",
+  async (t) => {
+    const cluster = await boot(1, 1, 1);
+    const [machine, before] = [cluster.machine("w1"), taskIdsOf(cluster)];
+    const has = (feature: Feature): boolean =>
+      cluster.view((tx) => hasFeature(tx.nodes.get(cluster.nodeIdOf(machine)), feature));
+
+    for (const release of ["0.4.0", "0.5.0"] as const) {
+      machine.features = featuresOf(release);
+      machine.kill();
+      machine.start();
+      const isKnown = (): boolean => has(FEATURES.copyMarks) === (release === "0.5.0");
+      await cluster.sim.runUntil(isKnown, LIMIT_MS, `the level of ${release}`);
+      await cluster.converge(LIMIT_MS);
+
+      t.true(has(FEATURES.standby));
+      t.deepEqual(taskIdsOf(cluster), before);
+    }
+  },
+);

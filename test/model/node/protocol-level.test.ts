@@ -34,7 +34,7 @@ test("protocol level: a node that lacks one of its features does not announce it
 
 test("protocol level: a gate names the older manager and the release", (t) => {
   const gate: Gate = { feature: FEATURE, includesWorkers: false, isAddedBy: () => true };
-  const nodes = (["0.3.0", "0.5.0"] as const).map((id, index) => ({
+  const nodes = (["0.4.0", "0.5.0"] as const).map((id, index) => ({
     id,
     hostname: `m${index + 1}`,
     isManager: true,
