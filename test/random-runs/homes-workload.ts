@@ -58,13 +58,17 @@ export const HOMES: Workload = [
 ];
 
 /** Checks on the engines that each container finds everything that earlier ones wrote. */
-export function watchHomes({ machines }: Pick<SimCluster, "machines">): () => void {
+export function watchHomes(
+  { machines }: Pick<SimCluster, "machines">,
+  ignored: readonly string[] = [],
+): () => void {
   const latest = new Map<string, string>();
   for (const { engine } of machines) {
     const { onStart } = engine;
     engine.onStart = (task) => {
       onStart(task);
       for (const { name, path } of namedVolumesOf(task)) {
+        if (ignored.includes(name)) continue;
         // A volume with options has no home, and its storage is not modelled.
         if (engine.volumes.get(name)?.isPlain === false) continue;
         const found = path ? engine.volumes.paths.get(path) : engine.volumes.get(name)?.data;

@@ -53,4 +53,28 @@ export const MIXED_MUTANTS: readonly Mutant[] = [
     replace: "",
     ...PROFILE_ONLY,
   },
+  {
+    name: "mixed: loss by an older home",
+    bug: "A home whose disk has gone back in time starts, and overwrites its standby.",
+    file: "src/features/standby/core/history.ts",
+    find: "isInOrder(first, snapshot) && isInOrder(snapshot, last)",
+    replace: "true",
+    ...PROFILE_ONLY,
+  },
+  {
+    name: "mixed: loss beyond the reported lag",
+    bug: "The lag stands still while the home is down, although its database writes.",
+    file: "src/features/standby/core/write-times.ts",
+    find: "const isUnfenced =",
+    replace: "return { seenMs: record.seenMs, writableMs: 0 }; const isUnfenced =",
+    ...PROFILE_ONLY,
+  },
+  {
+    name: "mixed: loss without its notice",
+    bug: "A second failover erases the notice of the first.",
+    file: "src/manager/volumes/core/homes.ts",
+    find: "failoversBeside(view, name, node.id)",
+    replace: "[]",
+    ...PROFILE_ONLY,
+  },
 ];

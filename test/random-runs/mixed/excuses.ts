@@ -11,6 +11,7 @@ const EXCUSES = {
   updating: "a command was not checked against a service in an update",
   brokenRollback: "an automatic rollback to a broken image stopped healthy tasks",
   failedHalfway: "a command restarted healthy tasks before it failed",
+  erasedByFault: "a disk that went back in time had the only copy of a write",
 };
 
 export type Excuse = keyof typeof EXCUSES;

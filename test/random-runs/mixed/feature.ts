@@ -35,6 +35,8 @@ export interface Feature {
   readonly cause?: (service: Service, tx: ReadTx, scene: Scene) => RegExp | undefined;
   /** Removes such causes, as an operator would. It is repeated after an error. */
   readonly repair?: (scene: Scene, prng: Prng) => Promise<unknown>;
+  /** Runs once the repaired cluster has converged, and advances the time itself. It must converge again. */
+  readonly afterRepairs?: (scene: Scene, prng: Prng) => Promise<void>;
   /** Describes a difference from the desired state after the repairs, if there is one. */
   readonly finalProblem?: (scene: Scene) => string | undefined;
 }

@@ -12,10 +12,12 @@ import { ENCRYPTION } from "./encryption.ts";
 import { STANDBY } from "./standby.ts";
 import { ENTRY } from "./entry.ts";
 import { COPIED_DISK, OLD_CLUSTER } from "./second-clusters.ts";
+import { DISASTERS } from "./disasters.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
   SERVICE_BASICS,
+  DISASTERS,
   MISSING_DISKS,
   RESTORE,
   DRAINS,

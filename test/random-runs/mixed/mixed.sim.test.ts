@@ -2,7 +2,8 @@ import test from "ava";
 import { SimRun } from "../run.ts";
 import { mixed } from "./mixed.ts";
 
-for (const seed of [1, 3, 5, 37, 99]) {
+// Seed 3 has a restore, and seeds 3 and 14 have disasters.
+for (const seed of [2, 3, 4, 14, 24]) {
   test.serial(`simulation: profile mixed passes with seed ${seed}`, async (t) => {
     await t.notThrowsAsync(mixed(new SimRun({ seed })));
   });

@@ -15,13 +15,12 @@ import { DEFAULT_SHARE, type Command, type Feature } from "./feature.ts";
 import { FEATURES } from "./features.ts";
 import { SPARE } from "./placement.ts";
 import { SERVICES, Scene } from "./scene.ts";
-import { settle, untilSteady } from "./settle.ts";
+import { converge, settle, untilDone } from "./settle.ts";
 
 const HALF_FAULT_PHASE_MS = 10_000;
 const CLIENTS = 2;
 const MEAN_COMMAND_GAP_MS = 1800;
 const CHECKED_COMMANDS = 4;
-const REPAIR_ATTEMPTS = 60;
 
 /** Runs the commands of all features under faults, then one at a time, and then repairs everything. */
 export async function mixed(run: SimRun): Promise<void> {
@@ -39,12 +38,12 @@ export async function mixed(run: SimRun): Promise<void> {
     await checkCommand(scene, features, drawAction(commands, prng), prng);
 
   for (const feature of features) await repair(scene, feature);
-  await untilSteady(
-    scene,
-    async () =>
-      cluster.complaints()[0] ??
-      features.flatMap(({ finalProblem }) => finalProblem?.(scene) ?? [])[0],
-  );
+  await converge(scene, features);
+  for (const { name, afterRepairs } of features) {
+    if (!afterRepairs) continue;
+    await afterRepairs(scene, sim.fork(`${name} after repairs`));
+    await converge(scene, features);
+  }
   excuse(run, "sharedSlot", cluster.tasks.moves.hasReplacements);
   run.count("virtual seconds", Math.round(sim.nowMs / 1000));
   run.fingerprint = sim.trace.fingerprint;
@@ -60,8 +59,8 @@ async function setUp(run: SimRun, features: readonly Feature[]): Promise<Scene> 
     engine: { networkDrivers: ["overlay"], cpusOf },
   });
   const { sim, operator } = cluster;
-  const scene: Scene = new Scene(cluster, run);
   cluster.addMachine(SPARE);
+  const scene: Scene = new Scene(cluster, run);
   countEffects(scene);
   for (const { name, setUp } of features)
     await sim.finish(Promise.resolve(setUp?.(scene, sim.fork(name))));
@@ -171,15 +170,9 @@ async function checkCommand(
 }
 
 async function repair(scene: Scene, { name, repair }: Feature): Promise<void> {
-  const { sim, operator } = scene.cluster;
+  const { sim } = scene.cluster;
   const prng = sim.fork(`${name} repair`);
-  const work = async (): Promise<void> => {
-    await repair?.(scene, prng);
-  };
-  for (let count = 1; !(await sim.finish(operator.attempt(work))); count++) {
-    if (count === REPAIR_ATTEMPTS) sim.fail(new Error(`Cannot repair ${name}`));
-    await sim.advance(500);
-  }
+  await untilDone(scene, `repair ${name}`, async () => repair?.(scene, prng));
   // The next repair may have to change every node.
   const haveJoined = (): boolean =>
     scene.rejoined.every((machine) => scene.cluster.memberOf(machine)?.hasSession === true);

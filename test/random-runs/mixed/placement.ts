@@ -45,7 +45,8 @@ export const VOLUMES: Feature = {
   name: "volumes",
   share: 1,
   setUp({ cluster }) {
-    watchHomes(cluster);
+    // `ConfirmedWrites` checks the volume.
+    watchHomes(cluster, [VOLUME]);
     watchWriters(cluster, (...tasks) =>
       tasks.every((task) => task.serviceAnnotations.name === "db"),
     );

@@ -2,6 +2,7 @@ import { must } from "../../../src/base/assert.ts";
 import { OperationalError } from "../../../src/base/errors.ts";
 import type { ReadTx } from "../../../src/manager/store/store.ts";
 import {
+  makeExplainRequest,
   makeUpdateClusterRequest,
   makeUpdateServiceRequest,
   type ContainerSpec,
@@ -11,13 +12,14 @@ import {
   type UpdateServiceRequest,
 } from "../../../src/model/generated/types.ts";
 import type { Backup } from "../../../src/node/state-backup/read-backup.ts";
-import { ControlService } from "../../../src/wire/generated/services.ts";
+import { ControlService, ExplanationsService } from "../../../src/wire/generated/services.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
 import type { DiskImage } from "../../simulator/disk-image.ts";
 import type { Operator } from "../../simulator/operator.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
 import type { SimRun } from "../run.ts";
 import { AddressChecker } from "./addresses.ts";
+import { ConfirmedWrites } from "./confirmed-writes.ts";
 
 export type SpecChange = (spec: ServiceSpec) => ServiceSpec;
 type Labels = Readonly<Record<string, string>>;
@@ -31,6 +33,9 @@ export class Scene {
   readonly operator: Operator;
   readonly run: SimRun;
   readonly addresses: AddressChecker;
+  readonly writes: ConfirmedWrites;
+  /** The images to which disks may return. */
+  readonly images: DiskImage[] = [];
   /** The services to create, by name. */
   readonly specs = new Map<string, ServiceSpec>();
   /** CPUs that the tasks of a service use together. */
@@ -48,6 +53,7 @@ export class Scene {
     this.operator = cluster.operator;
     this.run = run;
     this.addresses = new AddressChecker(cluster, run);
+    this.writes = new ConfirmedWrites(cluster);
   }
 
   /** Returns a name that has not been used. */
@@ -76,6 +82,16 @@ export class Scene {
     return this.cluster.machines
       .flatMap(({ engine }) => engine.running.map(({ task }) => task))
       .filter((task) => task.serviceAnnotations.name === name);
+  }
+
+  /** Advances the time until `explain` answers or fails. */
+  explain(name: string): Promise<string> {
+    const request = makeExplainRequest({ serviceId: this.service(name).id });
+    return this.cluster.sim.finish(
+      this.operator
+        .call(ExplanationsService.Explain, request)
+        .then(({ sentences }) => sentences.join(" "), String),
+    );
   }
 
   async update(

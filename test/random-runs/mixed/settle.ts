@@ -1,17 +1,14 @@
+import { messageOf } from "../../../src/base/errors.ts";
 import { isWanted } from "../../../src/manager/orchestrator/task-order.ts";
 import type { ReadTx } from "../../../src/manager/store/store.ts";
-import {
-  NodeStatus_State,
-  TaskState,
-  makeExplainRequest,
-} from "../../../src/model/generated/types.ts";
-import { ExplanationsService } from "../../../src/wire/generated/services.ts";
+import { NodeStatus_State, TaskState } from "../../../src/model/generated/types.ts";
 import { isUpdating } from "./deployments.ts";
 import { ALL_EXCUSES, excuse } from "./excuses.ts";
 import type { Feature } from "./feature.ts";
 import { SERVICES, type Scene } from "./scene.ts";
 
 const POLL_MS = 500;
+const MAX_ATTEMPTS = 60;
 const STEADY_POLLS = 3;
 /** The proxy retries a configuration five minutes after its rollback, by a clock that may have jumped. */
 const LIMIT_MS = 600_000;
@@ -30,6 +27,36 @@ export async function untilSteady(
     if (problem !== undefined && sim.nowMs > endMs)
       sim.fail(new Error(`Not settled after ${LIMIT_MS} ms: ${problem}`));
   }
+}
+
+/** Repeats a command that fails, as an operator would. */
+export async function untilDone(
+  { cluster: { sim, operator } }: Scene,
+  what: string,
+  command: () => Promise<unknown>,
+): Promise<void> {
+  let reason = "";
+  const work = async (): Promise<void> => {
+    try {
+      await command();
+    } catch (error) {
+      reason = messageOf(error);
+      throw error;
+    }
+  };
+  for (let count = 1; !(await sim.finish(operator.attempt(work))); count++) {
+    if (count === MAX_ATTEMPTS) sim.fail(new Error(`Cannot ${what}: ${reason}`));
+    await sim.advance(POLL_MS);
+  }
+}
+
+export function converge(scene: Scene, features: readonly Feature[]): Promise<void> {
+  return untilSteady(
+    scene,
+    async () =>
+      scene.cluster.complaints()[0] ??
+      features.flatMap(({ finalProblem }) => finalProblem?.(scene) ?? [])[0],
+  );
 }
 
 /** Waits until each service runs all its replicas, or has a real obstacle that `explain` names. */
@@ -59,7 +86,7 @@ async function serviceProblem(
   features: readonly Feature[],
   name: string,
 ): Promise<string | undefined> {
-  const { cluster, operator } = scene;
+  const { cluster } = scene;
   if (!cluster.leader) return "no leader";
   const service = scene.service(name);
   const running = scene.running(name);
@@ -77,12 +104,7 @@ async function serviceProblem(
   );
   const state = `${name} runs ${running.length} of ${replicas} (${service.updateStatus?.message ?? "no update"})`;
   if (causes.length === 0) return `${state} without a cause`;
-  const request = makeExplainRequest({ serviceId: service.id });
-  const text = await cluster.sim.finish(
-    operator
-      .call(ExplanationsService.Explain, request)
-      .then(({ sentences }) => sentences.join(" "), String),
-  );
+  const text = await scene.explain(name);
   const match = causes.map((cause) => cause.exec(text)).find((each) => each !== null);
   if (!match) return `${state}, and explain omits ${causes.join(" or ")}: ${text}`;
   for (const each of ALL_EXCUSES) excuse(scene.run, each, match.groups?.[each] !== undefined);

@@ -12,7 +12,7 @@ import { labelled } from "./scene.ts";
 
 const turnedOn = labelled({ [LABELS.standby.key]: "manual" });
 
-/** Without failovers, which the profile `standby` has: here no write may ever be lost. */
+/** Without failovers, which the row "disasters" and the profile `standby` have. */
 export const STANDBY: Feature = {
   name: "standby",
   share: 0.6,
