@@ -30,8 +30,8 @@ const POLICIES: Readonly<Record<MountKind, Row>> = {
   //               data  oneWriter  hostname  stays  shared  homeless  omitted
   tmpfs:          ["-",  "-",       "-",      "-",   "-",    "-",      "-"],
   pipe:           ["-",  "-",       "-",      "all", "-",    "-",      "-"],
-  socket:         ["rw", "-",       "-",      "all", "-",    "-",      "-"],
-  timeZone:       ["rw", "rw",      "rw",     "rw",  "rw",   "-",      "-"],
+  socket:         ["-",  "-",       "-",      "all", "-",    "-",      "-"],
+  timeZone:       ["-",  "-",       "rw",     "-",   "-",    "-",      "-"],
   systemPath:     ["rw", "rw",      "rw",     "all", "rw",   "-",      "-"],
   hostPath:       ["rw", "rw",      "rw",     "all", "rw",   "rw",     "rw"],
   directory:      ["rw", "rw",      "rw",     "all", "-",    "-",      "-"],

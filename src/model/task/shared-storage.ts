@@ -1,14 +1,14 @@
 import { Mount_Type, type TaskSpec } from "../generated/types.ts";
 import { mountsWith } from "./mount-policies.ts";
 
-/** True if the task has a writable volume or bind mount, so that moving it may leave data behind. */
+/** True if the task writes data, which a move may leave behind. */
 export function writesStorage(spec: TaskSpec | undefined): boolean {
   return mountsWith("data", spec).length > 0;
 }
 
 /**
  * Names the volumes and host paths that the task writes and that another task of its node could
- * write too. Anonymous volumes and sockets are left out.
+ * write too. Anonymous volumes are left out.
  */
 export function sharedStorageOf(spec: TaskSpec | undefined): readonly string[] {
   return mountsWith("oneWriter", spec)
