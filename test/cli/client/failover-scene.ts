@@ -47,6 +47,7 @@ export class FailoverScene {
   readonly #env = { PATH: this.#folder, DOCKER_CONFIG: this.#folder, DOCKER_CONTEXT: "prod" };
   readonly paths = contextPaths("prod", inProcessCli({ env: this.#env }));
   description = "Skein cluster";
+  files: Record<string, string> = {};
 
   private constructor(machines: readonly Machine[]) {
     this.machines = machines;
@@ -94,7 +95,10 @@ export class FailoverScene {
       Metadata: { Description: this.description },
       Endpoints: { docker: { Host: "ssh://root@h1" } },
     });
-    return { ...inProcessCli({ env: this.#env, files: { [this.paths.meta]: meta } }), clock };
+    return {
+      ...inProcessCli({ env: this.#env, files: { ...this.files, [this.paths.meta]: meta } }),
+      clock,
+    };
   }
 
   /** Runs a command through the context. `logins` has the arguments of each `ssh`. */

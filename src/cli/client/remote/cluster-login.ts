@@ -64,6 +64,12 @@ export class ClusterLogin {
     return this.host !== this.#context.host;
   }
 
+  /** The context's host. Its node is known only while it is a manager. */
+  get own(): { readonly host: string; readonly nodeId: string | undefined } {
+    const { host } = this.#context;
+    return { host, nodeId: this.#known?.Managers.find(({ Host }) => Host === host)?.ID };
+  }
+
   /** Destroying an agent ends the login. */
   agent(keepAlive: boolean): Agent {
     return loginAgent(keepAlive, {

@@ -28,14 +28,14 @@ export async function nodeWithPaths(
 ): Promise<string | undefined> {
   const path = added.find(({ type }) => type === "bind")?.source;
   if (path === undefined) return undefined;
-  const { isOnNode, connectedId } = await readPathCluster(context.client);
+  const { isOnNode, ownId } = await readPathCluster(context.client);
   if (!isOnNode)
     refuse(`--volume: to mount ${path}, run the command as admin on a manager, or ${USE_A_PIPE}`);
-  if (((await nodeWithMounts(context, service)) ?? connectedId) !== connectedId)
+  if (((await nodeWithMounts(context, service)) ?? ownId) !== ownId)
     refuse(
       `--volume: ${path} is on this node, but the service's data is on another: ${USE_A_PIPE}`,
     );
-  return connectedId;
+  return ownId;
 }
 
 /** A home leads the job to most data, but not to a host path or a volume with a copy per node. */

@@ -26,7 +26,7 @@ export async function applyPaths(
     if (directory === undefined && subpath !== "" && isWritten(path))
       await mkdir(path.source, { recursive: true });
     // If the user may not create it, the engine does.
-    if (directory === path.source && cluster.isOnNode && nodeId === cluster.connectedId)
+    if (directory === path.source && cluster.isOnNode && nodeId === cluster.ownId)
       await mkdir(directory, { recursive: true }).catch(() => undefined);
   }
   for (const [path, root] of rootsOf(decision)) {

@@ -8,6 +8,7 @@ import { filterQuery } from "../../../../cli/flags/filter-flag.ts";
 import type { StackContext } from "../stack/container-spec.ts";
 import { networksToCreate } from "../stack/stack-networks.ts";
 import { jsonLines } from "../../../../cli/client/json-lines.ts";
+import { listOnOwnHost } from "./own-host.ts";
 
 function projectFilter(project: string): { readonly filters: string | undefined } {
   return { filters: filterQuery([["label", `com.docker.compose.project=${project}`]]) };
@@ -15,14 +16,14 @@ function projectFilter(project: string): { readonly filters: string | undefined 
 
 /**
  * Refuses while the project runs under `docker compose`, because both would write to its volumes,
- * and warns of data that does not carry over. Only the engine of the connected node can be asked.
+ * and warns of data that does not carry over. Only the engine of the user's host can be asked.
  */
 export async function checkComposeContainers(
   { client, stderr }: CommandContext,
   project: string,
 ): Promise<void> {
   if (await client.isDeployer()) return;
-  const all = await client.get<ContainerSummary[]>("/containers/json", {
+  const all = await listOnOwnHost<ContainerSummary>(client, "/containers/json", {
     ...projectFilter(project),
     all: true,
   });
@@ -56,7 +57,7 @@ export async function removeComposeNetworks(
   { client, stdout }: CommandContext,
   { stack, model }: StackContext,
 ): Promise<void> {
-  const networks = await client.get<NetworkResource[]>("/networks", projectFilter(stack));
+  const networks = await listOnOwnHost<NetworkResource>(client, "/networks", projectFilter(stack));
   if (networks.length === 0) return;
   const needed = await networksToCreate(client, stack, model);
   for (const { Id: id, Name: name, Scope: scope } of networks) {

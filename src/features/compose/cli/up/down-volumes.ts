@@ -12,6 +12,7 @@ import { isPathName } from "./host-paths.ts";
 import { composeNameOf, isDisabled } from "./project-services.ts";
 import { isAmong, otherUserOf, type VolumeRemoval } from "./project-volumes.ts";
 import { declaredVolumes, isEntryOf } from "./recorded-volumes.ts";
+import { ownNodeIdOf } from "./own-host.ts";
 import { askOnTerminal } from "../../../../cli/prompts/confirm.ts";
 import { describeCluster, mustNameCluster } from "../../../../cli/prompts/remote-cluster.ts";
 import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
@@ -50,7 +51,7 @@ export async function chooseVolumes(
     }
     const foreign = foreignCopies(volume.copies, entries);
     const kept =
-      foreign.length > 0 ? keptCopies(volume.copies, entries, await connectedIdOf(context)) : [];
+      foreign.length > 0 ? keptCopies(volume.copies, entries, await ownIdOf(context)) : [];
     if (kept.length > 0) {
       const hosts = kept.map(({ hostname }) => hostname).join(", ");
       stderr.write(
@@ -76,8 +77,10 @@ export async function confirmDeletion(context: CommandContext, scope: DownScope)
   await askOnTerminal(context, [headline, ...lines], "Delete these volumes?");
 }
 
-async function connectedIdOf({ client }: CommandContext): Promise<string | undefined> {
-  return (await client.isDeployer()) ? undefined : (await client.get<Info>("/info")).Swarm?.NodeID;
+async function ownIdOf({ client }: CommandContext): Promise<string | undefined> {
+  return (await client.isDeployer())
+    ? undefined
+    : ownNodeIdOf(client, await client.get<Info>("/info"));
 }
 
 /** Removes the record once nothing is left that could need its images. */

@@ -14,6 +14,7 @@ import { GATES, gatedNode, gateRefusal } from "../../../../model/node/feature-ga
 import { homeOf, listVolumes } from "../../../volumes/cli/volume-client.ts";
 import type { ClusterData, PathCluster } from "../../core/up/host-path.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
+import { listOnOwnHost, ownNodeIdOf } from "./own-host.ts";
 
 /** Docker and Podman create these files in their containers. */
 const CONTAINER_MARKS = ["/.dockerenv", "/run/.containerenv"];
@@ -38,7 +39,7 @@ export async function readPathCluster(client: EngineClient): Promise<PathCluster
     data.set(name, { ...data.get(name), ...labelled });
   return {
     nodes,
-    connectedId: info.Swarm?.NodeID ?? "",
+    ownId: ownNodeIdOf(client, info),
     isOnNode: !isDeployer && client.host.startsWith("unix://") && isThisMachine(info),
     data,
     hasHomes: LABELS.volumes.find((swarm ?? info.Swarm?.Cluster)?.Spec.Labels) === "home",
@@ -97,7 +98,7 @@ export async function readTraces(
   const [services, tasks, containers] = await Promise.all([
     listStackObjects<Service>(client, "services", project.name),
     listStackObjects<Task>(client, "tasks", project.name),
-    isDeployer ? [] : client.get<ContainerSummary[]>("/containers/json", { all: true }),
+    isDeployer ? [] : listOnOwnHost<ContainerSummary>(client, "/containers/json", { all: true }),
   ]);
   return { project, cluster, services, tasks, containers };
 }

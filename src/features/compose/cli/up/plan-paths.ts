@@ -32,10 +32,12 @@ import { throwErrors } from "../stack/check-stack.ts";
 import { applyPaths, labelledNodes } from "./apply-paths.ts";
 import { compareFolders } from "./compare-folders.ts";
 import { historyOf, writersOf, type Traces } from "../../core/up/path-history.ts";
+import { pathsNeedingHost } from "../../core/up/substitutes.ts";
 import { hostPathsOf } from "./host-paths.ts";
 import { readPathCluster, readTraces } from "./path-cluster.ts";
 import { readCopy } from "./read-copy.ts";
 import { confirmPaths } from "./confirm-paths.ts";
+import { requireOwnHost } from "./own-host.ts";
 
 export interface PathPlan {
   /** The project with secrets, configs and volumes in place of its paths. */
@@ -89,6 +91,9 @@ export async function planPaths(
   const compared = await compare(context, layout, traces, recorded);
   const decision = decidePaths(layout, compared, report);
   throwErrors(report.errors);
+  const [unplaced] = pathsNeedingHost(decision, compared, traces);
+  if (unplaced)
+    requireOwnHost(context.client, `${unplaced.use.source ?? ""} of ${unplaced.service}`);
   const data = new Map(cluster.data);
   for (const { name: key, directory, nodeId = "" } of decision.storage.values())
     data.set(key, { directory, nodeIds: [nodeId], isMounted: true });
@@ -123,7 +128,7 @@ async function compare(
   traces: Traces,
   recorded: readonly PathRecord[] | undefined,
 ): Promise<Comparisons> {
-  const { isOnNode, connectedId, data } = layout.cluster;
+  const { isOnNode, ownId, data } = layout.cluster;
   const [folders, volumes] = [new Map<string, FolderState>(), new Map<string, VolumeState>()];
   for (const [path, storage] of rootsOf(layout)) {
     const { name, directory, nodeId } = storage;
@@ -138,7 +143,7 @@ async function compare(
         name,
         await compareVolume(context, { name, directory: local, isNew, sent, mountPoints }),
       );
-    } else if (isOnNode && nodeId === connectedId && directory !== local) {
+    } else if (isOnNode && nodeId === ownId && directory !== local) {
       const isInUse = writersOf(directory, traces).some(({ State: state }) => state === "running");
       const identity = data.get(name)?.identity ?? "";
       const former = { path: directory, deployedMs: sent?.time ?? 0, isInUse, identity };

@@ -38,7 +38,7 @@ export function anonymousVolumesOf(services: Services): ReadonlySet<string> {
 }
 
 export async function existingVolumes(
-  { client }: CommandContext,
+  { client }: Pick<CommandContext, "client">,
   names: ReadonlySet<string>,
 ): Promise<readonly VolumeSummary[]> {
   if (names.size === 0) return [];

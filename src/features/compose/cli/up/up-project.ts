@@ -41,6 +41,7 @@ import { nameJobVolumes } from "./job-volumes.ts";
 import { confirmNewMounts } from "./unnamed-volumes.ts";
 import { confirmOwnImages } from "./privileged-services.ts";
 import { offerCopies } from "./offer-copies.ts";
+import { checkUnclaimedVolumes } from "./own-host.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them to 0.3.0 or newer\n";
@@ -176,6 +177,7 @@ async function resolveProject(
     listStackObjects<Service>(context.client, "services", written.name),
     checkComposeContainers(context, written.name),
   ]);
+  if (existing.length === 0) await checkUnclaimedVolumes(context.client, written);
   await checkExisting(context, written, selected);
   // `compose run` deploys only the dependencies of its service.
   const deployed = new Set(

@@ -121,7 +121,7 @@ function nodeOf({ paths, services, locations }: PathGroup, input: PathInput): Re
 /** Returns the node on which `docker compose` would look for the paths. */
 function hostIdOf(paths: readonly HostPath[], { cluster, host }: PathInput): string {
   const isHere = cluster.isOnNode && paths.some(({ relative }) => relative !== undefined);
-  return isHere ? cluster.connectedId : host.nodeId;
+  return isHere ? cluster.ownId : host.nodeId;
 }
 
 /** A path inside another one is a part of that one's storage, so that both show the same files. */
@@ -165,7 +165,7 @@ function newStorage(path: HostPath, { id: nodeId }: Node, { cluster, host }: Pat
     hasFiles,
     ancestry: [own],
   } = path;
-  if (relative === undefined || (cluster.isOnNode && nodeId === cluster.connectedId))
+  if (relative === undefined || (cluster.isOnNode && nodeId === cluster.ownId))
     return { ...own, nodeId, directory: source };
   const isInFolder = nodeId === host.nodeId && host.folder !== "" && !relative.startsWith("..");
   return {
@@ -182,11 +182,11 @@ function hostProblem(
   node: Node,
   input: PathInput,
 ): string | undefined {
-  const { nodes, isOnNode, connectedId } = input.cluster;
+  const { nodes, isOnNode, ownId } = input.cluster;
   const host = nodes.find(({ id }) => id === hostIdOf([path], input));
   if (!host || host === node || !locations[0] || !admits(host.id, services, input))
     return undefined;
-  const isVisible = isOnNode && host.id === connectedId;
+  const isVisible = isOnNode && host.id === ownId;
   const isBeside = path.relative !== undefined;
   const matters = isBeside ? isVisible : isVisible ? path.hasFiles : !isWritten(path);
   if (!matters) return undefined;

@@ -53,12 +53,12 @@ export interface PathDecision extends PathLayout, Pick<PathChoices, "digests"> {
 
 export function hostOf(
   recorded: readonly PathRecord[],
-  { nodes, connectedId }: PathCluster,
+  { nodes, ownId }: PathCluster,
 ): PathInput["host"] {
   const entry = recorded.find(
     ({ name, nodeId }) => name === HOST_ENTRY && nodes.some(({ id }) => id === nodeId),
   );
-  return { nodeId: entry?.nodeId ?? connectedId, folder: entry?.source ?? "" };
+  return { nodeId: entry?.nodeId ?? ownId, folder: entry?.source ?? "" };
 }
 
 /** Decides which paths travel, and where the others are. */
@@ -118,7 +118,7 @@ export function decidePaths(
   let { folder } = host;
   for (const [path, root] of rootsOf(layout)) {
     const { name, directory, nodeId } = root;
-    const isOnHome = cluster.isOnNode && nodeId === cluster.connectedId;
+    const isOnHome = cluster.isOnNode && nodeId === cluster.ownId;
     if (directory === undefined) {
       const facts = { name, isOnHome, sent: records.get(name), isNew: !cluster.data.has(name) };
       const sending = sendingOf(path, {

@@ -29,18 +29,18 @@ export function foreignCopies(
   return copies.filter((copy) => !isOwn(copy, entries));
 }
 
-/** Returns the copies that `down -v` keeps if some are foreign. A deployer has no `connectedId`. */
+/** Returns the copies that `down -v` keeps if some are foreign. A deployer has no `ownId`. */
 export function keptCopies(
   copies: readonly VolumeCopy[],
   entries: readonly ProjectVolume[],
-  connectedId: string | undefined,
+  ownId: string | undefined,
 ): readonly VolumeCopy[] {
   const foreign = foreignCopies(copies, entries);
   // Deleting only the home includes `volume forget`, which a deployer may not run.
-  if (connectedId === undefined) return copies;
+  if (ownId === undefined) return copies;
   if (entries.length > 0 || foreign.length < copies.length) return foreign;
   // The project has not been deployed yet: delete what `docker compose down -v` would.
-  return foreign.filter(({ nodeId: id, role }) => id !== connectedId || role !== "other");
+  return foreign.filter(({ nodeId: id, role }) => id !== ownId || role !== "other");
 }
 
 /** Returns the volumes of the services `keys`. After a `down`, only the record knows their anonymous ones. */

@@ -33,8 +33,7 @@ function describeDirectory(
   const [location, obstacle] = [locationOf(storage), obstacles.get(path)];
   if (path.storage && locationOf(path.storage) !== location)
     return `is now ${location} on ${host}, and no longer ${locationOf(path.storage)}`;
-  const isHere =
-    cluster.isOnNode && storage.nodeId === cluster.connectedId && location === path.source;
+  const isHere = cluster.isOnNode && storage.nodeId === cluster.ownId && location === path.source;
   return [
     obstacle === undefined ? "" : `${obstacle}, so it `,
     `stays a bind mount${location === path.source ? "" : ` of ${location}`} on ${host}, which ties the service to that node`,

@@ -65,8 +65,8 @@ export interface ClusterData {
 /** The parts of the cluster's state that decide where paths go. */
 export interface PathCluster {
   readonly nodes: readonly Node[];
-  /** The node whose daemon the command talks to. */
-  readonly connectedId: string;
+  /** The node that the user has addressed, never a manager that stands in for it. "" if unknown. */
+  readonly ownId: string;
   /** True if the command runs on that node, and therefore sees its files. */
   readonly isOnNode: boolean;
   readonly data: ReadonlyMap<string, ClusterData>;

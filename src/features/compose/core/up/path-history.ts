@@ -15,7 +15,7 @@ export interface Traces {
   readonly cluster: PathCluster;
   readonly services: readonly Service[];
   readonly tasks: readonly Task[];
-  /** All containers of the connected node. */
+  /** All containers of the user's host. Empty if they cannot be listed. */
   readonly containers: readonly ContainerSummary[];
 }
 
@@ -61,12 +61,12 @@ function recordedStorage(ancestor: Ancestor, { data }: PathCluster): Storage | u
 /** Finds a path in another project's directory that was moved off this node, and is outdated here. */
 function movedStorage(
   { source, relative, ancestry }: HostPath,
-  { data, connectedId, isOnNode }: PathCluster,
+  { data, ownId, isOnNode }: PathCluster,
 ): Storage | undefined {
   if (relative !== undefined && !(isOnNode && relative.startsWith("../"))) return undefined;
   const moved = [...data.values()].find(
     ({ directory, supersededIds = [] }) =>
-      directory !== undefined && isInside(source, directory) && supersededIds.includes(connectedId),
+      directory !== undefined && isInside(source, directory) && supersededIds.includes(ownId),
   );
   return moved && { ...ancestry[0], directory: source, nodeId: moved.nodeIds[0] };
 }
@@ -128,7 +128,7 @@ function composeStorage(
       use.type === "bind" ? each.Source === directory : each.Destination === use.target,
     );
     if (isMounted === true && !(cluster.isOnNode && directory === source))
-      return { ...ancestry[0], nodeId: cluster.connectedId, directory };
+      return { ...ancestry[0], nodeId: cluster.ownId, directory };
   }
   return undefined;
 }

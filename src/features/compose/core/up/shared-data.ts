@@ -58,9 +58,9 @@ export function withSharedData(
   return ok({ ...model, services });
 }
 
-function fallbackNode(nodes: readonly [Node, ...Node[]], { connectedId }: PathCluster): Node {
+function fallbackNode(nodes: readonly [Node, ...Node[]], { ownId }: PathCluster): Node {
   const active = preferActive(nodes);
-  return active.find(({ id }) => id === connectedId) ?? active[0];
+  return active.find(({ id }) => id === ownId) ?? active[0];
 }
 
 function describeGroup({ services, volumes }: VolumeGroup, isShared: boolean): string {

@@ -21,7 +21,7 @@ export function stayingPaths(
     (path) => bound.includes(path) || written.some((writer) => seesWrites(path, writer)),
   );
   for (const path of paths.filter((each) => !staying.includes(each) && isLive(each, input))) {
-    const fits = staysOn(input.cluster.connectedId, path, staying, input);
+    const fits = staysOn(input.cluster.ownId, path, staying, input);
     if (fits && !isSpread(serviceOf(path, input))) staying.push(path);
   }
   return staying;

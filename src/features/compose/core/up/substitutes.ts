@@ -35,6 +35,19 @@ export function unseenPaths(
   return paths.filter((path) => isNew(path) && !isKnown(path.service));
 }
 
+/** Returns the paths whose first location depends on what the user's host has. */
+export function pathsNeedingHost(
+  decision: PathDecision,
+  compared: Comparisons,
+  traces: Traces,
+): readonly HostPath[] {
+  const { paths, storage, host } = decision;
+  const hasHost =
+    host.nodeId !== "" && compared.recorded?.some(({ nodeId }) => nodeId === host.nodeId) === true;
+  const added = hasHost ? [] : paths.filter((path) => storage.has(path) && !path.storage);
+  return [...added, ...unseenPaths(decision, compared, traces)];
+}
+
 /** `folder` is undefined without a sign that `docker compose` has run the project, and "" if the sign names none. */
 export function unseenSubstitution(
   unseen: readonly HostPath[],
@@ -44,7 +57,7 @@ export function unseenSubstitution(
   const needsConsent = folder !== undefined;
   const paths = unseen.filter(({ hasFiles }) => needsConsent || !hasFiles);
   if (paths.length === 0) return undefined;
-  const node = cluster.nodes.find(({ id }) => id === cluster.connectedId);
+  const node = cluster.nodes.find(({ id }) => id === cluster.ownId);
   const host = node ? displayName(node) : "the host";
   const starts = paths.map(
     ({ use, hasFiles }) =>

@@ -7,7 +7,7 @@ const HOMES = { shop_one: "h1", shop_two: "h2", "shop_db.own.1": "h2", "shop_web
 
 const CLUSTER = {
   nodes: ["h1", "h2"].map((id) => makeNode({ id })),
-  connectedId: "h1",
+  ownId: "h1",
   isOnNode: true,
   hasHomes: true,
   hasGroups: true,
