@@ -1987,6 +1987,7 @@ export interface VolumeProgress {
   readonly totalBytes: number;
   readonly isLive: boolean;
   readonly isSwapped: boolean;
+  readonly fingerprint: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2003,6 +2004,35 @@ export function makeVolumeProgress(fields: Partial<VolumeProgress> = {}): Volume
     totalBytes: 0,
     isLive: false,
     isSwapped: false,
+    fingerprint: "",
+    ...fields,
+  };
+}
+
+export interface CopyVolumeRequest {
+  readonly name: string;
+  readonly target: string;
+  readonly nodeId: string;
+  readonly path: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly check: boolean;
+  readonly compare: boolean;
+  readonly fingerprint: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CopyVolumeRequest. Omitted fields are absent or zero. */
+export function makeCopyVolumeRequest(fields: Partial<CopyVolumeRequest> = {}): CopyVolumeRequest {
+  return {
+    name: "",
+    target: "",
+    nodeId: "",
+    path: "",
+    labels: NO_ENTRIES,
+    check: false,
+    compare: false,
+    fingerprint: "",
     ...fields,
   };
 }
@@ -3918,6 +3948,7 @@ export interface ProjectState {
   readonly kinds: Readonly<Record<string, string>>;
   readonly hasUnlistedData: boolean;
   readonly imageVolumes: Readonly<Record<string, string>>;
+  readonly copies: readonly ProjectCopy[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3932,6 +3963,25 @@ export function makeProjectState(fields: Partial<ProjectState> = {}): ProjectSta
     kinds: NO_ENTRIES,
     hasUnlistedData: false,
     imageVolumes: NO_ENTRIES,
+    copies: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ProjectCopy {
+  readonly name: string;
+  readonly source: string;
+  readonly fingerprint: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ProjectCopy. Omitted fields are absent or zero. */
+export function makeProjectCopy(fields: Partial<ProjectCopy> = {}): ProjectCopy {
+  return {
+    name: "",
+    source: "",
+    fingerprint: "",
     ...fields,
   };
 }

@@ -91,6 +91,7 @@ export const FEATURES = {
   stopTimeouts: labelled("0.4.0", LABELS.stopTimeoutSupport, "timeouts for stopping a project"),
   // Each further feature is a row of `sinceLevel`.
   copyMarks: sinceLevel(1, "comparisons and checks of standby copies"),
+  volumeCopies: sinceLevel(1, "copies between volumes"),
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

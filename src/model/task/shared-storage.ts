@@ -52,7 +52,7 @@ function partKeyOf(storage: string): string {
   return `part of ${storage}`;
 }
 
-function withoutExtraSlashes(path: string): string {
+export function withoutExtraSlashes(path: string): string {
   const names = path.split("/").filter((name) => name !== "" && name !== ".");
   return `/${names.join("/")}`;
 }

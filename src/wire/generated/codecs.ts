@@ -6509,6 +6509,10 @@ export function writeVolumeProgress(w: Writer, m: model.VolumeProgress): Writer 
     w.uint32(72);
     w.bool(m.isSwapped);
   }
+  if (m.fingerprint !== "") {
+    w.uint32(82);
+    w.string(m.fingerprint);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6524,6 +6528,7 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
   let totalBytes: model.VolumeProgress["totalBytes"] = 0;
   let isLive: model.VolumeProgress["isLive"] = false;
   let isSwapped: model.VolumeProgress["isSwapped"] = false;
+  let fingerprint: model.VolumeProgress["fingerprint"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6574,6 +6579,11 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
         isSwapped = r.bool();
         break;
       }
+      case 10: {
+        rt.checkWire(tag, 2);
+        fingerprint = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6590,11 +6600,128 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
     totalBytes,
     isLive,
     isSwapped,
+    fingerprint,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const VolumeProgressCodec: Codec<model.VolumeProgress> = rt.codec("VolumeProgress", writeVolumeProgress, readVolumeProgress);
+
+export function writeCopyVolumeRequest(w: Writer, m: model.CopyVolumeRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.target !== "") {
+    w.uint32(18);
+    w.string(m.target);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(26);
+    w.string(m.nodeId);
+  }
+  if (m.path !== "") {
+    w.uint32(34);
+    w.string(m.path);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(42).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.check) {
+    w.uint32(48);
+    w.bool(m.check);
+  }
+  if (m.compare) {
+    w.uint32(56);
+    w.bool(m.compare);
+  }
+  if (m.fingerprint !== "") {
+    w.uint32(66);
+    w.string(m.fingerprint);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCopyVolumeRequest(r: Reader, end: number, depth: number): model.CopyVolumeRequest {
+  rt.checkDepth(depth);
+  let name: model.CopyVolumeRequest["name"] = "";
+  let target: model.CopyVolumeRequest["target"] = "";
+  let nodeId: model.CopyVolumeRequest["nodeId"] = "";
+  let path: model.CopyVolumeRequest["path"] = "";
+  let labels: model.CopyVolumeRequest["labels"] = rt.NO_ENTRIES;
+  let check: model.CopyVolumeRequest["check"] = false;
+  let compare: model.CopyVolumeRequest["compare"] = false;
+  let fingerprint: model.CopyVolumeRequest["fingerprint"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        target = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        path = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        check = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        compare = r.bool();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        fingerprint = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    target,
+    nodeId,
+    path,
+    labels,
+    check,
+    compare,
+    fingerprint,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CopyVolumeRequestCodec: Codec<model.CopyVolumeRequest> = rt.codec("CopyVolumeRequest", writeCopyVolumeRequest, readCopyVolumeRequest);
 
 export function writeExportVolumeRequest(w: Writer, m: model.ExportVolumeRequest): Writer {
   if (m.name !== "") {
@@ -13205,6 +13332,10 @@ export function writeProjectState(w: Writer, m: model.ProjectState): Writer {
     w.string(item);
     w.ldelim();
   }
+  for (const item of m.copies) {
+    w.uint32(90);
+    writeProjectCopy(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -13218,6 +13349,7 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
   let kinds: model.ProjectState["kinds"] = rt.NO_ENTRIES;
   let hasUnlistedData: model.ProjectState["hasUnlistedData"] = false;
   let imageVolumes: model.ProjectState["imageVolumes"] = rt.NO_ENTRIES;
+  let copies: model.ProjectState["copies"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -13258,6 +13390,11 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
         imageVolumes = rt.readEntry(r, imageVolumes, () => "", () => r.string());
         break;
       }
+      case 11: {
+        rt.checkWire(tag, 2);
+        (copies = rt.grown(copies)).push(readProjectCopy(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -13272,11 +13409,70 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
     kinds,
     hasUnlistedData,
     imageVolumes,
+    copies,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const ProjectStateCodec: Codec<model.ProjectState> = rt.codec("ProjectState", writeProjectState, readProjectState);
+
+export function writeProjectCopy(w: Writer, m: model.ProjectCopy): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.source !== "") {
+    w.uint32(18);
+    w.string(m.source);
+  }
+  if (m.fingerprint !== "") {
+    w.uint32(26);
+    w.string(m.fingerprint);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readProjectCopy(r: Reader, end: number, depth: number): model.ProjectCopy {
+  rt.checkDepth(depth);
+  let name: model.ProjectCopy["name"] = "";
+  let source: model.ProjectCopy["source"] = "";
+  let fingerprint: model.ProjectCopy["fingerprint"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        source = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        fingerprint = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    source,
+    fingerprint,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ProjectCopyCodec: Codec<model.ProjectCopy> = rt.codec("ProjectCopy", writeProjectCopy, readProjectCopy);
 
 export function writeProjectImage(w: Writer, m: model.ProjectImage): Writer {
   if (m.name !== "") {

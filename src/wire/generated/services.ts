@@ -298,6 +298,13 @@ export const VolumesService = {
     response: codecs.VolumeProgressCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies ServerStreamMethod<model.MoveVolumeRequest, model.VolumeProgress>,
+  Copy: {
+    path: "/skein.v1.Volumes/Copy",
+    kind: "serverStream",
+    request: codecs.CopyVolumeRequestCodec,
+    response: codecs.VolumeProgressCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.CopyVolumeRequest, model.VolumeProgress>,
   Drain: {
     path: "/skein.v1.Volumes/Drain",
     kind: "serverStream",

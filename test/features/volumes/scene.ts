@@ -1,6 +1,8 @@
 import { must } from "../../../src/base/assert.ts";
 import { messageOf } from "../../../src/base/errors.ts";
 import {
+  makeCopyVolumeRequest,
+  type CopyVolumeRequest,
   NodeSpec_Availability,
   makeExplainRequest,
   makeListClustersRequest,
@@ -106,6 +108,20 @@ export class VolumeScene {
       seen.add(step);
     });
     return this.#errorOf(read);
+  }
+
+  /** Returns the error of the copy, or its last step. */
+  async copy(
+    fields: Partial<CopyVolumeRequest>,
+    onStep = (_step: string): void => undefined,
+  ): Promise<string> {
+    let last = "";
+    const request = makeCopyVolumeRequest(fields);
+    const read = this.cluster.operator.read(VolumesService.Copy, request, 120_000, ({ step }) => {
+      if (step !== last) onStep(step);
+      last = step;
+    });
+    return (await this.#errorOf(read)) || last;
   }
 
   /** Returns the error of `--move-volumes`, or "". `onStep` runs whenever the step changes. */

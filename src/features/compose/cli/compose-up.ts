@@ -53,6 +53,7 @@ const ABORTS = ["abortOnExit", "abortOnFailure", "exitCodeFrom"];
 const CONFLICTS = [
   [ABORTS, ["detach", "wait", "plan"]],
   [["abortOnExit"], ["abortOnFailure"]],
+  [["copyData"], ["noCopyData"]],
   [["noRecreate"], ["forceRecreate", "renewAnonVolumes"]],
 ] as const;
 const NEED_ABORT = {
@@ -78,6 +79,11 @@ export const IMAGE_FLAGS = {
 const FLAGS = {
   ...PROJECT_FLAGS,
   ...IMAGE_FLAGS,
+  copyData: switchFlag(
+    "copy-data",
+    "Copy the data of each mount whose source has changed, or fail",
+  ),
+  noCopyData: switchFlag("no-copy-data", "Leave the data of such a mount in its former source"),
   forceRecreate: switchFlag(
     "force-recreate",
     "Replace the tasks of the named services, or of all, and run such jobs again",
@@ -100,7 +106,7 @@ const FLAGS = {
   takeLock: TAKE_LOCK_FLAG,
   yes: switchFlag(
     "yes",
-    "Do not ask before a path starts without its data or changes, a job runs without its schedule, or a volume gets two writers",
+    "Do not ask before data is copied, a path starts without its data or changes, a job runs without its schedule, or a volume gets two writers",
     {
       short: "y",
     },
@@ -123,6 +129,7 @@ export const up = defineCommand({
     ["skein compose up", "Deploy the project, or update it"],
     ["skein compose up -f compose.yaml -f production.yaml", "Override settings with a second file"],
     ["skein compose up --plan", "See what would change"],
+    ["skein compose up --copy-data", "Keep the data of a volume that you have renamed"],
     ["skein compose up --no-deps web", "Deploy one service"],
     [
       "skein compose up --remove-orphans --wait-timeout 300",
@@ -158,6 +165,7 @@ export const up = defineCommand({
       removeOrphans,
       withRegistryAuth,
       renewAnonVolumes: flags.renewAnonVolumes === true,
+      copyData: flags.noCopyData === true ? false : flags.copyData,
       plan: flags.plan === true,
       yes: flags.yes === true,
       takeLock: flags.takeLock === true,

@@ -3,6 +3,7 @@ import { choice, flag, listOf, text, textMap, uint32 } from "../../../api/json/c
 import { serviceSpec } from "../../../api/json/service-spec/service-spec-json.ts";
 import { time } from "../../../api/json/time-json.ts";
 import {
+  makeProjectCopy,
   makeLockProjectRequest,
   makeLockProjectResponse,
   makePendingChange,
@@ -36,6 +37,12 @@ const volume = record(makeProjectVolume, {
   isAdopted: always("Adopted", flag),
 });
 
+const copy = record(makeProjectCopy, {
+  name: always("Name", text),
+  source: always("Source", text),
+  fingerprint: always("Fingerprint", text),
+});
+
 const pendingChange = record(makePendingChange, {
   service: always("Service", text),
   fingerprint: always("Fingerprint", text),
@@ -50,6 +57,7 @@ const state = named(
     volumes: always("Volumes", listOf(volume)),
     paths: always("Paths", textMap),
     imageVolumes: always("ImageVolumes", textMap),
+    copies: omitEmpty("Copies", listOf(copy)),
     kinds: always("Kinds", textMap),
     hasUnlistedData: always("HasUnlistedData", flag),
     pending: always("Pending", listOf(pendingChange)),

@@ -78,6 +78,7 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
       },
     },
     ...archiveRoutes(node),
+    copyRoute(node),
     drainRoute(node),
   ];
 }
@@ -126,6 +127,43 @@ function archiveRoutes(node: Leader): readonly ApiRoute[] {
       handle: async (request) => ({ kind: "lines", objects: importLines(node, request) }),
     },
   ];
+}
+
+function copyRoute(node: Leader): ApiRoute {
+  return {
+    method: "POST",
+    path: "/skein/volumes/{name}/copy",
+    access: "exec volume",
+    summary: "For `skein up`: copy an unused volume or directory to an empty one.",
+    query: {
+      target: stringParameter("Name of the target, with at most 255 characters."),
+      node: stringParameter("Name or ID of the target's node."),
+      path: stringParameter("Path of a target that is a directory with its home on that node."),
+      labels: stringParameter("JSON object with the labels of the new volume."),
+      check: booleanParameter('Only report whether the target is "vacant" or "occupied".'),
+      compare: booleanParameter(
+        'In a check, report "copied" if the source equals the target or has `fingerprint`.',
+      ),
+      fingerprint: stringParameter("The `Fingerprint` that an earlier copy has returned."),
+    },
+    answers: sends(
+      'JSON lines of progress. The last one has the `Step` "copied", the result of a check, or an `Error`.',
+    ),
+    handle: async (request) => {
+      const { query } = request;
+      const copy = {
+        ...(await targetOf(request)),
+        target: query.get("target") ?? "",
+        path: query.get("path") ?? "",
+        labels: labelsOf(request),
+        check: strictFlag(request, "check"),
+        compare: strictFlag(request, "compare"),
+        fingerprint: query.get("fingerprint") ?? "",
+      };
+      const call = node.control().serverStream(VolumesService.Copy, copy, optionsOf(request));
+      return { kind: "lines", objects: progressLines(await started(call), copy.name) };
+    },
+  };
 }
 
 function drainRoute(node: Leader): ApiRoute {

@@ -63,6 +63,20 @@ export function moveVolume(
   return progressOf(client.download(`${volumePath(name)}/move`, { query }));
 }
 
+/** Copies a volume to an empty one, or checks that. Returns the last step. */
+export async function copyVolume(
+  client: EngineClient,
+  name: string,
+  query: Readonly<Record<string, string | boolean>>,
+  onProgress?: (progress: VolumeProgress) => void,
+): Promise<VolumeProgress> {
+  for await (const progress of progressOf(client.download(`${volumePath(name)}/copy`, { query }))) {
+    if (["copied", "vacant", "occupied"].includes(progress.step)) return progress;
+    onProgress?.(progress);
+  }
+  throw new OperationalError("unavailable", "The daemon ended its response early: is it stopping?");
+}
+
 /** Yields the progress of `--move-volumes`, which continues when the caller stops reading. */
 export function drainNode(client: EngineClient, node: string): AsyncGenerator<VolumeProgress> {
   return progressOf(client.download(`/skein/nodes/${encodeURIComponent(node)}/drain`, {}));

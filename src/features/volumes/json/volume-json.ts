@@ -86,4 +86,5 @@ export const volumeProgress = record(makeVolumeProgress, {
   totalBytes: always("Total", count),
   isLive: always("Live", flag),
   isSwapped: omitEmpty("Swapped", flag),
+  fingerprint: omitEmpty("Fingerprint", text),
 });

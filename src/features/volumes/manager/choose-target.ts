@@ -131,7 +131,7 @@ async function checkRoom(call: CommandCall, node: Node, needs: RoomNeeds): Promi
   }
 }
 
-function checkSpace(node: Node, freeBytes: number, copies: TargetNeeds["copies"]): void {
+export function checkSpace(node: Node, freeBytes: number, copies: TargetNeeds["copies"]): void {
   const names = copies.map(({ name }) => name);
   const bytes = copies.reduce((sum, each) => sum + each.bytes, 0);
   if (freeBytes > bytes) return;

@@ -13,7 +13,7 @@ const PROGRESS_MS = 250;
 /** Reports each new step at once, and its progress a few times a second. */
 export function moveReporter(
   { clock }: CommandCall,
-  { names, services, source }: MovePlan,
+  { names, services, source }: Pick<MovePlan, "names" | "services" | "source">,
   target: Node,
   totalBytes: number,
   onProgress: (progress: VolumeProgress) => void,

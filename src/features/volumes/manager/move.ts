@@ -160,7 +160,7 @@ async function createMissing(call: CommandCall, { names, source }: MovePlan): Pr
 /** Also throws if a container that is not a task uses a volume. */
 export async function measure(
   { relay, signal }: CommandCall,
-  plan: MovePlan,
+  plan: Pick<MovePlan, "source" | "names">,
 ): Promise<readonly VolumeFacts[]> {
   const { source, names } = plan;
   const replies = await relay.call(source, { action: "measure", names, verify: true }, signal);

@@ -33,12 +33,14 @@ export type SecondPass = () => Promise<readonly VolumeReply[]>;
 export function copyInOnePass(
   call: CommandCall,
   { source, target, name, order, report }: Transfer,
+  onFingerprint?: (fingerprint: string) => void,
 ): Promise<readonly VolumeReply[]> {
   const { relay, signal } = call;
   async function* read(): AsyncGenerator<VolumeChunk> {
     const request = { ...readOrder(call, source, name), verify: true };
     for await (const { chunk } of relay.stream(source, request, signal)) {
       if (!chunk) continue;
+      if (chunk.fingerprint !== "") onFingerprint?.(chunk.fingerprint);
       report(chunk.data.length > 0 ? "copying" : "verifying", chunk.data.length);
       yield chunk;
     }

@@ -22,6 +22,7 @@ import { summaryIn } from "../../../manager/control-api/volumes.ts";
 import { tidy } from "./tidy.ts";
 import { VolumeLocks } from "./volume-locks.ts";
 import { VolumeDrains } from "./volume-drains.ts";
+import { copyVolume } from "./copy-volume.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 
 export interface VolumeCommandsDeps extends Pick<Context, "clock" | "entropy" | "log"> {
@@ -52,6 +53,11 @@ export class VolumeCommands {
     serve(VolumesService.Move, (request, context) =>
       this.stream(context, (call) =>
         progressOf<VolumeProgress>((report) => moveVolume(call, request, report), call.signal),
+      ),
+    ),
+    serve(VolumesService.Copy, (request, context) =>
+      this.stream(context, (call) =>
+        progressOf<VolumeProgress>((report) => copyVolume(call, request, report), call.signal),
       ),
     ),
     serve(VolumesService.Drain, ({ nodeId }, context) =>

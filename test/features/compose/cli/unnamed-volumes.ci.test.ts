@@ -99,6 +99,13 @@ for (const [title, web, flags, options] of [
   });
 }
 
+test("compose up: --plan and --yes name the unnamed volume that a mount replaces", async (t) => {
+  const swarm = await deployed(t);
+
+  for (const flag of ["--plan", "--yes"])
+    t.regex((await up(swarm, 'volumes: ["data:/state"]', flag)).stderr, QUESTION);
+});
+
 test("compose up: does not ask about a mount at another path", async (t) => {
   const swarm = await deployed(t);
 

@@ -10,6 +10,7 @@ import { keepAutoscaledCount, keepTasks } from "../stack/service-change.ts";
 import { networkNames } from "../stack/stack-networks.ts";
 import { isJobService } from "../up/project-services.ts";
 import { StackObserver } from "../up/stack-observer.ts";
+import { warnOfFormerSources } from "../up/changed-sources.ts";
 import { restoredPins } from "../../core/up/release-rules.ts";
 import type {
   ProjectImage,
@@ -83,6 +84,7 @@ export async function rollBack(
   const changes = projectChanges(plan);
   const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
   await checkChanges(context, { ...Stack, Services: changes.map(({ spec }) => spec) });
+  warnOfFormerSources(context, name, wanted);
   const jobs = skipped.length > 0 ? ` Not run again: ${skipped.join(", ")}.` : "";
   const note = `A rollback to release ${restored} undoes no migration: data stays as it is.${jobs}${sentFilesNote(contents.specs, held.record?.paths)}`;
   if (options.plan) {

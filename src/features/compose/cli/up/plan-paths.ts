@@ -42,6 +42,10 @@ import { requireOwnHost } from "./own-host.ts";
 export interface PathPlan {
   /** The project with secrets, configs and volumes in place of its paths. */
   readonly project: Project;
+  /** The cluster as it will be after `apply`. Absent without paths. */
+  readonly cluster?: PathCluster;
+  /** The volumes that `apply` fills with files. */
+  readonly filled?: ReadonlySet<string>;
   /** Labels the services that share data, once the project has all its services. */
   readonly withSharing: (project: Project) => Project;
   /** Asks before a path starts without data that may exist. */
@@ -97,7 +101,12 @@ export async function planPaths(
   const data = new Map(cluster.data);
   for (const { name: key, directory, nodeId = "" } of decision.storage.values())
     data.set(key, { directory, nodeIds: [nodeId], isMounted: true });
+  const filled = [...decision.storage].flatMap(([{ hasFiles }, { name: key }]) =>
+    hasFiles && ["fill", "update"].includes(decision.actions.get(key) ?? "") ? key : [],
+  );
   return {
+    cluster: { ...cluster, data },
+    filled: new Set(filled),
     project: { ...project, model: rewritePaths(model, decision) },
     withSharing: (whole) => withSharing(whole, { ...cluster, data }),
     confirm: () => confirmPaths(context, decision, compared, traces),

@@ -92,13 +92,17 @@ export async function confirmNewMounts(
   context: CommandContext,
   project: Project,
   existing: readonly Service[],
+  needsConsent: boolean,
 ): Promise<void> {
   const found = await Promise.all(existing.map((each) => replacementsIn(context, project, each)));
   if (found.flat().length === 0) return;
   const volumes = new Set((await listVolumes(context.client)).map(({ name }) => name));
   for (const line of found.flat().flatMap((each) => describe(each, volumes)))
     context.stderr.write(`${escapeForTerminal(context.stderr, line)}\n`);
-  if ((await confirm(context, "Continue, and leave the unnamed volumes behind?")) !== true)
+  if (
+    needsConsent &&
+    (await confirm(context, "Continue, and leave the unnamed volumes behind?")) !== true
+  )
     refuse('Nothing was changed. Once the files are copied or not needed, run "skein up --yes"');
 }
 

@@ -42,6 +42,7 @@ import { confirmNewMounts } from "./unnamed-volumes.ts";
 import { confirmOwnImages } from "./privileged-services.ts";
 import { offerCopies } from "./offer-copies.ts";
 import { checkUnclaimedVolumes } from "./own-host.ts";
+import { offerCarryOver } from "./offer-carry-over.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them to 0.3.0 or newer\n";
@@ -58,6 +59,8 @@ export interface UpOptions extends Pick<UpRequest, "timeout" | "isRelease" | "no
   readonly noDeps: boolean;
   readonly removeOrphans: boolean;
   readonly renewAnonVolumes: boolean;
+  /** Undefined unless a flag decides about the data of a mount whose source has changed. */
+  readonly copyData?: boolean | undefined;
   readonly yes?: boolean;
   readonly takeLock?: boolean;
   /** Prints the changes instead of making them. */
@@ -100,14 +103,8 @@ async function deployProject(
   const deployed = withSteps(project, selected);
   const named = withSteps(project, targets);
   const renewed = renewedVolumes(written, project, renewing);
-  const isReplaced = (service: Service): boolean => {
-    const key = composeNameOf(written.name, service);
-    if (options.noRecreate || (options.runInstead && targets.has(ownerOf(key)))) return false;
-    if (named.has(key) && mountsAny(service, renewed)) return true;
-    const next = deployed.get(key);
-    // A service cannot become a job, or the reverse. A step can have left the files.
-    return next ? isJob(next) !== isJobService(service) : selected.has(ownerOf(key));
-  };
+  const scope = { ...options, selected, targets, named, deployed, renewing, renewed };
+  const isReplaced = replacementRule(written.name, scope);
   const checked = await checkStack(context, written.name, withServices(project, deployed), {
     isRemoved: (each) => isReplaced(each) || (options.removeOrphans && isOrphan(written, each)),
     withRegistryAuth: options.withRegistryAuth,
@@ -123,6 +120,7 @@ async function deployProject(
   const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
   await confirmNewLogs(context, checked, options);
   await offerCopies(context, withServices(project, deployed), options);
+  const copyData = await offerCarryOver(context, { ...resolved, ...scope, held }, options);
   if (options.plan === true) {
     return planStack(context, checked, {
       changesOf: async (inputs) => projectChanges(await planUp(context, inputs, request)),
@@ -140,12 +138,31 @@ async function deployProject(
   await held.update({ paths: await paths.apply() });
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, { ...checked, removed: [] });
+  await copyData();
   if (options.runInstead) return options.runInstead(prepared, request);
   await options.beforeRollout?.();
   await executeUp(context, prepared, request, async () =>
     removeVolumes(context, await existingVolumes(context, renewed)),
   );
   await removeOldVersions(context, prepared, options.removeOrphans);
+}
+
+/** Returns a test for the services that must be removed before the rollout. */
+function replacementRule(
+  stack: string,
+  scope: UpOptions &
+    Record<"selected" | "targets" | "renewed", ReadonlySet<string>> &
+    Record<"named" | "deployed", Services>,
+): (service: Service) => boolean {
+  const { selected, targets, named, deployed, renewed } = scope;
+  return (service) => {
+    const key = composeNameOf(stack, service);
+    if (scope.noRecreate || (scope.runInstead && targets.has(ownerOf(key)))) return false;
+    if (named.has(key) && mountsAny(service, renewed)) return true;
+    const next = deployed.get(key);
+    // A service cannot become a job, or the reverse. A step can have left the files.
+    return next ? isJob(next) !== isJobService(service) : selected.has(ownerOf(key));
+  };
 }
 
 function checkRenewable(volumes: readonly VolumeSummary[], removed: readonly Service[]): void {
@@ -183,7 +200,8 @@ async function resolveProject(
   const deployed = new Set(
     [...selected].filter((key) => !options.runInstead || !options.services.includes(key)),
   );
-  if (options.yes !== true && options.plan !== true)
+  const asks = options.yes !== true && options.plan !== true;
+  if (asks)
     await confirmSchedules(context, withServices(written, withSteps(written, deployed)), existing);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
@@ -209,12 +227,10 @@ async function resolveProject(
     ...options,
     ...known,
   });
-  if (options.yes !== true && options.plan !== true) {
-    await confirmOwnImages(context, held, images, { existing, selected });
-    const kept = new Set([...deployed].filter((key) => !options.renewing.has(key)));
-    const next = withServices(images.project, withSteps(images.project, kept));
-    await confirmNewMounts(context, next, existing);
-  }
+  if (asks) await confirmOwnImages(context, held, images, { existing, selected });
+  const kept = new Set([...deployed].filter((key) => !options.renewing.has(key)));
+  const next = withServices(images.project, withSteps(images.project, kept));
+  await confirmNewMounts(context, next, existing, asks);
   let { project } = images;
   project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
   const trusted = existing.filter((each) => trust?.keeps(each) !== false);

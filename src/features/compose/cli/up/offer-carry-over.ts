@@ -1,0 +1,168 @@
+import { groupBy } from "../../../../base/object/group-by.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { confirm } from "../../../../cli/prompts/confirm.ts";
+import type { TaskSpec } from "../../../../model/generated/types.ts";
+import { planCopies, type DataCopy, type PlannedCopy } from "../../core/up/data-copies.ts";
+import { ownerOf } from "../../core/up/pre-start-jobs.ts";
+import {
+  type SourceChange,
+  changeText,
+  sourceChanges,
+  sourcesOf,
+  sourceText,
+  type DataSource,
+} from "../../core/up/source-changes.ts";
+import type { Services } from "../../core/up/order.ts";
+import type { Project } from "../files/read-project.ts";
+import type { HeldProject } from "../releases/held-project.ts";
+import { formerSpecs, wantedSpecs } from "./changed-sources.ts";
+import { checkCopy, isBetween, type CheckInput, type CopyCheck } from "./check-copy.ts";
+import { isPathName } from "./host-paths.ts";
+import { makeCopies } from "./make-copies.ts";
+import { readPathCluster } from "./path-cluster.ts";
+import type { PathPlan } from "./plan-paths.ts";
+import { composeNameOf, isJobService } from "./project-services.ts";
+
+/** A part of `UpOptions`. */
+interface CopyOptions {
+  readonly copyData?: boolean | undefined;
+  readonly yes?: boolean;
+  readonly plan?: boolean;
+  readonly noRecreate?: boolean;
+  readonly services: readonly string[];
+  readonly runInstead?: unknown;
+  readonly timeout: number | undefined;
+}
+
+export interface CopyScope {
+  readonly held: HeldProject;
+  readonly project: Project;
+  readonly paths: PathPlan;
+  readonly existing: readonly Service[];
+  readonly deployed: Services;
+  /** The services whose anonymous volumes start empty on purpose. */
+  readonly renewing: ReadonlySet<string>;
+}
+
+/** Reports each path whose source changes, and asks about its data. Returns the function that copies it. */
+export async function offerCarryOver(
+  context: CommandContext,
+  scope: CopyScope,
+  options: CopyOptions,
+): Promise<() => Promise<void>> {
+  const { held, project, paths } = scope;
+  const stack = project.name;
+  const wanted = wantedSpecs(context, project);
+  const changes = await findChanges(context, scope, wanted, options);
+  if (changes.length === 0) return () => Promise.resolve();
+  const { cluster = await readPathCluster(context.client), filled = new Set<string>() } = paths;
+  const mounted = new Map(
+    [...wanted].map(([key, spec]) => [
+      key,
+      [...sourcesOf(stack, key, spec).values()].map(({ name }) => name),
+    ]),
+  );
+  const recorded = (held.record?.copies ?? []).filter(({ source }) => cluster.data.has(source));
+  const planned = planCopies(changes, { model: project.model, cluster, filled, mounted, recorded });
+  const stoppable = scope.existing.filter((each) => {
+    const key = composeNameOf(stack, each);
+    // `compose run` does not deploy the service that it names.
+    const isKept =
+      options.noRecreate === true ||
+      (options.runInstead !== undefined && options.services.includes(key));
+    return scope.deployed.has(key) && !isKept && !isJobService(each);
+  });
+  const [copies, declined]: [DataCopy[], DataCopy[]] = [[], []];
+  const pairOf = ({ from, to }: PlannedCopy): string =>
+    [from, to].map((each) => each && sourceText(each)).join("\0");
+  for (const group of groupBy(planned, pairOf).values()) {
+    for (const change of group) say(context, `${changeText(change)}.`);
+    const change = group.find(({ copy }) => copy.ok) ?? group[0];
+    const choice =
+      change &&
+      (await choose(context, stack, change, { ...options, cluster, recorded, stoppable }));
+    if (change?.copy.ok && choice !== "copied")
+      (choice === "copy" ? copies : declined).push(change.copy.value);
+  }
+  return async () => {
+    await held.update({
+      copies: recorded.filter((each) => !declined.some((copy) => isBetween(each, copy))),
+    });
+    await makeCopies(context, copies, { held, project, stoppable, timeout: options.timeout });
+  };
+}
+
+async function findChanges(
+  context: CommandContext,
+  { held: { releases }, project: { name: stack }, existing, deployed, renewing }: CopyScope,
+  wanted: ReadonlyMap<string, TaskSpec>,
+  { noRecreate }: CopyOptions,
+): Promise<readonly SourceChange[]> {
+  const kept = noRecreate ? existing.map((each) => composeNameOf(stack, each)) : [];
+  // A step has the mounts of its service, and only its position as a name.
+  const keys = [...deployed.keys()].filter((key) => ownerOf(key) === key && !kept.includes(key));
+  const former = await formerSpecs(context, stack, keys, { existing, releases });
+  return keys
+    .flatMap((key) => {
+      const [before, after] = [former.get(key), wanted.get(key)];
+      return before && after ? sourceChanges(stack, key, before, after) : [];
+    })
+    .filter(({ key, to }) => to?.kind !== "anonymous" || !renewing.has(key));
+}
+
+async function choose(
+  context: CommandContext,
+  stack: string,
+  { from, to, copy }: PlannedCopy,
+  input: CopyOptions & CheckInput,
+): Promise<"copy" | "copied" | "leave"> {
+  const { copyData, yes, plan, recorded } = input;
+  const behind = `WARNING: the data stays behind in ${sourceText(from)}`;
+  if (copyData === false || !to) {
+    say(context, behind);
+    return "leave";
+  }
+  const { state, text }: CopyCheck = copy.ok
+    ? await checkCopy(context, copy.value, input)
+    : { state: "impossible", text: copy.error };
+  if (state === "copied") {
+    say(context, "The data has been copied already.");
+    return "copied";
+  }
+  const asks = context.ask !== undefined && copyData === undefined && yes !== true && plan !== true;
+  const isResumed =
+    copy.ok && recorded.some((each) => isBetween(each, copy.value) && each.fingerprint === "");
+  // A new name alone often asks for a fresh start, as with one volume per branch or database version.
+  const isMeant = copyData ?? (isResumed || kindInFile(stack, from) !== kindInFile(stack, to));
+  if (state === "possible") {
+    const terms = `(${text})? Its services stop for that time, and the original stays.`;
+    if (
+      asks
+        ? await confirm(context, escapeForTerminal(context.stderr, `Copy the data ${terms}`))
+        : isMeant
+    ) {
+      if (plan === true) say(context, `Would stop its services and copy the data (${text}).`);
+      return "copy";
+    }
+    say(
+      context,
+      `${behind}, and ${sourceText(to)} starts empty. "skein up --copy-data" copies it, but only while that is empty`,
+    );
+  } else say(context, `${behind}. It cannot be copied, because ${text}`);
+  const needsConsent =
+    copyData === true || isResumed || state === "outdated" || (state === "blocked" && isMeant);
+  if (asks ? (await confirm(context, "Continue without that data?")) !== true : needsConsent)
+    refuse('Nothing was changed. To continue without that data, run "skein up --no-copy-data"');
+  return "leave";
+}
+
+/** From another machine, a directory of the files becomes a volume. */
+function kindInFile(stack: string, { kind, name, mount }: DataSource): DataSource["kind"] {
+  return mount.volumeOptions?.nocopy === true && isPathName(stack, name) ? "directory" : kind;
+}
+
+function say({ stderr }: CommandContext, line: string): void {
+  stderr.write(`${escapeForTerminal(stderr, line)}\n`);
+}
