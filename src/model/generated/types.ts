@@ -2553,6 +2553,7 @@ export interface Failover {
   readonly hostname: string;
   readonly keptAs: string;
   readonly ordinal: number;
+  readonly wasOutdated: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2566,6 +2567,7 @@ export function makeFailover(fields: Partial<Failover> = {}): Failover {
     hostname: "",
     keptAs: "",
     ordinal: 0,
+    wasOutdated: false,
     ...fields,
   };
 }

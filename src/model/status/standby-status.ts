@@ -28,12 +28,17 @@ export function standbySentence(
   return `volume ${name} has a standby on ${hostname} with the writes until ${instantText(copiedMs)}, which ${way}`;
 }
 
-export function failoverText(
-  name: string,
-  { atMs, lostSinceMs, hostname, keptAs }: Failover,
-): string {
-  const copy = keptAs === "" ? "its superseded copy" : `volume ${keptAs}`;
-  return `volume ${name} failed over at ${instantText(atMs)}, and writes since ${instantText(lostSinceMs)} are only in ${copy} on ${hostname}`;
+export function failoverText(name: string, failover: Failover): string {
+  const copy = failover.keptAs === "" ? "its superseded copy" : `volume ${failover.keptAs}`;
+  return `volume ${name} failed over at ${instantText(failover.atMs)}, and writes ${lossText(failover, copy)}`;
+}
+
+/** Completes "writes". `copy` names the former home's data. */
+export function lossText({ lostSinceMs, hostname, wasOutdated }: Failover, copy: string): string {
+  const since = `since ${instantText(lostSinceMs)}`;
+  return wasOutdated
+    ? `${since} are lost: ${copy} on ${hostname} came from an older disk`
+    : `${since} are only in ${copy} on ${hostname}`;
 }
 
 export function wholeSeconds(ms: number): string {

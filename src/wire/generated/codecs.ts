@@ -8727,6 +8727,10 @@ export function writeFailover(w: Writer, m: model.Failover): Writer {
     w.uint32(48);
     w.uint32(m.ordinal);
   }
+  if (m.wasOutdated) {
+    w.uint32(160);
+    w.bool(m.wasOutdated);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8739,6 +8743,7 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
   let hostname: model.Failover["hostname"] = "";
   let keptAs: model.Failover["keptAs"] = "";
   let ordinal: model.Failover["ordinal"] = 0;
+  let wasOutdated: model.Failover["wasOutdated"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8774,6 +8779,11 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
         ordinal = r.uint32();
         break;
       }
+      case 20: {
+        rt.checkWire(tag, 0);
+        wasOutdated = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8787,6 +8797,7 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
     hostname,
     keptAs,
     ordinal,
+    wasOutdated,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -70,6 +70,10 @@ for (const [title, options] of Object.entries(CASES)) {
 
     t.deepEqual([starts, scene.hostsOf("db")], [["new"], [standby.name]]);
     t.like(home.engine.volumes.get("data"), { data: "old", isSuperseded: true });
+    t.regex(
+      await scene.explain("db"),
+      /are lost: its superseded copy on \w+ came from an older disk/,
+    );
   });
 }
 

@@ -4,12 +4,17 @@ import { humanDuration } from "../../../cli/format/ago.ts";
 import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
 import { requireConsent } from "../../../cli/prompts/confirm.ts";
 import { instantText } from "../../../model/time.ts";
-import type { VolumeSummary, SurvivingCopy } from "../../../model/generated/types.ts";
+import {
+  makeFailover,
+  type VolumeSummary,
+  type SurvivingCopy,
+} from "../../../model/generated/types.ts";
 import { homeOf, volumePath } from "../../volumes/cli/volume-client.ts";
 import { waitForAll } from "../../volumes/cli/volume-move.ts";
 import { volumeSummary } from "../../volumes/json/volume-json.ts";
 import { copySentence, useCopy } from "../../volumes/cli/surviving-copies.ts";
 import { survivorText, useCommand, unusedCopyText } from "../../../model/status/survivor-text.ts";
+import { lossText } from "../../../model/status/standby-status.ts";
 
 export const failoverCommand = defineCommand({
   name: "failover",
@@ -87,6 +92,6 @@ function chooseSurvivor(
 }
 
 function outcomeText(volume: VolumeSummary, volumes: string): string {
-  const { hostname = "", lostSinceMs = 0 } = volume.failover ?? {};
-  return `${homeOf(volume)?.hostname} is now the home of ${volumes}. Writes since ${instantText(lostSinceMs)} are only in the superseded copy on ${hostname}.`;
+  const loss = lossText(volume.failover ?? makeFailover(), "the superseded copy");
+  return `${homeOf(volume)?.hostname} is now the home of ${volumes}. Writes ${loss}.`;
 }

@@ -44,7 +44,13 @@ export async function failOver(
       tx,
       call,
       group,
-      makeFailover({ atMs, lostSinceMs, nodeId: group.homeId, hostname }),
+      makeFailover({
+        atMs,
+        lostSinceMs,
+        nodeId: group.homeId,
+        hostname,
+        wasOutdated: group.record?.conflict === "older",
+      }),
     );
   });
   const reason = `writes since ${instantText(lostSinceMs)} are lost`;

@@ -43,6 +43,7 @@ const standbyStatus = record(makeStandbyStatus, {
 const failover = record(makeFailover, {
   atMs: always("At", epochTime),
   lostSinceMs: always("LostSince", epochTime),
+  wasOutdated: omitEmpty("Outdated", flag),
   nodeId: always("NodeID", text),
   hostname: always("Hostname", text),
   keptAs: omitEmpty("KeptAs", text),

@@ -6,7 +6,7 @@ import type { StandbyStatus } from "../../../model/generated/types.ts";
 import { isDown } from "../../../model/node/condition.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
-import { instantText } from "../../../model/time.ts";
+import { lossText } from "../../../model/status/standby-status.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
 import { standbyStatuses } from "../../volumes/core/standby.ts";
@@ -76,7 +76,7 @@ export function failoverProblems({ tx, facts, nowMs }: Situation): readonly Find
     const [first] = group;
     if (!first) return [];
     const names = group.map(({ name }) => name).sort();
-    const { lostSinceMs, hostname, nodeId, ordinal } = first.failover;
+    const { hostname, nodeId, ordinal } = first.failover;
     const kept = group.map(({ name, failover }) => failover.keptAs || name).sort();
     const isRenamed = group.some(({ failover }) => failover.keptAs !== "");
     // `--superseded` would also delete the copies of the other failovers.
@@ -85,7 +85,7 @@ export function failoverProblems({ tx, facts, nowMs }: Situation): readonly Find
       key: `failover/${names[0]}${ordinal > 0 ? `/${ordinal + 1}` : ""}`,
       tone: "waiting",
       title: `${listNames(names)} failed over from ${hostname}${first.target}`,
-      detail: `Writes since ${instantText(lostSinceMs)} are only in ${isRenamed ? listNames(kept) : "the superseded copy"} on ${hostname}.`,
+      detail: `Writes ${lossText(first.failover, isRenamed ? listNames(kept) : "the superseded copy")}.`,
       causeId: ifDown(view, nodeId),
       advice: `Once ${hostname} is back and you have what you need from that copy:`,
       command: isAlone
