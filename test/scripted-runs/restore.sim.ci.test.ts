@@ -42,6 +42,25 @@ for (const fate of ["lost", "removed"]) {
   });
 }
 
+test.serial("restore: the advice leads to a volume that has moved past its standby", async (t) => {
+  const scene = await Scene.up(databaseSpec("manual", ["data"]));
+  const { volumes, home } = scene;
+  const [{ hostname }, backup] = [await scene.status(), await backupOf(volumes.cluster)];
+  const third = ["w1", "w2", "w3"].find((host) => host !== home && host !== hostname);
+  t.is(await volumes.move("data", third), "");
+  scene.machine(home).losePower();
+  await restore(volumes.cluster, backup);
+  await scene.advance(60_000);
+
+  t.regex(await volumes.explain("db"), /"skein volume failover data"/);
+  t.regex(await scene.failOver(), /no longer has the copy/);
+  t.regex(await volumes.explain("db"), /"skein volume choose data NODE"/);
+  await volumes.setHome("data", third);
+
+  t.is(scene.home, third ?? "");
+  t.deepEqual(scene.ledger.losses, []);
+});
+
 for (const answers of [true, false]) {
   const worker = answers ? "whose task is rejected" : "that does not answer";
   test.serial(

@@ -162,4 +162,28 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
     ],
     ["scripted-runs/feature-gate.sim"],
   ),
+  ...inModule(
+    "manager/restore/restored-store",
+    [
+      {
+        name: "restored task placed twice",
+        bug: "A task that the lost cluster placed after the backup also runs on a second node.",
+        find: "shiftedId(task.id, manager.id)",
+        replace: "task.id",
+      },
+    ],
+    ["scripted-runs/restore.sim.ci"],
+  ),
+  ...inModule(
+    "features/volumes/manager/copies",
+    [
+      {
+        name: "restored standby cannot be chosen",
+        bug: "The choice of a standby that has become the home since the backup is refused.",
+        find: "!isPromotedOn(volumeView(tx), nodeId, name)",
+        replace: "true",
+      },
+    ],
+    ["scripted-runs/restore.sim.ci"],
+  ),
 ];
