@@ -1,4 +1,5 @@
 import type { Change, Store } from "../../manager/store/store.ts";
+import { mayLead } from "../../model/node/condition.ts";
 import {
   isMixed,
   isPilot,
@@ -77,7 +78,9 @@ export class Leadership {
   /** Transfers the leadership to the best follower. */
   handOver(signal: AbortSignal): Promise<void> {
     const members = this.#contenders();
-    const successor = isMixed(members) ? successorsOf(members)[0] : undefined;
+    const isRanked =
+      isMixed(members) || members.some(({ node, isLeader }) => !isLeader && !mayLead(node));
+    const successor = isRanked ? successorsOf(members)[0] : undefined;
     return this.#deps.raft.transferLeadership(signal, successor?.raftId);
   }
 
