@@ -90,6 +90,7 @@ export const FEATURES = {
   entry: labelled("0.4.0", LABELS.entrySupport, "jobs for the entry list"),
   stopTimeouts: labelled("0.4.0", LABELS.stopTimeoutSupport, "timeouts for stopping a project"),
   // Each further feature is a row of `sinceLevel`.
+  silenceAfterFault: sinceLevel(1, "noticing that a faulty or rebooting node is off"),
   copyMarks: sinceLevel(1, "comparisons and checks of standby copies"),
   volumeCopies: sinceLevel(1, "copies between volumes"),
 } as const satisfies Readonly<Record<string, Feature>>;

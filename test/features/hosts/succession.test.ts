@@ -55,7 +55,10 @@ test("findLostNode: takes the node that is down, also beside its successor", (t)
 
 for (const [fault, refusal] of [
   ["disk failure: full", /^d is connected, not lost.*Free space on d.*switch it off first$/],
-  ["Docker Engine does not answer", /^d is connected, not lost.*"skein doctor"/],
+  [
+    "Docker Engine does not answer",
+    /^d is connected, not lost.*"skein doctor".*\nOnly skeind 0.5.0/,
+  ],
   ["the host is shutting down or rebooting", /^d is rebooting, not lost/],
 ] as const) {
   test(`findLostNode: a node that reports "${fault}" is lost only once it is silent`, (t) => {

@@ -3,7 +3,8 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isDown, isUp } from "../../../model/node/condition.ts";
+import { conditionOf, isDown, isUp } from "../../../model/node/condition.ts";
+import { FEATURES, announces } from "../../../model/node/features.ts";
 import { lossRefusal } from "../../../model/node/remedies.ts";
 import { diagnose, nameOf } from "./nodes.ts";
 
@@ -17,7 +18,15 @@ export function findLostNode(nodes: readonly Node[], reference: string): Result<
   if (!node) return err(`No such node: ${reference}. See 'skein node ls'`);
   if (other) return err(`Several nodes match ${reference}: use ${node.ID} or ${other.ID}`);
   const refusal = lossRefusal(diagnose(node));
-  return refusal === undefined ? ok(node) : err(refusal);
+  return refusal === undefined ? ok(node) : err(refusal + olderLeaderAdvice(nodes, node));
+}
+
+function olderLeaderAdvice(nodes: readonly Node[], node: Node): string {
+  const labels = nodes.find((each) => each.ManagerStatus?.Leader)?.Description.Engine?.Labels;
+  const feature = FEATURES.silenceAfterFault;
+  if (announces(labels ?? {}, feature) || !["faulty", "rebooting"].includes(conditionOf(node)))
+    return "";
+  return `\nOnly ${feature.requirement} notices when such a node goes off. If it is off, first upgrade the other managers with "skein upgrade NODE..."`;
 }
 
 /** Returns how the successor joins. Of the workers, only those that `node add` has marked may ever manage. */
