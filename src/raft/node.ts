@@ -13,6 +13,7 @@ import type { CompactionLimits } from "./disk/compaction.ts";
 import { restoreSnapshot } from "./driver/applier.ts";
 import { Driver, type RunOutcome } from "./driver/driver.ts";
 import { EarlyElection } from "./driver/early-election.ts";
+import { HungDisk } from "./driver/hung-disk.ts";
 import { AddressExchange } from "./peers/address-exchange.ts";
 import type { DockerMembers } from "./peers/docker-members.ts";
 import type { NewerCluster } from "./peers/epoch-watch.ts";
@@ -67,12 +68,14 @@ export class RaftNode {
       limits,
       onTurn: () => {
         this.#tracker.recordProgress();
+        hungDisk.check();
         this.#watchers.notify(this.#tracker.statusKey(), () => this.status());
       },
     });
     const { timing } = this.#driver;
     this.docker = this.#driver.docker;
     this.#tracker = new StatusTracker(this.#driver, registry, options.clock, timing);
+    const hungDisk = new HungDisk(this.#driver, () => this.status(), options);
     this.#election = new EarlyElection({ ...options, driver: this.#driver, registry, timing });
     this.#changes = new MembershipChanges({
       registry,

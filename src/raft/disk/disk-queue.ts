@@ -34,6 +34,7 @@ export class DiskQueue {
   #writes: Write[] = [];
   #snapshot: LocalSnapshot | undefined;
   #busy = false;
+  #workSinceMs: number | undefined;
   #deferUntilMs = 0;
   /** Cancels the timer that flushes a deferred commit index. */
   #cancelFlush: (() => void) | undefined;
@@ -48,6 +49,12 @@ export class DiskQueue {
   /** True while a write is queued or in progress. The driver batches proposals during that time. */
   get busy(): boolean {
     return this.#busy || this.#writes.length > 0;
+  }
+
+  /** Duration so far of the disk operation that proposals wait for, or 0. */
+  get blockedMs(): number {
+    if (!this.busy || this.#workSinceMs === undefined) return 0;
+    return this.#clock.monotonicMs() - this.#workSinceMs;
   }
 
   push(write: Write): void {
@@ -66,7 +73,9 @@ export class DiskQueue {
     signal.addEventListener("abort", wake, { once: true });
     try {
       while (!signal.aborted) {
+        this.#workSinceMs = this.#clock.monotonicMs();
         await this.#work();
+        this.#workSinceMs = undefined;
         if (!this.busy && !this.#snapshot) await this.#wake.wait();
       }
     } finally {

@@ -66,13 +66,13 @@ export class Driver {
   readonly reads: ReadBarriers;
   readonly epochs: EpochWatch;
   readonly compaction: Compaction;
+  readonly disk: DiskQueue;
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #applier: Applier;
   readonly #registry: MemberRegistry;
   readonly #removal: OwnRemoval;
   readonly #store: LogStore;
-  readonly #disk: DiskQueue;
   readonly #proposals: Proposals;
   readonly #onTurn: () => void;
   readonly #background = new WaitGroup((error) => {
@@ -116,7 +116,7 @@ export class Driver {
     });
     this.#batcher = new ProposalBatcher(clock, () => this.wake());
     this.#deferral = new DeferralTimer(clock, this.raft, () => this.wake());
-    this.#disk = new DiskQueue(store, clock, {
+    this.disk = new DiskQueue(store, clock, {
       replaced: (snapshot) => this.#applier.restore(snapshot),
       written: (writes, tookMs) => this.#onWritten(writes, tookMs),
       compacted: (local, isNewest) => this.#applier.onCompacted(local, isNewest),
@@ -127,7 +127,7 @@ export class Driver {
       compaction: this.compaction,
       jobs: this.#background,
       peers: () => this.peers,
-      disk: () => this.#disk,
+      disk: () => this.disk,
       fail: (error) => this.#fail(error),
     });
     this.reads = new ReadBarriers({
@@ -221,7 +221,7 @@ export class Driver {
     try {
       await Promise.all([
         this.#guard(this.#runLoop()),
-        this.#guard(this.#disk.run(this.#controller.signal)),
+        this.#guard(this.disk.run(this.#controller.signal)),
       ]);
     } finally {
       signal.removeEventListener("abort", stop);
@@ -284,7 +284,7 @@ export class Driver {
     if (this.#pendingTick) this.#tick(this.#pendingTick);
     this.#pendingTick = undefined;
     // While the disk is busy, proposals accumulate to share one message and one sync.
-    if (!this.#disk.busy) this.#proposals.appendTo(this.raft, this.#batcher);
+    if (!this.disk.busy) this.#proposals.appendTo(this.raft, this.#batcher);
     this.reads.flush(this.raft.view().term);
     const ready = this.raft.ready();
     const { messages, write } = ready;
@@ -304,7 +304,7 @@ export class Driver {
     const sendsEntries = messages.some(({ type }) => type === "appendRequest");
     if (sendsEntries && write.entries.length <= SMALL_WRITE_ENTRIES)
       await this.#clock.sleep(0, signal);
-    this.#disk.push(write);
+    this.disk.push(write);
     if (write.mustSync && committed.length > 0) await this.#clock.sleep(0, signal);
   }
 
