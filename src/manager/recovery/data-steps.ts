@@ -3,9 +3,11 @@ import type { Step } from "../../model/board/messages.ts";
 import { ageText } from "../../model/board/text.ts";
 import type { StandbyStatus, Task } from "../../model/generated/types.ts";
 import { isUp } from "../../model/node/condition.ts";
+import { survivorText, useCommand } from "../../model/status/survivor-text.ts";
 import { isAnchor, namedVolumesOf } from "../../model/task/named-volumes.ts";
 import { backupWith, restoreOf } from "../volumes/core/backup-advice.ts";
 import { standbyRecordOf, standbyStatusOf } from "../volumes/core/standby.ts";
+import { offeredCopy } from "../volumes/core/survivors.ts";
 import type { VolumeView } from "../volumes/core/volume-view.ts";
 import { isAwaitedHome } from "../volumes/core/awaited-homes.ts";
 
@@ -20,12 +22,15 @@ export function dataSteps(
   nowMs: number,
 ): readonly Step[] {
   const all = volumesOn(view, nodeId);
-  const names = all.filter((name) => !completeStandby(view, name) || hasNewerBackup(view, name));
+  const names = all
+    .filter((name) => !completeStandby(view, name) || hasNewerBackup(view, name))
+    .filter((name) => !offeredCopy(view, name));
   const restore = restoreOf(view, names, nowMs);
   const needed = new Set(tasks.flatMap((task) => namedVolumesOf(task).map(({ name }) => name)));
   const unsaved = names.filter((name) => needed.has(name) && !backupWith(view, name)?.last);
   return [
     ...failoverSteps(view, all, nowMs),
+    ...survivorSteps(view, all),
     ...(restore
       ? [
           {
@@ -39,6 +44,19 @@ export function dataSteps(
       command: `skein volume forget ${name}`,
     })),
   ];
+}
+
+/** Returns one step for each surviving copy that is newer than the backups. */
+function survivorSteps(view: VolumeView, names: readonly string[]): readonly Step[] {
+  return names.flatMap((name) => {
+    const copy = offeredCopy(view, name);
+    if (!copy || names.find((each) => offeredCopy(view, each)?.poolId === copy.poolId) !== name)
+      return [];
+    return {
+      text: `${survivorText(copy)}. Use it, without the later writes:`,
+      command: useCommand(name, copy),
+    };
+  });
 }
 
 /** True if the standby has fallen behind the backups. All its volumes must return to the same instant. */

@@ -10,7 +10,6 @@ import { ageText } from "../../../model/board/text.ts";
 import type { VolumeSummary } from "../../../model/generated/types.ts";
 import { mayLoseData } from "../../../model/node/condition.ts";
 import { fenceStep, repairableFault } from "../../../model/node/remedies.ts";
-import { REBOOT_MS } from "../../../model/node/timers.ts";
 import {
   NETWORK_FLAGS,
   addHosts,
@@ -29,8 +28,8 @@ import { homeOf, listVolumes } from "../../volumes/cli/volume-client.ts";
 import { isFailingOver, standbyRefusal } from "../core/recovery.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
 
-/** Covers the wait for a home after a blackout, and then its lease. */
-const FAILOVER_LIMIT_MS = REBOOT_MS + 60_000;
+/** Several times the default lease. */
+const FAILOVER_LIMIT_MS = 240_000;
 
 const FLAGS = {
   from: FROM_FLAG,

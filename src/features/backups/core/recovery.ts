@@ -4,6 +4,7 @@ import type { Node } from "../../../cli/engine-api/node.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import type { VolumeSummary } from "../../../model/generated/types.ts";
 import { isDown, isUp } from "../../../model/node/condition.ts";
+import { survivorText, useCommand } from "../../../model/status/survivor-text.ts";
 import type { ProbedHost } from "../../hosts/core/add-plan.ts";
 import { nameOf } from "../../hosts/core/nodes.ts";
 import { isLasting } from "../../hosts/core/rolling.ts";
@@ -68,6 +69,11 @@ export function isFailingOver({ standby }: VolumeSummary, nodes: readonly Node[]
 
 /** A standby's copy is usually newer than the backup, so the user must choose. */
 export function standbyRefusal(lostVolumes: readonly VolumeSummary[]): string | undefined {
+  for (const { name, survivors } of lostVolumes) {
+    const copy = survivors.find(({ isOffered }) => isOffered);
+    if (copy)
+      return `${survivorText(copy)}, which is newer than any backup. First run '${useCommand(name, copy)}'`;
+  }
   const { name, standby } = lostVolumes.find((each) => (each.standby?.copiedMs ?? 0) > 0) ?? {};
   if (name === undefined || !standby) return undefined;
   return `${standby.hostname} has a standby copy of ${name}. First run 'skein volume failover ${name}', or 'skein volume restore ${name}' if that copy is lost too`;
