@@ -88,6 +88,13 @@ test.serial(
     await survive();
 
     t.regex(await scene.explain("db"), /"skein volume failover data" to use the copy on w/);
+    const steps = (await problemsOf(scene.cluster)).flatMap(
+      ({ procedures }) => procedures?.at(-1)?.steps ?? [],
+    );
+    t.deepEqual(
+      steps.flatMap(({ command }) => command ?? []),
+      ["skein volume failover data", `skein node replace ${home} root@HOST`],
+    );
     t.regex(
       await skein("volume restore --lost --yes"),
       /newer than the backup: use it with "skein volume failover data".*Not restored/s,
