@@ -15,7 +15,7 @@ import {
 } from "../../src/node/manager/initial-objects.ts";
 import { createCluster } from "../../src/node/membership/create-cluster.ts";
 import { enrol } from "../../src/node/membership/enrol.ts";
-import { clearTasks, leaveRaft } from "../../src/node/membership/leave.ts";
+import { clearTasks, leaveRaft, sendLastWrites } from "../../src/node/membership/leave.ts";
 import type { MemberDeps } from "../../src/node/membership/member-deps.ts";
 import { openManager } from "../../src/node/manager/manager.ts";
 import { Member } from "../../src/node/membership/member.ts";
@@ -118,6 +118,7 @@ export async function runNode(
   const running = runMember(deps, member, signal);
   const leave = async (): Promise<void> => {
     const unlimited = new AbortController().signal;
+    await sendLastWrites(member, { clock, log }, unlimited);
     if (member.manager) await leaveRaft(member, { clock, log }, unlimited);
     controller.abort();
     await running;

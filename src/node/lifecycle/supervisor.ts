@@ -11,7 +11,7 @@ import { withCurrentAddress } from "../addresses/address-change.ts";
 import { ChangeFeed } from "../manager/change-feed.ts";
 import { announceStop } from "../membership/announce-stop.ts";
 import { LOCKED, NOT_JOINED_YET } from "../membership/docker-errors.ts";
-import { leaveRaft, refuseLeaveWithoutForce } from "../membership/leave.ts";
+import { leaveRaft, refuseLeaveWithoutForce, sendLastWrites } from "../membership/leave.ts";
 import type { MemberOptions } from "../membership/member-deps.ts";
 import type { Member } from "../membership/member.ts";
 import {
@@ -276,6 +276,7 @@ export class Supervisor {
     const { member } = running;
     if (member.manager && !force) refuseLeaveWithoutForce(member.manager.status());
     await recordLeave(member.beginLeave(), this.#deps);
+    await sendLastWrites(member, this.#deps, this.#stopping.signal);
     await leaveRaft(member, this.#deps, new AbortController().signal);
     this.#phase = { kind: "leaving" };
     await stopMember(running);

@@ -1,11 +1,13 @@
 import { OperationalError } from "../../base/errors.ts";
 import { makeLeaveRequest, makeRaftMember } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import { isReplicating, type RaftStatus } from "../../raft/status.ts";
-import { withDeadline } from "../../system/async/deadline.ts";
+import { unlessAborted, withDeadline } from "../../system/async/deadline.ts";
 import { retry } from "../../system/async/retry.ts";
 import type { Context } from "../../system/context.ts";
 import { RaftMembershipService } from "../../wire/generated/services.ts";
 import type { Engine, EngineTask } from "../../worker/engine/engine.ts";
+import { isStoppedWithHost } from "../../worker/task/host-shutdown.ts";
 import type { Member } from "./member.ts";
 
 type Deps = Pick<Context, "clock" | "log">;
@@ -40,6 +42,27 @@ export function refuseLeaveWithoutForce({ members }: RaftStatus): never {
     `${intro}${quorumLost}The only way to restore a swarm that has lost consensus is to reinitialize it ` +
       "with `--force-new-cluster`. Use `--force` to suppress this message.",
   );
+}
+
+/**
+ * If a running task has a standby, stops the tasks as for a power-off, which sends their last writes.
+ * Precedes `leaveRaft`, because a manager's agent reaches the leader through that manager.
+ */
+export async function sendLastWrites(
+  member: Member,
+  { clock, log }: Deps,
+  signal: AbortSignal,
+): Promise<void> {
+  const { shutDown } = member;
+  const isHome = member
+    .assignedTasks()
+    .some(
+      (task) => isStoppedWithHost(task) && LABELS.standby.isSet(task.serviceAnnotations.labels),
+    );
+  if (!isHome || !shutDown) return;
+  await withDeadline(clock, STOP_MS, signal, (deadline) =>
+    unlessAborted(shutDown({ isPoweringOff: true }), deadline),
+  ).catch((error: unknown) => log.warn("a standby may lack the last writes", { error }));
 }
 
 /**

@@ -9,7 +9,7 @@ import type { AgentPools } from "./volumes/carry-out.ts";
 export interface ShutdownHooks {
   readonly transferLeadership: () => Promise<void>;
   /** Asks the service manager to wait this much longer. */
-  readonly extendTimeout: (ms: number) => Promise<void>;
+  readonly extendTimeout?: (ms: number) => Promise<void>;
   /** False for a reboot, for which the services with a standby wait. */
   readonly isPoweringOff: boolean;
 }
@@ -38,7 +38,7 @@ const COMMIT_MS = 250;
 const LAST_ROUND_MS = 10_000;
 const POLL_MS = 50;
 
-/** Takes the tasks out of service and stops them, because the host shuts down. */
+/** Takes the tasks out of service and stops them, because the host shuts down or leaves. */
 export async function shutDown(
   deps: ShutdownDeps,
   hooks: ShutdownHooks,
@@ -56,7 +56,7 @@ export async function shutDown(
   await hooks.transferLeadership();
 
   const limitMs = Math.max(0, ...started.map(stopMsOf)) + KILL_MS;
-  await hooks.extendTimeout(limitMs);
+  await hooks.extendTimeout?.(limitMs);
   tasks.enterShutdown("stopping");
   await within(clock, limitMs, () => !tasks.delaysShutdown, signal);
   const count = tasks.tasks.filter(isStoppedWithHost).length;
