@@ -30,10 +30,10 @@ export function requireOwnHost({ cluster }: EngineClient, subject: string): void
   const first =
     own.nodeId === undefined
       ? "Make that host a manager again"
-      : `Repeat the command as "skein -H ${own.host} ...", which waits for that host`;
+      : `Repeat the command with "skein -H ${own.host}", which waits for that host`;
   refuse(
     `${subject} may have data on ${own.host}, which ${host} cannot check. ` +
-      `${first}, or choose the other host with "skein -H ${host} ..."`,
+      `${first}, or choose the other host with "skein -H ${host}"`,
   );
 }
 
