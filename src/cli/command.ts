@@ -21,7 +21,8 @@ export interface CommandContext extends CliEnvironment {
 
 /** Operands for which `web` means `shop_web` in the folder of the project `shop`. */
 export interface ShortNames {
-  readonly of: "service" | "volume";
+  /** A `copy` is a volume on this host's disk, whose name is resolved without a cluster. */
+  readonly of: "service" | "volume" | "copy";
   readonly in: "first" | "all";
   /** The command deletes data, so it refuses a short name and suggests the full one. */
   readonly deletes?: boolean;

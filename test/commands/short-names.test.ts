@@ -123,6 +123,17 @@ for (const [operand, name] of [
   });
 }
 
+test("short names: a host's copy is found without a cluster", async (t) => {
+  const routes = {
+    "GET /skein/copies": { json: [{ ID: "p1", Volumes: ["shop_data"] }] },
+    "POST /skein/copies/p1/volumes/shop_data/export": { json: "rows" },
+  };
+  const outcome = await skein("volume copies export data".split(" "), { ...IN_SHOP, routes });
+
+  t.like(outcome, { code: 0, stderr: "" });
+  t.regex(outcome.stdout, /rows/);
+});
+
 for (const [line, message] of [
   ["volume rm --yes data", /Did you mean shop_data\?/],
   ["volume forget --yes data", /Did you mean shop_data\?/],

@@ -17,7 +17,7 @@ export async function fullNames(
   const names =
     rule.of === "service"
       ? await serviceNames(context, given)
-      : await (await import("./volume-names.ts")).volumeNames(context, given);
+      : await (await import("./volume-names.ts")).volumeNames(context, rule.of, given);
   const meant = names.filter((name, at) => name !== given[at]);
   if (rule.deletes === true && meant.length > 0) {
     const short = given.filter((name, at) => name !== names[at]);

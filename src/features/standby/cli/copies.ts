@@ -58,6 +58,7 @@ const exportCopy = defineCommand({
   summary: "Write this host's copy of a volume as a tar archive",
   examples: [["skein volume copies export -o db.tar shop_db", "Save a database from its standby"]],
   seeAlso: ["skein volume import   create a volume from the archive"],
+  shortNames: { of: "copy", in: "first" },
   isForOneHost: true,
   arity: { least: 1, most: 1 },
   flags: {
