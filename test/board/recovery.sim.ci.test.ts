@@ -1,6 +1,6 @@
 import test, { type ExecutionContext } from "ava";
 import { backedUp } from "../features/backups/backed-up.ts";
-import { runLine } from "../features/volumes/command-line.ts";
+import { runLine, withoutNewHost } from "../features/volumes/command-line.ts";
 import { withDatabase } from "../features/volumes/data-problems.ts";
 import type { VolumeScene } from "../features/volumes/scene.ts";
 import { shutDown } from "../simulator/shut-down.ts";
@@ -22,9 +22,7 @@ async function lostCommands(t: ExecutionContext, scene: VolumeScene): Promise<re
 
 async function follow(scene: VolumeScene, commands: readonly string[]): Promise<void> {
   for (const command of commands) {
-    // A new host needs SSH, so this takes the alternative that the step names.
-    const line = command.replace(/node replace (\S+) root@HOST/, "node rm $1");
-    await runLine(scene.cluster, line.replaceAll("'", ""));
+    await runLine(scene.cluster, withoutNewHost(command).replaceAll("'", ""));
     await scene.cluster.sim.advance(2000);
   }
   await scene.cluster.sim.advance(40_000);

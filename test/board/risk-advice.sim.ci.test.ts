@@ -3,7 +3,7 @@ import type { Risk } from "../../src/model/board/risks.ts";
 import { Mount_Type, NodeSpec_Availability } from "../../src/model/generated/types.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
 import { backedUp } from "../features/backups/backed-up.ts";
-import { runLine } from "../features/volumes/command-line.ts";
+import { runLine, withoutNewHost } from "../features/volumes/command-line.ts";
 import { VolumeScene } from "../features/volumes/scene.ts";
 import { boardOf, problemsOf } from "./cluster-board.ts";
 import { never } from "./scene.ts";
@@ -17,7 +17,7 @@ async function risksOf({ cluster }: VolumeScene, keys: RegExp): Promise<readonly
 }
 
 async function follow({ cluster }: VolumeScene, command: string): Promise<void> {
-  await runLine(cluster, command.replace("service update", "$& --detach"));
+  await runLine(cluster, withoutNewHost(command).replace("service update", "$& --detach"));
   await cluster.sim.advance(45_000);
 }
 
@@ -108,8 +108,9 @@ test.serial("lost host: a backup that is newer than the standby is restored", as
   await scene.lose("w1");
   refuse(undefined);
   const [problem] = await problemsOf(cluster);
-  for (const { command } of problem!.procedures!.at(-1)!.steps)
-    if (command !== undefined) await follow(scene, command);
+  const { steps } = problem!.procedures!.at(-1)!;
+  t.is(steps.at(-1)!.command, "skein node replace w1 root@HOST");
+  for (const { command } of steps) if (command !== undefined) await follow(scene, command);
 
   t.regex(contents(), /data=newest.* wal=newest/);
 });

@@ -43,6 +43,11 @@ export async function runLine(
   return cli.stdout.text + cli.stderr.text;
 }
 
+/** A new host needs SSH, so simulations take the alternative that the advice names. */
+export function withoutNewHost(command: string): string {
+  return command.replace(/node replace (\S+) root@HOST/, "node rm $1");
+}
+
 /** Real I/O must not overlap with the simulation, which therefore runs only during a call. */
 export function steppingChannel(
   cluster: Pick<SimCluster, "sim" | "managers">,
