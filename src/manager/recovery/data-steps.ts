@@ -22,14 +22,13 @@ export function dataSteps(
   nowMs: number,
 ): readonly Step[] {
   const all = volumesOn(view, nodeId);
-  const names = all
-    .filter((name) => !completeStandby(view, name) || hasNewerBackup(view, name))
-    .filter((name) => !offeredCopy(view, name));
+  const others = all.filter((name) => !offeredCopy(view, name));
+  const names = others.filter((name) => !completeStandby(view, name) || hasNewerBackup(view, name));
   const restore = restoreOf(view, names, nowMs);
   const needed = new Set(tasks.flatMap((task) => namedVolumesOf(task).map(({ name }) => name)));
   const unsaved = names.filter((name) => needed.has(name) && !backupWith(view, name)?.last);
   return [
-    ...failoverSteps(view, all, nowMs),
+    ...failoverSteps(view, others, nowMs),
     ...survivorSteps(view, all),
     ...(restore
       ? [

@@ -254,7 +254,6 @@ test.serial(
     await restoreCluster(cluster, cluster.addMachine("spare"), backup);
     await cluster.sim.advance(150_000);
 
-    t.regex(await skein("volume failover --yes --detach data"), /no longer has the copy/);
     t.regex(await scene.explain("db"), /"skein volume failover data" to use the copy/);
     await skein("volume failover --yes --detach data");
     t.is(contents(), "newer,newer");

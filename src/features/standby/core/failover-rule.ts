@@ -1,6 +1,8 @@
+import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { MAX_LAG_MS, contactLagMsOf } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
+import { offeredCopy } from "../../../manager/volumes/core/survivors.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { NodeRole, TaskState, type Node } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -49,6 +51,11 @@ export function autoObstacle(view: VolumeView, group: StandbyGroup): string | un
   const problem = promotionProblem(view, group);
   if (problem !== undefined || !node || !group.record) return problem;
   if (group.record.copyCheck?.damage) return "its copy is damaged";
+  // A node that may not hold this data must not be able to block the failover.
+  const newer = group.names
+    .flatMap((name) => view.nodes.get(offeredCopy(view, name)?.nodeId ?? "") ?? [])
+    .find((each) => !isExcluded(group, each));
+  if (newer) return `${displayName(newer)} has a newer copy than the standby`;
   if (group.record.conflict !== "") return conflictObstacle(group, node);
   if (contactLagMsOf(group.record) > MAX_LAG_MS) return "its copy is too old";
   const obstacle = placementObstacle(group, node);
@@ -69,7 +76,7 @@ export function isFailoverDue(
   group: StandbyGroup,
   { downMs, leaseMs }: HomeSilence,
 ): boolean {
-  if (group.record?.conflict)
+  if (group.record?.conflict || predatesMove(view, group))
     return group.mode === "auto" && wantsTasks(group) && autoObstacle(view, group) === undefined;
   const home = view.nodes.get(group.homeId);
   if (group.mode !== "auto" || !isDownOrRemoved(home)) return false;
@@ -77,6 +84,17 @@ export function isFailoverDue(
   if (isAwaitedHome(view, group.homeId)) return false;
   const hasStopped = leaseMs === undefined ? downMs >= FAILOVER_SILENCE_MS : leaseMs <= 0;
   return hasStopped && autoObstacle(view, group) === undefined;
+}
+
+/** True if the home has come back without its volumes, but with an older pool of them: its image is from before a move. */
+export function predatesMove(view: VolumeView, group: StandbyGroup): boolean {
+  const { homeId, names, record } = group;
+  if (!record || !isUp(view.nodes.get(homeId)) || runsOnHome(group)) return false;
+  if (!names.every((name) => isLost(view, name) && !view.homes.get(name)?.hold)) return false;
+  const pools = (view.inventoryOf(homeId)?.poolCopies ?? []).filter((pool) =>
+    names.some((name) => pool.names.includes(name)),
+  );
+  return pools.length > 0 && pools.every(({ copiedMs }) => copiedMs < record.copiedMs);
 }
 
 export function isRebootAnnounced(node: Node | undefined): boolean {

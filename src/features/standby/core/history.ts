@@ -21,6 +21,15 @@ export function includes(history: History, snapshot: string): boolean {
   return history.some(({ first, last }) => isInOrder(first, snapshot) && isInOrder(snapshot, last));
 }
 
+/** True if the history had begun by the snapshot's time, but has a gap there. */
+export function skips(history: History, snapshot: string): boolean {
+  const atMs = takenMsOf(snapshot);
+  // Spans after the first may have been forgotten.
+  const spans = history.slice(history.length < MAX_SPANS ? 0 : 1);
+  const earlier = spans.filter(({ first }) => takenMsOf(first) <= atMs);
+  return earlier.length > 0 && earlier.every(({ last }) => takenMsOf(last) < atMs);
+}
+
 /** Adds the snapshot. The span of `base` is never forgotten, because the standby may still be there. */
 export function extended(history: History, snapshot: string, base = ""): History {
   const span = history.at(-1);

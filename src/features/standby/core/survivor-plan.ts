@@ -2,7 +2,7 @@ import { err, ok, type Result } from "../../../base/result.ts";
 import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { lastCopyProblem, poolOn } from "../../../manager/volumes/core/standby.ts";
-import { survivorsOf } from "../../../manager/volumes/core/survivors.ts";
+import { offeredCopy, survivorsOf } from "../../../manager/volumes/core/survivors.ts";
 import { currentHome, type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { Node, PoolCopy, UseCopyRequest } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
@@ -38,6 +38,9 @@ export function replacementProblem(
   const problemOf = (name: string): string | undefined => {
     const home = currentHome(view, name);
     if (home?.nodeId === node.id && poolOn(view, node.id, name) === pool.poolId) return undefined;
+    // It is newer than any standby. Once it is open, it is no longer listed as surviving.
+    const isOpen = poolOn(view, node.id, name) === pool.poolId && isLost(view, name);
+    if (isOpen || offeredCopy(view, name)?.poolId === pool.poolId) return undefined;
     if (!home || isLost(view, name)) return lastCopyProblem(view, name);
     return `volume ${name} has its data on ${home.hostname}: to replace that, run "skein volume copies export" on ${displayName(node)}, and then "skein volume import --replace"`;
   };

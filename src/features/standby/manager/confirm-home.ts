@@ -1,17 +1,24 @@
 import { precondition } from "../../../manager/validation/refuse.ts";
-import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
-import { NodeRole, TaskState, type ConfirmHomeRequest } from "../../../model/generated/types.ts";
+import { dataSinceMs, VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
+import { makeStandby, TaskState, type ConfirmHomeRequest } from "../../../model/generated/types.ts";
 import { presenceOf } from "../../../model/node/condition.ts";
 import { STANDBY_ABSENCE_MS } from "../../../model/node/timers.ts";
+import { newId } from "../../../system/entropy.ts";
 import { standbyGroups, type StandbyGroup } from "../core/groups.ts";
+import { skips } from "../core/history.ts";
+import { formerStandbys, sharesDiskWithStore } from "../core/lost-standby.ts";
 import { takesRounds } from "../core/next-step.ts";
-import { askStandby, compareCopies, withoutConflict } from "./compare.ts";
-import { changeRecord, sameGroup } from "./records.ts";
+import { takenMsOf } from "../core/snapshots.ts";
+import { askStandby, compareCopies, describePool, withoutConflict } from "./compare.ts";
+import { changeRecord, linkRecord, sameGroup } from "./records.ts";
 import { STALL_MS } from "./stall.ts";
 import type { StandbyCall } from "./standby-call.ts";
 import { replaceTasks } from "../../../manager/volumes/locks.ts";
+import { homeNodeOf } from "./standby-call.ts";
 
 const POLL_MS = 250;
+/** Time for the nodes to report their pools to a new leader. */
+const REPORTS_MS = 10_000;
 
 /** Throws unless the node may start a task on these volumes. `termStartMs` is monotonic. */
 export async function confirmHome(
@@ -31,8 +38,41 @@ export async function confirmHome(
       (each) => each.homeId === nodeId && each.names.some((name) => names.includes(name)),
     );
   });
-  for (const group of groups)
+  for (const group of groups) {
     if (group.record?.nodeId) await confirm(call, group, taskId, termStartMs);
+    if (group.record && group.poolId !== "")
+      await confirmBySurvivors(call, group, taskId, termStartMs);
+  }
+}
+
+/** Records a surviving copy with writes that the home lacks as its standby, so that the user must choose. */
+async function confirmBySurvivors(
+  call: StandbyCall,
+  group: StandbyGroup,
+  taskId: string,
+  termStartMs: number,
+): Promise<void> {
+  const { clock, store, signal } = call;
+  const waitMs = termStartMs + REPORTS_MS - clock.monotonicMs();
+  if (waitMs > 0 && store.view((tx) => tx.nodes.size > 2 && sharesDiskWithStore(tx, group)))
+    await clock.sleep(waitMs, signal);
+  signal.throwIfAborted();
+  const copies = store.view((tx) =>
+    formerStandbys(volumeView(tx), group, dataSinceMs(tx, group.names[0] ?? "")),
+  );
+  if (copies.length === 0) return;
+  const home = await describePool(call, homeNodeOf(call, group), group.poolId);
+  const ahead = copies.find(
+    ({ snapshot }) => takenMsOf(snapshot) <= clock.wallMs() && skips(home?.history ?? [], snapshot),
+  );
+  if (!ahead) return;
+  const { nodeId, poolId, snapshot, copiedMs } = ahead;
+  const { names, mode = "manual" } = group;
+  const copy = { nodeId, poolId, snapshot, copiedMs, names };
+  const record = makeStandby({ ...copy, id: newId(call.entropy), mode, conflict: "diverged" });
+  await call.update((tx) => linkRecord(tx, sameGroup(tx, group), record));
+  await replaceIfRunning(call, { ...group, record }, taskId);
+  withoutConflict(call, { ...group, record });
 }
 
 async function confirm(
@@ -68,13 +108,11 @@ function replaceIfRunning(call: StandbyCall, group: StandbyGroup, taskId: string
   });
 }
 
-/** With fewer than three managers, the store can go back in time with the home, and only the standby knows. */
-function isWorthWaiting({ store }: StandbyCall, { homeId, record }: StandbyGroup): boolean {
+/** If the store has gone back in time with the home, only the standby knows. */
+function isWorthWaiting({ store }: StandbyCall, group: StandbyGroup): boolean {
   return store.view((tx) => {
-    const node = tx.nodes.get(record?.nodeId ?? "");
+    const node = tx.nodes.get(group.record?.nodeId ?? "");
     if (!node || takesRounds(node)) return false;
-    const managers = tx.nodes.all().filter(({ role }) => role === NodeRole.MANAGER);
-    const sharesDisk = managers.length < 3 && managers.some(({ id }) => id === homeId);
-    return sharesDisk || presenceOf(node) === "awaited";
+    return sharesDiskWithStore(tx, group) || presenceOf(node) === "awaited";
   });
 }

@@ -10,6 +10,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { instantText } from "../../../model/time.ts";
 import { untilListed, type CommandCall } from "../../volumes/manager/command-call.ts";
 import { markCopies } from "../../volumes/manager/tidy.ts";
+import { predatesMove } from "../core/failover-rule.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { isSnapshotName, takenMsOf } from "../core/snapshots.ts";
 import { sameGroup } from "./records.ts";
@@ -49,7 +50,7 @@ export async function failOver(
         lostSinceMs,
         nodeId: group.homeId,
         hostname,
-        wasOutdated: group.record?.conflict === "older",
+        wasOutdated: group.record?.conflict === "older" || predatesMove(volumeView(tx), group),
       }),
     );
   });

@@ -1,8 +1,10 @@
 import { OperationalError } from "../../../base/errors.ts";
 import type { WriteTx } from "../../../manager/store/store.ts";
 import { notFound } from "../../../manager/validation/refuse.ts";
-import { STANDBYS } from "../../../manager/volumes/volume-records.ts";
+import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
+import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
 import { makeStandby } from "../../../model/generated/types.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
@@ -42,7 +44,9 @@ async function compareFirst(
     throw error;
   });
   await compareCopies(call, group, copy);
-  if (withoutConflict(call, group).record?.nodeId === "")
+  // A round for a missing pool would fail, and its snapshot would hide a gap in the home's history.
+  const isMissing = copy?.isLost === true && record.snapshot !== "";
+  if (withoutConflict(call, group).record?.nodeId === "" || isMissing)
     await giveUpCopy(call, group, displayName(node));
 }
 
@@ -95,9 +99,15 @@ export async function giveUpCopy(
   const empty = makeStandby({ id: newId(call.entropy), mode: group.mode ?? "", error });
   await call.update((tx) => {
     linkRecord(tx, sameGroup(tx, group), empty);
-    // Release 0.4 also reports a copy that is newer than its record as lost. Without a record, its pool stays.
+    // Without a record, the pool stays as a surviving copy. It may have an earlier snapshot, which is then
+    // the newest data within reach. Release 0.4 also reports a copy that is newer than its record as lost.
     const { id = "", nodeId = "" } = group.record ?? {};
-    if (!hasFeature(tx.nodes.get(nodeId), FEATURES.copyMarks)) STANDBYS.remove(tx, id);
+    const isReplaceable =
+      isUp(tx.nodes.get(group.homeId)) &&
+      !group.record?.conflict &&
+      !group.names.some((name) => isLost(volumeView(tx), name));
+    if (!isReplaceable || !hasFeature(tx.nodes.get(nodeId), FEATURES.copyMarks))
+      STANDBYS.remove(tx, id);
   });
   throw new OperationalError("dataLoss", error);
 }

@@ -23,7 +23,7 @@ import { isAnchor } from "../../../model/task/named-volumes.ts";
 import { failoverAdviceOf, lastCopyAdviceOf } from "./standby.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
 import { conflictProblem } from "./copy-faults.ts";
-import { survivorAdvice } from "./survivors.ts";
+import { offeredCopy, survivorAdvice } from "./survivors.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
@@ -34,7 +34,7 @@ const FORGET = (view: VolumeView, name: string): string =>
 
 /** The ways out when the home's copy is out of reach. */
 const waysOut = (view: VolumeView, home: HomeName, lastResort = ""): string =>
-  lastCopyAdviceOf(view, home.name) ??
+  (offeredCopy(view, home.name) ? undefined : lastCopyAdviceOf(view, home.name)) ??
   survivorAdvice(view, home.name) + otherCopy(view, home) + FORGET(view, home.name) + lastResort;
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
@@ -186,7 +186,7 @@ export function owesInventory(view: VolumeView, node: Node): boolean {
 
 /** Never offers a superseded copy: the home may be only out of contact, with its tasks running. */
 function otherCopy(view: VolumeView, home: HomeName): string {
-  const failover = failoverAdviceOf(view, home.name);
+  const failover = offeredCopy(view, home.name) ? undefined : failoverAdviceOf(view, home.name);
   if (failover !== undefined) return `${failover}, or `;
   const superseded = supersededIdsOf(view, home.name);
   const others = otherNodesWithCopy(view, home).filter(({ id }) => !superseded.includes(id));

@@ -70,11 +70,14 @@ export function survivorChoice(
     .map((id) => nodeArgument(view, id))
     .map(
       (node) =>
-        `"skein volume choose ${name} ${node}" to use the volume on ${node}, which may be newer or older`,
+        `"skein volume choose ${name} ${node}" to use the volume on ${node}, which is newer if that host was the last home`,
     );
-  const other =
-    others.join(", or ") || `"skein volume forget ${name}" to start with an empty volume`;
-  return `volume ${name} has no home, and ${survivorText(copy)}: run "${useCommand(name, copy)}" to use it, or ${other}`;
+  const use = `"${useCommand(name, copy)}" to use`;
+  const ways =
+    others.length > 0
+      ? [...others, `${use} the copy`]
+      : [`${use} it`, `"skein volume forget ${name}" to start with an empty volume`];
+  return `volume ${name} has no home, and ${survivorText(copy)}: run ${ways.join(", or ")}`;
 }
 
 function describe(node: Node, { poolId, copiedMs, names, isDamaged }: PoolCopy): SurvivingCopy {
@@ -111,5 +114,11 @@ function isBetter(
   if (!isLost(view, name) || !isUp(view.nodes.get(nodeId))) return false;
   const standby = standbyRecordOf(view, name);
   const node = standby?.names.includes(name) === true ? view.nodes.get(standby.nodeId) : undefined;
-  return !standby || !node || (!isUp(node) && copiedMs >= standby.copiedMs);
+  if (!standby || !node) return true;
+  if (!isUp(node)) return copiedMs >= standby.copiedMs;
+  // A restored record is older than the pool, and its standby may have been replaced since.
+  const pool = view
+    .inventoryOf(node.id)
+    ?.poolCopies.find(({ poolId }) => poolId === standby.poolId);
+  return copiedMs > Math.max(standby.copiedMs, pool?.copiedMs ?? 0);
 }
