@@ -3951,6 +3951,7 @@ export interface ProjectState {
   readonly hasUnlistedData: boolean;
   readonly imageVolumes: Readonly<Record<string, string>>;
   readonly copies: readonly ProjectCopy[];
+  readonly removed: readonly RemovedService[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3966,6 +3967,24 @@ export function makeProjectState(fields: Partial<ProjectState> = {}): ProjectSta
     hasUnlistedData: false,
     imageVolumes: NO_ENTRIES,
     copies: NOTHING,
+    removed: NOTHING,
+    ...fields,
+  };
+}
+
+export interface RemovedService {
+  readonly service: string;
+  readonly storage?: TaskSpec | undefined;
+  readonly release: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RemovedService. Omitted fields are absent or zero. */
+export function makeRemovedService(fields: Partial<RemovedService> = {}): RemovedService {
+  return {
+    service: "",
+    release: 0,
     ...fields,
   };
 }
@@ -3974,6 +3993,7 @@ export interface ProjectCopy {
   readonly name: string;
   readonly source: string;
   readonly fingerprint: string;
+  readonly versions: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3984,6 +4004,7 @@ export function makeProjectCopy(fields: Partial<ProjectCopy> = {}): ProjectCopy 
     name: "",
     source: "",
     fingerprint: "",
+    versions: NOTHING,
     ...fields,
   };
 }

@@ -13347,6 +13347,10 @@ export function writeProjectState(w: Writer, m: model.ProjectState): Writer {
     w.uint32(90);
     writeProjectCopy(w.fork(), item).ldelim();
   }
+  for (const item of m.removed) {
+    w.uint32(98);
+    writeRemovedService(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -13361,6 +13365,7 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
   let hasUnlistedData: model.ProjectState["hasUnlistedData"] = false;
   let imageVolumes: model.ProjectState["imageVolumes"] = rt.NO_ENTRIES;
   let copies: model.ProjectState["copies"] = rt.NOTHING;
+  let removed: model.ProjectState["removed"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -13406,6 +13411,11 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
         (copies = rt.grown(copies)).push(readProjectCopy(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 12: {
+        rt.checkWire(tag, 2);
+        (removed = rt.grown(removed)).push(readRemovedService(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -13421,11 +13431,70 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
     hasUnlistedData,
     imageVolumes,
     copies,
+    removed,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const ProjectStateCodec: Codec<model.ProjectState> = rt.codec("ProjectState", writeProjectState, readProjectState);
+
+export function writeRemovedService(w: Writer, m: model.RemovedService): Writer {
+  if (m.service !== "") {
+    w.uint32(10);
+    w.string(m.service);
+  }
+  if (m.storage !== undefined) {
+    w.uint32(18);
+    writeTaskSpec(w.fork(), m.storage).ldelim();
+  }
+  if (m.release !== 0) {
+    w.uint32(24);
+    w.uint32(m.release);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRemovedService(r: Reader, end: number, depth: number): model.RemovedService {
+  rt.checkDepth(depth);
+  let service: model.RemovedService["service"] = "";
+  let storage: model.RemovedService["storage"] = undefined;
+  let release: model.RemovedService["release"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        service = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        storage = readTaskSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        release = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    service,
+    storage,
+    release,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RemovedServiceCodec: Codec<model.RemovedService> = rt.codec("RemovedService", writeRemovedService, readRemovedService);
 
 export function writeProjectCopy(w: Writer, m: model.ProjectCopy): Writer {
   if (m.name !== "") {
@@ -13440,6 +13509,10 @@ export function writeProjectCopy(w: Writer, m: model.ProjectCopy): Writer {
     w.uint32(26);
     w.string(m.fingerprint);
   }
+  for (const item of m.versions) {
+    w.uint32(34);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -13449,6 +13522,7 @@ export function readProjectCopy(r: Reader, end: number, depth: number): model.Pr
   let name: model.ProjectCopy["name"] = "";
   let source: model.ProjectCopy["source"] = "";
   let fingerprint: model.ProjectCopy["fingerprint"] = "";
+  let versions: model.ProjectCopy["versions"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -13469,6 +13543,11 @@ export function readProjectCopy(r: Reader, end: number, depth: number): model.Pr
         fingerprint = r.string();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (versions = rt.grown(versions)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -13479,6 +13558,7 @@ export function readProjectCopy(r: Reader, end: number, depth: number): model.Pr
     name,
     source,
     fingerprint,
+    versions,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

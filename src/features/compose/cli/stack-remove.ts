@@ -8,6 +8,7 @@ import type { Service } from "../../../cli/engine-api/service.ts";
 import { WITH_ONE_OFFS, listStackObjects } from "./stack/stack-labels.ts";
 import { TAKE_LOCK_FLAG } from "./project-flags.ts";
 import { withLockIfProject } from "./releases/project-lock.ts";
+import { recordRemoval } from "./up/former-specs.ts";
 
 export const remove = defineCommand({
   name: "rm",
@@ -46,7 +47,15 @@ export const remove = defineCommand({
         context,
         stack,
         { command: "stack rm", timeout, takeLock },
-        (locked) => removeStack(locked, stack, { detach, timeout }),
+        async (locked, held) => {
+          if (held)
+            await recordRemoval(
+              held,
+              stack,
+              await listStackObjects<Service>(locked.client, "services", stack),
+            );
+          return removeStack(locked, stack, { detach, timeout });
+        },
       );
       if (!isFound) context.stderr.write(`Nothing found in stack: ${stack}\n`);
     });

@@ -1,6 +1,7 @@
 import { HIDDEN, always, named, omitEmpty, record } from "../../../api/json/codec/json-codec.ts";
 import { choice, flag, listOf, text, textMap, uint32 } from "../../../api/json/codec/values.ts";
 import { serviceSpec } from "../../../api/json/service-spec/service-spec-json.ts";
+import { taskSpec } from "../../../api/json/service-spec/task-spec-json.ts";
 import { time } from "../../../api/json/time-json.ts";
 import {
   makeProjectCopy,
@@ -15,6 +16,7 @@ import {
   makeRelease,
   makeReleaseContents,
   makeReleaseDependency,
+  makeRemovedService,
   makeUpdateProjectRequest,
 } from "../../../model/generated/types.ts";
 import { RESULTS } from "../../../model/projects/releases.ts";
@@ -41,6 +43,13 @@ const copy = record(makeProjectCopy, {
   name: always("Name", text),
   source: always("Source", text),
   fingerprint: always("Fingerprint", text),
+  versions: omitEmpty("Versions", listOf(text)),
+});
+
+const removedService = record(makeRemovedService, {
+  service: always("Service", text),
+  storage: always("Storage", taskSpec),
+  release: always("Release", uint32),
 });
 
 const pendingChange = record(makePendingChange, {
@@ -58,6 +67,7 @@ const state = named(
     paths: always("Paths", textMap),
     imageVolumes: always("ImageVolumes", textMap),
     copies: omitEmpty("Copies", listOf(copy)),
+    removed: omitEmpty("Removed", listOf(removedService)),
     kinds: always("Kinds", textMap),
     hasUnlistedData: always("HasUnlistedData", flag),
     pending: always("Pending", listOf(pendingChange)),

@@ -1,6 +1,7 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { removeServices, waitForRemoved } from "../stack/remove-stack.ts";
+import { recordRemoval } from "../up/former-specs.ts";
 import { composeNameOf } from "../up/project-services.ts";
 import { rollOut } from "../up/rollout.ts";
 import type { StackObserver } from "../up/stack-observer.ts";
@@ -95,6 +96,7 @@ async function execute(
   held: HeldProject,
   { observer, plan, removed, timeout, restored, prepare }: Deployment,
 ): Promise<ReadonlySet<string>> {
+  await recordRemoval(held, observer.stack, removed);
   // Managers without records refuse a route that another service still has.
   const late = held.record ? removed.filter((each) => handsOverRoute(each, plan.steps)) : [];
   await removeServices(

@@ -67,14 +67,14 @@ export async function withLockIfProject<T>(
   context: CommandContext,
   name: string,
   options: LockOptions,
-  work: (context: CommandContext) => Promise<T>,
+  work: (context: CommandContext, held?: HeldProject) => Promise<T>,
 ): Promise<T> {
   const isProject =
     options.plan !== true &&
     (await context.client.identifiesAsSkein()) &&
     (await listProjects(context.client, name))?.length;
   return isProject
-    ? withProject(context, name, options, (_, locked) => work(locked))
+    ? withProject(context, name, options, (held, locked) => work(locked, held))
     : work(context);
 }
 

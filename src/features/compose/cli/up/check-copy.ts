@@ -9,6 +9,7 @@ import {
 } from "../../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 import { copyVolume } from "../../../volumes/cli/volume-client.ts";
+import { isBetween, versionsOf } from "../../core/up/copy-records.ts";
 import type { DataCopy } from "../../core/up/data-copies.ts";
 import type { PathCluster } from "../../core/up/host-path.ts";
 import { sourceText } from "../../core/up/source-changes.ts";
@@ -18,7 +19,7 @@ export interface CopyCheck {
     | "possible"
     /** An earlier command has made the copy, and the source has not changed since. */
     | "copied"
-    /** One is a copy of the other, but the source has been used since. */
+    /** Both are versions of the same data, and may differ. */
     | "outdated"
     /** Possible after a repair. */
     | "blocked"
@@ -32,11 +33,6 @@ export interface CheckInput {
   readonly recorded: readonly ProjectCopy[];
   /** The services that the deployment starts again. */
   readonly stoppable: readonly Service[];
-}
-
-/** True for a copy in either direction. */
-export function isBetween({ name, source }: ProjectCopy, { from, to }: DataCopy): boolean {
-  return [name, source].includes(from.name) && [name, source].includes(to.name);
 }
 
 /** Asks the leader whether the copy would succeed. Changes nothing. */
@@ -79,15 +75,27 @@ function checkOf(
   copy: DataCopy,
   { recorded, stoppable }: CheckInput,
 ): CopyCheck {
-  const { to } = copy;
+  const { from, to } = copy;
   if (step === "copied") return { state: "copied", text: "" };
   if (step === "occupied") {
     const remedy =
       to.path === ""
         ? `if that is not needed, run "skein volume rm ${to.name}"`
         : `rename it on ${host}`;
-    if (recorded.some((each) => isBetween(each, copy)))
-      return { state: "outdated", text: `${sourceText(to)} has another version of it: ${remedy}` };
+    if (versionsOf(recorded, from.name).includes(to.name)) {
+      const other = `${sourceText(to)} has another version of it`;
+      const earlier = recorded.find((each) => isBetween(each, copy));
+      if (earlier?.source === to.name) return { state: "outdated", text: `${other}: ${remedy}` };
+      // After a rollback, the target has writes that exist nowhere else. Files in use cannot be compared.
+      const compare =
+        earlier && services.length > 0
+          ? `. To return to ${sourceText(to)} if the original is unchanged, run "skein compose stop" and "skein up"`
+          : "";
+      return {
+        state: "outdated",
+        text: `${other}, which may be newer or older. To keep the present data, mount an unused name and run "skein up --copy-data"${compare}`,
+      };
+    }
     const problem = to.path === "" ? "has data of its own" : "has files or is a mount point";
     return { state: "impossible", text: `${sourceText(to)} ${problem}: ${remedy}` };
   }

@@ -22,6 +22,7 @@ import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import { anonymousVolumesOf, volumesOfServices } from "../../core/up/deleted-volumes.ts";
 import { isScheduled } from "../../../../cli/progress/assess.ts";
 import { stopServices } from "../commands/stop-services.ts";
+import { recordRemoval } from "./former-specs.ts";
 import { hasPreStop } from "./report-hooks.ts";
 import { chooseImages, removeImages } from "./down-images.ts";
 
@@ -94,6 +95,7 @@ export async function removeProject(
     });
   }
   if (options.volumes && options.yes !== true) await confirmDeletion(context, scope);
+  await recordRemoval(held, stack, removed);
   await stopFirst(context, scope, options.timeout);
   await removeInOrder(context, scope);
   if (project && kept.length > 0)

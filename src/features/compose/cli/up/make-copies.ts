@@ -6,6 +6,7 @@ import { EXIT, ExitError } from "../../../../cli/exit.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import { TransferBar } from "../../../../cli/progress/transfer-bar.ts";
 import { copyVolume } from "../../../volumes/cli/volume-client.ts";
+import { withCopy } from "../../core/up/copy-records.ts";
 import type { DataCopy } from "../../core/up/data-copies.ts";
 import { sourcesOf, sourceText } from "../../core/up/source-changes.ts";
 import { withDependencies } from "../../core/up/order.ts";
@@ -14,7 +15,6 @@ import { isStopped, startedSpec } from "../commands/stopped-spec.ts";
 import type { Project } from "../files/read-project.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { storageSpecOf } from "./changed-sources.ts";
-import { isBetween } from "./check-copy.ts";
 import { composeNameOf } from "./project-services.ts";
 import { isAmong } from "./project-volumes.ts";
 import { waitForJobs, applyUnlessChanged } from "./start-service.ts";
@@ -102,11 +102,7 @@ async function waitForDependentJobs(
 }
 
 function record(held: HeldProject, copy: DataCopy, fingerprint: string): Promise<void> {
-  const [name, source] = [copy.to.name, copy.from.name];
-  const others = (held.record?.copies ?? []).filter(
-    (each) => each.name !== name && !isBetween(each, copy),
-  );
-  return held.update({ copies: [...others, { name, source, fingerprint }] });
+  return held.update({ copies: withCopy(held.record?.copies ?? [], copy, fingerprint) });
 }
 
 /** Returns the source's fingerprint. */

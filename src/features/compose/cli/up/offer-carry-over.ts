@@ -4,6 +4,7 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import { confirm } from "../../../../cli/prompts/confirm.ts";
 import type { TaskSpec } from "../../../../model/generated/types.ts";
+import { isBetween, withoutDeclined, withoutDeleted } from "../../core/up/copy-records.ts";
 import { planCopies, type DataCopy, type PlannedCopy } from "../../core/up/data-copies.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import {
@@ -17,13 +18,17 @@ import {
 import type { Services } from "../../core/up/order.ts";
 import type { Project } from "../files/read-project.ts";
 import type { HeldProject } from "../releases/held-project.ts";
-import { formerSpecs, wantedSpecs } from "./changed-sources.ts";
-import { checkCopy, isBetween, type CheckInput, type CopyCheck } from "./check-copy.ts";
+import { formerSpecs, warnOfUnknownSpecs } from "./former-specs.ts";
+import { wantedSpecs } from "./changed-sources.ts";
+import { checkCopy, type CheckInput, type CopyCheck } from "./check-copy.ts";
 import { isPathName } from "./host-paths.ts";
 import { makeCopies } from "./make-copies.ts";
 import { readPathCluster } from "./path-cluster.ts";
 import type { PathPlan } from "./plan-paths.ts";
 import { composeNameOf, isJobService } from "./project-services.ts";
+
+const COPY_LATER =
+  'deploy the former mount with "skein up --no-copy-data", and then the new one with "skein up --copy-data"';
 
 /** A part of `UpOptions`. */
 interface CopyOptions {
@@ -56,7 +61,14 @@ export async function offerCarryOver(
   const stack = project.name;
   const wanted = wantedSpecs(context, project);
   const changes = await findChanges(context, scope, wanted, options);
-  if (changes.length === 0) return () => Promise.resolve();
+  if (changes.length === 0) {
+    if (options.copyData === true)
+      say(
+        context,
+        `No mount changes its source, so --copy-data copies nothing. For an earlier change, ${COPY_LATER}`,
+      );
+    return () => Promise.resolve();
+  }
   const { cluster = await readPathCluster(context.client), filled = new Set<string>() } = paths;
   const mounted = new Map(
     [...wanted].map(([key, spec]) => [
@@ -64,7 +76,7 @@ export async function offerCarryOver(
       [...sourcesOf(stack, key, spec).values()].map(({ name }) => name),
     ]),
   );
-  const recorded = (held.record?.copies ?? []).filter(({ source }) => cluster.data.has(source));
+  const recorded = withoutDeleted(held.record?.copies ?? [], cluster.data);
   const planned = planCopies(changes, { model: project.model, cluster, filled, mounted, recorded });
   const stoppable = scope.existing.filter((each) => {
     const key = composeNameOf(stack, each);
@@ -87,23 +99,25 @@ export async function offerCarryOver(
       (choice === "copy" ? copies : declined).push(change.copy.value);
   }
   return async () => {
-    await held.update({
-      copies: recorded.filter((each) => !declined.some((copy) => isBetween(each, copy))),
-    });
+    await held.update({ copies: withoutDeclined(recorded, declined, cluster.data) });
     await makeCopies(context, copies, { held, project, stoppable, timeout: options.timeout });
   };
 }
 
 async function findChanges(
   context: CommandContext,
-  { held: { releases }, project: { name: stack }, existing, deployed, renewing }: CopyScope,
+  { held, project: { name: stack }, existing, deployed, renewing }: CopyScope,
   wanted: ReadonlyMap<string, TaskSpec>,
   { noRecreate }: CopyOptions,
 ): Promise<readonly SourceChange[]> {
   const kept = noRecreate ? existing.map((each) => composeNameOf(stack, each)) : [];
   // A step has the mounts of its service, and only its position as a name.
   const keys = [...deployed.keys()].filter((key) => ownerOf(key) === key && !kept.includes(key));
-  const former = await formerSpecs(context, stack, keys, { existing, releases });
+  const former = await formerSpecs(context, stack, keys, { existing, held });
+  const withData = [...wanted].flatMap(([key, spec]) =>
+    keys.includes(key) && sourcesOf(stack, key, spec).size > 0 ? key : [],
+  );
+  if (existing.length === 0) warnOfUnknownSpecs(context, held, withData);
   return keys
     .flatMap((key) => {
       const [before, after] = [former.get(key), wanted.get(key)];
@@ -146,10 +160,11 @@ async function choose(
       if (plan === true) say(context, `Would stop its services and copy the data (${text}).`);
       return "copy";
     }
-    say(
-      context,
-      `${behind}, and ${sourceText(to)} starts empty. "skein up --copy-data" copies it, but only while that is empty`,
-    );
+    const advice =
+      plan === true
+        ? 'To copy it, run "skein up --copy-data"'
+        : `To copy it afterwards, ${COPY_LATER}`;
+    say(context, `${behind}, and ${sourceText(to)} starts empty. ${advice}`);
   } else say(context, `${behind}. It cannot be copied, because ${text}`);
   const needsConsent =
     copyData === true || isResumed || state === "outdated" || (state === "blocked" && isMeant);
