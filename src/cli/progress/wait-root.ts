@@ -50,9 +50,10 @@ function assess(
 }
 
 function namesOf(nodes: readonly Node[]): string {
-  const names = nodes
-    .slice(0, MAX_LISTED_NODES)
-    .map((node) => `${node.Description.Hostname || node.ID}, which is ${stateWordOf(node)}`);
+  const names = nodes.slice(0, MAX_LISTED_NODES).map((node) => {
+    const { Hostname: name = "" } = node.Description;
+    return `${name === "" ? node.ID : name}, which is ${stateWordOf(node)}`;
+  });
   const more = nodes.length > MAX_LISTED_NODES ? [`${nodes.length - MAX_LISTED_NODES} more`] : [];
   return [...names, ...more].join("; ");
 }
