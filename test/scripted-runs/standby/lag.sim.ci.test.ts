@@ -1,7 +1,7 @@
 import test from "ava";
 import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
-import { shutDown } from "../../simulator/shut-down.ts";
+import { shutDown, stopDaemon } from "../../simulator/shut-down.ts";
 import { withLabel } from "../at-most-one/writers.ts";
 import { databaseSpec } from "./ledger.ts";
 import { Scene } from "./scene.ts";
@@ -57,4 +57,17 @@ test.serial("lag: covers a long lease and ends with it, and auto still fails ove
 
   t.is(scene.home, standby);
   t.true(lagMs >= scene.ledger.losses[0]! * 1000 && lagMs < 130_000, `${lagMs}`);
+});
+
+test.serial("lag: counts again before a home that was away starts its database", async (t) => {
+  const scene = await Scene.up();
+  const [{ cluster }, machine] = [scene.volumes, scene.machine(scene.home)];
+  await stopDaemon(cluster, machine);
+  await scene.advance(100_000);
+
+  machine.start();
+  await cluster.sim.runUntil(() => machine.engine.running.length > 0, 30_000);
+
+  const { copiedMs, lagMs } = await scene.status();
+  t.true(cluster.sim.wallMs - copiedMs <= lagMs + 12_000, `${lagMs}`);
 });

@@ -10,7 +10,7 @@ import { formerStandbys, sharesDiskWithStore } from "../core/lost-standby.ts";
 import { takesRounds } from "../core/next-step.ts";
 import { takenMsOf } from "../core/snapshots.ts";
 import { askStandby, compareCopies, describePool, withoutConflict } from "./compare.ts";
-import { changeRecord, linkRecord, sameGroup } from "./records.ts";
+import { changeRecord, isRecordCurrent, linkRecord, refreshRecord, sameGroup } from "./records.ts";
 import { STALL_MS } from "./stall.ts";
 import type { StandbyCall } from "./standby-call.ts";
 import { replaceTasks } from "../../../manager/volumes/locks.ts";
@@ -96,6 +96,9 @@ async function confirm(
   const { record } = withoutConflict(call, group);
   if (copy?.isLost !== false && record?.hasUncheckedStart === false)
     await call.update((tx) => changeRecord(tx, id, { hasUncheckedStart: true }));
+  // The lag has stood still while the home was away, and must count again before the first write.
+  if (!store.view((tx) => isRecordCurrent(tx, call, sameGroup(tx, group))))
+    await call.update((tx) => refreshRecord(tx, call, group.names[0] ?? ""));
 }
 
 /** An old journal can be about to start a task that the store has as running. It would count as running for ever. */
