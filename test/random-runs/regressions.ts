@@ -31,6 +31,11 @@ export const REGRESSIONS: readonly Regression[] = [
     bug: "the end of a term during a drain's copy reached the target node as an internal error",
   },
   {
+    profile: "mixed",
+    seed: 193,
+    bug: "a replacement that an update had outdated started beside its task, whose node had returned",
+  },
+  {
     profile: "forced-back",
     seed: 87803777,
     bug: "the checker missed an assignment that a forced cluster committed as it started",

@@ -8,6 +8,7 @@ import {
   type UpdateConfig,
 } from "../../../model/generated/types.ts";
 import { heldTaskOf } from "../../../model/node/hold.ts";
+import { startsFirst } from "../../../model/task/start-order.ts";
 import { isDirty } from "../dirty.ts";
 import type { ClusterView } from "../explain/cluster-view.ts";
 import { byAge, hasSpecVersion, isLive, isWanted, stateOf, isServing } from "../task-order.ts";
@@ -47,8 +48,10 @@ export function replacementsOf({ service, task, slotTasks, node }: MoveView): re
   return slotTasks.filter((other) => {
     if (!isWanted(other) || byAge(other, task) <= 0) return false;
     if (hasSpecVersion(other, task.specVersion) || heldTaskOf(other) === task.id) return true;
+    // The service has changed again since. Without start-first, only a move leaves two wanted tasks.
+    if (isDirty(service, other, undefined))
+      return !startsFirst(other) && !updatesStartFirst(service);
     // Scaling also changes the spec version.
-    if (isDirty(service, other, undefined)) return false;
     return !isDirty(service, task, node) || !updatesStartFirst(service);
   });
 }
