@@ -76,7 +76,7 @@ async function checkLateHost(t: ExecutionContext, scene: HostsScene): Promise<vo
   );
   t.regex(
     (await scene.attempt("skein upgrade --plan")).stderr,
-    /h3 is down. If h3 is lost, replace it: "skein node replace \w+ root@HOST"/,
+    /h3 is down. Wait for the reboot.*"skein node update --availability active \w+"/,
   );
   await scene.booting(() => until("h3 boots", () => !third.isOff));
   t.log(await scene.sh("skein node reboot h3"));
