@@ -1,6 +1,7 @@
 import { bytesText, figure } from "../board/text.ts";
 import { makeDisk, type Disk, type Node, type UsageReport } from "../generated/types.ts";
 import { LABELS } from "../labels/table.ts";
+import { withEngineLabel } from "../node/engine-labels.ts";
 
 /** Limits a node's report and its metrics. */
 export const MAX_DISKS = 32;
@@ -69,9 +70,5 @@ export function judgeDisks(node: Node, disks: readonly Disk[]): string | undefin
 
 /** Returns the same node if nothing changes. */
 export function withFullDisk(node: Node, reason: string | undefined): Node {
-  const { description } = node;
-  if (!description?.engine || reason === fullDiskOf(node)) return node;
-  const { [LABELS.fullDisk.key]: _before, ...others } = description.engine.labels;
-  const labels = reason === undefined ? others : { ...others, [LABELS.fullDisk.key]: reason };
-  return { ...node, description: { ...description, engine: { ...description.engine, labels } } };
+  return withEngineLabel(node, LABELS.fullDisk, reason);
 }

@@ -3,12 +3,15 @@
 // A drain, a pause or a hold (hold.ts) is the operator's choice, and can accompany any condition.
 
 import { NodeStatus_State, type Node } from "../generated/types.ts";
-import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { isAdoptionWait, isDiskFailure, isHostShutdown } from "../status/stored-texts.ts";
+import { engineLabelsOf, type AnyNode } from "./engine-labels.ts";
+import { findingOf } from "./findings.ts";
 
 export type NodeCondition =
   | "ready"
+  /** Ready for Swarm, but half broken (findings.ts). It gets only tasks that no other node can run. */
+  | "unfit"
   /** Has not registered with this leader yet. */
   | "unknown"
   /** Is changing its manager. Only Docker's managers store this. */
@@ -45,6 +48,7 @@ export interface Consequences {
 // prettier-ignore
 export const CONDITIONS: Readonly<Record<NodeCondition, Consequences>> = {
   ready:        { presence: "up",      isConnected: true,  serves: true,  takesTasks: true,  getsVisitors: true,  mayLead: true,  keepsLeases: true,  mayLoseData: false },
+  unfit:        { presence: "up",      isConnected: true,  serves: true,  takesTasks: false, getsVisitors: false, mayLead: false, keepsLeases: false, mayLoseData: false },
   unknown:      { presence: "awaited", isConnected: false, serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
   disconnected: { presence: "awaited", isConnected: false, serves: true,  takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: false },
   diskFailed:   { presence: "down",    isConnected: true,  serves: true,  takesTasks: false, getsVisitors: false, mayLead: false, keepsLeases: false, mayLoseData: false },
@@ -54,15 +58,6 @@ export const CONDITIONS: Readonly<Record<NodeCondition, Consequences>> = {
   silent:       { presence: "down",    isConnected: false, serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: true,  mayLoseData: true  },
   removed:      { presence: "removed", isConnected: false, serves: false, takesTasks: false, getsVisitors: false, mayLead: true,  keepsLeases: false, mayLoseData: true  },
 };
-
-/** A node in Docker's JSON, as commands receive it. */
-interface ListedNode {
-  readonly Status: { readonly State?: string; readonly Message?: string };
-  readonly Description?: { readonly Engine?: { readonly Labels?: Labels } };
-}
-
-/** Undefined stands for a node that was removed. */
-type AnyNode = Node | ListedNode | undefined;
 
 const STATE_NAMES: Readonly<Record<NodeStatus_State, string>> = {
   [NodeStatus_State.UNKNOWN]: "unknown",
@@ -74,7 +69,8 @@ const STATE_NAMES: Readonly<Record<NodeStatus_State, string>> = {
 export function conditionOf(node: AnyNode): NodeCondition {
   if (node === undefined) return "removed";
   const state = "status" in node ? STATE_NAMES[node.status.state] : node.Status.State;
-  if (state === "ready" || state === "disconnected") return state;
+  if (state === "ready") return findingOf(node)?.verdict === "unfit" ? "unfit" : state;
+  if (state === "disconnected") return state;
   if (state !== "down") return "unknown";
   const message = "status" in node ? node.status.message : (node.Status.Message ?? "");
   if (isHostShutdown(message))
@@ -125,8 +121,4 @@ export function awaitsAdoption({ status }: Node): boolean {
 /** Returns why the node could not run tasks at its last report. It may have fallen silent since. */
 export function lastFaultOf(node: AnyNode): string | undefined {
   return node && LABELS.engineMissing.read(engineLabelsOf(node));
-}
-
-function engineLabelsOf(node: Node | ListedNode): Labels | undefined {
-  return "status" in node ? node.description?.engine?.labels : node.Description?.Engine?.Labels;
 }

@@ -92,6 +92,7 @@ export const FEATURES = {
   // Each further feature is a row of `sinceLevel`.
   silenceAfterFault: sinceLevel(1, "noticing that a faulty or rebooting node is off"),
   copyMarks: sinceLevel(1, "comparisons and checks of standby copies"),
+  symptoms: sinceLevel(1, "healing of half-broken hosts"),
   volumeCopies: sinceLevel(1, "copies between volumes"),
 } as const satisfies Readonly<Record<string, Feature>>;
 

@@ -54,6 +54,7 @@ export function returnStep(diagnosis: Diagnosis): Step {
       const text = `Free space on ${name}, or repair its disk. It then resumes without a restart. On ${name}:`;
       return { text, command };
     }
+    case "unfit":
     case "faulty":
       return repair;
     case "rebooting":

@@ -14,6 +14,7 @@ import { Wake } from "../../system/async/wake.ts";
 import type { CertificateInfo } from "../../system/certificates.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import { StorageFailure } from "../../system/storage/storage.ts";
+import { SymptomReporter } from "../../worker/agent/symptom-reporter.ts";
 import { DependencyStore } from "../../worker/agent/tasks/dependency-store.ts";
 import type { BackupStatus } from "../state-backup/schedule-options.ts";
 import type { InitialObjects } from "../manager/initial-objects.ts";
@@ -49,6 +50,7 @@ export const REMOVED =
 export class Member implements ManagerHost {
   /** Secrets and configs assigned to this node, in memory only. */
   readonly dependencies = new DependencyStore();
+  readonly symptoms = new SymptomReporter();
   readonly renewer: CertificateRenewer;
   readonly dialer: Dialer;
   /** Rejects managers of a replaced cluster. */

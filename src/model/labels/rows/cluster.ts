@@ -47,6 +47,11 @@ export const CLUSTER_LABELS = {
     "engine",
     "Why the scheduler avoids the node. The leader sets it from the node's reports",
   ),
+  finding: internalLabel(
+    "io.skein.host.finding",
+    "engine",
+    "JSON: the node's symptoms, and whether it is unfit. Only the leader sets it",
+  ),
   acceptedRisks: label({
     key: "skein.accepted-risks",
     scopes: ["cluster"],
