@@ -17,6 +17,8 @@ export interface Loss {
   readonly to: readonly string[];
   /** 1 to 99; without it, all frames are lost. */
   readonly percent?: number;
+  /** Limits the loss to frames that match this nftables expression, such as `udp dport 4789`. */
+  readonly match?: string;
 }
 
 /** Frames from and to hosts in `cut` are dropped; `sides` is filled by `partition`, `losses` by `lose`. */
@@ -149,10 +151,10 @@ export class Switch {
 
   /** Replaces the frame loss rules; `[]` removes them. */
   async lose(losses: readonly Loss[]): Promise<void> {
-    const rules = losses.map(({ from, to, percent }) => {
+    const rules = losses.map(({ from, to, percent, match = "" }) => {
       const names = `iifname { ${from.join(", ")} } oifname { ${to.join(", ")} }`;
       const chance = percent === undefined ? "" : `numgen random mod 100 < ${percent}`;
-      return `add rule bridge rig losses ${names} ${chance} drop`;
+      return `add rule bridge rig losses ${names} ${match} ${chance} drop`;
     });
     await this.#filter(["flush chain bridge rig losses", ...rules].join("; "));
   }

@@ -1,0 +1,85 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import type { Host } from "../rig/host.ts";
+
+const CREATE = `cd "$1"; truncate -s "$2"G disk.img; mkfs.ext4 -q -m 0 -N 16000 -J size=16 disk.img
+mkdir -p disk data skein; mount -o loop,errors=remount-ro disk.img disk
+for each in data skein; do mkdir -m 700 disk/$each; mount --bind disk/$each $each; done`;
+/** Without this check, a failed mount would direct a fault at this machine's own file system. */
+const FIND_LOOP = `mountpoint -q "$1"; loop=$(basename "$(findmnt -no SOURCE "$1")")
+[ "$(cat /sys/block/$loop/loop/backing_file)" = "$1.img" ]`;
+const EXT4_SHUTDOWN = "0x8004587d";
+
+/** A file system that holds one host's engine data and state directory, and that can fail. */
+export class OwnDisk {
+  readonly #host: Host;
+  readonly #path: string;
+  #thaw: (() => Promise<unknown>) | undefined;
+
+  private constructor(host: Host) {
+    this.#host = host;
+    this.#path = join(host.directory, "disk");
+  }
+
+  /** The host's engine and daemon must not have started yet. */
+  static async mount(host: Host, gibibytes = 5): Promise<OwnDisk> {
+    await host.exec(["sh", "-ec", CREATE, "sh", host.directory, String(gibibytes)]);
+    return new OwnDisk(host);
+  }
+
+  /** Runs a script in which `$1` is the mount point, and `$loop` the name of the device. */
+  run(script: string): Promise<string> {
+    return this.#host.exec(["sh", "-ec", `${FIND_LOOP}\n${script}`, "sh", this.#path]);
+  }
+
+  /** Blocks every write until `thaw`, or until this process ends. */
+  async freeze(): Promise<void> {
+    const inHost = ["--target", String(this.#host.record.anchorPid), "--mount"];
+    const guard = spawn(
+      "nsenter",
+      [...inHost, "sh", "-c", 'read _; fsfreeze -u "$0"', this.#path],
+      {
+        stdio: ["pipe", "ignore", "ignore"],
+        detached: true,
+      },
+    );
+    this.#thaw = () => {
+      guard.stdin.end();
+      return once(guard, "exit");
+    };
+    await this.run('fsfreeze -f "$1"');
+  }
+
+  async thaw(): Promise<void> {
+    const thaw = this.#thaw;
+    this.#thaw = undefined;
+    await thaw?.();
+  }
+
+  async turnReadOnly(): Promise<void> {
+    await this.run("echo test >/sys/fs/ext4/$loop/trigger_fs_error");
+  }
+
+  /** Makes every access fail with EIO. */
+  async fail(): Promise<void> {
+    const program = `open(F, "<", $ARGV[0]) && ioctl(F, ${EXT4_SHUTDOWN}, $how = pack("L", 2)) or die $!`;
+    await this.run(`perl -e '${program}' "$1"`);
+  }
+
+  async useAllSpace(): Promise<void> {
+    await this.run(`mkdir -p "$1/filler"; cd "$1/filler"
+fallocate -l $(($(df -k --output=avail . | tail -1) - 8192))K large
+cat /dev/zero >rest || sync -f .; cat /dev/zero >>rest || true`);
+  }
+
+  async useAllInodes(): Promise<void> {
+    await this.run(`mkdir -p "$1/filler"; cd "$1/filler"
+seq $(df --output=itotal . | tail -1) | xargs touch 2>/dev/null || true`);
+  }
+
+  /** Undoes `useAllSpace` and `useAllInodes`. */
+  async free(): Promise<void> {
+    await this.run('rm -r "$1/filler"');
+  }
+}
