@@ -40,6 +40,7 @@ export interface ClusterOptions {
   readonly limits?: Partial<RaftLimits>;
   /** Applies to all engines. High latencies simulate busy machines. */
   readonly engine?: Partial<EngineOptions>;
+  readonly checksHosts?: boolean;
 }
 
 /** Interval of the periodic invariant and convergence checks. */
@@ -76,19 +77,17 @@ export class SimCluster implements FaultTarget {
   /** Machines that are expected to be up. */
   #core: readonly SimMachine[];
   readonly #followed = new WeakSet<Manager>();
-  readonly #limits: Partial<RaftLimits>;
-  readonly #engine: Partial<EngineOptions>;
+  readonly #options: ClusterOptions;
 
   private constructor(seed: number, options: ClusterOptions) {
-    const { managers = 3, workers = 3, limits = {}, engine = {} } = options;
+    const { managers = 3, workers = 3 } = options;
     this.sim = new Simulation(seed);
     this.network = new SimNetwork(this.sim);
     const names = [
       ...Array.from({ length: managers }, (_, index) => `m${index + 1}`),
       ...Array.from({ length: workers }, (_, index) => `w${index + 1}`),
     ];
-    this.#limits = limits;
-    this.#engine = engine;
+    this.#options = options;
     for (const name of names) this.addMachine(name);
     this.#core = this.machines;
     const prng = this.sim.fork("operator");
@@ -190,16 +189,17 @@ export class SimCluster implements FaultTarget {
 
   /** Adds a machine without starting it or joining it to the cluster. */
   addMachine(name: string): SimMachine {
-    const { sim, network } = this;
+    const [{ sim, network }, { limits = {}, engine, checksHosts = false }] = [this, this.#options];
     const daemon: Daemon = (machine, process) =>
-      runNode(machine, process, network, this.#bootstraps.get(machine), this.#limits, (running) => {
+      runNode(machine, process, network, this.#bootstraps.get(machine), limits, (running) => {
         this.#daemons.set(machine, { process, ...running });
         const ids = this.#nodeIds.get(machine) ?? [];
         const { nodeId } = running.member.state;
         if (ids.at(-1) !== nodeId) this.#nodeIds.set(machine, [...ids, nodeId]);
         this.#blank.delete(machine);
       });
-    const machine = new SimMachine(sim, network.links, name, daemon, this.#engine);
+    const machine = new SimMachine(sim, network.links, name, daemon, engine);
+    machine.checksHost = checksHosts;
     const running = (): readonly Task[] => machine.engine.running.map(({ task }) => task);
     machine.engine.onStart = (task) => this.#containers.checkStart(name, task, running());
     machine.engine.onRestart = (container) => checkRestart(name, container);

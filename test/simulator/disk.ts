@@ -9,6 +9,7 @@ import {
 import { LevelFiles } from "./level-files.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
+import { Stall } from "./stall.ts";
 import { SimStorage, type Kind } from "./storage.ts";
 import { chance } from "../support/random.ts";
 
@@ -51,6 +52,8 @@ type Contents = ReadonlyMap<string, Uint8Array>;
 export class SimDisk {
   readonly name: string;
   options: DiskOptions;
+  /** While it is on, no write completes. Reads come from the cache. */
+  readonly stall = new Stall();
   readonly #sim: Simulation;
   readonly #prng: Prng;
   readonly #sectorPrng: Prng;
@@ -60,7 +63,7 @@ export class SimDisk {
   /** LevelDB accepts no more writes after a compaction that failed. */
   #compactionFailure: StorageFailure | undefined;
   #openCount = 0;
-  #full = false;
+  #writeError: string | undefined;
   #hasFailed = false;
   #owner: SimProcess | undefined;
   /** Completion time of the last submitted write. Writes complete in order. */
@@ -83,7 +86,7 @@ export class SimDisk {
    * because opening writes.
    */
   open(process: SimProcess): Storage {
-    const failure = this.#failure ?? this.#diskFullError();
+    const failure = this.writeFailure;
     this.#hasFailed ||= failure !== undefined;
     if (failure) throw failure;
     return this.#openAs("database", process);
@@ -134,6 +137,11 @@ export class SimDisk {
     return this.#hasFailed;
   }
 
+  /** The error that a write would get now. */
+  get writeFailure(): StorageFailure | undefined {
+    return this.#failure ?? this.#diskFullError();
+  }
+
   /** The contents that are guaranteed to survive a power loss. */
   get durableContents(): Contents {
     return this.#files.durable;
@@ -178,13 +186,14 @@ export class SimDisk {
   }
 
   /** Writes fail, reads do not, until `repair`. */
-  fill(): void {
-    this.#full = true;
+  fill(reason = "no space left"): void {
+    this.#writeError = reason;
   }
 
   repair(): void {
     this.#failure = undefined;
-    this.#full = false;
+    this.#writeError = undefined;
+    this.stall.set(false);
   }
 
   /** Flips one bit of a value silently. Only the reader's own checksum can detect it. */
@@ -228,15 +237,17 @@ export class SimDisk {
     this.#sim.trace.text(`disk ${this.name} ${changes.length} ${String(sync)}`);
     // The write completes even if the process is paused, but not if it is dead.
     const { promise, resolve, reject } = deferred();
-    this.#sim.schedule(this.#writesDoneAtMs - this.#sim.nowMs, () => {
+    const complete = (): void => {
+      if (this.stall.defers(complete)) return;
       if (!this.#submitted.includes(write)) return; // Already handled by #processDied.
       this.#submitted.shift();
-      const failure = this.#compactionFailure ?? this.#failure ?? this.#diskFullError();
+      const failure = this.#compactionFailure ?? this.writeFailure;
       this.#hasFailed ||= failure !== undefined;
       if (failure === undefined) this.#applyWrite(write);
       else if (failure !== this.#compactionFailure) this.#fail(write);
       this.#answer(() => process.post(() => (failure === undefined ? resolve() : reject(failure))));
-    });
+    };
+    this.#sim.schedule(this.#writesDoneAtMs - this.#sim.nowMs, complete);
     return promise;
   }
 
@@ -274,7 +285,7 @@ export class SimDisk {
     const opening = this.#openCount;
     this.#sim.schedule(this.#prng.unit() * MAX_COMPACTION_MS, () => {
       if (opening !== this.#openCount || !process.isAlive || !this.#files.hasOlderLog) return;
-      this.#compactionFailure = this.#failure ?? this.#diskFullError();
+      this.#compactionFailure = this.writeFailure;
       if (this.#compactionFailure) this.#hasFailed = true;
       else this.#files.compactOldest();
     });
@@ -285,7 +296,7 @@ export class SimDisk {
     const own = this.#submitted.filter((write) => write.process === process);
     this.#submitted = this.#submitted.filter((write) => write.process !== process);
     const done = this.#prng.below(own.length + 1);
-    if (this.#failure !== undefined || this.#full) return;
+    if (this.#failure !== undefined || this.#writeError !== undefined) return;
     for (const write of own.slice(0, done)) this.#applyWrite({ ...write, sync: false });
   }
 
@@ -302,8 +313,8 @@ export class SimDisk {
   }
 
   #diskFullError(): StorageFailure | undefined {
-    if (!this.#full) return undefined;
-    return new StorageFailure("unavailable", `Disk ${this.name}: no space left`);
+    if (this.#writeError === undefined) return undefined;
+    return new StorageFailure("unavailable", `Disk ${this.name}: ${this.#writeError}`);
   }
 
   #valueOf(key: string): Uint8Array {

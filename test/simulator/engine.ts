@@ -13,6 +13,8 @@ import { SimEngine } from "./engine-client.ts";
 import { SimVolumes } from "./volumes.ts";
 import { SimWatchdog } from "./watchdog.ts";
 import { SimPools } from "./pools.ts";
+import { HostState } from "./host-state.ts";
+import { Stall } from "./stall.ts";
 
 /** Maximum latencies of the engine, and the resources and labels that it reports. */
 export interface EngineOptions {
@@ -96,12 +98,12 @@ export class SimEngineHost {
   readonly restartPermits = new Map<string, RestartPermit>();
   readonly watchdog: SimWatchdog;
   readonly volumes = new SimVolumes(() => this.running.map(({ task }) => task));
-  readonly pools = new SimPools(this.volumes);
+  readonly state = new HostState();
+  readonly pools = new SimPools(this.volumes, this.state);
   /** Ids of the tasks whose container exited with 0 without being stopped. */
   readonly completed = new Set<string>();
   #down = false;
-  /** Requests queued while the engine hangs; undefined otherwise. */
-  #blockedRequests: (() => void)[] | undefined;
+  readonly #stall = new Stall();
   #containerCount = 0;
   /** Completion time of the last mutating request, by task id. */
   readonly #busyUntilMs = new Map<string, number>();
@@ -139,11 +141,9 @@ export class SimEngineHost {
 
   /** While the engine hangs, it accepts requests but does not respond. */
   setHung(hung: boolean): void {
-    if (hung === (this.#blockedRequests !== undefined)) return;
+    if (hung === this.#stall.isOn) return;
     this.#sim.note(`engine ${this.name} ${hung ? "hangs" : "resumes"}`);
-    const waiting = this.#blockedRequests ?? [];
-    this.#blockedRequests = hung ? [] : undefined;
-    for (const respond of waiting) respond();
+    this.#stall.set(hung);
   }
 
   /** Kills all running containers and drops pending requests. */
@@ -151,7 +151,6 @@ export class SimEngineHost {
     this.#boots++;
     this.watchdog.losePower();
     this.#busyUntilMs.clear();
-    if (this.#blockedRequests !== undefined) this.#blockedRequests = [];
     for (const container of this.#containers.values()) {
       container.wasStopped = true;
       if (container.phase === "running") this.#end(container, KILLED_EXIT_CODE);
@@ -200,10 +199,10 @@ export class SimEngineHost {
     return new Promise((resolve, reject) => {
       const respond = (): void => {
         if (boot !== this.#boots) return; // The caller lost power too.
-        if (this.#blockedRequests !== undefined) {
-          this.#blockedRequests.push(respond);
-          return;
-        }
+        if (this.#stall.defers(respond)) return;
+        // Only requests that change something have a duration of their own.
+        if (maxMs > 0 && this.state.disk.defers(respond)) return;
+        if (taskId !== undefined && this.state.runtime.defers(respond)) return;
         const outcome = this.#attempt(work);
         process.post(() => (outcome.ok ? resolve(outcome.value) : reject(outcome.error)));
       };
@@ -230,6 +229,7 @@ export class SimEngineHost {
     if (this.#containers.has(task.id)) return;
     const { prepareError } = this.fateOf(task);
     if (prepareError !== undefined) throw new OperationalError("notFound", prepareError);
+    this.state.checkWrite();
     this.volumes.createFor(task);
     const id = `${this.name}-container-${++this.#containerCount}`;
     const cancelEnd = (): void => undefined;
@@ -259,6 +259,7 @@ export class SimEngineHost {
       `Task ${task.id} is started without its files`,
     );
     if (startError !== undefined) throw new OperationalError("failedPrecondition", startError);
+    this.state.checkStart();
     if (from === "ended") this.onRestart(container);
     this.onStart(task);
     Object.assign(container, {

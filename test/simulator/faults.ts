@@ -5,6 +5,7 @@ import { CALM_DISK } from "./disk.ts";
 import { CALM_LINKS } from "./links.ts";
 import type { SimMachine } from "./machine.ts";
 import type { SimNetwork } from "./network.ts";
+import { repairHost } from "./sickness.ts";
 import type { Simulation } from "./simulation.ts";
 import { between } from "../support/random.ts";
 
@@ -98,12 +99,8 @@ export function settle(target: FaultTarget, core: readonly SimMachine[], prng: P
   network.links.options = CALM_LINKS;
   network.links.heal();
   for (const machine of machines) {
-    for (const disk of machine.disks) {
-      disk.options = CALM_DISK;
-      disk.repair();
-    }
-    machine.engine.setDown(false);
-    machine.engine.setHung(false);
+    for (const disk of machine.disks) disk.options = CALM_DISK;
+    repairHost(machine);
     if (core.includes(machine)) repair(machine);
     else lose(target, machine, prng);
   }

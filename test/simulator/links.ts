@@ -19,12 +19,16 @@ export const CALM_LINKS: LinkOptions = {
 
 const LOOPBACK_MS = 0.05;
 
+/** The cluster's port, the overlay's packets, or only those of them that fill the MTU. */
+export type Traffic = "control" | "data" | "fullSize";
+
 /** Tracks host power and directional connectivity between hosts. */
 export class Links {
   options: LinkOptions;
   readonly #sim: Simulation;
   readonly #prng: Prng;
   readonly #blocked = new Set<string>();
+  readonly #filtered = new Set<string>();
   readonly #down = new Set<string>();
   readonly #listeners = new Set<() => void>();
 
@@ -40,8 +44,10 @@ export class Links {
     return () => this.#listeners.delete(listener);
   }
 
-  passes(from: string, to: string): boolean {
+  passes(from: string, to: string, traffic: Traffic = "control"): boolean {
     if (this.#down.has(from) || this.#down.has(to)) return false;
+    if (this.#filtered.size > 0 && this.#filtered.has(`${traffic} ${from}>${to}`)) return false;
+    if (traffic === "fullSize") return this.passes(from, to, "data");
     return from === to || !this.#blocked.has(`${from}>${to}`);
   }
 
@@ -61,6 +67,16 @@ export class Links {
   block(from: string, to: string): void {
     this.#blocked.add(`${from}>${to}`);
     this.#changed(`block ${from} > ${to}`);
+  }
+
+  /** Drops one kind of traffic in one direction, until the returned function is called. */
+  filter(traffic: Traffic, from: string, to: string): () => void {
+    const key = `${traffic} ${from}>${to}`;
+    this.#filtered.add(key);
+    this.#changed(`drop ${key}`);
+    return () => {
+      if (this.#filtered.delete(key)) this.#changed(`pass ${key}`);
+    };
   }
 
   /** Drops packets between the two groups in both directions. */
@@ -84,6 +100,7 @@ export class Links {
   /** Unblocks all links. Hosts that are down stay down. */
   heal(): void {
     this.#blocked.clear();
+    this.#filtered.clear();
     this.#changed("heal");
   }
 

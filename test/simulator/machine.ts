@@ -19,6 +19,8 @@ export class SimMachine {
   features = RELEASE_FEATURES;
   /** From its next start, the daemon reports an engine that is away, as it does for Docker. */
   reportsMissingEngine = false;
+  /** From its next start, the daemon also checks its host, probes its peers, and outlives a failed disk. */
+  checksHost = false;
   readonly #sim: Simulation;
   readonly #links: Links;
   readonly #daemon: Daemon;

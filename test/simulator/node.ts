@@ -108,9 +108,10 @@ export async function runNode(
       network.links.passes(machine.name, hostOf(address)) &&
       network.links.passes(hostOf(address), machine.name),
     pools: engine.pools,
-    ...(machine.reportsMissingEngine && {
+    ...((machine.reportsMissingEngine || machine.checksHost) && {
       describeWithoutEngine: () => describeSkein(withoutEngine(machine), machine, facts.nodeId),
     }),
+    ...(machine.checksHost && { onDegraded: (error) => log.warn("disk failure", { error }) }),
     ...loadReporting(machine.engine, clock),
     describe: async (signal) => describeSkein(await engine.describe(signal), machine, facts.nodeId),
   };

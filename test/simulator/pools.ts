@@ -6,6 +6,7 @@ import { PoolOrders } from "../../src/features/standby/node/orders.ts";
 import type { Pools, PoolState } from "../../src/features/standby/node/pools.ts";
 import type { AgentPools } from "../../src/worker/agent/volumes/carry-out.ts";
 import type { EngineVolumes } from "../../src/worker/engine/engine.ts";
+import type { HostState } from "./host-state.ts";
 import type { Request, SimVolumes } from "./volumes.ts";
 import { NO_MARK, type CopyMark } from "../../src/features/standby/core/copy.ts";
 import type { Clock } from "../../src/system/clock.ts";
@@ -42,8 +43,10 @@ export class SimPools {
   /** Called with the base of each stream that this host sends. */
   onSend: (base: string | undefined) => void = () => undefined;
   readonly #volumes: SimVolumes;
+  readonly #host: HostState;
 
-  constructor(volumes: SimVolumes) {
+  constructor(volumes: SimVolumes, host: HostState) {
+    this.#host = host;
     this.#volumes = volumes;
   }
 
@@ -51,7 +54,8 @@ export class SimPools {
   connect(engine: EngineVolumes, request: Request, clock: Clock): AgentPools {
     const disk: Request = async (signal, work, ms = 1) => {
       await clock.sleep(ms, signal);
-      while (this.isHung && !signal.aborted) await clock.sleep(1_000, signal);
+      while ((this.isHung || this.#host.disk.isOn) && !signal.aborted)
+        await clock.sleep(1_000, signal);
       signal.throwIfAborted();
       return work();
     };
@@ -76,6 +80,10 @@ export class SimPools {
     };
   }
 
+  #writing(request: Request, ms: number): Request {
+    return (signal, work) => request(signal, () => (this.#host.checkWrite(), work()), ms);
+  }
+
   #copies(): readonly PoolCopy[] {
     return [...this.byId].map(([poolId, { hasVolumes, snapshots, mark }]) => {
       const snapshot = newestOf([...snapshots.keys()]) ?? "";
@@ -91,7 +99,7 @@ export class SimPools {
   }
 
   #diskSeam(request: Request): Omit<Pools, EngineCalls> {
-    const step: Request = (signal, work) => request(signal, work, STEP_MS / 2);
+    const step = this.#writing(request, STEP_MS / 2);
     return {
       inspect: (id, signal) => request(signal, () => this.#inspect(id)),
       changeMark: (id, change, signal) => request(signal, () => this.#changeMark(id, change)),
@@ -128,7 +136,7 @@ export class SimPools {
   }
 
   #engineSeam(engine: EngineVolumes, request: Request): Pick<Pools, EngineCalls> {
-    const step: Request = (signal, work) => request(signal, work, STEP_MS);
+    const step = this.#writing(request, STEP_MS);
     return {
       promote: async (id, snapshot, names, signal) => {
         for (const name of names) await step(signal, () => this.#promote(id, snapshot, name));

@@ -119,7 +119,8 @@ export class ConfirmedWrites {
       .concat([...this.unmounted]);
   }
 
-  #write({ name: host, engine: { volumes } }: SimMachine): void {
+  #write({ name: host, engine: { volumes, state } }: SimMachine): void {
+    if (!state.isWritable) return;
     const text = `${volumes.get(DB)?.data}${this.#texts.size};`;
     const write = { host, wallMs: Math.floor(this.#cluster.sim.wallMs), text };
     volumes.write(DB, text);

@@ -118,7 +118,7 @@ export class Ledger {
 
   #write(): void {
     const { sim, machines } = this.#cluster;
-    for (const machine of machines) {
+    for (const machine of machines.filter(({ engine }) => engine.state.isWritable)) {
       const { running, volumes } = machine.engine;
       for (const { task } of running.filter((each) => each.task.serviceAnnotations.name === "db")) {
         for (const name of plainVolumeNamesOf(task.spec)) {
