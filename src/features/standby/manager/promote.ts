@@ -1,4 +1,5 @@
 import { OperationalError } from "../../../base/errors.ts";
+import { removeLease } from "../../../manager/replicated-store/records/lease-records.ts";
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { notFound, precondition } from "../../../manager/validation/refuse.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
@@ -13,9 +14,9 @@ import { markCopies } from "../../volumes/manager/tidy.ts";
 import { predatesMove } from "../core/failover-rule.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { isSnapshotName, takenMsOf } from "../core/snapshots.ts";
-import { sameGroup } from "./records.ts";
+import { homeLeases, sameGroup } from "./records.ts";
 import { giveUpCopy } from "./round.ts";
-import { noFacts, poolOrder, standbyOf } from "./standby-call.ts";
+import { noFacts, poolOrder, standbyOf, type StandbyCall } from "./standby-call.ts";
 import { withFailover } from "../../../manager/volumes/core/failovers.ts";
 
 /** Says why the promotion must not happen, or no longer. */
@@ -23,7 +24,7 @@ export type Objection = (tx: ReadTx, group: StandbyGroup) => string | undefined;
 
 /** Promotes the standby without the home's help. The caller must have the volumes' locks. */
 export async function failOver(
-  call: CommandCall,
+  call: StandbyCall,
   planned: StandbyGroup,
   objection: Objection,
 ): Promise<void> {
@@ -39,6 +40,9 @@ export async function failOver(
   await call.update((tx) => {
     // If the home has returned by now, it has more data.
     check(tx, sameGroup(tx, group));
+    // A renewal would open the network of a task that still runs on the former home.
+    for (const lease of homeLeases(tx, group))
+      if (call.leaseTimer.remainingMs(tx, lease.taskId) <= 0) removeLease(tx, lease);
     const hostname = VOLUME_HOMES.get(tx, group.names[0] ?? "")?.hostname ?? "";
     const atMs = Math.floor(call.clock.wallMs());
     changeHomes(

@@ -18,6 +18,7 @@ export interface StandbyCall extends CommandCall {
   readonly pending: Set<string>;
   /** IDs of the records whose latest round has succeeded in this term. They are known to match their standby. */
   readonly matching: Set<string>;
+  readonly leaseTimer: LeaseTimer;
 }
 
 export interface StandbyTarget {

@@ -38,7 +38,6 @@ interface Work {
 /** Keeps every group's standby current during one term, with one step at a time for each group. */
 export class Standbys {
   readonly #term: StandbyCall;
-  readonly #leaseTimer: LeaseTimer;
   /** By volume name, or by the ID of a record whose copy is being deleted. */
   readonly #work = new Map<string, Work>();
   #pacings = new Map<string, Pacing>();
@@ -50,9 +49,8 @@ export class Standbys {
   readonly #wake = new Wake();
 
   constructor(term: CommandCall, leaseTimer: LeaseTimer) {
-    this.#term = { ...term, pending: new Set(), matching: new Set() };
+    this.#term = { ...term, leaseTimer, pending: new Set(), matching: new Set() };
     this.#startMs = term.clock.monotonicMs();
-    this.#leaseTimer = leaseTimer;
     this.#background = new WaitGroup((error) => {
       if (!(error instanceof OperationalError))
         term.log.error("a step of a standby failed", { error });
@@ -67,7 +65,7 @@ export class Standbys {
         const groups = store.view((tx) => standbyGroups(volumeView(tx)));
         await this.#refreshRecords(groups);
         store.view((tx) => this.#startSteps(tx));
-        await this.#wake.wait(signal, { clock, ms: groups.length > 0 ? POLL_MS : IDLE_POLL_MS });
+        await this.#wake.wait(signal, { clock, ms: this.#pollMs(groups) });
       }
     } finally {
       for (const { controller } of this.#work.values()) controller.abort(notLeading());
@@ -200,9 +198,18 @@ export class Standbys {
     return done;
   }
 
+  /** A failover begins as soon as its leases have run out. */
+  #pollMs(groups: readonly StandbyGroup[]): number {
+    if (groups.length === 0) return IDLE_POLL_MS;
+    const leasesMs = this.#term.store.view((tx) =>
+      groups.map((group) => this.#silenceOf(tx, group).leaseMs ?? 0),
+    );
+    return Math.ceil(Math.min(POLL_MS, ...leasesMs.filter((ms) => ms > 0)));
+  }
+
   #silenceOf(tx: ReadTx, group: StandbyGroup): HomeSilence {
     const remainingMs = homeLeases(tx, group).map(({ taskId }) =>
-      this.#leaseTimer.remainingMs(tx, taskId),
+      this.#term.leaseTimer.remainingMs(tx, taskId),
     );
     const leaseMs = remainingMs.length > 0 ? Math.max(...remainingMs) : undefined;
     return { downMs: this.#downMs(tx, group.homeId), leaseMs };
