@@ -11,9 +11,11 @@ import type { Channel } from "../../system/rpc.ts";
 import type { StorageFailure } from "../../system/storage/storage.ts";
 import type { RunManagerContext } from "./run-manager.ts";
 import type { AgentPools, BackupOrders } from "../../worker/agent/volumes/carry-out.ts";
+import type { HostChecks } from "../checks/check.ts";
 
 export interface MemberDeps extends RunManagerContext {
   readonly engine: Engine;
+  readonly checks?: HostChecks | undefined;
   /** Absent if this node does not support overlay networks. */
   readonly networks?: AgentNetworks | undefined;
   readonly findListeners?: ListenerFinder | undefined;

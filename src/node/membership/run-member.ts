@@ -12,6 +12,7 @@ import type { Context } from "../../system/context.ts";
 import { StorageFailure, type Storage } from "../../system/storage/storage.ts";
 import type { AgentDeps } from "../../worker/agent/agent-deps.ts";
 import { runAgent } from "../../worker/agent/agent.ts";
+import { runChecks } from "../checks/run-checks.ts";
 import { lossyStorage } from "./lossy-storage.ts";
 import type { MemberDeps } from "./member-deps.ts";
 import type { Member } from "./member.ts";
@@ -29,6 +30,7 @@ export async function runMember(
   parent: AbortSignal,
   otherLoops: readonly ((signal: AbortSignal) => Promise<void>)[] = [],
 ): Promise<void> {
+  const { clock, checks } = deps;
   const journal = await deps.directory.openTasks();
   const writers = new AbortController();
   const onFailure = (error: unknown): void => {
@@ -54,6 +56,7 @@ export async function runMember(
       (signal) => member.renewer.run(signal),
       untilDiskFails((signal) => member.throwOnDiskFailure(signal)),
       (signal) => keepAgentRunning(agent, deps, signal),
+      async (signal) => checks && runChecks({ clock, checks, symptoms: member.symptoms }, signal),
       ...otherLoops,
     ]);
   } finally {

@@ -5,6 +5,7 @@ import { gossipCipher } from "../../security/gossip-cipher.ts";
 import type { Context } from "../../system/context.ts";
 import { gossipSockets } from "../../system/real/gossip-sockets.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
+import { openChecks } from "../checks/host-checks.ts";
 import { recoveryLoops } from "../state-backup/recovery-loops.ts";
 import { watchAddress } from "../addresses/address-change.ts";
 import { isBehindNat, withDataPath } from "../addresses/data-path.ts";
@@ -77,28 +78,25 @@ export function startMember(
   listeners: MemberListeners,
 ): RunningMember {
   const { options, engineKind } = deps;
-  const { nodeId, dataPath } = memberOptions.state;
+  const { state } = memberOptions;
+  const { nodeId, dataPath } = state;
   const { engine, images, cleanup, pools } = openMemberEngine(
     deps,
-    memberOptions.state,
+    state,
     () => member,
-    async (containerId, signal) => hostNetworks?.networks.started(containerId, signal),
+    async (id, signal): Promise<void> => hostNetworks?.networks.started(id, signal),
   );
   const former = openFormerIdentities(deps, nodeId);
-  const hostNetworks: HostNetworks | undefined = openMemberNetworks(
-    deps,
-    engine,
-    memberOptions.state,
-    () => member,
-    former,
-  );
+  const hostNetworks = openMemberNetworks(deps, engine, state, (): Member => member, former);
   const containers = openContainers(engineKind, options, deps);
+  const checks = openChecks(deps, engine, hostNetworks?.networks);
   const memberDeps: MemberDeps = {
     ...deps,
     ...listeners,
     openManager,
     engine,
     pools,
+    checks,
     transport: grpcTransport,
     timing: { ...FAST_TIMING, ...options.raft },
     deadManagerMs: options.deadManagerMinutes && options.deadManagerMinutes * 60_000,
@@ -123,6 +121,7 @@ export function startMember(
     } catch (error) {
       return error;
     } finally {
+      checks.close();
       containers?.close();
       await hostNetworks?.close();
     }

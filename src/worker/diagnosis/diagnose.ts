@@ -1,3 +1,4 @@
+import { FORWARDING_OFF } from "./forwarding.ts";
 import type {
   DaemonFacts,
   DiskFacts,
@@ -50,6 +51,7 @@ export function diagnose(facts: HostFacts): readonly Finding[] {
     { check: "engine", ...engineVerdict(facts) },
     ...socketFindings(facts),
     ...(daemon?.usesProcessEngine === true ? [] : networkFindings(network)),
+    ...forwardingFindings(facts),
     ...backupFindings(facts),
     ...standbyFindings(facts),
     ...ports.map((each) => ({
@@ -115,6 +117,12 @@ function socketFindings({ servesDockerSocket }: HostFacts): readonly Finding[] {
     ? ok("skeind serves /var/run/docker.sock")
     : failed("skeind has lost /var/run/docker.sock: run 'skein socket take'");
   return [{ check: "socket", ...verdict }];
+}
+
+/** The engine turns forwarding on when it starts. */
+function forwardingFindings({ isForwarding, engine, daemon }: HostFacts): readonly Finding[] {
+  if (isForwarding !== false || "error" in engine || daemon?.usesProcessEngine === true) return [];
+  return [{ check: "forwarding", ...failed(FORWARDING_OFF) }];
 }
 
 function backupFindings({ restic }: HostFacts): readonly Finding[] {

@@ -6,6 +6,7 @@ export interface HostFacts {
   /** Present while the engine's socket is moved. False if Docker's path is not skeind's socket. */
   readonly servesDockerSocket?: boolean;
   readonly network: NetworkFacts;
+  readonly isForwarding?: boolean;
   readonly restic?: { readonly version: string } | ProbeFailure;
   readonly btrfs?: BtrfsFacts;
   readonly ports: readonly PortFacts[];

@@ -13,6 +13,7 @@ import type {
 } from "../diagnosis/host-facts.ts";
 import { imageStoreRoot } from "../engine/disks/containerd-root.ts";
 import { JsonView } from "../engine/json-view.ts";
+import { isForwarding } from "../network/kernel/forwarding.ts";
 import { outputOf, realPrograms, type Run } from "../network/kernel/programs.ts";
 import { PUBLIC_SOCKET, SPARE_LINK } from "../socket/core/paths.ts";
 import { engineSocket, isSameFile, isSocketMoved } from "../socket/engine-socket.ts";
@@ -70,6 +71,7 @@ export async function probeHost(options: ProbeOptions, signal: AbortSignal): Pro
     disks,
     manager,
     restic,
+    isForwarding: isForwarding(),
     btrfs: await probeBtrfs("error" in engine ? undefined : engine.dataDirectory, signal),
   };
   if (!isSocketMoved()) return facts;

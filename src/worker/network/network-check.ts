@@ -5,6 +5,7 @@ import {
 } from "../../model/generated/types.ts";
 import { isWireGuardKey } from "../../model/node/wireguard-keys.ts";
 import { BY_WIREGUARD } from "../../model/status/stored-texts.ts";
+import { FORWARDING_OFF } from "../diagnosis/forwarding.ts";
 import { bareAddress, preferIpv4 } from "../overlay/addresses.ts";
 import { withLikelyCauses } from "../overlay/failures/traffic-trials.ts";
 import type { Link, NetworkPlan } from "../overlay/network-plan.ts";
@@ -82,6 +83,9 @@ export async function checkNetwork(
     up,
     ...(deps.isFirewallFlushed
       ? [makeNetworkFinding({ kind: "firewall", subject: "engine", detail: FLUSHED_FIREWALL })]
+      : []),
+    ...(deps.kernel.isForwarding?.() === false
+      ? [makeNetworkFinding({ kind: "forwarding", subject: "host", detail: FORWARDING_OFF })]
       : []),
     ...overlapFindings(network, deps.guard.overlapOf(networkId)),
     ...withLikelyCauses(network, [...pathsByPeer.flat(), ...traffic]),

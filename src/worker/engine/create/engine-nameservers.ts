@@ -6,6 +6,7 @@ import { unlessExhausted } from "../exhaustion.ts";
 import { JsonView } from "../json-view.ts";
 
 const DEFAULT_CONFIG = "/etc/docker/daemon.json";
+const SYSTEM_RUNTIME = "/run/containerd/containerd.sock";
 const DEFAULT_DATA_ROOT = "/var/lib/docker";
 
 /** Returns the engine's default nameservers, or an empty list if its process is not found. */
@@ -44,6 +45,9 @@ export async function readEngineSettings(
 export interface EngineSettings extends EngineFirewall {
   readonly nameservers: readonly string[];
   readonly dataRoot: string;
+  readonly enablesForwarding: boolean;
+  /** Possible paths of containerd's socket, the most likely first. */
+  readonly runtimeSockets: readonly string[];
 }
 
 /** The engine refuses to start if a setting is both a flag and in the file. */
@@ -60,12 +64,17 @@ async function settingsOf(process: string): Promise<EngineSettings> {
   const nameservers = [...flag("dns"), ...configured.map((each) => each.text())]
     .flatMap((each) => each.split(","))
     .filter((each) => parseIpAddress(each) !== undefined);
-  const dataRoot = flag("data-root").at(-1) ?? (config.at("data-root").text() || DEFAULT_DATA_ROOT);
+  const text = (name: string): string => flag(name).at(-1) ?? config.at(name).text();
+  const dataRoot = text("data-root") || DEFAULT_DATA_ROOT;
+  const ownRuntime = `${text("exec-root") || "/run/docker"}/containerd/containerd.sock`;
+  const runtimes = text("containerd") === "" ? [ownRuntime, SYSTEM_RUNTIME] : [text("containerd")];
   const isOn = (name: string): boolean =>
     config.fields()[name] !== false && !/^(false|f|0)$/i.test(flag(name).at(-1) ?? "");
   return {
     nameservers,
     dataRoot: dataRoot.replace(/\/+$/, ""),
+    enablesForwarding: isOn("ip-forward"),
+    runtimeSockets: runtimes.map((each) => `${process}/root${each}`),
     usesIptables: isOn("iptables"),
     masqueradesDefaultBridge: isOn("ip-masq"),
   };

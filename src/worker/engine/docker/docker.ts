@@ -90,7 +90,7 @@ export class DockerEngine implements Engine {
   readonly #eventLoop: Promise<void>;
   /** Cached until the connection breaks: the engine may restart with other settings. */
   #security: EngineSecurity | undefined;
-  #paths: Awaited<ReturnType<typeof enginePaths>> = [];
+  paths: Awaited<ReturnType<typeof enginePaths>> = [];
 
   constructor(options: DockerOptions) {
     const { socketPath, owner, memoryDirectory, clock, log, runRules, cleanup } = options;
@@ -151,7 +151,7 @@ export class DockerEngine implements Engine {
 
   async describe(signal: AbortSignal): Promise<NodeDescription> {
     const info = await this.#http.call({ path: "/info" }, signal);
-    this.#paths = await enginePaths(info);
+    this.paths = await enginePaths(info);
     // Only this list has the plugins that were installed with `docker plugin install`.
     const managed = await this.#http.call({ path: "/plugins" }, signal).catch((error: unknown) => {
       if (signal.aborted || isTemporary(error)) throw error;
@@ -161,7 +161,7 @@ export class DockerEngine implements Engine {
   }
 
   async disks(): Promise<readonly MeasuredDisk[]> {
-    return [...(await measureDisks(this.#paths)), ...this.volumes.disks];
+    return [...(await measureDisks(this.paths)), ...this.volumes.disks];
   }
 
   async provide(

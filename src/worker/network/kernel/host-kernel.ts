@@ -9,6 +9,7 @@ import { HostPolicy } from "../links/host-policy.ts";
 import { listingOf } from "../links/listing.ts";
 import { parseRoutes } from "./host-routes.ts";
 import { checkKernel, checkPrograms } from "./host-support.ts";
+import { isForwarding } from "./forwarding.ts";
 import { HostWireGuard } from "./host-wireguard.ts";
 import type {
   BridgeSpec,
@@ -40,6 +41,7 @@ const DEFAULT_MTU = 1500;
 
 /** Configures the host's kernel through iproute2, nftables and util-linux. */
 export class HostKernel extends HostRules implements Kernel {
+  readonly isForwarding = isForwarding;
   readonly wireGuard: WireGuard;
   readonly policy: PolicyRouting;
   readonly #run: Run;

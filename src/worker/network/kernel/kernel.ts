@@ -69,6 +69,7 @@ export interface WireGuard {
  * parsed is an error, never an empty result.
  */
 export interface Kernel extends Netfilter {
+  isForwarding?(): boolean;
   readonly wireGuard: WireGuard;
   readonly policy?: PolicyRouting;
   /** Returns undefined if this host supports overlay networks. */

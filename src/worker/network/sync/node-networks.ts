@@ -48,6 +48,8 @@ const RETRY_MS = 1_000;
  * pass.
  */
 export class NodeNetworks {
+  /** Error of the last pass, unless it concerns only one network or container. */
+  failure: string | undefined;
   readonly #deps: NodeNetworksDeps;
   readonly #log: Log;
   readonly #links: LinkSync;
@@ -291,12 +293,14 @@ export class NodeNetworks {
       let delayMs = RETRY_MS;
       try {
         const complete = await this.#pass(signal);
+        this.failure = this.#mesh.failure;
         const unplannedMs = Math.min(this.#saved.restoreInMs, RESYNC_INTERVAL_MS);
         const resyncInMs = this.#hasPlan ? this.#resync.dueInMs : unplannedMs;
         const pauseMs = this.#balancers.pauseMs(clock.monotonicMs()) ?? Infinity;
         delayMs = Math.min(complete ? resyncInMs : RETRY_MS, pauseMs);
       } catch (error) {
         if (signal.aborted) return;
+        this.failure = messageOf(error);
         this.#resync.restart();
         this.#log.warn("network sync failed, retrying", {
           retryInMs: delayMs,
