@@ -16,6 +16,7 @@ import { isTerminal } from "../model/task/task-state.ts";
 import { countOf } from "./figures.ts";
 import { isReady } from "./filters.ts";
 import { admitsAll, checksOf } from "./fit.ts";
+import { claimRoom, type KeptRoom } from "./kept-room.ts";
 import { NodeInfo, isActive } from "./node-info.ts";
 import { fullDiskOf } from "../model/disks/space.ts";
 
@@ -58,6 +59,14 @@ export class Balance {
     const { state } = task.status;
     if (state < TaskState.ASSIGNED || isTerminal(state)) return;
     this.#nodes.get(task.nodeId)?.add({ task, generic: task.assignedGenericResources });
+  }
+
+  /** Call it after the last `addTask`. No move takes that room. */
+  keepRoom(rooms: readonly KeptRoom[]): void {
+    for (const room of rooms) {
+      const node = this.#nodes.get(room.nodeId);
+      if (node) claimRoom(node, room);
+    }
   }
 
   /** Returns the service's best move to a node that `mayTake` and the scheduler's filters admit. */

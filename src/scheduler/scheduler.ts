@@ -1,4 +1,4 @@
-import { assert } from "../base/assert.ts";
+import { assert, must } from "../base/assert.ts";
 import { TaskState, type GenericResource, type Node, type Task } from "../model/generated/types.ts";
 import { presenceOf, takesTasks } from "../model/node/condition.ts";
 import { isTerminal } from "../model/task/task-state.ts";
@@ -14,6 +14,7 @@ import { WaitingTasks } from "./waiting-tasks.ts";
 import type { WaitReason } from "../model/status/stored-texts.ts";
 import { fullDiskOf } from "../model/disks/space.ts";
 import { sharedStorageOf } from "../model/task/shared-storage.ts";
+import { KeptRooms, type KeptRoom } from "./kept-room.ts";
 import { tiersOf } from "./tiers.ts";
 
 export interface Placement {
@@ -43,6 +44,7 @@ export interface Round {
  */
 export class Scheduler {
   readonly #nodes = new Map<string, NodeInfo>();
+  readonly #rooms = new KeptRooms(this.#nodes);
   readonly #waiting = new WaitingTasks();
   /** Maps task id to node id for tasks with a reservation. */
   readonly #nodeOf = new Map<string, string>();
@@ -72,6 +74,11 @@ export class Scheduler {
    */
   setRestrictions(restrictionOf: (task: Task) => Restriction | undefined): void {
     this.#restrictionOf = restrictionOf;
+  }
+
+  /** Replaces the rooms that tasks of other services leave free. */
+  keepRoom(rooms: readonly KeptRoom[]): void {
+    if (this.#rooms.set(rooms)) this.#waiting.retryAll();
   }
 
   /** Call it when a restriction may have changed. */
@@ -143,18 +150,28 @@ export class Scheduler {
         this.#placeGroup(tasks, { nowMs, placements, unschedulable, crowdings });
         nodeVisits += this.#nodes.size;
       } else {
-        this.#placePreassigned(first, placements, unschedulable);
+        const rooms = this.#rooms
+          .against(first)
+          .firm.filter(({ nodeId }) => nodeId === first.nodeId);
+        this.#rooms.reserving(rooms, (note) =>
+          this.#placePreassigned(first, note, placements, unschedulable),
+        );
       }
     }
     return { placements, unschedulable, unfinished: this.hasUntried };
   }
 
-  #placePreassigned(task: Task, placements: Placement[], unschedulable: UnschedulableTask[]): void {
+  #placePreassigned(
+    task: Task,
+    roomNote: string,
+    placements: Placement[],
+    unschedulable: UnschedulableTask[],
+  ): void {
     const node = this.#nodes.get(task.nodeId);
     const checks = checksOf(task);
     if (!node || !admitsAll(checks, node)) {
       const { text, detail, reason } = explain(checks, node ? [node] : []);
-      const explanation = detail === "" ? text : `${text}: ${detail}`;
+      const explanation = detail === "" ? text : `${text}: ${detail}${roomNote}`;
       unschedulable.push({ taskId: task.id, explanation, reason });
       return;
     }
@@ -199,29 +216,47 @@ export class Scheduler {
       packs: (placementOf(first) ?? this.#defaultPlacement) === "binpack",
       maxPlacements: tasks.length,
     };
-    let placedCount = 0;
-    for (const tier of tiersOf(first, nodes)) {
-      const tree = spreadTree(tier, options);
-      for (const task of tasks.slice(placedCount)) {
-        const node = tree.best?.node;
-        if (node === undefined) break;
-        round.placements.push(this.#place(task, node, { preassigned: false }));
-        tree.advance();
-        placedCount++;
-      }
-    }
-    const next = tasks[placedCount];
+    const next = tasks[this.#spread(tasks, tiersOf(first, nodes), options, round.placements)];
     if (next === undefined) {
       this.#waiting.retryGroup(first); // The round's limit may have left tasks in the group.
       return;
     }
-    const rejection = explain(checks, nodes);
+    const rejection = this.#rooms.reserving(this.#rooms.against(first).firm, (note) => {
+      const found = explain(checks, nodes);
+      const lacksRoom = found.reason === "resources" || found.reason === "host_port";
+      return lacksRoom ? { ...found, detail: found.detail + note } : found;
+    });
     const unfit = noSuitableNode(rejection);
     const explanation = restriction?.explain(unfit) ?? unfit;
     const reason = explanation === unfit ? rejection.reason : "volume";
     for (const { id } of this.#waiting.alike(next.id)) {
       round.unschedulable.push({ taskId: id, explanation, reason });
     }
+  }
+
+  /** Places as many of a group's tasks as fit, and returns their number. */
+  #spread(
+    tasks: readonly Task[],
+    tiers: readonly (readonly NodeInfo[])[],
+    options: SpreadOptions,
+    placements: Placement[],
+  ): number {
+    const { all, firm } = this.#rooms.against(must(tasks[0], "a group has a task"));
+    let placedCount = 0;
+    const fill = (tier: readonly NodeInfo[]): void => {
+      const tree = spreadTree(tier, options);
+      for (const task of tasks.slice(placedCount)) {
+        const node = tree.best?.node;
+        if (node === undefined) break;
+        placements.push(this.#place(task, node, { preassigned: false }));
+        tree.advance();
+        placedCount++;
+      }
+    };
+    for (const tier of tiers)
+      for (const rooms of all.length > firm.length ? [all, firm] : [firm])
+        if (placedCount < tasks.length) this.#rooms.reserving(rooms, () => fill(tier));
+    return placedCount;
   }
 
   #place(task: Task, node: NodeInfo, { preassigned }: { preassigned: boolean }): Placement {

@@ -31,6 +31,7 @@ export class PlannedPlacements {
     const labels = tx.clusters.all()[0]?.spec.annotations.labels;
     this.#scheduler.setDefaultPlacement(LABELS.placement.read(labels));
     this.#scheduler.setRestrictions((task) => this.#volumes.ruleOf(task));
+    this.#scheduler.keepRoom(volumes.rooms);
     for (const node of tx.nodes.all()) this.#scheduler.putNode(node);
   }
 

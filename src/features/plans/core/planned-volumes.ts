@@ -1,16 +1,20 @@
 import type { Node, Task, VolumeHome } from "../../../model/generated/types.ts";
 import { claimedHomes } from "../../../manager/volumes/core/homes.ts";
+import { keptRooms, type VolumeRoom } from "../../../manager/volumes/core/kept-room.ts";
 import { volumeRuleOf, type VolumeRule } from "../../../manager/volumes/core/volume-rule.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { ReadTx, Store } from "../../../manager/store/store.ts";
 
 /** The volumes' homes after a planned change. It copies the transaction's objects, and outlives it. */
 export class PlannedVolumes {
+  readonly rooms: readonly VolumeRoom[];
   readonly #store: Store;
   readonly #homes: Map<string, VolumeHome>;
   readonly #view: Omit<VolumeView, "tasks">;
 
-  constructor(store: Store, tx: ReadTx, { homes, inventoryOf }: VolumeView) {
+  constructor(store: Store, tx: ReadTx, view: VolumeView) {
+    const { homes, inventoryOf } = view;
+    this.rooms = keptRooms(view);
     const nodes = tx.nodes.all();
     const inventories = new Map(nodes.map(({ id }) => [id, inventoryOf(id)]));
     const byHostname = (hostname: string): readonly Node[] =>

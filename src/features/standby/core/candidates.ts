@@ -13,6 +13,7 @@ import { zoneOf } from "../../../model/node/node-name.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import type { StandbyGroup } from "./groups.ts";
+import { startObstacle } from "./start-obstacle.ts";
 
 /**
  * Returns the nodes that could become the standby and run `tasks`: first those in another zone, then
@@ -20,9 +21,10 @@ import type { StandbyGroup } from "./groups.ts";
  */
 export function candidatesOf(
   view: VolumeView,
-  { names, homeId, record }: StandbyGroup,
+  group: StandbyGroup,
   tasks: readonly Task[],
 ): Result<readonly Node[], string> {
+  const { names, homeId, record } = group;
   // A damaged copy is made again in a new pool, which may be on the same node.
   const formerId = record?.copyCheck?.damage ? "" : record?.nodeId;
   const others = view.nodes
@@ -43,13 +45,16 @@ export function candidatesOf(
     id === record?.nodeId || names.some((name) => hasCopy(view, id, name));
   const fitting = [able.filter((node) => !isNear(node)), able.filter(isNear)].flatMap((among) => {
     const found = targetsOf(view, request, among);
-    return (found.ok ? found.value : []).toSorted(
-      (left, right) => Number(hasOldCopy(left)) - Number(hasOldCopy(right)),
-    );
+    return (found.ok ? found.value : [])
+      .filter((node) => !startObstacle(view, group, node))
+      .toSorted((left, right) => Number(hasOldCopy(left)) - Number(hasOldCopy(right)));
   });
   if (fitting.length > 0) return ok(fitting);
   const first = targetsOf(view, { ...request, node: able[0] });
-  return err(first.ok ? "the other nodes are being drained" : first.error);
+  if (!first.ok) return first;
+  return err(
+    (able[0] && startObstacle(view, group, able[0])) ?? "the other nodes are being drained",
+  );
 }
 
 /** True if the user has ruled the node out for the group's services. */

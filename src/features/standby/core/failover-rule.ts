@@ -14,6 +14,7 @@ import { FAILOVER_SILENCE_MS, REBOOT_MS } from "../../../model/node/timers.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isExcluded } from "./candidates.ts";
 import type { StandbyGroup } from "./groups.ts";
+import { startObstacle } from "./start-obstacle.ts";
 import { mayWriteOn } from "./write-times.ts";
 import { isAwaitedHome } from "../../../manager/volumes/core/awaited-homes.ts";
 
@@ -56,9 +57,9 @@ export function autoObstacle(view: VolumeView, group: StandbyGroup): string | un
     .flatMap((name) => view.nodes.get(offeredCopy(view, name)?.nodeId ?? "") ?? [])
     .find((each) => !isExcluded(group, each));
   if (newer) return `${displayName(newer)} has a newer copy than the standby`;
-  if (group.record.conflict !== "") return conflictObstacle(group, node);
+  if (group.record.conflict !== "") return conflictObstacle(view, group, node);
   if (contactLagMsOf(group.record) > MAX_LAG_MS) return "its copy is too old";
-  const obstacle = placementObstacle(group, node);
+  const obstacle = placementObstacle(view, group, node);
   if (obstacle !== undefined) return obstacle;
   const writer = group.uses.find((use) => writesWithoutLease(use, group.homeId));
   if (writer)
@@ -102,14 +103,23 @@ export function isRebootAnnounced(node: Node | undefined): boolean {
 }
 
 /** A home that is older starts no task, and has nothing that the copy lacks. So neither leases nor the lag count. */
-function conflictObstacle(group: StandbyGroup, standby: Node): string | undefined {
+function conflictObstacle(
+  view: VolumeView,
+  group: StandbyGroup,
+  standby: Node,
+): string | undefined {
   if (group.record?.conflict !== "older" || runsOnHome(group))
     return "its home may have writes that the copy lacks";
-  return placementObstacle(group, standby);
+  return placementObstacle(view, group, standby);
 }
 
-function placementObstacle(group: StandbyGroup, standby: Node): string | undefined {
-  if (isReady(standby) && !isExcluded(group, standby)) return undefined;
+export function placementObstacle(
+  view: VolumeView,
+  group: StandbyGroup,
+  standby: Node,
+): string | undefined {
+  if (conditionOf(standby) === "unfit") return `${displayName(standby)} is unfit`;
+  if (isReady(standby) && !isExcluded(group, standby)) return startObstacle(view, group, standby);
   return `${displayName(standby)} is paused, drained or excluded by a constraint`;
 }
 

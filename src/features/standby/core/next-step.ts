@@ -15,11 +15,13 @@ import { isExcluded } from "./candidates.ts";
 import {
   isFailoverDue,
   isRebootAnnounced,
+  placementObstacle,
   promotionProblem,
   wantsTasks,
   type HomeSilence,
 } from "./failover-rule.ts";
 import { hasService, type StandbyGroup } from "./groups.ts";
+import { startObstacle } from "./start-obstacle.ts";
 
 /** A move into or out of a pool restarts the services, so it waits for the end of a deployment. */
 const SETTLE_MS = 20_000;
@@ -78,7 +80,7 @@ export function neededSteps(
     switch: isWanted && mustLeave(view, group, home, node),
     relocate:
       isSettled && isReady(home) && (mode === undefined ? isPooled : isWanted && strays.length > 0),
-    choose: isWanted && isPooled && (!node || isUnfit(group, node, history)),
+    choose: isWanted && isPooled && (!node || needsSuccessor(view, group, node, history)),
     copy: isPooled && group.refusal === undefined && takesRounds(node),
     measure: isPooled && record !== undefined,
   };
@@ -158,10 +160,11 @@ function mustLeave(
 ): boolean {
   if (home.spec.availability !== NodeSpec_Availability.DRAIN || !wantsTasks(group)) return false;
   if (group.record?.copyCheck?.damage) return false;
-  return !!node && isReady(node) && !isExcluded(group, node) && !promotionProblem(view, group);
+  return !!node && !placementObstacle(view, group, node) && !promotionProblem(view, group);
 }
 
-function isUnfit(
+function needsSuccessor(
+  view: VolumeView,
   group: StandbyGroup,
   node: Node,
   { standbyDownMs, standbyFaults, stalls }: GroupHistory,
@@ -172,5 +175,7 @@ function isUnfit(
   // A damaged home cannot send all its data, and each attempt would hold up the rounds.
   if (homeCheck?.damage) return isAway;
   const isFailing = standbyFaults >= MAX_FAULTS || stalls > 0 || !!copyCheck?.damage;
-  return isAway || isFailing || isExcluded(group, node);
+  const isUseless =
+    conditionOf(node) === "unfit" || (isReady(node) && !!startObstacle(view, group, node));
+  return isAway || isFailing || isUseless || isExcluded(group, node);
 }

@@ -18,6 +18,7 @@ import { moveReporter } from "../../volumes/manager/move-progress.ts";
 import { imagesOf, measure, movePlanOf } from "../../volumes/manager/move.ts";
 import { promotionProblem } from "../core/failover-rule.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
+import { startObstacle } from "../core/start-obstacle.ts";
 import { changeHomes, makeWay, markFormerCopies, openCopy } from "./promote.ts";
 import { linkRecord, sameGroup } from "./records.ts";
 import { copyOnce } from "./round.ts";
@@ -141,7 +142,8 @@ async function repeatSnapshot(call: StandbyCall, { names, nodeId }: Standby): Pr
 
 /** Throws unless the standby has every volume, and can run the services. */
 export function planSwitch(tx: ReadTx, planned: StandbyGroup, nowMs: number): MovePlan {
-  const { names, homeId: sourceId, record } = checked(tx, planned);
+  const group = checked(tx, planned);
+  const { names, homeId: sourceId, record } = group;
   // A volume that no service mounts has a plan of its own.
   const plans = names.map((name) => movePlanOf(tx, makeMoveVolumeRequest({ name })));
   const services = [
@@ -150,6 +152,8 @@ export function planSwitch(tx: ReadTx, planned: StandbyGroup, nowMs: number): Mo
   const tasks = followerTasks({ names, services }, nowMs);
   const node = tx.nodes.get(record?.nodeId ?? "");
   orPrecondition(targetsOf(volumeView(tx), { names: [], tasks, node, sourceId, replace: false }));
+  const obstacle = node && startObstacle(volumeView(tx), group, node);
+  if (obstacle !== undefined) precondition(obstacle);
   const source = plans[0]?.source ?? precondition("it has no volumes");
   return { names, source, services, running: plans.flatMap(({ running }) => running) };
 }

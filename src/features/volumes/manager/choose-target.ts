@@ -1,4 +1,5 @@
 import { OperationalError } from "../../../base/errors.ts";
+import { followerCount } from "../../../manager/volumes/core/followers.ts";
 import {
   TaskState,
   type Node,
@@ -16,14 +17,8 @@ import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import type { CommandCall } from "./command-call.ts";
 import { optionalNode } from "../../../manager/control-api/volumes.ts";
-import { LABELS } from "../../../model/labels/table.ts";
-import { plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
-import { directoriesOf } from "../../../model/task/directories.ts";
 import { directoryPath } from "../../../manager/volumes/core/directories.ts";
 import { orPrecondition } from "../../../manager/validation/refuse.ts";
-
-/** Bounds the time of the check. */
-const MAX_CHECKED_REPLICAS = 200;
 
 export interface TargetNeeds {
   readonly names: readonly string[];
@@ -90,15 +85,6 @@ export function followerTasks(
       newTask(service, { ...origin, id: `${service.id}.${index}`, defaultLogDriver: undefined }),
     ),
   );
-}
-
-/** Replicas that share their data all need room on the target. */
-function followerCount({ spec }: Service, names: readonly string[]): number {
-  const shared = LABELS.sharedVolumes.read(spec.annotations.labels)
-    ? plainVolumeNamesOf(spec.task)
-    : directoriesOf(spec.task).map(({ name }) => name);
-  const isShared = shared.some((name) => names.includes(name));
-  return isShared ? Math.min(Number(spec.replicated?.replicas ?? 0) || 1, MAX_CHECKED_REPLICAS) : 1;
 }
 
 /** Returns the fields of an order that say where the node puts a copy. */

@@ -9,6 +9,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { STEADY_MS } from "../../../model/node/timers.ts";
 import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { Balance, type BalancingMove } from "../../../scheduler/balance.ts";
+import { keptRooms } from "../../volumes/core/kept-room.ts";
 import { volumeRuleOf } from "../../volumes/core/volume-rule.ts";
 import { TASKS_PER_TURN, TimeSlice, forEachInTurns } from "../../../system/async/pacing.ts";
 import { nodeName, slotName } from "../../orchestrator/explain/cluster-view.ts";
@@ -54,6 +55,7 @@ export async function planMoves(
   );
   const balance = new Balance(nodes);
   await forEachInTurns(clock, tasks, TASKS_PER_TURN, (task) => balance.addTask(task), signal);
+  balance.keepRoom(store.view((tx) => keptRooms(volumeView(tx))));
   const each = slicedVisits(new TimeSlice(clock), signal);
   const obstacles = new Map<Service, Obstacle | undefined>();
   await each(options.services, (service) =>

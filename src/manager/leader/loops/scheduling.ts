@@ -9,6 +9,8 @@ import { replacesTaskOn } from "../../orchestrator/moves/replacement.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import { type Change, type ReadTx, type WriteTx, MAX_WRITES } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
+import { keptRooms } from "../../volumes/core/kept-room.ts";
+import { STANDBYS, volumeView } from "../../volumes/volume-records.ts";
 import type { LeaderDeps } from "../loop-deps.ts";
 import { affectsVolumes, claimVolumes, followVolumes } from "../../volumes/volume-placement.ts";
 import { encodeReason } from "../../../model/status/reasons.ts";
@@ -80,6 +82,7 @@ class ChangeBuffer {
   readonly #refused = new Set<string>();
   readonly #nodes = new Set<string>();
   #hasVolumeChange = false;
+  #mayChangeRooms = true;
 
   addAll(tx: ReadTx): void {
     for (const { id } of tx.nodes.all()) this.#nodes.add(id);
@@ -92,7 +95,8 @@ class ChangeBuffer {
     if (kind === "task") this.#tasks.push({ task: object, isGone: action === "remove" });
     else if (kind === "node") this.#nodes.add(object.id);
     else if (affectsVolumes(change)) this.#hasVolumeChange = true;
-    else return;
+    else if (!STANDBYS.isChangedBy(change)) return;
+    this.#mayChangeRooms ||= kind !== "task";
     this.wake.set();
   }
 
@@ -107,6 +111,8 @@ class ChangeBuffer {
     scheduler.setDefaultPlacement(LABELS.placement.read(labels));
     if (this.#hasVolumeChange) scheduler.retryAll();
     this.#hasVolumeChange = false;
+    if (this.#mayChangeRooms) scheduler.keepRoom(keptRooms(volumeView(tx)));
+    this.#mayChangeRooms = false;
     let nodeCount = 0;
     for (const id of this.#nodes) {
       if (nodeCount++ === CHANGES_PER_STEP) return false;

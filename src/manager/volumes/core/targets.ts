@@ -121,7 +121,7 @@ function copyProblem(
     : `${host} has a superseded copy of volume ${name}: add --replace and name that node to overwrite it, or run "skein volume rm --superseded ${name}"`;
 }
 
-function claimOrProblem(info: NodeInfo, task: Task): string | undefined {
+export function claimOrProblem(info: NodeInfo, task: Task): string | undefined {
   const failed = FILTERS.map((filter) => filter(task)).find(
     (check) => check?.admits(info) === false,
   );
