@@ -35,6 +35,7 @@ import { SimRepositories } from "./repositories.ts";
 import * as standby from "../../src/features/standby/manager/commands.ts";
 import { hostOf } from "../../src/base/notation/host-port.ts";
 import { hardwareOf } from "./hardware.ts";
+import { hostChecks } from "./host-checks.ts";
 
 /** Arguments of `skein join`. */
 export interface JoinArguments {
@@ -111,7 +112,10 @@ export async function runNode(
     ...((machine.reportsMissingEngine || machine.checksHost) && {
       describeWithoutEngine: () => describeSkein(withoutEngine(machine), machine, facts.nodeId),
     }),
-    ...(machine.checksHost && { onDegraded: (error) => log.warn("disk failure", { error }) }),
+    ...(machine.checksHost && {
+      checks: hostChecks(machine, process),
+      onDegraded: (error) => log.warn("disk failure", { error }),
+    }),
     ...loadReporting(machine.engine, clock),
     describe: async (signal) => describeSkein(await engine.describe(signal), machine, facts.nodeId),
   };
