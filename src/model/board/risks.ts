@@ -35,7 +35,7 @@ const NODE_FAILURE = object({
   hasRoom: flag,
   keepsQuorum: flag,
   keepsEntry: described(flag, "False if visitors would still be sent to the node."),
-  notes: described(list(text), "Sentences on the room, the quorum and the entry."),
+  notes: described(list(text), "Sentences on delays, the room, the quorum and the entry."),
 });
 export type NodeFailure = TypeOf<typeof NODE_FAILURE>;
 
@@ -69,6 +69,7 @@ export const NAMED_KINDS = [
   "constraint",
   "replicas",
   "restart",
+  "entry",
 ];
 
 /** True if the list has the key, or only its kind. */

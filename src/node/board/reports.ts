@@ -105,7 +105,7 @@ export class Reports {
     }
     await slice.renew();
     return {
-      risks: read((view) => findRisks(view, fates.flat())),
+      risks: read((view) => findRisks(view, fates.flat(), forecast.stuckJobs)),
       nodes: failures.sort((left, right) => compareNames(left.name, right.name)),
     };
   }

@@ -1,6 +1,6 @@
 import { listNames } from "../../../base/text.ts";
 import { satisfiesAll } from "../../../model/constraint.ts";
-import { isUp } from "../../../model/node/condition.ts";
+import { takesTasks } from "../../../model/node/condition.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
@@ -30,7 +30,7 @@ export function constraintRisks(view: RiskView, fates: readonly Fate[]): readonl
   ];
 }
 
-function secondNode(view: RiskView, fate: Fate): Change {
+export function secondNode(view: RiskView, fate: Fate): Change {
   const { service, task } = fate;
   const files = homelessFiles(view.volumes, fate);
   if (files.length > 0) {
@@ -56,7 +56,7 @@ function secondNode(view: RiskView, fate: Fate): Change {
 export function reactivationFor({ tx }: RiskView, { task }: Fate): Change | undefined {
   const idle = tx.nodes
     .all()
-    .filter((node) => isUp(node) && !isReady(node) && !isHeld(node))
+    .filter((node) => takesTasks(node) && !isReady(node) && !isHeld(node))
     .find((node) => node.id !== task.nodeId && satisfiesAll(node, constraintsOf(task.spec)));
   return (
     idle && {

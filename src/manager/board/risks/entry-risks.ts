@@ -1,5 +1,12 @@
+import { groupBy } from "../../../base/object/group-by.ts";
+import { listNames } from "../../../base/text.ts";
+import { capitalized } from "../../../model/board/text.ts";
 import { findProxy } from "../../../model/proxy/proxy-service.ts";
 import { PortConfig_PublishMode } from "../../../model/generated/types.ts";
+import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
+import { serviceName } from "../rows.ts";
+import { reactivationFor, secondNode } from "./constraint-risks.ts";
+import type { Fate } from "./forecast.ts";
 import type { FoundRisk, RiskView } from "./risk-view.ts";
 
 /** True if visitors reach the cluster through several nodes. */
@@ -19,6 +26,7 @@ export function entryOutlook(
   view: RiskView,
   nodeId: string,
   keepsQuorum: boolean,
+  stuckJobs: readonly Fate[] = [],
 ): { readonly holds: boolean; readonly text: string } | undefined {
   const { nodes, jobs } = view.entry;
   const listed = nodes.filter(({ isListed }) => isListed);
@@ -32,11 +40,17 @@ export function entryOutlook(
   if (jobs.length === 0) return stays("no job applies the entry list");
   if (!job) return stays("the job that applies the entry list has not succeeded");
   if (!keepsQuorum) return stays("the entry list does not change without a quorum");
+  const stuck = stuckJobs.find(({ task }) => task.nodeId === nodeId);
+  if (stuck) return stays(`${serviceName(stuck.service)} can run on no other node`);
   return { holds: true, text: `${job.name} sends visitors to the other nodes.` };
 }
 
-export function entryRisks(view: RiskView): readonly FoundRisk[] {
-  if (view.entry.jobs.length > 0 || !hasVisitors(view)) return [];
+export function entryRisks(view: RiskView, stuckJobs: readonly Fate[] = []): readonly FoundRisk[] {
+  if (!hasVisitors(view)) return [];
+  if (view.entry.jobs.length > 0)
+    return [...groupBy(stuckJobs, ({ service }) => service.id).values()].flatMap(
+      (own) => stuckJobRisk(view, own) ?? [],
+    );
   return [
     {
       key: "entry",
@@ -46,4 +60,22 @@ export function entryRisks(view: RiskView): readonly FoundRisk[] {
         'Add a job with "x-skein: { run_on: entry }" that updates DNS. Accept this risk if a load balancer or keepalived checks the nodes.',
     },
   ];
+}
+
+/** `fates` are those of one job. With one listed node, the job would have no address to apply. */
+function stuckJobRisk(view: RiskView, fates: readonly Fate[]): FoundRisk | undefined {
+  const [first] = fates;
+  if (!first || view.entry.nodes.filter(({ isListed }) => isListed).length < 2) return undefined;
+  const name = serviceName(first.service);
+  const hosts = listNames(fates.map(({ task }) => nodeName(view.tx, task.nodeId)).sort());
+  const change = first.obstacles.includes("constraint")
+    ? secondNode(view, first)
+    : reactivationFor(view, first);
+  return {
+    key: `entry:${name}`,
+    title: `${name} cannot run if ${fates.length > 1 ? "one of " : ""}${hosts} fails`,
+    detail: `Visitors would still be sent to that node. ${capitalized(first.error)}.`,
+    serviceId: first.service.id,
+    ...(change ?? { advice: "To add a node:", command: "skein node add root@HOST" }),
+  };
 }

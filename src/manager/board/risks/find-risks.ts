@@ -23,7 +23,11 @@ import type { FoundRisk, RiskView } from "./risk-view.ts";
 const SAFE_MANAGERS = 3;
 
 /** Lists the risks: to data first, then to isolation, then to availability. `all` covers every node. */
-export function findRisks(view: RiskView, all: readonly Fate[]): readonly Risk[] {
+export function findRisks(
+  view: RiskView,
+  all: readonly Fate[],
+  stuckJobs: readonly Fate[] = [],
+): readonly Risk[] {
   const { tx } = view;
   const fates = all.toSorted((a, b) =>
     compareNames(serviceName(a.service), serviceName(b.service)),
@@ -37,7 +41,7 @@ export function findRisks(view: RiskView, all: readonly Fate[]): readonly Risk[]
     ...managerRisks(view),
     ...unreachableManagerRisks(view),
     // With one node, the only cure for any outage is another.
-    ...(tx.nodes.size > 1 ? outageRisks(view, fates) : []),
+    ...(tx.nodes.size > 1 ? [...outageRisks(view, fates), ...entryRisks(view, stuckJobs)] : []),
     ...settingRisks(view),
   ].map((risk) => ({ ...risk, isAccepted: isAccepted(accepted, risk.key) }));
 }
@@ -51,7 +55,6 @@ function outageRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk
     ...standbyRisks(view, fates),
     ...roomRisks(view, fates),
     ...[...byService].flatMap(([service, own]) => serviceRisks(view, service, own)),
-    ...entryRisks(view),
   ];
 }
 

@@ -1,6 +1,7 @@
 import { satisfiesAll } from "../../../model/constraint.ts";
 import {
   TaskState,
+  makeTask,
   makeTaskStatus,
   type Node,
   type Service,
@@ -51,6 +52,8 @@ export class Forecast {
   readonly running = new Counter();
   /** Running tasks that stop without a quorum. */
   readonly leased: Task[] = [];
+  /** The entry jobs that could not run after a failure. Each task names the failed node. */
+  readonly stuckJobs: Fate[] = [];
   readonly #scheduler = new Scheduler();
   readonly #nowMs: number;
 
@@ -70,8 +73,8 @@ export class Forecast {
     if (needsLease(task)) this.leased.push(task);
   }
 
-  /** Leaves the scheduler as it was, so that the next node can be tried. Jobs are left out. */
-  fail({ tx, volumes }: RiskView, node: Node): readonly Fate[] {
+  /** Leaves the scheduler as it was, so that the next node can be tried. Returns no jobs. */
+  fail({ tx, volumes, entry }: RiskView, node: Node): readonly Fate[] {
     const failed = new FailedView(volumes, node);
     const tasks = tx.tasks
       .onNode(node.id)
@@ -105,12 +108,27 @@ export class Forecast {
         wave.map(({ next }) => next),
         errors,
       );
+    if (entry.nodes.some(({ nodeId, isListed }) => isListed && nodeId === node.id))
+      for (const job of entry.jobs.flatMap(({ name }) => tx.services.byName(name) ?? []))
+        this.#tryJob(tx, failed, job);
     for (const { next } of movable) this.#scheduler.removeTask(next.id);
     this.#scheduler.putNode(node);
     return cases.map(({ next, fate }) => {
       const error = errors.get(next.id);
       return error === undefined ? fate : { ...fate, obstacles: ["room"], error };
     });
+  }
+
+  #tryJob(tx: ReadTx, failed: FailedView, service: Service): void {
+    const next = this.#replacementOf(tx, service, makeTask({ id: service.id }));
+    const errors = new Map<string, string>();
+    this.#place(failed, [next], errors);
+    this.#scheduler.removeTask(next.id);
+    const error = errors.get(next.id);
+    if (error === undefined) return;
+    const obstacles = [isConstrained(failed, next) ? "constraint" : "room"] as const;
+    const task = { ...next, nodeId: failed.node.id };
+    this.stuckJobs.push({ service, task, obstacles, volumes: [], error, delayMs: 0 });
   }
 
   #replacementOf(tx: ReadTx, service: Service, task: Task): Task {
@@ -137,15 +155,22 @@ export class Forecast {
   }
 }
 
+/** True if no remaining node satisfies the task's constraints. */
+function isConstrained({ view }: FailedView, { spec }: Task): boolean {
+  const constraints = constraintsOf(spec);
+  const admits = (node: Node): boolean => isReady(node) && satisfiesAll(node, constraints);
+  return constraints.length > 0 && !view.nodes.all().some(admits);
+}
+
 function obstaclesOf(
   tx: ReadTx,
-  { view, node }: FailedView,
+  failed: FailedView,
   service: Service,
   task: Task,
   next: Task,
 ): Pick<Fate, "obstacles" | "volumes"> {
   if (isPerNode(service)) return { obstacles: ["global"], volumes: [] };
-  const others = view.nodes.all().filter(isReady);
+  const { view, node } = failed;
   const rule = volumeRuleOf(view, next);
   const isBound =
     rule !== undefined && !view.nodes.all().some(({ id }) => id !== node.id && rule.admits(id));
@@ -153,10 +178,9 @@ function obstaclesOf(
   const volumes = [...new Set(names)].filter(
     (name) => !isAnchor(name) && currentHome(view, name)?.nodeId === node.id,
   );
-  const constraints = constraintsOf(next.spec);
   const found = {
     data: volumes.length > 0,
-    constraint: constraints.length > 0 && !others.some((each) => satisfiesAll(each, constraints)),
+    constraint: isConstrained(failed, next),
     restart: !mayRestart(task, tasksInSlotOf(tx, task)),
   };
   const obstacles = (["data", "constraint", "restart"] as const).filter((each) => found[each]);

@@ -15,6 +15,7 @@ import { serviceName } from "../rows.ts";
 import { entryOutlook } from "./entry-risks.ts";
 import type { Fate, Forecast } from "./forecast.ts";
 import { homelessFiles } from "./homeless-files.ts";
+import { patienceNotes } from "./patience-notes.ts";
 import { withUnsavedWrites } from "./redis-risks.ts";
 import type { RiskView } from "./risk-view.ts";
 
@@ -50,8 +51,9 @@ export function nodeFailure(
     );
   const movedTasks = keepsQuorum ? fates.filter(isReplaced).length : 0;
   const unplaced = fates.filter(({ obstacles }) => obstacles.includes("room")).length;
-  const entry = entryOutlook(view, node.id, keepsQuorum);
+  const entry = entryOutlook(view, node.id, keepsQuorum, forecast.stuckJobs);
   const notes = [
+    ...(keepsQuorum ? patienceNotes(view, fates.filter(isReplaced)) : []),
     unplaced > 0 && `The other nodes lack room for ${counted(unplaced, "task")}.`,
     unplaced === 0 &&
       movedTasks > 0 &&
