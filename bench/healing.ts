@@ -1,9 +1,10 @@
-/** `npm run bench -- healing [--events follower,leader,all-off,two-off,manager,in-turn] [--local-first]` */
+/** `npm run bench -- healing [--events NAME,...] [--local-first]` */
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { NODE_VERSION } from "../tools/release/node-binary.ts";
 import { cachedNode } from "../tools/test/cached-node.ts";
 import { EVENTS, type HealingEvent, type Phase } from "./healing/events.ts";
+import { DATABASE_EVENTS, compareFailovers } from "./healing/failovers.ts";
 import { Site } from "./healing/site.ts";
 import { rowText, tableText, type Row } from "./healing/table.ts";
 import { Visitor } from "./healing/visitor.ts";
@@ -24,14 +25,15 @@ export async function benchHealing(print: (text: string) => void): Promise<unkno
   });
   const names = select(
     "--events",
-    EVENTS.map(({ name }) => name),
+    [...EVENTS.map(({ name }) => name), ...DATABASE_EVENTS],
     values.events,
   );
   const node = process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION);
   const rows: Row[] = [];
   const failures: string[] = [];
   for (const event of EVENTS.filter(({ name }) => names.includes(name))) {
-    const size = { hosts: event.hosts, managers: event.managers, spares: 1 };
+    const { hosts, managers, hasOwnDisks = false } = event;
+    const size = { hosts, managers, hasOwnDisks, spares: 1 };
     const onRow = (row: Row): void => {
       rows.push(row);
       print(rowText(row));
@@ -44,9 +46,10 @@ export async function benchHealing(print: (text: string) => void): Promise<unkno
       print(`${event.name} failed: ${String(error)}`);
     });
   }
-  print(`\n${tableText(rows)}\n`);
+  if (rows.length > 0) print(`\n${tableText(rows)}\n`);
   if (failures.length > 0) print(`Incomplete. Repeat with --events ${failures.join()}`);
-  return { bench: "healing", seconds: Math.round(process.uptime()), rows, failures };
+  const database = await compareFailovers(names, node, print);
+  return { bench: "healing", seconds: Math.round(process.uptime()), rows, database, failures };
 }
 
 async function runEvent(

@@ -1,3 +1,4 @@
+import { OwnDisk } from "../../test/e2e/sick/own-disk.ts";
 import type { Layout } from "./project.ts";
 import type { Site } from "./site.ts";
 
@@ -15,6 +16,7 @@ export interface HealingEvent {
   readonly name: string;
   readonly hosts: number;
   readonly managers: number;
+  readonly hasOwnDisks?: boolean;
   /** h1 is the leader. */
   readonly layout: Layout;
   readonly phases: readonly Phase[];
@@ -28,6 +30,17 @@ const off =
   (site: Site) =>
     site.powerOff(names);
 const on = (name: string) => (site: Site) => site.powerOn(name);
+
+/** A fault of h2, which has the cache and the single web server. */
+function sickHost(name: string, title: string, act: Phase["act"]): HealingEvent {
+  return {
+    name,
+    ...THREE,
+    hasOwnDisks: true,
+    layout: { single: ["h2"], pair: ["h1", "h3"], cache: ["h2"], db: ["h3"] },
+    phases: [{ title, act, seconds: 75, endsWhenServed: true }],
+  };
+}
 
 export const EVENTS: readonly HealingEvent[] = [
   {
@@ -94,7 +107,7 @@ export const EVENTS: readonly HealingEvent[] = [
     layout: { single: ["h2"], pair: ["h1", "h2"], cache: ["h2"], db: ["h2"] },
     phases: [
       { title: "two hosts: the manager is off", act: off("h1"), seconds: 15 },
-      { title: "then the database crashes", act: (site) => site.crash("db", "h2"), seconds: 15 },
+      { title: "then the database crashes", act: (site) => site.crash(["db"], "h2"), seconds: 15 },
       { title: "then the manager returns", act: on("h1"), seconds: 40, endsWhenServed: true },
     ],
   },
@@ -108,4 +121,16 @@ export const EVENTS: readonly HealingEvent[] = [
       { title: "then the manager is off", act: off("h1"), seconds: 15 },
     ],
   },
+  sickHost("disk", "a disk turns read-only, and its tasks crash", (site) =>
+    site.crash(["single", "cache"], "h2", (host) => new OwnDisk(host).turnReadOnly()),
+  ),
+  sickHost("engine", "an engine hangs, and its tasks crash", (site) =>
+    site.crash(["single", "cache"], "h2", (host) => host.pauseEngine()),
+  ),
+  sickHost("network", "a firewall closes UDP 4789 for one host", (site) =>
+    site.cluster.rig.network.lose([
+      { from: ["h2"], to: ["h1", "h3"], match: "udp dport 4789" },
+      { from: ["h1", "h3"], to: ["h2"], match: "udp dport 4789" },
+    ]),
+  ),
 ];

@@ -97,13 +97,24 @@ export class Site {
     await this.#member(name).restart();
   }
 
-  async crash(part: Part, name: string): Promise<void> {
+  /** `fault` comes first, and may leave the engine unable to answer. */
+  async crash(
+    parts: readonly Part[],
+    name: string,
+    fault?: (host: Host) => Promise<void>,
+  ): Promise<void> {
+    const pids = await Promise.all(parts.map((part) => this.#pid(part, name)));
+    await fault?.(this.#host(name));
+    for (const pid of pids) process.kill(pid, "SIGKILL");
+  }
+
+  async #pid(part: Part, name: string): Promise<number> {
     const id = must((await this.#containers(part, name))[0], `a container of ${part}`);
     const { State } = await this.#host(name).getJson<{ State: { Pid: number } }>(
       `/containers/${id}/json`,
     );
     if (State.Pid <= 0) throw new Error(`${part} does not run`);
-    process.kill(State.Pid, "SIGKILL");
+    return State.Pid;
   }
 
   async #label(allows: (part: Part, name: string) => boolean): Promise<void> {

@@ -1,4 +1,5 @@
 import { Rig, type HostSpec } from "../../test/e2e/rig/rig.ts";
+import { OwnDisk } from "../../test/e2e/sick/own-disk.ts";
 import { Daemon } from "../../test/e2e/skein/daemon.ts";
 import { get, timeUntil, type NodeSummary } from "./api.ts";
 
@@ -27,17 +28,26 @@ const HOSTS = 5;
 export const MANAGERS = 3;
 
 /** The spare hosts come last, and have no engine. */
-function upRig(hosts: number, spares: number): Promise<Rig> {
-  const specOf = (index: number): HostSpec => (index < hosts ? {} : { engine: "none" });
-  return Rig.up({ hosts: Array.from({ length: hosts + spares }, (_, index) => specOf(index)) });
+async function upRig(hosts: number, spares: number, hasOwnDisks: boolean): Promise<Rig> {
+  const specOf = (index: number): HostSpec =>
+    index < hosts && !hasOwnDisks ? {} : { engine: "none" };
+  const rig = await Rig.up({
+    hosts: Array.from({ length: hosts + spares }, (_, index) => specOf(index)),
+  });
+  if (hasOwnDisks)
+    await Promise.all(
+      rig.hosts.slice(0, hosts).map((host) => OwnDisk.mount(host).then(() => host.startEngine())),
+    );
+  return rig;
 }
 
 export async function upDocker({
   hosts = HOSTS,
   managers = MANAGERS,
   spares = 0,
+  hasOwnDisks = false,
 } = {}): Promise<Contender> {
-  const rig = await upRig(hosts, spares);
+  const rig = await upRig(hosts, spares, hasOwnDisks);
   const [first, ...others] = rig.hosts.slice(0, hosts);
   if (!first) throw new Error("no host");
   await first.docker("swarm", "init", "--advertise-addr", first.address);
@@ -71,9 +81,15 @@ export async function upDocker({
 /** The daemons run on the program `node`, with `nodeOptions`. */
 export async function upSkein(
   nodeOptions: readonly string[] = [],
-  { hosts = HOSTS, managers = MANAGERS, spares = 0, node = process.execPath } = {},
+  {
+    hosts = HOSTS,
+    managers = MANAGERS,
+    spares = 0,
+    hasOwnDisks = false,
+    node = process.execPath,
+  } = {},
 ): Promise<Contender> {
-  const rig = await upRig(hosts, spares);
+  const rig = await upRig(hosts, spares, hasOwnDisks);
   // At the priority of Docker's daemons.
   const daemons = rig.hosts.slice(0, hosts).map((host) => new Daemon(host, [], 0));
   for (const daemon of daemons) {

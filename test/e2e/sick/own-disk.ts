@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import type { Host } from "../rig/host.ts";
+import { run } from "../rig/shell.ts";
 
 const CREATE = `cd "$1"; truncate -s "$2"G disk.img; mkfs.ext4 -q -m 0 -N 16000 -J size=16 disk.img
 mkdir -p disk data skein; mount -o loop,errors=remount-ro disk.img disk
@@ -9,6 +10,7 @@ for each in data skein; do mkdir -m 700 disk/$each; mount --bind disk/$each $eac
 /** Without this check, a failed mount would direct a fault at this machine's own file system. */
 const FIND_LOOP = `mountpoint -q "$1"; loop=$(basename "$(findmnt -no SOURCE "$1")")
 [ "$(cat /sys/block/$loop/loop/backing_file)" = "$1.img" ]`;
+const THROTTLE = "/sys/fs/cgroup/blkio/blkio.throttle";
 const EXT4_SHUTDOWN = "0x8004587d";
 
 /** A file system that holds one host's engine data and state directory, and that can fail. */
@@ -17,7 +19,7 @@ export class OwnDisk {
   readonly #path: string;
   #thaw: (() => Promise<unknown>) | undefined;
 
-  private constructor(host: Host) {
+  constructor(host: Host) {
     this.#host = host;
     this.#path = join(host.directory, "disk");
   }
@@ -35,19 +37,8 @@ export class OwnDisk {
 
   /** Blocks every write until `thaw`, or until this process ends. */
   async freeze(): Promise<void> {
-    const inHost = ["--target", String(this.#host.record.anchorPid), "--mount"];
-    const guard = spawn(
-      "nsenter",
-      [...inHost, "sh", "-c", 'read _; fsfreeze -u "$0"', this.#path],
-      {
-        stdio: ["pipe", "ignore", "ignore"],
-        detached: true,
-      },
-    );
-    this.#thaw = () => {
-      guard.stdin.end();
-      return once(guard, "exit");
-    };
+    const inHost = ["nsenter", "--target", String(this.#host.record.anchorPid), "--mount"];
+    this.#thaw = undoneBy([...inHost, "sh", "-c", 'read _; fsfreeze -u "$0"', this.#path]);
     await this.run('fsfreeze -f "$1"');
   }
 
@@ -55,6 +46,16 @@ export class OwnDisk {
     const thaw = this.#thaw;
     this.#thaw = undefined;
     await thaw?.();
+  }
+
+  /** Limits the device's writes, as a small cloud disk does. Needs cgroup v1. */
+  async slowDown(bytesPerSecond: number, writesPerSecond: number): Promise<AsyncDisposable> {
+    const device = await this.run("cat /sys/block/$loop/dev");
+    const limit = (bytes: number, writes: number): string =>
+      `echo ${device} ${bytes} >${THROTTLE}.write_bps_device; echo ${device} ${writes} >${THROTTLE}.write_iops_device`;
+    const undo = undoneBy(["sh", "-c", `read _; ${limit(0, 0)}`]);
+    await run(["sh", "-ec", limit(bytesPerSecond, writesPerSecond)]);
+    return { [Symbol.asyncDispose]: undo };
   }
 
   async turnReadOnly(): Promise<void> {
@@ -82,4 +83,13 @@ seq $(df --output=itotal . | tail -1) | xargs touch 2>/dev/null || true`);
   async free(): Promise<void> {
     await this.run('rm -r "$1/filler"');
   }
+}
+
+/** Starts a command that undoes a fault once its input ends: by the returned function, or if this process dies. */
+function undoneBy([program = "", ...args]: readonly string[]): () => Promise<void> {
+  const guard = spawn(program, args, { stdio: ["pipe", "ignore", "ignore"], detached: true });
+  return async () => {
+    guard.stdin.end();
+    await once(guard, "exit");
+  };
 }
