@@ -26,6 +26,8 @@ export interface SiteOptions {
   /** The hosts on which a service begins, if not those of `FIRST_HOSTS`. Later it may run anywhere. */
   readonly on?: Readonly<Record<string, readonly string[]>>;
   readonly change?: (services: Services) => void;
+  /** Named volumes besides `data`. */
+  readonly volumes?: readonly string[];
   /** Runs once the cluster exists, before the project. */
   readonly prepare?: (site: SickSite) => Promise<void>;
 }
@@ -161,7 +163,7 @@ export class SickSite extends StandbyScene {
   }
 
   async #deploy(): Promise<void> {
-    const { hasRoute = false, standby, change, on } = this.#options;
+    const { hasRoute = false, standby, change, on, volumes = [] } = this.#options;
     const services = shopServices(hasRoute, standby);
     change?.(services);
     for (const [name, service] of Object.entries(services))
@@ -177,7 +179,8 @@ export class SickSite extends StandbyScene {
     await this.#label((host) => names.filter((name) => first[name]?.includes(host) ?? true));
     if (hasRoute) await this.#enableProxy();
     this.folder = await ProjectFolder.create(this.manager, "shop");
-    await this.folder.write("compose.yaml", JSON.stringify({ services, volumes: { data: {} } }));
+    const declared = Object.fromEntries(["data", ...volumes].map((name) => [name, {}]));
+    await this.folder.write("compose.yaml", JSON.stringify({ services, volumes: declared }));
     await this.folder.run("skein up");
     await this.#label(() => names);
   }

@@ -19,7 +19,10 @@ export interface TaskJson {
 export interface NodeJson {
   readonly ID: string;
   readonly Spec: { readonly Role: string; readonly Availability: string };
-  readonly Description: { readonly Hostname: string };
+  readonly Description: {
+    readonly Hostname: string;
+    readonly Engine?: { readonly Labels?: Record<string, string> };
+  };
   readonly Status: { readonly State: string };
   readonly ManagerStatus?: { readonly Leader?: boolean; readonly Reachability: string };
 }
