@@ -20,6 +20,8 @@ const POSTGRES_FILES =
   "usr/lib/postgresql/*/lib/plpgsql.so usr/lib/postgresql/*/lib/dict_snowball.so usr/share/postgresql";
 const MARIADB_FILES =
   "usr/sbin/mariadbd usr/bin/mariadb usr/bin/mariadb-install-db usr/bin/my_print_defaults usr/share/m[ya][sr]*";
+const PHP_FILES =
+  "usr/sbin/php-fpm* usr/lib/php/*/mysqlnd.so usr/lib/php/*/mysqli.so usr/share/zoneinfo/Etc usr/share/zoneinfo/UTC";
 const PYTHON_FILES = "usr/bin/python3* usr/lib/python3*";
 
 /** Small images that behave like the official ones. Each has more files in `EXTRAS`. */
@@ -54,8 +56,12 @@ const RECIPES = {
   },
   php: {
     packages: ["php-fpm", "php-mysql"],
-    files:
-      "usr/sbin/php-fpm* usr/lib/php/*/mysqlnd.so usr/lib/php/*/mysqli.so usr/share/zoneinfo/Etc usr/share/zoneinfo/UTC",
+    files: PHP_FILES,
+    config: { Cmd: ["sh", "/entrypoint.sh"], StopSignal: "SIGQUIT" },
+  },
+  wordpress: {
+    packages: ["php-fpm", "php-mysql", "nginx", "wordpress", "wordpress-theme-twentytwentyone"],
+    files: `${PHP_FILES} usr/lib/php/*/ctype.so usr/share/wordpress`,
     config: { Cmd: ["sh", "/entrypoint.sh"], StopSignal: "SIGQUIT" },
   },
   python: {
