@@ -7,27 +7,33 @@ import {
   type Task,
 } from "../model/generated/types.ts";
 import { LABELS } from "../model/labels/table.ts";
-import { isDown, takesTasks } from "../model/node/condition.ts";
+import { isDown, isUp, takesTasks } from "../model/node/condition.ts";
 import { missingForOptions } from "../model/node/container-support.ts";
+import { isAvoided } from "../model/node/findings.ts";
 import { constraintsOf, supportsPlatform } from "../model/task/requirements.ts";
 import { isHeld, isWaitingSuccessor } from "../model/node/hold.ts";
 import { countOf } from "./figures.ts";
-import type { Filter } from "./filter.ts";
+import type { Check, Filter } from "./filter.ts";
 import { hostPorts, type NodeInfo } from "./node-info.ts";
 import { nearestByResources } from "./nearest.ts";
 import { describeMissingPlugins, missingPlugin } from "./plugins.ts";
 
 /** True if the node accepts new tasks. */
 export function isReady(node: Node): boolean {
-  return takesTasks(node) && node.spec.availability === NodeSpec_Availability.ACTIVE;
+  const isActive = node.spec.availability === NodeSpec_Availability.ACTIVE;
+  return isActive && takesTasks(node) && !isAvoided(node);
 }
 
-/** A paused node takes back the tasks that its hold or a volume command has stopped. */
+/**
+ * A paused node takes back the tasks that its hold or a volume command has stopped. An unfit one
+ * passes, because it is the last resort.
+ */
 export function isReadyFor(node: Node, task: Task): boolean {
-  if (node.spec.availability !== NodeSpec_Availability.PAUSE) return isReady(node);
+  if (node.spec.availability !== NodeSpec_Availability.PAUSE)
+    return isUp(node) && node.spec.availability === NodeSpec_Availability.ACTIVE;
   const returns =
     isWaitingSuccessor(task) || LABELS.returnsTo.read(task.annotations.labels) === node.id;
-  return takesTasks(node) && returns && !isHeld(node);
+  return isUp(node) && returns && !isHeld(node);
 }
 
 const ready: Filter = (task) => ({
@@ -36,6 +42,13 @@ const ready: Filter = (task) => ({
   explain: (count) => `${countOf(count, "node")} not available for new tasks`,
   detail: describeUnready,
 });
+
+/** Explains why a task was not placed on a node that passes all filters. */
+export const HEALTHY: Check = {
+  changesWithTasks: false,
+  admits: ({ node }) => !isAvoided(node),
+  explain: (count) => `${countOf(count, "node")} half broken`,
+};
 
 function describeUnready(nodes: readonly NodeInfo[]): string {
   const counts = Counter.of(nodes.map(({ node }) => unreadyReason(node)));

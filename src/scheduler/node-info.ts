@@ -10,9 +10,11 @@ import {
 } from "../model/generated/types.ts";
 import { earlyPullOf } from "../model/labels/early-pull.ts";
 import { LABELS } from "../model/labels/table.ts";
+import { failedBeforeRunning, failedByHost } from "../model/status/stored-texts.ts";
 import { reservedBy, capacityOf } from "../model/task/requirements.ts";
 import { peerKeysOf, type PeerKeys } from "../model/task/peers.ts";
 import { portKey } from "../model/task/port-key.ts";
+import { writesStorage } from "../model/task/shared-storage.ts";
 import { GenericPool } from "./generic-resources.ts";
 
 /** A node with this many failures of a task group within `FAULTY_WINDOW_MS` is ranked last. */
@@ -37,6 +39,17 @@ interface Failure {
 /** Visitors wait for an entry job, so a single failure sends its next task to another node. */
 function isEntryTask({ jobIteration, serviceAnnotations }: Task): boolean {
   return jobIteration !== undefined && LABELS.runOn.isSet(serviceAnnotations.labels);
+}
+
+/**
+ * A node gets two attempts if it could not even start the program, as without a registry. That must
+ * not drive a task away from data that has no home.
+ */
+function weightOf(task: Task): number {
+  if (isEntryTask(task)) return FAULTY_COUNT;
+  const { status, spec } = task;
+  const isRejected = status.state === TaskState.REJECTED && failedBeforeRunning(status);
+  return (isRejected || failedByHost(status)) && !writesStorage(spec) ? FAULTY_COUNT / 2 : 1;
 }
 
 /** An entry job's task that had to be stopped, as at its time limit, also counts as a failure. */
@@ -222,8 +235,7 @@ export class NodeInfo {
     );
     if (existing.some(({ taskId }) => taskId === task.id)) return;
     if (this.#failures.size >= MAX_FAILING_GROUPS) this.#failures.clear();
-    const weight = isEntryTask(task) ? FAULTY_COUNT : 1;
-    this.#failures.set(key, [...existing, { taskId: task.id, atMs, weight }]);
+    this.#failures.set(key, [...existing, { taskId: task.id, atMs, weight: weightOf(task) }]);
   }
 
   /**

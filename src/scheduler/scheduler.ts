@@ -7,6 +7,7 @@ import { LABELS } from "../model/labels/table.ts";
 import { mountsNamedVolume } from "../model/task/named-volumes.ts";
 import { crowdingFor, type Crowding } from "./crowding.ts";
 import type { Restriction } from "./filter.ts";
+import { HEALTHY } from "./filters.ts";
 import { admitsAll, checksOf, explain, noSuitableNode } from "./fit.ts";
 import { groupKey, countsAsFailure, isActive, NodeInfo } from "./node-info.ts";
 import { spreadTree, type SpreadOptions } from "./spread.ts";
@@ -15,7 +16,7 @@ import type { WaitReason } from "../model/status/stored-texts.ts";
 import { fullDiskOf } from "../model/disks/space.ts";
 import { sharedStorageOf } from "../model/task/shared-storage.ts";
 import { KeptRooms, type KeptRoom } from "./kept-room.ts";
-import { tiersOf } from "./tiers.ts";
+import { tiersOf, type Tier } from "./tiers.ts";
 
 export interface Placement {
   readonly taskId: string;
@@ -53,6 +54,7 @@ export class Scheduler {
 
   #defaultPlacement: "spread" | "binpack" = "spread";
   #restrictionOf: (task: Task) => Restriction | undefined = () => undefined;
+  #replacesTaskOn: (task: Task, node: Node) => boolean = () => false;
 
   /** True if another round has pending tasks to try. */
   get hasUntried(): boolean {
@@ -79,6 +81,11 @@ export class Scheduler {
   /** Replaces the rooms that tasks of other services leave free. */
   keepRoom(rooms: readonly KeptRoom[]): void {
     if (this.#rooms.set(rooms)) this.#waiting.retryAll();
+  }
+
+  /** Identifies the tasks that replace one on a half-broken node. They wait for a healthy one. */
+  setMoves(replacesTaskOn: (task: Task, node: Node) => boolean): void {
+    this.#replacesTaskOn = replacesTaskOn;
   }
 
   /** Call it when a restriction may have changed. */
@@ -216,13 +223,13 @@ export class Scheduler {
       packs: (placementOf(first) ?? this.#defaultPlacement) === "binpack",
       maxPlacements: tasks.length,
     };
-    const next = tasks[this.#spread(tasks, tiersOf(first, nodes), options, round.placements)];
+    const [next] = this.#spread(tasks, tiersOf(first, nodes), options, round.placements);
     if (next === undefined) {
       this.#waiting.retryGroup(first); // The round's limit may have left tasks in the group.
       return;
     }
     const rejection = this.#rooms.reserving(this.#rooms.against(first).firm, (note) => {
-      const found = explain(checks, nodes);
+      const found = explain([...checks, HEALTHY], nodes);
       const lacksRoom = found.reason === "resources" || found.reason === "host_port";
       return lacksRoom ? { ...found, detail: found.detail + note } : found;
     });
@@ -234,29 +241,30 @@ export class Scheduler {
     }
   }
 
-  /** Places as many of a group's tasks as fit, and returns their number. */
+  /** Places as many of a group's tasks as fit, and returns the others. */
   #spread(
     tasks: readonly Task[],
-    tiers: readonly (readonly NodeInfo[])[],
+    tiers: readonly Tier[],
     options: SpreadOptions,
     placements: Placement[],
-  ): number {
+  ): readonly Task[] {
     const { all, firm } = this.#rooms.against(must(tasks[0], "a group has a task"));
-    let placedCount = 0;
-    const fill = (tier: readonly NodeInfo[]): void => {
-      const tree = spreadTree(tier, options);
-      for (const task of tasks.slice(placedCount)) {
+    const remaining = new Set(tasks);
+    const fill = ({ nodes, isLastResort }: Tier): void => {
+      const tree = spreadTree(nodes, options);
+      for (const task of remaining) {
         const node = tree.best?.node;
         if (node === undefined) break;
+        if (isLastResort && nodes.some((each) => this.#replacesTaskOn(task, each.node))) continue;
         placements.push(this.#place(task, node, { preassigned: false }));
         tree.advance();
-        placedCount++;
+        remaining.delete(task);
       }
     };
     for (const tier of tiers)
       for (const rooms of all.length > firm.length ? [all, firm] : [firm])
-        if (placedCount < tasks.length) this.#rooms.reserving(rooms, () => fill(tier));
-    return placedCount;
+        if (remaining.size > 0) this.#rooms.reserving(rooms, () => fill(tier));
+    return [...remaining];
   }
 
   #place(task: Task, node: NodeInfo, { preassigned }: { preassigned: boolean }): Placement {

@@ -65,9 +65,10 @@ function sessionRoutes(
       const session = await dispatcher.open(registration, request.sessionId, machine);
       yield* sessionMessages(dispatcher, deps, session, context.signal);
     }),
-    serve(DispatcherService.Heartbeat, async ({ sessionId }, context) => {
+    serve(DispatcherService.Heartbeat, async ({ sessionId, unknownFields }, context) => {
       const dispatcher = leading();
       const session = dispatcher.sessionOf(callerIdOf(context), sessionId);
+      dispatcher.findings.onHeartbeat(session.nodeId, unknownFields);
       return makeHeartbeatResponse({ period: dispatcher.heartbeat(session, context.forwardedBy) });
     }),
     ...agentRoutes(deps, leading),

@@ -11,6 +11,7 @@ import { STREAMS_PER_TURN, TurnLimit, forEachInTurns } from "../../system/async/
 import { ClusterUpdates } from "./cluster-updates.ts";
 import type { DispatcherDeps } from "./dispatcher-deps.ts";
 import { FailureDetector } from "./failure-detector.ts";
+import { FindingWriter } from "./finding-writer.ts";
 import { requireNode, refreshReady, writeReady, type Registration } from "./node-writes.ts";
 import type { DispatcherOptions } from "./core/options.ts";
 import { RegistrationLimit } from "./registration-limit.ts";
@@ -35,6 +36,7 @@ export class LeadingDispatcher {
   readonly sendLimit: TurnLimit;
   /** For a session's first message, which would time out behind a deployment's assignments. */
   readonly openLimit: TurnLimit;
+  readonly findings: FindingWriter;
   readonly #deps: DispatcherDeps;
   readonly #options: DispatcherOptions;
   readonly #prng: Prng;
@@ -50,6 +52,7 @@ export class LeadingDispatcher {
     this.#options = options;
     this.sendLimit = new TurnLimit(clock, MESSAGES_PER_TURN);
     this.openLimit = new TurnLimit(clock, MESSAGES_PER_TURN);
+    this.findings = new FindingWriter(deps);
     this.#prng = deps.entropy.prng();
     this.#registrations = new RegistrationLimit(clock, {
       maxCount: options.maxRegistrations,
@@ -110,6 +113,7 @@ export class LeadingDispatcher {
     try {
       await runConcurrently(signal, [
         (inner) => this.#failureDetector.run(inner),
+        (inner) => this.findings.run(inner),
         (inner) => this.#statuses.run(inner),
         (inner) => this.#clusterUpdates.run(inner),
       ]);
@@ -139,6 +143,7 @@ export class LeadingDispatcher {
     const session = isResumed ? existing : this.#register(nodeId);
     session.incumbent = new Incumbent(machine, clock.monotonicMs());
     this.#failureDetector.onSessionOpened(nodeId);
+    this.findings.setStopping(nodeId, false);
     this.#failureDetector.onHeartbeat(nodeId, forwardedBy);
     try {
       await (isResumed ? refreshReady(store, registration) : writeReady(store, registration));
@@ -162,6 +167,7 @@ export class LeadingDispatcher {
   /** Handles a daemon's shutdown announcement. */
   onStopping(nodeId: string): void {
     this.#failureDetector.onStopping(nodeId);
+    this.findings.setStopping(nodeId, true);
   }
 
   /** Throws if the session is not current, which makes the agent register again. */
@@ -242,6 +248,7 @@ export class LeadingDispatcher {
   }
 
   #onChange(change: Change): void {
+    this.findings.onChange(change);
     switch (change.kind) {
       case "task": {
         const { id, nodeId } = change.object;

@@ -9,6 +9,7 @@ import {
   featureLabels,
   hasFeature,
 } from "../../model/node/features.ts";
+import { findingOf, withFinding } from "../../model/node/findings.ts";
 import { timestampOf } from "../../model/time.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -67,7 +68,10 @@ function withRegistration(node: Node, registration: Registration): Node {
   const reported = { ...node, description: currentDescription(node, registration) };
   // Only a report of its disks clears the mark, so it must not outlast a hand-back.
   const reportsDisks = hasFeature(reported, FEATURES.cleanup);
-  const current = withFullDisk(reported, reportsDisks ? fullDiskOf(node) : undefined).description;
+  const marked = withFullDisk(reported, reportsDisks ? fullDiskOf(node) : undefined);
+  // A node can neither write its own finding nor clear it.
+  const finding = hasFeature(reported, FEATURES.symptoms) ? findingOf(node) : undefined;
+  const current = withFinding(marked, finding).description;
   // The leader's loops compare by identity, and a new leader registers every node again.
   const description = deepEqual(current, node.description) ? node.description : current;
   const missing = LABELS.engineMissing.read(description?.engine?.labels);

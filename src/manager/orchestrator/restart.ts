@@ -6,6 +6,7 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { isDown, isShutDown } from "../../model/node/condition.ts";
+import { isEvacuated } from "../../model/node/findings.ts";
 import { isRetriedSuccessor } from "../../model/node/hold.ts";
 import { hookLimitMs } from "../../model/task/hooks.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
@@ -179,7 +180,7 @@ export function startInMs(
     const node = findNode(other.nodeId);
     if (!isStopping(other) || node === undefined) return 0;
     if (isStopAwaited(other, node)) return stopLimitMs(task, other);
-    return isVacated(node) ? 0 : silentWriterMs(task, other, patienceMs);
+    return isVacated(node) || !isDown(node) ? 0 : silentWriterMs(task, other, patienceMs);
   });
   const ageMs = Math.max(0, nowMs - createdAtMs(task));
   return Math.max(0, Math.max(delayOf(task, newestOf(older)), ...waitsMs) - ageMs);
@@ -209,9 +210,14 @@ export function stoppingPredecessor(
   });
 }
 
-/** A node that shuts down is down at once, but its writers still get their grace period. */
-function isStopAwaited({ spec, status }: Task, node: Node): boolean {
-  return !isDown(node) || (isShutDown(node) && writesStorage(spec) && !hasStopped(status));
+/**
+ * A node that shuts down is down at once, but its writers still get their grace period. An unfit one
+ * may never confirm a stop, which matters only for a writer without a lease.
+ */
+function isStopAwaited(task: Task, node: Node): boolean {
+  const isWriter = writesStorage(task.spec);
+  if (isDown(node)) return isShutDown(node) && isWriter && !hasStopped(task.status);
+  return !isEvacuated(node) || (isWriter && !needsLease(task));
 }
 
 function isStopping(task: Task): boolean {

@@ -1470,6 +1470,40 @@ export function makeSessionRequestExtension(fields: Partial<SessionRequestExtens
   };
 }
 
+export interface HeartbeatExtension {
+  readonly symptoms: readonly ReportedSymptom[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a HeartbeatExtension. Omitted fields are absent or zero. */
+export function makeHeartbeatExtension(fields: Partial<HeartbeatExtension> = {}): HeartbeatExtension {
+  return {
+    symptoms: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ReportedSymptom {
+  readonly kind: string;
+  readonly subject: string;
+  readonly detail: string;
+  readonly peerIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReportedSymptom. Omitted fields are absent or zero. */
+export function makeReportedSymptom(fields: Partial<ReportedSymptom> = {}): ReportedSymptom {
+  return {
+    kind: "",
+    subject: "",
+    detail: "",
+    peerIds: NOTHING,
+    ...fields,
+  };
+}
+
 export interface StatusExtension {
   readonly reason: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */

@@ -6,11 +6,11 @@ import { NodeStatus_State, type Node } from "../generated/types.ts";
 import { LABELS } from "../labels/table.ts";
 import { isAdoptionWait, isDiskFailure, isHostShutdown } from "../status/stored-texts.ts";
 import { engineLabelsOf, type AnyNode } from "./engine-labels.ts";
-import { findingOf } from "./findings.ts";
+import { isUnfit } from "./findings.ts";
 
 export type NodeCondition =
   | "ready"
-  /** Ready for Swarm, but half broken (findings.ts). It gets only tasks that no other node can run. */
+  /** Ready for Swarm, but half broken (findings.ts). */
   | "unfit"
   /** Has not registered with this leader yet. */
   | "unknown"
@@ -34,6 +34,7 @@ export interface Consequences {
   readonly isConnected: boolean;
   /** Its running tasks keep their traffic. */
   readonly serves: boolean;
+  /** Otherwise a node that is up gets only the tasks that no other node admits. */
   readonly takesTasks: boolean;
   /** It qualifies for the entry list. */
   readonly getsVisitors: boolean;
@@ -69,7 +70,7 @@ const STATE_NAMES: Readonly<Record<NodeStatus_State, string>> = {
 export function conditionOf(node: AnyNode): NodeCondition {
   if (node === undefined) return "removed";
   const state = "status" in node ? STATE_NAMES[node.status.state] : node.Status.State;
-  if (state === "ready") return findingOf(node)?.verdict === "unfit" ? "unfit" : state;
+  if (state === "ready") return isUnfit(node) ? "unfit" : state;
   if (state === "disconnected") return state;
   if (state !== "down") return "unknown";
   const message = "status" in node ? node.status.message : (node.Status.Message ?? "");

@@ -19,7 +19,7 @@ const VERDICTS = [
   "reportOnly",
   // Skein acts on one node at a time.
   "anotherUnfit",
-  // No healthy node could take over, or most nodes are sick.
+  // No healthy node could take over.
   "noFitNode",
 ] as const;
 
@@ -45,6 +45,17 @@ export function findingOf(node: AnyNode): Finding | undefined {
   if (labels === undefined || text === undefined) return undefined;
   if (!parsed.has(labels)) parsed.set(labels, parseFinding(text));
   return parsed.get(labels);
+}
+
+/** Unlike the condition, this stays true while the node is down or awaited. */
+export function isUnfit(node: AnyNode): boolean {
+  return findingOf(node)?.verdict === "unfit";
+}
+
+/** True if the node is unfit, or would be if no other were. Nothing should move to it. */
+export function isAvoided(node: AnyNode): boolean {
+  const verdict = findingOf(node)?.verdict;
+  return verdict === "unfit" || verdict === "anotherUnfit";
 }
 
 /** True if the node is unfit, and its running tasks are better off elsewhere. Also while it is down. */

@@ -1,6 +1,8 @@
 import type { Node } from "../generated/types.ts";
 import { LABELS } from "../labels/table.ts";
 import { mayLead } from "./condition.ts";
+import { FEATURES, hasFeature } from "./features.ts";
+import { isAvoided, isUnfit } from "./findings.ts";
 import { isHeld } from "./hold.ts";
 
 /** A member of the Raft group, as one of the members sees it. */
@@ -28,9 +30,14 @@ export function yieldsToDocker(node: Node | undefined): boolean {
   return LABELS.yieldToDocker.read(node?.spec.annotations.labels) !== undefined;
 }
 
-/** True during a takeover or hand-back. In any other group, every member is an equally good leader. */
+/** True during a takeover or hand-back. In any other group, every healthy member is an equally good leader. */
 export function isMixed(members: readonly Contender[]): boolean {
   return members.some(({ isDocker, node }) => isDocker || isPilot(node));
+}
+
+/** True while `nextLeadershipMove` may have something to do. */
+export function mayNeedMove(members: readonly Contender[]): boolean {
+  return isMixed(members) || members.some(({ isLeader, node }) => isLeader && isUnfit(node));
 }
 
 /** Returns what the Skein member `self` must do so that the right member leads. */
@@ -58,9 +65,12 @@ export function successorsOf(members: readonly Contender[]): readonly Contender[
 /** Only a Skein leader holds nodes and serves overlays. A pilot is temporary, and a held node is about to stop. */
 function rankIn(members: readonly Contender[]): (member: Contender) => number {
   const isEnding = members.some(({ node }) => yieldsToDocker(node));
+  // A leader of an earlier release would drop the finding, and with it the healing.
+  const isHealing = members.some(({ node }) => isUnfit(node));
   return ({ isDocker, node }) => {
     if (isDocker) return isEnding ? Infinity : 0;
     if (isPilot(node)) return 2;
-    return isHeld(node) || !mayLead(node) ? 1 : 3;
+    if (isHealing && !hasFeature(node, FEATURES.symptoms)) return 1;
+    return isHeld(node) || !mayLead(node) || isAvoided(node) ? 1 : 3;
   };
 }

@@ -47,7 +47,7 @@ export interface Symptom {
   readonly peerIds?: readonly string[];
 }
 
-/** Collects a node's symptoms for the leader, which acts without further delay. */
+/** Collects a node's symptoms for the leader, which acts within seconds. */
 export interface SymptomSink {
   /** Replaces the symptoms of one source. Cheap if they are unchanged. */
   set(source: string, symptoms: readonly Symptom[]): void;

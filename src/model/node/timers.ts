@@ -43,3 +43,30 @@ export const URGENT_REBALANCE_MS = 10_000;
 export const ENTRY_RETURN_MS = 60_000;
 /** A node flaps if it fails again this soon after a return, until it has been up this long. */
 export const STEADY_MS = 10 * 60_000;
+
+// Until a node is unfit.
+
+/** One round of checks and a heartbeat. The reports of other nodes may show that the fault is everywhere. */
+export const SYMPTOM_SETTLE_MS = 6_000;
+/** A node relieves no other this soon after its own symptoms: a shared fault ends on one node first. */
+export const CONVALESCENCE_MS = 30_000;
+/** Reports on the paths of a node that has just returned may date from its absence. */
+export const PATH_GRACE_MS = 20_000;
+/** `count` outages within `withinMs` make it unfit, if it was down for `leastMs` in each. */
+export const FLAP_RULES = [
+  { count: 2, leastMs: 8_000, withinMs: 60_000 },
+  { count: 4, leastMs: 2_000, withinMs: 300_000 },
+] as const;
+
+// While it is unfit.
+
+/** A task that found no other node looks for one again at this age, by which an update has moved on. */
+export const LAST_RESORT_MS = 60_000;
+/** Flapping remains a symptom for this long after a return. */
+export const FLAPPING_MS = 60_000;
+/** Failed starts remain a symptom for this long, unless one succeeds. Only a new task can test the node. */
+export const FAILED_STARTS_MS = 180_000;
+/** It is fit after this long without a symptom. Each relapse doubles the time, up to `STEADY_MS`. */
+export const UNFIT_RETURN_MS = 60_000;
+/** Becoming unfit again this soon counts as a relapse. */
+export const RELAPSE_MS = 3_600_000;

@@ -127,6 +127,18 @@ export function failedBeforeRunning({ message }: TaskStatus): boolean {
   return message === "accepted" || message === "preparing" || message === "starting";
 }
 
+const HOST_ERROR =
+  /OCI runtime|\bshim\b|containerd|fork\/exec|iptables failed|overlay mount|read-only file system|input\/output error|too many open files/i;
+/** These depend on the image, the spec or the program, and may quote them. */
+const TASK_ERROR =
+  /container process|\bexec:|non-zero exit|unhealthy|\bhook\b|\b(image|pull|manifest|volume|device)\b|mount (config|source)|logging driver|runtime (name|specified)/i;
+
+/** True if the engine could not start the task, for a reason that any other task would meet too. */
+export function failedByHost(status: TaskStatus): boolean {
+  if (status.state !== TaskState.FAILED && status.state !== TaskState.REJECTED) return false;
+  return failedBeforeRunning(status) && HOST_ERROR.test(status.err) && !TASK_ERROR.test(status.err);
+}
+
 /** Begins the error of a hook. `index` starts at 0. */
 export function hookName(kind: string, index: number): string {
   return `${kind} hook ${index + 1}`;

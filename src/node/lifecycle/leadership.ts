@@ -1,8 +1,10 @@
 import type { Change, Store } from "../../manager/store/store.ts";
 import { mayLead } from "../../model/node/condition.ts";
+import { isUnfit } from "../../model/node/findings.ts";
 import {
   isMixed,
   isPilot,
+  mayNeedMove,
   nextLeadershipMove,
   successorsOf,
   type Contender,
@@ -31,7 +33,7 @@ const RESIGN_MS = 2000;
 /** A follower that lacks more entries than this would block writes while it catches up. */
 const MAX_LAG_ENTRIES = 256;
 
-/** Moves the leadership to the right member while the group has Docker's managers or a pilot. */
+/** Moves the leadership to the right member while the group has Docker's managers, a pilot or an unfit leader. */
 export class Leadership {
   readonly #deps: LeadershipDeps;
   #hasResigned = false;
@@ -48,13 +50,13 @@ export class Leadership {
     const wake = new Wake();
     const subscriptions = [
       raft.observe(() => wake.set()),
-      store.onCommit(({ changes }) => changes.some(concernsPilot) && wake.set()),
+      store.onCommit(({ changes }) => changes.some(concernsLeadership) && wake.set()),
     ];
     try {
       while (!signal.aborted) {
         const members = this.#contenders();
-        if (isMixed(members) && !this.#hasResigned) await this.#step(members, signal);
-        await wake.wait(signal, isMixed(members) ? { clock, ms: POLL_MS } : undefined);
+        if (mayNeedMove(members) && !this.#hasResigned) await this.#step(members, signal);
+        await wake.wait(signal, mayNeedMove(members) ? { clock, ms: POLL_MS } : undefined);
       }
     } finally {
       for (const unsubscribe of subscriptions) unsubscribe();
@@ -91,7 +93,7 @@ export class Leadership {
     if (leaderId === undefined) return;
     if (term !== this.#term.term) this.#term = { term, sinceMs: nowMs, movedAtMs: -Infinity };
     const move = nextLeadershipMove(members, raft.raftId);
-    if (!move || nowMs < this.#term.sinceMs + delayMs(move)) return;
+    if (!move || nowMs < this.#term.sinceMs + (isMixed(members) ? delayMs(move) : 0)) return;
     if (nowMs < this.#term.movedAtMs + RETRY_MS) return;
     this.#term.movedAtMs = nowMs;
     if (move.kind === "request") {
@@ -118,8 +120,8 @@ export class Leadership {
   }
 }
 
-function concernsPilot(change: Change): boolean {
-  return change.kind === "node" && isPilot(change.object);
+function concernsLeadership(change: Change): boolean {
+  return change.kind === "node" && (isPilot(change.object) || isUnfit(change.object));
 }
 
 function delayMs(move: LeadershipMove): number {

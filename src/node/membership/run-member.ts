@@ -98,6 +98,7 @@ function runMemberAgent(
     ownAddress: member.state.advertiseAddress,
     storage,
     dependencies: member.dependencies,
+    symptoms: member.symptoms,
     onManagersLoaded: (add) => (member.addManager = add),
     onStandalone: (standalone) => {
       member.attachments = standalone;

@@ -4851,6 +4851,111 @@ export function readSessionRequestExtension(r: Reader, end: number, depth: numbe
 
 export const SessionRequestExtensionCodec: Codec<model.SessionRequestExtension> = rt.codec("SessionRequestExtension", writeSessionRequestExtension, readSessionRequestExtension);
 
+export function writeHeartbeatExtension(w: Writer, m: model.HeartbeatExtension): Writer {
+  for (const item of m.symptoms) {
+    w.uint32(8002);
+    writeReportedSymptom(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readHeartbeatExtension(r: Reader, end: number, depth: number): model.HeartbeatExtension {
+  rt.checkDepth(depth);
+  let symptoms: model.HeartbeatExtension["symptoms"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1000: {
+        rt.checkWire(tag, 2);
+        (symptoms = rt.grown(symptoms)).push(readReportedSymptom(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    symptoms,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const HeartbeatExtensionCodec: Codec<model.HeartbeatExtension> = rt.codec("HeartbeatExtension", writeHeartbeatExtension, readHeartbeatExtension);
+
+export function writeReportedSymptom(w: Writer, m: model.ReportedSymptom): Writer {
+  if (m.kind !== "") {
+    w.uint32(10);
+    w.string(m.kind);
+  }
+  if (m.subject !== "") {
+    w.uint32(18);
+    w.string(m.subject);
+  }
+  if (m.detail !== "") {
+    w.uint32(26);
+    w.string(m.detail);
+  }
+  for (const item of m.peerIds) {
+    w.uint32(34);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReportedSymptom(r: Reader, end: number, depth: number): model.ReportedSymptom {
+  rt.checkDepth(depth);
+  let kind: model.ReportedSymptom["kind"] = "";
+  let subject: model.ReportedSymptom["subject"] = "";
+  let detail: model.ReportedSymptom["detail"] = "";
+  let peerIds: model.ReportedSymptom["peerIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        kind = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        subject = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        detail = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (peerIds = rt.grown(peerIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    kind,
+    subject,
+    detail,
+    peerIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReportedSymptomCodec: Codec<model.ReportedSymptom> = rt.codec("ReportedSymptom", writeReportedSymptom, readReportedSymptom);
+
 export function writeStatusExtension(w: Writer, m: model.StatusExtension): Writer {
   if (m.reason !== "") {
     w.uint32(8002);

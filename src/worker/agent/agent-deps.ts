@@ -10,6 +10,7 @@ import type { DependencyStore } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
 import type { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 import type { ShutDown } from "./shut-down.ts";
+import type { SymptomReporter } from "./symptom-reporter.ts";
 import type { AgentPools, BackupOrders } from "./volumes/carry-out.ts";
 
 export interface AgentOptions {
@@ -60,6 +61,8 @@ export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly pools?: AgentPools | undefined;
   /** Reports resource usage for the duration of a session. */
   readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
+  /** Sent with every heartbeat. */
+  readonly symptoms?: SymptomReporter | undefined;
   readonly dependencies: DependencyStore;
   /** Returns the node description to send to the managers. */
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;

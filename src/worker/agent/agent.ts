@@ -250,7 +250,7 @@ class Sessions {
     try {
       await runSession(
         {
-          ...{ channel, clock, log, options },
+          ...{ channel, clock, log, options, symptoms: this.#deps.symptoms },
           describe: (inner) => this.#describer.describe(inner),
           described: this.#descriptionChanged,
           description,

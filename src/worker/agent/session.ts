@@ -25,7 +25,7 @@ import type { Wake } from "../../system/async/wake.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Context } from "../../system/context.ts";
 import { DispatcherService } from "../../wire/generated/services.ts";
-import type { AgentOptions } from "./agent-deps.ts";
+import type { AgentDeps, AgentOptions } from "./agent-deps.ts";
 import { SessionRequestExtensionCodec } from "../../wire/generated/codecs.ts";
 
 /** Parameters of one session with one manager. */
@@ -41,6 +41,7 @@ export interface SessionCall extends Pick<Context, "clock" | "log"> {
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription | undefined>;
   /** Set when the description may have changed. */
   readonly described: Wake;
+  readonly symptoms?: AgentDeps["symptoms"];
   readonly openTimeoutMs: number;
   readonly onMessage: (message: SessionMessage) => void;
   readonly onAssignments: (message: AssignmentsMessage) => void;
@@ -148,20 +149,18 @@ function streamEndedError(streamName: string): OperationalError {
 }
 
 async function sendHeartbeats(
-  { channel, clock, options, openTimeoutMs }: SessionCall,
+  { channel, clock, options, openTimeoutMs, symptoms }: SessionCall,
   sessionId: string,
   signal: AbortSignal,
 ): Promise<void> {
   let timeoutMs = openTimeoutMs;
   while (!signal.aborted) {
+    const request = makeHeartbeatRequest({ sessionId, unknownFields: symptoms?.extension });
     const { period } = await withDeadline(
       clock,
       timeoutMs,
       signal,
-      (deadline) =>
-        channel.unary(DispatcherService.Heartbeat, makeHeartbeatRequest({ sessionId }), {
-          signal: deadline,
-        }),
+      (deadline) => channel.unary(DispatcherService.Heartbeat, request, { signal: deadline }),
       STALL_TOLERANT,
     );
     const periodMs = durationMs(period, options.openTimeoutMs);

@@ -1,5 +1,5 @@
-import { deepEqual } from "../../base/object/deep-equal.ts";
 import { readSymptoms, type Symptom, type SymptomSink } from "../../model/node/symptoms.ts";
+import { HeartbeatExtensionCodec } from "../../wire/generated/codecs.ts";
 
 /** Keeps this node's symptoms in memory, so that reporting them needs neither a disk nor the engine. */
 export class SymptomReporter implements SymptomSink {
@@ -9,8 +9,13 @@ export class SymptomReporter implements SymptomSink {
     return readSymptoms([...this.#bySource.values()].flat());
   }
 
+  /** The fields to append to a heartbeat, which managers of earlier releases forward or ignore. */
+  get extension(): Uint8Array | undefined {
+    const symptoms = this.current.map((each) => ({ peerIds: [], ...each }));
+    return symptoms.length > 0 ? HeartbeatExtensionCodec.encode({ symptoms }) : undefined;
+  }
+
   set(source: string, symptoms: readonly Symptom[]): void {
-    if (deepEqual(this.#bySource.get(source) ?? [], symptoms)) return;
     this.#bySource.set(source, symptoms);
   }
 }

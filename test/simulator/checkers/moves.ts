@@ -6,9 +6,11 @@ import {
   type Task,
 } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
+import { isEvacuated } from "../../../src/model/node/findings.ts";
 import { heldTaskOf, isHeld } from "../../../src/model/node/hold.ts";
+import { writesStorage } from "../../../src/model/task/shared-storage.ts";
 
-/** Tracks the only tasks that may share a slot in a stop-first service: replacements for tasks on down or held nodes, and for rebalanced ones. */
+/** Tracks the only tasks that may share a slot in a stop-first service: replacements for tasks on down or held nodes, for those without data on unfit ones, and for rebalanced ones. */
 export class MoveTracker {
   /** Ids of the tasks that a task was created beside, by the id of that task. */
   readonly #originals = new Map<string, readonly string[]>();
@@ -24,7 +26,7 @@ export class MoveTracker {
       const slotTasks = tx.tasks.inSlot(task.serviceId, task.slot);
       // A failed replacement is replaced in turn, even if the node has just returned.
       const inherited = slotTasks.flatMap(({ id }) => this.#originals.get(id) ?? []);
-      const silent = slotTasks.filter((other) => wasDown(other.nodeId, changes, tx));
+      const silent = slotTasks.filter((other) => mayBeReplaced(other, changes, tx));
       const ids = new Set([...inherited, ...silent.map(({ id }) => id)]);
       const rebalanced = LABELS.rebalancedTask.read(task.annotations.labels);
       if (rebalanced !== undefined) ids.add(rebalanced);
@@ -42,9 +44,10 @@ export class MoveTracker {
   }
 }
 
-function wasDown(nodeId: string, changes: readonly Change[], tx: ReadTx): boolean {
+function mayBeReplaced({ nodeId, spec }: Task, changes: readonly Change[], tx: ReadTx): boolean {
   return versionsOf(nodeId, changes, tx).some(
-    (node) => node?.status.state === NodeStatus_State.DOWN,
+    (node) =>
+      node?.status.state === NodeStatus_State.DOWN || (isEvacuated(node) && !writesStorage(spec)),
   );
 }
 

@@ -1,4 +1,5 @@
 import { TaskState, type Task } from "../../../model/generated/types.ts";
+import { isEvacuated } from "../../../model/node/findings.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { createdAtMs, isWanted, stateOf } from "../../orchestrator/task-order.ts";
@@ -38,7 +39,7 @@ export function delayedStarts(deps: LoopDeps): Reconciler {
       }
       if (change.kind !== "node") return [];
       const { action, object: node } = change;
-      if (action !== "remove" && !isInvalidNode(node)) return [];
+      if (action !== "remove" && !isInvalidNode(node) && !isEvacuated(node)) return [];
       const leaving = tx.tasks.onNode(node.id).filter((task) => !isWanted(task));
       return leaving.flatMap((task) => waitingInSlotOf(tx, task));
     },

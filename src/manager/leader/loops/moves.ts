@@ -1,5 +1,6 @@
 import type { Task } from "../../../model/generated/types.ts";
 import { isDown } from "../../../model/node/condition.ts";
+import { isEvacuated } from "../../../model/node/findings.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { departureCause } from "../../orchestrator/explain/cause.ts";
 import {
@@ -9,6 +10,7 @@ import {
 } from "../../orchestrator/moves/down-node.ts";
 import { nextDrainStep } from "../../orchestrator/moves/drain.ts";
 import type { MoveStep } from "../../orchestrator/moves/replacement.ts";
+import { leavesUnfitNode, nextUnfitNodeStep } from "../../orchestrator/moves/unfit-node.ts";
 import { availabilityOf, isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { byAge, isOfIteration, isWanted } from "../../orchestrator/task-order.ts";
 import { splitSlot } from "../../specs/successor.ts";
@@ -24,8 +26,8 @@ import { isRebalancing } from "../../orchestrator/moves/rebalance.ts";
 const CLUSTER = "";
 
 /**
- * Moves tasks off down nodes, and start-first tasks off drained nodes. Each is stopped only after
- * its replacement is running, so the move can be cancelled until then.
+ * Moves tasks off down and unfit nodes, and start-first tasks off drained nodes. Each is stopped only
+ * after its replacement is running, so the move can be cancelled until then.
  */
 export function moves(deps: LoopDeps): Reconciler {
   const downTimes = new DownTimes(deps);
@@ -64,22 +66,25 @@ export function moves(deps: LoopDeps): Reconciler {
       const node = tx.nodes.get(task.nodeId);
       if (isHeld(node) || isRebalancing(tx, task)) return undefined; // See `holds` and `Rebalancer`.
       const view = { service, task, node, ...splitSlot(tx, service, task) };
-      if (!awaitsNode(task, node)) return apply(tx, deps, view, nextDrainStep({ ...view, ageMs }));
+      const isLeaving = leavesUnfitNode(service, task, node);
+      if (!isLeaving && !awaitsNode(task, node))
+        return apply(tx, deps, view, nextDrainStep({ ...view, ageMs }));
       undecided.add(taskId, [service.id, CLUSTER]);
-      const step = nextDownNodeStep({
+      const timed = {
         ...view,
         downMs: downTimes.downMs(task.nodeId),
         patienceMs: downPatienceMs(tx, task),
         allNodes: () => tx.nodes.all(),
-      });
+      };
+      const step = isLeaving ? nextUnfitNodeStep(timed, ageMs) : nextDownNodeStep(timed);
       return apply(tx, deps, view, step);
     },
   };
 }
 
 /**
- * Counts from when this leader first saw a node down. Time without a leader must not count: the
- * node may have been back all along.
+ * Counts from when this leader first saw a node down or unfit. Time without a leader must not count:
+ * the node may have been back all along.
  */
 class DownTimes {
   readonly #clock: LoopDeps["clock"];
@@ -90,7 +95,7 @@ class DownTimes {
   }
 
   onChange({ action, object: node }: ChangeOf<"node">): void {
-    if (action === "remove" || !isDown(node)) this.#sinceMs.delete(node.id);
+    if (action === "remove" || !(isDown(node) || isEvacuated(node))) this.#sinceMs.delete(node.id);
   }
 
   downMs(nodeId: string): number {
@@ -111,7 +116,8 @@ function isMovable(tx: ReadTx, task: Task): boolean {
 }
 
 function isOnInvalidNode(tx: ReadTx, task: Task): boolean {
-  return isMovable(tx, task) && isInvalidNode(tx.nodes.get(task.nodeId));
+  const node = tx.nodes.get(task.nodeId);
+  return isMovable(tx, task) && (isInvalidNode(node) || isEvacuated(node));
 }
 
 function hasNewerTask(tx: ReadTx, task: Task): boolean {
@@ -131,7 +137,8 @@ function keysForTask(tx: ReadTx, task: Task): readonly string[] {
 function keysForNode(tx: ReadTx, change: ChangeOf<"node">): readonly string[] {
   if (change.action !== "update") return [];
   const { object: after, previous: before } = change;
-  if ([availabilityOf, isDown, isHeld].every((read) => read(after) === read(before))) return [];
+  if ([availabilityOf, isDown, isHeld, isEvacuated].every((read) => read(after) === read(before)))
+    return [];
   return tx.tasks.onNode(after.id).flatMap((task) => (isMovable(tx, task) ? [task.id] : []));
 }
 

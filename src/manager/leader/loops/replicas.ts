@@ -2,6 +2,7 @@ import { memoize } from "../../../base/object/memoize.ts";
 import { TaskState, type Node, type Service, type Task } from "../../../model/generated/types.ts";
 import { unreachable } from "../../../base/assert.ts";
 import { presenceOf, serves } from "../../../model/node/condition.ts";
+import { isAvoided } from "../../../model/node/findings.ts";
 import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { homeSlotsOf } from "../../volumes/core/homes.ts";
@@ -132,7 +133,7 @@ function decide(tx: ReadTx, serviceId: string, service: Service | undefined): re
   if (service.spec.replicated) {
     const isUnusable = (nodeId: string): boolean => {
       const node = tx.nodes.get(nodeId);
-      return isInvalidNode(node) || isHeld(node);
+      return isInvalidNode(node) || isHeld(node) || isAvoided(node);
     };
     const homes = homeSlotsOf(volumeView(tx), service);
     const kept = homes.size === 0 && hasCanary(service) ? canarySlotsOf(service, tasks) : homes;

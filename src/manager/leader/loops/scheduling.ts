@@ -41,6 +41,7 @@ export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Prom
   store.view((tx) => buffer.addAll(tx));
   const scheduler = new Scheduler();
   followVolumes(scheduler, store);
+  scheduler.setMoves((task, node) => store.view((tx) => replacesTaskOn(tx, task, node)));
   try {
     let lastEndMs = -Infinity;
     while (!signal.aborted) {

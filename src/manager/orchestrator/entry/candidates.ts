@@ -8,7 +8,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { entryAddress } from "../../../model/labels/schema/entry-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { getsVisitors, isDown } from "../../../model/node/condition.ts";
+import { getsVisitors, isDown, isUp } from "../../../model/node/condition.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
@@ -35,6 +35,7 @@ export const OBSTACLES = {
   private: `its address is private, and visitors use public ones: set its label ${LABELS.entry.key}`,
   unknown: "it has not connected to the leader yet",
   noProxy: "it runs no healthy proxy",
+  unfit: "it is unfit",
   withdrawn: "a reboot or a drain has withdrawn it",
 } as const;
 
@@ -67,8 +68,9 @@ export function entryCandidates(
     if (isDown(node)) return "down";
     if (addresses.length === 0) return "noAddress";
     if (isPublic && !labelled && !addresses.some(isPublicAddress)) return "private";
-    if (!getsVisitors(node)) return "unknown";
+    if (!isUp(node)) return "unknown";
     if (proxy && !proxyNodeIds.has(node.id)) return "noProxy";
+    if (!getsVisitors(node)) return "unfit";
     return LABELS.entryWithdrawn.isSet(labels) ? "withdrawn" : undefined;
   };
   return nodes

@@ -55,15 +55,14 @@ export function nextEntryList(
   return { list: nodes.length > 0 ? { nodes, isCopy: false } : list, inMs: Math.min(...delaysMs) };
 }
 
-/** A withdrawn node still serves, so it is better than the failed ones that would otherwise stay. */
+/** A withdrawn or unfit node still serves, so it is better than the failed ones that would otherwise stay. */
 function lastResort(
   listed: readonly Candidate[],
   candidates: readonly Candidate[],
 ): readonly Candidate[] {
-  const isWithdrawn = ({ obstacle }: Candidate): boolean => obstacle === "withdrawn";
-  return (listed.some(isWithdrawn) ? listed : candidates)
-    .filter(isWithdrawn)
-    .slice(0, MAX_ENTRY_NODES);
+  const best = candidates.some(({ obstacle }) => obstacle === "withdrawn") ? "withdrawn" : "unfit";
+  const isBest = ({ obstacle }: Candidate): boolean => obstacle === best;
+  return (listed.some(isBest) ? listed : candidates).filter(isBest).slice(0, MAX_ENTRY_NODES);
 }
 
 function storedAddresses({ nodes }: EntryList, nodeId: string): readonly string[] {

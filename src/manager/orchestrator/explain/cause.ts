@@ -1,5 +1,6 @@
 import { NodeSpec_Availability, type Task } from "../../../model/generated/types.ts";
 import { isDown } from "../../../model/node/condition.ts";
+import { isEvacuated } from "../../../model/node/findings.ts";
 import { isRetriedSuccessor } from "../../../model/node/hold.ts";
 import { createdBecause } from "../../../model/labels/task-cause.ts";
 import { isTerminal, taskStateName } from "../../../model/task/task-state.ts";
@@ -17,6 +18,7 @@ export function departureCause(view: ClusterView, task: Task): string {
   if (node === undefined) return `node ${name} was removed`;
   if (isDown(node)) return `${name} is down`;
   if (availabilityOf(node) === NodeSpec_Availability.DRAIN) return `${name} is drained`;
+  if (isEvacuated(node)) return `${name} is unfit`;
   return `${name} no longer meets the task's requirements`;
 }
 

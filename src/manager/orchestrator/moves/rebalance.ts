@@ -1,4 +1,5 @@
 import { conditionOf, isUp } from "../../../model/node/condition.ts";
+import { isAvoided } from "../../../model/node/findings.ts";
 import { isAtMostOne } from "../../../model/node/leases.ts";
 import { shortened } from "../../../base/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
@@ -138,7 +139,7 @@ export function nextRebalanceStep(
   const node = view.nodes.get(task.nodeId);
   // After a leader change, a node is unknown until its agent registers.
   if (conditionOf(node) === "unknown") return { kind: "wait" };
-  if (!node || !acceptsNewTasks(node))
+  if (!node || !acceptsNewTasks(node) || isAvoided(node))
     return { kind: "cancel", because: `${move.to} became unavailable` };
   if (stateOf(task) === TaskState.RUNNING) {
     const monitorMs = durationMs(service.spec.update?.monitor, DEFAULT_MONITOR_MS);

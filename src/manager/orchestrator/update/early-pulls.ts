@@ -4,6 +4,7 @@ import { NodeRole, type Node, type Service, type Task } from "../../../model/gen
 import { earlyPullOf, hasOtherImage, specVersionOf } from "../../../model/labels/early-pull.ts";
 import { updateLimitMs } from "../../../model/labels/service-options.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
+import { isAvoided } from "../../../model/node/findings.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { constraintsOf, supportsPlatform } from "../../../model/task/requirements.ts";
 import { timestampMs } from "../../../model/time.ts";
@@ -155,6 +156,7 @@ function canPull(node: Node, { spec }: Service): boolean {
   return (
     hasFeature(node, FEATURES.earlyPulls) &&
     !isInvalidNode(node) &&
+    !isAvoided(node) &&
     supportsPlatform(node, spec.task.placement?.platforms ?? [])
   );
 }

@@ -47,6 +47,20 @@ export const CLUSTER_LABELS = {
     "engine",
     "Why the scheduler avoids the node. The leader sets it from the node's reports",
   ),
+  sickHosts: label({
+    key: "skein.sick-hosts",
+    scopes: ["cluster"],
+    type: choice("heal", "report"),
+    default: "heal",
+    description: "Take the roles and tasks from a half-broken host, or only report it",
+    setting: {
+      title: "Sick hosts",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: { feature: "symptoms", onlyManagers: true },
+      option: { flag: "sick-hosts", example: ["report", "Move nothing off half-broken hosts"] },
+    },
+  }),
   finding: internalLabel(
     "io.skein.host.finding",
     "engine",

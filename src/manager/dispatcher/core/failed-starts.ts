@@ -1,0 +1,69 @@
+import { TaskState, type Task } from "../../../model/generated/types.ts";
+import type { Symptom } from "../../../model/node/symptoms.ts";
+import { FAILED_STARTS_MS } from "../../../model/node/timers.ts";
+import { failedByHost } from "../../../model/status/stored-texts.ts";
+
+interface Streak {
+  /** The latest starts that failed, with no successful one since. */
+  readonly tasks: readonly Task[];
+  readonly atMs: number;
+  symptom: Symptom | undefined;
+}
+
+/** The scheduler tries a node twice before it prefers another. */
+const MIN_FAILURES = 2;
+const KEPT_FAILURES = 4;
+
+/** Finds the nodes whose engine cannot start tasks that other nodes run. Times are monotonic. */
+export class FailedStarts {
+  readonly #streaks = new Map<string, Streak>();
+
+  get isEmpty(): boolean {
+    return this.#streaks.size === 0;
+  }
+
+  onStateChanged(task: Task, nowMs: number): void {
+    if (hasStarted(task)) this.forget(task.nodeId);
+    if (!failedByHost(task.status)) return;
+    const { tasks = [], symptom } = this.#streaks.get(task.nodeId) ?? {};
+    const latest = [...tasks, task].slice(-KEPT_FAILURES);
+    this.#streaks.set(task.nodeId, { tasks: latest, atMs: nowMs, symptom });
+  }
+
+  mark(nodeId: string, symptom: Symptom, nowMs: number): void {
+    this.#streaks.set(nodeId, { tasks: [], atMs: nowMs, symptom });
+  }
+
+  /** Drops old failures, and looks for the starts that prove the others to be the node's fault. */
+  review(tasksOf: (serviceId: string) => readonly Task[], nowMs: number): void {
+    for (const [nodeId, streak] of this.#streaks) {
+      if (nowMs - streak.atMs >= FAILED_STARTS_MS) this.forget(nodeId);
+      if (streak.symptom || streak.tasks.length < MIN_FAILURES) continue;
+      const proven = streak.tasks.find((task) => runsElsewhere(task, tasksOf(task.serviceId)));
+      if (!proven) continue;
+      const subject = proven.serviceAnnotations.name;
+      streak.symptom = { kind: "startsFail", subject, detail: proven.status.err };
+    }
+  }
+
+  symptomOf(nodeId: string): Symptom | undefined {
+    return this.#streaks.get(nodeId)?.symptom;
+  }
+
+  forget(nodeId: string): void {
+    this.#streaks.delete(nodeId);
+  }
+}
+
+function runsElsewhere({ nodeId, specVersion }: Task, others: readonly Task[]): boolean {
+  return others.some(
+    (other) =>
+      other.nodeId !== nodeId &&
+      other.specVersion?.index === specVersion?.index &&
+      hasStarted(other),
+  );
+}
+
+function hasStarted({ serviceId, status: { state } }: Task): boolean {
+  return serviceId !== "" && (state === TaskState.RUNNING || state === TaskState.COMPLETE);
+}
