@@ -4,11 +4,13 @@ import { canShareWorker, writeGroups } from "./groups.ts";
 import type { Step } from "./step.ts";
 import { isEndToEnd, selectFiles, testFiles } from "./tiers.ts";
 
+/** Several times as fast as the package `typescript`, which the checks that parse source need. Both provide `tsc`. */
+const TSC = "../typescript-native/bin/tsc";
 const STATIC = [
-  check("types", "tsc -p tsconfig.json --noEmit"),
+  check("types", `${TSC} -p tsconfig.json --noEmit`),
   check("layers", "depcruise --config .dependency-cruiser.mjs src bin"),
-  check("types of the pure layers", "tsc -p tsconfig.pure.json"),
-  check("types of the board", "tsc -p src/board"),
+  check("types of the pure layers", `${TSC} -p tsconfig.pure.json`),
+  check("types of the board", `${TSC} -p src/board`),
 ];
 const STYLE = [check("lint", "oxlint"), check("format", "prettier --check --log-level warn .")];
 
