@@ -10,11 +10,13 @@ import {
 } from "../generated/types.ts";
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
-import { sharedStorageOf } from "./shared-storage.ts";
+import { sharedStorageOf, writesStorage } from "./shared-storage.ts";
 import { mountsWith } from "./mount-policies.ts";
 
 /** That of a short container id. */
 const HOSTNAME_LENGTH = 12;
+/** Counts as 90 % of the host's memory. The programs of backups have 1000, and go first. */
+const REPLACEABLE_OOM_SCORE = 900;
 const TRAEFIK_NETWORK = "traefik.docker.network";
 
 export function isOfProject({ labels }: Annotations): boolean {
@@ -66,6 +68,15 @@ export function stableHostnameOf(task: Task): string | undefined {
   const version = hasData ? 0 : (specVersion?.index ?? 0);
   const hash = fnv1a(`${slot || nodeId} ${version} ${serviceId}`);
   return hash.toString(16).slice(-HOSTNAME_LENGTH);
+}
+
+/** Returns the container's `oom_score_adj`. In a project, the kernel kills tasks with data last. */
+export function oomScoreOf({ spec, serviceAnnotations }: Task): number {
+  const own = Number(spec.container?.oomScoreAdj ?? 0);
+  const isChosen = own !== 0 || LABELS.composeOomZero.isSet(serviceAnnotations.labels);
+  return isChosen || !isOfProject(serviceAnnotations) || writesStorage(spec)
+    ? own
+    : REPLACEABLE_OOM_SCORE;
 }
 
 /** Traefik picks any network of a container, and cannot reach it on `ingress`. */

@@ -151,6 +151,11 @@ export const INTERNAL_LABELS = {
     "image",
     "Tag under which `compose build --build-arg` built it; `skein up` builds that tag again only with `--build`",
   ),
+  composeOomZero: internalLabel(
+    "app.skein-compose.oom-score-zero",
+    "service",
+    "Present if a service of `skein up` has `oom_score_adj: 0`, which a spec cannot tell from no value",
+  ),
   composeVirtualIp: internalLabel(
     "app.skein-compose.virtual-ip",
     "service",

@@ -41,7 +41,11 @@ import { ownAddresses } from "../create/host-ports.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { isHookVariable } from "../../../model/task/hooks.ts";
 import { hasClient } from "../../../model/task/one-off.ts";
-import { discoveryLabelsOf, stableHostnameOf } from "../../../model/task/project-habits.ts";
+import {
+  discoveryLabelsOf,
+  oomScoreOf,
+  stableHostnameOf,
+} from "../../../model/task/project-habits.ts";
 
 const SYSTEM_LABELS = "com.docker.swarm";
 const NANOS_PER_MS = 1_000_000;
@@ -172,7 +176,7 @@ function hostConfig(
     Ulimits: omitEmpty(
       spec.ulimits.map(({ name, soft, hard }) => ({ Name: name, Soft: soft, Hard: hard })),
     ),
-    OomScoreAdj: omitZero(spec.oomScoreAdj),
+    OomScoreAdj: omitZero(oomScoreOf(task)),
     GroupAdd: omitEmpty(spec.groups),
     CapAdd: omitEmpty(spec.capabilityAdd),
     CapDrop: omitEmpty(spec.capabilityDrop),

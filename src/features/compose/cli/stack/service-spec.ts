@@ -36,6 +36,7 @@ export function stackServiceSpec(
       [IMAGE_LABEL]: image,
       ...(isProject && { [LABELS.composeService.key]: name }),
       ...(isProject && choosesVirtualIp(deploy) && { [LABELS.composeVirtualIp.key]: "true" }),
+      ...(isProject && service.oom_score_adj === 0 && { [LABELS.composeOomZero.key]: "true" }),
     },
     TaskTemplate: taskSpec(name, service, context),
     Mode: serviceMode(deploy),
