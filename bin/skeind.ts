@@ -10,6 +10,8 @@ import { printFatalError } from "../src/system/real/log.ts";
 // Many loops and streams share one abort signal, which would trigger Node's leak warning.
 setMaxListeners(0);
 stopFreezing();
+// A hung disk blocks four threads, which name lookups need too. Node.js 20 has already started its pool.
+process.env["UV_THREADPOOL_SIZE"] ??= "12";
 
 /** Exit status for invalid options. The systemd unit does not restart the daemon after it. */
 const USAGE_ERROR = 64;
