@@ -19,6 +19,7 @@ const FOREIGN_TEXTS = [
   "cron/timetable.ts",
   "features/hosts/cli/cluster-context.ts",
   "features/images/cli/image-digest.ts",
+  "node/checks/run-checks.ts",
   "node/config/configuration.ts",
   "features/proxy/core/certificates/failures.ts",
   "features/proxy/core/certificates/remedies.ts",

@@ -163,3 +163,9 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has no current backup. Check its log and backup directory."
+      - alert: SkeinNodeFault
+        expr: max by (job, node, cause) (skein_node_fault) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} has the fault {{ $labels.cause }}. Run: skein top"

@@ -18,6 +18,7 @@ import type {
 } from "../api/node-control.ts";
 import { OperationalError } from "../base/errors.ts";
 import { NodeRole, type ClusterSpec, type Task } from "../model/generated/types.ts";
+import { ownWarning } from "../model/node/finding-text.ts";
 import { parseJoinToken } from "../system/join-token.ts";
 import type { Channel } from "../system/rpc.ts";
 import { parseRemoteAddress } from "./addresses/notation.ts";
@@ -82,8 +83,12 @@ export class Daemon implements NodeControl {
 
   status(): NodeStatus {
     const status = withNetworkWarning(this.#supervisor.status(), this.#deps);
-    if (this.#supervisor.running?.member.isEngineMissing !== true) return status;
-    return { ...status, warning: engineWarning(this.#deps.options) };
+    const member = this.#supervisor.running?.member;
+    const warning =
+      member?.isEngineMissing === true
+        ? engineWarning(this.#deps.options)
+        : (status.warning ?? ownWarning(member?.symptoms.current ?? []));
+    return warning === undefined ? status : { ...status, warning };
   }
 
   host(): HostInfo {

@@ -15,6 +15,7 @@ import type { Task } from "../../cli/engine-api/task.ts";
 import { forEachItem, gather } from "../../cli/exit.ts";
 import { filterFlag, filterQuery } from "../../cli/flags/filter-flag.ts";
 import { choiceFlag, durationFlag, listFlag, switchFlag } from "../../cli/flags/flag.ts";
+import { faultsOf } from "../../cli/format/objects/node-finding.ts";
 import { parseLabel } from "../../cli/notation/key-value.ts";
 import { AVAILABILITIES } from "../../cli/flags/swarm-flags.ts";
 import { warnAboutLabels } from "../../cli/flags/label-flags.ts";
@@ -46,7 +47,8 @@ const list = defineCommand({
   aliases: ["list"],
   usage: "[OPTIONS]",
   summary: "List nodes in the swarm",
-  details: "The current node is marked with *.",
+  details:
+    "The current node is marked with *. A warning below the table names the fault of each sick host.",
   examples: [
     ["skein node ls", "All nodes"],
     ["skein node ls --filter role=manager", "The managers"],
@@ -61,7 +63,8 @@ const list = defineCommand({
     filter: filterFlag(["id", "label", "membership", "name", "node.label", "role"]),
     ...LISTING_FLAGS,
   },
-  run: async ({ client, stdout }, { filter, quiet = false, format }) => {
+  run: async (context, { filter, quiet = false, format }) => {
+    const { client, stdout, stderr } = context;
     const nodes = sortNodes(await client.get<Node[]>("/nodes", { filters: filterQuery(filter) }));
     if (quiet) {
       stdout.write(nodes.map(({ ID: id }) => `${id}\n`).join(""));
@@ -70,6 +73,9 @@ const list = defineCommand({
     const info = await client.get<Info>("/info");
     const rows = nodes.map((each) => nodeRow(each, info));
     printListing(stdout, rows, NODE_STYLE, format);
+    if (format !== undefined) return;
+    for (const text of Object.values(await faultsOf(context, nodes)))
+      stderr.write(`WARNING: ${escapeForTerminal(stderr, text)}\n`);
   },
 });
 
@@ -84,7 +90,10 @@ const inspect = defineCommand({
   seeAlso: ["skein node update   change labels, role or availability"],
   arity: { least: 1, most: ANY_NUMBER },
   flags: INSPECT_FLAGS,
-  run: inspection(findNode, (nodes) => nodes.map(nodePretty).join("\n")),
+  run: inspection(findNode, async (nodes, context) => {
+    const faults = escapeForTerminal(context.stdout, await faultsOf(context, nodes));
+    return nodes.map((each) => nodePretty({ ...each, fault: faults[each.ID] })).join("\n");
+  }),
 });
 
 const update = defineCommand({

@@ -6,7 +6,7 @@ import {
   type Service,
   type TaskSpec,
 } from "../../model/generated/types.ts";
-import { isDown, isUp } from "../../model/node/condition.ts";
+import { conditionOf, isDown, isUp } from "../../model/node/condition.ts";
 import { timestampMs } from "../../model/time.ts";
 import { isHeld } from "../../model/node/hold.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
@@ -96,5 +96,6 @@ function nodeState(node: Node): BoardNode["state"] {
   if (availabilityOf(node) === NodeSpec_Availability.DRAIN) return "drained";
   if (isHeld(node)) return "held";
   if (availabilityOf(node) === NodeSpec_Availability.PAUSE) return "paused";
+  if (conditionOf(node) === "unfit") return "unfit";
   return isUp(node) ? "ready" : "unknown";
 }

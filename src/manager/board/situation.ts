@@ -14,6 +14,7 @@ import type { VolumeView } from "../volumes/core/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { Projection } from "./projection.ts";
 import type { WriterPause } from "../../model/status/writer-pause.ts";
+import type { Symptom } from "../../model/node/symptoms.ts";
 
 export interface Capacity {
   readonly free: number;
@@ -51,6 +52,8 @@ export interface Facts {
   rebalancing(tx: ReadTx): RebalanceState;
   jobHistory(tx: ReadTx, serviceId: string): JobHistory | undefined;
   managers(): readonly BoardManager[];
+  /** Empty unless that is this manager's node. */
+  ownSymptoms?(nodeId: string): readonly Symptom[];
   disks(nodeId: string): readonly Disk[];
   addresses(network: Network): Capacity;
   validity(certificate: Uint8Array | undefined): Validity | undefined;

@@ -16,6 +16,7 @@ import { joinByCause } from "./problems/causes.ts";
 import { strandedProblems } from "./problems/down-node-problems.ts";
 import { serviceProblems } from "./problems/service-problems.ts";
 import type { ReadTx } from "../store/store.ts";
+import { sickHostProblems } from "./problems/sick-host-problems.ts";
 import type { Situation } from "./situation.ts";
 import { volumeRiskProblems, volumeDrainProblems } from "./problems/volume-problems.ts";
 import { rebalanceProblems } from "./problems/balancing-problems.ts";
@@ -37,6 +38,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...[...projection.services.values()].flatMap((row) => serviceProblems(situation, row)),
   ].sort((left, right) => severityOf(right) - severityOf(left));
   const others = [
+    ...nodes.flatMap(({ id }) => sickHostProblems(situation, id)),
     ...writerProblems(situation),
     ...nodes
       .flatMap((node) => nodeProblems(situation, node))

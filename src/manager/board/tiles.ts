@@ -1,6 +1,7 @@
 import type { BoardTask, Health } from "../../model/board/messages.ts";
 import { TaskState, type Task } from "../../model/generated/types.ts";
 import { isDown, serves } from "../../model/node/condition.ts";
+import { hasStopped } from "../../model/status/stored-texts.ts";
 import { NO_RESOURCES, reservedBy } from "../../model/task/requirements.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { ClusterView } from "../orchestrator/explain/cluster-view.ts";
@@ -87,7 +88,7 @@ export function healthOf(
   if (view.nodes.get(task.nodeId) === undefined) return undefined;
   if (isLost(view, task)) return "lost";
   if (!isWanted(task)) return "stopping";
-  if (stateOf(task) === TaskState.RUNNING) return "running";
+  if (stateOf(task) === TaskState.RUNNING) return hasStopped(task.status) ? "stopping" : "running";
   const previous = newestOf(slotTasks.filter((other) => other !== task));
   const isRetry = previous && hasFailed(previous) && hasSameSpecAndRun(previous, task);
   return isRetry === true ? "failed" : "starting";

@@ -16,7 +16,7 @@ import type { VolumeView } from "../volumes/core/volume-view.ts";
 import { constraintSteps } from "./constraint-steps.ts";
 import { dataSteps, failoverSteps, volumesOn } from "./data-steps.ts";
 
-/** Returns the procedures for a node that is down or was removed. `tasks` are those that wait for it. */
+/** Returns the procedures for a node that is unfit, is down or was removed. `tasks` are those that wait for it. */
 export function proceduresFor(
   view: VolumeView,
   nodeId: string,
@@ -25,7 +25,7 @@ export function proceduresFor(
 ): readonly Procedure[] {
   const diagnosis = diagnose(view, nodeId);
   if (diagnosis.isHeld) return [];
-  const isBroken = repairableFault(diagnosis) !== undefined;
+  const isBroken = (repairableFault(diagnosis) ?? diagnosis.symptom) !== undefined;
   const comeback = {
     condition: isBroken ? "To bring it back" : "If it will return",
     steps: [returnStep(diagnosis)],

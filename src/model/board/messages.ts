@@ -27,7 +27,7 @@ const NODE = object({
   id: text,
   name: text,
   isManager: flag,
-  state: oneOf("ready", "paused", "held", "drained", "unknown", "down"),
+  state: oneOf("ready", "paused", "held", "drained", "unfit", "unknown", "down"),
   zone: described(text, "Value of the label zone."),
   memory: number,
   cpus: number,

@@ -6,9 +6,14 @@ import type { Step } from "../board/messages.ts";
 import { isHostShutdown } from "../status/stored-texts.ts";
 import { CONDITIONS, conditionOf, lastFaultOf, type NodeCondition } from "./condition.ts";
 import type { Node } from "../generated/types.ts";
+import { repairStep, stepSentence } from "./finding-text.ts";
+import { findingOf } from "./findings.ts";
 import { isHeld } from "./hold.ts";
 import { displayName } from "./node-name.ts";
+import { SYMPTOMS, type Symptom } from "./symptoms.ts";
 import { REBOOT_MS } from "./timers.ts";
+
+export { stepSentence };
 
 export interface Diagnosis {
   readonly name: string;
@@ -17,11 +22,18 @@ export interface Diagnosis {
   readonly condition: NodeCondition;
   readonly isHeld: boolean;
   readonly lastFault: string | undefined;
+  /** The main symptom, while it lasts and disables the node. */
+  readonly symptom?: Symptom | undefined;
 }
 
 export function diagnosisOf(node: Node, argument = node.id): Diagnosis {
   const [name, condition, lastFault] = [displayName(node), conditionOf(node), lastFaultOf(node)];
-  return { name, argument, condition, isHeld: isHeld(node), lastFault };
+  const finding = findingOf(node);
+  const symptom =
+    finding?.returnsAtMs === undefined
+      ? finding?.symptoms.find(({ kind }) => SYMPTOMS[kind].disables)
+      : undefined;
+  return { name, argument, condition, isHeld: isHeld(node), lastFault, symptom };
 }
 
 /** True if the operator may replace the node, and give up its data. */
@@ -41,6 +53,8 @@ export function returnStep(diagnosis: Diagnosis): Step {
     const text = `Wait for the reboot, takeover or hand-back of ${name}. If it will not return, end its hold:`;
     return { text, command: `skein node update --availability active ${argument}` };
   }
+  if (diagnosis.symptom && CONDITIONS[condition].isConnected)
+    return repairStep(name, diagnosis.symptom);
   const command = "skein doctor";
   const repair = { text: `Repair the fault that ${name} has reported. On ${name}:`, command };
   switch (condition) {
@@ -55,6 +69,7 @@ export function returnStep(diagnosis: Diagnosis): Step {
       return { text, command };
     }
     case "unfit":
+      return { text: `Wait: the fault of ${name} has ended, and it returns automatically.` };
     case "faulty":
       return repair;
     case "rebooting":
@@ -87,10 +102,6 @@ export function mainStep(diagnosis: Diagnosis): Step {
   if (!mayBeLost(diagnosis) || repairableFault(diagnosis) !== undefined)
     return returnStep(diagnosis);
   return { text: `If ${diagnosis.name} is lost, replace it:`, command: replaceCommand(diagnosis) };
-}
-
-export function stepSentence({ text, command }: Step): string {
-  return command ? `${text} "${command}"` : text;
 }
 
 /** Says why a command must not treat the node as lost, and what to do instead. */

@@ -27,6 +27,7 @@ export const SYMPTOMS = {
   noForwarding: { source: "check",  disables: true,  harmsTasks: true  },
   rulesFail:    { source: "check",  disables: true,  harmsTasks: true  },
   cannotFork:   { source: "check",  disables: true,  harmsTasks: true  },
+  outOfMemory:  { source: "check",  disables: false, harmsTasks: false },
   pathBlocked:  { source: "path",   disables: true,  harmsTasks: true  },
   pathSmall:    { source: "path",   disables: true,  harmsTasks: true  },
   pathLossy:    { source: "path",   disables: true,  harmsTasks: true  },

@@ -110,6 +110,7 @@ export function restartNoteIn({ state, message }: TaskStatus): string | undefine
 
 export const isRestarting = (status: TaskStatus): boolean => restartNoteIn(status) !== undefined;
 export const isHealthOverdue = (error = ""): boolean => error === NOT_HEALTHY_YET;
+export const reportsTimeout = (error = ""): boolean => error.includes("No answer within ");
 export const isVolumeInUse = (error: string): boolean => error.includes("volume is in use");
 export const namesSkeinMethod = (error: string): boolean => error.includes("skein.v1.");
 export const reportsEncryption = (detail: string): boolean => detail.endsWith(BY_WIREGUARD);

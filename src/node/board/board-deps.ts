@@ -1,5 +1,6 @@
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import type { UsageHistory } from "../../manager/dispatcher/usage/usage-history.ts";
+import type { Facts } from "../../manager/board/situation.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
@@ -14,6 +15,7 @@ export interface BoardHost {
 
 export interface BoardDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly manager: BoardHost;
+  readonly ownSymptoms?: Facts["ownSymptoms"];
   readonly isWritable: boolean;
   /** Turns false when this manager stops. */
   readonly isCurrent: () => boolean;

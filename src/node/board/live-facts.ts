@@ -80,6 +80,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
     },
     managers: () => managersOf(deps, () => unreachable("", ask) ?? firstUnreachable),
     disks: (nodeId) => manager.usage.disks(nodeId),
+    ownSymptoms: (nodeId) => deps.ownSymptoms?.(nodeId) ?? [],
     validity: validityOf,
     proxy: () => proxy("", (deadline) => observeProxy(deps, deadline)) ?? firstProxy,
     volumes: volumeView,

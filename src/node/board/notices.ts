@@ -1,4 +1,5 @@
 import { shortened } from "../../base/text.ts";
+import { isSickHostKey } from "../../manager/board/problems/sick-host-problems.ts";
 import type { Problem } from "../../model/board/messages.ts";
 import type { AnnouncedProblem } from "../../model/generated/types.ts";
 
@@ -100,7 +101,8 @@ export class Notices {
 
   #add(problem: Problem, nowMs: number): Entry {
     const endAfterMs = this.#endedMs.has(problem.key) ? RELAPSE_MS : END_MS;
-    const times = { sinceMs: nowMs, seenMs: nowMs, dueMs: nowMs + SETTLE_MS };
+    const dueMs = nowMs + (isSickHostKey(problem.key) ? 0 : SETTLE_MS);
+    const times = { sinceMs: nowMs, seenMs: nowMs, dueMs };
     const entry = { problem, isSent: false, endAfterMs, ...times };
     this.#entries.set(problem.key, entry);
     return entry;

@@ -6,7 +6,7 @@ import { OperationalError } from "../../base/errors.ts";
 import type { Context } from "../../system/context.ts";
 import type { DaemonOptions } from "../config/daemon-options.ts";
 import type { Daemon } from "../daemon.ts";
-import type { BoardHost } from "./board-deps.ts";
+import type { BoardDeps, BoardHost } from "./board-deps.ts";
 import { boardSource } from "./source.ts";
 import { readForWebhook } from "./webhook-reading.ts";
 import { postJson, runWebhook, type WebhookDeps } from "./webhook.ts";
@@ -22,9 +22,11 @@ export async function openBoard(deps: OpenBoardDeps, signal: AbortSignal): Promi
   const { daemon, tls } = deps;
   const { boardListen, boardWrite: isWritable = false, boardWebhook } = deps.options;
   const log = deps.log.child("board");
+  const ownSymptoms: BoardDeps["ownSymptoms"] = (nodeId) =>
+    daemon.member?.state.nodeId === nodeId ? daemon.member.symptoms.current : [];
   const sourceOf = memoize((manager: BoardHost): BoardSource => {
     const isCurrent = (): boolean => daemon.member?.manager === manager && !signal.aborted;
-    return boardSource({ ...deps, log, manager, isWritable, isCurrent });
+    return boardSource({ ...deps, log, manager, isWritable, isCurrent, ownSymptoms });
   });
   const source = (): BoardSource => {
     const manager = daemon.member?.manager;

@@ -1,5 +1,6 @@
 import { errnoOf } from "../../base/errors.ts";
 import type { Symptom, SymptomKind, SymptomSink } from "../../model/node/symptoms.ts";
+import { reportsTimeout } from "../../model/status/stored-texts.ts";
 import { unlessAborted } from "../../system/async/deadline.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { Context } from "../../system/context.ts";
@@ -25,8 +26,6 @@ const DISK_ERRORS: Readonly<Record<string, SymptomKind>> = {
   // EUCLEAN, for which Node.js has no name: the file system is corrupt.
   "Unknown system error -117": "diskErrors",
 };
-/** A program that is slow on a busy host has not failed. */
-const TIMEOUT = /No answer within/;
 const NO_PROCESSES = /EAGAIN|fork|Resource temporarily unavailable|its shell was killed/i;
 
 export interface CheckDeps extends Pick<Context, "clock"> {
@@ -110,7 +109,8 @@ function engineRound(deps: CheckDeps): (signal: AbortSignal) => Promise<void> {
     symptoms.set("engine", runtimeFailures >= RUNTIME_ROUNDS ? [symptom("runtimeHangs")] : []);
 
     const error = isRunning ? checks.rulesFailure?.() : undefined;
-    const failure = TIMEOUT.test(error ?? "") ? undefined : error;
+    // A program that is slow on a busy host has not failed.
+    const failure = reportsTimeout(error) ? undefined : error;
     rulesFailures = failure === undefined ? 0 : rulesFailures + 1;
     // Later errors may differ, and each change of a symptom is a write to the store.
     if (failure === undefined) symptoms.set("rules", []);

@@ -5,6 +5,7 @@ import { gossipCipher } from "../../security/gossip-cipher.ts";
 import type { Context } from "../../system/context.ts";
 import { gossipSockets } from "../../system/real/gossip-sockets.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
+import { MemoryKills } from "../checks/memory-kills.ts";
 import { openChecks } from "../checks/host-checks.ts";
 import { recoveryLoops } from "../state-backup/recovery-loops.ts";
 import { watchAddress } from "../addresses/address-change.ts";
@@ -104,18 +105,21 @@ export function startMember(
     findListeners: hostNetworks?.findListeners,
     passages: containers?.server,
     keepsVolumesPrivate: options.remoteContainers === false,
-    reportUsage: (channel, signal) => reportUsage(usageDeps(deps, member), channel, signal),
+    reportUsage: (channel, signal) =>
+      reportUsage({ ...usage, onReadings: kills.onSample }, channel, signal),
     ...hostSeams(deps, () => member),
     describe: (signal) => describeMember(deps, { engine, hostNetworks, dataPath }, signal),
     ...engineFallback(deps),
   };
   const member: Member = new Member(memberDeps, memberOptions);
   member.disks = () => nodeDisks(engine, options.stateDirectory);
+  const usage = usageDeps(deps, member);
+  const kills = new MemoryKills({ ...usage, symptoms: member.symptoms });
   member.bridges = hostNetworks?.bridges;
   const controller = new AbortController();
   const run = async (): Promise<unknown> => {
     try {
-      const loops = hostLoops(deps, member, [images, cleanup, former, pools], listeners);
+      const loops = hostLoops(deps, member, [images, cleanup, former, pools, kills], listeners);
       await runMember(memberDeps, member, controller.signal, loops);
       return undefined;
     } catch (error) {
@@ -245,7 +249,7 @@ const openManager: MemberDeps["openManager"] = async (...parameters) =>
 function hostLoops(
   deps: DaemonDeps,
   member: Member,
-  parts: readonly (NodeImages | NodeCleanup | FormerIdentities | LazyPools | undefined)[],
+  parts: readonly ({ run(signal: AbortSignal): Promise<void> } | undefined)[],
   { onAddressChange }: MemberListeners,
 ): readonly ((signal: AbortSignal) => Promise<void>)[] {
   const loops = [...recoveryLoops(deps, member)];

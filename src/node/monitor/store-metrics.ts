@@ -14,6 +14,7 @@ import {
   type Metrics,
   type Sample,
 } from "../../system/metrics.ts";
+import { findingMetrics } from "./finding-metrics.ts";
 import { TaskCounts } from "./task-counts.ts";
 import { featureConflicts } from "../../model/node/feature-gate.ts";
 import { hasHoldLabel } from "../../model/node/hold.ts";
@@ -78,6 +79,7 @@ export class StoreMetrics {
       ...(["services", "networks", "secrets", "configs"] as const).map((table) =>
         gauge(`swarm_manager_${table}_total`, `Number of ${table}.`, tx[table].size),
       ),
+      ...findingMetrics(tx.nodes.all(), MAX_SERIES),
       gauge("skein_pending_tasks", "Tasks that wait for a node or an address.", pending),
       gauge("skein_update_pulls", "Pulls ahead of updates, one per service and node.", pulls),
       gauge("skein_canary_updates", "Updates that are not promoted yet.", canariesByPhase(tx)),

@@ -35,6 +35,7 @@ const POLL_MS = 1000;
 export interface UsageDeps extends Pick<Context, "log">, ReadingDeps {
   readonly stateDirectory: string;
   readonly disks: () => Promise<readonly Disk[]>;
+  readonly onReadings?: (readings: Readings) => void;
   /** Receives the cluster's totals, which are empty on a worker. */
   readonly onTotals: (totals: readonly UsageTotal[]) => void;
 }
@@ -71,6 +72,7 @@ async function reportAllTasks(
         return usageBetween(id, previous.get(id) ?? { cpuMs: 0, atMs: startedMs }, now);
       });
       previous = readings;
+      deps.onReadings?.(readings);
       const [state] = await measureDisks([{ use: "state", path: deps.stateDirectory }]);
       const disk = state && { free: state.free, total: state.total };
       const disks = { items: await deps.disks() };

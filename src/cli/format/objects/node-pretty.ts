@@ -4,8 +4,8 @@ import { prettyTime } from "./stored-data.ts";
 import { capitalized } from "../../../model/board/text.ts";
 
 /** Source of the layout: docker, cli/command/node/formatter.go. */
-export function nodePretty(node: Node): string {
-  const { Spec: spec, Description: description, Status: status } = node;
+export function nodePretty(node: Node & { readonly fault?: string | undefined }): string {
+  const { Spec: spec, Description: description, Status: status, fault } = node;
   const lines = [`ID:\t\t\t${node.ID}`];
   if (spec.Name) lines.push(`Name:\t\t\t${spec.Name}`);
   lines.push(...labelLines("Labels:", spec.Labels));
@@ -13,6 +13,7 @@ export function nodePretty(node: Node): string {
   lines.push(`Joined at:             \t${prettyTime(node.CreatedAt)}`);
   lines.push("Status:", ` State:\t\t\t${capitalized(status.State ?? "")}`);
   if (status.Message) lines.push(` Message:              \t${capitalized(status.Message)}`);
+  if (fault !== undefined) lines.push(` Fault:\t\t\t${fault}`);
   lines.push(` Availability:         \t${capitalized(spec.Availability ?? "")}`);
   if (status.Addr) lines.push(` Address:\t\t${status.Addr}`);
   lines.push(...managerLines(node));

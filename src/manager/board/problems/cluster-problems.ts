@@ -4,6 +4,7 @@ import type { BoardManager, BoardNode, Problem } from "../../../model/board/mess
 import { ageText, counted, figure } from "../../../model/board/text.ts";
 import { canonicalIp } from "../../../model/ip-address.ts";
 import { isDown, isShutDown, isUp } from "../../../model/node/condition.ts";
+import { findingOf } from "../../../model/node/findings.ts";
 import { diagnosisOf, mainStep, repairableFault } from "../../../model/node/remedies.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
@@ -70,7 +71,7 @@ function addressProblem(
   };
 }
 
-/** A restart does not help the managers in `movedIds`, or those that are down. */
+/** A restart does not help the managers in `movedIds`, or those that are down or sick. */
 function spareProblems(
   { tx }: Situation,
   managers: readonly BoardManager[],
@@ -101,6 +102,7 @@ function spareProblems(
     return [{ ...problem, detail, nodeIds, causeId: downIds[0] }];
   const silent = nodeIds
     .filter((id) => !movedIds.includes(id) && !downIds.includes(id))
+    .filter((id) => (findingOf(tx.nodes.get(id))?.verdict ?? "minor") === "minor")
     .map((id) => nodeName(tx, id));
   if (silent.length === 0) return [{ ...problem, detail, nodeIds }];
   const advice = `On ${silent.join(", ")}:`;

@@ -5,6 +5,7 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
+import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { timestampMs } from "../../../model/time.ts";
@@ -56,7 +57,9 @@ function runningText(view: ClusterView, service: Service, tasks: readonly Task[]
   const wanted = tasks.filter(
     (task) => isWanted(task) && !awaitsNode(task, view.nodes.get(task.nodeId)),
   );
-  const running = wanted.filter((task) => stateOf(task) === TaskState.RUNNING).length;
+  const running = wanted.filter(
+    (task) => stateOf(task) === TaskState.RUNNING && !hasStopped(task.status),
+  ).length;
   const replicas = service.spec.replicated?.replicas;
   if (replicas === undefined) {
     return `${nameOf(service)} runs on ${running} of the ${wanted.length} eligible nodes.`;

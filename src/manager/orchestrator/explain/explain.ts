@@ -1,5 +1,6 @@
 import { createdBecause, stoppedBecause } from "../../../model/labels/task-cause.ts";
 import { durationText } from "../../../model/duration-text.ts";
+import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { taskStateName, isTerminal } from "../../../model/task/task-state.ts";
 import { timestampMs } from "../../../model/time.ts";
 import {
@@ -10,6 +11,7 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { isJob } from "../mode.ts";
+import { explainHosts } from "./explain-hosts.ts";
 import {
   explainBlockedStart,
   explainHold,
@@ -47,6 +49,7 @@ export function explainTask(view: ClusterView, taskId: string, nowMs: number): r
     ...creationText(task),
     ...stopText(task, slotTasks),
     ...nextStep(view, task, slotTasks, nowMs),
+    ...explainHosts(view, [task], nowMs),
     ...explainDisks(view, [task]),
   ];
 }
@@ -73,6 +76,7 @@ export function explainService(
         ...nextStep(view, task, slotTasks, nowMs),
       ];
     }),
+    ...explainHosts(view, tasks, nowMs),
     ...explainDisks(view, tasks),
   ];
 }
@@ -88,8 +92,7 @@ function notableTasks(
 ): readonly Task[] {
   const done = isJob(service) ? TaskState.COMPLETE : TaskState.RUNNING;
   const isUnsettled = (task: Task): boolean =>
-    stateOf(task) !== done &&
-    stateOf(task) !== TaskState.RUNNING &&
+    (stateOf(task) === TaskState.RUNNING ? hasStopped(task.status) : stateOf(task) !== done) &&
     newestOf(tasksInSlotOf(view, task)) === task;
   return tasks
     .filter((task) => isUnsettled(task) || awaitsNode(task, view.nodes.get(task.nodeId)))
@@ -110,6 +113,8 @@ function stateText(view: ClusterView, task: Task, nowMs: number): string {
     return `${name} has waited for a node for ${durationText(created)}${reason}.`;
   }
   const location = task.nodeId === "" ? "" : ` on ${nodeName(view, task.nodeId)}`;
+  if (state === TaskState.RUNNING && hasStopped(status))
+    return `${name} has stopped${location}, but its engine has not reported the exit.`;
   const code = status.container?.exitCode ?? 0;
   const exit =
     isTerminal(state) && code !== 0 && !err.includes(String(code)) ? ` (exit ${code})` : "";
