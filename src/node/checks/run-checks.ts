@@ -11,8 +11,8 @@ const INTERVAL_MS = 5_000;
 const TICK_MS = 1_000;
 /** For a device that completes nothing, one without counters, and one that is busy with other requests. */
 const DISK_TICKS = { stalled: 10, unknown: 60, busy: 300 };
-/** While an engine restarts, which takes up to 15 s, systemd accepts requests for it. */
-const ENGINE_TICKS = 15;
+/** With the leader's wait, this outlasts a restart of 15 s, during which systemd accepts the engine's requests. */
+const ENGINE_TICKS = 12;
 /** A failed change of rules is repeated every second. */
 const RULES_ROUNDS = 3;
 const RUNTIME_ROUNDS = 4;

@@ -40,8 +40,8 @@ const CASES: readonly (readonly [string, Partial<HostChecks>, kind: string, seco
   ["a disk without inodes", disk(fail("ENOSPC")), "diskNoInodes", 6],
   ["a failed pool", disk(fail("EIO"), { isPool: true }), "poolFails", 6],
   ["a lack of descriptors", disk(fail("EMFILE")), "", 30],
-  ["a hung engine", { engine: hang }, "engineHangs", 20],
-  ["a hung containerd", { runtime: hang }, "runtimeHangs", 20],
+  ["a hung engine", { engine: hang }, "engineHangs", 17],
+  ["a hung containerd", { runtime: hang }, "runtimeHangs", 17],
   ["a missing containerd", { runtime: fail("unavailable") }, "runtimeHangs", 20],
   [
     "a stopped engine",
