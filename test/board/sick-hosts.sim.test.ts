@@ -40,6 +40,7 @@ test.serial("sick host: the board, explain, metrics and the webhook name the cau
 
   t.like(problems, [{ title: CAUSE, tone: "failed" }]);
   t.regex(explained(scene), new RegExp(`${CAUSE}\\. It is unfit.* Open that port`));
+  t.like(findingMetrics([], 9), [{ name: "skein_unfit_nodes" }, { name: "skein_node_fault" }]);
   t.is(notices.take(0)?.problem.title, CAUSE);
   t.like(samples(), [
     [{}, 1],

@@ -10,8 +10,8 @@ import { useRestic } from "../../e2e/rig/backup-programs.ts";
 
 const [HOST] = address.split(":");
 
-/** These need a second node or a stored image. The scripted runs of standbys and entry jobs check their names. */
-const SIMULATED_METRIC = /^skein_(volume_standby|volume_failover|entry)_/;
+/** These need a second node, a stored image or a sick host. Simulations check their names. */
+const SIMULATED_METRIC = /^skein_(volume_standby_|volume_failover_|entry_|node_fault$)/;
 
 function startIn(t: ExecutionContext, config = ""): { skeind: Skeind; folder: string } {
   t.timeout(180_000);
