@@ -22,6 +22,7 @@ export function wrapTaskRunner(current: typeof TaskRunner): typeof TaskRunner {
       mayStart: () => true,
       reload: () => Promise.resolve(undefined),
       stopPermits: deps.permits,
+      wait: (task, signal) => deps.engine.wait(task, signal),
     }),
     ...rest,
   ]);

@@ -15,6 +15,7 @@ import {
 import { compareTimes } from "../../src/model/log-position.ts";
 import { needsLease } from "../../src/model/node/leases.ts";
 import type { TaskFile } from "../../src/model/task/task-file.ts";
+import { untilAborted } from "../../src/system/async/deadline.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import {
   checkLease,
@@ -28,6 +29,7 @@ import {
   type RestartPermits,
   type RunListener,
   type RunStatus,
+  type TroubleListener,
   type Watchdog,
 } from "../../src/worker/engine/engine.ts";
 import { linesOfTail } from "../../src/worker/engine/docker-logs.ts";
@@ -183,7 +185,7 @@ export class SimEngine implements Engine {
     );
   }
 
-  async wait(task: Task, signal: AbortSignal): Promise<Exit> {
+  async wait(task: Task, signal: AbortSignal, onUnhealthy?: TroubleListener): Promise<Exit> {
     const wake = new Wake();
     const notify = (): void => this.#process.post(() => wake.set());
     const watchers = this.#host.find(task.id)?.watchers;
@@ -195,12 +197,27 @@ export class SimEngine implements Engine {
         if (container?.phase === "created") {
           throw new OperationalError("failedPrecondition", "Cannot wait: never started");
         }
+        const isUnhealthy = container?.trouble === "unhealthy";
+        if (container) onUnhealthy?.(isUnhealthy);
+        if (isUnhealthy && !onUnhealthy) this.#host.endContainer(task.id, 137);
         await wake.wait(signal);
         signal.throwIfAborted();
       }
     } finally {
       watchers?.delete(notify);
     }
+  }
+
+  async watchAnswers(task: Task, onSilence: TroubleListener, signal: AbortSignal): Promise<void> {
+    const container = this.#host.find(task.id);
+    const notify = (): void =>
+      this.#process.post(() => {
+        if (!signal.aborted) onSilence(container?.trouble === "silent");
+      });
+    container?.watchers.add(notify);
+    notify();
+    await untilAborted(signal);
+    container?.watchers.delete(notify);
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {

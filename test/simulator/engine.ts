@@ -2,6 +2,7 @@ import { assert } from "../../src/base/assert.ts";
 import { OperationalError } from "../../src/base/errors.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import { makeContainerSpec, LogStream, type Task } from "../../src/model/generated/types.ts";
+import type { Trouble } from "../../src/model/status/stored-texts.ts";
 import type { RestartPermit } from "../../src/model/task/restart-policy.ts";
 import { fileMounts, type TaskFile } from "../../src/model/task/task-file.ts";
 import { durationMs, timestampOf } from "../../src/model/time.ts";
@@ -55,6 +56,7 @@ export interface SimContainer {
   readonly cause?: string | undefined;
   /** True if a stop has ended its last run, or the host has lost power since. */
   readonly wasStopped?: boolean;
+  readonly trouble?: Trouble | undefined;
 }
 
 interface ContainerState {
@@ -64,6 +66,7 @@ interface ContainerState {
   exitCode: number;
   cause?: string | undefined;
   wasStopped?: boolean;
+  trouble?: Trouble | undefined;
   /** Simulation time, unaffected by clock skew. */
   beganMs: number;
   readonly lines: LogLine[];
@@ -178,6 +181,12 @@ export class SimEngineHost {
     this.losePower();
   }
 
+  /** Makes a running container fail its checks or ignore requests, or ends that. */
+  setTrouble(taskId: string, trouble: Trouble | undefined): void {
+    const container = Object.assign(this.get(taskId), { trouble });
+    for (const notify of container.watchers) notify();
+  }
+
   /** Makes a running container exit now. */
   endContainer(taskId: string, exitCode: number): void {
     const container = this.#containers.get(taskId);
@@ -267,6 +276,7 @@ export class SimEngineHost {
       exitCode: 0,
       cause: undefined,
       wasStopped: false,
+      trouble: undefined,
     });
     container.beganMs = this.#sim.nowMs;
     this.#note("start", task);
@@ -308,7 +318,8 @@ export class SimEngineHost {
     const container = this.#containers.get(taskId);
     if (container?.phase !== "running") return;
     const { stubborn, stopCode = 0 } = this.fateOf(container.task);
-    container.wasStopped = true;
+    // As with `unhealthyAfterMs`, the end of an unhealthy container is a failure.
+    container.wasStopped = container.trouble !== "unhealthy";
     this.#end(container, stubborn === true ? KILLED_EXIT_CODE : stopCode);
   }
 

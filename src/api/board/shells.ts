@@ -4,10 +4,9 @@ import type { ShellOutput } from "../../model/board/details.ts";
 import { newId } from "../../system/entropy.ts";
 import { ApiError } from "../api-error.ts";
 import { callEngine } from "../engine/call-engine.ts";
-import { openPassage } from "../engine/remote/open-passage.ts";
-import { PassageSocket } from "../engine/remote/passage-socket.ts";
-import { RemoteEngine } from "../engine/remote/remote-engine.ts";
+import type { RemoteEngine } from "../engine/remote/remote-engine.ts";
 import type { BoardApiDeps } from "./board-source.ts";
+import { openTaskEngine } from "./task-engine.ts";
 
 const EXEC = {
   Cmd: ["sh"],
@@ -47,11 +46,8 @@ export class Shells {
     signal: AbortSignal,
   ): Promise<AsyncIterable<ShellOutput>> {
     const { source, clock, entropy } = this.#deps;
-    const connect = async (lifetime: AbortSignal): Promise<[RemoteEngine, containerId: string]> => {
-      const passage = await openPassage(source().control(), clock, { taskId, client }, lifetime);
-      const socket = new PassageSocket(passage, passage.giveUp).on("error", () => undefined);
-      return [new RemoteEngine(socket, passage.opened.hostname, clock), passage.opened.containerId];
-    };
+    const connect = (lifetime: AbortSignal): Promise<[RemoteEngine, containerId: string]> =>
+      openTaskEngine(source().control(), clock, { taskId, client }, lifetime);
     const post = async (
       urlOf: (containerId: string) => string,
       body?: object,

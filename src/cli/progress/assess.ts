@@ -1,5 +1,6 @@
 import { LABELS } from "../../model/labels/table.ts";
 import { isDown } from "../../model/node/condition.ts";
+import { troubleIn } from "../../model/status/stored-texts.ts";
 import type { Labels } from "../engine-api/common.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Service } from "../engine-api/service.ts";
@@ -220,6 +221,7 @@ function isEligibleNode(node: Node, isGlobal: boolean): boolean {
 
 function isDone(task: Task, goal: Goal): boolean {
   if (goal === "complete") return task.Status.State === "complete";
+  if (troubleIn(task.Status.Err) === "unhealthy") return false;
   return task.Status.State === "running" && rankOf(task.DesiredState) <= rankOf("running");
 }
 

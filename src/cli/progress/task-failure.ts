@@ -2,7 +2,7 @@ import { ENDED_STATES, type Task } from "../engine-api/task.ts";
 import type { Labels } from "../engine-api/common.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { timeOrder } from "../format/ago.ts";
-import { isHealthOverdue } from "../../model/status/stored-texts.ts";
+import { isHealthOverdue, troubleIn } from "../../model/status/stored-texts.ts";
 
 /** Only the tasks of a job are meant to exit, so for other tasks exit code 0 is a failure too. */
 export function hasFailed({ Status: { State: state }, JobIteration: job }: Task): boolean {
@@ -45,12 +45,15 @@ export function isCurrent({ DesiredState: desired, Status: status }: Task): bool
   return desired !== "shutdown" && desired !== "remove" && !ENDED_STATES.includes(status.State);
 }
 
-/** True if the task waits for a node or an address that is not available, or for an overdue health check. */
+/** True if the task waits for a node or an address that is not available, or for a failing health check. */
 export function isBlocked(task: Task): boolean {
   const { State: state, Err: error = "" } = task.Status;
   return (
     isCurrent(task) &&
     error !== "" &&
-    (state === "new" || state === "pending" || isHealthOverdue(error))
+    (state === "new" ||
+      state === "pending" ||
+      isHealthOverdue(error) ||
+      troubleIn(error) === "unhealthy")
   );
 }

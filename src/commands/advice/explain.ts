@@ -4,6 +4,7 @@ import { errorCodeOf, reasonOf } from "../../base/errors.ts";
 import { ExitError, gather } from "../../cli/exit.ts";
 import { textFlag } from "../../cli/flags/flag.ts";
 import { renderInspection } from "../../cli/format/inspect.ts";
+import { checkOutput } from "../../cli/logs/check-output.ts";
 import { lastOutput, type LastOutput } from "../../cli/logs/last-output.ts";
 import type { ExplanationJson } from "../../api/json/explanation-json.ts";
 import { CURRENT_RELEASE } from "../../model/node/protocol-level.ts";
@@ -11,6 +12,7 @@ import { CURRENT_RELEASE } from "../../model/node/protocol-level.ts";
 interface Explanation extends ExplanationJson {
   /** Added by this command. */
   readonly LastOutput?: LastOutput;
+  readonly CheckOutput?: LastOutput;
 }
 
 export const explain = defineCommand({
@@ -42,8 +44,13 @@ export const explain = defineCommand({
     const { found, failure } = await gather(names, async (name) => {
       try {
         const object = await client.get<Explanation>(`/skein/explain/${encodeURIComponent(name)}`);
+        const check = await checkOutput(context, object.Kind, object.ID);
         const output = await lastOutput(context, object.Kind, object.ID);
-        return { ...object, ...(output && { LastOutput: output }) };
+        return {
+          ...object,
+          ...(output && { LastOutput: output }),
+          ...(check && { CheckOutput: check }),
+        };
       } catch (cause) {
         if (reasonOf(cause) !== "unknownRoute" || errorCodeOf(cause) !== "notFound") {
           throw cause;
@@ -65,10 +72,14 @@ export const explain = defineCommand({
 });
 
 function paragraph(explanation: Explanation): string {
-  const { Kind: kind, Name: name, ID: id, Sentences: sentences, LastOutput: output } = explanation;
+  const { Kind: kind, Name: name, ID: id, Sentences: sentences } = explanation;
   const lines = sentences.map((sentence) => `  ${sentence}\n`);
-  if (output) {
-    lines.push(`  Last output of task ${output.TaskID}:\n`);
+  for (const [title, output] of [
+    ["Last output", explanation.LastOutput],
+    ["Output of the health check", explanation.CheckOutput],
+  ] as const) {
+    if (!output) continue;
+    lines.push(`  ${title} of task ${output.TaskID}:\n`);
     lines.push(...output.Lines.map((line) => `    ${line}\n`));
   }
   return `${kind} ${name} (${id})\n${lines.join("")}`;

@@ -24,6 +24,7 @@ import {
   proxyProtocol,
   servesLocalFirst,
 } from "../../model/labels/service-options.ts";
+import { isTaskAvoided } from "../../model/task/health.ts";
 import { awaitsHealth } from "../../model/task/task-state.ts";
 import { taskName } from "../../model/task/task-name.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
@@ -52,9 +53,9 @@ export function isOnNetwork({ networks, nodeId, status }: Task): boolean {
   return state >= TaskState.ASSIGNED && state <= TaskState.RUNNING;
 }
 
-/** True if the task is running, which implies healthy, and is not being stopped. */
+/** True if the task has passed its first check, and is neither avoided nor being stopped. */
 export function isServing(task: Task | undefined): boolean {
-  if (!task) return false;
+  if (!task || isTaskAvoided(task)) return false;
   return task.status.state === TaskState.RUNNING && !isStopping(task) && !hasStopped(task.status);
 }
 

@@ -39,7 +39,8 @@ export class Totals {
     this.memory += sign * tile.memory;
     this.milliCpus += sign * Math.round(tile.cpus * 1000);
     if (sign < 0) this.suspects.delete(tile);
-    else if (health !== "running" || (tile.failures ?? 0) > 1) this.suspects.add(tile);
+    else if (health !== "running" || (tile.failures ?? 0) > 1 || tile.trouble !== undefined)
+      this.suspects.add(tile);
   }
 }
 

@@ -5,6 +5,8 @@ import type { Service, ServiceSpec } from "../../model/generated/types.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
 import { IMAGE_LABEL, STACK_LABEL, serviceKeyOf } from "../../model/labels/stack-labels.ts";
 import { ALL_LABELS } from "../../model/labels/table.ts";
+import { DEFAULT_CHECK_MS } from "../../model/task/health-times.ts";
+import { troubleOf } from "../../model/task/health.ts";
 import { durationMs } from "../../model/time.ts";
 import { networksOf } from "../allocator/attachments.ts";
 import { isJob } from "../orchestrator/mode.ts";
@@ -13,8 +15,6 @@ import type { ReadTx } from "../store/store.ts";
 import { addressesText, publishedPorts } from "./published-ports.ts";
 import { isLost } from "./tiles.ts";
 
-/** Docker's default. */
-const CHECK_INTERVAL_MS = 30_000;
 /** Values that Docker's JSON has for a field that is not set. */
 const EMPTY_VALUES = [NOT_SET, "", "0", "0 B", "0 ms", "false", "null"];
 
@@ -43,11 +43,13 @@ export function aboutRows(tx: ReadTx, service: Service): readonly SpecRow[] {
 function healthText(tx: ReadTx, { id, spec }: Service): string {
   const count = tx.tasks
     .ofService(id)
-    .filter((task) => isServing(task) && !isLost(tx, task)).length;
+    .filter(
+      (task) => isServing(task) && !isLost(tx, task) && troubleOf(task) !== "unhealthy",
+    ).length;
   const { test = [], interval } = spec.task.container?.healthcheck ?? {};
   if (test[0] === "NONE") return "Not checked";
   if (test.length === 0) return "Checked only if its image has a check";
-  const period = durationText(durationMs(interval, 0) || CHECK_INTERVAL_MS);
+  const period = durationText(durationMs(interval, 0) || DEFAULT_CHECK_MS);
   const healthy = count === 0 ? "No task is" : counted(count, "task is", "tasks are");
   return `${healthy} healthy. Checked every ${period}`;
 }

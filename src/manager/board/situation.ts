@@ -3,6 +3,7 @@ import type {
   Network,
   ProxyStatus,
   RebalanceState,
+  ReleaseDependency,
   ScalingRecord,
   BackupRecord,
   JobHistory,
@@ -58,6 +59,8 @@ export interface Facts {
   addresses(network: Network): Capacity;
   validity(certificate: Uint8Array | undefined): Validity | undefined;
   proxy(): ProxyStatus | undefined;
+  dependencies(tx: ReadTx, service: Service): readonly ReleaseDependency[];
+  checkOutput(taskId: string): readonly string[] | undefined;
   lastOutput(taskId: string): readonly string[] | undefined;
   /** True if the scheduler would place every task after a rollback. */
   previousSpecFits(service: Service): boolean | undefined;

@@ -2,6 +2,7 @@ import type { BoardTask, Health } from "../../model/board/messages.ts";
 import { TaskState, type Task } from "../../model/generated/types.ts";
 import { isDown, serves } from "../../model/node/condition.ts";
 import { hasStopped } from "../../model/status/stored-texts.ts";
+import { troubleOf } from "../../model/task/health.ts";
 import { NO_RESOURCES, reservedBy } from "../../model/task/requirements.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { ClusterView } from "../orchestrator/explain/cluster-view.ts";
@@ -32,6 +33,7 @@ export function tileOf(
   const successor = health === "lost" ? newestOf(slotTasks.filter(isWanted)) : undefined;
   const failures =
     health === "lost" || health === "stopping" ? 0 : failuresOf(task, slotTasks).length;
+  const trouble = health === "running" ? troubleOf(task) : undefined;
   return {
     id: task.id,
     serviceId: task.serviceId,
@@ -44,6 +46,7 @@ export function tileOf(
     cpus: reserved.nanoCpus / 1e9,
     ...(successor && successor !== task && { movedTo: successor.nodeId }),
     ...(failures > 0 && { failures }),
+    ...(trouble !== undefined && { trouble }),
   };
 }
 

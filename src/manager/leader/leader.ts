@@ -16,6 +16,7 @@ import { reaping } from "./loops/reaping.ts";
 import { replacements } from "./loops/replacements.ts";
 import { replicaCounts } from "./loops/replicas.ts";
 import { runScheduling } from "./loops/scheduling.ts";
+import { taskHealth } from "./loops/task-health.ts";
 import { updates } from "./loops/updates.ts";
 import { volumeHomes } from "./volumes/volume-homes.ts";
 import { runReconciler, type Reconciler } from "./reconciler.ts";
@@ -104,6 +105,7 @@ const CORE_LOOPS: readonly CreateReconciler[] = [
   schedules,
   oneOffJobs,
   entryList,
+  taskHealth,
 ];
 
 /** Runs the control loops until `signal` aborts. A failed loop restarts alone. */

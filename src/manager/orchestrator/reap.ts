@@ -2,7 +2,7 @@ import { TaskState, type Service, type Task } from "../../model/generated/types.
 import { LABELS } from "../../model/labels/table.ts";
 import { keepsStoppedTasks } from "../../model/task/stopped.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
-import { completedOrFailed } from "./restart.ts";
+import { usesAttempt } from "./restart.ts";
 import {
   byAge,
   hasSpecVersion,
@@ -63,7 +63,7 @@ function oldest(tasks: readonly Task[], count: number, maxAttempts: number): rea
     : undefined;
   const newest = newestOf(tasks);
   const isAttempt = (task: Task): boolean =>
-    maxAttempts > 0 && completedOrFailed(task) && hasSpecVersion(task, newest?.specVersion);
+    maxAttempts > 0 && usesAttempt(task) && hasSpecVersion(task, newest?.specVersion);
   // Retain counted attempts: without them `maxAttempts` would never be reached.
   const attempts = tasks.filter((task) => task !== newest && isAttempt(task)).sort(byAge);
   const retained = new Set([predecessor, ...attempts.slice(-maxAttempts)]);

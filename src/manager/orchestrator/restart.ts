@@ -8,6 +8,7 @@ import {
 import { isDown, isShutDown } from "../../model/node/condition.ts";
 import { isEvacuated } from "../../model/node/findings.ts";
 import { isRetriedSuccessor } from "../../model/node/hold.ts";
+import { isExcused } from "../../model/task/health.ts";
 import { hookLimitMs } from "../../model/task/hooks.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
 import { startsFirst } from "../../model/task/start-order.ts";
@@ -92,8 +93,12 @@ export function mayRestart(task: Task, slotTasks: readonly Task[]): boolean {
     default:
       break;
   }
-  if (policy === undefined || policy.maxAttempts === 0 || !completedOrFailed(task)) return true;
+  if (policy === undefined || policy.maxAttempts === 0 || !usesAttempt(task)) return true;
   return countRestarts(task, slotTasks) < policy.maxAttempts;
+}
+
+export function usesAttempt(task: Task): boolean {
+  return completedOrFailed(task) && !isExcused(task);
 }
 
 /** Only the first run of a spec counts: after a reboot or a move, a worker may start before its database. */
@@ -117,7 +122,7 @@ export function countRestarts(task: Task, slotTasks: readonly Task[]): number {
       other.id !== task.id &&
       hasSpecVersion(other, task.specVersion) &&
       isOfIteration(other, task.jobIteration) &&
-      completedOrFailed(other) &&
+      usesAttempt(other) &&
       !isRetriedSuccessor(other) &&
       !hadMoved(other, slotTasks) &&
       reachedAtMs(other) > sinceMs,

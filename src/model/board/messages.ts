@@ -19,6 +19,10 @@ const TASK = object(
   {
     movedTo: described(text, "Node of a lost task's replacement; empty while that waits."),
     failures: described(number, "Stored failures of this slot and spec."),
+    trouble: described(
+      oneOf("unhealthy", "silent"),
+      "It runs, but fails its health check or does not answer.",
+    ),
   },
 );
 export type BoardTask = TypeOf<typeof TASK>;
@@ -81,7 +85,7 @@ const PROBLEM = object(
     detail: text,
   },
   {
-    output: described(list(text), "Last log lines of the failed task."),
+    output: described(list(text), "Last lines of the failed task or health check."),
     advice: text,
     command: text,
     action: ACTION,

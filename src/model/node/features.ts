@@ -91,6 +91,7 @@ export const FEATURES = {
   stopTimeouts: labelled("0.4.0", LABELS.stopTimeoutSupport, "timeouts for stopping a project"),
   // Each further feature is a row of `sinceLevel`.
   silenceAfterFault: sinceLevel(1, "noticing that a faulty or rebooting node is off"),
+  taskHealth: sinceLevel(1, "early checks and avoidance of hung replicas"),
   copyMarks: sinceLevel(1, "comparisons and checks of standby copies"),
   symptoms: sinceLevel(1, "healing of half-broken hosts"),
   volumeCopies: sinceLevel(1, "copies between volumes"),

@@ -22,6 +22,8 @@ export const HOST_SHUTDOWN = "the host is shutting down or rebooting";
 export const DISK_FAILURE = "disk failure: ";
 /** Starts the error in `info` of a node that the managers refuse. */
 export const REMOVED_FROM_SWARM = "This node was removed from the swarm";
+/** The text is Docker's. */
+export const UNHEALTHY = "dockerexec: unhealthy container";
 export const OUT_OF_MEMORY = "out of memory";
 export const PULL_FAILURE = "failure to pull the image on";
 /** Swarm's status message of an evicted task. Evictions do not count as failures. */
@@ -75,6 +77,20 @@ export function awaitedLeaseIn(
 
 export function differsOnlyInDetail(error: string, other: string): boolean {
   return textBefore(error, ": ") === textBefore(other, ": ");
+}
+
+export const TROUBLES = ["unhealthy", "silent"] as const;
+export type Trouble = (typeof TROUBLES)[number];
+/** Each starts the error of a running task, ahead of its warnings. */
+const TROUBLE_TEXTS = { unhealthy: "its health check fails", silent: "it has stopped answering" };
+
+export function troubleIn(error = ""): Trouble | undefined {
+  return error === "" ? undefined : TROUBLES.find((each) => error.startsWith(TROUBLE_TEXTS[each]));
+}
+
+export function withTrouble(error: string, trouble: Trouble | undefined): string {
+  const warnings = error.split("; ").slice(troubleIn(error) === undefined ? 0 : 1);
+  return [trouble && TROUBLE_TEXTS[trouble], ...warnings].filter(Boolean).join("; ");
 }
 
 type Failure = "interrupted" | "outOfMemory" | "missingImage";

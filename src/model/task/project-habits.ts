@@ -89,6 +89,6 @@ export function discoveryLabelsOf({ serviceAnnotations, spec, networks }: Task):
     : {};
 }
 
-function isProjectServer({ serviceAnnotations, jobIteration }: Task): boolean {
+export function isProjectServer({ serviceAnnotations, jobIteration }: Task): boolean {
   return isOfProject(serviceAnnotations) && jobIteration === undefined;
 }

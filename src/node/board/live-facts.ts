@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { readCheckOutput } from "../../api/board/task-engine.ts";
 import { memoize } from "../../base/object/memoize.ts";
 import { logLines } from "../../api/board/log-lines.ts";
 import { NetworkPool } from "../../manager/allocator/network-pool.ts";
@@ -26,6 +27,7 @@ import {
   rebalanceStateOf,
 } from "../../manager/replicated-store/records/balancing-records.ts";
 import { JOB_HISTORIES } from "../../manager/replicated-store/records/job-histories.ts";
+import { declaredDependencies } from "../../manager/replicated-store/records/project-records.ts";
 import { backupRecords } from "../../manager/volumes/backup-records.ts";
 import { writerPause } from "../../manager/volumes/writer-records.ts";
 
@@ -59,11 +61,10 @@ export interface LiveFacts extends Facts {
 
 /** Gathers facts on a running manager until `signal` aborts. */
 export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
-  const { manager, clock } = deps;
+  const { manager } = deps;
   const { allocator, stop } = watchAddresses(manager.store);
   signal.addEventListener("abort", stop);
   const sizeOf = memoize((network: Network) => new NetworkPool(network).freeCount);
-  const outputs = backgroundCache<readonly string[]>(deps, OUTPUT_REFRESH_MS, signal);
   const fits = backgroundCache<boolean>(deps, PLAN_REFRESH_MS, signal);
   const unreachable = backgroundCache<readonly string[]>(deps, 0, signal);
   const proxy = backgroundCache<ProxyStatus>(deps, PROXY_REFRESH_MS, signal);
@@ -94,23 +95,38 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
       free: allocator.freeCount(network.id),
       total: sizeOf(network),
     }),
-    lastOutput: (taskId) =>
-      // Cached per service, so that a fast restart loop neither flickers nor floods its nodes.
-      outputs(
-        manager.store.view((tx) => tx.tasks.get(taskId)?.serviceId ?? ""),
-        async (deadline) => {
-          const lines: string[] = [];
-          const query = { selector: { taskIds: [taskId] }, tail: OUTPUT_LINES, follow: false };
-          for await (const { text } of logLines({ node: manager, clock }, query, deadline)) {
-            if (lines.push(text) === OUTPUT_LINES) break;
-          }
-          return lines;
-        },
-      ),
+    dependencies: declaredDependencies,
+    ...outputFacts(deps, signal),
     previousSpecFits: ({ id, specVersion }: Service) =>
       fits(`${id}/${specVersion?.index ?? 0}`, async (deadline) => {
         const { moves } = await planAction(deps, { kind: "rollback", id }, deadline);
         return moves.length > 0 && moves.every(({ reason }) => reason === undefined);
+      }),
+  };
+}
+
+/** Cached per service, so that a fast restart loop neither flickers nor floods its nodes. */
+function outputFacts(
+  deps: BoardDeps,
+  signal: AbortSignal,
+): Pick<Facts, "lastOutput" | "checkOutput"> {
+  const { manager, clock } = deps;
+  const outputs = backgroundCache<readonly string[]>(deps, OUTPUT_REFRESH_MS, signal);
+  const serviceOf = (taskId: string): string =>
+    manager.store.view((tx) => tx.tasks.get(taskId)?.serviceId ?? "");
+  return {
+    checkOutput: (taskId) =>
+      outputs(`${serviceOf(taskId)}/check`, (deadline) =>
+        readCheckOutput(manager.control(), clock, taskId, deadline),
+      ),
+    lastOutput: (taskId) =>
+      outputs(serviceOf(taskId), async (deadline) => {
+        const lines: string[] = [];
+        const query = { selector: { taskIds: [taskId] }, tail: OUTPUT_LINES, follow: false };
+        for await (const { text } of logLines({ node: manager, clock }, query, deadline)) {
+          if (lines.push(text) === OUTPUT_LINES) break;
+        }
+        return lines;
       }),
   };
 }

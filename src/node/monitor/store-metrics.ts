@@ -61,7 +61,8 @@ export class StoreMetrics {
   }
 
   collect(): readonly MetricFamily[] {
-    const { pendingByReason, pullsByState } = this.#tasks;
+    const { pendingByReason, pullsByState, byTrouble } = this.#tasks;
+    const troubled = [...byTrouble].map(([reason, count]): Sample => [{ reason }, count]);
     const pending = [...pendingByReason].map(([reason, count]): Sample => [{ reason }, count]);
     const pulls = [...pullsByState].map(([state, count]): Sample => [{ state }, count]);
     return this.#store.view((tx) => [
@@ -81,6 +82,7 @@ export class StoreMetrics {
       ),
       ...findingMetrics(tx.nodes.all(), MAX_SERIES),
       gauge("skein_pending_tasks", "Tasks that wait for a node or an address.", pending),
+      gauge("skein_troubled_tasks", "Running tasks that are unhealthy or silent.", troubled),
       gauge("skein_update_pulls", "Pulls ahead of updates, one per service and node.", pulls),
       gauge("skein_canary_updates", "Updates that are not promoted yet.", canariesByPhase(tx)),
       gauge("skein_task_leases", "Leases of at-most-one tasks.", TASK_LEASES.keys(tx).length),

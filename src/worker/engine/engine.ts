@@ -68,8 +68,13 @@ export interface Engine {
    * configuration accepts no more requests. Returns false if this proxy cannot reload.
    */
   reload?(task: Task, config: Uint8Array, signal: AbortSignal): Promise<boolean>;
-  /** Resolves when a started task exits. Has no timeout and survives engine restarts. */
-  wait(task: Task, signal: AbortSignal): Promise<Exit>;
+  /**
+   * Resolves when a started task exits. Has no timeout and survives engine restarts. Stops a container
+   * that becomes unhealthy, unless there is a listener for that.
+   */
+  wait(task: Task, signal: AbortSignal, onUnhealthy?: TroubleListener): Promise<Exit>;
+  /** Reports whether a running task leaves requests on its watched ports unanswered. */
+  watchAnswers?(task: Task, onSilence: TroubleListener, signal: AbortSignal): Promise<void>;
   /**
    * Sends the stop signal, then kills the task after its grace period. Succeeds if the task is not
    * running.
@@ -308,6 +313,9 @@ export interface RunStatus {
 }
 
 export type RunListener = (status: RunStatus) => void;
+
+/** May be called again with the same value. */
+export type TroubleListener = (hasTrouble: boolean) => void;
 
 export type StartListener = (taskId: string | undefined) => void;
 

@@ -10,6 +10,7 @@ import {
 } from "../../model/generated/types.ts";
 import { needsLease } from "../../model/node/leases.ts";
 import { CONTAINER_STOPPED, RESTARTING } from "../../model/status/stored-texts.ts";
+import { isExcused } from "../../model/task/health.ts";
 import { acceptsAnyCopy } from "../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../model/task/requirements.ts";
 import {
@@ -86,6 +87,7 @@ function policyRefusal({ task, permit, slotTasks, wallMs }: EndedTask): string |
   // Each earlier task that exited has used an attempt. Those of other nodes are unknown here.
   const earlierMs = slotTasks
     .filter((other) => hasExited(other) && other.specVersion?.index === task.specVersion?.index)
+    .filter((other) => !isExcused(other))
     .map(({ status }) => timestampMs(status.timestamp));
   const windowMs = durationMs(window, 0);
   const sinceMs = windowMs > 0 ? Math.min(endedAtMs, wallMs) - windowMs : -Infinity;

@@ -18,6 +18,7 @@ import { isWanted, reachedAtMs } from "../../orchestrator/task-order.ts";
 import { mayBeInterrupted, withoutInterruptions } from "../interruptions.ts";
 import type { Finding, Remedy, Situation } from "../situation.ts";
 import { failuresOf, hasFailed } from "../tiles.ts";
+import { healthProblems } from "./health-problems.ts";
 import { volumeCopyProblems } from "./volume-problems.ts";
 import { leaseProblems, rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
 import { imageProblems } from "./image-problems.ts";
@@ -58,6 +59,7 @@ export function serviceProblems(situation: Situation, row: BoardService): readon
     ...waitingProblems(situation, service, row),
     ...leaseProblems(situation, row),
     ...imageProblems(situation, service, row),
+    ...healthProblems(situation, row),
     ...failureProblems(situation, service, row),
     ...jobProblems(situation, service, row),
     ...volumeCopyProblems(situation, service, row),

@@ -21,6 +21,7 @@ import {
 } from "../task-writes.ts";
 import { isRebalancing } from "../../orchestrator/moves/rebalance.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { excuseExit } from "./task-health.ts";
 
 /** Applies the restart policy to tasks that ended or whose node is removed or drained. */
 export function replacements(deps: LoopDeps): Reconciler {
@@ -44,6 +45,7 @@ export function replacements(deps: LoopDeps): Reconciler {
     },
 
     reconcile(tx, taskId) {
+      excuseExit(tx, taskId);
       const task = tx.tasks.get(taskId);
       if (task) restart(tx, deps, task);
       return undefined;

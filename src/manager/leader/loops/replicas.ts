@@ -3,6 +3,7 @@ import { TaskState, type Node, type Service, type Task } from "../../../model/ge
 import { unreachable } from "../../../base/assert.ts";
 import { presenceOf, serves } from "../../../model/node/condition.ts";
 import { isAvoided } from "../../../model/node/findings.ts";
+import { isExcused } from "../../../model/task/health.ts";
 import { MAX_STORED_TASKS } from "../../../model/task/task-limits.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { homeSlotsOf } from "../../volumes/core/homes.ts";
@@ -215,7 +216,8 @@ function leavesGap(change: ChangeOf<"task">, tx: ReadTx): boolean {
   if (isCompletedJobTask(task)) return change.action === "update"; // The job can start its next task.
   const before = change.action === "update" ? change.previous : task;
   const lost = isWanted(before) && (change.action === "remove" || !isWanted(task));
-  return lost && !tasksInSlotOf(tx, task).some(isWanted);
+  const mayRestartNow = isExcused(task) && !isExcused(before);
+  return (lost || mayRestartNow) && !tasksInSlotOf(tx, task).some(isWanted);
 }
 
 function affectsGlobalServices(change: ChangeOf<"node">): boolean {

@@ -7,6 +7,7 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { specVersionOf, withEarlyPull } from "../../../model/labels/early-pull.ts";
+import { troubleOf } from "../../../model/task/health.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { isHeld } from "../../../model/node/hold.ts";
@@ -217,7 +218,9 @@ function writeOutcome(tx: WriteTx, { clock }: LoopDeps, service: Service): boole
 function recordStartTime(change: ChangeOf<"task">, startTimesMs: Map<string, number>): void {
   if (change.action !== "update") return;
   const { object: task, previous } = change;
-  if (stateOf(previous) === TaskState.RUNNING && isTerminal(stateOf(task))) {
+  // The report of a trouble also replaces the status and its time.
+  const isOver = isTerminal(stateOf(task)) || troubleOf(task) !== undefined;
+  if (stateOf(previous) === TaskState.RUNNING && isOver && !startTimesMs.has(task.id)) {
     startTimesMs.set(task.id, reachedAtMs(previous));
   }
 }

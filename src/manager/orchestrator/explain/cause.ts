@@ -35,6 +35,8 @@ export function replacementCause(
   const err = task.status.err;
   const summary = `task ${task.id} ended${location} as ${taskStateName(stateOf(task))}${err === "" ? "" : ` (${err})`}`;
   if (!completedOrFailed(task) || isRetriedSuccessor(task)) return summary;
+  const excuse = LABELS.excused.read(task.annotations.labels);
+  if (excuse !== undefined) return `${summary} while ${excuse}, which uses no restart attempt`;
   const count = countRestarts(task, slotTasks) + 1;
   const maxAttempts = task.spec.restart?.maxAttempts ?? 0;
   return `${summary}: restart ${count}${maxAttempts > 0 ? ` of ${maxAttempts}` : ""}`;

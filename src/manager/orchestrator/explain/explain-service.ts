@@ -11,6 +11,7 @@ import { durationText } from "../../../model/duration-text.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { nodeName, type ClusterView } from "./cluster-view.ts";
+import { explainHealth } from "./explain-health.ts";
 import { mayHaveOutcome } from "./outcome.ts";
 import { awaitsNode } from "../moves/down-node.ts";
 import { isDirty } from "../dirty.ts";
@@ -39,6 +40,7 @@ export function explainProgress(
   const isJob = service.jobStatus !== undefined;
   return [
     ...(isJob ? jobText(service, tasks) : [runningText(view, service, tasks)]),
+    ...explainHealth(view, tasks),
     ...explainRestarts(view, service, tasks, nowMs),
     ...explainHooks(view, tasks, nowMs),
     ...updateText(view, service, tasks, nowMs),

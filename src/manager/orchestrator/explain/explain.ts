@@ -12,6 +12,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { isJob } from "../mode.ts";
 import { explainHosts } from "./explain-hosts.ts";
+import { explainHealth } from "./explain-health.ts";
 import {
   explainBlockedStart,
   explainHold,
@@ -48,6 +49,7 @@ export function explainTask(view: ClusterView, taskId: string, nowMs: number): r
     stateText(view, task, nowMs),
     ...creationText(task),
     ...stopText(task, slotTasks),
+    ...explainHealth(view, [task]),
     ...nextStep(view, task, slotTasks, nowMs),
     ...explainHosts(view, [task], nowMs),
     ...explainDisks(view, [task]),

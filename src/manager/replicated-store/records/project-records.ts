@@ -1,4 +1,10 @@
-import type { ProjectRecord, ServiceSpec } from "../../../model/generated/types.ts";
+import type {
+  ProjectRecord,
+  ReleaseDependency,
+  Service,
+  ServiceSpec,
+} from "../../../model/generated/types.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import {
   ProjectRecordCodec,
   RollbackPointCodec,
@@ -33,6 +39,15 @@ export function specKeysOf(tx: ReadTx, { name, releases }: ProjectRecord): Reado
 
 export function releasedSpecs(tx: ReadTx, project: ProjectRecord): readonly ServiceSpec[] {
   return [...specKeysOf(tx, project)].flatMap((key) => RELEASE_SPECS.get(tx, key) ?? []);
+}
+
+/** Returns all `depends_on` of the service's project, as of its last release that succeeded. */
+export function declaredDependencies(tx: ReadTx, { spec }: Service): readonly ReleaseDependency[] {
+  const name = spec.annotations.labels[STACK_LABEL] ?? "";
+  const points = (PROJECTS.get(tx, name)?.releases ?? []).flatMap(
+    ({ number }) => ROLLBACK_POINTS.get(tx, `${name}.${number}`) ?? [],
+  );
+  return points.at(-1)?.dependencies ?? [];
 }
 
 /** Returns undefined for a change of another kind. */

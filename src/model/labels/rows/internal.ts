@@ -10,6 +10,17 @@ export const INTERNAL_LABELS = {
   ),
   restartOf: internalLabel("skein.restart-of", "task", "ID of the ended task that it replaces"),
   stoppedBecause: internalLabel("skein.stopped-because", "task", "Why the leader stopped the task"),
+  healthVerdict: internalLabel(
+    "skein.health",
+    "task",
+    "The leader's verdict on a running task that fails its check or does not answer",
+  ),
+  watchedPorts: internalLabel(
+    "skein.watched-ports",
+    "task",
+    "Routed ports on which the node notices unanswered requests",
+  ),
+  excused: internalLabel("skein.excused", "task", "Why the task's exit uses no restart attempt"),
   startFirst: internalLabel(
     "skein.start-first",
     "task",

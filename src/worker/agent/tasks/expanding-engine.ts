@@ -23,6 +23,7 @@ import type {
   RunStatus,
   StartListener,
   StopListener,
+  TroubleListener,
   Watchdog,
 } from "../../engine/engine.ts";
 import { expandTask } from "../../task/expand-task.ts";
@@ -124,12 +125,12 @@ export class ExpandingEngine implements Engine {
     return this.#engine.describe(signal);
   }
 
-  async wait(task: Task, signal: AbortSignal): Promise<Exit> {
+  async wait(task: Task, signal: AbortSignal, onUnhealthy?: TroubleListener): Promise<Exit> {
     if (isReservation(task)) {
       await untilAborted(signal);
       throw signal.reason;
     }
-    const exit = await this.#engine.wait(task, signal);
+    const exit = await this.#engine.wait(task, signal, onUnhealthy);
     // A program may exit with 0 on the watchdog's signal, but it has not finished its work.
     const hasExpired = needsLease(task) && !holdsLease(this.watchdog, task.id);
     await this.#release(task);
@@ -179,6 +180,10 @@ export class ExpandingEngine implements Engine {
     if (this.#engine.warnings === undefined || this.#node === undefined) return [];
     const expanded = expandTask(task, this.#node, new TemplateBudget());
     return expanded.ok ? this.#engine.warnings(expanded.value, signal) : [];
+  }
+
+  async watchAnswers(task: Task, onSilence: TroubleListener, signal: AbortSignal): Promise<void> {
+    await this.#engine.watchAnswers?.(task, onSilence, signal);
   }
 
   watchStops(listener: StopListener): () => void {

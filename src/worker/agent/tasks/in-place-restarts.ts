@@ -48,6 +48,10 @@ export class InPlaceRestarts {
     this.#leaderLostAtMs = deps.clock.monotonicMs();
   }
 
+  get hasLeader(): boolean {
+    return this.#leaderLostAtMs === undefined;
+  }
+
   setLeader(hasLeader: boolean): void {
     if (hasLeader) this.#leaderLostAtMs = undefined;
     else this.#leaderLostAtMs ??= this.#deps.clock.monotonicMs();

@@ -41,6 +41,7 @@ export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
   /** Returns false while another container must end first. Call `wake` when that changes. */
   readonly mayStart: (task: Task) => boolean;
   readonly reload: (task: Task, signal: AbortSignal) => Promise<Observation["reload"]>;
+  readonly wait: (task: Task, signal: AbortSignal) => Promise<Exit>;
   /** Persists the task with its local status. */
   readonly keep: (task: Task) => void;
   /** Sends the task's status to the manager. */
@@ -156,7 +157,7 @@ export class TaskRunner {
     this.#wake.set();
   }
 
-  /** Sets the error of a task that is preparing or starting. Its next state clears it. */
+  /** Sets the error of a task that has not ended. Its next state clears it. */
   reportWait(error: string, observation: Observation = {}): void {
     if (this.#task && !this.#dropped)
       this.#recordOutcome(this.#step(this.#task), { kind: "postponed", error, ...observation });
@@ -319,7 +320,7 @@ export class TaskRunner {
         else await stopPermits.run(signal, () => engine.shutDown(task, signal));
         return undefined;
       case "wait":
-        return engine.wait(task, signal);
+        return this.#deps.wait(task, signal);
     }
   }
 

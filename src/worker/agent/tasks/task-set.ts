@@ -22,6 +22,7 @@ import { TaskLeases } from "./task-leases.ts";
 import { TaskRunner, type TaskRunnerDeps } from "./task-runner.ts";
 import type { ShutdownPhase } from "../../task/host-shutdown.ts";
 import { InPlaceRestarts } from "./in-place-restarts.ts";
+import { RunningTasks } from "./running-tasks.ts";
 import { attemptReload } from "./proxy-reloads.ts";
 
 export interface TaskSetDeps extends Pick<Context, "clock" | "log"> {
@@ -71,6 +72,8 @@ export class TaskSet {
         runner.restart(status);
       },
     });
+    const hasLeader = (): boolean => this.restarts.hasLeader;
+    const running = new RunningTasks({ engine, clock, log, runners: this.#runners, hasLeader });
     this.#runnerDeps = {
       engine,
       clock,
@@ -85,11 +88,13 @@ export class TaskSet {
         (this.#hasFullAssignments || dependencies.has(task)) && !awaitsCredentials(task),
       mayStart: (task) => this.#gate.mayStart(task) && this.leases.mayStart(task),
       reload: (task, signal) => attemptReload(deps, task, signal),
+      wait: (task, signal) => running.wait(task, signal),
       keep: (task) => {
         deps.journal.put(task);
         this.#gate.onChanged(task);
         this.leases.onChanged(task);
         this.restarts.onChanged(task.id);
+        running.onChanged(task);
       },
       report: ({ id, status, desiredState }) =>
         deps.reporter.report(id, status, { mayWait: isIntermediate(status, desiredState) }),

@@ -1,17 +1,27 @@
 import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
 import type { Task } from "../../../model/generated/types.ts";
+import { isCheckedEarly } from "../../../model/task/health-times.ts";
 import { taskName } from "../../../model/task/task-name.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { childController } from "../../../system/async/deadline.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Wake } from "../../../system/async/wake.ts";
 import { hasProcess, needsPromptExit } from "../container-process.ts";
+import { watchAnswers } from "../health/answer-watch.ts";
+import { passesEarly } from "../health/early-checks.ts";
 import { type ContainerEvent, type DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { type DockerHttp, pathOf } from "./docker-http.ts";
-import { containerView, type ContainerView, UNHEALTHY } from "./docker-views.ts";
-import { isTemporary, type EngineTask, type RunListener, type RunStatus } from "../engine.ts";
+import { containerView, type ContainerView } from "./docker-views.ts";
+import {
+  isTemporary,
+  type EngineTask,
+  type RunListener,
+  type RunStatus,
+  type TroubleListener,
+} from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
 import { awaitsFirstHealth } from "../../../model/task/project-habits.ts";
-import { NOT_HEALTHY_YET, isHealthOverdue } from "../../../model/status/stored-texts.ts";
+import { isHealthOverdue, NOT_HEALTHY_YET, UNHEALTHY } from "../../../model/status/stored-texts.ts";
 import { ProcessWatch } from "./process-watch.ts";
 
 export interface ContainerWatchDeps {
@@ -180,10 +190,37 @@ export class ContainerWatch {
     signal: AbortSignal,
     onUnchecked?: RunListener,
   ): Promise<ContainerView> {
-    if (onUnchecked) {
-      const { phase, health, status } = await this.observe(task, () => true, signal, true);
-      if (phase === "running" && health === "starting") onUnchecked(status);
+    if (!onUnchecked && !isCheckedEarly(task)) return this.#awaitEngineCheck(task, signal);
+    const first = await this.observe(task, () => true, signal, true);
+    const isUnchecked = first.phase === "running" && first.health === "starting";
+    if (isUnchecked) onUnchecked?.(first.status);
+    if (!isUnchecked || !isCheckedEarly(task)) return this.#awaitEngineCheck(task, signal);
+    const { controller, release } = childController(signal);
+    const byEngine = this.#awaitEngineCheck(task, controller.signal);
+    const early = passesEarly(this.#deps, task, first, controller.signal);
+    try {
+      return await Promise.race([byEngine, early.then((passes) => (passes ? first : byEngine))]);
+    } finally {
+      controller.abort();
+      await Promise.allSettled([byEngine, early]);
+      release();
     }
+  }
+
+  /** See `Engine.wait`. */
+  awaitEnd(task: Task, signal: AbortSignal, onUnhealthy?: TroubleListener): Promise<ContainerView> {
+    const report = ({ health }: ContainerView): boolean => {
+      onUnhealthy?.(health === "unhealthy");
+      return false;
+    };
+    return this.observe(task, report, signal, onUnhealthy !== undefined);
+  }
+
+  watchAnswers(task: Task, onSilence: TroubleListener, signal: AbortSignal): Promise<void> {
+    return watchAnswers(this.#deps.clock, task, onSilence, signal);
+  }
+
+  async #awaitEngineCheck(task: Task, signal: AbortSignal): Promise<ContainerView> {
     if (!awaitsFirstHealth(task))
       return this.observe(task, ({ health }) => health !== "starting", signal);
     const awaited = isHealthOverdue(task.status.err) ? ["starting", "unhealthy"] : ["starting"];

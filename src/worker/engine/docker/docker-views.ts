@@ -18,14 +18,13 @@ import type {
   PortConfig,
 } from "../../../model/generated/types.ts";
 import type { RunStatus } from "../engine.ts";
+import { healthCheckIn, type HealthCheck } from "../health/early-checks.ts";
 import type { JsonView } from "../json-view.ts";
-import { OUT_OF_MEMORY } from "../../../model/status/stored-texts.ts";
+import { OUT_OF_MEMORY, UNHEALTHY } from "../../../model/status/stored-texts.ts";
 
 const NANOS_PER_CPU = 1_000_000_000;
 /** Number of failed checks after which a container is unhealthy. Source: moby daemon/health.go. */
 const DEFAULT_RETRIES = 3;
-/** The text is Docker's. */
-export const UNHEALTHY = "dockerexec: unhealthy container";
 
 /** Lifecycle state of a container. */
 export interface ContainerView {
@@ -39,6 +38,8 @@ export interface ContainerView {
   readonly health: "none" | "starting" | "healthy" | "unhealthy";
   /** True after a pause until the checks have a result. If they fail, the engine sends no event. */
   readonly needsPolling?: boolean;
+  /** Set while the container starts. */
+  readonly check?: HealthCheck | undefined;
   readonly status: RunStatus;
   /** Unix time of the last start. */
   readonly startedAtMs?: number | undefined;
@@ -58,6 +59,7 @@ export function containerView(json: JsonView, taskIdLabel: string): ContainerVie
     exitCode,
     cause: causeOf(state, health === "unhealthy"),
     health,
+    check: health === "starting" ? healthCheckIn(json.at("Config")) : undefined,
     needsPolling:
       health === "starting" &&
       state.at("Health", "Status").text() === "unhealthy" &&

@@ -30,6 +30,7 @@ import {
   type RunStatus,
   type StartListener,
   type StopListener,
+  type TroubleListener,
   type Watchdog,
 } from "../engine.ts";
 import { ImagePulls } from "../create/image-pulls.ts";
@@ -256,11 +257,11 @@ export class DockerEngine implements Engine {
     return this.#reloadProxy?.({ ...parts, task, config, container }, signal) ?? false;
   }
 
-  async wait(task: Task, signal: AbortSignal): Promise<Exit> {
+  async wait(task: Task, signal: AbortSignal, onUnhealthy?: TroubleListener): Promise<Exit> {
     const attachedId = AttachedContainers.idOf(task);
     if (attachedId !== undefined) return this.#attached.wait(attachedId, signal);
     this.#loopback?.keep(task, this.#lifetime.signal);
-    const ended = await this.#containers.observe(task, () => false, signal);
+    const ended = await this.#containers.awaitEnd(task, signal, onUnhealthy);
     if (ended.phase === "ended") {
       const { exitCode, cause } = mayBeOutOfMemory(task, ended)
         ? await this.#containers.recheckExit(task, ended, signal)
@@ -357,6 +358,10 @@ export class DockerEngine implements Engine {
 
   warnings(task: Task, signal: AbortSignal): Promise<readonly string[]> {
     return volumeWarnings(this.#http, task, signal);
+  }
+
+  watchAnswers(task: Task, onSilence: TroubleListener, signal: AbortSignal): Promise<void> {
+    return this.#containers.watchAnswers(task, onSilence, signal);
   }
 
   watchStops(listener: StopListener): () => void {

@@ -28,6 +28,7 @@ class RunnerScene {
       isProvided: () => this.isProvided,
       mayStart: () => this.mayStart,
       reload: () => Promise.resolve(undefined),
+      wait: (task, signal) => this.engine.wait(task, signal),
       keep: ({ status }) => void this.journaled.push(status?.state),
       report: () => undefined,
     },

@@ -117,6 +117,7 @@ function runnerOf({ engine, task }: EngineScene, report: (task: Task) => void): 
     {
       ...deps,
       report,
+      wait: (running, signal) => engine.wait(running, signal),
       checkStart: () => undefined,
       reload: () => Promise.resolve(undefined),
       mayStart: () => true,

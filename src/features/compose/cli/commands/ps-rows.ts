@@ -7,7 +7,7 @@ import { isCurrent } from "../../../../cli/progress/task-failure.ts";
 import { requestedPortOf } from "../../../../cli/spec/publish-labels.ts";
 import { capitalized } from "../../../../model/board/text.ts";
 import { hostSubnetsOf } from "../../../../model/labels/port-addresses.ts";
-import { isHealthOverdue } from "../../../../model/status/stored-texts.ts";
+import { isHealthOverdue, troubleIn } from "../../../../model/status/stored-texts.ts";
 import { isLive } from "../stack/remove-stack.ts";
 import { containerIdOf, originOf } from "./containers.ts";
 import { exitCodeOfTask } from "./project-tasks.ts";
@@ -99,6 +99,7 @@ export function withComposeFields(
 }
 
 function healthOf({ Status: status }: Task): string {
-  if (status.State === "running") return "healthy";
+  if (status.State === "running")
+    return troubleIn(status.Err) === "unhealthy" ? "unhealthy" : "healthy";
   return isHealthOverdue(status.Err) ? "unhealthy" : "starting";
 }

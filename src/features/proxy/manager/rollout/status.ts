@@ -14,6 +14,7 @@ import {
 import { PROXY_NAME } from "../../../../model/proxy/proxy-service.ts";
 import { hasMisplacedRoute, routeName } from "../../../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../../../model/proxy/settings.ts";
+import { troubleOf } from "../../../../model/task/health.ts";
 import {
   certificateProblems,
   reportName,
@@ -100,7 +101,7 @@ function routeStatus(
     expiresMs: report?.certificate?.notAfterMs ?? 0,
     redirect: route.redirect ?? "",
     isHttpOnly: route.http === "only",
-    healthyTasks: reachableTasks(tx, route).length,
+    healthyTasks: reachableTasks(tx, route).filter((task) => troubleOf(task) === undefined).length,
     desiredTasks: Number(
       replicated?.replicas ?? tx.tasks.ofService(service.id).filter(isWanted).length,
     ),

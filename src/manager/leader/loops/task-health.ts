@@ -1,0 +1,106 @@
+import type { Service, Task } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { withTaskLabel } from "../../../model/labels/task-cause.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
+import { routesOf } from "../../../model/proxy/routes.ts";
+import { troubleOf, verdictText } from "../../../model/task/health.ts";
+import { dependenciesOf } from "../../orchestrator/health/dependencies.ts";
+import { OUTAGE_MARGIN_MS, excuseOf, mayBeExcused } from "../../orchestrator/health/outages.ts";
+import { judgeHealth } from "../../orchestrator/health/verdicts.ts";
+import { isServing, reachedAtMs } from "../../orchestrator/task-order.ts";
+import { declaredDependencies } from "../../replicated-store/records/project-records.ts";
+import { MAX_WRITES, type ReadTx, type WriteTx } from "../../store/store.ts";
+import { updateTask } from "../../store/update-task.ts";
+import type { LoopDeps } from "../loop-deps.ts";
+import type { Reconciler } from "../reconciler.ts";
+import { storedAges } from "../stored-ages.ts";
+
+/** A verdict also depends on nodes, other services and the time. */
+const POLL_MS = 1000;
+
+/** Judges running tasks that fail their checks or do not answer, and excuses exits during an outage. */
+export function taskHealth({ clock }: LoopDeps): Reconciler {
+  const ageMs = storedAges(clock);
+  const polled = new Set<string>();
+  const isRecentExit = (task: Task): boolean =>
+    mayBeExcused(task) && ageMs(task, reachedAtMs(task)) < OUTAGE_MARGIN_MS;
+  const isOpen = (task: Task): boolean => troubleOf(task) !== undefined || isRecentExit(task);
+  const keyOf = (task: Task, tx: ReadTx): string | undefined =>
+    polled.has(task.serviceId) || isOpen(task) || withLabels(tx, task, undefined) !== task
+      ? task.serviceId
+      : undefined;
+  return {
+    name: "health",
+
+    resyncKeyOf: keyOf,
+
+    keysFor(change, tx) {
+      if (change.kind === "service")
+        return routedPorts(change.object) === undefined ? [] : [change.object.id];
+      const key = change.kind === "task" ? keyOf(change.object, tx) : undefined;
+      return key === undefined ? [] : [key];
+    },
+
+    reconcile(tx, serviceId) {
+      polled.delete(serviceId);
+      const service = tx.services.get(serviceId);
+      if (!service) return undefined;
+      const tasks = tx.tasks.ofService(serviceId);
+      if (tasks.some(isOpen)) polled.add(serviceId);
+      const dependencies = polled.has(serviceId) ? storedDependencies(tx, service) : [];
+      const nowMs = clock.wallMs();
+      const verdicts = judgeHealth({ cluster: tx, service, dependencies, nowMs, ageMs });
+      const changed = tasks.flatMap((task) => {
+        const verdict = verdicts.get(task.id);
+        const next = isRecentExit(task)
+          ? withExcuse(tx, task, dependencies)
+          : withLabels(tx, task, verdict && verdictText(verdict));
+        return next === task ? [] : next;
+      });
+      for (const task of changed.slice(0, MAX_WRITES)) updateTask(tx, task);
+      if (changed.length > MAX_WRITES) return 0;
+      return polled.has(serviceId) ? POLL_MS : undefined;
+    },
+  };
+}
+
+/** Call it before the restart policy counts the task's exit. */
+export function excuseExit(tx: WriteTx, taskId: string): void {
+  const task = tx.tasks.get(taskId);
+  const service = task && mayBeExcused(task) ? tx.services.get(task.serviceId) : undefined;
+  if (!task || !service) return;
+  const excused = withExcuse(tx, task, storedDependencies(tx, service));
+  if (excused !== task) updateTask(tx, excused);
+}
+
+function storedDependencies(tx: ReadTx, service: Service): readonly Service[] {
+  return dependenciesOf(tx, service, declaredDependencies(tx, service));
+}
+
+function withExcuse(tx: ReadTx, task: Task, dependencies: readonly Service[]): Task {
+  return withTaskLabel(task, LABELS.excused.key, excuseOf(tx, task, dependencies));
+}
+
+/** A change of routes or replicas replaces no task, so the node cannot take the ports from the task's spec. */
+function withLabels(tx: ReadTx, task: Task, verdict: string | undefined): Task {
+  if (!isServing(task)) return task;
+  const ports = routedPorts(tx.services.get(task.serviceId));
+  const isWatched =
+    ports !== undefined && hasFeature(tx.nodes.get(task.nodeId), FEATURES.taskHealth);
+  const judged = withValue(task, LABELS.healthVerdict.key, verdict);
+  return withValue(judged, LABELS.watchedPorts.key, isWatched ? ports : undefined);
+}
+
+/** Returns undefined unless the proxy can choose among replicas. */
+function routedPorts(service: Service | undefined): string | undefined {
+  const spec = service?.spec;
+  if (!spec?.global && (spec?.replicated?.replicas ?? 0) <= 1) return undefined;
+  const routes = routesOf(spec);
+  return routes.length > 0 ? [...new Set(routes.map(({ port }) => port))].join() : undefined;
+}
+
+function withValue(task: Task, key: string, value: string | undefined): Task {
+  if (task.annotations.labels[key] === value) return task;
+  const { [key]: _old, ...labels } = task.annotations.labels;
+  return withTaskLabel({ ...task, annotations: { ...task.annotations, labels } }, key, value);
+}

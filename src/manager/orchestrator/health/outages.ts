@@ -1,0 +1,55 @@
+import { TaskState, type Service, type Task } from "../../../model/generated/types.ts";
+import { serves } from "../../../model/node/condition.ts";
+import { isUnfit } from "../../../model/node/findings.ts";
+import { hasStopped } from "../../../model/status/stored-texts.ts";
+import { isExcused, troubleOf, verdictOf } from "../../../model/task/health.ts";
+import { isProjectServer } from "../../../model/task/project-habits.ts";
+import { tasksInSlotOf, type ClusterView } from "../explain/cluster-view.ts";
+import { createdAtMs, isServing, isWanted, newestOf, reachedAtMs, stateOf } from "../task-order.ts";
+
+/** A program notices an outage up to this long before the leader does, and its end this long after. */
+export const OUTAGE_MARGIN_MS = 30_000;
+
+/** True if requests to the task can be expected to succeed. */
+export function works(view: ClusterView, task: Task): boolean {
+  if (!isServing(task) || hasStopped(task.status) || troubleOf(task) !== undefined) return false;
+  const node = view.nodes.get(task.nodeId);
+  return serves(node) && !isUnfit(node);
+}
+
+/** False for a script that has finished its work. */
+export function isAway(view: ClusterView, { id }: Service): boolean {
+  const tasks = view.tasks.ofService(id);
+  if (tasks.some(isWanted)) return !tasks.some((task) => works(view, task));
+  const last = newestOf(tasks);
+  return last?.status.state !== TaskState.COMPLETE || last.desiredState === TaskState.REMOVE;
+}
+
+/** True for an exit that would use one of a limited number of attempts. */
+export function mayBeExcused(task: Task): boolean {
+  const hasExited = stateOf(task) === TaskState.FAILED || stateOf(task) === TaskState.COMPLETE;
+  const isLimited = (task.spec.restart?.maxAttempts ?? 0) > 0;
+  return hasExited && isLimited && isProjectServer(task) && !isExcused(task);
+}
+
+/** Describes the outage that explains the task's recent exit, if any. */
+export function excuseOf(
+  view: ClusterView,
+  task: Task,
+  dependencies: readonly Service[],
+): string | undefined {
+  const missed = dependencies.find((each) => isAway(view, each) || isJustBack(view, each, task));
+  if (missed) return `${missed.spec.annotations.name} was away`;
+  const replicas = view.tasks.ofService(task.serviceId);
+  return replicas.some((each) => verdictOf(each)?.kind === "allFail")
+    ? "all replicas were failing"
+    : undefined;
+}
+
+/** A dependency without a health check runs before it accepts connections. */
+function isJustBack(view: ClusterView, { id }: Service, task: Task): boolean {
+  const working = view.tasks.ofService(id).filter((each) => works(view, each));
+  const sinceMs = working.reduce((ms, each) => Math.min(ms, reachedAtMs(each)), Infinity);
+  if (Math.abs(reachedAtMs(task) - sinceMs) > OUTAGE_MARGIN_MS) return false;
+  return createdAtMs(task) < sinceMs || tasksInSlotOf(view, task).some(isExcused);
+}
