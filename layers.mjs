@@ -82,7 +82,7 @@ export const SHELL = {
   gossip: [...WIRE, "gossip/core"],
   "manager/replicated-store": STORE,
   "manager/dispatcher": [...STORE, ...manager("assignment", "dispatcher/core")],
-  "manager/overlays": [...STORE, "manager/assignment"],
+  "manager/overlays": [...RECORDS, ...manager("assignment", "recovery", "volumes", "volumes/core")],
   "manager/logbroker": STORE,
   "manager/passages": STORE,
   "manager/ca": STORE,

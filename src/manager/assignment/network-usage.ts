@@ -178,7 +178,7 @@ export class NetworkUsage {
   }
 }
 
-function nodeNetworks(node: Node | undefined): readonly string[] {
+export function nodeNetworks(node: Node | undefined): readonly string[] {
   return node?.attachments.map(({ network }) => network.id) ?? [];
 }
 
@@ -187,7 +187,7 @@ function taskNetworks(task: Task | undefined): readonly string[] {
   return task.networks.map(({ network }) => network.id);
 }
 
-function endpointKeys(task: Task): readonly NetworkEntryKey[] {
+export function endpointKeys(task: Task): readonly NetworkEntryKey[] {
   return taskNetworks(task).map((networkId) => ({ networkId, kind: "endpoint", id: task.id }));
 }
 

@@ -28,6 +28,7 @@ import {
   forEachInTurns,
 } from "../../system/async/pacing.ts";
 import { isOnNetwork, isServing } from "../assignment/describe-networks.ts";
+import { LastResorts } from "./last-resorts.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
 import { ListenerQueries } from "./listener-queries.ts";
@@ -56,6 +57,7 @@ export class LeadingOverlays {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #usage: NetworkUsage;
+  readonly #lastResorts: LastResorts;
   /** Resolves once `#usage` has all tasks. An incomplete state would remove routes from nodes. */
   readonly #indexed: Promise<void>;
   readonly #term = new AbortController();
@@ -81,6 +83,7 @@ export class LeadingOverlays {
     this.#checks = new Checks(clock);
     this.#listeners = new ListenerQueries(store, clock);
     this.#usage = store.view((tx) => new NetworkUsage(tx, []));
+    this.#lastResorts = store.view((tx) => new LastResorts(tx));
     const tasks = store.view((tx) => tx.tasks.all());
     const index = ({ id, networks }: Task): void => {
       const current = networks.length > 0 ? store.view((tx) => tx.tasks.get(id)) : undefined;
@@ -191,9 +194,10 @@ export class LeadingOverlays {
   }
 
   #onCommit({ changes }: Commit): void {
-    const entries = this.#store.view((tx) =>
-      changes.flatMap((change) => this.#usage.applyChange(change, tx)),
-    );
+    const entries = this.#store.view((tx) => [
+      ...changes.flatMap((change) => this.#usage.applyChange(change, tx)),
+      ...this.#lastResorts.applyChanges(changes, tx),
+    ]);
     if (entries.length > 0) this.#version++;
     for (const entry of entries) this.#notifyWatchers(entry);
     this.#deferStops(changes);

@@ -12,6 +12,7 @@ import {
   describePeer,
   describeService,
 } from "../assignment/describe-networks.ts";
+import { withCondition, withLastResort } from "./last-resorts.ts";
 
 /**
  * Tracks unsent overlay changes for one node. When the node's set of networks changes, which is
@@ -114,9 +115,11 @@ function describeAll(
   return makeOverlayChange({
     networks: collect("network", (id) => describeNetwork(tx, id, nodeId)),
     peers: collect("peer", (id, peerId) =>
-      peerId === nodeId ? undefined : describePeer(tx, id, peerId),
+      peerId === nodeId ? undefined : withCondition(tx, describePeer(tx, id, peerId)),
     ),
-    endpoints: collect("endpoint", (id, taskId) => describeEndpoint(tx, id, taskId)),
+    endpoints: collect("endpoint", (id, taskId) =>
+      withLastResort(tx, describeEndpoint(tx, id, taskId)),
+    ),
     services: collect("service", (id, serviceId) => describeService(tx, id, serviceId)),
     removedNetworks: removed("network"),
     removedPeers: removed("peer"),

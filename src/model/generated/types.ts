@@ -3506,6 +3506,8 @@ export interface OverlayPeer {
   readonly nodeAddress: string;
   readonly gateways: readonly string[];
   readonly publicKey: string;
+  readonly isDown: boolean;
+  readonly isTrusted: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3518,6 +3520,8 @@ export function makeOverlayPeer(fields: Partial<OverlayPeer> = {}): OverlayPeer 
     nodeAddress: "",
     gateways: NOTHING,
     publicKey: "",
+    isDown: false,
+    isTrusted: false,
     ...fields,
   };
 }
@@ -3537,6 +3541,7 @@ export interface OverlayEndpoint {
   readonly givenUp: boolean;
   readonly starting: boolean;
   readonly replicaAddress: string;
+  readonly isLastResort: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3558,6 +3563,7 @@ export function makeOverlayEndpoint(fields: Partial<OverlayEndpoint> = {}): Over
     givenUp: false,
     starting: false,
     replicaAddress: "",
+    isLastResort: false,
     ...fields,
   };
 }

@@ -11807,6 +11807,14 @@ export function writeOverlayPeer(w: Writer, m: model.OverlayPeer): Writer {
     w.uint32(42);
     w.string(m.publicKey);
   }
+  if (m.isDown) {
+    w.uint32(48);
+    w.bool(m.isDown);
+  }
+  if (m.isTrusted) {
+    w.uint32(56);
+    w.bool(m.isTrusted);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11818,6 +11826,8 @@ export function readOverlayPeer(r: Reader, end: number, depth: number): model.Ov
   let nodeAddress: model.OverlayPeer["nodeAddress"] = "";
   let gateways: model.OverlayPeer["gateways"] = rt.NOTHING;
   let publicKey: model.OverlayPeer["publicKey"] = "";
+  let isDown: model.OverlayPeer["isDown"] = false;
+  let isTrusted: model.OverlayPeer["isTrusted"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11848,6 +11858,16 @@ export function readOverlayPeer(r: Reader, end: number, depth: number): model.Ov
         publicKey = r.string();
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 0);
+        isDown = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        isTrusted = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11860,6 +11880,8 @@ export function readOverlayPeer(r: Reader, end: number, depth: number): model.Ov
     nodeAddress,
     gateways,
     publicKey,
+    isDown,
+    isTrusted,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -11923,6 +11945,10 @@ export function writeOverlayEndpoint(w: Writer, m: model.OverlayEndpoint): Write
     w.uint32(114);
     w.string(m.replicaAddress);
   }
+  if (m.isLastResort) {
+    w.uint32(120);
+    w.bool(m.isLastResort);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11943,6 +11969,7 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
   let givenUp: model.OverlayEndpoint["givenUp"] = false;
   let starting: model.OverlayEndpoint["starting"] = false;
   let replicaAddress: model.OverlayEndpoint["replicaAddress"] = "";
+  let isLastResort: model.OverlayEndpoint["isLastResort"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -12018,6 +12045,11 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
         replicaAddress = r.string();
         break;
       }
+      case 15: {
+        rt.checkWire(tag, 0);
+        isLastResort = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -12039,6 +12071,7 @@ export function readOverlayEndpoint(r: Reader, end: number, depth: number): mode
     givenUp,
     starting,
     replicaAddress,
+    isLastResort,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

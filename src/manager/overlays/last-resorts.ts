@@ -1,0 +1,119 @@
+// A task on a sick or silent node may still answer. Nodes use it while no other task of its service
+// serves, and probe it if its node is down. Docker Engines and earlier releases read only `serving`.
+
+import {
+  TaskState,
+  type Node,
+  type OverlayEndpoint,
+  type OverlayPeer,
+  type Task,
+} from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { isConnected, isShutDown, serves } from "../../model/node/condition.ts";
+import { isUnfit } from "../../model/node/findings.ts";
+import { needsLease } from "../../model/node/leases.ts";
+import {
+  acceptsAnyCopy,
+  mountsNamedVolume,
+  namedVolumesOf,
+} from "../../model/task/named-volumes.ts";
+import { isOnNetwork, isServing, isStopping } from "../assignment/describe-networks.ts";
+import { endpointKeys, nodeNetworks, type NetworkEntryKey } from "../assignment/network-usage.ts";
+import { isLeaseWithheld } from "../recovery/withheld-leases.ts";
+import { TASK_LEASES } from "../replicated-store/records/lease-records.ts";
+import type { Change, ReadTx } from "../store/store.ts";
+import { isMarked } from "../volumes/core/volume-view.ts";
+import { volumeView } from "../volumes/volume-records.ts";
+
+/** A "withdrawn" task is about to lose its data or lease, and a "fenced" one has lost it. */
+type Standing = "usable" | "withdrawn" | "fenced";
+
+export function withLastResort(
+  tx: ReadTx,
+  endpoint: OverlayEndpoint | undefined,
+): OverlayEndpoint | undefined {
+  const node = endpoint && tx.nodes.get(endpoint.nodeId);
+  const task = endpoint && isInDoubt(node) ? tx.tasks.get(endpoint.taskId) : undefined;
+  if (!endpoint || !node || !task) return endpoint;
+  const standing = standingOf(tx, node, task);
+  if (standing === "usable") return { ...endpoint, isLastResort: isServing(task) };
+  // The node may never confirm the task's end, and its clients must not wait for that.
+  const givenUp = endpoint.givenUp || (standing === "fenced" && isStopping(task));
+  return { ...endpoint, serving: false, starting: false, givenUp };
+}
+
+export function withCondition(tx: ReadTx, peer: OverlayPeer | undefined): OverlayPeer | undefined {
+  return (
+    peer && { ...peer, isDown: !serves(tx.nodes.get(peer.nodeId)), isTrusted: onlyReports(tx) }
+  );
+}
+
+/** Finds the entries for which a commit changes the results of the functions above. */
+export class LastResorts {
+  /** The tasks with a volume or a lease on the nodes in doubt. Usually empty. */
+  readonly #standings = new Map<string, Standing>();
+  #onlyReports: boolean;
+
+  constructor(tx: ReadTx) {
+    this.#onlyReports = onlyReports(tx);
+    for (const { id } of tx.nodes.all().filter(isInDoubt))
+      for (const task of tx.tasks.onNode(id)) this.#track(tx, task.id);
+  }
+
+  applyChanges(changes: readonly Change[], tx: ReadTx): readonly NetworkEntryKey[] {
+    const moved = [...this.#standings].flatMap(([id, before]) =>
+      this.#track(tx, id) === before ? [] : (tx.tasks.get(id) ?? []),
+    );
+    return [...moved.flatMap(endpointKeys), ...changes.flatMap((each) => this.#apply(each, tx))];
+  }
+
+  #apply(change: Change, tx: ReadTx): readonly NetworkEntryKey[] {
+    if (change.kind === "task" && change.object.networks.length > 0)
+      this.#track(tx, change.object.id);
+    if (change.kind === "cluster" && this.#onlyReports !== onlyReports(tx)) {
+      this.#onlyReports = !this.#onlyReports;
+      return tx.nodes.all().flatMap(peerKeys);
+    }
+    if (change.kind !== "node" || change.action !== "update") return [];
+    const { previous, object: node } = change;
+    const tasks = isInDoubt(previous) === isInDoubt(node) ? [] : tx.tasks.onNode(node.id);
+    for (const { id } of tasks) this.#track(tx, id);
+    const peers = serves(previous) === serves(node) ? [] : peerKeys(node);
+    return [...peers, ...tasks.flatMap(endpointKeys)];
+  }
+
+  #track(tx: ReadTx, taskId: string): Standing | undefined {
+    const task = tx.tasks.get(taskId);
+    const node = task && isOnNetwork(task) ? tx.nodes.get(task.nodeId) : undefined;
+    if (task && node && isInDoubt(node) && (needsLease(task) || mountsNamedVolume(task.spec)))
+      this.#standings.set(taskId, standingOf(tx, node, task));
+    else this.#standings.delete(taskId);
+    return this.#standings.get(taskId);
+  }
+}
+
+/** A host that shuts down is in no doubt: it stops its tasks. */
+function isInDoubt(node: Node | undefined): boolean {
+  return node !== undefined && (isUnfit(node) || !serves(node)) && !isShutDown(node);
+}
+
+function standingOf(tx: ReadTx, node: Node, task: Task): Standing {
+  const view = volumeView(tx);
+  const isSuperseded = ({ name }: { readonly name: string }): boolean =>
+    view.homes.get(name)?.supersededNodeIds.includes(node.id) === true ||
+    isMarked(view, node.id, name);
+  if (!acceptsAnyCopy(task) && namedVolumesOf(task).some(isSuperseded)) return "fenced";
+  if (!needsLease(task) || task.status.state !== TaskState.RUNNING) return "usable";
+  if (TASK_LEASES.get(tx, task.id) === undefined) return "fenced";
+  const mayRenew = isConnected(node) || serves(node);
+  // While a lease runs out, the failover would lose every further write.
+  return mayRenew && !isLeaseWithheld(view, node, task) ? "usable" : "withdrawn";
+}
+
+function onlyReports(tx: ReadTx): boolean {
+  return LABELS.sickHosts.read(tx.clusters.all()[0]?.spec.annotations.labels) === "report";
+}
+
+function peerKeys(node: Node): readonly NetworkEntryKey[] {
+  return nodeNetworks(node).map((networkId) => ({ networkId, kind: "peer", id: node.id }));
+}
