@@ -9,6 +9,7 @@ import type { CacheStats } from "../../worker/network/dns/upstream-resolver.ts";
 import { HostKernel } from "../../worker/network/kernel/host-kernel.ts";
 import { MeshProxy } from "../../worker/network/mesh-proxy.ts";
 import { nameserverProbe } from "../../worker/network/network-probe.ts";
+import { HOST_DATAGRAMS } from "../../worker/network/paths/peer-datagrams.ts";
 import { NodeNetworks } from "../../worker/network/sync/node-networks.ts";
 import { ProxyProtocolMesh } from "../../worker/network/proxy-protocol-mesh.ts";
 import { realPrograms } from "../../worker/network/kernel/programs.ts";
@@ -78,6 +79,7 @@ export function openNetworks(
     readonly nodeAddress: () => string | undefined;
     readonly former?: NodeNetworksDeps["former"];
     readonly overlayLog?: NodeNetworksDeps["overlayLog"];
+    readonly symptoms?: NodeNetworksDeps["symptoms"];
     readonly onFirewallChange?: () => void;
   },
 ): HostNetworks | undefined {
@@ -95,6 +97,7 @@ export function openNetworks(
     engineFirewall: (signal) => engine.networks.firewall(signal),
     hasIpv6: () => hasOwnIpv6(machineAddresses()),
     probe: nameserverProbe(clock),
+    datagrams: HOST_DATAGRAMS,
     onNetworks: (up) => names.serve(up),
     dnsListeners: () => names.listeners,
     onMeshPorts: (ports) => proxy.serve(ports),

@@ -163,6 +163,7 @@ function openMemberNetworks(
     former,
     nodeAddress: isBehindNat(dataPath) ? () => undefined : () => member().address,
     overlayLog: overlayFileOf(deps.options, nodeId),
+    symptoms: { set: (source, symptoms) => member().symptoms.set(source, symptoms) },
     onFirewallChange: () => member().descriptionChanged.set(),
   });
 }

@@ -8,7 +8,7 @@ import { exchangeByUdp } from "./dns/udp-exchange.ts";
 const TIMEOUT_MS = 1_000;
 const TRIES = 3;
 /** Combined size of the IP and UDP headers. */
-const HEADERS_BYTES = { ipv4: 28, ipv6: 48 };
+export const HEADERS_BYTES = { ipv4: 28, ipv6: 48 };
 
 /** Returns true if a node's overlay address responds to a packet of this size. */
 export type Probe = (address: string, packetBytes: number, signal: AbortSignal) => Promise<boolean>;

@@ -103,6 +103,11 @@ export class OverlayPlan {
     return [...new Set(peers.map(({ nodeAddress }) => nodeAddress))];
   }
 
+  /** Returns the address of another node on any of the networks. */
+  addressOf(nodeId: string): string | undefined {
+    return [...this.#tables.peers.values()].find((each) => each.nodeId === nodeId)?.nodeAddress;
+  }
+
   servicesOn(networkId: string): readonly OverlayService[] {
     const keys = this.#membersOf(networkId, "service");
     return keys.flatMap((key) => this.#tables.services.get(key) ?? []);

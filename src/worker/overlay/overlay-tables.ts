@@ -77,7 +77,9 @@ export class OverlayTables {
         change.removedNetworks,
         complete,
       ),
-      peers: update(this.peers, change.peers, peerKey, change.removedPeers, complete),
+      peers: update(this.peers, change.peers, peerKey, change.removedPeers, complete).filter(
+        changesKernel,
+      ),
       endpoints: update(
         this.endpoints,
         change.endpoints,
@@ -88,6 +90,12 @@ export class OverlayTables {
       services: update(this.services, services, serviceKey, change.removedServices, complete),
     };
   }
+}
+
+/** A peer's condition matters only to the probes. A sync of its links would delay the withdrawal of its tasks. */
+function changesKernel({ before, after }: Difference<OverlayPeer>): boolean {
+  if (!before || !after) return true;
+  return !deepEqual({ ...before, isDown: after.isDown, isTrusted: after.isTrusted }, after);
 }
 
 function update<T>(

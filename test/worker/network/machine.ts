@@ -8,6 +8,7 @@ import {
 } from "../../../src/model/generated/types.ts";
 import type { OverlayChange } from "../../../src/model/generated/types.ts";
 import { balancerFor, type ProxiedPort } from "../../../src/worker/overlay/balancers.ts";
+import type { PeerDatagrams } from "../../../src/worker/network/paths/peer-datagrams.ts";
 import { NodeNetworks } from "../../../src/worker/network/sync/node-networks.ts";
 import type { OverlayLog } from "../../../src/worker/network/sync/node-networks-deps.ts";
 import type { EngineFirewall } from "../../../src/worker/engine/engine-networks.ts";
@@ -39,6 +40,8 @@ export class Machine {
   dnsListeners: (() => readonly DnsListener[]) | undefined;
   /** Takes effect at the next start. */
   overlayLog: OverlayLog | undefined;
+  /** Takes effect at the next start. */
+  datagrams: PeerDatagrams | undefined;
   /** Undefined stands for a daemon that has had no session. */
   nodeAddress: string | undefined = "192.0.2.1";
   engineFirewall: EngineFirewall | undefined;
@@ -65,6 +68,7 @@ export class Machine {
       nodeAddress: () => this.nodeAddress,
       engineFirewall: async () => this.engineFirewall,
       overlayLog: this.overlayLog,
+      datagrams: this.datagrams,
       hasIpv6: () => this.hasIpv6,
       onNetworks: async (up) => {
         this.served = up.flatMap(({ gateways }) => gateways);

@@ -23,6 +23,8 @@ export function createNameServer(
     asker: (networkId, address, signal) => networks().identifyClient(networkId, address, signal),
     mayTell: (addresses, signal) => networks().waitUntilAnswerable(addresses, signal),
     fallback: (...query) => networks().resolveFor(...query),
+    answerPeer: (networkId, address, message) =>
+      networks().peers.answer(networkId, address, message),
     forwarder: new DnsForwarder({ clock, entropy, resolvConf: RESOLV_CONF }),
   });
 }

@@ -50,6 +50,12 @@ export interface NameServerDeps extends Pick<Context, "clock" | "log"> {
     name: string,
     signal: AbortSignal,
   ) => Promise<readonly string[] | undefined>;
+  /** Sees each datagram first. Returns the reply if it is another node's probe. */
+  readonly answerPeer?: (
+    networkId: string,
+    address: string,
+    message: Uint8Array,
+  ) => Uint8Array | undefined;
   readonly forwarder: DnsForwarder;
   readonly port?: number;
   /** Alternatives to `port`. Each address uses the first that is free. */
@@ -210,7 +216,9 @@ export class NameServer {
     const logError = (error: unknown): void =>
       this.#log.warn("cannot answer a DNS query", { address, error });
     try {
-      const answer = this.#answer(networkId, address, message, "udp");
+      const answer =
+        this.#deps.answerPeer?.(networkId, address, message) ??
+        this.#answer(networkId, address, message, "udp");
       if (answer === undefined) return;
       // A copy in Node.js's pool is cheaper than moving a small array out of V8's heap.
       if (typeof answer !== "function") return udp.send(Buffer.from(answer), port, address);

@@ -17,14 +17,21 @@ export class MtuSync {
   readonly #kernel: Kernel;
   readonly #log: Log;
   readonly #byNetwork = new Map<string, ChangedMtu>();
+  readonly #current = new Map<string, number>();
 
   constructor(kernel: Kernel, log: Log) {
     this.#kernel = kernel;
     this.#log = log;
   }
 
+  /** Returns zero for a network that has not been up. */
+  of(networkId: string): number {
+    return this.#current.get(networkId) ?? 0;
+  }
+
   observe(plan: NetworkPlan, host: HostState): void {
     const mtu = overlayMtu(plan, host);
+    this.#current.set(plan.id, mtu);
     const known =
       this.#byNetwork.get(plan.id) ??
       host.engineNetworks.find((each) => each.networkId === plan.id);
@@ -38,6 +45,7 @@ export class MtuSync {
 
   forget(networkId: string): void {
     this.#byNetwork.delete(networkId);
+    this.#current.delete(networkId);
   }
 
   async apply(containers: Pick<RulesSync, "containersOn">, signal: AbortSignal): Promise<void> {

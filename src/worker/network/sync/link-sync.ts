@@ -1,4 +1,5 @@
 import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { childController, unlessAborted } from "../../../system/async/deadline.ts";
 import type { Log } from "../../../system/log.ts";
 import { TUNNEL_PREFIX, type NetworkPlan } from "../../overlay/network-plan.ts";
 import { OverlayPlan } from "../../overlay/overlay-plan.ts";
@@ -10,7 +11,7 @@ import {
   type HostState,
   prefersDualStack,
 } from "./network-sync.ts";
-import type { PendingChanges } from "./pending-changes.ts";
+import { PendingChanges } from "./pending-changes.ts";
 import type { SubnetGuard } from "./subnet-guard.ts";
 import type { WireGuardSync } from "./wireguard-sync.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
@@ -47,6 +48,8 @@ export class LinkSync {
   readonly #routes: RouteSync;
   /** True if the last sync found no network on this node, which leaves a resync nothing to repair. */
   #isEmpty = false;
+  /** Set while a resync waits for the engine. */
+  #listing: AbortController | undefined;
 
   constructor(deps: LinkSyncDeps) {
     this.mtus = new MtuSync(deps.kernel, deps.log);
@@ -92,11 +95,40 @@ export class LinkSync {
     return new Map([...unisolated, ...failed]);
   }
 
+  /** Syncs all networks. Returns false if it was interrupted. */
+  async resync(signal: AbortSignal): Promise<boolean> {
+    const { controller, release } = childController(signal);
+    this.#listing = controller;
+    let listed;
+    try {
+      if (!this.#isEmpty)
+        listed = await unlessAborted(this.#deps.engine.list(controller.signal), controller.signal);
+    } catch (error) {
+      if (controller.signal.aborted) return false;
+      throw error;
+    } finally {
+      this.#listing = undefined;
+      release();
+    }
+    await this.sync(new PendingChanges(), true, signal, listed);
+    return true;
+  }
+
+  /** Ends a resync's wait for the engine. Even if that hangs, its containers need new tunnel entries. */
+  interruptResync(): void {
+    this.#listing?.abort();
+  }
+
   /**
    * Fully syncs the changed networks, or all networks on a resync. For the others, applies only the
    * changed tunnel entries.
    */
-  async sync(pending: PendingChanges, isResync: boolean, signal: AbortSignal): Promise<void> {
+  async sync(
+    pending: PendingChanges,
+    isResync: boolean,
+    signal: AbortSignal,
+    listed?: HostState["engineNetworks"],
+  ): Promise<void> {
     const isDue = ({ id }: NetworkPlan): boolean =>
       isResync || pending.networks.has(id) || this.#up.has(id) === this.#guard.isBlocked(id);
     let due = [...this.#plan.networks.values()].filter(isDue);
@@ -109,7 +141,7 @@ export class LinkSync {
     const isFailed = [...this.failed.keys()].some((id) => !this.#guard.isBlocked(id));
     if ((isResync && !this.#isEmpty) || hasChanges || isFailed) {
       this.#isEmpty = false;
-      const { host, isRecreated } = await this.#syncWireGuard(this.#plan, signal);
+      const { host, isRecreated } = await this.#syncWireGuard(this.#plan, signal, listed);
       // The mesh also depends on subnet conflicts, so request another pass.
       if (await this.#guard.check(this.#plan, host, signal)) this.#deps.onConflictsChanged();
       const strays = await this.#dropStrays(host, signal);
@@ -179,8 +211,9 @@ export class LinkSync {
   async #syncWireGuard(
     plan: OverlayPlan,
     signal: AbortSignal,
+    listed?: HostState["engineNetworks"],
   ): Promise<{ host: HostState; isRecreated: boolean }> {
-    const host = await this.#readHost(signal);
+    const host = await this.#readHost(signal, listed);
     const isRecreated = await this.#wireGuard.sync(plan.wireGuard(), host, signal);
     const after = isRecreated ? await this.#readHost(signal) : host;
     return { host: { ...after, unencrypted: this.#wireGuard.failure }, isRecreated };
@@ -245,14 +278,14 @@ export class LinkSync {
     }
   }
 
-  async #readHost(signal: AbortSignal): Promise<HostState> {
+  async #readHost(signal: AbortSignal, listed?: HostState["engineNetworks"]): Promise<HostState> {
     const { kernel, engine, nodeAddress } = this.#deps;
     const local = nodeAddress();
     const links = await kernel.links(signal);
     const underlay = links.find(({ addresses }) => addresses?.some((each) => each === local));
     return {
       links,
-      engineNetworks: await engine.list(signal),
+      engineNetworks: listed ?? (await engine.list(signal)),
       underlayMtu: underlay?.mtu ?? (await kernel.underlayMtu(local, signal)),
       local,
       unencrypted: this.#wireGuard.failure,

@@ -1,10 +1,12 @@
 import type { OverlayRecord } from "../../../model/generated/types.ts";
+import type { SymptomSink } from "../../../model/node/symptoms.ts";
 import type { Context } from "../../../system/context.ts";
 import type { EngineFirewall, EngineNetworks } from "../../engine/engine-networks.ts";
 import type { ProxiedPort } from "../../overlay/balancers.ts";
 import type { DnsListener, ServedNetwork } from "../../overlay/dns/dns-redirect.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Probe } from "../network-probe.ts";
+import type { PeerDatagrams } from "../paths/peer-datagrams.ts";
 
 export interface NodeNetworksDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly kernel: Kernel;
@@ -31,6 +33,9 @@ export interface NodeNetworksDeps extends Pick<Context, "clock" | "entropy" | "l
   readonly onFirewallChange?: (() => void) | undefined;
   /** If absent, network checks skip the reachability tests. */
   readonly probe?: Probe;
+  /** If absent, peers are probed only without a leader. */
+  readonly datagrams?: PeerDatagrams | undefined;
+  readonly symptoms?: SymptomSink | undefined;
   /** Called with the published TCP ports that need an IPv6-to-IPv4 proxy. */
   readonly onMeshPorts?: (ports: readonly number[]) => Promise<void>;
   readonly proxied?: ProxiedMesh;

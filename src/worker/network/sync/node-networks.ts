@@ -28,7 +28,7 @@ import { LinkSync } from "./link-sync.ts";
 import { ContainerWaits } from "./container-waits.ts";
 import { ConnectionResetter } from "../connection-resetter.ts";
 import { ReplyRouteSync } from "../links/reply-route-sync.ts";
-import { PeerMonitor } from "../peer-monitor.ts";
+import { PeerWatch } from "../paths/peer-watch.ts";
 import { PublishedPorts } from "../published-ports.ts";
 import { appliedStateOf } from "./applied-state.ts";
 import { ChangeQueue } from "./change-queue.ts";
@@ -48,6 +48,7 @@ const RETRY_MS = 1_000;
  * pass.
  */
 export class NodeNetworks {
+  readonly peers: PeerWatch;
   /** Error of the last pass, unless it concerns only one network or container. */
   failure: string | undefined;
   readonly #deps: NodeNetworksDeps;
@@ -65,7 +66,6 @@ export class NodeNetworks {
   readonly #ports: PublishedPorts;
   readonly #conntrack: ConntrackCleaner;
   readonly #resetter: ConnectionResetter;
-  readonly #peers: PeerMonitor;
   readonly #wireGuard: WireGuardSync;
   readonly #guard: SubnetGuard;
   readonly #wake = new Wake();
@@ -97,7 +97,7 @@ export class NodeNetworks {
     this.#conntrack = new ConntrackCleaner(kernel, this.#log);
     const managers = (): readonly string[] => this.#managers();
     this.#guard = new SubnetGuard({ kernel, engine, log: this.#log, managers });
-    const wake = (): void => this.#wake.set();
+    const wake = this.#requestPass;
     this.#links = new LinkSync({
       ...common,
       ...syncDeps,
@@ -117,9 +117,10 @@ export class NodeNetworks {
     this.#ports = new PublishedPorts({ ...common, mesh: this.#mesh });
     this.#resetter = new ConnectionResetter({ ...common, rules });
     this.#replies = new ReplyRouteSync({ ...common, rules, repairs: this.#repairs });
-    this.#peers = new PeerMonitor({ ...common, up, onChange: wake });
+    const [links, resetter] = [this.#links, this.#resetter];
+    this.peers = new PeerWatch({ ...common, links, queue, resetter, onChange: wake });
     this.#resync = new Resync(clock, this.#isIdle, [
-      (signal) => this.#links.sync(new PendingChanges(), true, signal),
+      (signal) => this.#links.resync(signal),
       (signal) => this.#links.mtus.apply(rules, signal),
       (signal) => this.#dns.check(signal),
       (signal) => this.#mesh.check(this.#meshPlan(), signal),
@@ -167,7 +168,7 @@ export class NodeNetworks {
 
   /** Nodes whose tasks get no new connections from this node, because they do not answer. */
   get excludedNodes(): ReadonlySet<string> {
-    return this.#peers.excluded;
+    return this.peers.excluded;
   }
 
   get applied(): AppliedState | undefined {
@@ -180,7 +181,7 @@ export class NodeNetworks {
   }
 
   end(): void {
-    this.#peers.setHasLeader(false);
+    this.peers.setHasLeader(false);
   }
 
   /** Queues a change from the manager. Waits while the queue is full. */
@@ -190,9 +191,9 @@ export class NodeNetworks {
     this.#queue.put(change);
     this.#saved.supersede();
     this.#readiness.isUnsupported = false;
-    this.#peers.setHasLeader(true);
+    this.peers.setHasLeader(true);
     this.#pendingNames.onReceived(change, this.#plan.names);
-    this.#wake.set();
+    this.#requestPass();
   }
 
   /** Resolves with the applied state once it differs from `lastReported`. */
@@ -275,7 +276,7 @@ export class NodeNetworks {
       (inner) => this.#syncLoop(inner),
       (inner) => this.#conntrack.run(inner),
       (inner) => this.#resetter.run(inner),
-      (inner) => this.#peers.run(inner),
+      (inner) => this.peers.run(inner),
     ]);
   }
 
@@ -302,10 +303,8 @@ export class NodeNetworks {
         if (signal.aborted) return;
         this.failure = messageOf(error);
         this.#resync.restart();
-        this.#log.warn("network sync failed, retrying", {
-          retryInMs: delayMs,
-          reason: messageOf(error),
-        });
+        const reason = messageOf(error);
+        this.#log.warn("network sync failed, retrying", { retryInMs: delayMs, reason });
       }
       this.#condition.changed();
       await this.#wake.wait(signal, { clock, ms: delayMs });
@@ -318,7 +317,7 @@ export class NodeNetworks {
     const restored = this.#hasPlan ? undefined : await this.#saved.restore(signal);
     if (restored && this.#queue.isEmpty) {
       this.#queue.put(restored.change, 0); // No manager gets an acknowledgement of this stream.
-      this.#peers.resume(restored.excluded);
+      this.peers.leaderless.resume(restored.excluded);
     }
     this.#drainQueue();
     const pending = this.#pending;
@@ -330,7 +329,7 @@ export class NodeNetworks {
     }
     await this.#deps.former?.clearIfDue(signal);
     await this.#links.sync(pending, false, signal);
-    this.#peers.invalidate();
+    this.peers.invalidate();
     await this.#ports.apply(this.#meshPlan(), pending.mesh, signal);
     await this.#links.mtus.apply(this.#rules, signal);
     const due = this.#balancers.take(pending.balancers, clock.monotonicMs());
@@ -357,6 +356,11 @@ export class NodeNetworks {
     return Object.keys(this.#applied?.failed ?? {}).every((id) => this.#guard.isBlocked(id));
   }
 
+  readonly #requestPass = (): void => {
+    this.#links.interruptResync();
+    this.#wake.set();
+  };
+
   readonly #isIdle = (): boolean => this.#queue.isEmpty && !this.#finder.hasResults;
 
   get #hasPlan(): boolean {
@@ -370,18 +374,18 @@ export class NodeNetworks {
   }
 
   #drainQueue(): void {
-    const pending = this.#pending;
     const changes = this.#queue.take();
     for (const change of changes) {
       const planned = this.#plan.apply(change);
       this.#pendingNames.onPlanned(planned);
       this.#balancers.onPlanned(planned.balancers);
       for (const { key } of planned.networks) this.#readiness.served.delete(key);
-      pending.add(planned);
+      this.#pending.add(planned);
+      this.peers.onPlanned(change);
       this.#resetter.add(planned.dead ?? []);
     }
-    pending.add(this.#plan.exclude(this.#peers.excluded));
-    if (this.#hasPlan) this.#saved.save(changes, this.#peers.excluded);
+    this.#pending.add(this.#plan.exclude(this.peers.avoided));
+    if (this.#hasPlan) this.#saved.save(changes, this.peers.leaderless.excluded);
     this.#pendingNames.allPlanned();
     this.#condition.changed();
   }

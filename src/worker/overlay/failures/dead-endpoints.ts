@@ -1,4 +1,4 @@
-import type { OverlayEndpoint } from "../../../model/generated/types.ts";
+import type { OverlayChange, OverlayEndpoint } from "../../../model/generated/types.ts";
 import { bareAddress, endpointAddresses } from "../addresses.ts";
 import type { OverlayNames } from "../dns/overlay-names.ts";
 import type { Difference } from "../overlay-tables.ts";
@@ -24,4 +24,21 @@ export function deadAddresses(
 ): readonly string[] {
   const addresses = endpointAddresses(endpoint).map(bareAddress);
   return addresses.some((each) => names.isInUse(endpoint.networkId, each)) ? [] : addresses;
+}
+
+/** Returns a node's addresses on a network. Its gateways are the source of the mesh's connections. */
+export function addressesOfNode(
+  { peers, endpoints }: Pick<OverlayChange, "peers" | "endpoints">,
+  nodeId: string,
+): readonly string[] {
+  const owners = [
+    ...peers.map((each) => ({ id: each.nodeId, addresses: each.gateways })),
+    ...endpoints.map((each) => ({ id: each.nodeId, addresses: endpointAddresses(each) })),
+  ];
+  const addressesOf = (isOwn: boolean): readonly string[] =>
+    owners.flatMap(({ id, addresses }) =>
+      (id === nodeId) === isOwn ? addresses.map(bareAddress) : [],
+    );
+  const reused = new Set(addressesOf(false));
+  return addressesOf(true).filter((each) => !reused.has(each));
 }

@@ -21,7 +21,7 @@ export interface ProbedNetwork extends Pick<OverlayChange, "peers" | "endpoints"
 /** The discard port is almost always closed, so the task's kernel answers and no program notices. */
 export const TASK_PORT = 9;
 /** Skein nodes open the DNS port of their overlay addresses in iptables. */
-const GATEWAY_PORT = 53;
+export const GATEWAY_PORT = 53;
 const TASKS_PER_NETWORK = 2;
 const MAX_TARGETS = 6;
 /** Peers without tasks are probed only to show that probes work. */
