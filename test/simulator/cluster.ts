@@ -8,7 +8,6 @@ import type { Member } from "../../src/node/membership/member.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import { epochOf } from "../../src/raft/core/epoch.ts";
 import type { RaftLimits } from "../../src/raft/options.ts";
-import type { Channel } from "../../src/system/rpc.ts";
 import { ContainerChecker, checkRestart } from "./checkers/containers.ts";
 import { DataChecker } from "./checkers/data.ts";
 import { HistoryChecker, type CommitListener } from "./checkers/history.ts";
@@ -22,6 +21,7 @@ import { SimNetwork } from "./network.ts";
 import { SimFiles } from "./node-files.ts";
 import {
   addressOf,
+  controlOf,
   hasJoined,
   runNode,
   type Bootstrap,
@@ -29,6 +29,7 @@ import {
   type RunningNode,
 } from "./node.ts";
 import { Operator } from "./operator.ts";
+import { probePaths } from "./path-probes.ts";
 import type { SimProcess } from "./process.ts";
 import { Simulation } from "./simulation.ts";
 import { clusterProblems } from "./cluster-convergence.ts";
@@ -197,6 +198,7 @@ export class SimCluster implements FaultTarget {
         const { nodeId } = running.member.state;
         if (ids.at(-1) !== nodeId) this.#nodeIds.set(machine, [...ids, nodeId]);
         this.#blank.delete(machine);
+        if (machine.checksHost) probePaths(this, process, running.member);
       });
     const machine = new SimMachine(sim, network.links, name, daemon, engine);
     machine.checksHost = checksHosts;
@@ -383,15 +385,6 @@ export class SimCluster implements FaultTarget {
 
 /** How long the desired state must hold to count as converged. */
 const STEADY_MS = 2_000;
-
-/** Returns a channel to the leader, if this manager knows one. */
-function controlOf(manager: Manager): Channel | undefined {
-  try {
-    return manager.control();
-  } catch {
-    return undefined; // The manager has just lost its leader.
-  }
-}
 
 /** Returns the role in the member's certificate. */
 export function roleOf(member: Member): Member["facts"]["role"] {

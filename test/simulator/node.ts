@@ -17,7 +17,7 @@ import { createCluster } from "../../src/node/membership/create-cluster.ts";
 import { enrol } from "../../src/node/membership/enrol.ts";
 import { clearTasks, leaveRaft, sendLastWrites } from "../../src/node/membership/leave.ts";
 import type { MemberDeps } from "../../src/node/membership/member-deps.ts";
-import { openManager } from "../../src/node/manager/manager.ts";
+import { openManager, type Manager } from "../../src/node/manager/manager.ts";
 import { Member } from "../../src/node/membership/member.ts";
 import { checkCanStart } from "../../src/node/membership/premature-credentials.ts";
 import { runMember } from "../../src/node/membership/run-member.ts";
@@ -25,6 +25,7 @@ import type { NodeState } from "../../src/node/state/state-file.ts";
 import { FAST_TIMING, type RaftLimits } from "../../src/raft/options.ts";
 import type { NodeCredentials } from "../../src/rpc/credentials.ts";
 import { digestText, parseJoinToken } from "../../src/system/join-token.ts";
+import type { Channel } from "../../src/system/rpc.ts";
 import { SimCertificates } from "./certificates.ts";
 import { loadReporting } from "./load.ts";
 import type { SimMachine } from "./machine.ts";
@@ -174,6 +175,15 @@ export function hasJoined(member: Member): boolean {
     manager?.isInitialized() === true &&
     members.some(({ nodeId }) => nodeId === member.facts.nodeId)
   );
+}
+
+/** Returns a channel to the leader, if this manager knows one. */
+export function controlOf(manager: Manager): Channel | undefined {
+  try {
+    return manager.control();
+  } catch {
+    return undefined; // The manager has just lost its leader.
+  }
 }
 
 interface Membership {
