@@ -14,6 +14,7 @@ import { KeyRenewalSim } from "./key-renewal.ts";
 import { mixed } from "./mixed/mixed.ts";
 import { ROOTS, watchRoots } from "./roots-workload.ts";
 import { SECRETS, watchSecrets } from "./secrets-workload.ts";
+import { sickHost } from "./sick/sick-host.ts";
 import { CHURN, DRAINS, ROLES, UPDATES } from "./workloads.ts";
 
 /** A named combination of simulated system, faults and workload. */
@@ -84,6 +85,11 @@ export const PROFILES: readonly Profile[] = [
     about:
       "long outages and moves, with a database that may lose only the writes that a failover reports",
     run: standbyChaos,
+  },
+  {
+    name: "sick",
+    about: "one host of three is half broken, and every service must serve again in time",
+    run: sickHost,
   },
   {
     name: "jobs",
