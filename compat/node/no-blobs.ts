@@ -6,6 +6,7 @@ export const NO_BLOBS: BlobFiles = {
   list: () => Promise.resolve([]),
   sizeOf: () => Promise.resolve(undefined),
   read: refuseBlobs,
+  canSpare: async () => false,
   isShortOfSpace: async () => false,
   create: refuseBlobs,
   remove: () => Promise.resolve(),

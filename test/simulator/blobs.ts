@@ -37,6 +37,7 @@ export class SimBlobs {
           yield bytes.subarray(position, position + CHUNK_BYTES);
         }
       },
+      canSpare: async () => !this.isFull,
       isShortOfSpace: async () => this.isFull,
       create: async () => this.#writer(delay),
       remove: async (digest) => {

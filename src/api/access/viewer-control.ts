@@ -24,6 +24,7 @@ import {
   SiteCertificatesService,
   VolumesService,
   OverlaysService,
+  KeptImagesService,
 } from "../../wire/generated/services.ts";
 import { ApiError } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
@@ -43,7 +44,12 @@ const { GetNode, ListNodes, GetNetwork, ListNetworks, ListServiceStatuses } = Co
 
 const PUBLIC = [
   ...[GetNode, ListNodes, GetNetwork, ListNetworks, ListServiceStatuses],
-  ...[ExplanationsService.Explain, ImagesService.List, ProxyService.GetStatus],
+  ...[
+    ExplanationsService.Explain,
+    ImagesService.List,
+    KeptImagesService.List,
+    ProxyService.GetStatus,
+  ],
   ...[VolumesService.Measure, JobsService.List, EntryService.GetStatus],
   ...[RebalancingService.GetStatus, RebalancingService.Plan],
   ...[SiteCertificatesService.List, SiteCertificatesService.Root],

@@ -17,6 +17,14 @@ import { IMAGES, storedImages } from "./image-records.ts";
 import type { ReadTx } from "../store/store.ts";
 import { precondition } from "../validation/refuse.ts";
 import { listNames } from "../../base/text.ts";
+import { keptView } from "../replicated-store/records/kept-images.ts";
+import {
+  copyProblem,
+  keptIdOf,
+  liveHolders,
+  missingImageError,
+  suitableNodes,
+} from "../../model/images/kept.ts";
 
 /**
  * Checks that the store has the spec's image, and adds the digest and platforms to a tag. Call it in
@@ -68,5 +76,24 @@ export function checkImagesKept(tx: ReadTx, node: Node): void {
 
 export function explainImage(tx: ReadTx, serviceId: string): readonly string[] {
   const image = IMAGES.get(tx, imageKeyOf(tx.services.get(serviceId)?.spec.task) ?? "");
-  return image ? [availabilityOf(image, (id) => tx.nodes.get(id)).sentence] : [];
+  return image
+    ? [availabilityOf(image, (id) => tx.nodes.get(id)).sentence]
+    : explainCopies(tx, serviceId);
+}
+
+function explainCopies(tx: ReadTx, serviceId: string): readonly string[] {
+  const [service, view] = [tx.services.get(serviceId), keptView(tx)];
+  if (!service) return [];
+  const nodes = suitableNodes(service, tx.nodes.all());
+  const records = new Set(nodes.flatMap((node) => view.recordOf(keptIdOf(service, node)) ?? []));
+  const sentences = [...records].map((record) => {
+    const subject = records.size > 1 ? `Its image for ${record.platform}` : "Its image";
+    const problem = copyProblem(view, record);
+    if (problem !== undefined) return `${subject} is not kept, because ${problem}.`;
+    return `${subject} is kept on ${listNames(liveHolders(view, record).map(displayName).sort())}.`;
+  });
+  const missing = nodes
+    .map((node) => missingImageError(view.missingOn(node.id), service, node))
+    .find(Boolean);
+  return missing ? [...sentences, `${missing}.`] : sentences;
 }

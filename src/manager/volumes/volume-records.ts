@@ -11,6 +11,7 @@ import type { VolumeHome } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { BACKUP_RECORDS } from "./backup-records.ts";
 import { STANDBY_KIND } from "../../model/status/standby-status.ts";
+import { MISSING_IMAGES } from "../replicated-store/records/kept-images.ts";
 
 /** By volume name. */
 export const VOLUME_HOMES = new ResourceKind("skein.v1.VolumeHome", VolumeHomeCodec);
@@ -40,6 +41,7 @@ export function volumeView(tx: ReadTx): VolumeView {
     backupOf: (name) => BACKUP_RECORDS.get(tx, name),
     standbys: () => STANDBYS.keys(tx).flatMap((id) => STANDBYS.get(tx, id) ?? []),
     standbyOf: (id) => STANDBYS.get(tx, id),
+    missingImagesOn: (nodeId) => MISSING_IMAGES.get(tx, nodeId),
     awaitedHomeOf: (nodeId) => AWAITED_HOMES.get(tx, nodeId),
   };
 }

@@ -66,6 +66,7 @@ export const NAMED_KINDS = [
   "peers",
   "standby",
   "failover",
+  "image",
   "constraint",
   "replicas",
   "restart",

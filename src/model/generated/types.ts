@@ -3069,6 +3069,121 @@ export function makeReplicationProgress(fields: Partial<ReplicationProgress> = {
   };
 }
 
+export interface KeptImage {
+  readonly owner: string;
+  readonly source: string;
+  readonly platform: string;
+  readonly copy?: StoredImage | undefined;
+  readonly imageId: string;
+  readonly error: string;
+  readonly failedIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a KeptImage. Omitted fields are absent or zero. */
+export function makeKeptImage(fields: Partial<KeptImage> = {}): KeptImage {
+  return {
+    owner: "",
+    source: "",
+    platform: "",
+    imageId: "",
+    error: "",
+    failedIds: NOTHING,
+    ...fields,
+  };
+}
+
+export interface KeptImageList {
+  readonly images: readonly KeptImageSummary[];
+  readonly managerCount: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a KeptImageList. Omitted fields are absent or zero. */
+export function makeKeptImageList(fields: Partial<KeptImageList> = {}): KeptImageList {
+  return {
+    images: NOTHING,
+    managerCount: 0,
+    ...fields,
+  };
+}
+
+export interface KeptImageSummary {
+  readonly source: string;
+  readonly platform: string;
+  readonly size: number;
+  readonly services: readonly string[];
+  readonly holders: readonly string[];
+  readonly problem: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a KeptImageSummary. Omitted fields are absent or zero. */
+export function makeKeptImageSummary(fields: Partial<KeptImageSummary> = {}): KeptImageSummary {
+  return {
+    source: "",
+    platform: "",
+    size: 0,
+    services: NOTHING,
+    holders: NOTHING,
+    problem: "",
+    ...fields,
+  };
+}
+
+export interface ServiceImage {
+  readonly serviceId: string;
+  readonly image: string;
+  readonly registryAuth: string;
+  readonly copy: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ServiceImage. Omitted fields are absent or zero. */
+export function makeServiceImage(fields: Partial<ServiceImage> = {}): ServiceImage {
+  return {
+    serviceId: "",
+    image: "",
+    registryAuth: "",
+    copy: "",
+    ...fields,
+  };
+}
+
+export interface ServiceImages {
+  readonly images: readonly ServiceImage[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ServiceImages. Omitted fields are absent or zero. */
+export function makeServiceImages(fields: Partial<ServiceImages> = {}): ServiceImages {
+  return {
+    images: NOTHING,
+    ...fields,
+  };
+}
+
+export interface MissingImages {
+  readonly nodeId: string;
+  readonly errors: Readonly<Record<string, string>>;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a MissingImages. Omitted fields are absent or zero. */
+export function makeMissingImages(fields: Partial<MissingImages> = {}): MissingImages {
+  return {
+    nodeId: "",
+    errors: NO_ENTRIES,
+    ...fields,
+  };
+}
+
 export interface RenewJobRequest {
   readonly serviceId: string;
   readonly isAttached: boolean;

@@ -35,3 +35,16 @@ export interface PushLine {
   readonly Pushed?: PushedImage;
   readonly Error?: string;
 }
+
+export const KEPT_IMAGES_PATH = "/skein/kept-images";
+
+export interface KeptImageJson extends Pick<
+  Image,
+  "Reference" | "Services" | "Holders" | "ManagerCount"
+> {
+  readonly Platform: string;
+  /** On each holder, in bytes. */
+  readonly Size: number;
+  /** Why there is no copy. Empty also during the first attempt. */
+  readonly Problem: string;
+}

@@ -44,6 +44,14 @@ export function isStoredImage(image: string): boolean {
   return image.startsWith(`${STORE_HOST}/`);
 }
 
+export const DEFAULT_REGISTRY = "docker.io";
+
+/** Source: distribution/reference, splitDockerDomain. */
+export function registryOf(image: string): string {
+  const [first = "", ...rest] = image.split("/");
+  return rest.length > 0 && /[.:A-Z]|^localhost$/.test(first) ? first : DEFAULT_REGISTRY;
+}
+
 /** Splits `[HOST/]NAME[:TAG][@DIGEST]` and drops the host. It does not validate the parts. */
 export function splitReference(image: string): ImageReference {
   const [tagged = "", ...digest] = image.split("@");

@@ -1,7 +1,7 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { notLeading } from "../../base/errors.ts";
-import { listNames } from "../../base/text.ts";
+import { listNames, textBefore } from "../../base/text.ts";
 import { storedImages } from "../../manager/images/image-records.ts";
 import { imageKey } from "../../model/images/reference.ts";
 import type { BlobPin } from "../../features/images/node/store/local-blobs.ts";
@@ -19,6 +19,7 @@ import {
 import { Restic } from "../../features/backups/node/restic/restic.ts";
 import { Backups } from "../../features/backups/manager/backups.ts";
 import type { BackupSeams } from "../../features/backups/manager/seams.ts";
+import { keptImages } from "../../manager/replicated-store/records/kept-images.ts";
 
 export function openBackups(
   context: Context,
@@ -54,10 +55,17 @@ export function openBackups(
 /** Returns the images that only other managers have. */
 async function pinImages({ store }: Manager, pin: BlobPin): Promise<readonly string[]> {
   const incomplete = new Set<string>();
-  for (const image of store.view(storedImages)) {
+  const images = store.view((tx) => [
+    ...storedImages(tx).map((image) => ({ image, name: imageKey(image) })),
+    ...keptImages(tx).flatMap(({ copy, source }) =>
+      copy && !copy.unusedSince
+        ? { image: copy, name: `the kept copy of ${textBefore(source, "@")}` }
+        : [],
+    ),
+  ]);
+  for (const { image, name } of images) {
     for (const { digest } of image.blobs)
-      if ((await pin.add(digest)) === undefined && image.holderIds.length > 0)
-        incomplete.add(imageKey(image));
+      if ((await pin.add(digest)) === undefined && image.holderIds.length > 0) incomplete.add(name);
   }
   return [...incomplete];
 }

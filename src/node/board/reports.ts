@@ -18,6 +18,7 @@ import { TASKS_PER_TURN, TimeSlice, forEachInTurns } from "../../system/async/pa
 import type { BoardDeps } from "./board-deps.ts";
 import { readManagers } from "./live-facts.ts";
 import { VolumeSizes } from "./volume-sizes.ts";
+import { keptView } from "../../manager/replicated-store/records/kept-images.ts";
 
 const MAX_VOLUMES = 500;
 const VOLUMES_PER_TURN = 20;
@@ -85,7 +86,7 @@ export class Reports {
     }
     const entry = store.view((tx) => readEntryStatus(tx, clock.wallMs()));
     const read = <T>(use: (view: RiskView) => T): T =>
-      store.view((tx) => use({ ...this.dataView(tx), tx, managers, entry }));
+      store.view((tx) => use({ ...this.dataView(tx), tx, managers, entry, kept: keptView(tx) }));
     const [forecast, tasks, nodes] = read(
       ({ tx, nowMs }) => [new Forecast(tx, nowMs), tx.tasks.all(), tx.nodes.all()] as const,
     );

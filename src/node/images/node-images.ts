@@ -4,8 +4,12 @@ import { STORE_PORT } from "../../model/images/reference.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
-import { BlobsService } from "../../wire/generated/services.ts";
-import type { ImageStoreAccess } from "../../worker/engine/create/image-pulls.ts";
+import { BlobsService, ImageCopiesService } from "../../wire/generated/services.ts";
+import {
+  type ImageStoreAccess,
+  ImagePulls,
+  type KeptCopies,
+} from "../../worker/engine/create/image-pulls.ts";
 import { DockerHttp } from "../../worker/engine/docker/docker-http.ts";
 import type { Manager } from "../manager/manager.ts";
 import type { Member } from "../membership/member.ts";
@@ -16,6 +20,11 @@ import { LoopbackRegistry } from "../../features/images/node/registry.ts";
 import { BlobClient, SILENCE_MS } from "../../features/images/node/store/blob-client.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { retry } from "../../system/async/retry.ts";
+import type { Cleanup } from "../../worker/engine/disks/cleanup.ts";
+import type { UnaryMethod } from "../../system/rpc.ts";
+import { askManagers, otherManagers } from "./ask-managers.ts";
+import { ImagesAhead } from "../../features/images/node/keep/images-ahead.ts";
+import type { Capture } from "../../features/images/node/keep/keeper.ts";
 
 const FIRST_PRUNE_MS = 60_000;
 /** Applies while the engine has images of the store. */
@@ -27,6 +36,7 @@ const PRUNE_DELAY_MS = 5000;
 export interface NodeImagesDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly socketPath: string;
   readonly member: () => Member;
+  readonly cleanup: Cleanup;
 }
 
 /** Connects this node's engine to the image store. */
@@ -34,6 +44,8 @@ export class NodeImages implements ImageStoreAccess {
   readonly #deps: NodeImagesDeps;
   readonly #http: DockerHttp;
   readonly #registry: LoopbackRegistry;
+  readonly #pulls: ImagePulls;
+  readonly #ahead: ImagesAhead;
   readonly #used = new Wake();
   #transferCount = 0;
 
@@ -41,7 +53,32 @@ export class NodeImages implements ImageStoreAccess {
     this.#deps = deps;
     this.#http = new DockerHttp(deps);
     this.#registry = new LoopbackRegistry(STORE_PORT, deps.log);
+    this.#pulls = new ImagePulls(this.#http, deps.clock, this, deps.cleanup);
+    this.#ahead = new ImagesAhead({
+      ...deps,
+      pulls: this.#pulls,
+      sync: async (errors, signal) => {
+        if (!deps.member().hasSession) throw new OperationalError("unavailable", "No session");
+        return (await this.#ask(ImageCopiesService.Sync, { nodeId: "", errors }, signal)).images;
+      },
+    });
   }
+
+  readonly copies: KeptCopies = {
+    known: (wanted) => this.#ahead.copyOf(wanted),
+    find: (wanted, signal) =>
+      this.#ask(ImageCopiesService.Find, wanted, signal).then(
+        ({ copy }) => copy,
+        () => "",
+      ),
+  };
+
+  readonly capture: Capture = async (job, target, signal) => {
+    const { capture } = await import("../../features/images/node/keep/capture.ts");
+    const { clock, member } = this.#deps;
+    const deps = { clock, http: this.#http, pulls: this.#pulls, disks: () => member().disks() };
+    return capture(deps, job, target, signal);
+  };
 
   withAccess(pull: (registryAuth: string) => Promise<void>): Promise<void> {
     const member = this.#deps.member();
@@ -77,8 +114,26 @@ export class NodeImages implements ImageStoreAccess {
     return this.#transfer(() => pushImage(deps, request, signal));
   }
 
-  /** Prunes the engine's images until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
+    await Promise.all([this.#prune(signal), this.#ahead.run(signal)]);
+    this.#http.close();
+  }
+
+  #ask<Request, Response>(
+    method: UnaryMethod<Request, Response>,
+    request: Request,
+    parent: AbortSignal,
+  ): Promise<Response> {
+    const { clock, member } = this.#deps;
+    return askManagers(
+      clock,
+      member(),
+      (channel, signal) => channel.unary(method, request, { signal }),
+      parent,
+    );
+  }
+
+  async #prune(signal: AbortSignal): Promise<void> {
     const { clock, log, member } = this.#deps;
     const deps = {
       http: this.#http,
@@ -99,7 +154,6 @@ export class NodeImages implements ImageStoreAccess {
       const hasImages = await retry({ clock, signal, backoff }, prune).catch(() => false);
       await this.#used.wait(signal, hasImages ? { clock, ms: PRUNE_INTERVAL_MS } : undefined);
     }
-    this.#http.close();
   }
 
   async #known(keys: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
@@ -119,9 +173,4 @@ export class NodeImages implements ImageStoreAccess {
       this.#used.set();
     }
   }
-}
-
-function otherManagers({ knownManagers, state }: Member): readonly string[] {
-  const addresses = knownManagers.length > 0 ? knownManagers : state.managers;
-  return [...new Set(addresses)].filter((address) => address !== state.advertiseAddress);
 }

@@ -14,9 +14,11 @@ import type { InitialObjects } from "./initial-objects.ts";
 import type { Backups } from "../../features/backups/manager/backups.ts";
 import type { StandbyFeature } from "../standby/lazy-standbys.ts";
 import type { MachineIdentity } from "../state/machine-identity.ts";
+import type { Capture } from "../../features/images/node/keep/keeper.ts";
 
 /** Dependencies that stay the same across restarts of this node's manager. */
 export interface ManagerContext extends Context {
+  readonly captureImage?: Capture | undefined;
   readonly directory: MemberFiles;
   readonly transport: RpcTransport;
   readonly timing: RaftTiming;

@@ -95,6 +95,7 @@ export function startMember(
     ...deps,
     ...listeners,
     openManager,
+    captureImage: images?.capture,
     engine,
     pools,
     checks,
@@ -222,8 +223,9 @@ function openMemberEngine(
   const { options, engineKind } = deps;
   const own = { ...deps, log: deps.log.child("images"), socketPath: options.dockerSocket, member };
   const ledgerPath = join(options.stateDirectory, PULLED_IMAGES);
-  const images = engineKind === "docker" ? new NodeImages(own) : undefined;
-  const cleanup = images && new NodeCleanup({ ...own, nodeId, ledgerPath });
+  const cleanup =
+    engineKind === "docker" ? new NodeCleanup({ ...own, nodeId, ledgerPath }) : undefined;
+  const images = cleanup && new NodeImages({ ...own, cleanup });
   // Only a Docker Engine has volumes.
   const volumes = (): DockerVolumes => engine.volumes as DockerVolumes;
   const pools =

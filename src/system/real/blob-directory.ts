@@ -80,6 +80,13 @@ export class BlobDirectory implements BlobFiles {
     return wasFull;
   }
 
+  canSpare(bytes: number): Promise<boolean> {
+    return this.#run(async () => {
+      const { free, reserve } = await spaceOf(this.#path).catch(() => spaceOf(dirname(this.#path)));
+      return free - bytes >= 2 * reserve;
+    });
+  }
+
   async create(): Promise<BlobWriter> {
     const name = PARTIAL_PREFIX + randomUUID();
     const path = join(this.#path, name);
@@ -174,10 +181,15 @@ class FileWriter implements BlobWriter {
   }
 }
 
-async function checkSpace(directory: string, reserveCount = 1): Promise<void> {
+async function spaceOf(directory: string): Promise<{ free: number; reserve: number }> {
   const { bavail, blocks, bsize } = await statfs(directory);
   const reserve = Math.min(Math.max((blocks * bsize) / 10, RESERVE.minBytes), RESERVE.maxBytes);
-  if (bavail * bsize >= reserveCount * reserve) return;
+  return { free: bavail * bsize, reserve };
+}
+
+async function checkSpace(directory: string, reserveCount = 1): Promise<void> {
+  const { free, reserve } = await spaceOf(directory);
+  if (free >= reserveCount * reserve) return;
   throw new OperationalError(
     "resourceExhausted",
     `The disk of ${directory} is full: images must leave ${Math.round(reserve / MIB)} MiB free. ` +

@@ -14,6 +14,8 @@ export interface BlobFiles {
   read(digest: string, offset: number): AsyncIterable<Uint8Array>;
   /** True if writes will soon be refused, or if one has been since the last call. */
   isShortOfSpace(): Promise<boolean>;
+  /** True if that many more bytes would not make the disk short of space. */
+  canSpare(bytes: number): Promise<boolean>;
   create(): Promise<BlobWriter>;
   /** Succeeds if the blob does not exist. */
   remove(digest: string): Promise<void>;

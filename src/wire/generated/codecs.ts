@@ -10325,6 +10325,401 @@ export function readReplicationProgress(r: Reader, end: number, depth: number): 
 
 export const ReplicationProgressCodec: Codec<model.ReplicationProgress> = rt.codec("ReplicationProgress", writeReplicationProgress, readReplicationProgress);
 
+export function writeKeptImage(w: Writer, m: model.KeptImage): Writer {
+  if (m.owner !== "") {
+    w.uint32(10);
+    w.string(m.owner);
+  }
+  if (m.source !== "") {
+    w.uint32(18);
+    w.string(m.source);
+  }
+  if (m.platform !== "") {
+    w.uint32(26);
+    w.string(m.platform);
+  }
+  if (m.copy !== undefined) {
+    w.uint32(34);
+    writeStoredImage(w.fork(), m.copy).ldelim();
+  }
+  if (m.imageId !== "") {
+    w.uint32(42);
+    w.string(m.imageId);
+  }
+  if (m.error !== "") {
+    w.uint32(50);
+    w.string(m.error);
+  }
+  for (const item of m.failedIds) {
+    w.uint32(58);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readKeptImage(r: Reader, end: number, depth: number): model.KeptImage {
+  rt.checkDepth(depth);
+  let owner: model.KeptImage["owner"] = "";
+  let source: model.KeptImage["source"] = "";
+  let platform: model.KeptImage["platform"] = "";
+  let copy: model.KeptImage["copy"] = undefined;
+  let imageId: model.KeptImage["imageId"] = "";
+  let error: model.KeptImage["error"] = "";
+  let failedIds: model.KeptImage["failedIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        owner = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        source = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        platform = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        copy = readStoredImage(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        imageId = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        (failedIds = rt.grown(failedIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    owner,
+    source,
+    platform,
+    copy,
+    imageId,
+    error,
+    failedIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const KeptImageCodec: Codec<model.KeptImage> = rt.codec("KeptImage", writeKeptImage, readKeptImage);
+
+export function writeKeptImageList(w: Writer, m: model.KeptImageList): Writer {
+  for (const item of m.images) {
+    w.uint32(10);
+    writeKeptImageSummary(w.fork(), item).ldelim();
+  }
+  if (m.managerCount !== 0) {
+    w.uint32(16);
+    w.uint32(m.managerCount);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readKeptImageList(r: Reader, end: number, depth: number): model.KeptImageList {
+  rt.checkDepth(depth);
+  let images: model.KeptImageList["images"] = rt.NOTHING;
+  let managerCount: model.KeptImageList["managerCount"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (images = rt.grown(images)).push(readKeptImageSummary(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        managerCount = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    images,
+    managerCount,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const KeptImageListCodec: Codec<model.KeptImageList> = rt.codec("KeptImageList", writeKeptImageList, readKeptImageList);
+
+export function writeKeptImageSummary(w: Writer, m: model.KeptImageSummary): Writer {
+  if (m.source !== "") {
+    w.uint32(10);
+    w.string(m.source);
+  }
+  if (m.platform !== "") {
+    w.uint32(18);
+    w.string(m.platform);
+  }
+  if (m.size !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.size);
+  }
+  for (const item of m.services) {
+    w.uint32(34);
+    w.string(item);
+  }
+  for (const item of m.holders) {
+    w.uint32(42);
+    w.string(item);
+  }
+  if (m.problem !== "") {
+    w.uint32(50);
+    w.string(m.problem);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readKeptImageSummary(r: Reader, end: number, depth: number): model.KeptImageSummary {
+  rt.checkDepth(depth);
+  let source: model.KeptImageSummary["source"] = "";
+  let platform: model.KeptImageSummary["platform"] = "";
+  let size: model.KeptImageSummary["size"] = 0;
+  let services: model.KeptImageSummary["services"] = rt.NOTHING;
+  let holders: model.KeptImageSummary["holders"] = rt.NOTHING;
+  let problem: model.KeptImageSummary["problem"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        source = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        platform = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        size = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (holders = rt.grown(holders)).push(r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        problem = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    source,
+    platform,
+    size,
+    services,
+    holders,
+    problem,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const KeptImageSummaryCodec: Codec<model.KeptImageSummary> = rt.codec("KeptImageSummary", writeKeptImageSummary, readKeptImageSummary);
+
+export function writeServiceImage(w: Writer, m: model.ServiceImage): Writer {
+  if (m.serviceId !== "") {
+    w.uint32(10);
+    w.string(m.serviceId);
+  }
+  if (m.image !== "") {
+    w.uint32(18);
+    w.string(m.image);
+  }
+  if (m.registryAuth !== "") {
+    w.uint32(26);
+    w.string(m.registryAuth);
+  }
+  if (m.copy !== "") {
+    w.uint32(34);
+    w.string(m.copy);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readServiceImage(r: Reader, end: number, depth: number): model.ServiceImage {
+  rt.checkDepth(depth);
+  let serviceId: model.ServiceImage["serviceId"] = "";
+  let image: model.ServiceImage["image"] = "";
+  let registryAuth: model.ServiceImage["registryAuth"] = "";
+  let copy: model.ServiceImage["copy"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        image = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        registryAuth = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        copy = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceId,
+    image,
+    registryAuth,
+    copy,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ServiceImageCodec: Codec<model.ServiceImage> = rt.codec("ServiceImage", writeServiceImage, readServiceImage);
+
+export function writeServiceImages(w: Writer, m: model.ServiceImages): Writer {
+  for (const item of m.images) {
+    w.uint32(10);
+    writeServiceImage(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readServiceImages(r: Reader, end: number, depth: number): model.ServiceImages {
+  rt.checkDepth(depth);
+  let images: model.ServiceImages["images"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (images = rt.grown(images)).push(readServiceImage(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    images,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ServiceImagesCodec: Codec<model.ServiceImages> = rt.codec("ServiceImages", writeServiceImages, readServiceImages);
+
+export function writeMissingImages(w: Writer, m: model.MissingImages): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  for (const key of Object.keys(m.errors).sort()) {
+    const item = m.errors[key];
+    if (item === undefined) continue;
+    w.uint32(18).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readMissingImages(r: Reader, end: number, depth: number): model.MissingImages {
+  rt.checkDepth(depth);
+  let nodeId: model.MissingImages["nodeId"] = "";
+  let errors: model.MissingImages["errors"] = rt.NO_ENTRIES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        errors = rt.readEntry(r, errors, () => "", () => r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    errors,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const MissingImagesCodec: Codec<model.MissingImages> = rt.codec("MissingImages", writeMissingImages, readMissingImages);
+
 export function writeRenewJobRequest(w: Writer, m: model.RenewJobRequest): Writer {
   if (m.serviceId !== "") {
     w.uint32(10);

@@ -476,6 +476,47 @@ export const BlobsService = {
   } satisfies UnaryMethod<model.ImageKeys, model.ImageKeys>,
 } as const;
 
+export const KeptImagesService = {
+  List: {
+    path: "/skein.v1.KeptImages/List",
+    kind: "unary",
+    request: codecs.ListImagesRequestCodec,
+    response: codecs.KeptImageListCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListImagesRequest, model.KeptImageList>,
+  Record: {
+    path: "/skein.v1.KeptImages/Record",
+    kind: "unary",
+    request: codecs.KeptImageCodec,
+    response: codecs.ImageResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.KeptImage, model.ImageResponse>,
+  RecordMissing: {
+    path: "/skein.v1.KeptImages/RecordMissing",
+    kind: "unary",
+    request: codecs.MissingImagesCodec,
+    response: codecs.ImageResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.MissingImages, model.ImageResponse>,
+} as const;
+
+export const ImageCopiesService = {
+  Find: {
+    path: "/skein.v1.ImageCopies/Find",
+    kind: "unary",
+    request: codecs.ServiceImageCodec,
+    response: codecs.ServiceImageCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ServiceImage, model.ServiceImage>,
+  Sync: {
+    path: "/skein.v1.ImageCopies/Sync",
+    kind: "unary",
+    request: codecs.MissingImagesCodec,
+    response: codecs.ServiceImagesCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.MissingImages, model.ServiceImages>,
+} as const;
+
 export const JobsService = {
   List: {
     path: "/skein.v1.Jobs/List",

@@ -42,6 +42,7 @@ import {
   COUNT,
 } from "../../../api/json/codec/schema.ts";
 import type { PushLine } from "../../../model/images/image-types.ts";
+import { KEPT_IMAGES_ROUTE } from "./kept-images.ts";
 
 const PROGRESS_MS = 250;
 
@@ -69,6 +70,7 @@ const PUSH_ANSWERS = sends("One JSON object per line: Progress, and finally Push
 /** The cluster's image store. Not part of Docker's API, whose `/images` reaches one engine. */
 export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
   return [
+    KEPT_IMAGES_ROUTE,
     {
       method: "GET",
       path: "/skein/images",

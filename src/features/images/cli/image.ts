@@ -15,6 +15,7 @@ import {
   warnOfOtherPlatforms,
 } from "./push-image.ts";
 import { LISTING_FLAGS } from "../../../cli/format/listing-flags.ts";
+import { printKeptImages } from "./kept-images.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Tags}}\t{{.ID}}\t{{.Pushed}}\t{{.Size}}\t{{.Managers}}\t{{.Services}}",
@@ -71,11 +72,17 @@ const list = defineCommand({
   examples: [
     ["skein image ls", "All stored images"],
     ["skein image ls -q", "Their references, as services name them"],
+    ["skein image ls --kept", "Check that a failover needs no registry"],
   ],
   seeAlso: ["skein image rm   delete an image now"],
   arity: { least: 0, most: 0 },
-  flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only references", { short: "q" }) },
-  run: async (context, { quiet = false, format }) => {
+  flags: {
+    ...LISTING_FLAGS,
+    quiet: switchFlag("quiet", "Print only references", { short: "q" }),
+    kept: switchFlag("kept", "List the copies of registries' images instead"),
+  },
+  run: async (context, { quiet = false, kept, format }) => {
+    if (kept) return printKeptImages(context, quiet ? "{{.Reference}}" : format);
     const images = (await listImages(context)).toSorted(
       (left, right) =>
         naturalOrder(left.Name, right.Name) ||

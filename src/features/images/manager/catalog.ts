@@ -27,6 +27,8 @@ import {
   type ManagerMember,
 } from "../../../manager/control-api/control-deps.ts";
 import { listNames } from "../../../base/text.ts";
+import { KEPT_IMAGES, keptImages } from "../../../manager/replicated-store/records/kept-images.ts";
+import { keptKey } from "../../../model/images/kept.ts";
 
 /** Bounds the catalog, which every manager keeps in memory. Pushes in progress count too. */
 export const MAX_IMAGES = 2000;
@@ -79,7 +81,8 @@ function summaries(tx: ReadTx): readonly ImageSummary[] {
 
 function beginPush(tx: WriteTx, { id, image }: ImagePush, nowMs: number): void {
   if (id === "" || !image) invalid("push: id and image are required");
-  validateImage(image);
+  validateName(image);
+  validateContents(image);
   checkGates(tx, [GATES.imageStore]);
   const count = IMAGES.keys(tx).length + IMAGE_PUSHES.keys(tx).length;
   if (count >= MAX_IMAGES && !IMAGES.get(tx, imageKey(image)))
@@ -87,9 +90,12 @@ function beginPush(tx: WriteTx, { id, image }: ImagePush, nowMs: number): void {
   IMAGE_PUSHES.put(tx, id, { id, image: { ...image, pushedAt: timestampOf(nowMs) } });
 }
 
-function validateImage({ name, digest, tags, blobs, platforms }: StoredImage): void {
+function validateName({ name, tags }: StoredImage): void {
   if (!isImageName(name) || tags.length !== 1 || !tags.every(isTag))
     invalid("image: a valid name and one valid tag are required");
+}
+
+export function validateContents({ digest, blobs, platforms }: StoredImage): void {
   if (blobs.length > MAX_BLOBS || platforms.length > MAX_PLATFORMS)
     invalid(`image: at most ${MAX_BLOBS} layers and manifests, and ${MAX_PLATFORMS} platforms`);
   const digests = blobs.map((blob) => blob.digest);
@@ -142,11 +148,20 @@ function removeImage(tx: WriteTx, key: string): void {
 }
 
 function recordHoldings(tx: WriteTx, nodeId: string, { heldKeys, lostKeys }: ImageHoldings): void {
-  for (const key of [...heldKeys, ...lostKeys]) {
-    const image = IMAGES.get(tx, key);
-    const isHeld = heldKeys.includes(key);
-    if (!image || image.holderIds.includes(nodeId) === isHeld) continue;
+  const keys = [...heldKeys, ...lostKeys];
+  const changed = (image: StoredImage | undefined): StoredImage | undefined => {
+    if (!image || !keys.includes(imageKey(image))) return undefined;
+    const isHeld = heldKeys.includes(imageKey(image));
+    if (image.holderIds.includes(nodeId) === isHeld) return undefined;
     const others = image.holderIds.filter((id) => id !== nodeId);
-    IMAGES.put(tx, key, { ...image, holderIds: isHeld ? [...others, nodeId].sort() : others });
+    return { ...image, holderIds: isHeld ? [...others, nodeId].sort() : others };
+  };
+  for (const key of keys) {
+    const image = changed(IMAGES.get(tx, key));
+    if (image) IMAGES.put(tx, key, image);
   }
+  const records = keptImages(tx).map((each) => ({ ...each, copy: changed(each.copy) }));
+  // Many owners may share a copy. The write starts the caller's next pass, which reports the rest.
+  for (const record of records.filter(({ copy }) => copy).slice(0, keys.length))
+    KEPT_IMAGES.put(tx, keptKey(record), record);
 }

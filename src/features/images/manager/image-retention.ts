@@ -14,13 +14,19 @@ import {
   imagePushes,
   storedImages,
 } from "../../../manager/images/image-records.ts";
-import type { Change } from "../../../manager/store/store.ts";
+import type { Change, ReadTx } from "../../../manager/store/store.ts";
 import type { LoopDeps } from "../../../manager/leader/loop-deps.ts";
 import type { Reconciler } from "../../../manager/leader/reconciler.ts";
 import { neededSpecs } from "../../../manager/replicated-store/records/needed-specs.ts";
 import { MAX_IMAGES } from "./catalog.ts";
+import {
+  KEPT_IMAGES,
+  MISSING_IMAGES,
+} from "../../../manager/replicated-store/records/kept-images.ts";
+import { retainKept } from "./kept-retention.ts";
 
 const KEY = "catalog";
+const KEPT_KEY = "kept";
 /** Each pass reads all services. */
 const BATCH_DELAY_MS = 500;
 /** Lower than `MAX_WRITES`, because a record lists all blobs of its image. */
@@ -34,12 +40,20 @@ export function imageRetention({ clock, log }: LoopDeps): Reconciler {
     name: "image retention",
     batchDelayMs: BATCH_DELAY_MS,
 
-    allKeys: (tx) => (IMAGES.keys(tx).length + IMAGE_PUSHES.keys(tx).length > 0 ? [KEY] : []),
+    allKeys: (tx) => [
+      ...(IMAGES.keys(tx).length + IMAGE_PUSHES.keys(tx).length > 0 ? [KEY] : []),
+      ...keptKeys(tx),
+    ],
 
-    keysFor: (change) => (changesUse(change) ? [KEY] : []),
+    keysFor(change, tx) {
+      // Only the limit of space cannot wait for the next resync.
+      if (change.kind === "cluster" || KEPT_IMAGES.isChangedBy(change)) return keptKeys(tx);
+      return changesUse(change) ? [KEY] : [];
+    },
 
-    reconcile(tx) {
+    reconcile(tx, part) {
       const nowMs = clock.wallMs();
+      if (part === KEPT_KEY) return retainKept(tx, nowMs, MAX_IMAGE_WRITES) ? 0 : undefined;
       for (const { id, image } of imagePushes(tx))
         if (nowMs - timestampMs(image?.pushedAt) >= KEEP_PUSH_MS) IMAGE_PUSHES.remove(tx, id);
       const users = servicesByImage(tx.services.all());
@@ -66,6 +80,10 @@ export function imageRetention({ clock, log }: LoopDeps): Reconciler {
       return undefined;
     },
   };
+}
+
+function keptKeys(tx: ReadTx): readonly string[] {
+  return KEPT_IMAGES.keys(tx).length + MISSING_IMAGES.keys(tx).length > 0 ? [KEPT_KEY] : [];
 }
 
 function changesUse(change: Change): boolean {

@@ -18,6 +18,7 @@ import { peerRisks, roomRisks, serviceRisks } from "./placement-risks.ts";
 import { portRisks } from "./port-risks.ts";
 import { redisRisks } from "./redis-risks.ts";
 import type { FoundRisk, RiskView } from "./risk-view.ts";
+import { imageRisks } from "./image-risks.ts";
 
 /** The fewest managers that keep their quorum when one fails. */
 const SAFE_MANAGERS = 3;
@@ -53,6 +54,7 @@ function outageRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk
     // A standby needs a second node that satisfies the constraints.
     ...[...byService.values()].flatMap((own) => constraintRisks(view, own)),
     ...standbyRisks(view, fates),
+    ...imageRisks(view),
     ...roomRisks(view, fates),
     ...[...byService].flatMap(([service, own]) => serviceRisks(view, service, own)),
   ];

@@ -5,12 +5,14 @@ import { STACK_LABEL, serviceKeyOf } from "../../../model/labels/stack-labels.ts
 import { isOfProject } from "../../../model/task/project-habits.ts";
 import type { ReadTx } from "../../store/store.ts";
 import type { DataView } from "../data/copies.ts";
+import type { KeptView } from "../../../model/images/kept.ts";
 
 /** Input of the functions that find risks. */
 export interface RiskView extends DataView {
   readonly tx: ReadTx;
   readonly managers: readonly BoardManager[];
   readonly entry: EntryStatus;
+  readonly kept: KeptView;
 }
 
 /** A risk before the accepted ones are marked. */

@@ -8,6 +8,7 @@ import type {
   Task,
   VolumeHome,
   VolumeInventory,
+  MissingImages,
 } from "../../../model/generated/types.ts";
 import { volumeSetting } from "../../../model/task/named-volumes.ts";
 
@@ -31,6 +32,7 @@ export interface VolumeView {
   readonly backupOf?: (name: string) => BackupRecord | undefined;
   readonly standbys?: () => readonly Standby[];
   readonly standbyOf?: (id: string) => Standby | undefined;
+  readonly missingImagesOn?: (nodeId: string) => MissingImages | undefined;
   readonly awaitedHomeOf?: (nodeId: string) => AwaitedHome | undefined;
 }
 

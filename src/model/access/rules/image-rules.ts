@@ -1,5 +1,5 @@
 import type { ContainerSpec } from "../../generated/types.ts";
-import { isStoredImage, splitReference } from "../../images/reference.ts";
+import { isStoredImage, splitReference, registryOf } from "../../images/reference.ts";
 import { deny, quoted, requireShare, type StackScope } from "./scope.ts";
 import { CONTAINER } from "./task-rules.ts";
 
@@ -43,13 +43,7 @@ function storedNamesOf({ facts }: StackScope, image: string): readonly string[] 
 }
 
 export function isSameRegistry(left: ContainerSpec, right: ContainerSpec): boolean {
-  return registryOf(left) === registryOf(right);
-}
-
-/** Source: distribution/reference, splitDockerDomain. */
-function registryOf({ image }: ContainerSpec): string {
-  const [first = "", ...rest] = image.split("/");
-  return rest.length > 0 && /[.:A-Z]|^localhost$/.test(first) ? first : "docker.io";
+  return registryOf(left.image) === registryOf(right.image);
 }
 
 /** An update keeps stored credentials, which a node would send to the new image's registry. */

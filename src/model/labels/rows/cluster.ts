@@ -1,6 +1,8 @@
 import { internalLabel, label } from "../schema/label.ts";
 import { NAME, listOf } from "../schema/container-types.ts";
 import { TEXT, choice } from "../schema/value-types.ts";
+import { parseBytes } from "../../../base/notation/byte-size.ts";
+import { bytesText } from "../../board/text.ts";
 
 /** The rows of `LABELS` that configure the cluster and its nodes. */
 export const CLUSTER_LABELS = {
@@ -35,6 +37,21 @@ export const CLUSTER_LABELS = {
       replacesTasks: false,
       support: { feature: "cleanup" },
       option: { flag: "cleanup", example: ["on", "Keep images and logs from filling the disks"] },
+    },
+  }),
+  keepImages: label({
+    key: "skein.images.keep",
+    scopes: ["cluster"],
+    type: { name: "bytes", parse: parseBytes, format: bytesText },
+    default: "10g",
+    description:
+      "Space on each manager for copies of the images of projects and standbys, so that a failover needs no registry. 0 keeps none",
+    setting: {
+      title: "Kept images",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: { feature: "keptImages", onlyManagers: true },
+      option: { flag: "keep-images", example: ["20g", "Give the kept images more space"] },
     },
   }),
   cleanupSupport: internalLabel(

@@ -1,5 +1,10 @@
 import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
-import { TaskState, type ImagePull, type Task } from "../../../model/generated/types.ts";
+import {
+  TaskState,
+  type ImagePull,
+  type Task,
+  makeServiceImage,
+} from "../../../model/generated/types.ts";
 import { taskName } from "../../../model/task/task-name.ts";
 import type { Log } from "../../../system/log.ts";
 import type { ContainerWatch } from "../docker/container-watch.ts";
@@ -9,6 +14,8 @@ import { describePullFailure, type ImagePulls } from "./image-pulls.ts";
 import { containerSpecOf, isTemporary } from "../engine.ts";
 import { checkConfinedTask } from "./confined-task.ts";
 import type { Cleanup } from "../disks/cleanup.ts";
+import { textBefore } from "../../../base/text.ts";
+import { pullOrCopy } from "./kept-copies.ts";
 
 export interface CreateDeps {
   readonly http: DockerHttp;
@@ -45,7 +52,11 @@ export async function createContainer(
       if (errorCodeOf(error) !== "notFound") throw error;
     }
   }
-  const pullFailure = await pullImage(deps, task, signal);
+  const { copy, pullFailure } = await pullImage(deps, task, signal);
+  if (copy !== undefined) {
+    const spec = { ...task.spec, container: { ...containerSpecOf(task), image: copy } };
+    return createOrFind(deps, { ...task, spec }, { ...config, Image: copy }, signal);
+  }
   if (pullFailure === undefined) deps.pulls.markPulled(task.id);
   try {
     return await createOrFind(deps, task, config, signal);
@@ -62,11 +73,12 @@ export async function pullEarly(
   pull: ImagePull,
   signal: AbortSignal,
 ): Promise<void> {
-  const { image } = pull;
+  const { id, image, registryAuth } = pull;
   if ((await pulls.isPinned(image, signal)) && (await pulls.localId(image, signal)) !== undefined)
     return;
   try {
-    await pulls.refreshEarly(pull, signal);
+    const wanted = makeServiceImage({ serviceId: textBefore(id, "/"), image, registryAuth });
+    await pullOrCopy(pulls, wanted, (inner) => pulls.refreshEarly(pull, inner), signal);
   } catch (error) {
     if (signal.aborted || isTemporary(error)) throw error;
     const text = describePullFailure(image, messageOf(error), new Error(`No such image: ${image}`));
@@ -98,22 +110,28 @@ async function createOrFind(
   }
 }
 
-/** Returns the pull error, or undefined if an image is available. */
+/** Returns neither field if the engine has the image under the spec's name. */
 async function pullImage(
   { pulls, log }: CreateDeps,
   task: Task,
   signal: AbortSignal,
-): Promise<string | undefined> {
+): Promise<{ readonly copy?: string; readonly pullFailure?: string }> {
   const { image, pullOptions } = containerSpecOf(task);
   const fields = { taskId: task.id, image };
-  try {
-    const reason = await pulls.refresh(image, pullOptions?.registryAuth ?? "", signal);
+  const refresh = async (inner: AbortSignal): Promise<void> => {
+    const reason = await pulls.refresh(image, pullOptions?.registryAuth ?? "", inner);
     if (reason !== undefined)
       log.info("cannot pull image, using the local one", { ...fields, reason });
-    return undefined;
+  };
+  try {
+    const wanted = makeServiceImage({ serviceId: task.serviceId, image });
+    const reference = await pullOrCopy(pulls, wanted, refresh, signal);
+    if (reference === image) return {};
+    log.info("using the cluster's copy of the image", fields);
+    return { copy: reference };
   } catch (error) {
     if (signal.aborted || isTemporary(error)) throw error;
     log.warn("cannot pull image", { ...fields, reason: messageOf(error) });
-    return messageOf(error);
+    return { pullFailure: messageOf(error) };
   }
 }

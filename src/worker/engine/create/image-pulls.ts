@@ -1,5 +1,5 @@
 import { OperationalError, errorCodeOf, messageOf, ignoreNotFound } from "../../../base/errors.ts";
-import type { ImagePull, Task } from "../../../model/generated/types.ts";
+import type { ImagePull, Task, ServiceImage } from "../../../model/generated/types.ts";
 import { pullIdOf } from "../../../model/labels/early-pull.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { childController, unlessAborted } from "../../../system/async/deadline.ts";
@@ -52,6 +52,15 @@ const SHORT_ID = /^(?:sha256:)?([0-9a-f]{12,})$/;
 export interface ImageStoreAccess {
   /** Serves the store to the engine while `pull` runs, and passes it the credentials. */
   withAccess(pull: (registryAuth: string) => Promise<void>): Promise<void>;
+  readonly copies?: KeptCopies;
+}
+
+/** Both return the reference of the cluster's copy of a registry's image, or "". */
+export interface KeptCopies {
+  /** Covers only the images that this node holds ahead of need. */
+  readonly known: (wanted: ServiceImage) => string;
+  /** Asks the managers, and never rejects. */
+  readonly find: (wanted: ServiceImage, signal: AbortSignal) => Promise<string>;
 }
 
 /**
@@ -63,12 +72,12 @@ export class ImagePulls {
   readonly #earlyUntilMs = new Map<string, number>();
   readonly #pulledTaskIds = new Set<string>();
   readonly #http: DockerHttp;
-  readonly #clock: Clock;
+  readonly clock: Clock;
   readonly #store: ImageStoreAccess | undefined;
   readonly #cleanup: Cleanup | undefined;
   readonly #inFlight = new Map<string, Pull>();
-  /** Images whose current pull has reported progress. */
-  readonly #answered = new Set<string>();
+  /** Time of the latest progress of each image's current pull. */
+  readonly #progressMs = new Map<string, number>();
   /** Counts the progress of all pulls, because a layer may be queued behind another image's. */
   #progressCount = 0;
 
@@ -76,7 +85,16 @@ export class ImagePulls {
     this.#cleanup = cleanup;
     this.#store = store;
     this.#http = http;
-    this.#clock = clock;
+    this.clock = clock;
+  }
+
+  get copies(): KeptCopies | undefined {
+    return this.#store?.copies;
+  }
+
+  /** Returns the time since the pull's latest progress: infinite until the registry has answered. */
+  silenceMs(image: string): number {
+    return this.clock.monotonicMs() - (this.#progressMs.get(image) ?? -Infinity);
   }
 
   /** Records that the task has pulled its image, so that a retry does not ask the registry again. */
@@ -86,7 +104,7 @@ export class ImagePulls {
 
   hasPulled({ id, serviceId, specVersion }: Task): boolean {
     const untilMs = this.#earlyUntilMs.get(pullIdOf(serviceId, specVersion)) ?? -Infinity;
-    return this.#pulledTaskIds.has(id) || this.#clock.monotonicMs() < untilMs;
+    return this.#pulledTaskIds.has(id) || this.clock.monotonicMs() < untilMs;
   }
 
   forget(taskId: string): void {
@@ -122,9 +140,9 @@ export class ImagePulls {
     const { controller, release } = childController(signal);
     const giveUpIfSilent = async (): Promise<void> => {
       const id = await this.localId(image, controller.signal).catch(() => undefined);
-      if (id !== undefined && !this.#answered.has(image)) controller.abort();
+      if (id !== undefined && !this.#progressMs.has(image)) controller.abort();
     };
-    const cancel = this.#clock.after(SILENCE_MS, () => void giveUpIfSilent());
+    const cancel = this.clock.after(SILENCE_MS, () => void giveUpIfSilent());
     try {
       return await this.#share(image, registryAuth, controller.signal, "localImage");
     } catch (error) {
@@ -138,7 +156,7 @@ export class ImagePulls {
 
   /** Like `refresh`, but outlasts a registry's restart, and counts for the tasks of that spec. */
   async refreshEarly({ id, image, registryAuth }: ImagePull, signal: AbortSignal): Promise<void> {
-    const clock = this.#clock;
+    const clock = this.clock;
     const backoff = (error: unknown, failureCount: number): number | undefined =>
       retriesAfter(error) === RETRIES_MS ? EARLY_RETRIES_MS[failureCount - 1] : undefined;
     await retry({ clock, signal, backoff }, () => this.refresh(image, registryAuth, signal));
@@ -185,7 +203,7 @@ export class ImagePulls {
     const { signal } = controller;
     const backoff = (error: unknown, failureCount: number): number | undefined =>
       retriesAfter(error)[failureCount - 1];
-    const done = retry({ clock: this.#clock, signal, backoff }, async () => {
+    const done = retry({ clock: this.clock, signal, backoff }, async () => {
       try {
         const pull = (auth: string): Promise<void> => this.#pullPastStalls(image, auth, signal);
         const store = isStoredImage(image) ? this.#store : undefined;
@@ -207,17 +225,17 @@ export class ImagePulls {
       let lastCount = this.#progressCount;
       const check = (): void => {
         if (lastCount === this.#progressCount) controller.abort();
-        else cancelCheck = this.#clock.after(stallMs, check);
+        else cancelCheck = this.clock.after(stallMs, check);
         lastCount = this.#progressCount;
       };
-      let cancelCheck = this.#clock.after(stallMs, check);
+      let cancelCheck = this.clock.after(stallMs, check);
       try {
         await this.#pullOnce(image, registryAuth, controller.signal);
         return;
       } catch (error) {
         if (signal.aborted || !controller.signal.aborted) throw error;
       } finally {
-        this.#answered.delete(image);
+        this.#progressMs.delete(image);
         cancelCheck();
         release();
       }
@@ -226,7 +244,7 @@ export class ImagePulls {
 
   async #pullOnce(image: string, registryAuth: string, signal: AbortSignal): Promise<void> {
     const path = pathOf("/images/create", referenceQuery(image));
-    const headers = registryAuth === "" ? {} : { "x-registry-auth": padded(registryAuth) };
+    const headers = authHeaders(registryAuth);
     const progress = await this.#http
       .stream({ method: "POST", path, headers }, signal)
       .catch((error: unknown) => {
@@ -237,10 +255,12 @@ export class ImagePulls {
     // The containerd image store repeats a layer's line, also without progress.
     const layers = new Map<string, string>();
     for await (const line of progress) {
-      this.#answered.add(image);
       const layer = line.at("id").text();
       const state = `${line.at("status").text()} ${line.at("progressDetail").at("current").number()}`;
-      if (layers.get(layer) !== state) this.#progressCount++;
+      if (layers.get(layer) !== state) {
+        this.#progressCount++;
+        this.#progressMs.set(image, this.clock.monotonicMs());
+      }
       layers.set(layer, state);
       // The HTTP status is sent before the pull ends, so failures arrive in the body. Newer engines
       // send only `errorDetail`; older ones also send `error`.
@@ -266,8 +286,9 @@ interface Pull {
 }
 
 /** Clients omit the base64 padding, but the engine ignores unpadded credentials. */
-function padded(base64: string): string {
-  return base64.padEnd(Math.ceil(base64.length / 4) * 4, "=");
+export function authHeaders(base64: string): Readonly<Record<string, string>> {
+  if (base64 === "") return {};
+  return { "x-registry-auth": base64.padEnd(Math.ceil(base64.length / 4) * 4, "=") };
 }
 
 /** Returns true if `image` is a digest reference or an image id, which may abbreviate `localId`. */

@@ -1,6 +1,8 @@
 import { imagePushes, storedImages } from "../../../../manager/images/image-records.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
 import { gauge, type MetricFamily } from "../../../../system/metrics.ts";
+import { keptImages, keptView } from "../../../../manager/replicated-store/records/kept-images.ts";
+import { copyProblem, keptBytes } from "../../../../model/images/kept.ts";
 
 export function imageMetrics(tx: ReadTx, nodeId: string): readonly MetricFamily[] {
   const images = storedImages(tx);
@@ -18,5 +20,22 @@ export function imageMetrics(tx: ReadTx, nodeId: string): readonly MetricFamily[
       "Pushes that are being copied to the managers.",
       imagePushes(tx).length,
     ),
+    ...keptMetrics(tx),
+  ];
+}
+
+function keptMetrics(tx: ReadTx): readonly MetricFamily[] {
+  const [records, view] = [keptImages(tx), keptView(tx)];
+  if (records.length === 0) return [];
+  const failed = records.filter((each) => copyProblem(view, each) !== undefined).length;
+  return [
+    gauge("skein_kept_images", "Available copies of registries' images.", records.length - failed),
+    gauge("skein_kept_images_failed", "Images that the cluster has failed to keep.", failed),
+    gauge(
+      "skein_kept_images_bytes",
+      "Size of the copies. Shared layers count once.",
+      keptBytes(records),
+    ),
+    gauge("skein_kept_images_limit_bytes", "Limit of that size.", view.limitBytes),
   ];
 }

@@ -56,7 +56,7 @@ export function publishImage(
 }
 
 /** The API wraps the leader's errors. */
-function isTransient(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   const original = error instanceof OperationalError ? error : (error as Error).cause;
   return reasonOf(error) === "noLeader" || TRANSIENT.includes(errorCodeOf(original));
 }

@@ -1,6 +1,11 @@
 import { backoffMs } from "../../../../base/backoff.ts";
 import { OperationalError, errorCodeOf } from "../../../../base/errors.ts";
-import { IMAGES, IMAGE_PUSHES, storedImages } from "../../../../manager/images/image-records.ts";
+import {
+  IMAGES,
+  IMAGE_PUSHES,
+  storedImages,
+  replicatedImages,
+} from "../../../../manager/images/image-records.ts";
 import type { Store } from "../../../../manager/store/store.ts";
 import type {
   BlobChunk,
@@ -21,6 +26,9 @@ import { BlobClient } from "./blob-client.ts";
 import { LocalBlobs } from "./local-blobs.ts";
 import { isExpired } from "../../../../model/images/retention.ts";
 import { neededImages } from "../../../../manager/images/needed-images.ts";
+import { keptCopies } from "../../../../manager/replicated-store/records/kept-images.ts";
+import { copyCalls } from "./copy-calls.ts";
+import { ImageKeeper, type Capture } from "../keep/keeper.ts";
 
 const RETRY = { firstMs: 500, maxMs: 60_000 };
 /** Finds files that were deleted or added by hand. */
@@ -37,6 +45,8 @@ export interface ReplicaDeps extends Pick<Context, "clock" | "log"> {
   readonly dialer: Pick<Dialer, "certified">;
   /** `host:port` of the other managers. */
   readonly addresses: () => readonly string[];
+  /** Absent if the engine has no images. */
+  readonly captureImage?: Capture | undefined;
   readonly leader: () => Channel;
   /** Resolves once the store has every write that was committed before the call. */
   readonly barrier: (signal: AbortSignal) => Promise<void>;
@@ -55,6 +65,7 @@ export class ImageReplica {
     this.#deps = deps;
     this.blobs = new LocalBlobs(deps.files, deps.store);
     this.routes = [
+      ...copyCalls(deps),
       serve(BlobsService.Stat, async ({ digest }) => {
         const size = await deps.files.sizeOf(digest);
         if (size === undefined) throw new OperationalError("notFound", `blob ${digest} not found`);
@@ -68,7 +79,8 @@ export class ImageReplica {
       }),
       serve(BlobsService.Known, async ({ keys }, { signal }) => {
         await this.#barrier(signal);
-        const stored = deps.store.view((tx) => keys.filter((key) => IMAGES.get(tx, key)));
+        const known = new Set(deps.store.view(replicatedImages).map(imageKey));
+        const stored = keys.filter((key) => known.has(key));
         // Engines drop the images of old revisions, and pull them again for a rollback.
         return { keys: stored.filter((key) => !this.#isExpired(key)) };
       }),
@@ -77,7 +89,8 @@ export class ImageReplica {
 
   /** Never fails, because no problem with images may stop the manager. */
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, log } = this.#deps;
+    const { clock, log, captureImage } = this.#deps;
+    const keeping = captureImage && this.keep(captureImage, signal);
     const unsubscribe = this.blobs.watch();
     const stop = (): void => this.#lifetime.abort(new OperationalError("unavailable", "Stopping"));
     signal.addEventListener("abort", stop, { once: true });
@@ -100,17 +113,23 @@ export class ImageReplica {
     stop();
     unsubscribe();
     await this.#fetches.settled();
+    await keeping;
+  }
+
+  /** Makes kept copies until `signal` aborts. */
+  keep(capture: Capture, signal: AbortSignal): Promise<void> {
+    return new ImageKeeper({ ...this.#deps, blobs: this.blobs, capture }).run(signal);
   }
 
   /** Returns the delay until the next pass, or undefined if the store is not in use. */
   async #sync(signal: AbortSignal): Promise<number | undefined> {
     const { store, files, nodeId } = this.#deps;
     const digests = await files.list();
-    if (digests.length === 0 && store.view(storedImages).length === 0) return undefined;
+    if (digests.length === 0 && store.view(replicatedImages).length === 0) return undefined;
     await this.#barrier(signal);
     if (await files.isShortOfSpace()) await this.#removeExpired(signal);
     await this.blobs.deleteUnused(digests);
-    const images = store.view(storedImages);
+    const images = store.view(replicatedImages);
     const present = new Set(await files.list());
     const isComplete = ({ blobs }: StoredImage): boolean =>
       blobs.every(({ digest }) => present.has(digest));
@@ -123,7 +142,7 @@ export class ImageReplica {
     );
     const failures: unknown[] = [];
     for (const image of images.filter((each) => !isComplete(each))) {
-      if (!store.view((tx) => IMAGES.get(tx, imageKey(image)))) continue;
+      if (!(await this.#shouldFetch(image, present))) continue;
       try {
         await this.#fetch(image.blobs, () => undefined);
         await this.#report("heldKeys", [image], signal);
@@ -135,6 +154,15 @@ export class ImageReplica {
     }
     if (failures.length > 0) throw failures[0];
     return RESYNC_INTERVAL_MS;
+  }
+
+  /** The image may have been deleted during the pass. A kept copy leaves the last space to pushes. */
+  async #shouldFetch(image: StoredImage, present: ReadonlySet<string>): Promise<boolean> {
+    const { store, files } = this.#deps;
+    if (store.view((tx) => IMAGES.get(tx, imageKey(image)))) return true;
+    if (!store.view(keptCopies).some(({ digest }) => digest === image.digest)) return false;
+    const missing = image.blobs.filter(({ digest }) => !present.has(digest));
+    return files.canSpare(missing.reduce((sum, { size }) => sum + size, 0));
   }
 
   /** Gives up the images that only old revisions have. The leader refuses one that is in use. */
