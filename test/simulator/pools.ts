@@ -67,6 +67,10 @@ export class SimPools {
       copies: async () => this.#copies(),
       copiesChanged: new Wake(),
       carryOut: (call) => orders.carryOut(call),
+      markUsed: async (id, signal) => {
+        if (this.byId.get(id)?.mark?.isUnused)
+          await disk(signal, () => this.#changeMark(id, { isUnused: false }));
+      },
       watchSends: () => orders.watchSends(),
       prepare: async (task, signal) => {
         const wanted = await newVolumesOf(engine, task, signal);

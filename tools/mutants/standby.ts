@@ -58,7 +58,7 @@ export const STANDBY_MUTANTS: readonly Mutant[] = [
     name: "standby switched without the last writes",
     bug: "A planned move loses what the service wrote while it stopped.",
     file: "src/features/standby/manager/switch-over.ts",
-    find: "await copyOnce(call, group, { isFinal: true, onBytes });",
+    find: "await (urgency ? watchedRound : copyOnce)(call, group, { isFinal: true, onBytes });",
     replace: "",
     ...SIMULATED,
   },

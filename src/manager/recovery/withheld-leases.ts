@@ -1,5 +1,6 @@
 import { TaskState, type Node, type Task } from "../../model/generated/types.ts";
 import { isUp, keepsLeases, serves } from "../../model/node/condition.ts";
+import { isEvacuated } from "../../model/node/findings.ts";
 import { hasStopped } from "../../model/status/stored-texts.ts";
 import { namedVolumesOf } from "../../model/task/named-volumes.ts";
 import { isServing, isWanted, stateOf } from "../orchestrator/task-order.ts";
@@ -11,8 +12,11 @@ import { failsOverAutomatically } from "./data-steps.ts";
  * stopped, but its watchdog needs neither the engine nor a disk.
  */
 export function isLeaseWithheld(view: VolumeView, node: Node, task: Task | undefined): boolean {
+  if (task && !isWanted(task) && hasFailedOver(view, task)) return true;
   if (keepsLeases(node)) return false;
   if (!task || !isWanted(task)) return true;
+  if (isEvacuated(node)) return hasWaitingSuccessor(view, task) || hasReadyStandby(view, task);
+  if (isUp(node)) return false;
   if (serves(node) && isServing(task) && !hasStopped(task.status)) return false;
   return hasWaitingSuccessor(view, task) || hasReadyStandby(view, task);
 }
@@ -27,6 +31,13 @@ function hasWaitingSuccessor(view: VolumeView, { serviceId, slot }: Task): boole
         stateOf(other) === TaskState.STARTING &&
         isUp(view.nodes.get(other.nodeId)),
     );
+}
+
+/** `volume failover` also leaves a node whose fault the leader has not noticed. */
+function hasFailedOver(view: VolumeView, task: Task): boolean {
+  return namedVolumesOf(task).some(
+    ({ name }) => currentHome(view, name)?.failover?.nodeId === task.nodeId,
+  );
 }
 
 function hasReadyStandby(view: VolumeView, task: Task): boolean {

@@ -2242,6 +2242,7 @@ export interface PoolFacts {
   readonly damage: string;
   readonly hasNewErrors: boolean;
   readonly relocatedMs: number;
+  readonly isUnused: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2259,6 +2260,7 @@ export function makePoolFacts(fields: Partial<PoolFacts> = {}): PoolFacts {
     damage: "",
     hasNewErrors: false,
     relocatedMs: 0,
+    isUnused: false,
     ...fields,
   };
 }
@@ -2523,6 +2525,8 @@ export interface Standby {
   readonly hasUncheckedStart: boolean;
   readonly homeCheck?: PoolCheck | undefined;
   readonly copyCheck?: PoolCheck | undefined;
+  readonly pullError: string;
+  readonly isFrozen: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2544,6 +2548,8 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     mode: "",
     conflict: "",
     hasUncheckedStart: false,
+    pullError: "",
+    isFrozen: false,
     ...fields,
   };
 }
@@ -2588,6 +2594,7 @@ export interface Failover {
   readonly keptAs: string;
   readonly ordinal: number;
   readonly wasOutdated: boolean;
+  readonly unusedSnapshot: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2602,6 +2609,7 @@ export function makeFailover(fields: Partial<Failover> = {}): Failover {
     keptAs: "",
     ordinal: 0,
     wasOutdated: false,
+    unusedSnapshot: "",
     ...fields,
   };
 }

@@ -3,6 +3,8 @@ import type { Failover, StandbyStatus } from "../generated/types.ts";
 import { instantText } from "../time.ts";
 
 export const STANDBY_KIND = "skein.v1.Standby";
+/** `volume failover` waits no longer for the home's last writes. */
+export const LAST_WRITES_MS = 20_000;
 
 /** Names the standby's node and the age of its copy, as in "host2 (4s old)". */
 export function standbyText(status: StandbyStatus, nowMs: number): string {

@@ -51,6 +51,10 @@ export class LazyPools implements AgentPools, VolumePools {
     await (await this.#openIf(isWanted, signal))?.prepare(task, signal);
   }
 
+  async markUsed(poolId: string, signal: AbortSignal): Promise<void> {
+    await (await this.#openIf(true, signal))?.markUsed(poolId);
+  }
+
   async *carryOut(call: OrderCall): AsyncGenerator<Partial<VolumeReply>> {
     yield* (await this.#open(call.signal)).carryOut(call);
   }

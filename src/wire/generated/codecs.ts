@@ -7486,6 +7486,10 @@ export function writePoolFacts(w: Writer, m: model.PoolFacts): Writer {
     w.uint32(192);
     rt.writeInt64(w, m.relocatedMs);
   }
+  if (m.isUnused) {
+    w.uint32(200);
+    w.bool(m.isUnused);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7502,6 +7506,7 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
   let damage: model.PoolFacts["damage"] = "";
   let hasNewErrors: model.PoolFacts["hasNewErrors"] = false;
   let relocatedMs: model.PoolFacts["relocatedMs"] = 0;
+  let isUnused: model.PoolFacts["isUnused"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7557,6 +7562,11 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
         relocatedMs = rt.readUint64(r);
         break;
       }
+      case 25: {
+        rt.checkWire(tag, 0);
+        isUnused = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7574,6 +7584,7 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
     damage,
     hasNewErrors,
     relocatedMs,
+    isUnused,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -8577,6 +8588,14 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(186);
     writePoolCheck(w.fork(), m.copyCheck).ldelim();
   }
+  if (m.pullError !== "") {
+    w.uint32(194);
+    w.string(m.pullError);
+  }
+  if (m.isFrozen) {
+    w.uint32(200);
+    w.bool(m.isFrozen);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8599,6 +8618,8 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let hasUncheckedStart: model.Standby["hasUncheckedStart"] = false;
   let homeCheck: model.Standby["homeCheck"] = undefined;
   let copyCheck: model.Standby["copyCheck"] = undefined;
+  let pullError: model.Standby["pullError"] = "";
+  let isFrozen: model.Standby["isFrozen"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8684,6 +8705,16 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
         copyCheck = readPoolCheck(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 24: {
+        rt.checkWire(tag, 2);
+        pullError = r.string();
+        break;
+      }
+      case 25: {
+        rt.checkWire(tag, 0);
+        isFrozen = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8707,6 +8738,8 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     hasUncheckedStart,
     homeCheck,
     copyCheck,
+    pullError,
+    isFrozen,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -8836,6 +8869,10 @@ export function writeFailover(w: Writer, m: model.Failover): Writer {
     w.uint32(160);
     w.bool(m.wasOutdated);
   }
+  if (m.unusedSnapshot !== "") {
+    w.uint32(170);
+    w.string(m.unusedSnapshot);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8849,6 +8886,7 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
   let keptAs: model.Failover["keptAs"] = "";
   let ordinal: model.Failover["ordinal"] = 0;
   let wasOutdated: model.Failover["wasOutdated"] = false;
+  let unusedSnapshot: model.Failover["unusedSnapshot"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8889,6 +8927,11 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
         wasOutdated = r.bool();
         break;
       }
+      case 21: {
+        rt.checkWire(tag, 2);
+        unusedSnapshot = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8903,6 +8946,7 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
     keptAs,
     ordinal,
     wasOutdated,
+    unusedSnapshot,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -3,6 +3,7 @@ import { switchFlag, textFlag } from "../../../cli/flags/flag.ts";
 import { humanDuration } from "../../../cli/format/ago.ts";
 import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
 import { requireConsent } from "../../../cli/prompts/confirm.ts";
+import { capitalized } from "../../../model/board/text.ts";
 import { instantText } from "../../../model/time.ts";
 import {
   makeFailover,
@@ -14,7 +15,7 @@ import { waitForAll } from "../../volumes/cli/volume-move.ts";
 import { volumeSummary } from "../../volumes/json/volume-json.ts";
 import { copySentence, useCopy } from "../../volumes/cli/surviving-copies.ts";
 import { survivorText, useCommand, unusedCopyText } from "../../../model/status/survivor-text.ts";
-import { lossText } from "../../../model/status/standby-status.ts";
+import { LAST_WRITES_MS, lossText, wholeSeconds } from "../../../model/status/standby-status.ts";
 
 export const failoverCommand = defineCommand({
   name: "failover",
@@ -60,10 +61,11 @@ export const failoverCommand = defineCommand({
       `The copy of ${volumes} on ${standby.hostname} is from ${instantText(standby.copiedMs)}, ${age} ago.`,
     );
     if (standby.damage !== "") print(`It is damaged: ${standby.damage} cannot be read.`);
+    else if (standby.problem !== "") print(`${capitalized(standby.problem)}.`);
     if (!yes)
       await requireConsent(context, `Use it, and give up what ${former} has written since?`);
     print(
-      `Fetching the last writes if ${former} can send them, then opening the copy on ${standby.hostname}`,
+      `Fetching the last writes if ${former} can send them within ${wholeSeconds(LAST_WRITES_MS)}, then opening the copy on ${standby.hostname}`,
     );
     const path = `${volumePath(name)}/failover`;
     const after = volumeSummary.read(await client.post<unknown>(path, undefined), "");

@@ -13,6 +13,8 @@ export interface CopyMark {
   readonly damage: string;
   /** The file system's count of failed reads after that check. */
   readonly errorCount: number;
+  /** True from a promotion until just before the first task starts. */
+  readonly isUnused: boolean;
 }
 
 export const NO_MARK: CopyMark = {
@@ -21,6 +23,7 @@ export const NO_MARK: CopyMark = {
   history: undefined,
   damage: "",
   errorCount: 0,
+  isUnused: false,
 };
 
 export interface CopiedVolume {

@@ -4,16 +4,26 @@ import { MAX_LAG_MS, contactLagMsOf } from "../../../manager/volumes/core/standb
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import { offeredCopy } from "../../../manager/volumes/core/survivors.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
-import { NodeRole, TaskState, type Node } from "../../../model/generated/types.ts";
+import {
+  NodeRole,
+  NodeSpec_Availability,
+  TaskState,
+  type Node,
+} from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { conditionOf, isDownOrRemoved, isUp } from "../../../model/node/condition.ts";
+import { conditionOf, isConnected, isDownOrRemoved, isUp } from "../../../model/node/condition.ts";
+import { isAvoided, isEvacuated } from "../../../model/node/findings.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { FAILOVER_SILENCE_MS, REBOOT_MS } from "../../../model/node/timers.ts";
-import { isReady } from "../../../scheduler/filters.ts";
+import {
+  FAILOVER_PATIENCE_MS,
+  FAILOVER_SILENCE_MS,
+  REBOOT_MS,
+} from "../../../model/node/timers.ts";
 import { isExcluded } from "./candidates.ts";
 import type { StandbyGroup } from "./groups.ts";
+import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";
 import { startObstacle } from "./start-obstacle.ts";
 import { mayWriteOn } from "./write-times.ts";
 import { isAwaitedHome } from "../../../manager/volumes/core/awaited-homes.ts";
@@ -22,6 +32,8 @@ import { isAwaitedHome } from "../../../manager/volumes/core/awaited-homes.ts";
 export interface HomeSilence {
   /** Time since this leader first saw the home down. */
   readonly downMs: number;
+  /** Time since it first saw that the home's tasks must leave, or 0. */
+  readonly unfitMs: number;
   /** Time until every task with a lease there has certainly stopped. Undefined without a lease. */
   readonly leaseMs: number | undefined;
 }
@@ -36,13 +48,14 @@ export function promotionProblem(view: VolumeView, group: StandbyGroup): string 
   return refusal ?? unreachableProblem(view, node);
 }
 
-/** Says why `skein volume failover` is refused. */
+/** Says why `skein volume failover` is refused, if the home can still send. */
 export function manualProblem(view: VolumeView, group: StandbyGroup): string | undefined {
   const home = view.nodes.get(group.homeId);
   const isRunning = ({ task }: VolumeUse): boolean =>
     task.nodeId === home?.id && task.status.state === TaskState.RUNNING;
   const use = home && isUp(home) && group.uses.find(isRunning);
-  if (!use || group.record?.conflict) return promotionProblem(view, group);
+  if (!use || group.record?.conflict || blocksSwitch(view, group))
+    return promotionProblem(view, group);
   return `${use.service.spec.annotations.name} is running on ${displayName(home)}: "skein volume move ${use.name}" switches to the standby without losing a write`;
 }
 
@@ -59,32 +72,42 @@ export function autoObstacle(view: VolumeView, group: StandbyGroup): string | un
   if (newer) return `${displayName(newer)} has a newer copy than the standby`;
   if (group.record.conflict !== "") return conflictObstacle(view, group, node);
   if (contactLagMsOf(group.record) > MAX_LAG_MS) return "its copy is too old";
-  const obstacle = placementObstacle(view, group, node);
+  const obstacle = standbyObstacle(view, group, node);
   if (obstacle !== undefined) return obstacle;
   const writer = group.uses.find((use) => writesWithoutLease(use, group.homeId));
   if (writer)
     return `${writer.service.spec.annotations.name} writes ${writer.name} without a lease: set ${LABELS.standby.key}=auto on it too, or mount the volume read-only`;
   if (home && hasHoldLabel(home)) return `${displayName(home)} is held for a reboot or takeover`;
   const managers = view.nodes.all().filter(({ role }) => role === NodeRole.MANAGER);
-  if (home?.role === NodeRole.MANAGER && isUp(home) && managers.length < 3)
+  if (home?.role === NodeRole.MANAGER && isUp(home) && !isEvacuated(home) && managers.length < 3)
     return `the cluster has no leader without ${displayName(home)}: it needs three managers`;
   return undefined;
 }
 
-/** True if the home is gone, its writers have certainly stopped, and the standby may take its place. */
+/** True if the home is gone or unfit, its writers have certainly stopped, and the standby may take its place. */
 export function isFailoverDue(
   view: VolumeView,
   group: StandbyGroup,
-  { downMs, leaseMs }: HomeSilence,
+  silence: HomeSilence,
 ): boolean {
   if (group.record?.conflict || predatesMove(view, group))
     return group.mode === "auto" && wantsTasks(group) && autoObstacle(view, group) === undefined;
   const home = view.nodes.get(group.homeId);
-  if (group.mode !== "auto" || !isDownOrRemoved(home)) return false;
-  if (!wantsTasks(group) || (isRebootAnnounced(home) && downMs < REBOOT_MS)) return false;
+  if (group.mode !== "auto" || !isFailing(home)) return false;
+  if (!wantsTasks(group) || (isRebootAnnounced(home) && silence.downMs < REBOOT_MS)) return false;
   if (isAwaitedHome(view, group.homeId)) return false;
-  const hasStopped = leaseMs === undefined ? downMs >= FAILOVER_SILENCE_MS : leaseMs <= 0;
-  return hasStopped && autoObstacle(view, group) === undefined;
+  return hasWaited(home, silence) && autoObstacle(view, group) === undefined;
+}
+
+function hasWaited(home: Node | undefined, { downMs, unfitMs, leaseMs }: HomeSilence): boolean {
+  const hasStopped = leaseMs === undefined || leaseMs <= 0;
+  if (!hasStopped) return false;
+  // The switch gets the time of a lease, also if that has ended early.
+  if (isConnected(home) && unfitMs >= FAILOVER_PATIENCE_MS) return true;
+  if (!isDownOrRemoved(home)) return false;
+  if (leaseMs === undefined) return downMs >= FAILOVER_SILENCE_MS;
+  // Its lease may have been withheld before this silence. It can send its last writes if it returns.
+  return !isNotedFor(home, "flaps") || downMs >= FAILOVER_PATIENCE_MS;
 }
 
 /** True if the home has come back without its volumes, but with an older pool of them: its image is from before a move. */
@@ -110,17 +133,33 @@ function conflictObstacle(
 ): string | undefined {
   if (group.record?.conflict !== "older" || runsOnHome(group))
     return "its home may have writes that the copy lacks";
-  return placementObstacle(view, group, standby);
+  return standbyObstacle(view, group, standby);
+}
+
+/** Says why the services could not start on the standby's node. */
+export function standbyObstacle(
+  view: VolumeView,
+  group: StandbyGroup,
+  node: Node,
+): string | undefined {
+  const error = group.record?.pullError;
+  return (
+    placementObstacle(view, group, node) ?? (error ? `an image is missing on ${error}` : undefined)
+  );
 }
 
 export function placementObstacle(
   view: VolumeView,
   group: StandbyGroup,
-  standby: Node,
+  node: Node,
 ): string | undefined {
-  if (conditionOf(standby) === "unfit") return `${displayName(standby)} is unfit`;
-  if (isReady(standby) && !isExcluded(group, standby)) return startObstacle(view, group, standby);
-  return `${displayName(standby)} is paused, drained or excluded by a constraint`;
+  const host = displayName(node);
+  // A node that is recovering is better than a home that is down.
+  if (isUp(view.nodes.get(group.homeId)) ? isAvoided(node) : isEvacuated(node))
+    return `${host} is unfit: see "skein node ls"`;
+  if (node.spec.availability !== NodeSpec_Availability.ACTIVE || isExcluded(group, node))
+    return `${host} is paused, drained or excluded by a constraint`;
+  return startObstacle(view, group, node);
 }
 
 export function runsOnHome({ uses, homeId }: StandbyGroup): boolean {

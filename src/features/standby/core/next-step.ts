@@ -1,5 +1,6 @@
 import { isInUse } from "../../../manager/volumes/core/copies.ts";
 import { dataProblem, unreachableProblem } from "../../../manager/volumes/core/problems.ts";
+import { isPromotedOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import {
   NodeSpec_Availability,
@@ -8,19 +9,24 @@ import {
   type Node,
 } from "../../../model/generated/types.ts";
 import { conditionOf, isShutDown, isUp } from "../../../model/node/condition.ts";
+import { isAvoided, isEvacuated } from "../../../model/node/findings.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { REBOOT_MS, STANDBY_ABSENCE_MS } from "../../../model/node/timers.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isExcluded } from "./candidates.ts";
 import {
+  autoObstacle,
   isFailoverDue,
   isRebootAnnounced,
-  placementObstacle,
   promotionProblem,
+  runsOnHome,
+  standbyObstacle,
   wantsTasks,
   type HomeSilence,
 } from "./failover-rule.ts";
 import { hasService, type StandbyGroup } from "./groups.ts";
+import { START_MS, formerHomeOf, reversibleFailover } from "./return-rule.ts";
+import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";
 import { startObstacle } from "./start-obstacle.ts";
 
 /** A move into or out of a pool restarts the services, so it waits for the end of a deployment. */
@@ -34,6 +40,10 @@ export type Step =
   | "failOver"
   /** A planned move to the standby. */
   | "switch"
+  /** Makes a failover final, because a task runs on the new home. */
+  | "keep"
+  /** Undoes a failover whose services have not started. */
+  | "return"
   /** Gives up the standby. */
   | "drop"
   /** Moves volumes into their pool, or out of it. */
@@ -45,7 +55,16 @@ export type Step =
   /** Checks the home's pool while no round does. */
   | "measure";
 
-const URGENCY = ["drop", "switch", "relocate", "choose", "copy", "measure"] as const;
+const URGENCY = [
+  "keep",
+  "return",
+  "drop",
+  "switch",
+  "relocate",
+  "choose",
+  "copy",
+  "measure",
+] as const;
 
 /** What the leader has timed and counted for a group. */
 export interface GroupHistory extends HomeSilence {
@@ -58,6 +77,7 @@ export interface GroupHistory extends HomeSilence {
   readonly failedRounds: number;
   /** Time for which `settledStateOf` has had its present value. */
   readonly settledMs: number;
+  readonly wallMs: number;
 }
 
 /** Returns the steps that the group needs, the most urgent first. The leader takes the first that is not waiting for its turn. */
@@ -68,13 +88,20 @@ export function neededSteps(
 ): readonly Step[] {
   const { mode, record, strays, poolId } = group;
   if (isFailoverDue(view, group, history)) return ["failOver"];
+  if (awaitsPromotion(view, group)) return [];
   const home = usableHome(view, group);
   if (!home) return stepsWithoutHome(view, group, history);
   const isSettled = settledStateOf(group) !== undefined && history.settledMs >= SETTLE_MS;
   const node = view.nodes.get(record?.nodeId ?? "");
   const isPooled = poolId !== "";
   const isWanted = mode !== undefined && record !== undefined && group.refusal === undefined;
+  const failover = reversibleFailover(view, group);
   const isNeeded: Readonly<Record<Exclude<Step, "failOver" | "compare">, boolean>> = {
+    keep: !!failover && runsOnHome(group),
+    return:
+      !!failover &&
+      Math.abs(history.wallMs - failover.atMs) >= START_MS &&
+      !!formerHomeOf(view, group),
     // The record stays until the volumes have left their pool, and shows why they cannot.
     drop: mode === undefined && record !== undefined && !isPooled,
     switch: isWanted && mustLeave(view, group, home, node),
@@ -112,10 +139,25 @@ export function takesRounds(node: Node | undefined): boolean {
   return isUp(node) || ["faulty", "diskFailed"].includes(conditionOf(node));
 }
 
-export function canSend(view: VolumeView, group: StandbyGroup): boolean {
-  const { homeId, poolId, refusal } = group;
-  const isCopied = poolId !== "" && refusal === undefined;
-  return isCopied && takesRounds(view.nodes.get(homeId)) && !isBlocked(view, group);
+function canSend(view: VolumeView, { homeId, poolId, refusal }: StandbyGroup): boolean {
+  return poolId !== "" && refusal === undefined && takesRounds(view.nodes.get(homeId));
+}
+
+/** For a caller with the volumes' locks. A stored lock is then left from an interrupted command. */
+export function canSendLastRound(view: VolumeView, group: StandbyGroup): boolean {
+  const homes = group.names.flatMap((name) => view.homes.get(name) ?? []);
+  return canSend(view, group) && homes.every((home) => dataProblem(view, home) === undefined);
+}
+
+/** An interrupted failover or switch has opened the copy. It takes no more rounds, and one would give it up. */
+function awaitsPromotion(view: VolumeView, group: StandbyGroup): boolean {
+  const { mode, homeId, names, record } = group;
+  return (
+    mode === "auto" &&
+    isFailing(view.nodes.get(homeId)) &&
+    names.some((name) => isPromotedOn(view, record?.nodeId ?? "", name)) &&
+    autoObstacle(view, group) === undefined
+  );
 }
 
 function isBlocked(view: VolumeView, { names }: StandbyGroup): boolean {
@@ -134,7 +176,7 @@ function stepsWithoutHome(
   const [home, node] = [view.nodes.get(homeId), view.nodes.get(record?.nodeId ?? "")];
   if (record?.conflict) return isUp(home) ? ["compare"] : [];
   if (isSendingLastWrites(view, group, history)) return ["copy"];
-  return canSend(view, group) && takesRounds(node) ? ["copy"] : [];
+  return canSend(view, group) && !isBlocked(view, group) && takesRounds(node) ? ["copy"] : [];
 }
 
 /** A host that shuts down counts as down, but it waits for a round after its tasks have stopped. */
@@ -151,16 +193,20 @@ function isSendingLastWrites(
   );
 }
 
-/** After a drain, the services would otherwise wait for their volumes. */
+/** The services of a drained or unfit home would otherwise stay with their volumes. */
 function mustLeave(
   view: VolumeView,
   group: StandbyGroup,
   home: Node,
   node: Node | undefined,
 ): boolean {
-  if (home.spec.availability !== NodeSpec_Availability.DRAIN || !wantsTasks(group)) return false;
+  const cannotStart =
+    conditionOf(home) === "unfit" && isNotedFor(home, "startsFail") && !runsOnHome(group);
+  const isUseless =
+    home.spec.availability === NodeSpec_Availability.DRAIN || isEvacuated(home) || cannotStart;
+  if (!isUseless || !wantsTasks(group) || blocksSwitch(view, group)) return false;
   if (group.record?.copyCheck?.damage) return false;
-  return !!node && !placementObstacle(view, group, node) && !promotionProblem(view, group);
+  return !!node && !standbyObstacle(view, group, node) && !promotionProblem(view, group);
 }
 
 function needsSuccessor(
@@ -174,8 +220,8 @@ function needsSuccessor(
   const { homeCheck, copyCheck } = group.record ?? {};
   // A damaged home cannot send all its data, and each attempt would hold up the rounds.
   if (homeCheck?.damage) return isAway;
-  const isFailing = standbyFaults >= MAX_FAULTS || stalls > 0 || !!copyCheck?.damage;
+  const isFaulty = standbyFaults >= MAX_FAULTS || stalls > 0 || !!copyCheck?.damage;
   const isUseless =
-    conditionOf(node) === "unfit" || (isReady(node) && !!startObstacle(view, group, node));
-  return isAway || isFailing || isUseless || isExcluded(group, node);
+    (isUp(node) && isAvoided(node)) || (isReady(node) && !!startObstacle(view, group, node));
+  return isAway || isFaulty || isUseless || isExcluded(group, node);
 }

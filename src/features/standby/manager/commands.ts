@@ -5,47 +5,41 @@ import { isMovingVolumes } from "../../../manager/volumes/core/drain.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { MoveVolumeRequest, VolumeProgress } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { withDeadline } from "../../../system/async/deadline.ts";
+import { LAST_WRITES_MS } from "../../../model/status/standby-status.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { manualProblem, promotionProblem } from "../core/failover-rule.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
-import { canSend } from "../core/next-step.ts";
-import { failOver } from "./promote.ts";
-import { copyOnce } from "./round.ts";
+import { fetchLastWrites } from "./last-round.ts";
+import { failOver, refuseFailover } from "./promote.ts";
 import type { Standbys } from "./standbys.ts";
 import { planSwitch, switchOver } from "./switch-over.ts";
-import type { StandbyCall } from "./standby-call.ts";
 
 export { HomeWatch } from "./home-watch.ts";
 export { Standbys } from "./standbys.ts";
 export { useSurvivor } from "./use-survivor.ts";
 
-const LAST_WRITES_MS = 20_000;
-
 /** Runs `skein volume failover`. */
-export function failOverVolume(standbys: Standbys, call: CommandCall, name: string): Promise<void> {
+export async function failOverVolume(
+  standbys: Standbys,
+  call: CommandCall,
+  name: string,
+): Promise<void> {
   const group = call.store.view((tx) => {
     usesOf(tx, name);
     return groupWith(volumeView(tx), name);
   });
   if (!group?.record) return noStandby(name);
+  const isAllowed = call.store.view((tx) => {
+    const problem = promotionProblem(volumeView(tx), group);
+    if (problem !== undefined) refuseFailover(group, problem);
+    return manualProblem(volumeView(tx), group) === undefined;
+  });
+  if (isAllowed) await standbys.interrupt(group);
   return standbys.command(call, group.names, async (inner) => {
-    await fetchLastWrites(inner, group);
-    await failOver(inner, group, (tx, now) => manualProblem(volumeView(tx), now));
-  });
-}
-
-/** A home whose services have stopped may still be able to send. If it cannot, the failover goes on. */
-async function fetchLastWrites(call: StandbyCall, group: StandbyGroup): Promise<void> {
-  const isPossible = call.store.view((tx) => {
-    const view = volumeView(tx);
-    return canSend(view, group) && manualProblem(view, group) === undefined;
-  });
-  if (!isPossible) return;
-  await withDeadline(call.clock, LAST_WRITES_MS, call.signal, (signal) =>
-    copyOnce({ ...call, signal }, group),
-  ).catch((error: unknown) => {
-    if (call.signal.aborted || !(error instanceof OperationalError)) throw error;
+    // If the home cannot send, the advice to move the volume would lead nowhere.
+    const canSend = await fetchLastWrites(inner, group, LAST_WRITES_MS);
+    const problemOf = canSend ? manualProblem : promotionProblem;
+    await failOver(inner, group, (tx, now) => problemOf(volumeView(tx), now), "command");
   });
 }
 
@@ -62,7 +56,9 @@ export async function moveToStandby(
   });
   if (!group || (nodeId === "" ? !canSwitch(call, group) : nodeId !== group.record?.nodeId))
     return false;
-  await standbys.command(call, group.names, (inner) => switchOver(inner, group, onProgress));
+  await standbys.command(call, group.names, (inner) => switchOver(inner, group, onProgress), {
+    yields: true,
+  });
   return true;
 }
 

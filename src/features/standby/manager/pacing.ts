@@ -18,6 +18,8 @@ const RETRIES: Readonly<Record<Step, Backoff>> = {
   compare: { firstMs: COMPARE_MS, maxMs: COMPARE_MS },
   choose: { firstMs: 2_000, maxMs: 30_000 },
   measure: { firstMs: MEASURE_MS, maxMs: MEASURE_MS },
+  keep: { firstMs: 1_000, maxMs: 15_000 },
+  return: { firstMs: 5_000, maxMs: 60_000 },
   drop: { firstMs: 1_000, maxMs: 15_000 },
   switch: { firstMs: 5_000, maxMs: 60_000 },
   relocate: { firstMs: 15_000, maxMs: 60_000 },
@@ -37,8 +39,6 @@ export class Pacing {
   needsWholeCopy = false;
   /** Set by the step in progress. */
   hasStoppedServices = false;
-  /** The standby and the images that it was last told to pull. */
-  pulled = { key: "", atMs: 0 };
   readonly #dueMs = new Map<Step, number>();
   readonly #failures = new Map<Step, number>();
   #restarts = 0;

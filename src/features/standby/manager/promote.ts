@@ -1,13 +1,23 @@
 import { OperationalError } from "../../../base/errors.ts";
 import { removeLease } from "../../../manager/replicated-store/records/lease-records.ts";
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
+import { updateTask } from "../../../manager/store/update-task.ts";
 import { notFound, precondition } from "../../../manager/validation/refuse.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import { hasCopy, type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { changeHome } from "../../../manager/volumes/locks.ts";
 import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
-import { makeFailover, type Failover } from "../../../model/generated/types.ts";
+import {
+  makeFailover,
+  TaskState,
+  type Failover,
+  type Standby,
+  type Task,
+} from "../../../model/generated/types.ts";
+import { isUp } from "../../../model/node/condition.ts";
+import { needsLease } from "../../../model/node/leases.ts";
 import { displayName } from "../../../model/node/node-name.ts";
+import { mountsOf } from "../../../model/task/named-volumes.ts";
 import { instantText } from "../../../model/time.ts";
 import { untilListed, type CommandCall } from "../../volumes/manager/command-call.ts";
 import { markCopies } from "../../volumes/manager/tidy.ts";
@@ -16,8 +26,11 @@ import type { StandbyGroup } from "../core/groups.ts";
 import { isSnapshotName, takenMsOf } from "../core/snapshots.ts";
 import { homeLeases, sameGroup } from "./records.ts";
 import { giveUpCopy } from "./round.ts";
+import { STALL_MS, unlessStalled } from "./stall.ts";
 import { noFacts, poolOrder, standbyOf, type StandbyCall } from "./standby-call.ts";
 import { withFailover } from "../../../manager/volumes/core/failovers.ts";
+
+const OPEN_MS = 4 * STALL_MS;
 
 /** Says why the promotion must not happen, or no longer. */
 export type Objection = (tx: ReadTx, group: StandbyGroup) => string | undefined;
@@ -27,16 +40,17 @@ export async function failOver(
   call: StandbyCall,
   planned: StandbyGroup,
   objection: Objection,
+  cause: "auto" | "command",
 ): Promise<void> {
   const check: Objection = (tx, group) => {
     const text = objection(tx, group);
-    return text && precondition(`volume ${group.names.join(", ")} cannot fail over: ${text}`);
+    return text && refuseFailover(group, text);
   };
   const group = call.store.view((tx) => sameGroup(tx, planned));
   call.store.view((tx) => check(tx, group));
   const { node } = standbyOf(call, group);
   await makeWay(call, group);
-  const lostSinceMs = await openCopy(call, group);
+  const { snapshot, copiedMs: lostSinceMs } = await openCopy(call, group);
   await call.update((tx) => {
     // If the home has returned by now, it has more data.
     check(tx, sameGroup(tx, group));
@@ -45,18 +59,12 @@ export async function failOver(
       if (call.leaseTimer.remainingMs(tx, lease.taskId) <= 0) removeLease(tx, lease);
     const hostname = VOLUME_HOMES.get(tx, group.names[0] ?? "")?.hostname ?? "";
     const atMs = Math.floor(call.clock.wallMs());
-    changeHomes(
-      tx,
-      call,
-      group,
-      makeFailover({
-        atMs,
-        lostSinceMs,
-        nodeId: group.homeId,
-        hostname,
-        wasOutdated: group.record?.conflict === "older" || predatesMove(volumeView(tx), group),
-      }),
-    );
+    const wasOutdated = group.record?.conflict === "older" || predatesMove(volumeView(tx), group);
+    const mayReturn = cause === "auto" && !wasOutdated && !group.record?.homeCheck?.damage;
+    const former = { nodeId: group.homeId, hostname, wasOutdated };
+    const unusedSnapshot = mayReturn ? snapshot : "";
+    changeHomes(tx, call, group, makeFailover({ atMs, lostSinceMs, ...former, unusedSnapshot }));
+    startSuccessors(tx, group);
   });
   const reason = `writes since ${instantText(lostSinceMs)} are lost`;
   call.log.warn("failed over to a standby", {
@@ -65,6 +73,28 @@ export async function failOver(
     reason,
   });
   await markFormerCopies(call, group);
+}
+
+export function refuseFailover({ names }: StandbyGroup, reason: string): never {
+  return precondition(`volume ${names.join(", ")} cannot fail over: ${reason}`);
+}
+
+/**
+ * A broken home may never confirm that its tasks have stopped. A successor need not wait for that if it
+ * waits for their lease anyway, or shares no storage with them.
+ */
+function startSuccessors(tx: WriteTx, { services, names, homeId }: StandbyGroup): void {
+  const isSeparate = ({ spec }: Task): boolean =>
+    mountsOf(spec).every(
+      ({ readonly, source }) => readonly || source === "" || names.includes(source),
+    );
+  for (const task of services.flatMap(({ id, spec }) =>
+    spec.replicated ? tx.tasks.ofService(id) : [],
+  )) {
+    if (task.desiredState !== TaskState.READY || task.nodeId !== "") continue;
+    if (needsLease(task) || (isUp(tx.nodes.get(homeId)) && isSeparate(task)))
+      updateTask(tx, { ...task, desiredState: TaskState.RUNNING });
+  }
 }
 
 /** Has the standby's node rename its older copies of the volumes, such as those from its time as the home. */
@@ -76,7 +106,8 @@ export async function makeWay(call: CommandCall, group: StandbyGroup): Promise<v
     group.names.filter((name) => isInTheWay(volumeView(tx), name)),
   );
   if (names.length > 0) {
-    await call.relay.call(node, poolOrder("vacate", { id: record.poolId }, names), call.signal);
+    const order = poolOrder("vacate", { id: record.poolId }, names);
+    await unlessStalled(call, node, OPEN_MS, (signal) => call.relay.call(node, order, signal));
     await untilListed(call, node, names, "gone");
   }
   // Otherwise `tidy` would mark the promoted copy after an interruption, and it could never be used.
@@ -92,16 +123,21 @@ export async function makeWay(call: CommandCall, group: StandbyGroup): Promise<v
   });
 }
 
-/** Has the standby turn its newest snapshot into volumes. Returns the time of that snapshot. */
-export async function openCopy(call: CommandCall, group: StandbyGroup): Promise<number> {
+/** Has the standby turn its newest snapshot into volumes. Returns that snapshot. */
+export async function openCopy(
+  call: CommandCall,
+  group: StandbyGroup,
+): Promise<Pick<Standby, "snapshot" | "copiedMs">> {
   const { record, node } = standbyOf(call, group);
   const order = poolOrder("promote", { id: record.poolId, base: record.snapshot }, group.names);
-  const replies = await call.relay.call(node, order, call.signal);
+  const replies = await unlessStalled(call, node, OPEN_MS, (signal) =>
+    call.relay.call(node, order, signal),
+  );
   const { isLost, snapshot } = replies[0]?.pool ?? noFacts(node);
   if (isLost) return giveUpCopy(call, group, displayName(node));
   await untilListed(call, node, group.names, "usable", replies);
   const takenMs = isSnapshotName(snapshot) ? takenMsOf(snapshot) : Infinity;
-  return takenMs <= call.clock.wallMs() ? takenMs : record.copiedMs;
+  return takenMs <= call.clock.wallMs() ? { snapshot, copiedMs: takenMs } : record;
 }
 
 /** The commit point of a failover or a switch. */

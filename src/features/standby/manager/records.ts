@@ -19,7 +19,11 @@ type Deps = Pick<CommandCall, "clock" | "entropy" | "relay">;
 
 function contactOf(tx: ReadTx, { clock, relay }: Deps, group: StandbyGroup): HomeContact {
   const isConnected = relay.calls.isListening(group.homeId);
-  return { wallMs: clock.wallMs(), isConnected, leases: homeLeases(tx, group) };
+  const poolWaitMs = relay.waitedMs(
+    group.homeId,
+    ({ action, pool }) => pool?.id === group.poolId && action !== "pool-check",
+  );
+  return { wallMs: clock.wallMs(), isConnected, poolWaitMs, leases: homeLeases(tx, group) };
 }
 
 export function homeLeases(tx: ReadTx, { homeId, services }: StandbyGroup): readonly TaskLease[] {

@@ -26,6 +26,7 @@ export async function copyOnce(
   const group = withoutConflict(call, planned);
   const target = standbyOf(call, group);
   const copy = await transfer(call, group, target, options);
+  if (copy.isLost && options.isLast === true) return 0;
   if (copy.isLost) return giveUpCopy(call, group, displayName(target.node));
   await call.update((tx) => recordCopy(tx, call, group, target.record.id, copy));
   call.matching.add(target.record.id);
@@ -82,6 +83,7 @@ function recordCopy(
     spaceWarning,
     conflict: "",
     hasUncheckedStart: false,
+    isFrozen: false,
     // The error may say why a volume cannot enter or leave the pool, or why a damaged copy stays.
     ...(group.strays.length === 0 &&
       !group.record?.copyCheck?.damage &&

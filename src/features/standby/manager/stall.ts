@@ -7,6 +7,13 @@ import type { CommandCall } from "../../volumes/manager/command-call.ts";
 
 /** A daemon whose disk hangs keeps answering, so only a lack of progress shows the fault. */
 export const STALL_MS = 30_000;
+/** The standby gets extra time to write out what it has received, at the rate of a slow disk. */
+const FLUSH_BYTES_PER_MS = 10_000;
+const MAX_FLUSH_MS = 600_000;
+
+export function flushMs(bytes: number): number {
+  return Math.min(MAX_FLUSH_MS, bytes / FLUSH_BYTES_PER_MS);
+}
 
 /** Gives the node this long for its next sign of progress. Undefined suspends the limit. */
 export type Allow = (ms: number | undefined) => void;

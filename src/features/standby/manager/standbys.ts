@@ -1,7 +1,8 @@
 import { OperationalError, messageOf, notLeading } from "../../../base/errors.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
-import { isDownOrRemoved } from "../../../model/node/condition.ts";
+import { isDownOrRemoved, isShutDown } from "../../../model/node/condition.ts";
+import { isEvacuated } from "../../../model/node/findings.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import { WaitGroup } from "../../../system/async/wait-group.ts";
 import { Wake } from "../../../system/async/wake.ts";
@@ -9,7 +10,9 @@ import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { isFailoverDue, type HomeSilence } from "../core/failover-rule.ts";
 import { standbyGroups, type StandbyGroup } from "../core/groups.ts";
 import { neededSteps, settledStateOf, type Step } from "../core/next-step.ts";
+import { blocksSwitch, isFailing } from "../core/sick-home.ts";
 import { discardCopy } from "./choose.ts";
+import { StandbyPulls } from "./image-pulls.ts";
 import { Pacing } from "./pacing.ts";
 import {
   abandonedRecords,
@@ -33,6 +36,8 @@ const DISCARD_RETRY_MS = 15_000;
 interface Work {
   readonly controller: AbortController;
   readonly done: Promise<unknown>;
+  /** True if a failover may interrupt it. */
+  yields: boolean;
 }
 
 /** Keeps every group's standby current during one term, with one step at a time for each group. */
@@ -43,6 +48,8 @@ export class Standbys {
   #pacings = new Map<string, Pacing>();
   /** By node ID. */
   readonly #downSinceMs = new Map<string, number>();
+  readonly #unfitSinceMs = new Map<string, number>();
+  readonly #pulls: StandbyPulls;
   readonly #background: WaitGroup;
   readonly #checks: Checks;
   readonly #startMs: number;
@@ -55,6 +62,7 @@ export class Standbys {
       if (!(error instanceof OperationalError))
         term.log.error("a step of a standby failed", { error });
     });
+    this.#pulls = new StandbyPulls(this.#term, this.#background);
     this.#checks = new Checks(this.#term, this.#background);
   }
 
@@ -78,16 +86,35 @@ export class Standbys {
     call: CommandCall,
     names: readonly string[],
     work: (call: StandbyCall) => Promise<T>,
+    { yields = false } = {},
   ): Promise<T> {
     return call.locks.whileLocked(names, call.signal, () => {
       const earlier = names.flatMap((name) => this.#work.get(name) ?? []);
       for (const { controller } of earlier)
         controller.abort(new OperationalError("cancelled", "A command needs the volume"));
       return this.#occupy(names, call.signal, async (signal) => {
+        if (!yields) this.#protect(names, signal);
         await Promise.allSettled(earlier.map(({ done }) => done));
         return work({ ...this.#term, ...call, signal });
       });
     });
+  }
+
+  /** Ends the work that keeps a failover waiting. On a broken home, it might never end by itself. */
+  async interrupt(group: StandbyGroup): Promise<void> {
+    const { store, locks, relay, clock, signal } = this.#term;
+    const { names, homeId } = group;
+    const works = names.flatMap((name) => this.#work.get(name) ?? []);
+    const isBroken = store.view(
+      (tx) => isFailing(tx.nodes.get(homeId)) || blocksSwitch(volumeView(tx), group),
+    );
+    if (!isBroken || !works.every(({ yields }) => yields)) return;
+    const error = new OperationalError("aborted", `volume ${names.join(", ")} is failing over`);
+    for (const { controller } of works) controller.abort(error);
+    const isLocked = (): boolean => names.some((name) => locks.has(name));
+    if (isLocked()) relay.interrupt(homeId, names, error);
+    await Promise.allSettled(works.map(({ done }) => done));
+    if (isLocked()) await clock.sleep(POLL_MS, signal);
   }
 
   confirmHome(nodeId: string, request: ConfirmHomeRequest, signal: AbortSignal): Promise<void> {
@@ -105,34 +132,26 @@ export class Standbys {
   }
 
   #startSteps(tx: ReadTx): void {
-    const [view, nowMs] = [volumeView(tx), this.#term.clock.monotonicMs()];
     if (this.#term.signal.aborted) return;
     for (const id of this.#downSinceMs.keys())
       if (!isDownOrRemoved(tx.nodes.get(id))) this.#downSinceMs.delete(id);
+    for (const id of this.#unfitSinceMs.keys())
+      if (!isEvacuated(tx.nodes.get(id))) this.#unfitSinceMs.delete(id);
     const readyIds = tx.nodes
       .all()
       .flatMap((node) => (isReady(node) ? node.id : []))
       .join();
     const pacings = new Map<string, Pacing>();
-    const groups = standbyGroups(view);
+    const groups = standbyGroups(volumeView(tx));
     this.#checks.startDue(tx, groups);
+    this.#pulls.startDue(tx, groups);
     for (const group of groups) {
       // A move that was interrupted after some of its volumes has made progress, and continues soon.
       const key = [group.names[0], group.homeId, group.record?.id, ...group.strays].join(" ");
       const pacing = this.#pacings.get(key) ?? new Pacing();
       pacings.set(key, pacing);
       pacing.seeReadyNodes(readyIds);
-      const history = {
-        ...this.#silenceOf(tx, group),
-        standbyDownMs: this.#downMs(tx, group.record?.nodeId ?? ""),
-        standbyFaults: pacing.standbyFaults,
-        stalls: pacing.stalls,
-        failedRounds: pacing.failedRounds,
-        settledMs: pacing.settledMs(settledStateOf(group), nowMs),
-      };
-      if (group.names.some((name) => this.#work.has(name))) continue;
-      const step = neededSteps(view, group, history).find((each) => pacing.isDue(each, nowMs));
-      if (step) this.#start(group.names, (signal) => this.#take(step, group, pacing, signal));
+      this.#startStep(tx, group, pacing);
     }
     this.#pacings = pacings;
     for (const record of abandonedRecords(tx)) {
@@ -146,14 +165,41 @@ export class Standbys {
     }
   }
 
+  #startStep(tx: ReadTx, group: StandbyGroup, pacing: Pacing): void {
+    const { clock, locks } = this.#term;
+    const [view, nowMs] = [volumeView(tx), clock.monotonicMs()];
+    const history = {
+      ...this.#silenceOf(tx, group),
+      standbyDownMs: this.#downMs(tx, group.record?.nodeId ?? ""),
+      standbyFaults: pacing.standbyFaults,
+      stalls: pacing.stalls,
+      failedRounds: pacing.failedRounds,
+      settledMs: pacing.settledMs(settledStateOf(group), nowMs),
+      wallMs: clock.wallMs(),
+    };
+    const isBusy = group.names.some((name) => this.#work.has(name));
+    const isLocked = group.names.some((name) => locks.has(name));
+    if ((isBusy || isLocked) && isFailoverDue(view, group, history)) {
+      // A host that shuts down waits for the round in progress, and gets no other.
+      if (!isShutDown(tx.nodes.get(group.homeId))) this.#background.start(this.interrupt(group));
+    } else if (!isBusy) {
+      const step = neededSteps(view, group, history).find((each) => pacing.isDue(each, nowMs));
+      if (step) this.#start(group.names, (signal) => this.#take(step, group, pacing, signal));
+    }
+  }
+
+  #protect(names: readonly string[], signal: AbortSignal): void {
+    for (const work of names.flatMap((name) => this.#work.get(name) ?? []))
+      if (work.controller.signal === signal) work.yields = false;
+  }
+
   async #take(step: Step, group: StandbyGroup, pacing: Pacing, signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#term;
     const call: StepCall = {
       ...this.#term,
       signal,
       pacing,
-      background: this.#background,
-      termSignal: this.#term.signal,
+      protect: () => this.#protect(group.names, signal),
       autoObjection: (tx, now) =>
         isFailoverDue(volumeView(tx), now, this.#silenceOf(tx, now))
           ? undefined
@@ -194,7 +240,7 @@ export class Standbys {
         release();
         for (const key of keys) if (this.#work.get(key)?.done === done) this.#work.delete(key);
       });
-    for (const key of keys) this.#work.set(key, { controller, done });
+    for (const key of keys) this.#work.set(key, { controller, done, yields: true });
     return done;
   }
 
@@ -212,14 +258,22 @@ export class Standbys {
       this.#term.leaseTimer.remainingMs(tx, taskId),
     );
     const leaseMs = remainingMs.length > 0 ? Math.max(...remainingMs) : undefined;
-    return { downMs: this.#downMs(tx, group.homeId), leaseMs };
+    const { homeId } = group;
+    const unfitMs = isEvacuated(tx.nodes.get(homeId))
+      ? this.#elapsedMs(this.#unfitSinceMs, homeId)
+      : 0;
+    return { downMs: this.#downMs(tx, homeId), unfitMs, leaseMs };
   }
 
   #downMs(tx: ReadTx, nodeId: string): number {
     if (nodeId === "" || !isDownOrRemoved(tx.nodes.get(nodeId))) return 0;
+    return this.#elapsedMs(this.#downSinceMs, nodeId);
+  }
+
+  #elapsedMs(firstSeenMs: Map<string, number>, nodeId: string): number {
     const nowMs = this.#term.clock.monotonicMs();
-    const sinceMs = this.#downSinceMs.get(nodeId) ?? nowMs;
-    this.#downSinceMs.set(nodeId, sinceMs);
+    const sinceMs = firstSeenMs.get(nodeId) ?? nowMs;
+    firstSeenMs.set(nodeId, sinceMs);
     return nowMs - sinceMs;
   }
 }

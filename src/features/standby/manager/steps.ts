@@ -1,55 +1,71 @@
-import { errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { errorCodeOf } from "../../../base/errors.ts";
+import type { VolumeProgress } from "../../../model/generated/types.ts";
 import { isShutDown } from "../../../model/node/condition.ts";
-import type { WaitGroup } from "../../../system/async/wait-group.ts";
-import { imagesOf } from "../../volumes/manager/move.ts";
+import { isEvacuated } from "../../../model/node/findings.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import type { Step } from "../core/next-step.ts";
 import { chooseStandby } from "./choose.ts";
+import { fetchLastWrites } from "./last-round.ts";
 import type { Pacing } from "./pacing.ts";
 import { failOver, type Objection } from "./promote.ts";
 import { changeRecord, linkRecord, sameGroup } from "./records.ts";
 import { relocate } from "./relocate.ts";
+import { keepFailover, returnHome } from "./return-home.ts";
 import { copyOnce } from "./round.ts";
-import { homeNodeOf, measurePool, standbyOf, type StandbyCall } from "./standby-call.ts";
+import { homeNodeOf, measurePool, type StandbyCall } from "./standby-call.ts";
 import { switchOver } from "./switch-over.ts";
 import { runsOnHome } from "../core/failover-rule.ts";
 import { askStandby, compareCopies } from "./compare.ts";
 import { STALL_MS } from "./stall.ts";
 import { backoffMs, type Backoff } from "../../../base/backoff.ts";
 
-/** The cleanup of unused images may have removed them since. */
-const PULL_AGAIN_MS = 3_600_000;
 const STALLS: Backoff = { firstMs: STALL_MS, maxMs: 32 * STALL_MS };
 
 export interface StepCall extends StandbyCall {
   readonly pacing: Pacing;
   /** Objects unless an automatic failover is due. */
   readonly autoObjection: Objection;
-  /** For work that must not delay the next round. It ends with `termSignal`. */
-  readonly background: WaitGroup;
-  readonly termSignal: AbortSignal;
+  /** Keeps a failover that becomes due from interrupting the step. */
+  readonly protect: () => void;
 }
 
-export const STEPS: Readonly<Record<Step, (call: StepCall, group: StandbyGroup) => Promise<void>>> =
-  {
-    failOver: (call, group) =>
-      call.locks.whileLocked(group.names, call.signal, () =>
-        failOver(call, group, call.autoObjection),
-      ),
-    switch: (call, group) =>
-      call.locks.whileLocked(group.names, call.signal, () =>
-        switchOver(call, group, () => undefined),
-      ),
-    drop: (call, group) => call.update((tx) => linkRecord(tx, sameGroup(tx, group), undefined)),
-    relocate: (call, group) => relocate(call, group, () => (call.pacing.hasStoppedServices = true)),
-    choose: chooseStandby,
-    copy,
-    compare,
-    async measure(call, group) {
-      const { spaceWarning } = await measurePool(call, group);
-      await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { spaceWarning }));
-    },
+type StepWork = (call: StepCall, group: StandbyGroup) => Promise<void>;
+
+export const STEPS: Readonly<Record<Step, StepWork>> = {
+  failOver: locked(async (call, group) => {
+    call.protect();
+    await fetchLastWrites(call, group);
+    await failOver(call, group, call.autoObjection, "auto");
+  }),
+  switch: locked(leaveHome),
+  keep: (call, group) => call.update((tx) => keepFailover(tx, group)),
+  return: locked((call, group) =>
+    returnHome(call, group, () => (call.pacing.hasStoppedServices = true)),
+  ),
+  drop: (call, group) => call.update((tx) => linkRecord(tx, sameGroup(tx, group), undefined)),
+  relocate: (call, group) => relocate(call, group, () => (call.pacing.hasStoppedServices = true)),
+  choose: chooseStandby,
+  copy,
+  compare,
+  async measure(call, group) {
+    const { spaceWarning } = await measurePool(call, group);
+    await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { spaceWarning }));
+  },
+};
+
+function locked(work: StepWork): StepWork {
+  return (call, group) => call.locks.whileLocked(group.names, call.signal, () => work(call, group));
+}
+
+/** With `auto`, an unfit home's lease runs out during the switch. If that takes longer, a failover follows. */
+function leaveHome(call: StepCall, group: StandbyGroup): Promise<void> {
+  const isUnfit = isEvacuated(homeNodeOf(call, group));
+  const isUrgent = isUnfit && group.mode === "auto";
+  const onProgress = ({ step }: VolumeProgress): void => {
+    if (step === "stopping" && isUnfit && !isUrgent) call.pacing.hasStoppedServices = true;
   };
+  return switchOver(call, group, onProgress, isUrgent ? { onStopped: call.protect } : undefined);
+}
 
 async function copy(call: StepCall, group: StandbyGroup): Promise<void> {
   const { pacing, clock } = call;
@@ -60,7 +76,6 @@ async function copy(call: StepCall, group: StandbyGroup): Promise<void> {
     // One failure may be a stream that the home's side has cut.
     pacing.needsWholeCopy = ++pacing.standbyFaults % 3 === 0;
   };
-  pullImages(call, group);
   // A standby that is only slow, and that no node can replace, must finish in the end.
   const stallMs = backoffMs(STALLS, pacing.stalls + 1);
   const bytes = await copyOnce(call, group, {
@@ -78,25 +93,4 @@ async function compare(call: StepCall, group: StandbyGroup): Promise<void> {
   if (isWriting && group.record?.conflict === "older")
     await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { conflict: "diverged" }));
   else await compareCopies(call, group, await askStandby(call, group));
-}
-
-/** A failover must not wait for a registry. */
-function pullImages(call: StepCall, group: StandbyGroup): void {
-  const { pacing, relay, log, clock } = call;
-  const [{ node }, images, nowMs] = [standbyOf(call, group), imagesOf(group), clock.monotonicMs()];
-  const key = [node.id, ...Object.keys(images)].join();
-  if (pacing.pulled.key === key && nowMs - pacing.pulled.atMs < PULL_AGAIN_MS) return;
-  pacing.pulled = { key, atMs: nowMs };
-  call.background.start(
-    relay.call(node, { action: "pull", images }, call.termSignal).then(
-      () => undefined,
-      (error: unknown) => {
-        if (!call.termSignal.aborted)
-          log.warn("a standby cannot pull its images", {
-            nodeId: node.id,
-            reason: messageOf(error),
-          });
-      },
-    ),
-  );
 }

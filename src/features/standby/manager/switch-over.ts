@@ -19,9 +19,11 @@ import { imagesOf, measure, movePlanOf } from "../../volumes/manager/move.ts";
 import { promotionProblem } from "../core/failover-rule.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { startObstacle } from "../core/start-obstacle.ts";
+import { watchedRound } from "./last-round.ts";
 import { changeHomes, makeWay, markFormerCopies, openCopy } from "./promote.ts";
 import { linkRecord, sameGroup } from "./records.ts";
 import { copyOnce } from "./round.ts";
+import { STALL_MS, unlessStalled } from "./stall.ts";
 import { poolOrder, standbyOf, type StandbyCall } from "./standby-call.ts";
 import { damageProblem } from "../../../manager/volumes/core/copy-faults.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
@@ -32,6 +34,12 @@ import { ROUND_MS } from "./pacing.ts";
 const SHORT_ROUND_MS = 1_500;
 const MAX_LIVE_ROUNDS = 4;
 
+/** A switch that races a failover. It omits the checks that take long, as a failover does. */
+interface Urgency {
+  /** Called once the services have stopped. Every later wait for the home has a limit. */
+  readonly onStopped: () => void;
+}
+
 /**
  * Moves the group to its standby without losing a write, and makes the former home the standby.
  * The caller must have the volumes' locks.
@@ -40,11 +48,15 @@ export async function switchOver(
   call: StandbyCall,
   group: StandbyGroup,
   onProgress: (progress: VolumeProgress) => void,
+  urgency?: Urgency,
 ): Promise<void> {
   const { store, relay, clock, entropy, signal } = call;
   const { node } = standbyOf(call, group);
   const plan = store.view((tx) => planSwitch(tx, group, clock.wallMs()));
-  const bytes = (await measure(call, plan)).reduce((sum, each) => sum + each.bytes, 0);
+  const bytes = (urgency ? [] : await measure(call, plan)).reduce(
+    (sum, each) => sum + each.bytes,
+    0,
+  );
   let isSwapped = false;
   const report = moveReporter(call, plan, node, bytes, (each) =>
     onProgress({ ...each, isSwapped }),
@@ -52,17 +64,9 @@ export async function switchOver(
   const onBytes = (count: number): void => report("copying", count);
   report("pulling");
   await relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
-  await verifyCopy(call, group, () => report("checking"));
+  if (!urgency) await verifyCopy(call, group, () => report("checking"));
   await makeWay(call, group);
-  for (
-    let round = 0, tookMs = Infinity;
-    round < MAX_LIVE_ROUNDS && tookMs > SHORT_ROUND_MS;
-    round++
-  ) {
-    const startMs = clock.monotonicMs();
-    await copyOnce(call, group, { onBytes });
-    tookMs = clock.monotonicMs() - startMs;
-  }
+  await catchUp(call, group, urgency ? 1 : MAX_LIVE_ROUNDS, onBytes);
   const lock = { id: newId(entropy), activity: `moved to ${displayName(node)}` };
   await call.update((tx) => {
     const { running } = planSwitch(tx, group, clock.wallMs());
@@ -71,7 +75,8 @@ export async function switchOver(
   });
   report("stopping");
   await untilStopped(call, plan.source, group.names);
-  await copyOnce(call, group, { isFinal: true, onBytes });
+  urgency?.onStopped();
+  await (urgency ? watchedRound : copyOnce)(call, group, { isFinal: true, onBytes });
   const copied = store.view((tx) => checked(tx, group));
   const { record } = standbyOf(call, copied);
   await openCopy(call, copied);
@@ -92,6 +97,19 @@ export async function switchOver(
   await markFormerCopies(call, group);
   if (isSwapped) await repeatSnapshot(call, reversed);
   report("moved");
+}
+
+async function catchUp(
+  call: StandbyCall,
+  group: StandbyGroup,
+  maxRounds: number,
+  onBytes: (count: number) => void,
+): Promise<void> {
+  for (let round = 0, tookMs = Infinity; round < maxRounds && tookMs > SHORT_ROUND_MS; round++) {
+    const startMs = call.clock.monotonicMs();
+    await copyOnce(call, group, { onBytes });
+    tookMs = call.clock.monotonicMs() - startMs;
+  }
 }
 
 /** Throws if the standby cannot read its copy. Rounds continue meanwhile, because that can take long. */
@@ -125,7 +143,7 @@ async function verifyCopy(
 
 function reversedRecord(record: Standby, { homeId, poolId }: StandbyGroup, id: string): Standby {
   const { homeCheck: copyCheck, copyCheck: homeCheck } = record;
-  return { ...record, id, nodeId: homeId, poolId, homeCheck, copyCheck };
+  return { ...record, id, nodeId: homeId, poolId, homeCheck, copyCheck, pullError: "" };
 }
 
 /**
@@ -175,7 +193,9 @@ async function reverse(
 ): Promise<boolean> {
   try {
     const order = poolOrder("demote", { id: record.poolId, base: record.snapshot }, names);
-    await call.relay.call(source, order, call.signal);
+    await unlessStalled(call, source, 2 * STALL_MS, (signal) =>
+      call.relay.call(source, order, signal),
+    );
     await untilListed(call, source, names, "gone");
     return await call.update((tx) => {
       const group = groupWith(volumeView(tx), names[0] ?? "");

@@ -14,18 +14,16 @@ import type { StandbyGroup } from "../core/groups.ts";
 import { nextSnapshot } from "../core/snapshots.ts";
 import { withoutConflict } from "./compare.ts";
 import { changeRecord } from "./records.ts";
-import { STALL_MS, unlessStalled, type Allow } from "./stall.ts";
+import { flushMs, STALL_MS, unlessStalled, type Allow } from "./stall.ts";
 import { homeNodeOf, noFacts, poolOrder, type StandbyTarget } from "./standby-call.ts";
-
-/** The standby gets extra time to write out what it has received, at the rate of a slow disk. */
-const FLUSH_BYTES_PER_MS = 10_000;
-const MAX_FLUSH_MS = 600_000;
 
 export interface RoundOptions {
   /** Sends all data, for a standby that cannot apply a difference. */
   readonly isWhole?: boolean;
   /** The services have stopped. */
   readonly isFinal?: boolean;
+  /** A promotion follows, so a standby that rejects the round is kept. */
+  readonly isLast?: boolean;
   /** Sends the recorded snapshot again under a new name, without the writes since. */
   readonly isRepeat?: boolean;
   /** Time for which the standby may make no progress. */
@@ -106,7 +104,7 @@ async function relay(
   const { isWhole, history, usedBytes, spaceWarning } = facts;
   let bytes = 0;
   let homeError: unknown;
-  const limitMs = (): number => stallMs + Math.min(MAX_FLUSH_MS, bytes / FLUSH_BYTES_PER_MS);
+  const limitMs = (): number => stallMs + flushMs(bytes);
   /** The wait for the home's next chunk does not count against the standby. */
   async function* chunks(allow: Allow): AsyncGenerator<VolumeChunk> {
     try {

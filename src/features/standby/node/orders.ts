@@ -137,7 +137,8 @@ async function* promote(call: PoolCall): Replies {
     if (volume?.isSuperseded === true) return yield LOST;
   }
   const history = historyOf(state?.mark.history ?? [], state?.snapshots ?? []);
-  await host.changeMark(pool.id, { history }, signal);
+  const isUnused = state?.hasVolumes === false || state?.mark.isUnused === true;
+  await host.changeMark(pool.id, { history, isUnused }, signal);
   await host.promote(pool.id, snapshot, order.names, signal);
   for (const name of order.names)
     yield { facts: await identify(call, name), pool: makePoolFacts({ snapshot }) };

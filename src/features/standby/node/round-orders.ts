@@ -23,7 +23,8 @@ export async function* describe({ host, pool, order, volumes, signal }: PoolCall
   if (!state) return yield LOST;
   const { mark, snapshots, names, hasVolumes } = state;
   const history = hasVolumes ? historyOf(mark.history, snapshots) : [];
-  yield { pool: makePoolFacts({ history, names, snapshot: newestOf(snapshots) ?? "" }) };
+  const { isUnused } = mark;
+  yield { pool: makePoolFacts({ history, names, isUnused, snapshot: newestOf(snapshots) ?? "" }) };
 }
 
 /** Replies with the pool's facts, and then with the stream of a new snapshot. */

@@ -48,6 +48,7 @@ const failover = record(makeFailover, {
   hostname: always("Hostname", text),
   keptAs: omitEmpty("KeptAs", text),
   ordinal: HIDDEN,
+  unusedSnapshot: HIDDEN,
 });
 
 const survivingCopy = record(makeSurvivingCopy, {

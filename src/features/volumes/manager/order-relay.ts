@@ -24,6 +24,9 @@ const REPLY_LIMITS: QueueLimits<VolumeReply> = {
 export type OrderRequest = Partial<Omit<VolumeOrder, "id">>;
 
 interface OpenOrder {
+  readonly order: VolumeOrder;
+  /** Monotonic time since which the caller has waited for a reply. Keepalives do not count. */
+  waitingSinceMs: number;
   readonly replies: BoundedQueue<VolumeReply>;
   input: AsyncIterable<VolumeChunk> | Iterable<VolumeChunk> | undefined;
 }
@@ -55,7 +58,9 @@ export class OrderRelay {
       );
     const order = makeVolumeOrder({ ...request, id: newId(this.#deps.entropy) });
     const replies = new BoundedQueue(REPLY_LIMITS);
-    this.#orders.set(node.id, orders.set(order.id, { replies, input }));
+    const { clock } = this.#deps;
+    const open = { order, replies, input, waitingSinceMs: clock.monotonicMs() };
+    this.#orders.set(node.id, orders.set(order.id, open));
     this.calls.send(node.id, order);
     try {
       for (;;) {
@@ -63,7 +68,10 @@ export class OrderRelay {
           if (reply.error !== "")
             throw new OperationalError("failedPrecondition", `${host}: ${reply.error}`);
           if (reply.isDone) return;
-          if (reply.orderId === "") yield reply;
+          if (reply.orderId !== "") continue;
+          open.waitingSinceMs = Infinity;
+          yield reply;
+          open.waitingSinceMs = clock.monotonicMs();
         }
       }
     } finally {
@@ -80,6 +88,21 @@ export class OrderRelay {
     for await (const reply of this.stream(...call))
       if (replies.push(reply) > (call[1].names?.length ?? 1)) break;
     return replies;
+  }
+
+  /** Returns the longest present wait for a reply to one of the node's matching orders, or 0. */
+  waitedMs(nodeId: string, matches: (order: VolumeOrder) => boolean): number {
+    const nowMs = this.#deps.clock.monotonicMs();
+    const orders = [...(this.#orders.get(nodeId)?.values() ?? [])].filter(({ order }) =>
+      matches(order),
+    );
+    return Math.max(0, ...orders.map(({ waitingSinceMs }) => nowMs - waitingSinceMs));
+  }
+
+  /** Fails the node's orders for any of the volumes. */
+  interrupt(nodeId: string, names: readonly string[], error: Error): void {
+    for (const open of this.#orders.get(nodeId)?.values() ?? [])
+      if (open.order.names.some((name) => names.includes(name))) open.replies.fail(error);
   }
 
   async *fetch(nodeId: string, orderId: string): AsyncGenerator<VolumeChunk> {

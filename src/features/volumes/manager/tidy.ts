@@ -1,6 +1,8 @@
 import { messageOf } from "../../../base/errors.ts";
 import { unmarkedCopies, withoutLock } from "../../../manager/volumes/core/home-change.ts";
 import { presenceOf } from "../../../model/node/condition.ts";
+import { isEvacuated } from "../../../model/node/findings.ts";
+import { STALL_TOLERANT, withDeadline } from "../../../system/async/deadline.ts";
 import type { Wake } from "../../../system/async/wake.ts";
 import {
   VOLUME_HOMES,
@@ -20,6 +22,8 @@ import { guardChangeOf } from "../../../manager/volumes/core/prune-guards.ts";
 /** Limits how often all homes are read. */
 const PAUSE_MS = 500;
 const RETRY_MS = 15_000;
+/** A node whose disk hangs keeps the order open, and with it the volume's lock. */
+const MARK_MS = 15_000;
 
 /**
  * Ends the locks of commands that no longer run, marks superseded copies, links directories and guards
@@ -48,6 +52,7 @@ function mayNeedOrders(change: Change): boolean {
   const { previous, object } = change;
   return (
     presenceOf(previous) !== presenceOf(object) ||
+    isEvacuated(previous) !== isEvacuated(object) ||
     previous.spec.availability !== object.spec.availability
   );
 }
@@ -111,9 +116,15 @@ function unlock(tx: WriteTx, name: string): void {
 
 /** The caller must have the volume's lock, so that no copy becomes the home in between. */
 export async function markCopies(
-  { store, relay, signal }: CommandCall,
+  { store, relay, clock, signal }: CommandCall,
   name: string,
 ): Promise<void> {
   for (const node of store.view((tx) => unmarkedCopies(volumeView(tx), name)))
-    await relay.call(node, { action: "mark", names: [name] }, signal);
+    await withDeadline(
+      clock,
+      MARK_MS,
+      signal,
+      (inner) => relay.call(node, { action: "mark", names: [name] }, inner),
+      STALL_TOLERANT,
+    );
 }

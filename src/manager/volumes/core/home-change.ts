@@ -7,6 +7,7 @@ import {
   type VolumeInventory,
 } from "../../../model/generated/types.ts";
 import { isUp } from "../../../model/node/condition.ts";
+import { isEvacuated } from "../../../model/node/findings.ts";
 import { isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { needsHome } from "../../../model/task/named-volumes.ts";
@@ -90,7 +91,7 @@ function inUseText(view: VolumeView, { name, service, task }: VolumeUse): string
 
 /**
  * Returns the reachable nodes whose copy is superseded, but not marked as such on their disk. While
- * the home's own data is in doubt, one of them may be the newest.
+ * the home's own data is in doubt, one of them may be the newest. A sick node might never finish the order.
  */
 export function unmarkedCopies(view: VolumeView, name: string): readonly Node[] {
   const home = currentHome(view, name);
@@ -98,7 +99,7 @@ export function unmarkedCopies(view: VolumeView, name: string): readonly Node[] 
   return (view.homes.get(name)?.supersededNodeIds ?? [])
     .flatMap((id) => view.nodes.get(id) ?? [])
     .filter(({ id }) => hasCopy(view, id, name) === true && !isMarked(view, id, name))
-    .filter((node) => unreachableProblem(view, node) === undefined);
+    .filter((node) => unreachableProblem(view, node) === undefined && !isEvacuated(node));
 }
 
 /**

@@ -37,7 +37,7 @@ import { LEASE_EXPIRED } from "../../../model/status/stored-texts.ts";
 import type { HomeConfirmations } from "../volumes/home-confirmations.ts";
 
 interface StandbyHooks {
-  readonly pools: Pick<AgentPools, "prepare"> | undefined;
+  readonly pools: Pick<AgentPools, "prepare" | "markUsed"> | undefined;
   readonly homes: HomeConfirmations;
 }
 
@@ -93,6 +93,8 @@ export class ExpandingEngine implements Engine {
   async start(task: Task, signal: AbortSignal, onUnchecked?: RunListener): Promise<void> {
     await this.#withFiles(task, signal, async (expanded, volumes) => {
       await this.#standby?.homes.confirm(task, volumes, signal);
+      for (const { poolId } of volumes)
+        if (poolId) await this.#standby?.pools?.markUsed(poolId, signal);
       await this.#engine.start(expanded, signal, onUnchecked).catch((cause: unknown) => {
         // The watchdog also stops a container that is not healthy yet.
         const hasFailed = cause instanceof OperationalError && !isTemporary(cause);

@@ -20,6 +20,8 @@ export type BackupOrders = (call: OrderCall) => AsyncIterable<Partial<VolumeRepl
 export interface AgentPools extends PoolCopies {
   /** Mounts the pools of the task's volumes. With a standby, it creates the new volumes in one. */
   prepare(task: Task, signal: AbortSignal): Promise<void>;
+  /** Records on the disk that a task is about to start on the pool. */
+  markUsed(poolId: string, signal: AbortSignal): Promise<void>;
   carryOut(call: OrderCall): AsyncIterable<Partial<VolumeReply>>;
   /** Returns a test that holds once each standby has been sent a snapshot from after this call. */
   watchSends(): () => boolean;

@@ -81,6 +81,10 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     }));
   }
 
+  markUsed(id: string): Promise<void> {
+    return this.#writeMark(id, () => ({ isUnused: false }));
+  }
+
   /** Repeats the mark of the engine's volume, which `docker volume rm` would delete without the files. */
   markVolume(id: string, name: string, isSuperseded: boolean): Promise<void> {
     return this.#writeMark(id, ({ supersededNames }) => {

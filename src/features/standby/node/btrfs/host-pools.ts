@@ -92,6 +92,13 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
     });
   }
 
+  markUsed(poolId: string): Promise<void> {
+    return this.#pools.markUsed(poolId).catch((cause: unknown) => {
+      const message = `cannot write to the pool of its volumes: ${messageOf(cause)}`;
+      throw new OperationalError("unavailable", message, { cause });
+    });
+  }
+
   async recover(signal: AbortSignal): Promise<void> {
     if (this.#unrecovered?.size !== 0 || this.#pools.unfinishedIds.size > 0)
       await this.#starts.run(() => this.#recover([], signal));
