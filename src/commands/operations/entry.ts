@@ -24,7 +24,7 @@ export const entry = defineCommand({
   usage: "[OPTIONS]",
   summary: "List the addresses to which visitors should be sent",
   details:
-    "A node is listed while it is up, not drained or held, and runs the proxy if that is enabled. " +
+    "A node is listed while it is up, not unfit, drained or held, and runs the proxy if that is enabled. " +
     "A job with --run-on entry runs at each change, for example to update DNS.",
   examples: [
     ["skein entry", "The nodes, and whether the jobs have applied the list"],

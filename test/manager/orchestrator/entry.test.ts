@@ -7,11 +7,14 @@ import {
 } from "../../../src/manager/orchestrator/entry/next-list.ts";
 import { validateNodeLabels } from "../../../src/manager/validation/validate-entry.ts";
 import {
-  type EntryList,
+  makeEngineDescription,
+  makeNodeDescription,
   NodeRole,
   NodeStatus_State,
+  type EntryList,
   type Node,
 } from "../../../src/model/generated/types.ts";
+import { withFinding } from "../../../src/model/node/findings.ts";
 import { node } from "../../support/build.ts";
 
 function host(id: string, addr: string, options: Parameters<typeof node>[1] = {}): Node {
@@ -89,4 +92,14 @@ test("entry label: a new invalid value is refused, and a stored one blocks no up
     });
     t.notThrows(() => validateNodeLabels(labelled.spec, labelled));
   }
+});
+
+test("entry list: an unfit node leaves it, unless no other node serves", (t) => {
+  const [first, second] = [host("w1", "10.0.0.1"), host("w2", "10.0.0.2")];
+  const description = makeNodeDescription({ engine: makeEngineDescription() });
+  const symptoms = [{ kind: "engineHangs", subject: "", detail: "" }] as const;
+  const unfit = withFinding({ ...first, description }, { verdict: "unfit", sinceMs: 0, symptoms });
+  const down = { ...second, status: { ...second.status, state: NodeStatus_State.DOWN } };
+  t.is(addressesAfter([first, second], [unfit, second]), "10.0.0.2");
+  t.is(addressesAfter([unfit, second], [unfit, down]), "10.0.0.1");
 });
