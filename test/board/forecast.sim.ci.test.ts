@@ -1,5 +1,10 @@
 import test from "ava";
+import { KEPT_IMAGES } from "../../src/manager/replicated-store/records/kept-images.ts";
+import type { WriteTx } from "../../src/manager/store/store.ts";
 import type { NodeFailure, RiskReport } from "../../src/model/board/risks.ts";
+import { NodeSpec_Availability, makeKeptImage } from "../../src/model/generated/types.ts";
+import { keptIdOf, keptKey } from "../../src/model/images/kept.ts";
+import { STACK_LABEL } from "../../src/model/labels/stack-labels.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
 import { runLine } from "../features/volumes/command-line.ts";
@@ -10,6 +15,10 @@ import { never } from "./scene.ts";
 
 const CREATE = "skein service create --detach --no-resolve-image --name";
 const STANDBY = { labels: { [LABELS.standby.key]: "auto" } };
+
+function inShop(key: string): string {
+  return `${CREATE} shop_${key} -l ${STACK_LABEL}=shop -l ${LABELS.composeService.key}=${key}`;
+}
 
 function reportOf({ cluster }: VolumeScene): Promise<RiskReport> {
   return cluster.sim.finish(boardOf(cluster).risks(never));
@@ -70,3 +79,62 @@ test.serial(
     t.like(await failureOf(scene, home), { services: usual.services, notes: usual.notes });
   },
 );
+
+test.serial("risks: a project's services that need the lost one are named", async (t) => {
+  const scene = await VolumeScene.up();
+  await run(scene, `${inShop("db")} busybox`);
+  await run(scene, `${inShop("api")} --replicas 3 -e URL=postgres://db/shop busybox`);
+  await run(scene, `${inShop("web")} --replicas 3 -e API=api:80 busybox`);
+  await run(scene, `${inShop("idle")} --replicas 0 -e DB_HOST=db busybox`);
+
+  const [loss, ...others] = (await failureOf(scene, scene.hostOf("shop_db"))).services;
+
+  t.deepEqual([loss!.dependents, others], [["shop_api", "shop_web"], []]);
+  t.regex(loss!.text, /shop_api, shop_web depend on it/);
+});
+
+test.serial("risks: a slow health check delays a plain service, but not a project's", async (t) => {
+  const scene = await VolumeScene.up();
+  const checked = "--health-cmd true --health-interval 60s busybox";
+  await run(scene, `${CREATE} plain ${checked}`);
+  await run(scene, `${inShop("web")} ${checked}`);
+
+  const losses = (await reportOf(scene)).nodes.flatMap(({ services }) => services);
+
+  const times = Object.fromEntries(losses.map(({ name, awayMs }) => [name, awayMs]));
+  t.deepEqual(times, { plain: 75_000, shop_web: 15_000 });
+});
+
+test.serial("risks: replicas that move leave the standby its room", async (t) => {
+  const scene = await VolumeScene.up();
+  await scene.setAvailability("w3", NodeSpec_Availability.DRAIN);
+  await run(
+    scene,
+    `${CREATE} db --standby auto --mount src=data,dst=/data --reserve-memory 4g busybox`,
+  );
+  await run(scene, `${CREATE} web --replicas 2 --reserve-memory 3g busybox`);
+  const home = scene.hostOf("db");
+
+  t.like((await failureOf(scene, home)).services, [
+    { name: "web", effect: "degraded", running: 1 },
+    { name: "db", effect: "interrupted" },
+  ]);
+  await scene.lose(home);
+  const running = scene.cluster.machines.flatMap(({ engine }) => engine.running);
+  t.deepEqual(running.map(({ task }) => task.serviceAnnotations.name).sort(), ["db", "web"]);
+});
+
+test.serial("risks: a replacement whose image is not kept needs the registry", async (t) => {
+  const scene = await VolumeScene.up();
+  const { sim, managers } = scene.cluster;
+  await run(scene, `${inShop("web")} busybox`);
+  const recordError = (tx: WriteTx): void => {
+    const id = keptIdOf(tx.services.byName("shop_web")!, tx.nodes.all()[0]);
+    KEPT_IMAGES.put(tx, keptKey(id), makeKeptImage({ ...id, error: "access is denied" }));
+  };
+  await sim.finish(managers[0]!.store.update(recordError));
+
+  const { notes } = await failureOf(scene, scene.hostOf("shop_web"));
+
+  t.is(notes[0], "shop_web may need its registry to start again, because access is denied.");
+});

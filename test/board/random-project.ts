@@ -34,7 +34,10 @@ const KINDS: readonly Kind[] = [
       labels: grouped(["ledger"]),
       mount: { readonly: true },
     });
-    return [mounting("ledger", ["ledger"], { labels }), ...prng.pick([[], [reader]])];
+    const reservations = makeResources({ memoryBytes: prng.pick([0, 2, 3]) * GIB });
+    const resources = makeResourceRequirements({ reservations });
+    const ledger = withTask(mounting("ledger", ["ledger"], { labels }), { resources });
+    return [ledger, ...prng.pick([[], [reader]])];
   },
   (prng) => [mounting("shards", ["shard-{{.Task.Slot}}"], { replicas: some(prng) })],
   () => [mounting("cache", ["cache"], { labels: { "skein.volumes": "any" } })],

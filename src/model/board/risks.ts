@@ -12,7 +12,10 @@ const SERVICE_LOSS = object(
     running: described(number, "Tasks that run once the cluster has done what it can."),
     text,
   },
-  { awayMs: described(number, "Time until an interrupted service is started again.") },
+  {
+    awayMs: described(number, "Time until an interrupted service is started and checked again."),
+    dependents: described(list(text), "Running services that need it while it is away."),
+  },
 );
 export type ServiceLoss = TypeOf<typeof SERVICE_LOSS>;
 

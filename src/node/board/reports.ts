@@ -6,6 +6,9 @@ import { Forecast, type Fate } from "../../manager/board/risks/forecast.ts";
 import { nodeFailure } from "../../manager/board/risks/node-failure.ts";
 import type { RiskView } from "../../manager/board/risks/risk-view.ts";
 import { readEntryStatus } from "../../manager/control-api/services/entry.ts";
+import { dependenciesOf } from "../../manager/orchestrator/health/dependencies.ts";
+import { isJob } from "../../manager/orchestrator/mode.ts";
+import { declaredDependencies } from "../../manager/replicated-store/records/project-records.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import { BACKUP_SETTINGS } from "../../manager/volumes/backup-records.ts";
 import { volumeView } from "../../manager/volumes/volume-records.ts";
@@ -96,6 +99,14 @@ export class Reports {
     const fates: (readonly Fate[])[] = [];
     const failures: NodeFailure[] = [];
     const slice = new TimeSlice(clock);
+    for (const service of store.view((tx) => tx.services.all())) {
+      if (forecast.running.get(service.id) === 0 || isJob(service)) continue;
+      if (slice.isExpired) await slice.renew();
+      const needed = store.view((tx) =>
+        dependenciesOf(tx, service, declaredDependencies(tx, service)),
+      );
+      forecast.dependents.add(service, needed);
+    }
     for (const node of nodes.filter((each) => !isDown(each))) {
       if (slice.isExpired) await slice.renew();
       read((view) => {

@@ -14,7 +14,7 @@ import { constraintsOf } from "../../../model/task/requirements.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { Counter } from "../../../base/object/counter.ts";
 import { groupBy } from "../../../base/object/group-by.ts";
-import { isReady } from "../../../scheduler/filters.ts";
+import { isReadyFor } from "../../../scheduler/filters.ts";
 import { Scheduler } from "../../../scheduler/scheduler.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { isJob, isPerNode } from "../../orchestrator/mode.ts";
@@ -22,9 +22,11 @@ import { mayRestart } from "../../orchestrator/restart.ts";
 import { isLive, isServing, isWanted } from "../../orchestrator/task-order.ts";
 import { successorTask } from "../../specs/successor.ts";
 import type { ReadTx } from "../../store/store.ts";
+import { keptRooms } from "../../volumes/core/kept-room.ts";
 import { volumeRuleOf } from "../../volumes/core/volume-rule.ts";
 import { currentHome } from "../../volumes/core/volume-view.ts";
 import { currentOf, isLost } from "../tiles.ts";
+import { Dependents } from "./dependents.ts";
 import { FailedView } from "./failed-view.ts";
 import { replacementTimes } from "./replacement-times.ts";
 import type { RiskView } from "./risk-view.ts";
@@ -44,7 +46,14 @@ export interface Fate {
   readonly error: string;
   /** Time from the failure until the replacement may start. */
   readonly delayMs: number;
+  /** The node that gets the replacement. */
+  readonly target?: Node | undefined;
 }
+
+/** The scheduler's results, by task id. */
+type Outcome = Readonly<Record<"errors" | "nodeIds", Map<string, string>>>;
+
+const newOutcome = (): Outcome => ({ errors: new Map(), nodeIds: new Map() });
 
 /** Runs the leader's rules for a down node, and its scheduler, on a failure that has not happened. */
 export class Forecast {
@@ -54,6 +63,7 @@ export class Forecast {
   readonly leased: Task[] = [];
   /** The entry jobs that could not run after a failure. Each task names the failed node. */
   readonly stuckJobs: Fate[] = [];
+  readonly dependents = new Dependents();
   readonly #scheduler = new Scheduler();
   readonly #nowMs: number;
 
@@ -99,14 +109,15 @@ export class Forecast {
     const movable = cases.filter(({ fate }) => fate.obstacles.length === 0);
     this.#scheduler.putNode(failed.node);
     this.#scheduler.setRestrictions((task) => volumeRuleOf(failed.view, task));
-    const errors = new Map<string, string>();
+    this.#scheduler.keepRoom(keptRooms(failed.view));
+    const outcome = newOutcome();
     // The earlier replacements get the free room.
     const waves = [...groupBy(movable, ({ placedMs }) => placedMs)];
     for (const [, wave] of waves.sort(([left], [right]) => left - right))
       this.#place(
         failed,
         wave.map(({ next }) => next),
-        errors,
+        outcome,
       );
     if (entry.nodes.some(({ nodeId, isListed }) => isListed && nodeId === node.id))
       for (const job of entry.jobs.flatMap(({ name }) => tx.services.byName(name) ?? []))
@@ -114,17 +125,18 @@ export class Forecast {
     for (const { next } of movable) this.#scheduler.removeTask(next.id);
     this.#scheduler.putNode(node);
     return cases.map(({ next, fate }) => {
-      const error = errors.get(next.id);
-      return error === undefined ? fate : { ...fate, obstacles: ["room"], error };
+      const error = outcome.errors.get(next.id);
+      if (error !== undefined) return { ...fate, obstacles: ["room"], error };
+      return { ...fate, target: tx.nodes.get(outcome.nodeIds.get(next.id) ?? "") };
     });
   }
 
   #tryJob(tx: ReadTx, failed: FailedView, service: Service): void {
     const next = this.#replacementOf(tx, service, makeTask({ id: service.id }));
-    const errors = new Map<string, string>();
-    this.#place(failed, [next], errors);
+    const outcome = newOutcome();
+    this.#place(failed, [next], outcome);
     this.#scheduler.removeTask(next.id);
-    const error = errors.get(next.id);
+    const error = outcome.errors.get(next.id);
     if (error === undefined) return;
     const obstacles = [isConstrained(failed, next) ? "constraint" : "room"] as const;
     const task = { ...next, nodeId: failed.node.id };
@@ -140,7 +152,7 @@ export class Forecast {
   }
 
   /** Like the leader, it tries again if an earlier placement has given a task's volume another home. */
-  #place(failed: FailedView, tasks: readonly Task[], errors: Map<string, string>): void {
+  #place(failed: FailedView, tasks: readonly Task[], { errors, nodeIds }: Outcome): void {
     const byId = new Map(tasks.map((task) => [task.id, task]));
     for (let pending = tasks; pending.length > 0;) {
       for (const task of pending) this.#scheduler.putTask(task, this.#nowMs);
@@ -148,6 +160,7 @@ export class Forecast {
       for (const { taskId, explanation } of round.unschedulable) errors.set(taskId, explanation);
       pending = round.placements.flatMap(({ taskId, nodeId }) => {
         errors.delete(taskId);
+        nodeIds.set(taskId, nodeId);
         const task = byId.get(taskId);
         return !task || failed.claim(task, nodeId) ? [] : task;
       });
@@ -156,9 +169,9 @@ export class Forecast {
 }
 
 /** True if no remaining node satisfies the task's constraints. */
-function isConstrained({ view }: FailedView, { spec }: Task): boolean {
-  const constraints = constraintsOf(spec);
-  const admits = (node: Node): boolean => isReady(node) && satisfiesAll(node, constraints);
+function isConstrained({ view }: FailedView, task: Task): boolean {
+  const constraints = constraintsOf(task.spec);
+  const admits = (node: Node): boolean => isReadyFor(node, task) && satisfiesAll(node, constraints);
   return constraints.length > 0 && !view.nodes.all().some(admits);
 }
 

@@ -4,6 +4,7 @@ import type { DataLoss, NodeFailure, ServiceLoss } from "../../../model/board/ri
 import { compareNames, counted, figure } from "../../../model/board/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import type { Node, Service, Task } from "../../../model/generated/types.ts";
+import { keepingObstacle } from "../../../model/images/kept.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
 import { isServing } from "../../orchestrator/task-order.ts";
@@ -13,6 +14,7 @@ import { lossOf } from "../data/copies.ts";
 import { spareManagers } from "../problems/cluster-problems.ts";
 import { serviceName } from "../rows.ts";
 import { entryOutlook } from "./entry-risks.ts";
+import { uncheckedMs } from "./first-check.ts";
 import type { Fate, Forecast } from "./forecast.ts";
 import { homelessFiles } from "./homeless-files.ts";
 import { patienceNotes } from "./patience-notes.ts";
@@ -45,15 +47,18 @@ export function nodeFailure(
       const left = forecast.running.get(service.id) - gone.filter(isServing).length;
       return serviceLoss(view, { service, fates: here, gone, left, keepsQuorum }) ?? [];
     })
+    .map((loss) => forecast.dependents.extend(loss))
     .sort(
       (a, b) =>
         EFFECTS.indexOf(a.effect) - EFFECTS.indexOf(b.effect) || compareNames(a.name, b.name),
     );
-  const movedTasks = keepsQuorum ? fates.filter(isReplaced).length : 0;
+  const replaced = keepsQuorum ? fates.filter(isReplaced) : [];
+  const movedTasks = replaced.length;
   const unplaced = fates.filter(({ obstacles }) => obstacles.includes("room")).length;
   const entry = entryOutlook(view, node.id, keepsQuorum, forecast.stuckJobs);
   const notes = [
-    ...(keepsQuorum ? patienceNotes(view, fates.filter(isReplaced)) : []),
+    ...imageNotes(view, node.id, replaced),
+    ...patienceNotes(view, replaced),
     unplaced > 0 && `The other nodes lack room for ${counted(unplaced, "task")}.`,
     unplaced === 0 &&
       movedTasks > 0 &&
@@ -79,8 +84,32 @@ export function isReplaced({ obstacles }: Fate): boolean {
   return obstacles.length === 0;
 }
 
+/** Returns the time until the first replacement can get requests. */
 export function roundedDelayMs(fates: readonly Fate[]): number {
-  return Math.ceil(Math.min(...fates.map(({ delayMs }) => delayMs)) / STEP_MS) * STEP_MS;
+  const leastMs = Math.min(...fates.map((fate) => fate.delayMs + checkWaitMs(fate)));
+  return Math.ceil(leastMs / STEP_MS) * STEP_MS;
+}
+
+function checkWaitMs({ task, target }: Fate): number {
+  return target ? uncheckedMs(task, target) : 0;
+}
+
+/** Names the services whose replacements start only if a registry has their image. */
+function imageNotes(
+  { kept }: RiskView,
+  failedId: string,
+  replaced: readonly Fate[],
+): readonly string[] {
+  return [...groupBy(replaced, ({ service }) => service)]
+    .flatMap(([service, own]) => {
+      const obstacle = own
+        .map(({ target }) => target && keepingObstacle(kept, service, target, failedId))
+        .find(Boolean);
+      return obstacle
+        ? `${serviceName(service)} may need its registry to start again, because ${obstacle}.`
+        : [];
+    })
+    .sort();
 }
 
 interface Impact {
@@ -106,7 +135,12 @@ function serviceLoss(view: RiskView, impact: Impact): ServiceLoss | undefined {
   const share = `runs ${figure(running)} of ${counted(left + gone.length, "replica")}, because ${reason}`;
   if (left > 0) return isShort ? { ...loss, effect: "degraded", text: share } : undefined;
   const awayMs = roundedDelayMs(replaced);
-  const text = `is away for about ${durationText(awayMs)}, plus its start${isShort ? `. It then ${share}` : ""}`;
+  const checkMs = Math.min(...replaced.map(checkWaitMs));
+  const check =
+    checkMs > STEP_MS
+      ? `. That includes ${durationText(checkMs)} until its first health check`
+      : "";
+  const text = `is away for about ${durationText(awayMs)}, plus its start${check}${isShort ? `. It then ${share}` : ""}`;
   return { ...loss, effect: isShort ? "degraded" : "interrupted", awayMs, text };
 }
 
