@@ -35,6 +35,7 @@ export async function stopDaemon(cluster: SimCluster, machine: SimMachine): Prom
   const [member, { process }] = [cluster.memberOf(machine), machine];
   if (!member || !process) return;
   const stop = async (): Promise<void> => {
+    await member.prolongLeases?.();
     await member.manager?.transferLeadership();
     await announceStop(() => member.dialManager(), process, member.assignedTasks());
   };

@@ -1,6 +1,7 @@
 import type { Deadline } from "../../src/model/node/leases.ts";
 import type { Watchdog } from "../../src/worker/engine/engine.ts";
 import type { SimEngineHost } from "./engine.ts";
+import { SimGates } from "./gates.ts";
 import type { Simulation } from "./simulation.ts";
 
 /** The real watchdog polls, and asks the engine. */
@@ -8,6 +9,7 @@ const LATE_MS = 500;
 
 /** A host's watchdog. It outlives the daemon, and its deadlines last until a reboot. */
 export class SimWatchdog implements Watchdog {
+  readonly gates: SimGates;
   readonly #sim: Simulation;
   readonly #engine: SimEngineHost;
   readonly #deadlines = new Map<string, Deadline>();
@@ -18,6 +20,7 @@ export class SimWatchdog implements Watchdog {
   constructor(sim: Simulation, engine: SimEngineHost) {
     this.#sim = sim;
     this.#engine = engine;
+    this.gates = new SimGates(engine);
   }
 
   nowMs(): number {
@@ -29,8 +32,10 @@ export class SimWatchdog implements Watchdog {
   }
 
   set(taskId: string, deadline: Deadline): void {
-    this.clear(taskId);
+    this.#cancel(taskId);
     this.#deadlines.set(taskId, deadline);
+    // The real one kills a task whose gate is not closed. Here, the gate alone must be enough.
+    if (deadline.isGated) return;
     const engine = this.#engine;
     const at = (ms: number, act: () => void): (() => void) =>
       this.#sim.schedule(Math.max(0, ms - this.nowMs()) / this.rate + LATE_MS, act);
@@ -44,9 +49,14 @@ export class SimWatchdog implements Watchdog {
   }
 
   clear(taskId: string): void {
+    this.#cancel(taskId);
+    this.#deadlines.delete(taskId);
+    this.gates.remove(taskId);
+  }
+
+  #cancel(taskId: string): void {
     for (const cancel of this.#cancels.get(taskId) ?? []) cancel();
     this.#cancels.delete(taskId);
-    this.#deadlines.delete(taskId);
   }
 
   async ready(): Promise<void> {

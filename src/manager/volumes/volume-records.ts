@@ -1,3 +1,4 @@
+import { TASK_LEASES } from "../replicated-store/records/lease-records.ts";
 import type { VolumeView } from "./core/volume-view.ts";
 import {
   AwaitedHomeCodec,
@@ -42,6 +43,7 @@ export function volumeView(tx: ReadTx): VolumeView {
     standbys: () => STANDBYS.keys(tx).flatMap((id) => STANDBYS.get(tx, id) ?? []),
     standbyOf: (id) => STANDBYS.get(tx, id),
     missingImagesOn: (nodeId) => MISSING_IMAGES.get(tx, nodeId),
+    leaseOf: (taskId) => TASK_LEASES.get(tx, taskId),
     awaitedHomeOf: (nodeId) => AWAITED_HOMES.get(tx, nodeId),
   };
 }

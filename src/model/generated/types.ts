@@ -24,6 +24,9 @@ export function makeRenewLeasesRequest(fields: Partial<RenewLeasesRequest> = {})
 export interface LeaseClaim {
   readonly taskId: string;
   readonly isHeld: boolean;
+  readonly isGated: boolean;
+  readonly heldMs: number;
+  readonly isStopping: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -33,6 +36,9 @@ export function makeLeaseClaim(fields: Partial<LeaseClaim> = {}): LeaseClaim {
   return {
     taskId: "",
     isHeld: false,
+    isGated: false,
+    heldMs: 0,
+    isStopping: false,
     ...fields,
   };
 }
@@ -55,6 +61,8 @@ export interface LeaseResult {
   readonly taskId: string;
   readonly leaseMs: number;
   readonly refusal: string;
+  readonly allowsGate: boolean;
+  readonly mayResume: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -65,6 +73,8 @@ export function makeLeaseResult(fields: Partial<LeaseResult> = {}): LeaseResult 
     taskId: "",
     leaseMs: 0,
     refusal: "",
+    allowsGate: false,
+    mayResume: false,
     ...fields,
   };
 }
@@ -2655,6 +2665,8 @@ export interface TaskLease {
   readonly holdMs: number;
   readonly hostname: string;
   readonly renewedMs: number;
+  readonly isGated: boolean;
+  readonly epoch: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2670,6 +2682,8 @@ export function makeTaskLease(fields: Partial<TaskLease> = {}): TaskLease {
     holdMs: 0,
     hostname: "",
     renewedMs: 0,
+    isGated: false,
+    epoch: 0,
     ...fields,
   };
 }

@@ -18,12 +18,16 @@ const DEFAULT_GRACE_MS = 10_000;
 const MAX_CLOCK_RATIO = 1.1;
 /** Time for the watchdog to notice the deadline, and for SIGKILL to take effect. */
 const KILL_MARGIN_MS = 5_000;
+/** Time for the packets that have passed a gate to arrive. */
+const GATE_MARGIN_MS = 1_000;
 
 /** The times at which a node stops a task, on the watchdog's clock. */
 export interface Deadline {
   /** End of the lease: the task gets its stop signal. */
   readonly stopAtMs: number;
   readonly killAtMs: number;
+  /** If true, the task keeps running behind its closed gate. If that is not closed, it is killed at `stopAtMs`. */
+  readonly isGated?: boolean;
 }
 
 /** True for `skein.standby=auto`, which implies `skein.at-most-one`. */
@@ -41,6 +45,30 @@ export function needsLease({ serviceAnnotations }: Task): boolean {
 
 export function deadlineOf(task: Task, stopAtMs: number): Deadline {
   return { stopAtMs, killAtMs: stopAtMs + expiryGraceMs(task) };
+}
+
+/** Returns the deadline after a grant until `grantedMs`. An earlier, longer lease stays in force. */
+export function extendedDeadline(
+  task: Task,
+  current: Deadline | undefined,
+  grantedMs: number,
+  isGated: boolean,
+): Deadline {
+  const stopAtMs = Math.max(grantedMs, current?.stopAtMs ?? 0);
+  if (isGated) return { ...deadlineOf(task, stopAtMs), isGated };
+  // The managers have allowed no grace period after a gated lease.
+  const allowedMs = current?.isGated ? current.stopAtMs : (current?.killAtMs ?? 0);
+  return { stopAtMs, killAtMs: Math.max(allowedMs, deadlineOf(task, grantedMs).killAtMs) };
+}
+
+/** Returns how long after a renewal the managers assume that a gate may still be open. */
+export function gatedLifetimeMs(leaseMs: number): number {
+  return Math.ceil(leaseMs * MAX_CLOCK_RATIO) + GATE_MARGIN_MS;
+}
+
+/** Returns the gated lease for a restart of the daemon: the longest that a recovery also waits for. */
+export function restartLeaseMs(task: Task, leaseMs: number): number {
+  return Math.floor((leaseLifetimeMs(task, leaseMs) - GATE_MARGIN_MS) / MAX_CLOCK_RATIO);
 }
 
 /** Returns how long after a renewal the managers assume that the task may still run. */

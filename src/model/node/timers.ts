@@ -20,7 +20,7 @@ export const RESTART_GRACE_MS = 15_000;
 export const ENTRY_LEAVE_MS = 5_000;
 /** Outlasts a brief interruption of the network, during which a replacement would run beside the task. */
 export const SINGLE_REPLICA_PATIENCE_MS = 10_000;
-/** The lease of `standby: auto`. Outlasts an election or a restart of skeind, and lets a failover end within a minute. */
+/** The lease of `standby: auto`. Outlasts an election or a restart of skeind, and lets a failover end within 30 s. */
 export const FAILOVER_PATIENCE_MS = 20_000;
 /** Default of `skein.patience`, for tasks with data, global services and jobs. */
 export const DEFAULT_PATIENCE_MS = 30_000;

@@ -23,7 +23,7 @@ import type { Encryption } from "../../worker/network/sync/wireguard-sync.ts";
 import { SKEIN_VERSION } from "../../base/version.ts";
 import { FEATURES, RELEASE_FEATURES, featureLabels } from "../../model/node/features.ts";
 import { HostKernel } from "../../worker/network/kernel/host-kernel.ts";
-import { realPrograms } from "../../worker/network/kernel/programs.ts";
+import { outputOf, realPrograms } from "../../worker/network/kernel/programs.ts";
 import type { RunRules } from "../../worker/engine/create/host-ports.ts";
 
 /** First major version of Docker Engine with `EnableIPv4`. */
@@ -64,7 +64,15 @@ export function openEngine(
     const runRules: RunRules = (script, signal) => kernel.runRules("host", script, signal);
     const directory = join(options.memoryDirectory, `${nodeId}.leases`);
     // A container's first process takes all others with it when it ends.
-    const watchdog = pid === 1 ? undefined : new HostWatchdog({ ...deps, directory, socketPath });
+    const watchdog =
+      pid === 1
+        ? undefined
+        : new HostWatchdog({
+            ...deps,
+            directory,
+            socketPath,
+            run: (...call) => outputOf(run, ...call),
+          });
     return new DockerEngine({
       ...deps,
       ...directories,

@@ -162,6 +162,7 @@ export class Supervisor {
     const running = this.#detachMember();
     if (!running) return;
     const { member } = running;
+    await member.prolongLeases?.();
     // Transferring leadership first saves the cluster an election timeout.
     await member.manager?.transferLeadership();
     await announceStop(() => member.dialManager(), this.#deps, member.assignedTasks());

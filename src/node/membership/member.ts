@@ -74,6 +74,8 @@ export class Member implements ManagerHost {
   addManager: ((address: string) => void) | undefined;
   /** Stops all tasks for a shutdown of the host. Undefined until the agent has started. */
   shutDown: ((host: Omit<ShutdownHooks, "transferLeadership">) => Promise<void>) | undefined;
+  /** Call it before the daemon stops. Undefined until the agent has started. */
+  prolongLeases: (() => Promise<void>) | undefined;
   attachments: ContainerAttachments | undefined;
   /** Channel of the agent's latest session, which closes it. */
   sessionChannel: Channel | undefined;

@@ -104,7 +104,8 @@ function runMemberAgent(
       member.attachments = standalone;
       deps.onStatusChange?.();
     },
-    onStarted: (shutDown) => {
+    onStarted: (shutDown, prolongLeases) => {
+      member.prolongLeases = prolongLeases;
       const transferLeadership = async (): Promise<void> => member.manager?.transferLeadership();
       member.shutDown = (host) => shutDown({ ...host, transferLeadership });
     },

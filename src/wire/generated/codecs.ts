@@ -60,6 +60,18 @@ export function writeLeaseClaim(w: Writer, m: model.LeaseClaim): Writer {
     w.uint32(16);
     w.bool(m.isHeld);
   }
+  if (m.isGated) {
+    w.uint32(24);
+    w.bool(m.isGated);
+  }
+  if (m.heldMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.heldMs);
+  }
+  if (m.isStopping) {
+    w.uint32(40);
+    w.bool(m.isStopping);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -68,6 +80,9 @@ export function readLeaseClaim(r: Reader, end: number, depth: number): model.Lea
   rt.checkDepth(depth);
   let taskId: model.LeaseClaim["taskId"] = "";
   let isHeld: model.LeaseClaim["isHeld"] = false;
+  let isGated: model.LeaseClaim["isGated"] = false;
+  let heldMs: model.LeaseClaim["heldMs"] = 0;
+  let isStopping: model.LeaseClaim["isStopping"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -83,6 +98,21 @@ export function readLeaseClaim(r: Reader, end: number, depth: number): model.Lea
         isHeld = r.bool();
         break;
       }
+      case 3: {
+        rt.checkWire(tag, 0);
+        isGated = r.bool();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        heldMs = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        isStopping = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -92,6 +122,9 @@ export function readLeaseClaim(r: Reader, end: number, depth: number): model.Lea
   return {
     taskId,
     isHeld,
+    isGated,
+    heldMs,
+    isStopping,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -147,6 +180,14 @@ export function writeLeaseResult(w: Writer, m: model.LeaseResult): Writer {
     w.uint32(26);
     w.string(m.refusal);
   }
+  if (m.allowsGate) {
+    w.uint32(32);
+    w.bool(m.allowsGate);
+  }
+  if (m.mayResume) {
+    w.uint32(40);
+    w.bool(m.mayResume);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -156,6 +197,8 @@ export function readLeaseResult(r: Reader, end: number, depth: number): model.Le
   let taskId: model.LeaseResult["taskId"] = "";
   let leaseMs: model.LeaseResult["leaseMs"] = 0;
   let refusal: model.LeaseResult["refusal"] = "";
+  let allowsGate: model.LeaseResult["allowsGate"] = false;
+  let mayResume: model.LeaseResult["mayResume"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -176,6 +219,16 @@ export function readLeaseResult(r: Reader, end: number, depth: number): model.Le
         refusal = r.string();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 0);
+        allowsGate = r.bool();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        mayResume = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -186,6 +239,8 @@ export function readLeaseResult(r: Reader, end: number, depth: number): model.Le
     taskId,
     leaseMs,
     refusal,
+    allowsGate,
+    mayResume,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -9080,6 +9135,14 @@ export function writeTaskLease(w: Writer, m: model.TaskLease): Writer {
     w.uint32(64);
     rt.writeInt64(w, m.renewedMs);
   }
+  if (m.isGated) {
+    w.uint32(72);
+    w.bool(m.isGated);
+  }
+  if (m.epoch !== 0) {
+    w.uint32(80);
+    rt.writeInt64(w, m.epoch);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9094,6 +9157,8 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
   let holdMs: model.TaskLease["holdMs"] = 0;
   let hostname: model.TaskLease["hostname"] = "";
   let renewedMs: model.TaskLease["renewedMs"] = 0;
+  let isGated: model.TaskLease["isGated"] = false;
+  let epoch: model.TaskLease["epoch"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9139,6 +9204,16 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
         renewedMs = rt.readUint64(r);
         break;
       }
+      case 9: {
+        rt.checkWire(tag, 0);
+        isGated = r.bool();
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 0);
+        epoch = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9154,6 +9229,8 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
     holdMs,
     hostname,
     renewedMs,
+    isGated,
+    epoch,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -86,7 +86,7 @@ export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly onManagersLoaded: (add: (address: string) => void) => void;
   /** Called once standalone containers can be attached. */
   readonly onStandalone: (standalone: StandaloneNetworks) => void;
-  /** Called with a function that stops all tasks for a shutdown of the host. */
-  readonly onStarted?: (shutDown: ShutDown) => void;
+  /** Called with functions that prepare a shutdown of the host, and a stop of only the daemon. */
+  readonly onStarted?: (shutDown: ShutDown, prolongLeases: () => Promise<void>) => void;
   readonly options?: Partial<AgentOptions>;
 }

@@ -89,8 +89,9 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
     { ...deps, log, options },
     { journal, reporter, tasks, pulls, logs, passages, orders, managers, standalone, ...standby },
   );
-  deps.onStarted?.((hooks) =>
-    shutDown({ tasks, reporter, sessions, pools, clock, log }, hooks, signal),
+  deps.onStarted?.(
+    (hooks) => shutDown({ tasks, reporter, sessions, pools, clock, log }, hooks, signal),
+    () => tasks.leases.prolong(signal),
   );
   await runConcurrently(signal, [
     (inner) => journal.run(inner),

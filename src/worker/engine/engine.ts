@@ -19,6 +19,7 @@ import type { Labels } from "../../model/labels/schema/label.ts";
 import type { RestartPermit } from "../../model/task/restart-policy.ts";
 import type { TaskFile } from "../../model/task/task-file.ts";
 import type { MeasuredDisk } from "./disks/measure.ts";
+import type { Gates } from "./gates.ts";
 import { LEASE_EXPIRED } from "../../model/status/stored-texts.ts";
 
 /**
@@ -133,6 +134,7 @@ export function checkPermit(permits: RestartPermits | undefined, task: Task): vo
  * start that is delayed after that check fails.
  */
 export interface Watchdog {
+  readonly gates?: Gates | undefined;
   /** Time on the host's clock, which continues across restarts of this daemon. */
   nowMs(): number;
   /** Deadlines last until they are cleared, or the host reboots. */

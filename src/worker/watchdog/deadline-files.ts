@@ -4,10 +4,14 @@ import { join } from "node:path";
 import { pid as ownPid } from "node:process";
 import { errnoOf } from "../../base/errors.ts";
 import type { Deadline } from "../../model/node/leases.ts";
+import type { GateState } from "./gate-state.ts";
 
 const DEADLINE = ".deadline";
 const EXPIRED = ".expired";
+const GATE = ".gate";
 const PID_FILE = "watchdog.pid";
+/** Has the pid too, if the watchdog knows gates. One of an earlier release stops a gated task. */
+const GATES_PID_FILE = "gates.pid";
 
 /** Time since the host's boot. All processes share it, and it includes time spent in suspend. */
 export function bootTimeMs(): number {
@@ -32,8 +36,9 @@ export class DeadlineFiles {
       if (!name.endsWith(DEADLINE)) continue;
       const taskId = name.slice(0, -DEADLINE.length);
       const text = this.#read(taskId + EXPIRED) ?? this.#read(name);
-      const [stopAtMs = 0, killAtMs = 0] = text?.split(" ").map((each) => Number(each) || 0) ?? [];
-      if (text !== undefined) deadlines.set(taskId, { stopAtMs, killAtMs });
+      const [stopAtMs = 0, killAtMs = 0, gated] =
+        text?.split(" ").map((each) => Number(each) || 0) ?? [];
+      if (text !== undefined) deadlines.set(taskId, { stopAtMs, killAtMs, isGated: gated === 1 });
     }
     return deadlines;
   }
@@ -42,8 +47,22 @@ export class DeadlineFiles {
     return existsSync(join(this.directory, taskId + EXPIRED));
   }
 
-  write(taskId: string, { stopAtMs, killAtMs }: Deadline): void {
-    this.#write(taskId + DEADLINE, `${stopAtMs} ${killAtMs}`);
+  write(taskId: string, { stopAtMs, killAtMs, isGated }: Deadline): void {
+    this.#write(taskId + DEADLINE, `${stopAtMs} ${killAtMs}${isGated ? " 1" : ""}`);
+  }
+
+  hasGate(taskId: string): boolean {
+    return existsSync(join(this.directory, taskId + GATE));
+  }
+
+  readGate(taskId: string): GateState | undefined {
+    const [containerId, pid, closesAtMs, identity] = this.#read(taskId + GATE)?.split("\n") ?? [];
+    if (containerId === undefined || identity === undefined) return undefined;
+    return { containerId, pid: Number(pid), closesAtMs: Number(closesAtMs), identity };
+  }
+
+  writeGate(taskId: string, { containerId, pid, closesAtMs, identity }: GateState): void {
+    this.#write(taskId + GATE, [containerId, pid, closesAtMs, identity].join("\n"));
   }
 
   markExpired(taskId: string, { stopAtMs, killAtMs }: Deadline): void {
@@ -52,14 +71,19 @@ export class DeadlineFiles {
   }
 
   remove(taskId: string): void {
-    for (const suffix of [DEADLINE, EXPIRED]) this.#remove(taskId + suffix);
+    for (const suffix of [DEADLINE, EXPIRED, GATE]) this.#remove(taskId + suffix);
   }
 
   readPid(): number | undefined {
     return Number(this.#read(PID_FILE)) || undefined;
   }
 
+  knowsGates(pid: number | undefined): boolean {
+    return Number(this.#read(GATES_PID_FILE)) === pid;
+  }
+
   writePid(pid: number): void {
+    this.#write(GATES_PID_FILE, String(pid));
     this.#write(PID_FILE, String(pid));
   }
 

@@ -6,8 +6,14 @@ import { pathOf, type DockerHttp, type DockerRequest } from "../engine/docker/do
 import { containerView, type ContainerView } from "../engine/docker/docker-views.ts";
 import type { JsonView } from "../engine/json-view.ts";
 import { bootTimeMs, type DeadlineFiles } from "./deadline-files.ts";
+import { awakeTimeMs, isClosed } from "./gate-state.ts";
 
 type Step = "check" | "stop" | "kill";
+
+/** `docker restart` leaves no process for a moment, and then one without a gate. */
+const RESTART_MS = 30_000;
+/** A daemon of an earlier release renews the lease, but does not open the gate. */
+const NEGLECT_MS = 15_000;
 
 export interface GuardDeps {
   readonly http: DockerHttp;
@@ -24,6 +30,8 @@ export class Guard {
   #running: ContainerView | undefined;
   readonly #inFlight = new Set<Step>();
   #isDone = false;
+  #watchUntilMs = 0;
+  #neglectedSinceMs: number | undefined;
 
   constructor(deps: GuardDeps, taskId: string, deadline: Deadline) {
     this.#deps = deps;
@@ -39,14 +47,37 @@ export class Guard {
   /** Takes the next step, without waiting for the engine. `deadline` is undefined to stop the task now. */
   poll(deadline: Deadline | undefined): void {
     const nowMs = bootTimeMs();
-    if (!this.#hasExpired) {
-      this.#deadline = deadline ?? broughtForward(this.#deadline, nowMs);
-      this.#hasExpired = nowMs >= this.#deadline.stopAtMs;
-      if (this.#hasExpired) this.#markExpired();
-    }
+    if (!this.#hasExpired) this.#follow(deadline, nowMs);
     if (this.#isDone) return;
     if (this.#running && this.#hasExpired) this.#stop(this.#running, nowMs);
     if (!this.#running || this.#hasExpired) this.#once("check", () => this.#check());
+  }
+
+  #follow(deadline: Deadline | undefined, nowMs: number): void {
+    this.#deadline =
+      deadline && !this.#isGateNeglected(deadline, nowMs)
+        ? deadline
+        : broughtForward(this.#deadline, nowMs);
+    const { stopAtMs, isGated } = this.#deadline;
+    if (nowMs < stopAtMs) return;
+    if (isGated) {
+      const { files } = this.#deps;
+      if (isClosed(files.readGate(this.#taskId))) return;
+      // The daemon extends the deadline before it opens the gate.
+      if (files.readAll().get(this.#taskId)?.stopAtMs !== stopAtMs) return;
+      this.#deadline = { stopAtMs, killAtMs: stopAtMs };
+      this.#watchUntilMs = nowMs + RESTART_MS;
+    }
+    this.#hasExpired = true;
+    this.#markExpired();
+  }
+
+  #isGateNeglected({ isGated }: Deadline, nowMs: number): boolean {
+    const { files } = this.#deps;
+    const gate = !isGated && files.hasGate(this.#taskId) && files.readGate(this.#taskId);
+    const isShut = gate && gate.closesAtMs < awakeTimeMs();
+    this.#neglectedSinceMs = isShut ? (this.#neglectedSinceMs ?? nowMs) : undefined;
+    return nowMs - (this.#neglectedSinceMs ?? nowMs) > NEGLECT_MS;
   }
 
   #markExpired(): void {
@@ -62,7 +93,7 @@ export class Guard {
     const hadExpired = this.#hasExpired;
     const filters = JSON.stringify({ label: [`${TASK_ID_LABEL}=${this.#taskId}`] });
     const listed = await this.#call({ path: pathOf("/containers/json", { all: "true", filters }) });
-    let isOver = hadExpired;
+    let isOver = hadExpired && bootTimeMs() >= this.#watchUntilMs;
     for (const item of listed.items()) {
       const path = `/containers/${item.at("Id").text()}`;
       const container = containerView(await this.#call({ path: `${path}/json` }), TASK_ID_LABEL);
@@ -114,7 +145,9 @@ function killProcess(container: ContainerView): void {
   }
 }
 
-function broughtForward({ stopAtMs, killAtMs }: Deadline, nowMs: number): Deadline {
+function broughtForward({ stopAtMs, killAtMs, isGated }: Deadline, nowMs: number): Deadline {
+  // A task behind a closed gate has not used its grace period yet.
+  if (isGated) return { stopAtMs: nowMs, killAtMs: nowMs + killAtMs - stopAtMs };
   const earlierMs = Math.max(0, stopAtMs - nowMs);
   return { stopAtMs: Math.min(stopAtMs, nowMs), killAtMs: killAtMs - earlierMs };
 }

@@ -7,10 +7,12 @@ import type { Deadline } from "../../model/node/leases.ts";
 import { SerialQueue } from "../../system/async/serial-queue.ts";
 import type { Context } from "../../system/context.ts";
 import { RepeatedWarning } from "../../system/repeated-warning.ts";
+import { DockerHttp } from "../engine/docker/docker-http.ts";
 import type { Watchdog } from "../engine/engine.ts";
 import { IN_MEMORY } from "../engine/memory-files.ts";
 import { startProgram } from "../engine/start-program.ts";
 import { DeadlineFiles, bootTimeMs, unlessMissing } from "./deadline-files.ts";
+import { HostGates, type HostGatesDeps } from "./host-gates.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../../bin/watchdog.js", import.meta.url));
 /** As `ps` shows it. It does not contain "skeind", so `pkill skeind` spares it. */
@@ -25,10 +27,13 @@ export interface HostWatchdogOptions extends Pick<Context, "clock" | "log"> {
   /** On a tmpfs, and private to this node. */
   readonly directory: string;
   readonly socketPath: string;
+  /** Without it, tasks get no gates. */
+  readonly run?: HostGatesDeps["run"];
 }
 
 /** The daemon's side of the watchdog: writes the deadlines, and keeps the process running. */
 export class HostWatchdog implements Watchdog {
+  readonly gates: HostGates | undefined;
   readonly #options: HostWatchdogOptions;
   readonly #files: DeadlineFiles;
   readonly #deadlines: Map<string, Deadline>;
@@ -40,6 +45,8 @@ export class HostWatchdog implements Watchdog {
     this.#options = options;
     this.#files = new DeadlineFiles(options.directory);
     this.#deadlines = this.#load();
+    const { run } = options;
+    this.gates = run && new HostGates({ files: this.#files, run, pidOf: this.#pidOf });
     void this.#supervise();
   }
 
@@ -63,6 +70,7 @@ export class HostWatchdog implements Watchdog {
   clear(taskId: string): void {
     this.#access(() => this.#files.remove(taskId));
     this.#deadlines.delete(taskId);
+    this.gates?.forget(taskId);
   }
 
   ready(): Promise<void> {
@@ -91,6 +99,16 @@ export class HostWatchdog implements Watchdog {
   close(): void {
     this.#lifetime.abort();
   }
+
+  readonly #pidOf: HostGatesDeps["pidOf"] = async (containerId, signal) => {
+    const http = new DockerHttp(this.#options);
+    try {
+      const container = await http.call({ path: `/containers/${containerId}/json` }, signal);
+      return container.at("State", "Pid").number();
+    } finally {
+      http.close();
+    }
+  };
 
   /** A task whose deadline cannot be read is stopped. Other tasks must not be affected. */
   #load(): Map<string, Deadline> {
@@ -121,10 +139,12 @@ export class HostWatchdog implements Watchdog {
     this.#isSupervising = false;
   }
 
-  /** False for a zombie and after SIGSTOP. Source: proc_pid_stat(5). */
+  /** False for a zombie, after SIGSTOP, and for one that is too old. Source: proc_pid_stat(5). */
   #isRunning(): boolean {
     return this.#access(() => {
       const pid = this.#files.readPid();
+      const hasGated = [...this.#deadlines.values()].some(({ isGated }) => isGated);
+      if (hasGated && !this.#files.knowsGates(pid)) return false;
       const stat = pid && unlessMissing(() => readFileSync(`/proc/${pid}/stat`, "utf8"));
       return new RegExp(`^\\d+ \\(${WATCHDOG_TITLE}\\) [RSD]`).test(String(stat));
     });

@@ -41,18 +41,36 @@ export function withLabel(spec: ServiceSpec, key: string, value: string): Servic
   return { ...spec, annotations: { ...spec.annotations, labels } };
 }
 
-/** Fails the run if any engine starts a container while one that it must follow runs on any engine. */
-export function watchWriters({ machines }: SimCluster, areRivals = excludes): void {
+/**
+ * Fails the run if a container starts, or its gate opens again, while one that it must follow runs on any
+ * engine. Only a task of `standby: auto` may still run, on another host and behind a closed gate.
+ */
+export function watchWriters({ machines, sim }: SimCluster, areRivals = excludes): void {
   for (const { name: host, engine } of machines) {
+    const overlapOf = (task: Task): string | undefined =>
+      machines.flatMap(({ name, engine: { running, watchdog } }) =>
+        running
+          .map((container) => container.task)
+          .filter((other) => (name !== host || other.id !== task.id) && areRivals(other, task))
+          .filter((other) => name === host || mustStop(other) || !watchdog.gates.isClosed(other.id))
+          .map((other) => `${task.id} while ${other.id} runs on ${name}`),
+      )[0];
     const { onStart } = engine;
     engine.onStart = (task): void => {
       onStart(task);
-      for (const machine of machines) {
-        const rival = machine.engine.running.find((other) => areRivals(other.task, task));
-        assert(!rival, `${host} starts ${task.id} while ${rival?.task.id} runs on ${machine.name}`);
-      }
+      const overlap = overlapOf(task);
+      assert(overlap === undefined, `${host} starts ${overlap}`);
     };
+    engine.watchdog.gates.reopenListeners.push((task) => {
+      const overlap = overlapOf(task);
+      // The agent would catch an exception here.
+      sim.schedule(0, () => assert(overlap === undefined, `${host} reopens ${overlap}`));
+    });
   }
+}
+
+function mustStop({ serviceAnnotations: { labels } }: Task): boolean {
+  return LABELS.standby.read(labels) !== "auto" || LABELS.atMostOne.read(labels);
 }
 
 function excludes(running: Task, starting: Task): boolean {

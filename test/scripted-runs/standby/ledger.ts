@@ -61,6 +61,10 @@ export class Ledger {
       }
     });
     for (const machine of cluster.machines) {
+      machine.engine.watchdog.gates.reopenListeners.push(({ id, serviceAnnotations }) => {
+        const isReplaced = serviceAnnotations.name === "db" && machine !== this.#writer;
+        cluster.sim.schedule(0, () => assert(!isReplaced, `${id} resumes on a former home`));
+      });
       const { onStart } = machine.engine;
       machine.engine.onStart = (task) => {
         onStart(task);

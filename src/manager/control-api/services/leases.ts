@@ -2,6 +2,7 @@ import {
   makeLeaseResult,
   type LeaseClaim,
   type LeaseResult,
+  type Node,
   type RenewLeasesRequest,
   type TaskLease,
 } from "../../../model/generated/types.ts";
@@ -12,6 +13,7 @@ import { RecoveryAgeCodec } from "../../../wire/generated/codecs.ts";
 import { AgentsService } from "../../../wire/generated/services.ts";
 import {
   findLeaseWait,
+  gatedLease,
   mayHaveLease,
   newLease,
   renewedLease,
@@ -28,6 +30,7 @@ import type { ReadTx, Store, WriteTx } from "../../store/store.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 import { LEASE_WAIT } from "../../../model/status/stored-texts.ts";
 import { isLeaseWithheld } from "../../recovery/withheld-leases.ts";
+import { gateObstacle } from "../../volumes/core/gated-leases.ts";
 import { volumeView } from "../../volumes/volume-records.ts";
 
 const RECOVERY_AGE = new ResourceKind("skein.v1.RecoveryAge", RecoveryAgeCodec);
@@ -74,7 +77,7 @@ export class Leases {
     });
   }
 
-  /** Returns the time until the task has certainly stopped. It is not positive once it has. */
+  /** Returns the time until the task has certainly stopped or lost its network. It is not positive once it has. */
   remainingMs(tx: ReadTx, taskId: string): number {
     return this.#find(tx, taskId)?.remainingMs ?? 0;
   }
@@ -86,23 +89,38 @@ export class Leases {
       if (lease?.nodeId === nodeId) removeLease(tx, lease);
     }
     const recoveredMs = this.#recordRecoveryAge(tx);
-    const view = volumeView(tx);
-    return request.claims.map((claim) => {
-      const { taskId } = claim;
-      if (isLeaseWithheld(view, node, tx.tasks.get(taskId)))
-        return makeLeaseResult({ taskId, refusal: `${LEASE_WAIT}: its node has reported a fault` });
-      const own = this.#find(tx, taskId);
-      const outcome =
-        own?.lease.nodeId === nodeId && (claim.isHeld || recoveredMs >= own.lease.holdMs)
-          ? renewedLease(tx, own)
-          : this.#acquire(tx, nodeId, claim, recoveredMs);
-      if (typeof outcome === "string") return makeLeaseResult({ taskId, refusal: outcome });
-      // A node also claims a lease that has run out, until its engine confirms the task's end.
-      const renewedMs =
-        own && !claim.isHeld ? own.lease.renewedMs : Math.floor(this.#deps.clock.wallMs());
-      putLease(tx, { ...outcome, renewedMs });
-      return makeLeaseResult({ taskId, leaseMs: outcome.leaseMs });
-    });
+    return request.claims.map((claim) =>
+      makeLeaseResult({ taskId: claim.taskId, ...this.#grant(tx, node, claim, recoveredMs) }),
+    );
+  }
+
+  #grant(tx: WriteTx, node: Node, claim: LeaseClaim, recoveredMs: number): Partial<LeaseResult> {
+    const [view, task, epoch] = [volumeView(tx), tx.tasks.get(claim.taskId), this.#deps.epoch()];
+    if (isLeaseWithheld(view, node, task))
+      return { refusal: `${LEASE_WAIT}: its node has reported a fault` };
+    const found = this.#find(tx, claim.taskId);
+    const own = found?.lease.nodeId === node.id ? found : undefined;
+    const isCurrent = task !== undefined && mayHaveLease(task);
+    const mayResume = isCurrent && isResumable(own, epoch);
+    const isUsable = claim.isHeld || (claim.isGated && mayResume);
+    if (claim.isGated && !isUsable) return { refusal: `${LEASE_WAIT}: its lease has run out` };
+    const outcome =
+      own && (isUsable || recoveredMs >= own.lease.holdMs)
+        ? renewedLease(tx, own)
+        : this.#acquire(tx, node.id, claim, recoveredMs);
+    if (typeof outcome === "string") return { refusal: outcome };
+    const allowsGate = isCurrent && gateObstacle(view, task) === undefined;
+    const lease =
+      own && allowsGate && claim.isGated
+        ? { ...gatedLease(task, outcome, own, claim), epoch }
+        : outcome;
+    putLease(tx, { ...lease, renewedMs: this.#renewedMs(own, isUsable) });
+    return { leaseMs: lease.leaseMs, allowsGate, mayResume };
+  }
+
+  /** A node also claims a lease that has run out, until its engine confirms the task's end. */
+  #renewedMs(own: TimedLease | undefined, isUsable: boolean): number {
+    return own && !isUsable ? own.lease.renewedMs : Math.floor(this.#deps.clock.wallMs());
   }
 
   /** Returns the lease to store, or the reason for a refusal. */
@@ -153,4 +171,9 @@ export class Leases {
     if (ageMs > 2 * storedMs) RECOVERY_AGE.put(tx, RECOVERY_KEY, { epoch, ageMs });
     return Math.max(storedMs, ageMs);
   }
+}
+
+/** Every write that relies on the end of a lease deletes it, but a recovery may have lost that write. */
+function isResumable(own: TimedLease | undefined, epoch: number): boolean {
+  return own?.lease.isGated === true && own.lease.epoch === epoch;
 }

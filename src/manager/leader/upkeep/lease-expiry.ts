@@ -1,4 +1,6 @@
 import type { TaskLease } from "../../../model/generated/types.ts";
+import { needsLease } from "../../../model/node/leases.ts";
+import { mayHaveLease } from "../../orchestrator/moves/leases.ts";
 import { TASK_LEASES, removeLease } from "../../replicated-store/records/lease-records.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
@@ -13,6 +15,7 @@ export function leaseExpiry({ clock }: LoopDeps): Reconciler {
     allKeys: (tx) => TASK_LEASES.keys(tx),
 
     keysFor(change) {
+      if (change.kind === "task") return needsLease(change.object) ? [change.object.id] : [];
       const taskId = TASK_LEASES.keyChangedBy(change);
       return taskId === undefined ? [] : [taskId];
     },
@@ -25,7 +28,9 @@ export function leaseExpiry({ clock }: LoopDeps): Reconciler {
       firstSeenMs.set(lease, sinceMs);
       const remainingMs = sinceMs + lease.holdMs - nowMs;
       if (remainingMs > 0) return remainingMs;
-      removeLease(tx, lease);
+      // A task behind a gate may resume, unless a promotion deletes its lease first.
+      const task = lease.isGated ? tx.tasks.get(taskId) : undefined;
+      if (!task || !mayHaveLease(task)) removeLease(tx, lease);
       return undefined;
     },
   };

@@ -1,7 +1,19 @@
 import { durationText } from "../../../model/duration-text.ts";
-import type { Service, Task, TaskLease } from "../../../model/generated/types.ts";
+import {
+  makeTask,
+  type LeaseClaim,
+  type Service,
+  type Task,
+  type TaskLease,
+} from "../../../model/generated/types.ts";
 import { patienceMs } from "../../../model/labels/service-options.ts";
-import { MIN_LEASE_MS, leaseLifetimeMs, needsLease } from "../../../model/node/leases.ts";
+import {
+  gatedLifetimeMs,
+  leaseLifetimeMs,
+  MIN_LEASE_MS,
+  needsLease,
+  restartLeaseMs,
+} from "../../../model/node/leases.ts";
 import { nodeName, type ClusterView } from "../explain/cluster-view.ts";
 import { isLive, isWanted } from "../task-order.ts";
 import { updatesStartFirst } from "./replacement.ts";
@@ -9,7 +21,7 @@ import { LEASE_WAIT } from "../../../model/status/stored-texts.ts";
 
 export interface TimedLease {
   readonly lease: TaskLease;
-  /** Time until the lease's task has certainly stopped. Not positive once it has. */
+  /** Time until the lease's task has certainly stopped or lost its network. Not positive once it has. */
   readonly remainingMs: number;
 }
 
@@ -36,6 +48,8 @@ export function newLease(view: ClusterView, task: Task, service: Service): TaskL
     leaseMs,
     holdMs: leaseLifetimeMs(task, leaseMs),
     renewedMs: 0,
+    isGated: false,
+    epoch: 0,
   };
 }
 
@@ -43,9 +57,43 @@ export function newLease(view: ClusterView, task: Task, service: Service): TaskL
 export function renewedLease(view: ClusterView, { lease, remainingMs }: TimedLease): TaskLease {
   const task = view.tasks.get(lease.taskId);
   const service = task && view.services.get(task.serviceId);
-  if (!task || !service) return lease;
+  // The grace period of a gated task is at most the default.
+  if (!task || !service) return lease.isGated ? withoutGate(lease) : lease;
   const renewed = newLease(view, task, service);
   return { ...renewed, holdMs: Math.max(renewed.holdMs, Math.ceil(remainingMs)) };
+}
+
+function withoutGate(lease: TaskLease): TaskLease {
+  const holdMs = Math.max(lease.holdMs, leaseLifetimeMs(makeTask(), lease.leaseMs));
+  return { ...lease, holdMs, isGated: false };
+}
+
+/** Takes the time for a stop out of `renewed`, because the node has a gate. */
+export function gatedLease(
+  task: Task,
+  renewed: TaskLease,
+  { lease, remainingMs }: TimedLease,
+  { isStopping, heldMs }: LeaseClaim,
+): TaskLease {
+  const leaseMs = isStopping ? restartLeaseMs(task, renewed.leaseMs) : renewed.leaseMs;
+  // A new gate also enforces the lease that the node already has.
+  const promisedMs =
+    !lease.isGated && lease.leaseMs === renewed.leaseMs
+      ? Math.min(remainingMs, gatedLifetimeMs(heldMs))
+      : remainingMs;
+  const holdMs = Math.max(gatedLifetimeMs(leaseMs), Math.ceil(promisedMs));
+  return { ...renewed, leaseMs, holdMs, isGated: true };
+}
+
+/** Returns how long a successor usually waits after the last renewal. `lease` is the task's stored one. */
+export function expectedHoldMs(
+  view: ClusterView,
+  task: Task,
+  service: Service,
+  lease: TaskLease | undefined,
+): number {
+  const { leaseMs, holdMs } = newLease(view, task, service);
+  return lease?.isGated ? gatedLifetimeMs(leaseMs) : holdMs;
 }
 
 /** Returns why the task cannot have its first lease yet, if anything prevents it. */

@@ -6,6 +6,7 @@ import type {
   Service,
   Standby,
   Task,
+  TaskLease,
   VolumeHome,
   VolumeInventory,
   MissingImages,
@@ -33,6 +34,7 @@ export interface VolumeView {
   readonly standbys?: () => readonly Standby[];
   readonly standbyOf?: (id: string) => Standby | undefined;
   readonly missingImagesOn?: (nodeId: string) => MissingImages | undefined;
+  readonly leaseOf?: (taskId: string) => TaskLease | undefined;
   readonly awaitedHomeOf?: (nodeId: string) => AwaitedHome | undefined;
 }
 

@@ -1,7 +1,19 @@
 import { OperationalError, messageOf } from "../../../base/errors.ts";
-import { TaskState, type LeaseResult, type Task } from "../../../model/generated/types.ts";
-import { MAX_LEASES_PER_CALL, deadlineOf, needsLease } from "../../../model/node/leases.ts";
+import {
+  TaskState,
+  type LeaseClaim,
+  type LeaseResult,
+  type Task,
+} from "../../../model/generated/types.ts";
+import { isUnleasedNeighbour } from "../../../model/node/lease-gate.ts";
+import {
+  deadlineOf,
+  extendedDeadline,
+  MAX_LEASES_PER_CALL,
+  needsLease,
+} from "../../../model/node/leases.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
+import { Condition } from "../../../system/async/condition.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import type { Context } from "../../../system/context.ts";
@@ -9,6 +21,7 @@ import { RepeatedWarning } from "../../../system/repeated-warning.ts";
 import type { Channel } from "../../../system/rpc.ts";
 import { AgentsService } from "../../../wire/generated/services.ts";
 import { holdsLease, type Engine, type Watchdog } from "../../engine/engine.ts";
+import { TaskGates } from "./task-gates.ts";
 
 /** Each renewal is a write to the Raft log. */
 const RENEWALS_PER_LEASE = 10;
@@ -16,6 +29,8 @@ const RENEWALS_PER_LEASE = 10;
 const MAX_RENEWAL_MS = 10_000;
 const RETRY_MS = 500;
 const TIMEOUT_MS = 5_000;
+/** Delays a stop of the daemon. Outlasts the search for a new leader. */
+const PROLONG_MS = 3_000;
 
 export interface TaskLeasesDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Pick<Engine, "list" | "watchdog">;
@@ -25,7 +40,7 @@ export interface TaskLeasesDeps extends Pick<Context, "clock" | "log"> {
 
 /**
  * Holds a lease for each task with `skein.at-most-one`, from before its start until the engine
- * confirms its end. The watchdog stops a task whose lease runs out.
+ * confirms its end. The watchdog stops a task whose lease runs out, unless a gate has closed its network.
  */
 export class TaskLeases {
   readonly #deps: TaskLeasesDeps;
@@ -36,10 +51,23 @@ export class TaskLeases {
   readonly #released = new Set<string>();
   readonly #renewWake = new Wake();
   readonly #endingWake = new Wake();
+  readonly #gates: TaskGates;
+  /** Tasks that must not start while one with the same volume relies on its gate. */
+  readonly #waitingNeighbours = new Set<string>();
+  /** Tasks with a neighbour that the leader may not have known when it answered the request in flight. */
+  readonly #withNewNeighbour = new Set<string>();
+  #stop: "requested" | "granted" | undefined;
+  readonly #renewed = new Condition();
 
   constructor(deps: TaskLeasesDeps) {
     this.#deps = deps;
     this.#watchdog = deps.engine.watchdog;
+    this.#gates = new TaskGates({
+      ...deps,
+      gates: this.#watchdog?.gates,
+      onWorking: () => this.#renewWake.set(),
+      onStuck: (task) => this.#watchdog && this.#expire(this.#watchdog, task),
+    });
   }
 
   /** Throws if the task needs a lease that this node could not enforce. */
@@ -53,6 +81,7 @@ export class TaskLeases {
 
   /** Claims the task's lease. Returns false until it is granted. */
   mayStart(task: Task): boolean {
+    if (this.#mustAwaitNeighbours(task)) return false;
     if (!needsLease(task) || !this.#watchdog) return true;
     this.#claim(task);
     return this.#watchdog.get(task.id) !== undefined;
@@ -63,6 +92,7 @@ export class TaskLeases {
     const watchdog = this.#watchdog;
     if (!needsLease(task) || !watchdog) return;
     const { state } = task.status;
+    // A reboot erases the deadlines and ends the containers. After any other loss, the task must stop.
     if (state === TaskState.RUNNING && !watchdog.get(task.id)) this.#expire(watchdog, task);
     if (watchdog.get(task.id)) this.#claim(task);
     if (isTerminal(state)) this.#end(task.id);
@@ -70,6 +100,16 @@ export class TaskLeases {
 
   onRemoved(taskId: string): void {
     if (this.#claimed.has(taskId) || this.#watchdog?.get(taskId)) this.#end(taskId);
+  }
+
+  /** Obtains longer leases, so that the gates stay open during a restart of the daemon. */
+  async prolong(signal: AbortSignal): Promise<void> {
+    if (![...this.#claimed.keys()].some((taskId) => this.#isGated(taskId))) return;
+    this.#stop = "requested";
+    this.#renewWake.set();
+    const timeout = { clock: this.#deps.clock, ms: PROLONG_MS };
+    await this.#renewed.within(() => this.#stop === "granted", signal, timeout);
+    await this.#gates.settled();
   }
 
   /** Releases the leases of containers that have stopped, until `signal` aborts. */
@@ -118,7 +158,8 @@ export class TaskLeases {
   async #renewOnce(channel: Channel, watchdog: Watchdog, signal: AbortSignal): Promise<number> {
     const claims = [...this.#claimed.keys()]
       .slice(0, MAX_LEASES_PER_CALL)
-      .map((taskId) => ({ taskId, isHeld: holdsLease(watchdog, taskId) }));
+      .map((taskId) => this.#claimOf(watchdog, taskId));
+    this.#withNewNeighbour.clear();
     const releasedTaskIds = [...this.#released].slice(0, MAX_LEASES_PER_CALL);
     const sentAtMs = watchdog.nowMs();
     const { results } = await withDeadline(this.#deps.clock, TIMEOUT_MS, signal, (deadline) =>
@@ -126,25 +167,58 @@ export class TaskLeases {
     );
     for (const taskId of releasedTaskIds) this.#released.delete(taskId);
     for (const result of results) this.#apply(watchdog, result, sentAtMs);
+    if (claims.some(({ isStopping }) => isStopping)) this.#stop = "granted";
+    this.#renewed.changed();
+    for (const taskId of this.#waitingNeighbours) this.#deps.onResponse(taskId, "");
+    this.#waitingNeighbours.clear();
     const delaysMs = results.map(({ leaseMs }) => leaseMs / RENEWALS_PER_LEASE);
     return Math.max(RETRY_MS, Math.min(MAX_RENEWAL_MS, ...delaysMs));
   }
 
-  #apply(watchdog: Watchdog, { taskId, leaseMs, refusal }: LeaseResult, sentAtMs: number): void {
-    const task = this.#claimed.get(taskId);
-    if (!task) return;
-    const current = watchdog.get(taskId);
-    // The watchdog may have begun to stop the task.
-    if (current && !holdsLease(watchdog, taskId)) return;
-    const stopAtMs = sentAtMs + leaseMs;
-    if (stopAtMs > (current?.stopAtMs ?? watchdog.nowMs()))
-      watchdog.set(taskId, deadlineOf(task, stopAtMs));
-    if (!current) this.#deps.onResponse(taskId, refusal);
+  #claimOf(watchdog: Watchdog, taskId: string): LeaseClaim {
+    const { stopAtMs = 0, isGated = false } = watchdog.get(taskId) ?? {};
+    const heldMs = Math.max(0, Math.ceil(stopAtMs - watchdog.nowMs()));
+    return { taskId, isHeld: heldMs > 0, isGated, heldMs, isStopping: this.#stop !== undefined };
   }
 
-  /** A reboot erases the deadlines and ends the containers. After any other loss, the task must stop. */
+  #apply(watchdog: Watchdog, result: LeaseResult, sentAtMs: number): void {
+    const task = this.#claimed.get(result.taskId);
+    if (!task) return;
+    const current = watchdog.get(task.id);
+    if (current && !holdsLease(watchdog, task.id)) {
+      // The watchdog may have begun to stop the task.
+      if (!current.isGated) return;
+      if (!result.mayResume) return this.#expire(watchdog, task);
+    }
+    const { leaseMs, allowsGate, refusal } = result;
+    const grantedMs = sentAtMs + leaseMs;
+    if (grantedMs > watchdog.nowMs()) {
+      const hasNewGate = this.#gates.isWorking(task.id) && !this.#withNewNeighbour.has(task.id);
+      const isGated = allowsGate && (current?.isGated === true || hasNewGate);
+      const deadline = extendedDeadline(task, current, grantedMs, isGated);
+      watchdog.set(task.id, deadline);
+      this.#gates.onGrant(task, { untilMs: deadline.stopAtMs, leaseMs, allowsGate });
+      if (isGated && !current?.isGated) this.#renewWake.set();
+    }
+    if (!current) this.#deps.onResponse(task.id, refusal);
+  }
+
+  /** The leader knows of the task, so its next grant ends the reliance on those gates. */
+  #mustAwaitNeighbours(task: Task): boolean {
+    const holders = [...this.#claimed.values()].filter((each) => isUnleasedNeighbour(each, task));
+    for (const { id } of holders) this.#withNewNeighbour.add(id);
+    if (!holders.some(({ id }) => this.#isGated(id))) return false;
+    this.#waitingNeighbours.add(task.id);
+    return true;
+  }
+
+  #isGated(taskId: string): boolean {
+    return this.#watchdog?.get(taskId)?.isGated === true;
+  }
+
+  /** Has the watchdog stop the task now. */
   #expire(watchdog: Watchdog, task: Task): void {
-    this.#claim(task);
+    if (!this.#claimed.has(task.id)) this.#claim(task);
     try {
       watchdog.set(task.id, deadlineOf(task, watchdog.nowMs()));
     } catch (error) {
@@ -158,9 +232,8 @@ export class TaskLeases {
       this.#ending.delete(task.id);
       this.#released.delete(task.id);
     }
-    if (this.#claimed.has(task.id)) return;
+    if (!this.#claimed.has(task.id)) this.#renewWake.set();
     this.#claimed.set(task.id, task);
-    this.#renewWake.set();
   }
 
   #end(taskId: string): void {
@@ -172,6 +245,7 @@ export class TaskLeases {
     // The task may have been assigned again during the engine's call.
     if (!this.#ending.has(taskId)) return;
     this.#watchdog?.clear(taskId);
+    this.#gates.forget(taskId);
     this.#ending.delete(taskId);
     this.#claimed.delete(taskId);
     this.#released.add(taskId);
