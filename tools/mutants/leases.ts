@@ -8,6 +8,10 @@ const RULES = { ...LEASES, file: "src/manager/orchestrator/moves/leases.ts" };
 const LEADER = { ...LEASES, file: "src/manager/control-api/services/leases.ts" };
 const AGENT = { ...LEASES, file: "src/worker/agent/tasks/task-leases.ts" };
 const TIMES = { ...LEASES, file: "src/model/node/leases.ts" };
+const GATED = {
+  tests: ["build/test/scripted-runs/standby/gate.sim.long.test.js"],
+  profile: "standby",
+};
 
 /** Bugs that let two containers of an at-most-one service run at once. */
 export const LEASE_MUTANTS: readonly Mutant[] = [
@@ -81,5 +85,21 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     find: "return hasExpired ?",
     replace: "return false ?",
     ...LEASES,
+  },
+  {
+    name: "gated lease without the gate",
+    bug: "The former home answers its clients after the promotion.",
+    file: "src/worker/agent/tasks/task-gates.ts",
+    find: "gates.open({ taskId: task.id, containerId, untilMs }, never)",
+    replace: "Promise.resolve()",
+    ...GATED,
+  },
+  {
+    name: "gated lease resumed after a recovery",
+    bug: "A task answers again although the recovered log may lack its failover.",
+    file: LEADER.file,
+    find: " && own.lease.epoch === epoch",
+    replace: "",
+    ...GATED,
   },
 ];

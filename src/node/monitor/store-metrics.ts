@@ -86,6 +86,7 @@ export class StoreMetrics {
       gauge("skein_update_pulls", "Pulls ahead of updates, one per service and node.", pulls),
       gauge("skein_canary_updates", "Updates that are not promoted yet.", canariesByPhase(tx)),
       gauge("skein_task_leases", "Leases of at-most-one tasks.", TASK_LEASES.keys(tx).length),
+      gauge("skein_gated_leases", "Leases whose end closes a network.", gatedLeaseCount(tx)),
       gauge(
         "skein_autoscaling_blocked",
         "Services that cannot follow their load.",
@@ -185,4 +186,8 @@ function blockedScaling(tx: ReadTx): readonly Sample[] {
     { reason },
     obstacles.filter((each) => each === reason).length,
   ]);
+}
+
+function gatedLeaseCount(tx: ReadTx): number {
+  return TASK_LEASES.keys(tx).filter((taskId) => TASK_LEASES.get(tx, taskId)?.isGated).length;
 }

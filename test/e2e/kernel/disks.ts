@@ -43,7 +43,7 @@ exec "$@"`;
 
 /** Returns the guest's command line for a program of this folder. */
 export function withDisks(
-  program: "first-boot" | "second-boot" | "standby-boot",
+  program: "first-boot" | "second-boot" | "standby-boot" | "gate-boot",
 ): readonly string[] {
   const path = `build/test/e2e/kernel/${program}.js`;
   return ["sh", "-ec", MOUNT_SCRIPT, "mount", process.execPath, path];

@@ -7,13 +7,16 @@ import {
 } from "../../../src/model/generated/types.ts";
 import { shutDown } from "../../simulator/shut-down.ts";
 import { databaseSpec } from "./ledger.ts";
-import { Scene } from "./scene.ts";
+import { Scene, withoutGates } from "./scene.ts";
 
 const { NONE, ANY } = RestartPolicy_RestartCondition;
 
 function sceneWith(mode: string, policy: Partial<RestartPolicy>): Promise<Scene> {
   const spec = databaseSpec(mode);
-  return Scene.up({ ...spec, task: { ...spec.task, restart: makeRestartPolicy(policy) } });
+  return Scene.up(
+    { ...spec, task: { ...spec.task, restart: makeRestartPolicy(policy) } },
+    withoutGates,
+  );
 }
 
 /** Returns true if the database runs again. */

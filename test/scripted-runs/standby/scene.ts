@@ -7,6 +7,11 @@ import type { SimMachine } from "../../simulator/machine.ts";
 import { Ledger, databaseSpec } from "./ledger.ts";
 import { conditionOf } from "../../../src/model/node/condition.ts";
 
+/** For `Scene.up`: the nodes stop a task at the end of its lease. */
+export function withoutGates({ cluster }: VolumeScene): void {
+  for (const { engine } of cluster.machines) engine.watchdog.gates.isBroken = true;
+}
+
 /** A manager and three workers, with the service `db` under the checks of a `Ledger`. */
 export class Scene {
   readonly volumes: VolumeScene;

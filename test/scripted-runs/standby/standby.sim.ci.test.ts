@@ -11,7 +11,7 @@ import { VolumeScene } from "../../features/volumes/scene.ts";
 import { mounting } from "../../support/volumes.ts";
 import { VOLUMES, databaseSpec } from "./ledger.ts";
 import { shutDown } from "../../simulator/shut-down.ts";
-import { Scene } from "./scene.ts";
+import { Scene, withoutGates } from "./scene.ts";
 
 test.serial(
   "standby: auto starts the database within a minute, despite a long grace period",
@@ -37,8 +37,8 @@ test.serial(
   },
 );
 
-test.serial("standby: a home that is cut off has stopped before the standby starts", async (t) => {
-  const scene = await Scene.up();
+test.serial("standby: a home without a gate has stopped before the standby starts", async (t) => {
+  const scene = await Scene.up(undefined, withoutGates);
   const [home, { hostname: standby }] = [scene.home, await scene.status()];
 
   scene.isolate(home);
@@ -59,7 +59,7 @@ test.serial("standby: a short outage of the home loses nothing", async (t) => {
   const { home } = scene;
 
   scene.machine(home).losePower();
-  await scene.advance(25_000);
+  await scene.advance(18_000);
   await scene.volumes.recover(home);
 
   t.is(scene.home, home);

@@ -65,6 +65,13 @@ for (const [container, isRunning, graceMs, request] of [
   });
 }
 
+test.serial("watchdog: a task whose gate is not closed gets no grace period", async (t) => {
+  const { watchdog, untilChanged } = await setUp(t, true);
+  const stopAtMs = watchdog.nowMs();
+  watchdog.set("t1", { stopAtMs, killAtMs: stopAtMs + HOUR_MS, isGated: true });
+  t.deepEqual(await untilChanged(), ["POST /containers/c1/kill"]);
+});
+
 test.serial("watchdog: a frozen one is replaced, and SIGTERM stops the tasks", async (t) => {
   const { watchdog, files, changes, lease, untilChanged } = await setUp(t, true);
   lease(HOUR_MS);

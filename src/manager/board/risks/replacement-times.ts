@@ -3,7 +3,7 @@ import { needsLease } from "../../../model/node/leases.ts";
 import { HEARTBEAT_MS, MISSED_HEARTBEATS } from "../../../model/node/timers.ts";
 import { durationMs } from "../../../model/time.ts";
 import { downPatienceMs } from "../../orchestrator/moves/down-node.ts";
-import { newLease } from "../../orchestrator/moves/leases.ts";
+import { expectedHoldMs } from "../../orchestrator/moves/leases.ts";
 import type { ReadTx } from "../../store/store.ts";
 import type { FailedView } from "./failed-view.ts";
 
@@ -25,7 +25,7 @@ export function replacementTimes(
   const downMs = MISSED_HEARTBEATS * (durationMs(period, 0) || HEARTBEAT_MS);
   const leaseMsOf = (task: Task): number => {
     const service = needsLease(task) ? tx.services.get(task.serviceId) : undefined;
-    return service ? newLease(tx, task, service).holdMs : 0;
+    return service ? expectedHoldMs(tx, task, service, failed.view.leaseOf?.(task.id)) : 0;
   };
   // A failover waits for the leases of all tasks on its volumes, and then replaces them at once.
   const failoverMs = new Map<string, number>();

@@ -3,6 +3,7 @@ import { serve, type Route } from "../../../system/rpc.ts";
 import { ExplanationsService } from "../../../wire/generated/services.ts";
 import type { ClusterView } from "../../orchestrator/explain/cluster-view.ts";
 import { explainService, explainTask } from "../../orchestrator/explain/explain.ts";
+import { explainLeases } from "../../volumes/core/gated-leases.ts";
 import type { ControlDeps } from "../control-deps.ts";
 import { invalid, notFound } from "../../validation/refuse.ts";
 import { featureConflicts } from "../../../model/node/feature-gate.ts";
@@ -113,7 +114,11 @@ function explainVolumes(tx: ReadTx, serviceId: string): readonly string[] {
     ...volumeNotes(view, service),
     ...standbyNotes(view, service),
   ].toSorted((a, b) => Number(b.isWarning) - Number(a.isWarning));
-  return [...risks, ...notes.slice(0, MAX_VOLUME_NOTES).map(({ text }) => text)];
+  return [
+    ...risks,
+    ...notes.slice(0, MAX_VOLUME_NOTES).map(({ text }) => text),
+    ...explainLeases(view, service).slice(0, MAX_VOLUME_NOTES),
+  ];
 }
 
 function explainBackups(tx: ReadTx, serviceId: string): readonly string[] {

@@ -3,7 +3,7 @@ import { TaskState, type Task } from "../../../model/generated/types.ts";
 import { isShutDown } from "../../../model/node/condition.ts";
 import { WithheldStarts } from "../../../model/task/withheld-starts.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { needsLease } from "../../../model/node/leases.ts";
+import { failsOverAlone, needsLease } from "../../../model/node/leases.ts";
 import { isHeld, isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { isJobTask } from "../mode.ts";
 import { downPatienceMs, exhaustedReplacementOf, isPinned } from "../moves/down-node.ts";
@@ -23,7 +23,8 @@ export function explainHold(view: ClusterView, task: Task): string | undefined {
 
 /** Says what will happen to a task that is still wanted on a down node. */
 export function explainSilence(view: ClusterView, task: Task): string {
-  const limit = needsLease(task) ? " and stops it when its lease runs out" : "";
+  const ending = failsOverAlone(task.serviceAnnotations.labels) ? "disconnects or stops" : "stops";
+  const limit = needsLease(task) ? ` and ${ending} it when its lease runs out` : "";
   const state = hasStopped(task.status) ? "has stopped" : "may still be running";
   const cause = isShutDown(view.nodes.get(task.nodeId)) ? " for a shutdown or reboot" : limit;
   const start = `${slotName(view, task)} ${state} on ${nodeName(view, task.nodeId)}, which is down${cause}`;

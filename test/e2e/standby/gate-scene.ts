@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { IMAGE } from "../rig/engine-image.ts";
+import { until } from "../rig/shell.ts";
+import type { Daemon } from "../skein/daemon.ts";
+import { PATIENCE, StandbyScene } from "./scene.ts";
+
+const CLIENT = fileURLToPath(new URL("echo-client.js", import.meta.url));
+const PORT = "5000";
+
+export type Replies = () => Promise<readonly number[]>;
+
+/** An echo server `shop_db` with `standby: auto` and the volume `db`. */
+export class GateScene extends StandbyScene {
+  async deploy(home: Daemon): Promise<void> {
+    const [constraint, port] = [`node.hostname==${home.name}`, `published=${PORT},target=${PORT}`];
+    const flags = `--detach --name shop_db --stop-signal SIGKILL --standby auto --mount src=db,dst=/data`;
+    await this.skein(
+      `service create ${flags} --publish mode=host,${port} --constraint ${constraint} ${IMAGE} nc -ll -p ${PORT} -e cat`,
+    );
+    await this.cluster.untilRunning(this.manager, "shop_db", 1);
+    await this.skein(`service update --detach --constraint-rm ${constraint} shop_db`);
+  }
+
+  async untilGated(): Promise<void> {
+    const isGated = async (): Promise<boolean> =>
+      (await this.skein("explain shop_db")).includes("closes its network");
+    await until("the task has a gate", isGated, PATIENCE);
+  }
+
+  /** Identifies the server's process, once one runs on that host. */
+  async processOn(daemon: Daemon): Promise<string> {
+    let id = "";
+    const runs = async (): Promise<boolean> =>
+      ([id = ""] = await this.cluster.containersOn(daemon, "shop_db")).length > 0;
+    await until(`the server runs on ${daemon.name}`, runs, PATIENCE);
+    return daemon.host.docker("inspect", "--format", "{{.Id}} {{.State.Pid}}", id);
+  }
+
+  /** Starts a client on the server's host. Returns a function that reads the times of its replies. */
+  async connect({ host }: Daemon): Promise<Replies> {
+    const path = join(host.directory, `replies-${Date.now()}`);
+    await writeFile(path, "");
+    await host.spawn([process.execPath, CLIENT, host.address, PORT, path]);
+    const replies: Replies = async () =>
+      (await readFile(path, "utf8")).split("\n").slice(0, -1).map(Number);
+    await until("the client has a reply", async () => (await replies()).length > 0, PATIENCE);
+    return replies;
+  }
+
+  /** Cuts the home off with a client on it, and leaves only its kernel to act. Returns the times as a text. */
+  async failOverFromFrozen(home: Daemon): Promise<string> {
+    const standby = await this.untilCopied("db");
+    await this.untilGated();
+    const [server, replies] = [await this.processOn(home), await this.connect(home)];
+    const watchdog = await watchdogOf(home);
+    home.pause();
+    process.kill(watchdog, "SIGSTOP");
+    const cutMs = Date.now();
+    await this.cut(home);
+
+    await this.processOn(standby);
+    const [servedMs = 0] = await (await this.connect(standby))();
+    assert.equal(await this.processOn(home), server, "nothing has stopped the old server");
+    const promotedMs = (await this.volume("db")).failover!.atMs;
+    process.kill(watchdog, "SIGCONT");
+    home.resume();
+    await this.heal(home);
+    const hasStopped = async (): Promise<boolean> =>
+      (await this.cluster.containersOn(home, "shop_db")).length === 0;
+    await until("the old server has stopped", hasStopped, PATIENCE);
+
+    const lastMs = (await replies()).at(-1)!;
+    const times = `last reply after ${lastMs - cutMs} ms, promotion ${promotedMs - cutMs}, new server ${servedMs - cutMs}`;
+    assert.ok(cutMs < lastMs && lastMs < promotedMs, times);
+    return times;
+  }
+}
+
+async function watchdogOf({ stateDirectory }: Daemon): Promise<number> {
+  const state = await readFile(join(stateDirectory, "state.json"), "utf8");
+  const { nodeId } = JSON.parse(state) as { nodeId: string };
+  return Number(await readFile(`/dev/shm/skein/${nodeId}.leases/watchdog.pid`, "utf8"));
+}
