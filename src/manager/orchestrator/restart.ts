@@ -234,7 +234,8 @@ function isStopping(task: Task): boolean {
  * stop it, which is its last change, so that it delays a slot only once.
  */
 function silentWriterMs(task: Task, predecessor: Task, patienceMs: number): number {
-  if (!writesStorage(predecessor.spec)) return 0;
+  // A task with a lease waits for that of its predecessor instead.
+  if (!writesStorage(predecessor.spec) || (needsLease(task) && needsLease(predecessor))) return 0;
   const passedMs = createdAtMs(task) - timestampMs(predecessor.meta.updatedAt);
   return patienceMs - Math.max(0, passedMs);
 }
