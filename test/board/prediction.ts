@@ -98,7 +98,7 @@ async function checkFailure(
 /** Counts the running containers by service name. */
 function runningTasks(machines: readonly SimMachine[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const { task } of machines.flatMap(({ engine }) => engine.running)) {
+  for (const { task } of machines.flatMap(({ engine }) => engine.answering)) {
     const { name } = task.serviceAnnotations;
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }

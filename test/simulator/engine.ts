@@ -128,6 +128,11 @@ export class SimEngineHost {
     return this.containers.filter(({ phase }) => phase === "running");
   }
 
+  /** The running containers that clients can reach. Only they can confirm a write. */
+  get answering(): readonly SimContainer[] {
+    return this.running.filter(({ task }) => !this.watchdog.gates.isClosed(task.id));
+  }
+
   /** Creates the engine client for one agent process. */
   connect(process: SimProcess): SimEngine {
     return new SimEngine(this, process);

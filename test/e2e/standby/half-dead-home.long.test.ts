@@ -1,5 +1,7 @@
+import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { REBOOT_MS } from "../../../src/model/node/timers.ts";
+import { until } from "../rig/shell.ts";
 import { countOf, counterOn, counterTests, untilCounting } from "./counter.ts";
 
 const sceneTest = await counterTests();
@@ -21,10 +23,13 @@ sceneTest("a stopped daemon is waited for, and a dead engine is not", "auto", as
   t.is((await scene.volume("shop_data")).failover, undefined);
 
   await scene.untilCopied("shop_data");
+  const pid = await home.host.docker("inspect", "--format", "{{.State.Pid}}", container);
   await home.host.killEngine();
   await counterOn(standby);
   const lastOnHome = (): Promise<string> =>
     home.host.exec(["sh", "-c", "tail -n 1 /run/skein-pools/*/live/shop_data/data/log"]);
+  // Behind its closed gate, the old task still has its grace period.
+  await until("the old task has ended", async () => !existsSync(`/proc/${pid}/ns/net`));
   const last = await lastOnHome();
   await untilCounting(scene);
   await untilCounting(scene);

@@ -58,7 +58,7 @@ export class ConfirmedWrites {
 
   get writers(): readonly SimMachine[] {
     return this.#cluster.machines.filter(({ engine }) =>
-      engine.running.some(({ task }) => isDatabase(task)),
+      engine.answering.some(({ task }) => isDatabase(task)),
     );
   }
 

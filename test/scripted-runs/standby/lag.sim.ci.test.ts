@@ -4,7 +4,7 @@ import { LABELS } from "../../../src/model/labels/table.ts";
 import { shutDown, stopDaemon } from "../../simulator/shut-down.ts";
 import { withLabel } from "../at-most-one/writers.ts";
 import { databaseSpec } from "./ledger.ts";
-import { Scene } from "./scene.ts";
+import { Scene, withoutGates } from "./scene.ts";
 
 const { ACTIVE, PAUSE } = NodeSpec_Availability;
 
@@ -59,15 +59,16 @@ test.serial("lag: covers a long lease and ends with it, and auto still fails ove
   t.true(lagMs >= scene.ledger.losses[0]! * 1000 && lagMs < 130_000, `${lagMs}`);
 });
 
-test.serial("lag: counts again before a home that was away starts its database", async (t) => {
-  const scene = await Scene.up();
-  const [{ cluster }, machine] = [scene.volumes, scene.machine(scene.home)];
-  await stopDaemon(cluster, machine);
-  await scene.advance(100_000);
+for (const verb of ["starts", "resumes"])
+  test.serial(`lag: counts again before a home that was away ${verb} its database`, async (t) => {
+    const scene = await Scene.up(undefined, verb === "starts" ? withoutGates : undefined);
+    const [{ cluster }, machine] = [scene.volumes, scene.machine(scene.home)];
+    await stopDaemon(cluster, machine);
+    await scene.advance(100_000);
 
-  machine.start();
-  await cluster.sim.runUntil(() => machine.engine.running.length > 0, 30_000);
+    machine.start();
+    await cluster.sim.runUntil(() => machine.engine.answering.length > 0, 30_000);
 
-  const { copiedMs, lagMs } = await scene.status();
-  t.true(cluster.sim.wallMs - copiedMs <= lagMs + 12_000, `${lagMs}`);
-});
+    const { copiedMs, lagMs } = await scene.status();
+    t.true(cluster.sim.wallMs - copiedMs <= lagMs + 12_000, `${lagMs}`);
+  });

@@ -123,8 +123,10 @@ export class Ledger {
   #write(): void {
     const { sim, machines } = this.#cluster;
     for (const machine of machines.filter(({ engine }) => engine.state.isWritable)) {
-      const { running, volumes } = machine.engine;
-      for (const { task } of running.filter((each) => each.task.serviceAnnotations.name === "db")) {
+      const { answering, volumes } = machine.engine;
+      for (const { task } of answering.filter(
+        (each) => each.task.serviceAnnotations.name === "db",
+      )) {
         for (const name of plainVolumeNamesOf(task.spec)) {
           const text = `${volumes.get(name)?.data}${Math.floor(sim.wallMs)};`;
           volumes.write(name, text);

@@ -31,6 +31,7 @@ import { invalid, notFound } from "../../validation/refuse.ts";
 import { LEASE_WAIT } from "../../../model/status/stored-texts.ts";
 import { isLeaseWithheld } from "../../recovery/withheld-leases.ts";
 import { gateObstacle } from "../../volumes/core/gated-leases.ts";
+import { recordResume } from "../../volumes/record-resume.ts";
 import { volumeView } from "../../volumes/volume-records.ts";
 
 const RECOVERY_AGE = new ResourceKind("skein.v1.RecoveryAge", RecoveryAgeCodec);
@@ -114,7 +115,9 @@ export class Leases {
       own && allowsGate && claim.isGated
         ? { ...gatedLease(task, outcome, own, claim), epoch }
         : outcome;
-    putLease(tx, { ...lease, renewedMs: this.#renewedMs(own, isUsable) });
+    const renewedMs = this.#renewedMs(own, isUsable);
+    putLease(tx, { ...lease, renewedMs });
+    if (task && isUsable && !claim.isHeld) recordResume(tx, task, renewedMs);
     return { leaseMs: lease.leaseMs, allowsGate, mayResume };
   }
 
