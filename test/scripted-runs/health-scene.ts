@@ -51,6 +51,16 @@ export class HealthScene {
     return this.cluster.sim.finish(this.cluster.operator.scale("shop_db", replicas));
   }
 
+  async addRoute(): Promise<void> {
+    const { sim, operator } = this.cluster;
+    await sim.finish(
+      operator.alter("shop_web", ({ annotations, ...spec }) => {
+        const labels = { ...annotations.labels, [LABELS.route.key]: "shop.internal" };
+        return { ...spec, annotations: { ...annotations, labels } };
+      }),
+    );
+  }
+
   running(name = "shop_web"): readonly string[] {
     return idsOf(
       name,
@@ -61,13 +71,13 @@ export class HealthScene {
   serving(): readonly string[] {
     return idsOf(
       "shop_web",
-      this.#store.view((tx) => tx.tasks.all().filter(isServing)),
+      this.store.view((tx) => tx.tasks.all().filter(isServing)),
     );
   }
 
   explain(): string {
     const { wallMs } = this.cluster.sim;
-    return this.#store.view((tx) =>
+    return this.store.view((tx) =>
       explainService(tx, tx.services.byName("shop_web")!.id, wallMs).join(" "),
     );
   }
@@ -82,7 +92,7 @@ export class HealthScene {
       for (const { engine } of this.cluster.machines) engine.endContainer(id, 1);
   }
 
-  get #store(): SimCluster["managers"][number]["store"] {
+  get store(): SimCluster["managers"][number]["store"] {
     return this.cluster.managerOf(this.cluster.leader!)!.store;
   }
 }

@@ -4,7 +4,6 @@ import {
   UpdateStatus_UpdateState,
   makeUpdateConfig,
 } from "../../src/model/generated/types.ts";
-import { LABELS } from "../../src/model/labels/table.ts";
 import { HealthScene } from "./health-scene.ts";
 
 for (const replicas of [1, 3])
@@ -148,14 +147,8 @@ test.serial(
 
 test.serial("health: a silent replica of a route is avoided, unless no other works", async (t) => {
   const scene = await HealthScene.boot(2);
-  const { sim, operator } = scene.cluster;
   const ids = scene.running();
-  await sim.finish(
-    operator.alter("shop_web", ({ annotations, ...spec }) => {
-      const labels = { ...annotations.labels, [LABELS.route.key]: "shop.internal" };
-      return { ...spec, annotations: { ...annotations, labels } };
-    }),
-  );
+  await scene.addRoute();
   scene.set(ids.slice(0, 1), "silent");
   await scene.pass(30);
   t.deepEqual(scene.serving(), ids.slice(1));

@@ -35,7 +35,7 @@ async function hangReplica(t: ExecutionContext, site: SickSite): Promise<void> {
   t.regex(await site.skein("proxy ls"), /1\/2/);
   await inWeb(site, "h3", "kill -CONT $(pidof httpd)");
   const isBack = async (): Promise<boolean> =>
-    !/no answer/.test(await site.skein("explain shop_web"));
+    !(await site.skein("explain shop_web")).includes("no answer");
   await until("the replica is back", isBack, PATIENCE);
 }
 
@@ -47,7 +47,9 @@ async function stopDatabase(t: ExecutionContext, site: SickSite): Promise<void> 
   t.notRegex(post.text, /wget/);
   t.regex(await site.skein("explain shop_api"), /Output of the health check.*\n +wget: /);
   const hasOutput = async (): Promise<boolean> =>
-    /wget: server returned/.test(JSON.stringify(await site.manager.get("/board/api/overview")));
+    JSON.stringify(await site.manager.read("/board/api/overview")).includes(
+      "wget: server returned",
+    );
   await until("the board has the check's output", hasOutput, PATIENCE);
   // Long enough for the worker to use up its attempts.
   await sleep(15_000);
