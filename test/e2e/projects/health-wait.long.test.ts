@@ -60,3 +60,20 @@ rigTest("up: it waits without a check, for a monitor period, and for a rollback"
   t.regex(stderr, /rolled back/);
   t.is(code, 1);
 });
+
+rigTest("up: a check that fails later rolls an update back, or replaces a lone task", async (t) => {
+  const { folder, write, update } = await project("failing");
+  const healthcheck = { test: "test ! -e /sick", interval: "500ms" };
+  const containers = async (): Promise<string> =>
+    (await folder.run("docker ps -q --filter name=failing_web")).trim();
+  await update({ healthcheck, ...ROLLBACK });
+
+  const first = await containers();
+  await folder.run(`docker exec ${first} touch /sick`);
+  await until("it is replaced", async () => !["", first].includes(await containers()));
+  t.regex(await folder.run("skein service ps --no-trunc failing_web"), /unhealthy container/);
+
+  const deploy = { update_config: { failure_action: "rollback", monitor: "60s" } };
+  await write({ healthcheck, deploy, command: "sh -c 'sleep 5; touch /sick; exec sleep 999'" });
+  t.regex((await folder.attempt("skein up")).stderr, /rolled back/);
+});
