@@ -119,3 +119,21 @@ test("download: refuses contents that differ from the digest", async (t) => {
   contents.set(index.digest, "{}");
   await t.throwsAsync(keep(), { message: /does not match its digest/ });
 });
+
+test("download: the target of a redirect cannot ask for the login", async (t) => {
+  const received: unknown[] = [];
+  const storage = await listen(t, ({ headers: { host, authorization } }, response) => {
+    received.push(authorization);
+    response.writeHead(401, { "www-authenticate": `Bearer realm="http://${host}/token"` }).end();
+  });
+  const registry = await listen(t, (_request, response) => {
+    response.writeHead(307, { location: `http://${storage}/` }).end();
+  });
+  const info = new JsonView({
+    RegistryConfig: { IndexConfigs: { [registry]: { Secure: false } } },
+  });
+  const client = await RegistryClient.open(`${registry}/db:1`, LOGIN, info, NEVER);
+
+  await t.throwsAsync(client.read("manifests", "1"), { message: /HTTP 401/ });
+  t.deepEqual(received, [undefined, undefined]);
+});

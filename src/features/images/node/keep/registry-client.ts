@@ -130,7 +130,11 @@ export class RegistryClient {
       return response;
     response.destroy();
     const next = new URL(headers.location, url);
-    return this.#get(next, next.origin === url.origin ? authorization : "", count + 1);
+    if (next.origin === url.origin) return this.#get(next, authorization, count + 1);
+    const foreign = await this.#get(next, "", count + 1);
+    // Its challenge would choose the address that receives the login.
+    delete foreign.headers["www-authenticate"];
+    return foreign;
   }
 }
 
