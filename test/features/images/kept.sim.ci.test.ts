@@ -1,5 +1,12 @@
 import test from "ava";
-import { makeKeptImage, makeReplicatedJob } from "../../../src/model/generated/types.ts";
+import {
+  makeKeptImage,
+  makeReplicatedJob,
+  Mount_Type,
+  makeMount,
+  makeServiceImage,
+  type ServiceSpec,
+} from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { FEATURES, RELEASE_FEATURES } from "../../../src/model/node/features.ts";
 import { ImageCopiesService, KeptImagesService } from "../../../src/wire/generated/services.ts";
@@ -154,5 +161,28 @@ test.serial(
     t.regex(scene.risks(), /^image:dns .*w1 cannot get the image: no space/);
     await sync("w1", {});
     t.is(scene.risks(), "");
+  },
+);
+
+test.serial(
+  "kept images: a move finds the running image with its login, also during an update",
+  async (t) => {
+    const scene = await KeptScene.up(1);
+    const specOf = (image: string): ServiceSpec => {
+      const spec = projectSpec("shop_db", image, "w1", "login");
+      const mounts = [makeMount({ type: Mount_Type.VOLUME, source: "data", target: "/data" })];
+      return { ...spec, task: { ...spec.task, container: { ...spec.task.container!, mounts } } };
+    };
+    await scene.deploy(specOf(DB));
+    await scene.cluster.sim.finish(scene.cluster.operator.alter("shop_db", () => specOf(WEB)));
+    const finds = async (host: string, registryAuth: string): Promise<boolean> => {
+      const request = makeServiceImage({ image: DB, registryAuth });
+      return (await scene.ask(host, ImageCopiesService.Find, request)).copy !== "";
+    };
+
+    t.deepEqual(
+      [await finds("w1", "login"), await finds("w1", ""), await finds("w2", "login")],
+      [true, false, false],
+    );
   },
 );

@@ -24,10 +24,13 @@ export function findCopy(
   node: Node,
   { serviceId, image, registryAuth }: ServiceImage,
 ): string {
+  // During a paused update, the tasks that move have another image than the spec.
   const mayMoveHere = (service: Service): boolean =>
-    sourceOf(service) === image &&
-    loginOf(service) === registryAuth &&
     mountsNamedVolume(service.spec.task) &&
+    [service.spec.task, ...view.tasks.ofService(service.id).map(({ spec }) => spec)].some(
+      ({ container }) =>
+        container?.image === image && (container.pullOptions?.registryAuth ?? "") === registryAuth,
+    ) &&
     suitableNodes(service, [node]).length > 0;
   const runsHere = (service: Service): boolean =>
     view.tasks
