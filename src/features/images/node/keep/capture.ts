@@ -56,7 +56,8 @@ export function capture(
         errors.push(error);
       }
     }
-    throw errors[0] ?? new OperationalError("notFound", "no manager has an image with this ID");
+    if (errors.length > 0) throw errors[0];
+    throw new OperationalError("notFound", "no manager has an image with this ID");
   });
 }
 

@@ -56,7 +56,7 @@ function digestFor(platform: string, index: Buffer): string {
     .at("manifests")
     .items()
     .filter((each) => field(each, "os") === os && field(each, "architecture") === architecture)
-    .sort((a, b) => field(a, "variant").localeCompare(field(b, "variant")));
+    .sort((a, b) => (field(a, "variant") < field(b, "variant") ? -1 : 1));
   const entry = variant
     ? entries.findLast((each) => field(each, "variant") <= variant)
     : entries[0];
