@@ -63,9 +63,12 @@ export class FindingWriter {
 
   async run(signal: AbortSignal): Promise<void> {
     const { store, clock, log } = this.#deps;
+    const { starts } = this.#observations;
+    store.view((tx) => starts.inherit(tx.tasks.all(), clock.wallMs(), clock.monotonicMs()));
     const inherited = store.view((tx) => tx.nodes.all().filter(findingOf));
     for (const node of inherited) this.#observations.inherit(node, clock.monotonicMs());
-    await (inherited.length > 0 ? clock.sleep(FIRST_REVIEW_MS, signal) : this.#wake.wait(signal));
+    const isOpen = inherited.length > 0 || !starts.isEmpty;
+    await (isOpen ? clock.sleep(FIRST_REVIEW_MS, signal) : this.#wake.wait(signal));
     while (!signal.aborted) {
       try {
         await this.#write();

@@ -159,3 +159,20 @@ test.serial("verdict: a release that starts nowhere accuses no node", async (t) 
   await scene.wait(45);
   t.is(scene.accused.size, 0);
 });
+
+test.serial("verdict: a new leader counts the starts that failed before its term", async (t) => {
+  const scene = await UnfitScene.boot(11, THREE_MANAGERS);
+  const { cluster } = scene;
+  await scene.deploy("cache", 1);
+  const host = scene.hostsOf("cache")[0]!;
+  scene.sicken(host, "startsFail");
+  await scene.crash("cache");
+  await scene.until("a move", 15, () =>
+    scene.wanted("cache").some(({ nodeId }) => !["", scene.idOf(host)].includes(nodeId)),
+  );
+  t.is(scene.finding(host), undefined);
+
+  await cluster.sim.finish(cluster.managerOf(cluster.leader!)!.transferLeadership());
+
+  await scene.untilVerdict(host, "unfit");
+});

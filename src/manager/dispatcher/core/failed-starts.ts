@@ -2,6 +2,7 @@ import { TaskState, type Task } from "../../../model/generated/types.ts";
 import type { Symptom } from "../../../model/node/symptoms.ts";
 import { FAILED_STARTS_MS } from "../../../model/node/timers.ts";
 import { failedByHost } from "../../../model/status/stored-texts.ts";
+import { timestampMs } from "../../../model/time.ts";
 
 interface Streak {
   /** The latest starts that failed, with no successful one since. */
@@ -20,6 +21,19 @@ export class FailedStarts {
 
   get isEmpty(): boolean {
     return this.#streaks.size === 0;
+  }
+
+  /** Replays the recent starts under earlier leaders. */
+  inherit(tasks: readonly Task[], wallMs: number, nowMs: number): void {
+    const failed = tasks.filter(({ status }) => failedByHost(status));
+    if (failed.length === 0) return;
+    const nodeIds = new Set(failed.map(({ nodeId }) => nodeId));
+    const ageMs = ({ status }: Task): number => Math.max(0, wallMs - timestampMs(status.appliedAt));
+    const recent = tasks.filter(
+      (task) => nodeIds.has(task.nodeId) && ageMs(task) < FAILED_STARTS_MS,
+    );
+    for (const task of recent.sort((a, b) => ageMs(b) - ageMs(a)))
+      this.onStateChanged(task, nowMs - ageMs(task));
   }
 
   onStateChanged(task: Task, nowMs: number): void {
