@@ -128,7 +128,7 @@ test.serial(
     await sim.finish(
       operator.alter("cache", (spec) => ({
         ...spec,
-        task: { ...spec.task!, placement: undefined },
+        task: { ...spec.task, placement: undefined },
       })),
     );
 
