@@ -40,7 +40,8 @@ siteTest(
     t.regex(await untilHealed(site, "h3", /h3 loses full-size packets.*UDP 4790/), /h3/);
 
     site.begin("only that host gets a lower MTU");
-    await site.daemonOf("h3").host.exec(["ip", "link", "set", "eth0", "mtu", "1400"]);
+    // WireGuard adds 60 bytes to a multiple of 16.
+    await site.daemonOf("h3").host.exec(["ip", "link", "set", "eth0", "mtu", "1388"]);
     const isRecovering = async (): Promise<boolean> =>
       (await site.skein("node inspect h3")).includes("returnsAtMs");
     await until("the symptom has ended", isRecovering, PATIENCE);

@@ -134,6 +134,16 @@ for (const [kind, fault] of Object.entries(FAULTS)) {
   );
 }
 
+test.serial("PathMonitor: loss is reported although it keeps interrupting sessions", async (t) => {
+  const scene = await newScene(1);
+  for (let step = 0; step < 12; step++) {
+    scene.describe({ isDown: step % 2 === 1 });
+    scene.monitor.setHasLeader(step % 2 === 0);
+    await scene.run(5, FAULTS.pathLossy);
+  }
+  t.deepEqual(scene.events, ["pathLossy p0"]);
+});
+
 const HARMLESS = {
   "80 ms with a loss of 1 %": { delayMs: 80, loss: 0.01 },
   "a round trip of 1.5 s": { delayMs: 750, loss: 0.01 },

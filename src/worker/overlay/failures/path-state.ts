@@ -46,9 +46,9 @@ export class PathState {
     return this.#path;
   }
 
-  /** Returns the state for a changed path. A peer that has returned starts without a history. */
+  /** Returns the state for a changed path. A peer that returns from silence starts without a history. */
   withPath(path: Path): PathState {
-    if (this.#path.isDown && !path.isDown) return new PathState(path);
+    if (this.#path.isDown && !path.isDown && !this.#losesPackets) return new PathState(path);
     if (!this.#path.isDown && path.isDown) this.#roundsWithoutTask = this.#silentRounds;
     this.#path = path;
     return this;
@@ -58,13 +58,19 @@ export class PathState {
     return this.#path.isDown ? !this.isLost : this.#score > 0 || this.#isInspected;
   }
 
-  /** The fault of at least two recent rounds. The leader knows of a down peer already. */
+  /** The fault of at least two recent rounds. The leader knows of a down peer's silence already. */
   get fault(): PathFault | undefined {
-    return !this.#path.isDown && (this.#score > 1 || this.#isConfirmed) ? this.#fault : undefined;
+    if (this.#path.isDown && !this.#losesPackets) return undefined;
+    return this.#score > 1 || this.#isConfirmed ? this.#fault : undefined;
   }
 
   get isConfirmed(): boolean {
-    return this.#isConfirmed && !this.#path.isDown;
+    return this.#isConfirmed && this.fault !== undefined;
+  }
+
+  /** Such a fault also interrupts sessions, so its history must outlast those interruptions. */
+  get #losesPackets(): boolean {
+    return this.#score > 0 && this.#fault !== "pathBlocked" && !this.isSilent;
   }
 
   /** A down peer's tasks are used only while one of them answers. */
@@ -93,15 +99,16 @@ export class PathState {
     this.#isInspected = true;
   }
 
-  /** Requires new evidence before the next report. */
+  /** Requires new evidence before the next report of silence. */
   retract(): void {
+    if (this.#losesPackets) return;
     this.#isConfirmed = false;
     this.#score = Math.min(this.#score, 1);
   }
 
   nextProbe(): PathProbe {
     const path = this.#path;
-    const measures = this.isUrgent && !path.isDown && this.#silentRounds < AVOID_AFTER;
+    const measures = (this.#score > 0 || this.#isInspected) && this.#silentRounds < AVOID_AFTER;
     const usual = this.#reading === "unmeasured" ? [this.#responder ?? []].flat() : [];
     return {
       path,
