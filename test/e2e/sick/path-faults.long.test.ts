@@ -33,7 +33,11 @@ siteTest("of two hosts that lose each other, the one without data yields", {}, a
 
 siteTest(
   "a host that loses large encrypted packets gives up its tasks",
-  { prepare: async (site) => void (await site.skein("swarm update --encrypt")) },
+  {
+    prepare: async (site) => {
+      await site.skein("swarm update --encrypt");
+    },
+  },
   async (t, site) => {
     site.begin("large packets vanish", "h3");
     await site.drop("h3", "ip protocol udp ip length > 1400");

@@ -115,7 +115,7 @@ async function flagsAfter(steps: readonly (keyof typeof STEPS)[], labels = {}): 
   );
   const flags = [];
   for (const step of steps) {
-    await store.write((tx) => void STEPS[step](tx));
+    await store.write(STEPS[step]);
     flags.push(
       Object.entries(sent)
         .flatMap(([key, value]) => (value === true ? key : []))

@@ -49,7 +49,7 @@ class Scene {
       prober: this.#prober,
       paths: () => this.paths,
       symptoms: { set: (_, symptoms) => this.#onReport(symptoms) },
-      onChange: () => void this.changeCount++,
+      onChange: () => this.changeCount++,
       onLost: (nodeId) => void this.events.push(`lost ${nodeId}`),
     });
     void this.monitor.run(new AbortController().signal);
