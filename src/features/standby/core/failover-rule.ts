@@ -24,7 +24,7 @@ import {
 import { isExcluded } from "./candidates.ts";
 import type { StandbyGroup } from "./groups.ts";
 import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";
-import { startObstacle } from "./start-obstacle.ts";
+import { imageObstacle, startObstacle } from "./start-obstacle.ts";
 import { mayWriteOn } from "./write-times.ts";
 import { isAwaitedHome } from "../../../manager/volumes/core/awaited-homes.ts";
 
@@ -142,10 +142,7 @@ export function standbyObstacle(
   group: StandbyGroup,
   node: Node,
 ): string | undefined {
-  const error = group.record?.pullError;
-  return (
-    placementObstacle(view, group, node) ?? (error ? `an image is missing on ${error}` : undefined)
-  );
+  return placementObstacle(view, group, node) ?? imageObstacle(view, group, node);
 }
 
 export function placementObstacle(

@@ -4,6 +4,7 @@ import { keptRooms } from "../../../manager/volumes/core/kept-room.ts";
 import { claimOrProblem } from "../../../manager/volumes/core/targets.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { Node } from "../../../model/generated/types.ts";
+import { missingImageError, sourceOf } from "../../../model/images/kept.ts";
 import { claimRoom, takesRoom } from "../../../scheduler/kept-room.ts";
 import { NodeInfo } from "../../../scheduler/node-info.ts";
 import type { StandbyGroup } from "./groups.ts";
@@ -27,4 +28,19 @@ export function startObstacle(
         claimRoom(info, room);
   }
   return tasks.map((task) => claimOrProblem(info, task)).find(Boolean);
+}
+
+/** Says why the standby cannot get an image. That of a job or a failed update must not block a failover. */
+export function imageObstacle(
+  view: VolumeView,
+  { record, services, uses }: StandbyGroup,
+  node: Node,
+): string | undefined {
+  if (record?.pullError) return `an image is missing on ${record.pullError}`;
+  const hasRun = (image: string): boolean =>
+    uses.some(({ task }) => task.spec.container?.image === image && task.status.container);
+  return services
+    .filter((service) => service.spec.replicated?.replicas && hasRun(sourceOf(service)))
+    .map((service) => missingImageError(view.missingImagesOn?.(node.id), service, node))
+    .find(Boolean);
 }

@@ -87,7 +87,7 @@ export class StandbyPulls {
   }
 }
 
-/** Returns the images on which the replicas run or have run. That of a job or a failed update must not block a failover. */
+/** Returns the images on which the replicas run or have run. */
 function neededImages(group: StandbyGroup): Images {
   const logins = new Map(Object.entries(imagesOf(group)));
   return Object.fromEntries(
