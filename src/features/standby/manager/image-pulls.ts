@@ -68,6 +68,8 @@ export class StandbyPulls {
       if (reason !== "" && reason !== recorded)
         log.warn("a standby cannot pull its images", { nodeId: node.id, reason });
       if (pullError === "") delayMs = PULL_AGAIN_MS;
+    } catch (error) {
+      if (!this.#term.signal.aborted) throw error;
     } finally {
       pull.dueMs = clock.monotonicMs() + delayMs;
     }
