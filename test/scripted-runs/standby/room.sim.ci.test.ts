@@ -20,7 +20,7 @@ function reserve(
   replicas = 1,
 ): Promise<void> {
   const { cluster } = volumes;
-  const { memoryBytes } = cluster.view((tx) => capacityOf(tx.nodes.all()[0]!))!;
+  const { memoryBytes } = cluster.view((tx) => capacityOf(tx.nodes.all()[0]!));
   const reservations = makeResources({ memoryBytes: Math.floor(memoryBytes * share) });
   const task = { ...spec.task, resources: makeResourceRequirements({ reservations }) };
   return volumes.do(() => cluster.operator.declare({ ...spec, task, replicated: { replicas } }));
