@@ -33,6 +33,7 @@ const DEPLOYED: readonly Row[] = [
     "ports: ['80:81', 82]",
     { EndpointSpec: { Ports: [{ TargetPort: 82 }, { PublishedPort: 80 }] } },
   ],
+  ["oom_score_adj=0", "oom_score_adj: 0", label(LABELS.composeOomZero, "true")],
   ["expose", "expose: [80, 53/udp]", { EndpointSpec: { Ports: undefined } }],
   [
     "healthcheck",
