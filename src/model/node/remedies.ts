@@ -22,7 +22,7 @@ export interface Diagnosis {
   readonly condition: NodeCondition;
   readonly isHeld: boolean;
   readonly lastFault: string | undefined;
-  /** The main symptom, while it lasts and disables the node. */
+  /** The main symptom, while it lasts and disables a connected node. */
   readonly symptom?: Symptom | undefined;
 }
 
@@ -30,7 +30,7 @@ export function diagnosisOf(node: Node, argument = node.id): Diagnosis {
   const [name, condition, lastFault] = [displayName(node), conditionOf(node), lastFaultOf(node)];
   const finding = findingOf(node);
   const symptom =
-    finding?.returnsAtMs === undefined
+    CONDITIONS[condition].isConnected && finding?.returnsAtMs === undefined
       ? finding?.symptoms.find(({ kind }) => SYMPTOMS[kind].disables)
       : undefined;
   return { name, argument, condition, isHeld: isHeld(node), lastFault, symptom };
@@ -53,8 +53,7 @@ export function returnStep(diagnosis: Diagnosis): Step {
     const text = `Wait for the reboot, takeover or hand-back of ${name}. If it will not return, end its hold:`;
     return { text, command: `skein node update --availability active ${argument}` };
   }
-  if (diagnosis.symptom && CONDITIONS[condition].isConnected)
-    return repairStep(name, diagnosis.symptom);
+  if (diagnosis.symptom) return repairStep(name, diagnosis.symptom);
   const command = "skein doctor";
   const repair = { text: `Repair the fault that ${name} has reported. On ${name}:`, command };
   switch (condition) {

@@ -105,7 +105,7 @@ function spareProblems(
     .filter((id) => (findingOf(tx.nodes.get(id))?.verdict ?? "minor") === "minor")
     .map((id) => nodeName(tx, id));
   if (silent.length === 0) return [{ ...problem, detail, nodeIds }];
-  const advice = `On ${silent.join(", ")}:`;
+  const advice = `On ${silent.join(", ")}, unless "skein doctor" finds a fault there:`;
   return [{ ...problem, detail, nodeIds, advice, command: "systemctl restart skeind" }];
 }
 
