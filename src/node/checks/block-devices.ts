@@ -1,7 +1,6 @@
-// All reads are synchronous, because a hung disk may have blocked libuv's threads. None reaches a disk.
-
-import { readFileSync, realpathSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { basename } from "node:path";
+import { readKernelFile } from "./kernel-files.ts";
 
 /** A pool's file can lie on another loop device. */
 const MAX_DEPTH = 3;
@@ -18,7 +17,7 @@ interface Mount {
 /** `path` must contain no symbolic link. Source: proc_pid_mountinfo(5). */
 export function mountOf(path: string, root = ""): Mount | undefined {
   let found: Mount | undefined;
-  for (const line of read(`${root}/proc/self/mountinfo`).split("\n")) {
+  for (const line of readKernelFile(`${root}/proc/self/mountinfo`).split("\n")) {
     const [own = "", shared = ""] = line.split(" - ");
     const [, , device = "", , escaped = "", options = ""] = own.split(" ");
     const [, source = "", sharedOptions = ""] = shared.split(" ");
@@ -38,11 +37,11 @@ export function progressOf(path: string, root = "", depth = 0): string | undefin
   const mount = depth < MAX_DEPTH ? mountOf(path, root) : undefined;
   if (!mount) return undefined;
   const directory = root + directoryOf(mount);
-  const [reads, , , , writes] = read(`${directory}/stat`).split(/\s+/);
+  const [reads, , , , writes] = readKernelFile(`${directory}/stat`).split(/\s+/);
   if (writes === undefined || writes === "0") return undefined;
   // A frozen file system still serves reads, so other work counts only while a write waits for it.
-  if (/\s0$/.test(read(`${directory}/inflight`))) return writes;
-  const file = read(`${directory}/loop/backing_file`);
+  if (/\s0$/.test(readKernelFile(`${directory}/inflight`))) return writes;
+  const file = readKernelFile(`${directory}/loop/backing_file`);
   const below = file === "" ? "" : progressOf(file, root, depth + 1);
   return below === undefined ? undefined : [writes, reads, below].join(" ");
 }
@@ -54,13 +53,5 @@ function directoryOf({ device, source }: Mount): string {
     return `/sys/class/block/${basename(realpathSync(source))}`;
   } catch {
     return `/sys/class/block/${basename(source)}`;
-  }
-}
-
-function read(path: string): string {
-  try {
-    return readFileSync(path, "utf8").trim();
-  } catch {
-    return "";
   }
 }

@@ -8,6 +8,8 @@ export interface HostChecks {
   runtime(signal: AbortSignal): Promise<void>;
   /** False if packets do not reach containers, and the node may not repair that. */
   forwards(): boolean | Promise<boolean>;
+  /** False if the host has almost no process IDs left. */
+  canFork?(): boolean;
   /** Returns the error of the last change of the host's network rules, if it failed. */
   rulesFailure?(): string | undefined;
 }

@@ -1,9 +1,5 @@
-import { once } from "node:events";
-import { Agent } from "node:http";
-import { connect } from "node:net";
 import { OperationalError } from "../../base/errors.ts";
 import { readText, send, transportTo } from "../../rpc/engine-api/http-client.ts";
-import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
 import {
   readEngineSettings,
@@ -11,8 +7,13 @@ import {
 } from "../../worker/engine/create/engine-nameservers.ts";
 import { JsonView } from "../../worker/engine/json-view.ts";
 import { enableForwarding, isForwarding } from "../../worker/network/kernel/forwarding.ts";
+import { Pinger } from "./pinger.ts";
 
-const GREETING_MS = 2_000;
+const ENGINE_PING = "HEAD /_ping HTTP/1.1\r\nHost: docker\r\n\r\n";
+/** An HTTP/2 server acknowledges each SETTINGS frame, while gRPC limits PING frames. Source: RFC 9113. */
+const EMPTY_SETTINGS = "\0\0\0\u0004\0\0\0\0\0";
+const HTTP2_PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+const RUNTIME_PING_MS = 2_000;
 /** Interval of `/version` if containerd's socket is not visible. */
 const VERSION_MS = 20_000;
 
@@ -24,31 +25,31 @@ interface Deps extends Pick<Context, "clock" | "log"> {
 /** The checks of a Docker Engine. They have a connection of their own, and no timeout. */
 export class EngineChecks {
   readonly #deps: Deps;
-  readonly #agent = new Agent({ keepAlive: true });
+  readonly #engine: Pinger;
   /** Kept while the engine answers, because the search reads all processes. */
   #settings: { readonly value: EngineSettings | undefined } | undefined;
-  #runtimeSocket: string | undefined;
+  #runtime: Pinger | undefined;
   #versionMs = -Infinity;
   /** A socket proxy may deny `/version`, and other engines have no containerd. */
   #hasSeenRuntime = false;
 
   constructor(deps: Deps) {
     this.#deps = deps;
+    this.#engine = new Pinger(deps.socketPath, ENGINE_PING);
   }
 
-  async engine(signal: AbortSignal): Promise<void> {
-    await this.#get("/_ping", signal).catch((error: unknown) => {
-      this.#settings = undefined;
-      throw error;
-    });
+  async engine(): Promise<void> {
+    if (await this.#engine.ping()) return;
+    this.#settings = undefined;
+    throw new OperationalError("unavailable", "The engine is not running");
   }
 
-  /** `/version` decides, but makes the engine start two programs. A greeting from containerd spares it. */
+  /** `/version` decides, but makes the engine start two programs. An answer from containerd spares it. */
   async runtime(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
-    if (this.#runtimeSocket === undefined) {
+    if (this.#runtime === undefined) {
       if (clock.monotonicMs() < this.#versionMs + VERSION_MS) return;
-    } else if (await this.#greets(this.#runtimeSocket, signal)) return;
+    } else if (await this.#answers(this.#runtime)) return;
     const components = JsonView.parse(await this.#get("/version", signal))
       .at("Components")
       .items();
@@ -74,16 +75,20 @@ export class EngineChecks {
   }
 
   close(): void {
-    this.#agent.destroy();
+    this.#engine.close();
+    this.#runtime?.close();
   }
 
   async #findRuntime(signal: AbortSignal): Promise<void> {
     // After a restart, the engine has another process ID, which is part of the path.
-    if (this.#runtimeSocket !== undefined) this.#settings = undefined;
-    this.#runtimeSocket = undefined;
-    for (const path of (await this.#readSettings())?.runtimeSockets ?? [])
-      if (this.#runtimeSocket === undefined && (await this.#greets(path, signal)))
-        this.#runtimeSocket = path;
+    if (this.#runtime !== undefined) this.#settings = undefined;
+    this.#runtime = undefined;
+    for (const path of (await this.#readSettings())?.runtimeSockets ?? []) {
+      if (this.#runtime) return;
+      const pinger = new Pinger(path, EMPTY_SETTINGS, HTTP2_PREFACE);
+      if ((await this.#answers(pinger)) && !signal.aborted) this.#runtime ??= pinger;
+      if (this.#runtime !== pinger) pinger.close();
+    }
   }
 
   async #readSettings(): Promise<EngineSettings | undefined> {
@@ -97,21 +102,12 @@ export class EngineChecks {
     }
   }
 
-  /** A gRPC server sends its HTTP/2 settings as soon as it has accepted a connection. */
-  #greets(path: string, parent: AbortSignal): Promise<boolean> {
-    const socket = connect(path).on("error", () => undefined);
-    return withDeadline(this.#deps.clock, GREETING_MS, parent, (signal) =>
-      once(socket, "data", { signal }),
-    )
-      .then(
-        () => true,
-        () => false,
-      )
-      .finally(() => socket.destroy());
+  #answers(runtime: Pinger): Promise<boolean> {
+    return runtime.ping().finally(this.#deps.clock.after(RUNTIME_PING_MS, () => runtime.close()));
   }
 
   async #get(path: string, signal: AbortSignal): Promise<string> {
-    const transport = transportTo({ socketPath: this.#deps.socketPath, agent: this.#agent });
+    const transport = transportTo({ socketPath: this.#deps.socketPath, agent: false });
     return readText(await send(transport, { path, signal }));
   }
 }

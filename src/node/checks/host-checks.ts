@@ -7,6 +7,7 @@ import type { DaemonOptions } from "../config/daemon-options.ts";
 import type { HostChecks } from "./check.ts";
 import { diskChecks } from "./disk-checks.ts";
 import { EngineChecks } from "./engine-checks.ts";
+import { processCheck } from "./process-limits.ts";
 
 /** Opens the checks of this machine. With the process engine, only the state directory has one. */
 export function openChecks(
@@ -23,10 +24,11 @@ export function openChecks(
     : undefined;
   return {
     disks: diskChecks(clock, () => [resolve(options.stateDirectory), ...enginePaths()], isDocker),
-    engine: async (signal) => docker?.engine(signal),
+    engine: async () => docker?.engine(),
     runtime: async (signal) => docker?.runtime(signal),
     // Without overlay networks, this daemon may be in another network namespace than its engine.
     forwards: () => !networks || !docker || docker.forwards(),
+    canFork: processCheck(clock),
     rulesFailure: () => networks?.failure,
     close: () => docker?.close(),
   };

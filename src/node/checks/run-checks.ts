@@ -108,20 +108,22 @@ function engineRound(deps: CheckDeps): (signal: AbortSignal) => Promise<void> {
     runtimeFailures = lacksRuntime ? runtimeFailures + 1 : 0;
     symptoms.set("engine", runtimeFailures >= RUNTIME_ROUNDS ? [symptom("runtimeHangs")] : []);
 
-    const error = isRunning ? checks.rulesFailure?.() : undefined;
-    // A program that is slow on a busy host has not failed.
-    const failure = reportsTimeout(error) ? undefined : error;
-    rulesFailures = failure === undefined ? 0 : rulesFailures + 1;
+    const fault = isRunning ? programFault(checks) : undefined;
+    rulesFailures = fault ? rulesFailures + 1 : 0;
     // Later errors may differ, and each change of a symptom is a write to the store.
-    if (failure === undefined) symptoms.set("rules", []);
-    else if (rulesFailures === RULES_ROUNDS)
-      symptoms.set("rules", [
-        symptom(NO_PROCESSES.test(failure) ? "cannotFork" : "rulesFail", "", failure),
-      ]);
+    if (!fault || rulesFailures === RULES_ROUNDS) symptoms.set("rules", fault ? [fault] : []);
 
     const forwards = !isRunning || (await checks.forwards());
     symptoms.set("forwarding", forwards ? [] : [symptom("noForwarding")]);
   };
+}
+
+function programFault(checks: HostChecks): Symptom | undefined {
+  if (checks.canFork?.() === false) return symptom("cannotFork");
+  const error = checks.rulesFailure?.();
+  // A program that is slow on a busy host has not failed.
+  if (error === undefined || reportsTimeout(error)) return undefined;
+  return symptom(NO_PROCESSES.test(error) ? "cannotFork" : "rulesFail", "", error);
 }
 
 /** Settles like `work`, and calls `onTick` with a count until then. */

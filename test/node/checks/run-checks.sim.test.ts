@@ -52,6 +52,7 @@ const CASES: readonly (readonly [string, Partial<HostChecks>, kind: string, seco
   ["no forwarding", { forwards: () => false }, "noForwarding", 5],
   ["a refused rule", { rulesFailure: () => "nft: not permitted" }, "rulesFail", 15],
   ["a lack of processes", { rulesFailure: () => "spawn ip EAGAIN" }, "cannotFork", 15],
+  ["a reached limit of processes", { canFork: () => false }, "cannotFork", 15],
   ["a slow program", { rulesFailure: () => timeoutError(10_000).message }, "", 30],
 ];
 
