@@ -1,6 +1,6 @@
 import type { SimCluster } from "./cluster.ts";
 import type { SimMachine } from "./machine.ts";
-import { announceStop } from "../../src/node/membership/announce-stop.ts";
+import { prepareStop } from "../../src/node/membership/announce-stop.ts";
 
 /** As in deploy/skeind.service. */
 const STOP_TIMEOUT_MS = 30_000;
@@ -34,11 +34,6 @@ export async function shutDown(
 export async function stopDaemon(cluster: SimCluster, machine: SimMachine): Promise<void> {
   const [member, { process }] = [cluster.memberOf(machine), machine];
   if (!member || !process) return;
-  const stop = async (): Promise<void> => {
-    await member.prolongLeases?.();
-    await member.manager?.transferLeadership();
-    await announceStop(() => member.dialManager(), process, member.assignedTasks());
-  };
-  await cluster.sim.finish(stop());
+  await cluster.sim.finish(prepareStop(member, process));
   machine.kill();
 }

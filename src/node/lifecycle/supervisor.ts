@@ -9,7 +9,7 @@ import { StorageFailure } from "../../system/storage/storage.ts";
 import { parseUnlockKey } from "../../system/unlock-key.ts";
 import { withCurrentAddress } from "../addresses/address-change.ts";
 import { ChangeFeed } from "../manager/change-feed.ts";
-import { announceStop } from "../membership/announce-stop.ts";
+import { prepareStop } from "../membership/announce-stop.ts";
 import { LOCKED, NOT_JOINED_YET } from "../membership/docker-errors.ts";
 import { leaveRaft, refuseLeaveWithoutForce, sendLastWrites } from "../membership/leave.ts";
 import type { MemberOptions } from "../membership/member-deps.ts";
@@ -161,11 +161,7 @@ export class Supervisor {
     await this.#restarting;
     const running = this.#detachMember();
     if (!running) return;
-    const { member } = running;
-    await member.prolongLeases?.();
-    // Transferring leadership first saves the cluster an election timeout.
-    await member.manager?.transferLeadership();
-    await announceStop(() => member.dialManager(), this.#deps, member.assignedTasks());
+    await prepareStop(running.member, this.#deps);
     await stopMember(running);
   }
 

@@ -7,12 +7,24 @@ import { AgentsService } from "../../wire/generated/services.ts";
 import { failsOverAlone } from "../../model/node/leases.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { retry } from "../../system/async/retry.ts";
+import type { Member } from "./member.ts";
 
 /** Limits each attempt. */
 const ANNOUNCE_MS = 1_000;
 /** Outlasts an election. Without the announcement, a standby would take over and lose writes. */
 const HOME_RETRIES_MS = 5_000;
 const RETRY_MS = 200;
+
+/** Call it before an orderly stop of the daemon, while its agent still runs. */
+export async function prepareStop(
+  member: Member,
+  context: Pick<Context, "clock" | "log">,
+): Promise<void> {
+  await member.prolongLeases?.();
+  // Transferring leadership first saves the cluster an election timeout.
+  await member.manager?.transferLeadership();
+  await announceStop(() => member.dialManager(), context, member.assignedTasks());
+}
 
 /** Notifies the managers of a planned stop, so that they wait for this node, which has `tasks`, to return. */
 export async function announceStop(
