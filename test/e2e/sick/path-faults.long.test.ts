@@ -43,9 +43,10 @@ siteTest(
     await site.drop("h3", "ip protocol udp ip length > 1400");
     t.regex(await untilHealed(site, "h3", /h3 loses full-size packets.*UDP 4790/), /h3/);
 
-    site.begin("only that host gets a lower MTU");
+    site.begin("all hosts get a lower MTU, as advised");
     // WireGuard adds 60 bytes to a multiple of 16.
-    await site.daemonOf("h3").host.exec(["ip", "link", "set", "eth0", "mtu", "1388"]);
+    for (const { host } of site.cluster.daemons)
+      await host.exec(["ip", "link", "set", "eth0", "mtu", "1388"]);
     const isRecovering = async (): Promise<boolean> =>
       (await site.skein("node inspect h3")).includes("returnsAtMs");
     await until("the symptom has ended", isRecovering, PATIENCE);
