@@ -14,6 +14,7 @@ import { boardOf } from "./cluster-board.ts";
 import { never } from "./scene.ts";
 
 const CREATE = "skein service create --detach --no-resolve-image --name";
+const RESERVING_DATABASE = "--standby auto --mount src=data,dst=/data --reserve-memory 4g busybox";
 const STANDBY = { labels: { [LABELS.standby.key]: "auto" } };
 
 function inShop(key: string): string {
@@ -108,10 +109,7 @@ test.serial("risks: a slow health check delays a plain service, but not a projec
 test.serial("risks: replicas that move leave the standby its room", async (t) => {
   const scene = await VolumeScene.up();
   await scene.setAvailability("w3", NodeSpec_Availability.DRAIN);
-  await run(
-    scene,
-    `${CREATE} db --standby auto --mount src=data,dst=/data --reserve-memory 4g busybox`,
-  );
+  await run(scene, `${CREATE} db ${RESERVING_DATABASE}`);
   await run(scene, `${CREATE} web --replicas 2 --reserve-memory 3g busybox`);
   const home = scene.hostOf("db");
 
@@ -137,4 +135,15 @@ test.serial("risks: a replacement whose image is not kept needs the registry", a
   const { notes } = await failureOf(scene, scene.hostOf("shop_web"));
 
   t.is(notes[0], "shop_web may need its registry to start again, because access is denied.");
+});
+
+test.serial("risks: a standby whose room was taken is a risk", async (t) => {
+  const scene = await VolumeScene.up();
+  await run(scene, `${CREATE} db ${RESERVING_DATABASE}`);
+  await run(scene, `${CREATE} web --replicas 2 --reserve-memory 5g busybox`);
+
+  const [loss] = (await failureOf(scene, scene.hostOf("db"))).services;
+
+  t.regex(loss!.text, /^stays away, because its standby would not take over: .*memory/);
+  t.true((await reportOf(scene)).risks.some(({ key }) => key === "failover:db"));
 });

@@ -1,9 +1,12 @@
 import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { directoriesOf } from "../../../model/task/directories.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
+import { completeStandby } from "../../recovery/data-steps.ts";
+import { standbyRecordOf } from "../../volumes/core/standby.ts";
 import { lossOf } from "../data/copies.ts";
 import { serviceName } from "../rows.ts";
 import type { Fate } from "./forecast.ts";
@@ -47,7 +50,8 @@ function standbyRisk(view: RiskView, group: readonly Fate[]): FoundRisk | undefi
       compose: (key) => `set "x-skein: { standby: ${mode} }" for ${key}`,
       flags: `--standby ${mode}`,
     });
-  if (modeOf(owner) === "auto" || modeOf(owner) === mode) return undefined;
+  if (modeOf(owner) === "auto") return blockedRisk(view, owner, users);
+  if (modeOf(owner) === mode) return undefined;
   if (modeOf(owner) === "manual") {
     return {
       key: `failover:${name}`,
@@ -65,6 +69,32 @@ function standbyRisk(view: RiskView, group: readonly Fate[]): FoundRisk | undefi
   if (!directory) return { ...risk, ...change("To keep a copy on a second node") };
   const advice = `A standby copies only volumes. Put the files of ${directory.path} into a volume or a config, and then add one.`;
   return { ...risk, advice, serviceId: service.id };
+}
+
+/** Returns why the leader would not promote a standby, although its copy is current. */
+export function failoverObstacleOf({ volumes }: RiskView, name: string): string | undefined {
+  if (completeStandby(volumes, name)?.state !== "current") return undefined;
+  return standbyRecordOf(volumes, name)?.failoverObstacle || undefined;
+}
+
+/** A hold soon ends, and a lack of managers is a risk of its own. */
+function blockedRisk(
+  view: RiskView,
+  { service, task, volumes }: Fate,
+  users: string,
+): FoundRisk | undefined {
+  const { tx, managers } = view;
+  const [home, obstacle] = [tx.nodes.get(task.nodeId), failoverObstacleOf(view, volumes[0] ?? "")];
+  if (!home || obstacle === undefined || hasHoldLabel(home)) return undefined;
+  if (managers.length < 3 && managers.some(({ nodeId }) => nodeId === home.id)) return undefined;
+  const name = serviceName(service);
+  return {
+    key: `failover:${name}`,
+    title: `${name} would not fail over`,
+    detail: `If ${nodeName(tx, home.id)} fails, ${users} must wait for it.`,
+    advice: `Remove this obstacle: ${obstacle}.`,
+    serviceId: service.id,
+  };
 }
 
 export function homelessRisks({ volumes }: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {

@@ -13,6 +13,7 @@ import { hasCopy } from "../../volumes/core/volume-view.ts";
 import { lossOf } from "../data/copies.ts";
 import { spareManagers } from "../problems/cluster-problems.ts";
 import { serviceName } from "../rows.ts";
+import { failoverObstacleOf } from "./data-risks.ts";
 import { entryOutlook } from "./entry-risks.ts";
 import { uncheckedMs } from "./first-check.ts";
 import type { Fate, Forecast } from "./forecast.ts";
@@ -145,7 +146,7 @@ function serviceLoss(view: RiskView, impact: Impact): ServiceLoss | undefined {
 }
 
 function reasonOf(
-  { volumes: view }: RiskView,
+  view: RiskView,
   { obstacles: [obstacle], volumes }: Fate,
   keepsQuorum: boolean,
 ): string {
@@ -153,9 +154,11 @@ function reasonOf(
   if (obstacle === "constraint") return "no other node satisfies its constraints";
   if (obstacle === "restart") return "its restart condition allows no replacement";
   if (obstacle === "room") return "no other node has room for it";
-  const hasCopies = volumes.every((name) => completeStandby(view, name));
+  const hasCopies = volumes.every((name) => completeStandby(view.volumes, name));
   if (hasCopies && !keepsQuorum)
     return "its standby can take over only after the cluster is recovered (docs/deploy/standby.md#if-the-cluster-is-lost)";
+  const blocked = volumes.map((name) => failoverObstacleOf(view, name)).find(Boolean);
+  if (blocked) return `its standby would not take over: ${blocked}`;
   return hasCopies
     ? `it waits for "skein volume failover ${volumes[0] ?? ""}"`
     : `it waits for its data in ${listNames(volumes)}`;
