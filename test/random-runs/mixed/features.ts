@@ -13,6 +13,7 @@ import { STANDBY } from "./standby.ts";
 import { ENTRY } from "./entry.ts";
 import { COPIED_DISK, OLD_CLUSTER } from "./second-clusters.ts";
 import { DISASTERS } from "./disasters.ts";
+import { SICK_HOSTS } from "./sick-hosts.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
@@ -43,4 +44,5 @@ export const FEATURES: readonly Feature[] = [
   ENTRY,
   COPIED_DISK,
   OLD_CLUSTER,
+  SICK_HOSTS,
 ];
