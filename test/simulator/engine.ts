@@ -87,6 +87,8 @@ export class SimEngineHost {
   onStart: (task: Task) => void = () => undefined;
   /** Called just before a container that has ended starts again. */
   onRestart: (container: SimContainer) => void = () => undefined;
+  /** Stands for the end of the event stream. */
+  onDown: () => void = () => undefined;
   /** Returns the time that a pull takes, or its error. Without it, every image exists locally. */
   registry: ((image: string, registryAuth: string) => number | string) | undefined;
   readonly images = new Set<string>();
@@ -142,7 +144,7 @@ export class SimEngineHost {
   setDown(down: boolean): void {
     this.#sim.note(`engine ${this.name} ${down ? "down" : "up"}`);
     this.#down = down;
-    if (down) return;
+    if (down) return this.onDown();
     // Wake the waiters, as a reconnected event stream would.
     for (const { watchers } of this.#containers.values()) for (const notify of watchers) notify();
   }

@@ -121,6 +121,8 @@ export async function runNode(
     describe: async (signal) => describeSkein(await engine.describe(signal), machine, facts.nodeId),
   };
   const member = new Member(deps, { ...membership, facts });
+  if (machine.checksHost)
+    machine.engine.onDown = () => process.post(() => member.descriptionChanged.set());
   const running = runMember(deps, member, signal);
   const leave = async (): Promise<void> => {
     const unlimited = new AbortController().signal;

@@ -49,7 +49,7 @@ export class Site {
 
   get home(): SimMachine | undefined {
     return this.cluster.machines.find(({ engine }) =>
-      engine.running.some(({ task }) => task.serviceAnnotations.name === "db"),
+      engine.answering.some(({ task }) => task.serviceAnnotations.name === "db"),
     );
   }
 
@@ -57,7 +57,7 @@ export class Site {
   outage(tx: ReadTx, useless?: SimMachine): string | undefined {
     const serving = this.cluster.machines
       .filter((machine) => machine !== useless && serves(this.#nodeOf(tx, machine)))
-      .flatMap(({ engine }) => engine.running.flatMap(({ task }) => tx.tasks.get(task.id) ?? []))
+      .flatMap(({ engine }) => engine.answering.flatMap(({ task }) => tx.tasks.get(task.id) ?? []))
       .filter(isServing);
     for (const { annotations, replicated } of this.#specs) {
       const { length } = serving.filter(
