@@ -30,7 +30,7 @@ async function assertPasses(
 for (const name of [
   ...["default", "updates", "drains", "databases", "jobs", "secrets", "roots", "roles", "churn"],
   ...["raft-only", "raft-core", "key-renewal", "forced", "forced-back", "at-most-one"],
-  "standby",
+  ...["standby", "sick"],
 ]) {
   test.serial(`simulation: profile ${name} passes with this commit's seeds`, async (t) => {
     const count = SEED_COUNTS[name] ?? DEFAULT_SEED_COUNT;

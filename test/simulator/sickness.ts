@@ -84,7 +84,7 @@ export function startChecks(machines: readonly SimMachine[]): void {
   }
 }
 
-function restart(machine: SimMachine): void {
+export function restart(machine: SimMachine): void {
   machine.kill();
   machine.start();
 }

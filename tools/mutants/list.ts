@@ -6,6 +6,7 @@ import { NETWORK_MUTANTS } from "./networks.ts";
 import { ORCHESTRATION_MUTANTS } from "./orchestration.ts";
 import { RECOVERY_MUTANTS } from "./recovery.ts";
 import { SCHEDULE_MUTANTS } from "./schedules.ts";
+import { SICK_HOST_MUTANTS } from "./sick-hosts.ts";
 import { STANDBY_MUTANTS } from "./standby.ts";
 import { TASK_DELIVERY_MUTANTS } from "./task-delivery.ts";
 import { TAKEOVER_MUTANTS } from "./takeover.ts";
@@ -38,6 +39,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...MIXED_MUTANTS,
   ...LEASE_MUTANTS,
   ...STANDBY_MUTANTS,
+  ...SICK_HOST_MUTANTS,
   ...TAKEOVER_MUTANTS,
   ...inCore("roles/voter.ts", [
     {

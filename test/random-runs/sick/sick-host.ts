@@ -3,7 +3,7 @@ import type { ReadTx } from "../../../src/manager/store/store.ts";
 import { SimCluster } from "../../simulator/cluster.ts";
 import { CALM_LINKS } from "../../simulator/links.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
-import { FLAP_MS, SICKNESSES, sicken, type Sickness } from "../../simulator/sickness.ts";
+import { FLAP_MS, SICKNESSES, restart, sicken, type Sickness } from "../../simulator/sickness.ts";
 import { chance } from "../../support/random.ts";
 import type { SimRun } from "../run.ts";
 import { Site } from "./site.ts";
@@ -55,6 +55,7 @@ export async function sickHost(run: SimRun): Promise<void> {
   const repair = sicken(cluster, machine, kind, peers);
   if ((chance(prng, 0.3) || kind === "startsFail") && takesStep(run, site, "crashes"))
     for (const { task } of machine.engine.running) machine.engine.endContainer(task.id, 1);
+  await mayRestart(run, site, machine);
   // An early repair interrupts the healing at any step.
   if (chance(prng, 0.15) && takesStep(run, site, "earlyRepair"))
     await sim.advance(prng.below(45_000));
@@ -80,6 +81,16 @@ function takesStep(run: SimRun, { cluster }: Site, kind: string, where = ""): bo
   run.happened(step, cluster.sim.nowMs, `${kind} ${where}`);
   run.count(kind);
   return true;
+}
+
+/** The leader or the sick node forgets what it has observed so far. */
+async function mayRestart(run: SimRun, site: Site, sick: SimMachine): Promise<void> {
+  const { sim } = site.cluster;
+  const prng = sim.fork("restart");
+  if (!chance(prng, 0.2)) return;
+  await sim.advance(prng.below(35_000));
+  const machine = prng.pick([sick, site.cluster.leader ?? sick]);
+  if (takesStep(run, site, "restart", machine.name)) restart(machine);
 }
 
 /** Slow is not broken: this must make no host unfit. */
