@@ -1,7 +1,8 @@
 import { autoHomeIds } from "../../../manager/volumes/core/awaited-homes.ts";
 import { AWAITED_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { AwaitedHome } from "../../../model/generated/types.ts";
-import { isUp } from "../../../model/node/condition.ts";
+import { isConnected, isUp } from "../../../model/node/condition.ts";
+import { isEvacuated } from "../../../model/node/findings.ts";
 import { FAILOVER_PATIENCE_MS, REBOOT_MS, STOP_RETURN_MS } from "../../../model/node/timers.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { ignoreOperational } from "./standby-call.ts";
@@ -96,6 +97,9 @@ export class HomeWatch {
 
   #isBack(nodeId: string): boolean {
     const { store, relay } = this.#term;
-    return relay.calls.isListening(nodeId) && store.view((tx) => isUp(tx.nodes.get(nodeId)));
+    const node = store.view((tx) => tx.nodes.get(nodeId));
+    // An unfit home is not booting, even if its fault keeps it down.
+    const hasBooted = isUp(node) || (isConnected(node) && isEvacuated(node));
+    return hasBooted && relay.calls.isListening(nodeId);
   }
 }
