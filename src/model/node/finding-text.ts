@@ -96,7 +96,8 @@ const WORDINGS: Readonly<Record<SymptomKind, Wording>> = {
     command: "journalctl -u skeind --since -15min",
   },
   startsFail: {
-    cause: (name) => `fails to start tasks${name === "" ? "" : ` of ${name}`} that start elsewhere`,
+    cause: (name) =>
+      `fails to start tasks${name === "" ? "" : ` of ${name}`} that start elsewhere or have run before`,
     repair: "Check its engine, and its access to the registry.",
     command: "journalctl -u docker --since -15min",
   },

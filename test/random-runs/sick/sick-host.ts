@@ -1,5 +1,9 @@
 import type { Prng } from "../../../src/base/prng.ts";
 import type { ReadTx } from "../../../src/manager/store/store.ts";
+import { AWAITED_HOMES } from "../../../src/manager/volumes/volume-records.ts";
+import { isConnected } from "../../../src/model/node/condition.ts";
+import { isEvacuated } from "../../../src/model/node/findings.ts";
+import { REBOOT_MS } from "../../../src/model/node/timers.ts";
 import { SimCluster } from "../../simulator/cluster.ts";
 import { CALM_LINKS } from "../../simulator/links.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
@@ -90,7 +94,15 @@ async function mayRestart(run: SimRun, site: Site, sick: SimMachine): Promise<vo
   if (!chance(prng, 0.2)) return;
   await sim.advance(prng.below(35_000));
   const machine = prng.pick([sick, site.cluster.leader ?? sick]);
-  if (takesStep(run, site, "restart", machine.name)) restart(machine);
+  if (!takesStep(run, site, "restart", machine.name)) return;
+  restart(machine);
+  // After an outage of the managers, a home that is down gets the time to boot, unless it is known to be unfit.
+  await site.until(REBOOT_MS + NAMED_MS, 2_000, (tx) => {
+    const awaited = AWAITED_HOMES.keys(tx).map((id) => tx.nodes.get(id));
+    return awaited.every((node) => isConnected(node) && isEvacuated(node))
+      ? undefined
+      : "the home is awaited";
+  });
 }
 
 /** Slow is not broken: this must make no host unfit. */

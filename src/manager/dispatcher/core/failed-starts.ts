@@ -1,7 +1,12 @@
 import { TaskState, type Task } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 import type { Symptom } from "../../../model/node/symptoms.ts";
 import { FAILED_STARTS_MS } from "../../../model/node/timers.ts";
-import { failedByHost } from "../../../model/status/stored-texts.ts";
+import {
+  failedBeforeRunning,
+  failedByHost,
+  hasStopped,
+} from "../../../model/status/stored-texts.ts";
 import { timestampMs } from "../../../model/time.ts";
 
 interface Streak {
@@ -13,6 +18,8 @@ interface Streak {
 
 /** The scheduler tries a node twice before it prefers another. */
 const MIN_FAILURES = 2;
+/** An earlier run is weaker proof than one on another node. */
+const MIN_FAILURES_AT_HOME = 3;
 const KEPT_FAILURES = 4;
 
 /** Finds the nodes whose engine cannot start tasks that other nodes run. Times are monotonic. */
@@ -53,7 +60,11 @@ export class FailedStarts {
     for (const [nodeId, streak] of this.#streaks) {
       if (nowMs - streak.atMs >= FAILED_STARTS_MS) this.forget(nodeId);
       if (streak.symptom || streak.tasks.length < MIN_FAILURES) continue;
-      const proven = streak.tasks.find((task) => runsElsewhere(task, tasksOf(task.serviceId)));
+      const isLong = streak.tasks.length >= MIN_FAILURES_AT_HOME;
+      const proven = streak.tasks.find((task) => {
+        const others = tasksOf(task.serviceId);
+        return runsElsewhere(task, others) || (isLong && ranAtHome(task, others));
+      });
       if (!proven) continue;
       const subject = proven.serviceAnnotations.name;
       streak.symptom = { kind: "startsFail", subject, detail: proven.status.err };
@@ -75,6 +86,23 @@ function runsElsewhere({ nodeId, specVersion }: Task, others: readonly Task[]): 
       other.nodeId !== nodeId &&
       other.specVersion?.index === specVersion?.index &&
       hasStarted(other),
+  );
+}
+
+/** A service with a standby is tried on no other node until its home is unfit. */
+function ranAtHome(task: Task, others: readonly Task[]): boolean {
+  const hasRun = ({ status }: Task): boolean =>
+    status.state === TaskState.FAILED
+      ? !failedBeforeRunning(status)
+      : status.state === TaskState.COMPLETE || hasStopped(status);
+  return (
+    LABELS.standby.isSet(task.serviceAnnotations.labels) &&
+    others.some(
+      (other) =>
+        other.nodeId === task.nodeId &&
+        other.specVersion?.index === task.specVersion?.index &&
+        hasRun(other),
+    )
   );
 }
 
