@@ -14,23 +14,31 @@ interface Target extends FaultTarget {
 }
 
 /** Returns the repair, unless `repairHost` is enough. */
-type Inject = (target: Target) => (() => void) | void;
+type Inject = (target: Target) => (() => void) | undefined;
 
 const INJECTIONS = {
-  diskHangs({ machine }) {
+  diskHangs({ machine }): undefined {
     for (const disk of machine.disks) disk.stall.set(true);
     machine.engine.state.disk.set(true);
   },
-  diskReadOnly({ machine }) {
+  diskReadOnly({ machine }): undefined {
     for (const disk of machine.disks) disk.fill(READ_ONLY);
     machine.engine.state.isReadOnly = true;
   },
   // These two spare the state directory.
-  dataDiskHangs: ({ machine }) => machine.engine.state.disk.set(true),
+  dataDiskHangs({ machine }): undefined {
+    machine.engine.state.disk.set(true);
+  },
   dataDiskReadOnly: ({ machine }) => void (machine.engine.state.isReadOnly = true),
-  engineHangs: ({ machine }) => machine.engine.setHung(true),
-  engineDies: ({ machine }) => machine.engine.setDown(true),
-  runtimeHangs: ({ machine }) => machine.engine.state.runtime.set(true),
+  engineHangs({ machine }): undefined {
+    machine.engine.setHung(true);
+  },
+  engineDies({ machine }): undefined {
+    machine.engine.setDown(true);
+  },
+  runtimeHangs({ machine }): undefined {
+    machine.engine.state.runtime.set(true);
+  },
   startsFail: ({ machine }) => void (machine.engine.state.startError = "OCI runtime create failed"),
   noForwarding: ({ machine }) => void (machine.engine.state.forwards = false),
   dataCut: (target) => cut(target, ["data"], "both"),

@@ -74,7 +74,8 @@ function standbyRisk(view: RiskView, group: readonly Fate[]): FoundRisk | undefi
 /** Returns why the leader would not promote a standby, although its copy is current. */
 export function failoverObstacleOf({ volumes }: RiskView, name: string): string | undefined {
   if (completeStandby(volumes, name)?.state !== "current") return undefined;
-  return standbyRecordOf(volumes, name)?.failoverObstacle || undefined;
+  const obstacle = standbyRecordOf(volumes, name)?.failoverObstacle;
+  return obstacle === "" ? undefined : obstacle;
 }
 
 /** A hold soon ends, and a lack of managers is a risk of its own. */
