@@ -22,6 +22,7 @@ import { followOverlays } from "./agent-networks.ts";
 import { EarlyPulls } from "./early-pulls.ts";
 import { EarlierTasks } from "./tasks/earlier-tasks.ts";
 import { ExpandingEngine } from "./tasks/expanding-engine.ts";
+import { HostReader } from "./host-reader.ts";
 import { KnownManagers } from "./known-managers.ts";
 import { OWN_MANAGER, findLeader, runUntilSkeinManager, type Target } from "./leader-search.ts";
 import { NodeDescriber } from "./node-describer.ts";
@@ -177,6 +178,8 @@ class Sessions {
   readonly #descriptionChanged: Wake;
   readonly #describer: NodeDescriber;
   readonly #machine: SessionRequestExtension;
+  readonly #usageReader = new HostReader();
+  readonly #volumeReader = new HostReader();
   #description: NodeDescription | undefined;
   #sessionId = "";
   #lastAddress: string | undefined;
@@ -264,7 +267,7 @@ class Sessions {
             pulls.onAssignments(message);
           },
           answerLogs: (inner) => logs.run(channel, inner),
-          reportUsage: this.#deps.reportUsage,
+          reportUsage: this.#reportUsage,
           answerPassages: async (inner) => passages?.run(channel, inner),
           followNetworks: (sessionId, inner) =>
             runUntilSkeinManager(
@@ -279,7 +282,7 @@ class Sessions {
               (each) => pulls.sync(channel, each),
               (each) => tasks.leases.renew(channel, each),
               (each) => this.#components.homes.use(channel, each),
-              (each) => reportVolumes({ ...this.#deps, channel }, each),
+              (each) => this.#reportVolumes(channel, each),
               async (each) => orders?.listen(channel, () => this.#dialAgain(target), each),
             ]),
         },
@@ -288,6 +291,13 @@ class Sessions {
     } finally {
       channel.close();
     }
+  }
+
+  readonly #reportUsage = (channel: Channel, signal: AbortSignal): Promise<void> =>
+    this.#usageReader.run(async () => this.#deps.reportUsage?.(channel, signal), signal);
+
+  #reportVolumes(channel: Channel, signal: AbortSignal): Promise<void> {
+    return this.#volumeReader.run(() => reportVolumes({ ...this.#deps, channel }, signal), signal);
   }
 
   readonly #onNoSession = (error: unknown): void => {

@@ -18,6 +18,7 @@ import {
   childController,
   startTimeout,
   timeoutError,
+  unlessAborted,
   withDeadline,
 } from "../../system/async/deadline.ts";
 import type { Channel } from "../../system/rpc.ts";
@@ -213,7 +214,7 @@ async function watchDescription(
     await described.wait(signal, { clock, ms: options.describeEveryMs });
     if (signal.aborted) return;
     try {
-      const now = await describe(signal);
+      const now = await unlessAborted(describe(signal), signal);
       if (now && !deepEqual(now, description)) throw new DescriptionChanged(now);
     } catch (error) {
       if (error instanceof DescriptionChanged) throw error;

@@ -31,7 +31,7 @@ const CHANGE_MS = 8_000;
 export class VolumeScene {
   readonly cluster: SimCluster;
 
-  private constructor(cluster: SimCluster) {
+  constructor(cluster: SimCluster) {
     this.cluster = cluster;
   }
 

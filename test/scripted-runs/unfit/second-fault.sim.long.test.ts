@@ -1,0 +1,31 @@
+import test from "ava";
+import { VolumeScene } from "../../features/volumes/scene.ts";
+import type { ClusterOptions } from "../../simulator/cluster.ts";
+import { Ledger, databaseSpec } from "../standby/ledger.ts";
+import { THREE_MANAGERS, UnfitScene } from "./scene.ts";
+
+async function withDatabase(options: ClusterOptions) {
+  const scene = await UnfitScene.boot(1, { ...options, checksHosts: true });
+  const { cluster } = scene;
+  const [ledger, volumes] = [new Ledger(cluster), new VolumeScene(cluster)];
+  await cluster.sim.finish(cluster.operator.declare(databaseSpec("auto")));
+  await scene.wait(15);
+  const [home, standby] = [volumes.hostOf("db"), (await volumes.volume("data"))!.standby!.hostname];
+  const third = cluster.machines.findLast(({ name }) => name !== home && name !== standby)!.name;
+  const untilOn = (host: string, seconds: number): Promise<void> =>
+    scene.until(`db on ${host}`, seconds, () => scene.hostsOf("db").includes(host));
+  return { scene, cluster, ledger, volumes, home, standby, third, untilOn };
+}
+
+test.serial("hung engine: the home sends its last writes after two elections", async (t) => {
+  const { scene, cluster, ledger, home, standby, untilOn } = await withDatabase(THREE_MANAGERS);
+  t.is(cluster.leader?.name, home);
+
+  scene.sicken(home, "engineHangs");
+  await scene.until("a handover", 30, () => cluster.leader?.name !== home);
+  await scene.wait(5);
+  await cluster.sim.finish(cluster.managerOf(cluster.leader!)!.transferLeadership());
+  await untilOn(standby, 45);
+
+  t.deepEqual(ledger.losses, []);
+});
