@@ -39,10 +39,17 @@ export function dataSteps(
         ]
       : []),
     ...unsaved.slice(0, MAX_FORGOTTEN).map((name) => ({
-      text: `${name} has no backup. Unless you have an archive to import, start it empty:`,
+      text: forgetText(view, name),
       command: `skein volume forget ${name}`,
     })),
   ];
+}
+
+function forgetText(view: VolumeView, name: string): string {
+  const standby = standbyStatusOf(view, name);
+  return standby?.copiedMs
+    ? `${name} has a copy on ${standby.hostname}: bring that node back, and fail over. Only if it is lost too, start ${name} empty:`
+    : `${name} has no backup. Unless you have an archive to import, start it empty:`;
 }
 
 /** Returns one step for each surviving copy that is newer than the backups. */

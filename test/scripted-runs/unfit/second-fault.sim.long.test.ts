@@ -2,6 +2,7 @@ import test from "ava";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import type { ClusterOptions } from "../../simulator/cluster.ts";
 import { Ledger, databaseSpec } from "../standby/ledger.ts";
+import { Scene } from "../standby/scene.ts";
 import { THREE_MANAGERS, UnfitScene } from "./scene.ts";
 
 async function withDatabase(options: ClusterOptions) {
@@ -28,4 +29,17 @@ test.serial("hung engine: the home sends its last writes after two elections", a
   await untilOn(standby, 45);
 
   t.deepEqual(ledger.losses, []);
+});
+
+test.serial("lost home: the advice names a standby that is down too", async (t) => {
+  const scene = await Scene.up();
+  const { hostname } = await scene.status();
+
+  for (const host of [scene.home, hostname]) scene.machine(host).losePower();
+  await scene.advance(40_000);
+
+  t.regex(
+    await scene.volumes.explain("db"),
+    new RegExp(`copy on ${hostname}: bring that node back`),
+  );
 });
