@@ -43,3 +43,16 @@ test.serial("lost home: the advice names a standby that is down too", async (t) 
     new RegExp(`copy on ${hostname}: bring that node back`),
   );
 });
+
+test.serial(
+  "failing starts: a database moves on from the standby that it switched to",
+  async (t) => {
+    const { scene, ledger, home, standby, third, untilOn } = await withDatabase(THREE_MANAGERS);
+
+    scene.sicken(standby, "startsFail");
+    scene.sicken(home, "mtuHole");
+    await untilOn(third, 70);
+
+    t.deepEqual(ledger.failovers, []);
+  },
+);

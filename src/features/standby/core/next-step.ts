@@ -200,13 +200,17 @@ function mustLeave(
   home: Node,
   node: Node | undefined,
 ): boolean {
-  const cannotStart =
-    conditionOf(home) === "unfit" && isNotedFor(home, "startsFail") && !runsOnHome(group);
   const isUseless =
-    home.spec.availability === NodeSpec_Availability.DRAIN || isEvacuated(home) || cannotStart;
+    home.spec.availability === NodeSpec_Availability.DRAIN || isTooSick(group, home);
   if (!isUseless || !wantsTasks(group) || blocksSwitch(view, group)) return false;
   if (group.record?.copyCheck?.damage) return false;
   return !!node && !standbyObstacle(view, group, node) && !promotionProblem(view, group);
+}
+
+/** Services that cannot start lose nothing by a move, so they do not wait for their home's turn. */
+function isTooSick(group: StandbyGroup, home: Node | undefined): boolean {
+  const cannotStart = isAvoided(home) && isNotedFor(home, "startsFail") && !runsOnHome(group);
+  return isEvacuated(home) || cannotStart;
 }
 
 function needsSuccessor(

@@ -63,7 +63,7 @@ export class FailedStarts {
       const isLong = streak.tasks.length >= MIN_FAILURES_AT_HOME;
       const proven = streak.tasks.find((task) => {
         const others = tasksOf(task.serviceId);
-        return runsElsewhere(task, others) || (isLong && ranAtHome(task, others));
+        return runsElsewhere(task, others) || (isLong && ranAtAnyHome(task, others));
       });
       if (!proven) continue;
       const subject = proven.serviceAnnotations.name;
@@ -90,18 +90,18 @@ function runsElsewhere({ nodeId, specVersion }: Task, others: readonly Task[]): 
 }
 
 /** A service with a standby is tried on no other node until its home is unfit. */
-function ranAtHome(task: Task, others: readonly Task[]): boolean {
+function ranAtAnyHome(task: Task, others: readonly Task[]): boolean {
   const hasRun = ({ status }: Task): boolean =>
     status.state === TaskState.FAILED
       ? !failedBeforeRunning(status)
       : status.state === TaskState.COMPLETE || hasStopped(status);
+  const hasMoved = ({ nodeId, status }: Task): boolean =>
+    nodeId !== task.nodeId && status.state === TaskState.SHUTDOWN;
   return (
     LABELS.standby.isSet(task.serviceAnnotations.labels) &&
     others.some(
       (other) =>
-        other.nodeId === task.nodeId &&
-        other.specVersion?.index === task.specVersion?.index &&
-        hasRun(other),
+        other.specVersion?.index === task.specVersion?.index && (hasRun(other) || hasMoved(other)),
     )
   );
 }
