@@ -1,4 +1,5 @@
 import test from "ava";
+import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import type { ClusterOptions } from "../../simulator/cluster.ts";
 import { Ledger, databaseSpec } from "../standby/ledger.ts";
@@ -56,3 +57,14 @@ test.serial(
     t.deepEqual(ledger.failovers, []);
   },
 );
+
+test.serial("paused standby: it is replaced once the home is unfit", async (t) => {
+  const { scene, volumes, ledger, home, standby, third, untilOn } =
+    await withDatabase(THREE_MANAGERS);
+  await volumes.setAvailability(standby, NodeSpec_Availability.PAUSE);
+
+  scene.sicken(home, "dataCut");
+  await untilOn(third, 60);
+
+  t.deepEqual(ledger.losses, []);
+});

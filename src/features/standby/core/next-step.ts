@@ -227,5 +227,9 @@ function needsSuccessor(
   const isFaulty = standbyFaults >= MAX_FAULTS || stalls > 0 || !!copyCheck?.damage;
   const isUseless =
     (isUp(node) && isAvoided(node)) || (isReady(node) && !!startObstacle(view, group, node));
-  return isAway || isFaulty || isUseless || isExcluded(group, node);
+  // A pause is usually short, and worth a whole new copy only once the standby is needed.
+  const isPausedInNeed =
+    node.spec.availability === NodeSpec_Availability.PAUSE &&
+    isTooSick(group, view.nodes.get(group.homeId));
+  return isAway || isFaulty || isUseless || isPausedInNeed || isExcluded(group, node);
 }
