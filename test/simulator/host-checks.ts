@@ -22,13 +22,17 @@ export function hostChecks(machine: SimMachine, process: SimProcess): HostChecks
     },
   });
   const files = machine.disk("files");
+  const data = disk("/var/lib/docker", state.disk, () => (state.isReadOnly ? "EROFS" : undefined));
+  // Btrfs turns a pool read-only at its first failed write.
+  const pools = (): readonly DiskCheck[] =>
+    engine.pools.firstVolumes.map((subject) => ({ ...data, subject, isPool: true }));
   const disks = [
     disk("/var/lib/skein", files.stall, () => errnoFor(files.writeFailure?.message ?? "")),
-    disk("/var/lib/docker", state.disk, () => (state.isReadOnly ? "EROFS" : undefined)),
+    data,
   ];
   const ping = (): Promise<void> => engine.perform(process, 0, () => undefined);
   return {
-    disks: () => disks,
+    disks: () => [...disks, ...pools()],
     engine: ping,
     runtime: () => ping().then(() => past(state.runtime)),
     forwards: () => state.forwards,

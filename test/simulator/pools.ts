@@ -50,6 +50,11 @@ export class SimPools {
     this.#volumes = volumes;
   }
 
+  /** One name for each pool with live volumes. */
+  get firstVolumes(): readonly string[] {
+    return [...this.byId.keys()].flatMap((id) => Object.keys(this.#filesIn(id)).sort()[0] ?? []);
+  }
+
   /** Creates the client of one agent process. */
   connect(engine: EngineVolumes, request: Request, clock: Clock): AgentPools {
     const disk: Request = async (signal, work, ms = 1) => {

@@ -1,5 +1,6 @@
 import test from "ava";
 import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import type { ClusterOptions } from "../../simulator/cluster.ts";
 import { Ledger, databaseSpec } from "../standby/ledger.ts";
@@ -67,4 +68,18 @@ test.serial("paused standby: it is replaced once the home is unfit", async (t) =
   await untilOn(third, 60);
 
   t.deepEqual(ledger.losses, []);
+});
+
+test.serial("read-only pool: its copy stays current while Skein only reports", async (t) => {
+  const { scene, volumes, ledger, home, standby, untilOn } = await withDatabase(THREE_MANAGERS);
+  const setMode = (mode: string) =>
+    volumes.setClusterLabels({ [LABELS.sickHosts.key]: mode, [LABELS.volumes.key]: "home" });
+  await setMode("report");
+  scene.sicken(home, "dataDiskReadOnly");
+  await scene.wait(90);
+
+  await setMode("heal");
+  await untilOn(standby, 45);
+
+  t.is(ledger.failovers.length, 1);
 });
