@@ -1,7 +1,8 @@
 import { OperationalError } from "../../base/errors.ts";
-import { TaskState, type Node } from "../../model/generated/types.ts";
+import { TaskState, type Node, type Task } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { findingOf, isUnfit, withFinding } from "../../model/node/findings.ts";
+import { needsLease } from "../../model/node/leases.ts";
 import { displayName } from "../../model/node/node-name.ts";
 import { readSymptoms } from "../../model/node/symptoms.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
@@ -112,7 +113,11 @@ export class FindingWriter {
     );
     if (isOpen || !this.#observations.starts.isEmpty) this.#wake.set();
     const mayAct = LABELS.sickHosts.read(tx.clusters.all()[0]?.spec.annotations.labels) === "heal";
-    const findings = judge(evidence, { mayAct, wallMs: Math.floor(clock.wallMs()) });
+    const findings = judge(evidence, {
+      mayAct,
+      wallMs: Math.floor(clock.wallMs()),
+      stakeOf: (id) => stakeOf(tx, id),
+    });
     // The former and the next unfit node change in the same write.
     const rank = (node: Node): number => Number(isUnfit(node) || isUnfit(tx.nodes.get(node.id)));
     return nodes
@@ -130,5 +135,28 @@ function hasData(tx: ReadTx, nodeId: string): boolean {
     .some(
       ({ slot, desiredState, spec }) =>
         slot > 0 && desiredState <= TaskState.RUNNING && writesStorage(spec),
+    );
+}
+
+/** Returns 2 for a database with a standby or a lease that must still run out, 1 for replicas, else 0. */
+function stakeOf(tx: ReadTx, nodeId: string): number {
+  const rank = (task: Task): number => {
+    const { serviceId, desiredState, spec } = task;
+    if (desiredState > TaskState.RUNNING) return blocksSuccessor(tx, task) ? 2 : 0;
+    const service = tx.services.get(serviceId)?.spec;
+    if (!service?.replicated) return 0;
+    if (!writesStorage(spec)) return 1;
+    return LABELS.standby.isSet(service.annotations.labels) ? 2 : 0;
+  };
+  return tx.tasks.onNode(nodeId).reduce((most, task) => Math.max(most, rank(task)), 0);
+}
+
+function blocksSuccessor(tx: ReadTx, task: Task): boolean {
+  if (!needsLease(task) || task.status.state > TaskState.RUNNING) return false;
+  return tx.tasks
+    .inSlot(task.serviceId, task.slot)
+    .some(
+      ({ desiredState, status }) =>
+        desiredState <= TaskState.RUNNING && status.state < TaskState.RUNNING,
     );
 }

@@ -108,7 +108,8 @@ const OUTLOOKS: Readonly<Record<Verdict, string>> = {
   minor: "It keeps its tasks",
   unconfirmed: "The reports single out no host, so nothing is moved",
   reportOnly: 'Nothing is moved until "skein swarm update --sick-hosts heal"',
-  anotherUnfit: "Nothing is moved, because another node is already unfit",
+  anotherUnfit:
+    "Nothing is moved, because another node is already unfit. Drain that node to give this one its turn",
   noFitNode: "Nothing is moved, because too few nodes are healthy",
 };
 

@@ -68,5 +68,7 @@ export const FLAPPING_MS = 60_000;
 export const FAILED_STARTS_MS = 180_000;
 /** It is fit after this long without a symptom. Each relapse doubles the time, up to `STEADY_MS`. */
 export const UNFIT_RETURN_MS = 60_000;
+/** Its tasks have this long to leave, before a sick node with more at stake may take its turn. */
+export const UNFIT_TURN_MS = 60_000;
 /** Becoming unfit again this soon counts as a relapse. */
 export const RELAPSE_MS = 3_600_000;

@@ -1,4 +1,5 @@
 import test from "ava";
+import { entryCandidates } from "../../../src/manager/orchestrator/entry/candidates.ts";
 import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
@@ -82,4 +83,24 @@ test.serial("read-only pool: its copy stays current while Skein only reports", a
   await untilOn(standby, 45);
 
   t.is(ledger.failovers.length, 1);
+});
+
+test.serial("empty unfit node: it yields its turn to a home, and gets no visitors", async (t) => {
+  const { scene, cluster, home, standby, third, untilOn } = await withDatabase({
+    managers: 1,
+    workers: 3,
+  });
+  scene.sicken(third, "mtuHole");
+  await scene.untilVerdict(third, "unfit", 40);
+
+  scene.sicken(home, "dataDiskReadOnly");
+  await scene.untilVerdict(home, "anotherUnfit", 25);
+  await untilOn(standby, 90);
+  await scene.wait(45);
+
+  t.is(scene.finding(home)?.verdict, "unfit");
+  const node = cluster.view((tx) => tx.nodes.get(scene.idOf(third))!);
+  const nodes = { all: () => [{ ...node, status: { ...node.status, addr: "192.0.2.1" } }] };
+  const listed = cluster.view(({ services, tasks }) => entryCandidates({ nodes, services, tasks }));
+  t.like(listed, [{ obstacle: "unfit" }]);
 });

@@ -3,7 +3,7 @@ import { NodeSpec_Availability, type Node } from "../../../model/generated/types
 import { isConnected, isDown, isUp } from "../../../model/node/condition.ts";
 import { findingOf, isUnfit, type Finding, type Verdict } from "../../../model/node/findings.ts";
 import { SYMPTOMS, type Symptom } from "../../../model/node/symptoms.ts";
-import { STEADY_MS, UNFIT_RETURN_MS } from "../../../model/node/timers.ts";
+import { STEADY_MS, UNFIT_RETURN_MS, UNFIT_TURN_MS } from "../../../model/node/timers.ts";
 
 /** Everything that the leader knows against one node. */
 export interface Evidence {
@@ -22,12 +22,14 @@ export interface Evidence {
 export interface Circumstances {
   readonly mayAct: boolean;
   readonly wallMs: number;
+  /** Ranks the tasks that would leave the node if it were unfit. */
+  readonly stakeOf: (nodeId: string) => number;
 }
 
 /** Returns the findings by node id, given the evidence on all nodes. At most one is unfit. Idempotent. */
 export function judge(
   all: readonly Evidence[],
-  { mayAct, wallMs }: Circumstances,
+  { mayAct, wallMs, stakeOf }: Circumstances,
 ): ReadonlyMap<string, Finding> {
   const healthy = all.filter((each) => !isSick(each) && isAvailable(each.node));
   // An election, after which nodes are awaited, neither begins nor ends a verdict.
@@ -36,7 +38,10 @@ export function judge(
       (other) => other.node !== node && (isUnfit(node) || (isUp(other.node) && !other.wasSick)),
     );
   const candidates = all.filter((each) => mayAct && isCandidate(each, wallMs) && hasRelief(each));
-  const unfit = chooseUnfit(candidates);
+  const first = chooseUnfit(candidates);
+  // A fault that spreads with the tasks must not reach the last healthy nodes.
+  const mayYield = first && hasHadTurn(first, wallMs) && healthy.length >= candidates.length;
+  const unfit = mayYield ? withMostAtStake(first, candidates, stakeOf) : first;
   const verdictOf = (each: Evidence): Verdict => {
     if (each === unfit) return "unfit";
     if (!isSick(each)) return each.unconfirmed.length > 0 ? "unconfirmed" : "minor";
@@ -75,6 +80,22 @@ function chooseUnfit(candidates: readonly Evidence[]): Evidence | undefined {
     .filter((each) => !current || !followsTasks(current, each))
     .sort((a, b) => urgencyOf(b) - urgencyOf(a));
   return worst && (!current || urgencyOf(worst) > urgencyOf(current)) ? worst : current;
+}
+
+function hasHadTurn(each: Evidence, wallMs: number): boolean {
+  const { sinceMs = wallMs } = findingOf(each.node) ?? {};
+  return isUnfit(each.node) && urgencyOf(each) === 2 && wallMs - sinceMs >= UNFIT_TURN_MS;
+}
+
+/** The current node wins a tie. */
+function withMostAtStake(
+  current: Evidence,
+  candidates: readonly Evidence[],
+  stakeOf: Circumstances["stakeOf"],
+): Evidence {
+  return candidates
+    .filter((each) => each !== current && urgencyOf(each) === urgencyOf(current))
+    .reduce((best, each) => (stakeOf(each.node.id) > stakeOf(best.node.id) ? each : best), current);
 }
 
 function urgencyOf(each: Evidence): number {

@@ -9,6 +9,7 @@ import {
 import { entryAddress } from "../../../model/labels/schema/entry-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { getsVisitors, isDown, isUp } from "../../../model/node/condition.ts";
+import { isAvoided } from "../../../model/node/findings.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
@@ -70,7 +71,7 @@ export function entryCandidates(
     if (isPublic && !labelled && !addresses.some(isPublicAddress)) return "private";
     if (!isUp(node)) return "unknown";
     if (proxy && !proxyNodeIds.has(node.id)) return "noProxy";
-    if (!getsVisitors(node)) return "unfit";
+    if (!getsVisitors(node) || isAvoided(node)) return "unfit";
     return LABELS.entryWithdrawn.isSet(labels) ? "withdrawn" : undefined;
   };
   return nodes
