@@ -1,6 +1,8 @@
 import test from "ava";
 import { MAX_KEPT_MS } from "../../src/manager/orchestrator/health/verdicts.ts";
+import { makePlacement } from "../../src/model/generated/types.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
+import { sicken } from "../simulator/sickness.ts";
 import { HealthScene } from "./health-scene.ts";
 
 test.serial(
@@ -53,4 +55,22 @@ test.serial("health: with --sick-hosts report, a silent replica keeps its traffi
   await scene.pass(5);
   t.deepEqual(scene.serving(), ids);
   t.regex(scene.explain(), /no answer .* --sick-hosts report/);
+});
+
+test.serial("health: a dependency that answers on an unfit node excuses no replica", async (t) => {
+  const scene = await HealthScene.boot(1, { workers: 2, checksHosts: true });
+  const { cluster } = scene;
+  const placement = makePlacement({ constraints: ["node.hostname==w1"] });
+  await cluster.sim.finish(
+    cluster.operator.alter("shop_db", (spec) => ({ ...spec, task: { ...spec.task, placement } })),
+  );
+  await scene.pass(15);
+  sicken(cluster, cluster.machine("w1"), "runtimeHangs");
+  await scene.pass(45);
+  const ids = scene.serving();
+
+  scene.set(ids, "unhealthy");
+  await scene.pass(60);
+
+  t.false(scene.running().includes(ids[0]!));
 });

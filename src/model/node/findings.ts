@@ -65,6 +65,15 @@ export function isEvacuated(node: AnyNode): boolean {
   return finding.symptoms.some(({ kind }) => SYMPTOMS[kind].harmsTasks);
 }
 
+/** Running containers then still answer, and the daemon can still send their data. */
+export function onlyEngineHangs(node: AnyNode): boolean {
+  const faults = findingOf(node)?.symptoms.filter(({ kind }) => SYMPTOMS[kind].harmsTasks) ?? [];
+  return (
+    faults.length > 0 &&
+    faults.every(({ kind }) => kind === "engineHangs" || kind === "runtimeHangs")
+  );
+}
+
 /** Returns the same node if nothing changes. */
 export function withFinding(node: Node, finding: Finding | undefined): Node {
   return withEngineLabel(node, LABELS.finding, finding && findingText(finding));

@@ -1,6 +1,7 @@
 import { TaskState, type Service, type Task } from "../../../model/generated/types.ts";
 import { serves } from "../../../model/node/condition.ts";
-import { isUnfit } from "../../../model/node/findings.ts";
+import { isEvacuated, isUnfit, onlyEngineHangs } from "../../../model/node/findings.ts";
+import { needsLease } from "../../../model/node/leases.ts";
 import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { isExcused, troubleOf, verdictOf } from "../../../model/task/health.ts";
 import { isProjectServer } from "../../../model/task/project-habits.ts";
@@ -10,17 +11,24 @@ import { createdAtMs, isServing, isWanted, newestOf, reachedAtMs, stateOf } from
 /** A program notices an outage up to this long before the leader does, and its end this long after. */
 export const OUTAGE_MARGIN_MS = 30_000;
 
-/** True if requests to the task can be expected to succeed. */
+/** True if the task can take the requests of other replicas. One on an unfit node is only a last resort. */
 export function works(view: ClusterView, task: Task): boolean {
+  return answers(view, task) && !isUnfit(view.nodes.get(task.nodeId));
+}
+
+/** True if requests to the task can be expected to succeed. */
+function answers(view: ClusterView, task: Task): boolean {
   if (!isServing(task) || hasStopped(task.status) || troubleOf(task) !== undefined) return false;
   const node = view.nodes.get(task.nodeId);
-  return serves(node) && !isUnfit(node);
+  if (!isEvacuated(node)) return serves(node);
+  // The node may be unable to report that a lease has run out.
+  return serves(node) && onlyEngineHangs(node) && !needsLease(task);
 }
 
 /** False for a script that has finished its work. */
 export function isAway(view: ClusterView, { id }: Service): boolean {
   const tasks = view.tasks.ofService(id);
-  if (tasks.some(isWanted)) return !tasks.some((task) => works(view, task));
+  if (tasks.some(isWanted)) return !tasks.some((task) => answers(view, task));
   const last = newestOf(tasks);
   return last?.status.state !== TaskState.COMPLETE || last.desiredState === TaskState.REMOVE;
 }
@@ -48,7 +56,7 @@ export function excuseOf(
 
 /** A dependency without a health check runs before it accepts connections. */
 function isJustBack(view: ClusterView, { id }: Service, task: Task): boolean {
-  const working = view.tasks.ofService(id).filter((each) => works(view, each));
+  const working = view.tasks.ofService(id).filter((each) => answers(view, each));
   const sinceMs = working.reduce((ms, each) => Math.min(ms, reachedAtMs(each)), Infinity);
   if (Math.abs(reachedAtMs(task) - sinceMs) > OUTAGE_MARGIN_MS) return false;
   return createdAtMs(task) < sinceMs || tasksInSlotOf(view, task).some(isExcused);
