@@ -10,7 +10,7 @@ import {
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { isConnected, isShutDown, serves } from "../../model/node/condition.ts";
-import { isUnfit } from "../../model/node/findings.ts";
+import { isUnfit, onlyEngineHangs } from "../../model/node/findings.ts";
 import { needsLease } from "../../model/node/leases.ts";
 import {
   acceptsAnyCopy,
@@ -22,7 +22,8 @@ import { endpointKeys, nodeNetworks, type NetworkEntryKey } from "../assignment/
 import { isLeaseWithheld } from "../recovery/withheld-leases.ts";
 import { TASK_LEASES } from "../replicated-store/records/lease-records.ts";
 import type { Change, ReadTx } from "../store/store.ts";
-import { isMarked } from "../volumes/core/volume-view.ts";
+import { standbyRecordOf } from "../volumes/core/standby.ts";
+import { isMarked, type VolumeView } from "../volumes/core/volume-view.ts";
 import { volumeView } from "../volumes/volume-records.ts";
 
 /** A "withdrawn" task is about to lose its data or lease, and a "fenced" one has lost it. */
@@ -105,9 +106,17 @@ function standingOf(tx: ReadTx, node: Node, task: Task): Standing {
   if (!acceptsAnyCopy(task) && namedVolumesOf(task).some(isSuperseded)) return "fenced";
   if (!needsLease(task) || task.status.state !== TaskState.RUNNING) return "usable";
   if (TASK_LEASES.get(tx, task.id) === undefined) return "fenced";
+  if (sendsLastWrites(view, node, task)) return "usable";
   const mayRenew = isConnected(node) || serves(node);
   // While a lease runs out, the failover would lose every further write.
   return mayRenew && !isLeaseWithheld(view, node, task) ? "usable" : "withdrawn";
+}
+
+/** True if the failover will first fetch the task's writes, so it can serve until its lease ends. */
+function sendsLastWrites(view: VolumeView, node: Node, task: Task): boolean {
+  if (!isConnected(node) || !onlyEngineHangs(node) || !isServing(task)) return false;
+  const records = namedVolumesOf(task).flatMap(({ name }) => standbyRecordOf(view, name) ?? []);
+  return records.length > 0 && records.every(({ error }) => error === "");
 }
 
 function onlyReports(tx: ReadTx): boolean {

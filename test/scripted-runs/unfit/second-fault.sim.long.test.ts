@@ -1,6 +1,7 @@
 import test from "ava";
 import { entryCandidates } from "../../../src/manager/orchestrator/entry/candidates.ts";
-import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
+import { withLastResort } from "../../../src/manager/overlays/last-resorts.ts";
+import { NodeSpec_Availability, makeOverlayEndpoint } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import type { ClusterOptions } from "../../simulator/cluster.ts";
@@ -104,3 +105,20 @@ test.serial("empty unfit node: it yields its turn to a home, and gets no visitor
   const listed = cluster.view(({ services, tasks }) => entryCandidates({ nodes, services, tasks }));
   t.like(listed, [{ obstacle: "unfit" }]);
 });
+
+test.serial(
+  "hung engine: the database serves during its last lease, while rounds work",
+  async (t) => {
+    const { scene, cluster, home } = await withDatabase(THREE_MANAGERS);
+    const { id: taskId, nodeId } = scene.wanted("db")[0]!;
+    const endpoint = makeOverlayEndpoint({ taskId, nodeId, serving: true });
+    const isUsed = (): boolean => cluster.view((tx) => withLastResort(tx, endpoint)!.isLastResort);
+    scene.sicken(home, "engineHangs");
+    await scene.untilVerdict(home, "unfit", 30);
+    await scene.wait(6);
+    t.true(isUsed());
+
+    scene.sicken(home, "dataDiskReadOnly");
+    await scene.until("its traffic to end", 10, () => !isUsed());
+  },
+);
