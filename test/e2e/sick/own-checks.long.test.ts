@@ -73,6 +73,13 @@ siteTest(
       truncate -s 1M $file; losetup --set-capacity $loop`,
     );
     await site.untilPosted(/h2 has a disk that fails writes: the pool of shop_data/);
+
+    await site.skein("swarm update --sick-hosts heal");
+    await site.untilPosted(/shop_data failed over from h2/);
+    await site.untilCopied("shop_data");
+    await site.skein("volume rm --superseded --yes shop_data");
+    await site.skein("swarm update --sick-hosts report");
+    await untilWell(site);
   },
 );
 

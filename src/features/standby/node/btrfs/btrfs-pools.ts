@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import { OperationalError, messageOf } from "../../../../base/errors.ts";
+import { OperationalError, errnoOf, messageOf } from "../../../../base/errors.ts";
 import { bytesText } from "../../../../model/board/text.ts";
 import { pooledPath } from "../../../../model/task/pools.ts";
 import { childController } from "../../../../system/async/deadline.ts";
@@ -24,6 +24,8 @@ interface Pool {
   readonly file: PoolFile;
   readonly subvolumes: Subvolumes;
   readonly markWrites: SerialQueue;
+  /** Removed volumes whose files remain, because the pool is read-only. */
+  readonly undeleted: Set<string>;
   /** Ends the `send` in progress. */
   sending?: AbortController | undefined;
 }
@@ -56,6 +58,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
       file,
       subvolumes: new Subvolumes(file.mountPoint),
       markWrites: new SerialQueue(),
+      undeleted: new Set<string>(),
     };
     this.#pools.set(id, pool);
     return pool;
@@ -260,10 +263,24 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     const isMounted = await this.pool(id)
       .file.mount()
       .catch(() => false);
+    if (isMounted && (await this.pool(id).file.isReadOnly()))
+      return this.#abandon(id, name, signal);
     if (isMounted) await run("rm", ["-rf", dirname(pooledPath(id, name))], signal);
     if (isMounted) await this.dropIfEmpty(id, signal);
     else if ((await this.volumes.namesIn(id, signal)).length === 0) await this.discard(id);
   };
+
+  /** A read-only pool can only be deleted whole, with its last volume. */
+  async #abandon(id: string, name: string, signal: AbortSignal): Promise<void> {
+    const { subvolumes, undeleted } = this.pool(id);
+    undeleted.add(name);
+    const names = await entriesOf(subvolumes.live).catch((error: unknown) => {
+      if (errnoOf(error) !== "EIO") throw error;
+      return [];
+    });
+    if (names.some((each) => !undeleted.has(each))) return;
+    if ((await this.volumes.namesIn(id, signal)).length === 0) await this.discard(id);
+  }
 
   async dropIfEmpty(id: string, signal: AbortSignal): Promise<void> {
     const { file, subvolumes } = this.pool(id);

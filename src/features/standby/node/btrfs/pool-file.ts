@@ -1,4 +1,14 @@
-import { mkdir, rename, rm, rmdir, stat, statfs, writeFile } from "node:fs/promises";
+import {
+  access,
+  constants,
+  mkdir,
+  rename,
+  rm,
+  rmdir,
+  stat,
+  statfs,
+  writeFile,
+} from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { OperationalError, errnoOf } from "../../../../base/errors.ts";
 import { bytesText } from "../../../../model/board/text.ts";
@@ -36,6 +46,14 @@ export class PoolFile {
     });
     if (stats?.type !== BTRFS_MAGIC) return undefined;
     return { sizeBytes: stats.blocks * stats.bsize, freeBytes: stats.bavail * stats.bsize };
+  }
+
+  /** Btrfs turns read-only after a failed write. */
+  isReadOnly(): Promise<boolean> {
+    return access(this.mountPoint, constants.W_OK).then(
+      () => false,
+      (error: unknown) => errnoOf(error) === "EROFS",
+    );
   }
 
   /** Returns false if the file does not exist. */
