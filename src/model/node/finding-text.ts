@@ -90,6 +90,12 @@ const WORDINGS: Readonly<Record<SymptomKind, Wording>> = {
     repair: "Check its link for errors and overload, or ask the provider.",
     command: "ip -s link",
   },
+  cutOff: {
+    cause: () => "still answers other nodes, but does not reach the managers",
+    repair:
+      "It is running: open the managers' port (TCP 2377 by default) between the hosts, or look for another cause.",
+    command: "journalctl -u skeind --since -15min",
+  },
   flaps: {
     cause: () => "keeps losing its connection to the leader",
     repair: "Check its link, power and load.",
@@ -112,6 +118,9 @@ const OUTLOOKS: Readonly<Record<Verdict, string>> = {
     "Nothing is moved, because another node is already unfit. Drain that node to give this one its turn",
   noFitNode: "Nothing is moved, because too few nodes are healthy",
 };
+
+const CUT_OFF_OUTLOOK =
+  "Its tasks may still take requests, and a failover or restore would lose their writes";
 
 /** Returns the name of a node by its id. */
 type NameOf = (nodeId: string) => string;
@@ -157,7 +166,8 @@ export function describeFinding(
     };
   }
   const moves = verdict === "unfit" && symptoms.some(({ kind }) => SYMPTOMS[kind].harmsTasks);
-  const outlook = OUTLOOKS[verdict] + (moves ? ", and so do its tasks if they can" : "");
+  const reaction = first.kind === "cutOff" ? CUT_OFF_OUTLOOK : OUTLOOKS[verdict];
+  const outlook = reaction + (moves ? ", and so do its tasks if they can" : "");
   return { title, detail: `${[...rest, outlook].join(". ")}.`, repair: repairStep(name, first) };
 }
 

@@ -74,6 +74,11 @@ export function onlyEngineHangs(node: AnyNode): boolean {
   );
 }
 
+/** Returns the evidence that a silent node still runs. */
+export function cutOffSymptomOf(node: AnyNode): Symptom | undefined {
+  return findingOf(node)?.symptoms.find(({ kind }) => kind === "cutOff");
+}
+
 /** Returns the same node if nothing changes. */
 export function withFinding(node: Node, finding: Finding | undefined): Node {
   return withEngineLabel(node, LABELS.finding, finding && findingText(finding));

@@ -7,7 +7,7 @@ import { isHostShutdown } from "../status/stored-texts.ts";
 import { CONDITIONS, conditionOf, lastFaultOf, type NodeCondition } from "./condition.ts";
 import type { Node } from "../generated/types.ts";
 import { repairStep, stepSentence } from "./finding-text.ts";
-import { findingOf } from "./findings.ts";
+import { cutOffSymptomOf, findingOf } from "./findings.ts";
 import { isHeld } from "./hold.ts";
 import { displayName } from "./node-name.ts";
 import { SYMPTOMS, type Symptom } from "./symptoms.ts";
@@ -22,7 +22,7 @@ export interface Diagnosis {
   readonly condition: NodeCondition;
   readonly isHeld: boolean;
   readonly lastFault: string | undefined;
-  /** The main symptom, while it lasts and disables a connected node. */
+  /** The main symptom, while it lasts and disables a connected node, or shows that a silent one runs. */
   readonly symptom?: Symptom | undefined;
 }
 
@@ -32,7 +32,7 @@ export function diagnosisOf(node: Node, argument = node.id): Diagnosis {
   const symptom =
     CONDITIONS[condition].isConnected && finding?.returnsAtMs === undefined
       ? finding?.symptoms.find(({ kind }) => SYMPTOMS[kind].disables)
-      : undefined;
+      : cutOffSymptomOf(node);
   return { name, argument, condition, isHeld: isHeld(node), lastFault, symptom };
 }
 
@@ -98,7 +98,7 @@ export function replaceCommand({ argument }: Diagnosis, login = "root@HOST"): st
 
 /** For views that have room for only one step. */
 export function mainStep(diagnosis: Diagnosis): Step {
-  if (!mayBeLost(diagnosis) || repairableFault(diagnosis) !== undefined)
+  if (!mayBeLost(diagnosis) || (repairableFault(diagnosis) ?? diagnosis.symptom) !== undefined)
     return returnStep(diagnosis);
   return { text: `If ${diagnosis.name} is lost, replace it:`, command: replaceCommand(diagnosis) };
 }

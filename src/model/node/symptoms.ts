@@ -5,8 +5,8 @@ import { isRecord } from "../../base/object/is-record.ts";
 import { shortened } from "../../base/text.ts";
 
 interface SymptomRule {
-  /** A node's check of itself, its probes of other nodes, or what only the leader sees. */
-  readonly source: "check" | "path" | "leader";
+  /** A node's check of itself, its probes of paths, its probes of a down node, or what only the leader sees. */
+  readonly source: "check" | "path" | "peer" | "leader";
   /** False if it is only reported, and never makes a node unfit. */
   readonly disables: boolean;
   /** False if running tasks are unaffected, and so stay on the unfit node. */
@@ -31,6 +31,7 @@ export const SYMPTOMS = {
   pathBlocked:  { source: "path",   disables: true,  harmsTasks: true  },
   pathSmall:    { source: "path",   disables: true,  harmsTasks: true  },
   pathLossy:    { source: "path",   disables: true,  harmsTasks: true  },
+  cutOff:       { source: "peer",   disables: false, harmsTasks: false },
   flaps:        { source: "leader", disables: true,  harmsTasks: true  },
   startsFail:   { source: "leader", disables: true,  harmsTasks: false },
 } as const satisfies Readonly<Record<string, SymptomRule>>;
@@ -44,7 +45,7 @@ export interface Symptom {
   readonly subject: string;
   /** An error message, or "". */
   readonly detail: string;
-  /** The nodes at the other end of a faulty path. */
+  /** The nodes at the other end of a faulty path, or those that are cut off. */
   readonly peerIds?: readonly string[];
 }
 
@@ -73,7 +74,7 @@ function readSymptom(value: unknown): Symptom | undefined {
   const { kind, subject, detail, peerIds } = value;
   if (!isKind(kind)) return undefined;
   const symptom = { kind, subject: printable(subject), detail: printable(detail) };
-  if (SYMPTOMS[kind].source !== "path") return symptom;
+  if (!["path", "peer"].includes(SYMPTOMS[kind].source)) return symptom;
   const ids = Array.isArray(peerIds) ? peerIds.slice(0, MAX_PEERS).filter(isNodeId) : [];
   return { ...symptom, peerIds: [...new Set(ids)].sort() };
 }

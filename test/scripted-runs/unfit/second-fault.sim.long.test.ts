@@ -9,11 +9,11 @@ import { Ledger, databaseSpec } from "../standby/ledger.ts";
 import { Scene } from "../standby/scene.ts";
 import { THREE_MANAGERS, UnfitScene } from "./scene.ts";
 
-async function withDatabase(options: ClusterOptions) {
+async function withDatabase(options: ClusterOptions, mode = "auto") {
   const scene = await UnfitScene.boot(1, { ...options, checksHosts: true });
   const { cluster } = scene;
   const [ledger, volumes] = [new Ledger(cluster), new VolumeScene(cluster)];
-  await cluster.sim.finish(cluster.operator.declare(databaseSpec("auto")));
+  await cluster.sim.finish(cluster.operator.declare(databaseSpec(mode)));
   await scene.wait(15);
   const [home, standby] = [volumes.hostOf("db"), (await volumes.volume("data"))!.standby!.hostname];
   const third = cluster.machines.findLast(({ name }) => name !== home && name !== standby)!.name;
@@ -120,5 +120,23 @@ test.serial(
 
     scene.sicken(home, "dataDiskReadOnly");
     await scene.until("its traffic to end", 10, () => !isUsed());
+  },
+);
+
+test.serial(
+  "closed managers' port: the home is reported as running, until it is off",
+  async (t) => {
+    const { scene, cluster, volumes, home } = await withDatabase(THREE_MANAGERS, "manual");
+
+    scene.sicken(home, "controlCut");
+    await scene.untilVerdict(home, "minor", 30);
+
+    const text = await volumes.explain("db");
+    t.regex(text, /still answers other nodes.*would lose their writes.*TCP 2377/);
+    t.notRegex(text, /or restore its network/);
+    t.regex((await volumes.volume("data"))!.standby!.problem, /is still running/);
+    cluster.machine(home).losePower();
+    await scene.untilVerdict(home, undefined, 15);
+    t.is(scene.accused.size, 0);
   },
 );

@@ -32,6 +32,7 @@ interface History {
 }
 
 const FLAPS: Symptom = { kind: "flaps", subject: "", detail: "" };
+const CUT_OFF: Symptom = { kind: "cutOff", subject: "", detail: "" };
 
 /** The reports that a leader has received in its term, and its own observations. Times are monotonic. */
 export class Observations {
@@ -91,10 +92,14 @@ export class Observations {
       hasData,
       unfitId: nodes.find(isUnfit)?.id,
     });
+    const answering = new Set(
+      nodes.flatMap((node) => this.#reportOf(node, "peer").flatMap(({ peerIds = [] }) => peerIds)),
+    );
     return nodes.map((node) => {
       const { confirmed, unconfirmed } = pathsOf(node.id);
       const observed = this.#observedOf(node, nowMs);
       const found = [...this.#reportOf(node, "check"), ...confirmed, ...observed];
+      if (answering.has(node.id) && conditionOf(node) === "silent") found.push(CUT_OFF);
       const symptoms = hasFeature(node, FEATURES.symptoms) ? found : [];
       if (isSick({ symptoms })) this.#historyOf(node.id).sickAtMs = nowMs;
       const { sickAtMs = -Infinity } = this.#histories.get(node.id) ?? {};
@@ -114,7 +119,7 @@ export class Observations {
     return isConnected(node) && nowMs - returnedAtMs >= PATH_GRACE_MS;
   }
 
-  #reportOf(node: Node, source: "check" | "path"): readonly Symptom[] {
+  #reportOf(node: Node, source: "check" | "path" | "peer"): readonly Symptom[] {
     const reported = this.#histories.get(node.id)?.reported;
     if (!reported || isAbsent(node)) return [];
     return reported.filter(({ kind }) => SYMPTOMS[kind].source === source);

@@ -7,6 +7,7 @@ import {
   type StandbyStatus,
 } from "../../../model/generated/types.ts";
 import { isDown, isUp } from "../../../model/node/condition.ts";
+import { cutOffSymptomOf } from "../../../model/node/findings.ts";
 import { isDrainedByUser } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { wholeSeconds } from "../../../model/status/standby-status.ts";
@@ -72,11 +73,19 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     problem:
       conflictProblem(view, name) ??
       damageProblem(view, name, record) ??
+      cutOffProblem(view, name, record) ??
       (spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state]),
     volumes,
     ...faultsOf(record),
     isAhead: standbyAheadOf(view, name) !== undefined,
   });
+}
+
+/** With `auto`, the lease ends the home's writes. */
+function cutOffProblem(view: VolumeView, name: string, { mode }: Standby): string | undefined {
+  const home = view.nodes.get(currentHome(view, name)?.nodeId ?? "");
+  if (mode === "auto" || !home || !cutOffSymptomOf(home)) return undefined;
+  return `${displayName(home)} is still running, and its writes to volume ${name} are not copied: to keep them, restore its connection to the managers instead of failing over`;
 }
 
 function faultsOf({ homeCheck, copyCheck }: Standby): Partial<StandbyStatus> {

@@ -69,11 +69,18 @@ export class PathHealth {
     return lost;
   }
 
+  symptoms(): readonly Symptom[] {
+    const cutOff = [...this.#states.values()].filter((each) => each.isCutOff);
+    if (cutOff.length === 0) return this.#faults();
+    const peerIds = cutOff.map(({ path }) => path.nodeId).sort();
+    return [...this.#faults(), { kind: "cutOff", subject: "", detail: "", peerIds }];
+  }
+
   /**
    * Once one fault is confirmed, the likely ones are reported with it. Otherwise a node that reaches
    * no peer would first seem to have lost only one, which might have to yield.
    */
-  symptoms(): readonly Symptom[] {
+  #faults(): readonly Symptom[] {
     const states = [...this.#states.values()];
     const confirmed = states.filter((each) => each.isConfirmed);
     if (confirmed.length === 0) return [];

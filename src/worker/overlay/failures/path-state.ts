@@ -29,6 +29,7 @@ export class PathState {
   /** Rises with each bad round, and falls with each good one. */
   #score = 0;
   #silentRounds = 0;
+  #echoesWhileDown = 0;
   #roundsWithoutTask = 0;
   #hasTaskAnswered = false;
   #responder: ProbeTarget | undefined;
@@ -81,6 +82,11 @@ export class PathState {
     return targets.some(isTask) && this.#roundsWithoutTask >= limit;
   }
 
+  /** True if the peer's daemon keeps answering, although the leader has lost it. */
+  get isCutOff(): boolean {
+    return this.#path.isDown && this.#echoesWhileDown >= REPORT_AFTER;
+  }
+
   get isSilent(): boolean {
     return this.#silentRounds > 0;
   }
@@ -127,6 +133,8 @@ export class PathState {
     this.#responder = responders.at(-1);
     this.#provenAddress = answer ? address : (this.#responder?.address ?? this.#provenAddress);
     this.#silentRounds = reading === "pathBlocked" ? this.#silentRounds + 1 : 0;
+    if (!this.#path.isDown || this.#silentRounds >= AVOID_AFTER) this.#echoesWhileDown = 0;
+    else if (answer) this.#echoesWhileDown++;
     if (this.#path.isDown) {
       this.#hasTaskAnswered ||= responders.some(isTask);
       this.#roundsWithoutTask = responders.some(isTask) ? 0 : this.#roundsWithoutTask + 1;
