@@ -8,8 +8,9 @@ export const DATABASE_EVENTS = ["database-idle", "database", "database-loaded"];
 
 const POWER_CUTS = 5;
 const LOAD_SECONDS = 600;
-const SETTLE_MS = 30_000;
-const [IDLE_WINDOWS, IDLE_WINDOW_MS] = [4, 20_000];
+/** Outlasts the copies of the image, and the garbage collections that follow a deployment. */
+const SETTLE_MS = 100_000;
+const [IDLE_WINDOWS, IDLE_WINDOW_MS] = [6, 20_000];
 /** The cuts are spread over this time, so that they do not all fall just after a lease's renewal. */
 const SPREAD_MS = 5000;
 
