@@ -70,13 +70,13 @@ async function strain(t: ExecutionContext, site: SickSite): Promise<void> {
     });
   const skein = (line: string) => run(h1, [...h1.installation.skein, ...line.split(" ")]);
   const repeat = async (what: string, work: (done: number) => Promise<Outcome>): Promise<void> => {
-    let done = 0;
+    let [done, failed, lastOutput] = [0, 0, ""];
     for (; Date.now() < endMs; await sleep(20_000)) {
       const { code, stdout, stderr } = await work(done);
       if (code === 0) done++;
-      else t.log(`${what}: ${(stdout + stderr).slice(-200)}`);
+      else [failed, lastOutput] = [failed + 1, (stdout + stderr).slice(-200)];
     }
-    t.log(`${done} ${what} were completed`);
+    t.log(`${done} ${what} were completed, and ${failed} were not. ${lastOutput}`);
   };
   await Promise.all([
     repeat("builds", () => run(h2, ["sh", "-c", BUILD])),
