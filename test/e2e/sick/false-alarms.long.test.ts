@@ -71,10 +71,11 @@ async function strain(t: ExecutionContext, site: SickSite): Promise<void> {
   const skein = (line: string) => run(h1, [...h1.installation.skein, ...line.split(" ")]);
   const repeat = async (what: string, work: (done: number) => Promise<Outcome>): Promise<void> => {
     let [done, failed, lastOutput] = [0, 0, ""];
-    for (; Date.now() < endMs; await sleep(20_000)) {
+    while (Date.now() < endMs) {
       const { code, stdout, stderr } = await work(done);
       if (code === 0) done++;
       else [failed, lastOutput] = [failed + 1, (stdout + stderr).slice(-200)];
+      await sleep(20_000);
     }
     t.log(`${done} ${what} were completed, and ${failed} were not. ${lastOutput}`);
   };
@@ -88,7 +89,8 @@ async function strain(t: ExecutionContext, site: SickSite): Promise<void> {
 
 async function watch(t: ExecutionContext, site: SickSite, endMs: number): Promise<void> {
   const visits: boolean[] = [];
-  for (; Date.now() < endMs; await sleep(2000)) {
+  while (Date.now() < endMs) {
+    await sleep(2000);
     visits.push(await site.isWhole());
     for (const node of await site.cluster.nodes(site.manager)) {
       const finding = findingOf(node);

@@ -86,8 +86,9 @@ export class SickSite extends StandbyScene {
   async pidOf(hostname: string, service: string): Promise<number> {
     const daemon = this.daemonOf(hostname);
     const [id] = await this.cluster.containersOn(daemon, `shop_${service}`);
-    type Inspected = { State: { Pid: number } };
-    const { State } = await daemon.host.getJson<Inspected>(`/containers/${id}/json`);
+    const { State } = await daemon.host.getJson<{ State: { Pid: number } }>(
+      `/containers/${id}/json`,
+    );
     if (State.Pid <= 0) throw new Error(`${service} does not run on ${hostname}`);
     return State.Pid;
   }
