@@ -26,7 +26,6 @@ export function imageMetrics(tx: ReadTx, nodeId: string): readonly MetricFamily[
 
 function keptMetrics(tx: ReadTx): readonly MetricFamily[] {
   const [records, view] = [keptImages(tx), keptView(tx)];
-  if (records.length === 0) return [];
   const failed = records.filter((each) => copyProblem(view, each) !== undefined).length;
   return [
     gauge("skein_kept_images", "Available copies of registries' images.", records.length - failed),
