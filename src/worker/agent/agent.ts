@@ -54,7 +54,7 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
   const options = { ...AGENT_DEFAULTS, ...deps.options };
   const journal = new TaskJournal(storage, clock);
   const reporter = new Reporter({ clock, log, rpcTimeoutMs: options.rpcTimeoutMs });
-  const tasks = new TaskSet({ engine, clock, log, journal, reporter, dependencies, earlier });
+  const tasks = new TaskSet({ ...deps, engine, log, journal, reporter, dependencies, earlier });
   const logs = new LogPublisher({ engine, clock, log, tasks });
   const pulls = new EarlyPulls({ ...options, engine: deps.engine, clock, log });
   const { passages: server } = deps;

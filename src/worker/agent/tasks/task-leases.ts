@@ -21,6 +21,7 @@ import { RepeatedWarning } from "../../../system/repeated-warning.ts";
 import type { Channel } from "../../../system/rpc.ts";
 import { AgentsService } from "../../../wire/generated/services.ts";
 import { holdsLease, type Engine, type Watchdog } from "../../engine/engine.ts";
+import type { SymptomReporter } from "../symptom-reporter.ts";
 import { TaskGates } from "./task-gates.ts";
 
 /** Each renewal is a write to the Raft log. */
@@ -34,6 +35,7 @@ const PROLONG_MS = 3_000;
 
 export interface TaskLeasesDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Pick<Engine, "list" | "watchdog">;
+  readonly symptoms?: SymptomReporter | undefined;
   /** Called with the reason why a task must wait, and with "" once it may start. */
   readonly onResponse: (taskId: string, refusal: string) => void;
 }
@@ -156,9 +158,11 @@ export class TaskLeases {
 
   /** Returns the time until the next renewal. */
   async #renewOnce(channel: Channel, watchdog: Watchdog, signal: AbortSignal): Promise<number> {
-    const claims = [...this.#claimed.keys()]
+    const claims = [...this.#claimed.values()]
+      .filter((task) => !this.#isStartStuck(task))
       .slice(0, MAX_LEASES_PER_CALL)
-      .map((taskId) => this.#claimOf(watchdog, taskId));
+      .map(({ id }) => this.#claimOf(watchdog, id));
+    if (claims.length + this.#released.size === 0) return RETRY_MS;
     this.#withNewNeighbour.clear();
     const releasedTaskIds = [...this.#released].slice(0, MAX_LEASES_PER_CALL);
     const sentAtMs = watchdog.nowMs();
@@ -173,6 +177,13 @@ export class TaskLeases {
     this.#waitingNeighbours.clear();
     const delaysMs = results.map(({ leaseMs }) => leaseMs / RENEWALS_PER_LEASE);
     return Math.max(RETRY_MS, Math.min(MAX_RENEWAL_MS, ...delaysMs));
+  }
+
+  /** Such a task serves no client and has no gate yet, so each renewal would only delay its successor. */
+  #isStartStuck({ status }: Task): boolean {
+    if (status.state !== TaskState.STARTING) return false;
+    const symptoms = this.#deps.symptoms?.current ?? [];
+    return symptoms.some(({ kind }) => kind === "engineHangs" || kind === "runtimeHangs");
   }
 
   #claimOf(watchdog: Watchdog, taskId: string): LeaseClaim {

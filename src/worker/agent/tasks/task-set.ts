@@ -18,14 +18,15 @@ import { WaitGroup } from "../../../system/async/wait-group.ts";
 import type { Context } from "../../../system/context.ts";
 import type { Reporter } from "./reporter.ts";
 import { awaitsCredentials, type TaskJournal } from "./task-journal.ts";
-import { TaskLeases } from "./task-leases.ts";
+import { TaskLeases, type TaskLeasesDeps } from "./task-leases.ts";
 import { TaskRunner, type TaskRunnerDeps } from "./task-runner.ts";
 import type { ShutdownPhase } from "../../task/host-shutdown.ts";
 import { InPlaceRestarts } from "./in-place-restarts.ts";
 import { RunningTasks } from "./running-tasks.ts";
 import { attemptReload } from "./proxy-reloads.ts";
 
-export interface TaskSetDeps extends Pick<Context, "clock" | "log"> {
+export interface TaskSetDeps
+  extends Pick<Context, "clock" | "log">, Pick<TaskLeasesDeps, "symptoms"> {
   readonly engine: Engine;
   readonly journal: TaskJournal;
   readonly reporter: Reporter;
@@ -64,7 +65,7 @@ export class TaskSet {
     this.#deps = deps;
     const onResponse = (taskId: string, refusal: string): void =>
       this.#runners.get(taskId)?.explainWait(refusal);
-    this.leases = new TaskLeases({ engine, clock, log, onResponse });
+    this.leases = new TaskLeases({ engine, clock, log, onResponse, symptoms: deps.symptoms });
     this.restarts = new InPlaceRestarts({
       ...{ engine, clock, log, runners: this.#runners },
       restart: (runner, status) => {
