@@ -2,11 +2,12 @@
 
 import { lookup } from "node:dns/promises";
 import { readFile, readdir } from "node:fs/promises";
-import { get as getPlain, type IncomingMessage } from "node:http";
-import { get as getSecure } from "node:https";
+import type { IncomingMessage } from "node:http";
+import { Agent } from "node:https";
 import { BlockList } from "node:net";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
+import { urlToHttpOptions } from "node:url";
 import { OperationalError, messageOf } from "../../../../base/errors.ts";
 import {
   DEFAULT_REGISTRY,
@@ -14,6 +15,7 @@ import {
   registryOf,
   splitReference,
 } from "../../../../model/images/reference.ts";
+import { send, transportTo } from "../../../../rpc/engine-api/http-client.ts";
 import { JsonView } from "../../../../worker/engine/json-view.ts";
 import { OCI_INDEX, OCI_MANIFEST, readDocument } from "../manifest.ts";
 
@@ -111,19 +113,15 @@ export class RegistryClient {
     const { allowsHttp, authorities } = this.#repository;
     if (url.protocol !== "https:" && !allowsHttp)
       throw new OperationalError("unknown", "the registry refers to an address without HTTPS");
-    const options = {
-      agent: false,
+    const trust = authorities.length > 0 ? { ca: [...rootCertificates, ...authorities] } : {};
+    const agent = url.protocol === "https:" && new Agent(trust);
+    const response = await send(transportTo({ ...urlToHttpOptions(url), agent }), {
+      path: url.pathname + url.search,
       signal: this.#signal,
-      timeout: SILENCE_MS,
+      idleTimeout: { ms: SILENCE_MS, message: "it does not answer" },
       headers: { accept: ACCEPT, "user-agent": "skein", ...(authorization && { authorization }) },
-      ...(authorities.length > 0 && { ca: [...rootCertificates, ...authorities] }),
-    };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const request = (url.protocol === "https:" ? getSecure : getPlain)(url, options, resolve);
-      request.on("timeout", () => request.destroy(new Error("it does not answer")));
-      request.on("error", (cause) =>
-        reject(new OperationalError("unknown", `cannot reach the registry: ${messageOf(cause)}`)),
-      );
+    }).catch((cause: unknown) => {
+      throw new OperationalError("unknown", `cannot reach the registry: ${messageOf(cause)}`);
     });
     const { statusCode = 0, headers } = response;
     if (Math.floor(statusCode / 100) !== 3 || !headers.location || count === MAX_REDIRECTS)
