@@ -135,7 +135,7 @@ test.serial("last resorts: a task on a down node is one until it must stop", asy
 });
 
 test.serial(
-  "last resorts: a task on superseded data is none, and its clients are reset",
+  "last resorts: a task on superseded data gets no traffic, and its clients are reset",
   async (t) => {
     t.deepEqual(await flagsAfter(["silent", "supersede"]), ["isLastResort isDown", "isDown"]);
     t.deepEqual(await flagsAfter(["unfit", "supersede", "stop"]), [

@@ -83,7 +83,7 @@ export class Observations {
     this.starts.forget(nodeId);
   }
 
-  /** Returns the evidence on every node. There is none against a node that cannot report. */
+  /** Returns the evidence on every node. */
   review({ nodes, tasksOf, hasData }: ObservedCluster, nowMs: number): readonly Evidence[] {
     this.starts.review(tasksOf, nowMs);
     const witnesses = nodes.filter((node) => this.#isWitness(node, nowMs));
