@@ -1,0 +1,93 @@
+import { memoize } from "../../../base/object/memoize.ts";
+import { compareNames, figure } from "../../../model/board/text.ts";
+import type { TrafficSample } from "../../../model/board/traffic.ts";
+import type { ReleaseDependency, Service } from "../../../model/generated/types.ts";
+import { findProxy } from "../../../model/proxy/proxy-service.ts";
+import { redirectOf, routeName, routesOf } from "../../../model/proxy/routes.ts";
+import { dependenciesOf } from "../../orchestrator/health/dependencies.ts";
+import { isJob } from "../../orchestrator/mode.ts";
+import type { ReadTx } from "../../store/store.ts";
+import { publishedPorts } from "../published-ports.ts";
+import { serviceName } from "../rows.ts";
+import { outageOf, type Outage, type OutageCause } from "./service-outage.ts";
+
+/** Fewer errors may all come from one visitor of one broken page. */
+const MIN_ERRORS = 5;
+const FAILING_SHARE = 0.5;
+/** A web server also exits, or fails its check, while its database's host is down. */
+const ROOT_FIRST: readonly OutageCause[] = [
+  "hostDown",
+  "hostSick",
+  "stopped",
+  "release",
+  "unplaced",
+  "crash",
+  "restarting",
+  "unhealthy",
+  "new",
+];
+
+export interface SiteFacts {
+  dependencies(tx: ReadTx, service: Service): readonly ReleaseDependency[];
+  /** Returns the proxy's latest counts for a host name. */
+  traffic?(host: string): Pick<TrafficSample, "requests" | "errors"> | undefined;
+}
+
+/** A route, or the first published port of a service without one. */
+export interface SiteVerdict {
+  /** Such as `shop.example.org/api` or `shop_web:8080`. */
+  readonly name: string;
+  /** Empty for a port. */
+  readonly host: string;
+  readonly service: Service;
+  readonly state: "working" | "failing" | "starting" | "stopped";
+  /** Of its service, of those that it needs, and of the proxy. The likely root cause is first. */
+  readonly outages: readonly Outage[];
+}
+
+/** Judges what visitors get from each site. Sorted by name. */
+export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[] {
+  const proxy = findProxy(tx.services);
+  const outagesOf = memoize((service: Service) => [outageOf(tx, service) ?? []].flat());
+  const verdicts = tx.services.all().flatMap((service) => {
+    const sites = service === proxy || isJob(service) ? [] : namesOf(service, proxy !== undefined);
+    if (sites.length === 0) return [];
+    const needed = dependenciesOf(tx, service, facts.dependencies(tx, service)).toReversed();
+    return sites.map(({ name, host }): SiteVerdict => {
+      const found = [...needed, service, ...(proxy && host ? [proxy] : [])]
+        .flatMap((each) => outagesOf(each))
+        .sort((left, right) => ROOT_FIRST.indexOf(left.cause) - ROOT_FIRST.indexOf(right.cause));
+      const outages = found.length > 0 ? found : countedErrors(facts, service, host);
+      return { name, host, service, state: stateOf(service, outages), outages };
+    });
+  });
+  // Two services have the same route while it moves between them.
+  const byName = new Map<string, SiteVerdict>();
+  for (const each of verdicts)
+    if (byName.get(each.name)?.state !== "working") byName.set(each.name, each);
+  return [...byName.values()].sort((left, right) => compareNames(left.name, right.name));
+}
+
+function namesOf(service: Service, hasProxy: boolean): readonly { name: string; host: string }[] {
+  const routes = (hasProxy ? routesOf(service.spec) : [])
+    .filter(({ host }) => redirectOf(service.spec, host) === undefined)
+    .map((route) => ({ name: routeName(route), host: route.host }));
+  if (routes.length > 0) return routes;
+  return publishedPorts(service)
+    .slice(0, 1)
+    .map(({ port }) => ({ name: `${serviceName(service)}:${port.publishedPort}`, host: "" }));
+}
+
+function countedErrors(facts: SiteFacts, service: Service, host: string): readonly Outage[] {
+  const { requests = 0, errors = 0 } = facts.traffic?.(host) ?? {};
+  if (errors < MIN_ERRORS || errors < requests * FAILING_SHARE) return [];
+  const text = `${serviceName(service)} runs, but ${figure(errors)} of the last ${figure(requests)} requests failed`;
+  return [{ cause: "errors", service, nodeId: "", text }];
+}
+
+function stateOf(service: Service, outages: readonly Outage[]): SiteVerdict["state"] {
+  if (outages.length === 0) return "working";
+  if (outages.some((each) => each.service === service && each.cause === "stopped"))
+    return "stopped";
+  return outages.every(({ cause }) => cause === "new") ? "starting" : "failing";
+}

@@ -1,0 +1,93 @@
+import {
+  UpdateStatus_UpdateState,
+  type Service,
+  type Task,
+} from "../../../model/generated/types.ts";
+import { isEvacuated } from "../../../model/node/findings.ts";
+import { hasStopped } from "../../../model/status/stored-texts.ts";
+import { troubleOf } from "../../../model/task/health.ts";
+import { hasStop } from "../../../model/task/stopped.ts";
+import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
+import { isServing, isUnassigned, isWanted, newestOf } from "../../orchestrator/task-order.ts";
+import type { ReadTx } from "../../store/store.ts";
+import { withoutInterruptions } from "../interruptions.ts";
+import { serviceName } from "../rows.ts";
+import { currentOf, failuresOf, hasFailed, isLost } from "../tiles.ts";
+
+export type OutageCause =
+  | "hostDown"
+  | "hostSick"
+  /** Its tasks fail during an update. */
+  | "release"
+  | "crash"
+  | "unhealthy"
+  | "unplaced"
+  | "restarting"
+  /** It has never run. */
+  | "new"
+  /** The operator has stopped it. */
+  | "stopped"
+  /** Its tasks run, but the proxy counts mostly errors. */
+  | "errors";
+
+/** The reason why no task of a service works. */
+export interface Outage {
+  readonly cause: OutageCause;
+  readonly service: Service;
+  /** The node that is down or sick, or "". */
+  readonly nodeId: string;
+  /** A clause, such as "shop_db was on host2, which is down". */
+  readonly text: string;
+}
+
+const { UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED } = UpdateStatus_UpdateState;
+const UNFINISHED: readonly UpdateStatus_UpdateState[] = [
+  UPDATING,
+  PAUSED,
+  ROLLBACK_STARTED,
+  ROLLBACK_PAUSED,
+];
+
+export function works(tx: ReadTx, task: Task): boolean {
+  return isServing(task) && !hasStopped(task.status) && !isLost(tx, task) && !troubleOf(task);
+}
+
+/** Returns undefined while at least one task works. */
+export function outageOf(tx: ReadTx, service: Service): Outage | undefined {
+  const tasks = tx.tasks.ofService(service.id);
+  if (tasks.some((task) => works(tx, task))) return undefined;
+  const [cause, predicate, nodeId = ""] = diagnose(tx, service, tasks);
+  return { cause, service, nodeId, text: `${serviceName(service)} ${predicate}` };
+}
+
+type Diagnosis = readonly [cause: OutageCause, predicate: string, nodeId?: string];
+
+function diagnose(tx: ReadTx, { spec, updateStatus }: Service, tasks: readonly Task[]): Diagnosis {
+  if (hasStop(spec) || spec.replicated?.replicas === 0) return ["stopped", "is stopped"];
+  const current = currentOf(tasks);
+  if (!current) return ["new", "has no task yet"];
+  const previous = newestOf(tasks.filter((task) => task !== current && !isUnassigned(task)));
+  const host = hostFault(tx, current) ?? (isServing(current) ? undefined : hostFault(tx, previous));
+  if (host) return host;
+  const isUpdating = updateStatus?.startedAt && UNFINISHED.includes(updateStatus.state);
+  const isCrashing = withoutInterruptions(failuresOf(current, tasks)).some(
+    (task) => task === current || task === previous,
+  );
+  const trouble = troubleOf(current);
+  if (isUpdating && (isCrashing || trouble || updateStatus.state !== UPDATING))
+    return ["release", "has failed after its update"];
+  if (trouble)
+    return ["unhealthy", trouble === "silent" ? "does not answer" : "fails its health check"];
+  if (isCrashing || hasFailed(current)) return ["crash", "has exited"];
+  if (isWanted(current) && isUnassigned(current) && current.status.err !== "")
+    return ["unplaced", "waits for a node"];
+  return tasks.every(isWanted) ? ["new", "is starting"] : ["restarting", "is restarting"];
+}
+
+function hostFault(tx: ReadTx, task: Task | undefined): Diagnosis | undefined {
+  if (!task) return undefined;
+  const host = nodeName(tx, task.nodeId);
+  if (isEvacuated(tx.nodes.get(task.nodeId)))
+    return ["hostSick", `was on ${host}, which is sick`, task.nodeId];
+  return isLost(tx, task) ? ["hostDown", `was on ${host}, which is down`, task.nodeId] : undefined;
+}
