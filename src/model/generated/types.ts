@@ -2857,6 +2857,197 @@ export function makeExplainResponse(fields: Partial<ExplainResponse> = {}): Expl
   };
 }
 
+export interface WatchHistoryRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a WatchHistoryRequest. Omitted fields are absent or zero. */
+export function makeWatchHistoryRequest(fields: Partial<WatchHistoryRequest> = {}): WatchHistoryRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface HistoryFileList {
+  readonly files: readonly HistoryFile[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a HistoryFileList. Omitted fields are absent or zero. */
+export function makeHistoryFileList(fields: Partial<HistoryFileList> = {}): HistoryFileList {
+  return {
+    files: NOTHING,
+    ...fields,
+  };
+}
+
+export interface HistoryFile {
+  readonly name: string;
+  readonly size: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a HistoryFile. Omitted fields are absent or zero. */
+export function makeHistoryFile(fields: Partial<HistoryFile> = {}): HistoryFile {
+  return {
+    name: "",
+    size: 0,
+    ...fields,
+  };
+}
+
+export interface ReadHistoryRequest {
+  readonly name: string;
+  readonly offset: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReadHistoryRequest. Omitted fields are absent or zero. */
+export function makeReadHistoryRequest(fields: Partial<ReadHistoryRequest> = {}): ReadHistoryRequest {
+  return {
+    name: "",
+    offset: 0,
+    ...fields,
+  };
+}
+
+export interface HistoryBlocks {
+  readonly data: Uint8Array;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a HistoryBlocks. Omitted fields are absent or zero. */
+export function makeHistoryBlocks(fields: Partial<HistoryBlocks> = {}): HistoryBlocks {
+  return {
+    data: NO_BYTES,
+    ...fields,
+  };
+}
+
+export interface LogPurges {
+  readonly purges: readonly LogPurge[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LogPurges. Omitted fields are absent or zero. */
+export function makeLogPurges(fields: Partial<LogPurges> = {}): LogPurges {
+  return {
+    purges: NOTHING,
+    ...fields,
+  };
+}
+
+export interface LogPurge {
+  readonly serviceName: string;
+  readonly atMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LogPurge. Omitted fields are absent or zero. */
+export function makeLogPurge(fields: Partial<LogPurge> = {}): LogPurge {
+  return {
+    serviceName: "",
+    atMs: 0,
+    ...fields,
+  };
+}
+
+export interface Incident {
+  readonly id: string;
+  readonly kind: string;
+  readonly subjectId: string;
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly cause: string;
+  readonly sites: readonly string[];
+  readonly outages: readonly ServiceOutage[];
+  readonly steps: readonly IncidentStep[];
+  readonly lostWrites: readonly LostWrites[];
+  readonly isClosed: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Incident. Omitted fields are absent or zero. */
+export function makeIncident(fields: Partial<Incident> = {}): Incident {
+  return {
+    id: "",
+    kind: "",
+    subjectId: "",
+    startMs: 0,
+    endMs: 0,
+    cause: "",
+    sites: NOTHING,
+    outages: NOTHING,
+    steps: NOTHING,
+    lostWrites: NOTHING,
+    isClosed: false,
+    ...fields,
+  };
+}
+
+export interface ServiceOutage {
+  readonly serviceId: string;
+  readonly name: string;
+  readonly startMs: number;
+  readonly endMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ServiceOutage. Omitted fields are absent or zero. */
+export function makeServiceOutage(fields: Partial<ServiceOutage> = {}): ServiceOutage {
+  return {
+    serviceId: "",
+    name: "",
+    startMs: 0,
+    endMs: 0,
+    ...fields,
+  };
+}
+
+export interface IncidentStep {
+  readonly atMs: number;
+  readonly text: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a IncidentStep. Omitted fields are absent or zero. */
+export function makeIncidentStep(fields: Partial<IncidentStep> = {}): IncidentStep {
+  return {
+    atMs: 0,
+    text: "",
+    ...fields,
+  };
+}
+
+export interface LostWrites {
+  readonly volume: string;
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LostWrites. Omitted fields are absent or zero. */
+export function makeLostWrites(fields: Partial<LostWrites> = {}): LostWrites {
+  return {
+    volume: "",
+    fromMs: 0,
+    toMs: 0,
+    ...fields,
+  };
+}
+
 export interface StoredImage {
   readonly name: string;
   readonly digest: string;

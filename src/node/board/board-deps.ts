@@ -1,5 +1,6 @@
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import type { UsageHistory } from "../../manager/dispatcher/usage/usage-history.ts";
+import type { KeptSamples } from "../../manager/history/kept-samples.ts";
 import type { Facts } from "../../manager/board/situation.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 import type { Context } from "../../system/context.ts";
@@ -9,6 +10,8 @@ import type { Channel } from "../../system/rpc.ts";
 export interface BoardHost {
   readonly store: ReplicatedStore;
   readonly usage: UsageHistory;
+  /** Absent if the manager keeps no history. */
+  readonly history?: { readonly samples: KeptSamples } | undefined;
   status(): Pick<RaftStatus, "leading" | "members">;
   control(): Channel;
 }

@@ -181,7 +181,7 @@ class FileWriter implements BlobWriter {
   }
 }
 
-async function spaceOf(directory: string): Promise<{ free: number; reserve: number }> {
+export async function spaceOf(directory: string): Promise<{ free: number; reserve: number }> {
   const { bavail, blocks, bsize } = await statfs(directory);
   const reserve = Math.min(Math.max((blocks * bsize) / 10, RESERVE.minBytes), RESERVE.maxBytes);
   return { free: bavail * bsize, reserve };
@@ -197,7 +197,7 @@ async function checkSpace(directory: string, reserveCount = 1): Promise<void> {
   );
 }
 
-function ignoreMissing(error: unknown): undefined {
+export function ignoreMissing(error: unknown): undefined {
   if (errnoOf(error) !== "ENOENT") throw error;
   return undefined;
 }

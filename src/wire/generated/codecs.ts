@@ -9755,6 +9755,604 @@ export function readExplainResponse(r: Reader, end: number, depth: number): mode
 
 export const ExplainResponseCodec: Codec<model.ExplainResponse> = rt.codec("ExplainResponse", writeExplainResponse, readExplainResponse);
 
+export function writeWatchHistoryRequest(w: Writer, m: model.WatchHistoryRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readWatchHistoryRequest(r: Reader, end: number, depth: number): model.WatchHistoryRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const WatchHistoryRequestCodec: Codec<model.WatchHistoryRequest> = rt.codec("WatchHistoryRequest", writeWatchHistoryRequest, readWatchHistoryRequest);
+
+export function writeHistoryFileList(w: Writer, m: model.HistoryFileList): Writer {
+  for (const item of m.files) {
+    w.uint32(10);
+    writeHistoryFile(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readHistoryFileList(r: Reader, end: number, depth: number): model.HistoryFileList {
+  rt.checkDepth(depth);
+  let files: model.HistoryFileList["files"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (files = rt.grown(files)).push(readHistoryFile(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    files,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const HistoryFileListCodec: Codec<model.HistoryFileList> = rt.codec("HistoryFileList", writeHistoryFileList, readHistoryFileList);
+
+export function writeHistoryFile(w: Writer, m: model.HistoryFile): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.size !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.size);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readHistoryFile(r: Reader, end: number, depth: number): model.HistoryFile {
+  rt.checkDepth(depth);
+  let name: model.HistoryFile["name"] = "";
+  let size: model.HistoryFile["size"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        size = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    size,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const HistoryFileCodec: Codec<model.HistoryFile> = rt.codec("HistoryFile", writeHistoryFile, readHistoryFile);
+
+export function writeReadHistoryRequest(w: Writer, m: model.ReadHistoryRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.offset !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.offset);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReadHistoryRequest(r: Reader, end: number, depth: number): model.ReadHistoryRequest {
+  rt.checkDepth(depth);
+  let name: model.ReadHistoryRequest["name"] = "";
+  let offset: model.ReadHistoryRequest["offset"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        offset = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    offset,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReadHistoryRequestCodec: Codec<model.ReadHistoryRequest> = rt.codec("ReadHistoryRequest", writeReadHistoryRequest, readReadHistoryRequest);
+
+export function writeHistoryBlocks(w: Writer, m: model.HistoryBlocks): Writer {
+  if (m.data.length > 0) {
+    w.uint32(10);
+    w.bytes(m.data);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readHistoryBlocks(r: Reader, end: number, depth: number): model.HistoryBlocks {
+  rt.checkDepth(depth);
+  let data: model.HistoryBlocks["data"] = rt.NO_BYTES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        data = rt.readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    data,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const HistoryBlocksCodec: Codec<model.HistoryBlocks> = rt.codec("HistoryBlocks", writeHistoryBlocks, readHistoryBlocks);
+
+export function writeLogPurges(w: Writer, m: model.LogPurges): Writer {
+  for (const item of m.purges) {
+    w.uint32(10);
+    writeLogPurge(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLogPurges(r: Reader, end: number, depth: number): model.LogPurges {
+  rt.checkDepth(depth);
+  let purges: model.LogPurges["purges"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (purges = rt.grown(purges)).push(readLogPurge(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    purges,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LogPurgesCodec: Codec<model.LogPurges> = rt.codec("LogPurges", writeLogPurges, readLogPurges);
+
+export function writeLogPurge(w: Writer, m: model.LogPurge): Writer {
+  if (m.serviceName !== "") {
+    w.uint32(10);
+    w.string(m.serviceName);
+  }
+  if (m.atMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.atMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLogPurge(r: Reader, end: number, depth: number): model.LogPurge {
+  rt.checkDepth(depth);
+  let serviceName: model.LogPurge["serviceName"] = "";
+  let atMs: model.LogPurge["atMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceName = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        atMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceName,
+    atMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LogPurgeCodec: Codec<model.LogPurge> = rt.codec("LogPurge", writeLogPurge, readLogPurge);
+
+export function writeIncident(w: Writer, m: model.Incident): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.kind !== "") {
+    w.uint32(18);
+    w.string(m.kind);
+  }
+  if (m.subjectId !== "") {
+    w.uint32(26);
+    w.string(m.subjectId);
+  }
+  if (m.startMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.startMs);
+  }
+  if (m.endMs !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.endMs);
+  }
+  if (m.cause !== "") {
+    w.uint32(50);
+    w.string(m.cause);
+  }
+  for (const item of m.sites) {
+    w.uint32(58);
+    w.string(item);
+  }
+  for (const item of m.outages) {
+    w.uint32(66);
+    writeServiceOutage(w.fork(), item).ldelim();
+  }
+  for (const item of m.steps) {
+    w.uint32(74);
+    writeIncidentStep(w.fork(), item).ldelim();
+  }
+  for (const item of m.lostWrites) {
+    w.uint32(82);
+    writeLostWrites(w.fork(), item).ldelim();
+  }
+  if (m.isClosed) {
+    w.uint32(88);
+    w.bool(m.isClosed);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readIncident(r: Reader, end: number, depth: number): model.Incident {
+  rt.checkDepth(depth);
+  let id: model.Incident["id"] = "";
+  let kind: model.Incident["kind"] = "";
+  let subjectId: model.Incident["subjectId"] = "";
+  let startMs: model.Incident["startMs"] = 0;
+  let endMs: model.Incident["endMs"] = 0;
+  let cause: model.Incident["cause"] = "";
+  let sites: model.Incident["sites"] = rt.NOTHING;
+  let outages: model.Incident["outages"] = rt.NOTHING;
+  let steps: model.Incident["steps"] = rt.NOTHING;
+  let lostWrites: model.Incident["lostWrites"] = rt.NOTHING;
+  let isClosed: model.Incident["isClosed"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        kind = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        subjectId = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        startMs = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        endMs = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        cause = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        (sites = rt.grown(sites)).push(r.string());
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        (outages = rt.grown(outages)).push(readServiceOutage(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 2);
+        (steps = rt.grown(steps)).push(readIncidentStep(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 2);
+        (lostWrites = rt.grown(lostWrites)).push(readLostWrites(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 0);
+        isClosed = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    kind,
+    subjectId,
+    startMs,
+    endMs,
+    cause,
+    sites,
+    outages,
+    steps,
+    lostWrites,
+    isClosed,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const IncidentCodec: Codec<model.Incident> = rt.codec("Incident", writeIncident, readIncident);
+
+export function writeServiceOutage(w: Writer, m: model.ServiceOutage): Writer {
+  if (m.serviceId !== "") {
+    w.uint32(10);
+    w.string(m.serviceId);
+  }
+  if (m.name !== "") {
+    w.uint32(18);
+    w.string(m.name);
+  }
+  if (m.startMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.startMs);
+  }
+  if (m.endMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.endMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readServiceOutage(r: Reader, end: number, depth: number): model.ServiceOutage {
+  rt.checkDepth(depth);
+  let serviceId: model.ServiceOutage["serviceId"] = "";
+  let name: model.ServiceOutage["name"] = "";
+  let startMs: model.ServiceOutage["startMs"] = 0;
+  let endMs: model.ServiceOutage["endMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        startMs = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        endMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceId,
+    name,
+    startMs,
+    endMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ServiceOutageCodec: Codec<model.ServiceOutage> = rt.codec("ServiceOutage", writeServiceOutage, readServiceOutage);
+
+export function writeIncidentStep(w: Writer, m: model.IncidentStep): Writer {
+  if (m.atMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.atMs);
+  }
+  if (m.text !== "") {
+    w.uint32(18);
+    w.string(m.text);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readIncidentStep(r: Reader, end: number, depth: number): model.IncidentStep {
+  rt.checkDepth(depth);
+  let atMs: model.IncidentStep["atMs"] = 0;
+  let text: model.IncidentStep["text"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        atMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        text = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    atMs,
+    text,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const IncidentStepCodec: Codec<model.IncidentStep> = rt.codec("IncidentStep", writeIncidentStep, readIncidentStep);
+
+export function writeLostWrites(w: Writer, m: model.LostWrites): Writer {
+  if (m.volume !== "") {
+    w.uint32(10);
+    w.string(m.volume);
+  }
+  if (m.fromMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.fromMs);
+  }
+  if (m.toMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.toMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLostWrites(r: Reader, end: number, depth: number): model.LostWrites {
+  rt.checkDepth(depth);
+  let volume: model.LostWrites["volume"] = "";
+  let fromMs: model.LostWrites["fromMs"] = 0;
+  let toMs: model.LostWrites["toMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        volume = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        fromMs = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        toMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    volume,
+    fromMs,
+    toMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LostWritesCodec: Codec<model.LostWrites> = rt.codec("LostWrites", writeLostWrites, readLostWrites);
+
 export function writeStoredImage(w: Writer, m: model.StoredImage): Writer {
   if (m.name !== "") {
     w.uint32(10);

@@ -393,6 +393,30 @@ export const ExplanationsService = {
   } satisfies UnaryMethod<model.ExplainRequest, model.ExplainResponse>,
 } as const;
 
+export const HistoryService = {
+  WatchFiles: {
+    path: "/skein.v1.History/WatchFiles",
+    kind: "serverStream",
+    request: codecs.WatchHistoryRequestCodec,
+    response: codecs.HistoryFileListCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.WatchHistoryRequest, model.HistoryFileList>,
+  ReadFile: {
+    path: "/skein.v1.History/ReadFile",
+    kind: "unary",
+    request: codecs.ReadHistoryRequestCodec,
+    response: codecs.HistoryBlocksCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ReadHistoryRequest, model.HistoryBlocks>,
+  PurgeLogs: {
+    path: "/skein.v1.History/PurgeLogs",
+    kind: "unary",
+    request: codecs.LogPurgeCodec,
+    response: codecs.LogPurgeCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.LogPurge, model.LogPurge>,
+} as const;
+
 export const ImagesService = {
   List: {
     path: "/skein.v1.Images/List",
