@@ -1,5 +1,6 @@
 import { omitUndefined } from "../../../../base/object/omit-undefined.ts";
 import type { Deploy } from "../../core/fields/read-deploy.ts";
+import { NO_STANDBY } from "../../core/fields/read-labels.ts";
 import type { ComposeService } from "../../core/fields/read-service.ts";
 import { scopedName } from "../../core/model.ts";
 import type { NetworkAttachment } from "../../../../cli/engine-api/network.ts";
@@ -198,8 +199,10 @@ function restartPolicy({ deploy, restart = "no" }: ComposeService): RestartPolic
 /** Returns the service's ports, and its labels with those for the ports' host addresses. */
 export function stackPublication(
   stack: string,
-  { deploy, ports = [], "x-skein": settings }: ComposeService,
+  { deploy, ports = [], "x-skein": written = {} }: ComposeService,
 ): LabelledPorts {
+  const { [LABELS.standby.key]: standby, ...others } = written;
+  const settings = standby === NO_STANDBY ? others : written;
   const configs = ports
     .map(({ name, protocol, target, published, mode, address }) => ({
       ...omitUndefined({ Name: name }),

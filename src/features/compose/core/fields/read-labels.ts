@@ -1,7 +1,8 @@
+import { ok } from "../../../../base/result.ts";
 import { findLabelError, labelWarnings } from "../../../../model/labels/schema/checks.ts";
 import type { Labels, Scope } from "../../../../model/labels/schema/label.ts";
 import { labelValue } from "../../../../model/labels/schema/value-types.ts";
-import { settingsOf } from "../../../../model/labels/table.ts";
+import { LABELS, settingsOf } from "../../../../model/labels/table.ts";
 import { positionOf } from "../located.ts";
 import { notation, pairs, record, type Read } from "./read.ts";
 
@@ -22,9 +23,14 @@ export function labels(scope: Scope, read: Read<Pairs> = pairs("")): Read<Pairs>
   };
 }
 
+/** Exempts a service from its project's standby. No spec has this value. */
+export const NO_STANDBY = "off";
+
 const SETTINGS = settingsOf("service").flatMap(({ key, type, setting }) => {
   const composeKey = setting.option?.composeKey;
-  const read = notation((text) => labelValue(type, text));
+  const read = notation((text) =>
+    key === LABELS.standby.key && text === NO_STANDBY ? ok(text) : labelValue(type, text),
+  );
   return composeKey === undefined ? [] : { key, composeKey, read };
 });
 

@@ -7,6 +7,7 @@ import { Report } from "../report.ts";
 import { checkOrder } from "../up/order.ts";
 import { checkPreStart } from "../up/pre-start-jobs.ts";
 import { translateNetworks } from "./networks.ts";
+import { readProjectSettings } from "./project-settings.ts";
 import { withAnonymousVolumes } from "./volumes.ts";
 import { withDataNames, withNetworkNames } from "./cluster-names.ts";
 import { withSameNodeVolume } from "./same-node.ts";
@@ -94,6 +95,7 @@ function writtenModel(
     ...model,
     disabledServices,
     jobs,
+    settings: readProjectSettings(merged, report),
     secrets: secretsOf(services.flatMap((service) => service.secrets ?? [])),
     buildSecrets: secretsOf(services.flatMap(({ build }) => build?.secrets ?? [])),
   };

@@ -1,5 +1,6 @@
 import { ok } from "../../../../base/result.ts";
 import { parseBytes, parseCpus } from "../../../../cli/notation/numbers.ts";
+import type { Labels } from "../../../../model/labels/schema/label.ts";
 import {
   DEPLOY_FIELDS,
   limits,
@@ -95,6 +96,8 @@ export interface ProjectModel extends ComposeModel {
   readonly disabledServices: ReadonlySet<string>;
   /** The services that the files define under `jobs`. */
   readonly jobs: ReadonlySet<string>;
+  /** The top-level `x-skein`: labels for every service with data. */
+  readonly settings: Labels;
   /**
    * Secrets that builds use. They are in `secrets` only if a container uses them too.
    * `content` is the value of the variable.
