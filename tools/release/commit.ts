@@ -1,13 +1,31 @@
-import { existsSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { run } from "./run.ts";
 
-/** Abbreviated commit of the sources. `SKEIN_COMMIT` supplies it outside a git checkout. */
+const SOURCES = ["bin", "deploy", "package-lock.json", "proto", "src", "tools"];
+
+/** Abbreviated commit of the sources. Outside a git checkout, it is `SKEIN_COMMIT` or their hash. */
 export function sourceCommit(): string {
   return (
     process.env["SKEIN_COMMIT"] ??
     git("describe", "--always", "--dirty", "--abbrev=8", "--exclude=*") ??
-    "unknown"
+    sourceHash(".")
   );
+}
+
+/** Omits hidden files, such as those that a file manager adds. */
+export function sourceHash(root: string): string {
+  const hash = createHash("sha256");
+  const add = (path: string): void => {
+    const file = join(root, path);
+    const stats = statSync(file, { throwIfNoEntry: false });
+    if (stats?.isFile()) hash.update(`${path}\0${stats.size}\0`).update(readFileSync(file));
+    if (!stats?.isDirectory()) return;
+    for (const name of readdirSync(file).sort()) if (!name.startsWith(".")) add(`${path}/${name}`);
+  };
+  SOURCES.forEach(add);
+  return `src${hash.digest("hex").slice(0, 12)}`;
 }
 
 /** Time of that commit, or the present time outside a git checkout. */

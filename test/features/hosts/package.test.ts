@@ -13,6 +13,7 @@ import { prefixFiles } from "../../../src/features/hosts/cli/package/installatio
 import { ownPackage } from "../../../src/features/hosts/cli/package/own-package.ts";
 import { packageFor, packageToUpgrade } from "../../../src/features/hosts/core/packages.ts";
 import { RESTIC_VERSION, resticUrls } from "../../../src/features/hosts/core/pins.ts";
+import { sourceHash } from "../../../tools/release/commit.ts";
 import { thisMachine } from "../../../tools/release/packages.ts";
 import { buildRecord } from "../../../tools/release/runtime-files.ts";
 import { testNeeding } from "../../support/requirements.ts";
@@ -125,4 +126,30 @@ test("packageToUpgrade: a host that was added without restic gets the same versi
 test("package: has the entry recipes to which the manual links", (t) => {
   const files = prefixFiles(buildRecord(), "arm64");
   t.true(files.has("share/doc/skein/deploy/entry/nsupdate/update.sh"));
+});
+
+test("packageToUpgrade: builds without git are the same only if their sources are", (t) => {
+  const isUpgraded = (packageVersion: string, ownVersion: string): boolean | string => {
+    const commit = packageVersion.split(".").at(-1)!;
+    const host = facts("a", { packageVersion, commit, isPackageComplete: true, hasRestic: true });
+    const found = packageToUpgrade(host, { path: "", files: [], ownVersion });
+    return found.ok ? found.value !== undefined : found.error;
+  };
+
+  t.true(isUpgraded("0.3.0+20270101000000.unknown", "0.4.0+20270102000000.unknown"));
+  t.true(isUpgraded("0.5.0+20270101000000.src1", "0.5.0+20270102000000.src2"));
+  t.false(isUpgraded("0.5.0+20270102000000.src1", "0.5.0+20270101000000.src1"));
+});
+
+test("sourceHash: follows the sources, and ignores their place and hidden files", (t) => {
+  const hashOf = (files: Readonly<Record<string, string>>): string => {
+    const root = temporaryFolder(t);
+    mkdirSync(join(root, "src"));
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(root, "src", name), text);
+    return sourceHash(root);
+  };
+
+  t.is(hashOf({ "a.ts": "1" }), hashOf({ "a.ts": "1", ".DS_Store": "" }));
+  t.not(hashOf({ "a.ts": "1" }), hashOf({ "a.ts": "2" }));
+  t.not(hashOf({ "a.ts": "1" }), hashOf({ "b.ts": "1" }));
 });

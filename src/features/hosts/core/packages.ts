@@ -95,17 +95,21 @@ export function packageToUpgrade(
   const found = packageFor(facts, source);
   if (!found.ok) return found;
   const { version, path } = found.value;
+  // `node add` installs without restic if it cannot download that.
+  const isComplete = facts.isPackageComplete && (facts.hasRestic || path !== undefined);
+  // Without git, the time is that of the build, and two machines give the same sources different ones.
+  if (isComplete && runsVersion(facts, version)) return ok(undefined);
   if (compareNames(version, facts.packageVersion) < 0) {
     return err(
       `${packageText(found.value)} is older than the installed ${facts.packageVersion}. To downgrade, see docs/operate/upgrade.md`,
     );
   }
-  // `node add` installs without restic if it cannot download that.
-  const isComplete = facts.isPackageComplete && (facts.hasRestic || path !== undefined);
-  return isComplete && runsVersion(facts, version) ? ok(undefined) : found;
+  return found;
 }
 
-export function runsVersion({ commit }: HostFacts, version: string): boolean {
+export function runsVersion({ commit, packageVersion }: HostFacts, version: string): boolean {
+  // Up to 0.4.0, every build without git has this commit.
+  if (commit === "unknown") return packageVersion === version;
   return commit !== "" && version.endsWith(`.${commitPart(commit)}`);
 }
 
