@@ -9,6 +9,7 @@ import test, { type ExecutionContext } from "ava";
 import { arMember } from "../../../src/features/hosts/cli/package/archives.ts";
 import { PackageCache } from "../../../src/features/hosts/cli/package/cache.ts";
 import { debianPackage } from "../../../src/features/hosts/cli/package/debian-package.ts";
+import { resticFiles } from "../../../src/features/hosts/cli/package/downloads.ts";
 import { prefixFiles } from "../../../src/features/hosts/cli/package/installation.ts";
 import { ownPackage } from "../../../src/features/hosts/cli/package/own-package.ts";
 import { packageFor, packageToUpgrade } from "../../../src/features/hosts/core/packages.ts";
@@ -16,6 +17,7 @@ import { RESTIC_VERSION, resticUrls } from "../../../src/features/hosts/core/pin
 import { sourceHash } from "../../../tools/release/commit.ts";
 import { thisMachine } from "../../../tools/release/packages.ts";
 import { buildRecord } from "../../../tools/release/runtime-files.ts";
+import { inProcessCli } from "../../cli/run-in-process.ts";
 import { testNeeding } from "../../support/requirements.ts";
 import { NEW, OLD, PACKAGES, facts } from "./support.ts";
 
@@ -79,6 +81,23 @@ test("ownPackage: a restic with a wrong checksum is refused, from the cache and 
   t.is(readdirSync(join(folder, "skein")).length, 1);
 });
 
+test("resticFiles: a mirror that throttles or drops the connection is asked again", async (t) => {
+  let requests = 0;
+  const mirror = createServer((request, response) => {
+    if (++requests === 1) request.socket.destroy();
+    else response.writeHead(requests === 2 ? 429 : 404).end();
+  });
+  await once(mirror.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => mirror.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(mirror.address() as AddressInfo).port}`;
+  const env = { XDG_CACHE_HOME: temporaryFolder(t), SKEIN_DEBIAN_MIRROR: url };
+
+  const files = await resticFiles(inProcessCli({ env }), "amd64");
+
+  t.regex(files.ok ? "" : files.error, /HTTP status 404/);
+  t.is(requests, 3);
+});
+
 test("PackageCache: a file replaces its earlier versions, and an unusable folder is named", async (t) => {
   const folder = temporaryFolder(t);
   const cache = new PackageCache({ XDG_CACHE_HOME: folder });
@@ -95,7 +114,7 @@ test("resticUrls: the snapshot archive follows apt's mirror, but not a named one
   const hostsOf = (mirror: Parameters<typeof resticUrls>[1]): readonly string[] =>
     resticUrls("amd64", mirror).map((url) => new URL(url).hostname.split(".")[0] ?? "");
 
-  t.deepEqual(hostsOf({}), ["snapshot"]);
+  t.deepEqual(hostsOf({}), ["deb", "snapshot"]);
   t.deepEqual(hostsOf({ ofApt: "http://apt.invalid/debian" }), ["apt", "snapshot"]);
   t.deepEqual(hostsOf({ named: "http://named.invalid" }), ["named"]);
 });

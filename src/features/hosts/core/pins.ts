@@ -51,5 +51,5 @@ export function resticUrls(
     `${base.replace(/\/$/, "")}/pool/main/r/restic/${encodeURIComponent(resticFileName(architecture))}`;
   if (mirror.named) return [inPool(mirror.named)];
   const archived = `https://snapshot.debian.org/file/${PINS[architecture].resticSha1}`;
-  return mirror.ofApt ? [inPool(mirror.ofApt), archived] : [archived];
+  return [inPool(mirror.ofApt ?? "https://deb.debian.org/debian"), archived];
 }

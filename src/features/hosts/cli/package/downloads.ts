@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { messageOf } from "../../../../base/errors.ts";
+import { errnoOf, messageOf } from "../../../../base/errors.ts";
 import { err, ok, type Result } from "../../../../base/result.ts";
 import type { CliEnvironment } from "../../../../cli/cli-environment.ts";
 import { runProgram } from "../../../../cli/client/run-program.ts";
@@ -18,6 +18,11 @@ export type Laptop = Pick<CliEnvironment, "env" | "stdout" | "stderr" | "clock" 
 const DOWNLOAD_MS = 5 * 60_000;
 /** Twice the size of restic's package. */
 const MAX_DOWNLOAD_BYTES = 16 << 20;
+/** The snapshot archive throttles its clients. */
+const RETRY_DELAYS_MS = [1_000, 5_000, 20_000];
+const DROPPED = ["ECONNRESET", "UND_ERR_SOCKET"];
+
+type Download = Result<Buffer, { readonly cause: string; readonly isTemporary?: boolean }>;
 
 /** Returns Node's files below the prefix. npm downloads it, with the user's registry and proxy. */
 export async function nodeFiles(laptop: Laptop, architecture: Architecture): Promise<Files> {
@@ -78,13 +83,13 @@ async function resticPackage(
   const mirror = named ? { named } : { ofApt: await aptMirror(laptop) };
   const failures: string[] = [];
   for (const url of resticUrls(architecture, mirror)) {
-    const bytes = await download(laptop, url);
+    const bytes = await downloadWithRetries(laptop, url);
     if (bytes.ok && isPinned(bytes.value)) {
       await cache.write(name, family, bytes.value);
       return bytes;
     }
     const source = url.replace(/\/\/[^/]*@/, "//");
-    failures.push(`  ${source}: ${bytes.ok ? "wrong checksum" : bytes.error}\n`);
+    failures.push(`  ${source}: ${bytes.ok ? "wrong checksum" : bytes.error.cause}\n`);
   }
   return err(
     `Cannot download restic:\n${failures.join("")}Set SKEIN_DEBIAN_MIRROR to a mirror of Debian, or save ${resticFileName(architecture)} as ${join(cache.path, name)}.`,
@@ -98,27 +103,40 @@ async function aptMirror({ env, interrupt: signal }: Laptop): Promise<string | u
   return sites?.stdout.split("\n").find((line) => /^https?:.*\/debian\/?$/.test(line));
 }
 
-async function download(
-  { stderr, clock, interrupt }: Laptop,
-  url: string,
-): Promise<Result<Buffer, string>> {
-  if (/\/\/[^/]*@/.test(url)) return err("a user and password are not supported");
+async function downloadWithRetries(laptop: Laptop, url: string): Promise<Download> {
+  for (const delayMs of RETRY_DELAYS_MS) {
+    const bytes = await download(laptop, url);
+    if (bytes.ok || bytes.error.isTemporary !== true) return bytes;
+    laptop.stdout.write(`${bytes.error.cause}: retrying in ${delayMs / 1000} s\n`);
+    await laptop.clock.sleep(delayMs, laptop.interrupt);
+  }
+  return download(laptop, url);
+}
+
+async function download({ stderr, clock, interrupt }: Laptop, url: string): Promise<Download> {
+  if (/\/\/[^/]*@/.test(url)) return err({ cause: "a user and password are not supported" });
   try {
-    return await withDeadline(clock, DOWNLOAD_MS, interrupt, async (signal) => {
+    return await withDeadline(clock, DOWNLOAD_MS, interrupt, async (signal): Promise<Download> => {
       const { ok: isFound, status, headers, body } = await fetch(url, { signal });
-      if (!isFound || !body) return err(`HTTP status ${status}`);
+      if (!isFound || !body)
+        return err({
+          cause: `HTTP status ${status}`,
+          isTemporary: status === 429 || status >= 500,
+        });
       const totalBytes = Number(headers.get("content-length")) || undefined;
       const chunks: Uint8Array[] = [];
       let size = 0;
       for await (const chunk of new TransferBar(stderr, clock).follow(body, totalBytes)) {
-        if ((size += chunk.length) > MAX_DOWNLOAD_BYTES) return err("the file is too large");
+        if ((size += chunk.length) > MAX_DOWNLOAD_BYTES)
+          return err({ cause: "the file is too large" });
         chunks.push(chunk);
       }
       return ok(Buffer.concat(chunks));
     });
   } catch (error) {
     interrupt.throwIfAborted();
-    return err(messageOf((error instanceof Error ? error.cause : undefined) ?? error));
+    const cause = (error instanceof Error ? error.cause : undefined) ?? error;
+    return err({ cause: messageOf(cause), isTemporary: DROPPED.includes(errnoOf(cause)) });
   }
 }
 
