@@ -14,7 +14,8 @@ const LOCK = `mkdir -p ${CACHE} && cd ${CACHE} && exec 9<. && flock 9 || exit;`;
  * Installs the package that was sent, and those of `$needed` and `$wanted` that are missing.
  *
  * - The output goes to a file, so that a lost connection does not kill dpkg.
- * - A new host has no package lists, or is updating them. apt does not wait for that lock.
+ * - A new host has no package lists, or is updating them. apt waits neither for that lock, nor for that
+ *   of its downloads.
  * - dpkg would ask about a file that the host has before its package, such as /etc/nftables.conf.
  * - Ubuntu's needrestart would restart the engine, and with it the tasks.
  * - apt would follow the recommendations of wireguard-tools to a kernel. So the script names those of
@@ -24,16 +25,17 @@ const INSTALL_SCRIPT = `${LOCK}
   export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 LC_ALL=C; set -f;
   missing() { for name; do dpkg -s $name 2>/dev/null | grep -q " ok installed" || echo $name; done; };
   offered() { for name; do ! apt-cache policy $name | grep -q "Candidate: [0-9]" || echo $name; done; };
-  add() { apt-get install -y --no-remove --no-install-recommends --reinstall -o DPkg::Lock::Timeout=600
+  retry() { for try in $(seq 120); do
+    "$@" && return;
+    tail -n 2 ${LOG} | grep -q "Unable to lock directory" || break; sleep 5;
+  done; return 1; };
+  add() { retry apt-get install -y --no-remove --no-install-recommends --reinstall -o DPkg::Lock::Timeout=600
     -o DPkg::Options::=--force-confold ./package.deb $needed "$@"; };
   needed=$(missing $needed);
   wanted=$(missing $wanted $(dpkg-deb --field package.deb Recommends | tr -d ,));
   {
     [ "$(offered $wanted)" = "$wanted" ] && add $wanted || {
-      for try in $(seq 120); do
-        output=$(apt-get update 2>&1); echo "$output";
-        case $output in *"Could not get lock"*) sleep 5;; *) break;; esac;
-      done;
+      retry apt-get update;
       dpkg --force-confold --configure -a; add $(offered $wanted) || add;
     };
   } >${LOG} 2>&1 9<&- || { tail -n 15 ${LOG} >&2; exit 1; };
