@@ -111,6 +111,11 @@ export class EngineClient {
     return this.#authorization !== undefined;
   }
 
+  /** True if the address alone lets another program connect. */
+  get isDirect(): boolean {
+    return /^(unix:\/\/\/|tcp:\/\/)/.test(this.host) && !this.#tls && !this.hasToken;
+  }
+
   /** Returns the negotiated API version. */
   async version(): Promise<string> {
     // Source of the fallback: docker client, NegotiateAPIVersion.

@@ -76,7 +76,8 @@ export async function withDockerHost<T>(
       "Cannot build with SKEIN_TOKEN, because the builder would not send it to the manager",
     );
   }
-  if (client.host.startsWith("unix:///")) return work(client.host);
+  // Through a socket, `docker` sends a host name that a plain TCP port refuses.
+  if (client.isDirect) return work(client.host);
   const directory = await mkdtemp(join(tmpdir(), "skein-"));
   const open = new Set<Duplex>();
   const server = createServer({ allowHalfOpen: true }, (local) => {
