@@ -2,6 +2,7 @@ import { portOf } from "../../../base/notation/host-port.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import type { Cluster } from "../../../cli/engine-api/swarm.ts";
+import { syntaxAdvice } from "../../../model/images/dockerfile-syntax.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isUp } from "../../../model/node/condition.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
@@ -264,6 +265,7 @@ export function addPlanLines(
     none: "already a node",
   };
   return [
+    ...new Set(additions.flatMap(({ facts }) => syntaxAdvice(plannedEngine(facts)) ?? [])),
     ...additions.map(({ name, address, install, facts, step, replaces }) => {
       const work = [
         ...(install && !facts.hasDocker ? ["install Docker from apt"] : []),
@@ -276,6 +278,11 @@ export function addPlanLines(
     }),
     ...(promotions.length > 0 ? [`Promote to manager: ${promotions.join(", ")}`] : []),
   ];
+}
+
+/** Ubuntu updates its docker.io, while Debian keeps the version of its release. */
+function plannedEngine({ hasDocker, engineVersion, system }: HostFacts): string {
+  return !hasDocker && /^Debian \S+ 1[12]\b/.test(system) ? "20.10" : engineVersion;
 }
 
 /** A host could report any node's ID and addresses, and would then get that node's upgrades and the unlock key. */

@@ -7,6 +7,7 @@ import type { Project } from "../files/read-project.ts";
 import { buildxNeeds, buildxProblem } from "../../core/project/buildx-support.ts";
 import { withDependencies } from "../../core/up/order.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
+import { syntaxAdvice } from "../../../../model/images/dockerfile-syntax.ts";
 import { splitReference } from "../../../../model/images/reference.ts";
 import { planBuild } from "./bake-file.ts";
 import { startDocker, withDockerHost, type DockerCall } from "../../../images/cli/docker-cli.ts";
@@ -130,5 +131,12 @@ function buildxVersion(context: CommandContext): Promise<ProgramResult | undefin
 
 async function describeFailure(context: CommandContext): Promise<string> {
   const result = await buildxVersion(context);
-  return result?.exitCode === 0 ? "The build failed, so no service was changed" : NO_BUILDER;
+  if (result?.exitCode !== 0) return NO_BUILDER;
+  const advice = syntaxAdvice(await builderVersion(context).catch(() => ""));
+  return `The build failed, so no service was changed${advice ? `\nThe builder's ${advice}` : ""}`;
+}
+
+async function builderVersion(context: CommandContext): Promise<string> {
+  if (await buildsOnClient(context)) return "";
+  return (await context.client.get<{ Version?: string }>("/version")).Version ?? "";
 }
