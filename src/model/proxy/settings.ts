@@ -35,7 +35,7 @@ export function proxySettings(cluster: Cluster | undefined): ProxySettings | und
     constraints: LABELS.proxyConstraints.read(labels) ?? [],
     acme: {
       directoryUrl: LABELS.acmeDirectory.read(labels),
-      email: LABELS.acmeEmail.read(labels),
+      email: hasRefusedContact(labels) ? undefined : LABELS.acmeEmail.read(labels),
       serverCa: LABELS.acmeCa.read(labels),
       externalAccount: LABELS.acmeAccount.read(labels),
     },
@@ -46,4 +46,12 @@ export function proxySettings(cluster: Cluster | undefined): ProxySettings | und
     keptHeaders: LABELS.proxyKeptHeaders.read(labels),
     accessLog: LABELS.proxyAccessLog.read(labels),
   };
+}
+
+/** Let's Encrypt creates no account for an address at an example domain, and needs no address. */
+export function hasRefusedContact(labels: Readonly<Record<string, string>> | undefined): boolean {
+  return (
+    /^https:\/\/[\w.-]+\.letsencrypt\.org\//.test(LABELS.acmeDirectory.read(labels)) &&
+    /@example\.(com|net|org)$/i.test(LABELS.acmeEmail.read(labels) ?? "")
+  );
 }

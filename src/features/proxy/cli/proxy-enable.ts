@@ -2,6 +2,7 @@ import { ok } from "../../../base/result.ts";
 import { labelValue } from "../../../model/labels/schema/value-types.ts";
 import { LABELS, settingsOf } from "../../../model/labels/table.ts";
 import { clusterGatesFor } from "../../../model/node/feature-gate.ts";
+import { hasRefusedContact } from "../../../model/proxy/settings.ts";
 import { defineCommand, refuse, PLAN_FLAG, type CommandContext } from "../../../cli/command.ts";
 import type { Swarm } from "../../../cli/engine-api/swarm.ts";
 import { ExitError } from "../../../cli/exit.ts";
@@ -49,7 +50,7 @@ export const enable = defineCommand({
     "route, with certificates that the leader orders and renews. Ordering them accepts the ACME " +
     "server's terms of service. Settings that you omit keep their values.",
   examples: [
-    ["skein proxy enable --email ops@example.org", "Use Let's Encrypt"],
+    ["skein proxy enable", "Use Let's Encrypt"],
     ["skein proxy enable --constraint node.labels.edge==true", "Run it only on some nodes"],
     ["skein proxy enable --trusted-proxy 192.0.2.7 --health-path /up", "Run behind a balancer"],
     ["skein proxy enable --keep-header api_key", "Pass on a header with an underscore"],
@@ -114,6 +115,10 @@ async function changeLabels(context: CommandContext, changes: object): Promise<v
   const labels = labelsAfter(swarm, changes);
   await checkGateSupport(context.client, clusterGatesFor(labels, swarm.Spec.Labels ?? {}));
   await updateSwarm(context, swarm.Version, { ...swarm.Spec, Labels: labels });
+  if (LABELS.acmeEmail.key in changes && hasRefusedContact(labels))
+    context.stderr.write(
+      "WARNING: --email is ignored, because Let's Encrypt refuses example domains. Use your own address, or none\n",
+    );
 }
 
 async function planLabels(context: CommandContext, changes: object): Promise<void> {
