@@ -76,5 +76,5 @@ export async function contextName(flags: ConnectFlags, cli: ContextEnvironment):
   if (env["DOCKER_CONTEXT"]) return env["DOCKER_CONTEXT"];
   // On a node, `docker context use` must not redirect `skein leave` to another machine.
   if (isNode(cli)) return "default";
-  return (await import("./context.ts")).currentContext(cli);
+  return (await import("./own-context.ts")).ownContext(cli);
 }

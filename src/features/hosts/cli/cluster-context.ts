@@ -12,6 +12,7 @@ import {
 } from "../../../cli/client/context.ts";
 import { configFolder } from "../../../cli/client/docker-config.ts";
 import { DEFAULT_HOST } from "../../../cli/client/host.ts";
+import { ownContext, rememberContext } from "../../../cli/client/own-context.ts";
 import { readKnownManagers } from "../../../cli/client/remote/known-managers.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
 import type { Info } from "../../../cli/engine-api/system.ts";
@@ -84,7 +85,7 @@ export async function restoredContextName(
   hosts: readonly string[],
 ): Promise<string> {
   const exists = (name: string): boolean => context.exists(contextPaths(name, context).meta);
-  for (const name of [await currentContext(context), DEFAULT_CONTEXT].filter(exists)) {
+  for (const name of [await ownContext(context), DEFAULT_CONTEXT].filter(exists)) {
     const { host, managersPath } = await readContext(name, context);
     if (managersPath === undefined) continue;
     const known = await readKnownManagers(managersPath, host);
@@ -110,6 +111,7 @@ export async function selectContext(
   });
   const path = join(configFolder(context.env), "config.json");
   await replaceJson(path, { ...((await readJson(path, context)) ?? {}), currentContext: name });
+  await rememberContext(name, context);
   if ((await contextName({}, context)) === name) return;
   context.stderr.write(
     `WARNING: a variable or this machine's own node overrides the context: use 'skein --context ${name}'\n`,
