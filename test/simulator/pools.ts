@@ -13,6 +13,8 @@ import type { Clock } from "../../src/system/clock.ts";
 import { newestOf, takenMsOf } from "../../src/features/standby/core/snapshots.ts";
 import type { PoolCopy } from "../../src/model/generated/types.ts";
 import { Wake } from "../../src/system/async/wake.ts";
+import { PoolPoints } from "../../src/features/standby/node/pool-points.ts";
+import { simPointStore, type SimPoints } from "./points.ts";
 
 /** A stream has this many chunks, so that a fault can hit in between. */
 const CHUNKS = 3;
@@ -28,6 +30,7 @@ interface SimPool {
   mark?: CopyMark;
   /** The name of a file that cannot be read. */
   rot?: string;
+  points?: SimPoints;
   readonly snapshots: Map<string, Files>;
 }
 
@@ -40,6 +43,8 @@ export class SimPools {
   /** Makes every use of the disk wait. */
   isHung = false;
   checkMs = 1_000;
+  /** The space that each point takes. */
+  pointBytes = 0;
   /** Called with the base of each stream that this host sends. */
   onSend: (base: string | undefined) => void = () => undefined;
   readonly #volumes: SimVolumes;
@@ -110,6 +115,7 @@ export class SimPools {
   #diskSeam(request: Request): Omit<Pools, EngineCalls> {
     const step = this.#writing(request, STEP_MS / 2);
     return {
+      points: this.#points(request, step),
       inspect: (id, signal) => request(signal, () => this.#inspect(id)),
       changeMark: (id, change, signal) => request(signal, () => this.#changeMark(id, change)),
       check: (id, _isUrgent, signal) => {
@@ -142,6 +148,15 @@ export class SimPools {
         });
       },
     };
+  }
+
+  #points(read: Request, write: Request): PoolPoints {
+    const disk = {
+      poolOf: (id: string) => this.#pool(id),
+      filesOf: (id: string, name: string) => (name ? this.#snapshot(id, name) : this.#filesIn(id)),
+      pointBytes: () => this.pointBytes,
+    };
+    return new PoolPoints(simPointStore(disk, read, write));
   }
 
   #engineSeam(engine: EngineVolumes, request: Request): Pick<Pools, EngineCalls> {

@@ -168,7 +168,8 @@ export class SimVolumes {
       },
       fingerprint: (name, signal) => request(signal, () => `=${dataOf(name)}`, CHUNK_MS),
       stage: (staging, archive, signal) => this.#stage(request, staging, archive, signal),
-      copyForBackup: (staging, sources, signal) =>
+      copyForBackup: (staging, sources, signal, custom) =>
+        custom?.capture(signal).then(() => ({ paths: [], pausedMs: 0 })) ??
         request(
           signal,
           () => {

@@ -2,6 +2,7 @@ import { TASK_LEASES } from "../replicated-store/records/lease-records.ts";
 import type { VolumeView } from "./core/volume-view.ts";
 import {
   AwaitedHomeCodec,
+  HistoryStatusCodec,
   StandbyCodec,
   VolumeHomeCodec,
   VolumeInventoryCodec,
@@ -24,6 +25,8 @@ export const VOLUME_INVENTORIES = new ResourceKind(
 
 /** By ID. Each round of copying writes one. */
 export const STANDBYS = new ResourceKind(STANDBY_KIND, StandbyCodec);
+/** By `historyKey`. */
+export const HISTORIES = new ResourceKind("skein.v1.HistoryStatus", HistoryStatusCodec);
 /** By node ID. */
 export const AWAITED_HOMES = new ResourceKind("skein.v1.AwaitedHome", AwaitedHomeCodec);
 
@@ -41,6 +44,7 @@ export function volumeView(tx: ReadTx): VolumeView {
     inventoryOf: (nodeId) => VOLUME_INVENTORIES.get(tx, nodeId),
     backupOf: (name) => BACKUP_RECORDS.get(tx, name),
     standbys: () => STANDBYS.keys(tx).flatMap((id) => STANDBYS.get(tx, id) ?? []),
+    historyOf: (key) => HISTORIES.get(tx, key),
     standbyOf: (id) => STANDBYS.get(tx, id),
     missingImagesOn: (nodeId) => MISSING_IMAGES.get(tx, nodeId),
     leaseOf: (taskId) => TASK_LEASES.get(tx, taskId),

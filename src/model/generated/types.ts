@@ -1777,6 +1777,7 @@ export interface VolumeSummary {
   readonly backup?: BackupRecord | undefined;
   readonly survivors: readonly SurvivingCopy[];
   readonly standby?: StandbyStatus | undefined;
+  readonly history?: HistoryStatus | undefined;
   readonly failover?: Failover | undefined;
   readonly openFailovers: readonly Failover[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -2201,6 +2202,10 @@ export interface PoolOrder {
   readonly isFinal: boolean;
   readonly bytes: number;
   readonly identities: readonly string[];
+  readonly point?: Point | undefined;
+  readonly policy?: HistoryPolicy | undefined;
+  readonly nowMs: number;
+  readonly poolIds: readonly string[];
   readonly history: readonly SnapshotSpan[];
   readonly isRepeat: boolean;
   readonly isUrgent: boolean;
@@ -2218,9 +2223,41 @@ export function makePoolOrder(fields: Partial<PoolOrder> = {}): PoolOrder {
     isFinal: false,
     bytes: 0,
     identities: NOTHING,
+    nowMs: 0,
+    poolIds: NOTHING,
     history: NOTHING,
     isRepeat: false,
     isUrgent: false,
+    ...fields,
+  };
+}
+
+export interface Point {
+  readonly id: string;
+  readonly takenMs: number;
+  readonly release: number;
+  readonly isGood: boolean;
+  readonly isDelegated: boolean;
+  readonly names: readonly string[];
+  readonly nodeIds: readonly string[];
+  readonly keepMs: number;
+  readonly dataBytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Point. Omitted fields are absent or zero. */
+export function makePoint(fields: Partial<Point> = {}): Point {
+  return {
+    id: "",
+    takenMs: 0,
+    release: 0,
+    isGood: false,
+    isDelegated: false,
+    names: NOTHING,
+    nodeIds: NOTHING,
+    keepMs: 0,
+    dataBytes: 0,
     ...fields,
   };
 }
@@ -2247,6 +2284,10 @@ export interface PoolFacts {
   readonly spaceWarning: string;
   readonly isLost: boolean;
   readonly snapshot: string;
+  readonly points: readonly Point[];
+  readonly historyBytes: number;
+  readonly budgetBytes: number;
+  readonly pointError: string;
   readonly history: readonly SnapshotSpan[];
   readonly names: readonly string[];
   readonly damage: string;
@@ -2265,6 +2306,10 @@ export function makePoolFacts(fields: Partial<PoolFacts> = {}): PoolFacts {
     spaceWarning: "",
     isLost: false,
     snapshot: "",
+    points: NOTHING,
+    historyBytes: 0,
+    budgetBytes: 0,
+    pointError: "",
     history: NOTHING,
     names: NOTHING,
     damage: "",
@@ -2560,6 +2605,49 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     hasUncheckedStart: false,
     pullError: "",
     isFrozen: false,
+    ...fields,
+  };
+}
+
+export interface HistoryStatus {
+  readonly policy?: HistoryPolicy | undefined;
+  readonly count: number;
+  readonly oldestMs: number;
+  readonly newestMs: number;
+  readonly bytes: number;
+  readonly budgetBytes: number;
+  readonly error: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a HistoryStatus. Omitted fields are absent or zero. */
+export function makeHistoryStatus(fields: Partial<HistoryStatus> = {}): HistoryStatus {
+  return {
+    count: 0,
+    oldestMs: 0,
+    newestMs: 0,
+    bytes: 0,
+    budgetBytes: 0,
+    error: "",
+    ...fields,
+  };
+}
+
+export interface HistoryPolicy {
+  readonly keepMs: number;
+  readonly budgetBytes: number;
+  readonly mayShorten: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a HistoryPolicy. Omitted fields are absent or zero. */
+export function makeHistoryPolicy(fields: Partial<HistoryPolicy> = {}): HistoryPolicy {
+  return {
+    keepMs: 0,
+    budgetBytes: 0,
+    mayShorten: false,
     ...fields,
   };
 }

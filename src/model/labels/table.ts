@@ -17,6 +17,7 @@ import { SCHEDULE_LABELS } from "./rows/schedules.ts";
 import { TAKEOVER_LABELS } from "./rows/takeover.ts";
 import type { Label, Labels, Scope, Setting } from "./schema/label.ts";
 import { ACCESS_LABELS } from "./rows/access.ts";
+import { HISTORY_LABELS } from "./rows/history.ts";
 
 const CONTAINER_ROWS = Object.values<Label>(CONTAINER_OPTIONS);
 
@@ -27,6 +28,7 @@ export function usesContainerOptions(labels: Labels | undefined): boolean {
 
 export const LABELS = {
   ...ORCHESTRATION_LABELS,
+  ...HISTORY_LABELS,
   ...COPY_LABELS,
   ...BALANCING_LABELS,
   ...SCHEDULE_LABELS,

@@ -86,6 +86,14 @@ export const GATES = {
       LABELS.standby.isSet(spec?.annotations.labels) &&
       !LABELS.standby.isSet(before?.annotations.labels),
   },
+  history: {
+    // An older leader would move the volumes out of their pool, which deletes the points.
+    feature: FEATURES.history,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      !!LABELS.history.read(spec?.annotations.labels) &&
+      !LABELS.history.read(before?.annotations.labels),
+  },
   autoscaling: {
     feature: FEATURES.autoscaling,
     includesWorkers: false,

@@ -94,6 +94,7 @@ export const FEATURES = {
   taskHealth: sinceLevel(1, "early checks and avoidance of hung replicas"),
   copyMarks: sinceLevel(1, "comparisons and checks of standby copies"),
   symptoms: sinceLevel(1, "healing of half-broken hosts"),
+  history: sinceLevel(1, "history of volumes"),
   keptImages: sinceLevel(1, "kept images"),
   volumeCopies: sinceLevel(1, "copies between volumes"),
 } as const satisfies Readonly<Record<string, Feature>>;

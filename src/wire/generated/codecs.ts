@@ -5783,6 +5783,10 @@ export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
     w.uint32(74);
     writeStandbyStatus(w.fork(), m.standby).ldelim();
   }
+  if (m.history !== undefined) {
+    w.uint32(242);
+    writeHistoryStatus(w.fork(), m.history).ldelim();
+  }
   if (m.failover !== undefined) {
     w.uint32(82);
     writeFailover(w.fork(), m.failover).ldelim();
@@ -5806,6 +5810,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
   let backup: model.VolumeSummary["backup"] = undefined;
   let survivors: model.VolumeSummary["survivors"] = rt.NOTHING;
   let standby: model.VolumeSummary["standby"] = undefined;
+  let history: model.VolumeSummary["history"] = undefined;
   let failover: model.VolumeSummary["failover"] = undefined;
   let openFailovers: model.VolumeSummary["openFailovers"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
@@ -5858,6 +5863,11 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
         standby = readStandbyStatus(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 30: {
+        rt.checkWire(tag, 2);
+        history = readHistoryStatus(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       case 10: {
         rt.checkWire(tag, 2);
         failover = readFailover(r, rt.readEnd(r), depth + 1);
@@ -5884,6 +5894,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
     backup,
     survivors,
     standby,
+    history,
     failover,
     openFailovers,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
@@ -7347,6 +7358,22 @@ export function writePoolOrder(w: Writer, m: model.PoolOrder): Writer {
     w.uint32(58);
     w.string(item);
   }
+  if (m.point !== undefined) {
+    w.uint32(242);
+    writePoint(w.fork(), m.point).ldelim();
+  }
+  if (m.policy !== undefined) {
+    w.uint32(250);
+    writeHistoryPolicy(w.fork(), m.policy).ldelim();
+  }
+  if (m.nowMs !== 0) {
+    w.uint32(256);
+    rt.writeInt64(w, m.nowMs);
+  }
+  for (const item of m.poolIds) {
+    w.uint32(266);
+    w.string(item);
+  }
   for (const item of m.history) {
     w.uint32(162);
     writeSnapshotSpan(w.fork(), item).ldelim();
@@ -7372,6 +7399,10 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
   let isFinal: model.PoolOrder["isFinal"] = false;
   let bytes: model.PoolOrder["bytes"] = 0;
   let identities: model.PoolOrder["identities"] = rt.NOTHING;
+  let point: model.PoolOrder["point"] = undefined;
+  let policy: model.PoolOrder["policy"] = undefined;
+  let nowMs: model.PoolOrder["nowMs"] = 0;
+  let poolIds: model.PoolOrder["poolIds"] = rt.NOTHING;
   let history: model.PoolOrder["history"] = rt.NOTHING;
   let isRepeat: model.PoolOrder["isRepeat"] = false;
   let isUrgent: model.PoolOrder["isUrgent"] = false;
@@ -7415,6 +7446,26 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
         (identities = rt.grown(identities)).push(r.string());
         break;
       }
+      case 30: {
+        rt.checkWire(tag, 2);
+        point = readPoint(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 31: {
+        rt.checkWire(tag, 2);
+        policy = readHistoryPolicy(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 32: {
+        rt.checkWire(tag, 0);
+        nowMs = rt.readUint64(r);
+        break;
+      }
+      case 33: {
+        rt.checkWire(tag, 2);
+        (poolIds = rt.grown(poolIds)).push(r.string());
+        break;
+      }
       case 20: {
         rt.checkWire(tag, 2);
         (history = rt.grown(history)).push(readSnapshotSpan(r, rt.readEnd(r), depth + 1));
@@ -7444,6 +7495,10 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
     isFinal,
     bytes,
     identities,
+    point,
+    policy,
+    nowMs,
+    poolIds,
     history,
     isRepeat,
     isUrgent,
@@ -7452,6 +7507,130 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
 }
 
 export const PoolOrderCodec: Codec<model.PoolOrder> = rt.codec("PoolOrder", writePoolOrder, readPoolOrder);
+
+export function writePoint(w: Writer, m: model.Point): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.takenMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.takenMs);
+  }
+  if (m.release !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.release);
+  }
+  if (m.isGood) {
+    w.uint32(32);
+    w.bool(m.isGood);
+  }
+  if (m.isDelegated) {
+    w.uint32(40);
+    w.bool(m.isDelegated);
+  }
+  for (const item of m.names) {
+    w.uint32(50);
+    w.string(item);
+  }
+  for (const item of m.nodeIds) {
+    w.uint32(58);
+    w.string(item);
+  }
+  if (m.keepMs !== 0) {
+    w.uint32(64);
+    rt.writeInt64(w, m.keepMs);
+  }
+  if (m.dataBytes !== 0) {
+    w.uint32(72);
+    rt.writeInt64(w, m.dataBytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPoint(r: Reader, end: number, depth: number): model.Point {
+  rt.checkDepth(depth);
+  let id: model.Point["id"] = "";
+  let takenMs: model.Point["takenMs"] = 0;
+  let release: model.Point["release"] = 0;
+  let isGood: model.Point["isGood"] = false;
+  let isDelegated: model.Point["isDelegated"] = false;
+  let names: model.Point["names"] = rt.NOTHING;
+  let nodeIds: model.Point["nodeIds"] = rt.NOTHING;
+  let keepMs: model.Point["keepMs"] = 0;
+  let dataBytes: model.Point["dataBytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        takenMs = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        release = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        isGood = r.bool();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        isDelegated = r.bool();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        (nodeIds = rt.grown(nodeIds)).push(r.string());
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 0);
+        keepMs = rt.readUint64(r);
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 0);
+        dataBytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    takenMs,
+    release,
+    isGood,
+    isDelegated,
+    names,
+    nodeIds,
+    keepMs,
+    dataBytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PointCodec: Codec<model.Point> = rt.codec("Point", writePoint, readPoint);
 
 export function writeSnapshotSpan(w: Writer, m: model.SnapshotSpan): Writer {
   if (m.first !== "") {
@@ -7521,6 +7700,22 @@ export function writePoolFacts(w: Writer, m: model.PoolFacts): Writer {
     w.uint32(42);
     w.string(m.snapshot);
   }
+  for (const item of m.points) {
+    w.uint32(242);
+    writePoint(w.fork(), item).ldelim();
+  }
+  if (m.historyBytes !== 0) {
+    w.uint32(248);
+    rt.writeInt64(w, m.historyBytes);
+  }
+  if (m.budgetBytes !== 0) {
+    w.uint32(256);
+    rt.writeInt64(w, m.budgetBytes);
+  }
+  if (m.pointError !== "") {
+    w.uint32(266);
+    w.string(m.pointError);
+  }
   for (const item of m.history) {
     w.uint32(162);
     writeSnapshotSpan(w.fork(), item).ldelim();
@@ -7556,6 +7751,10 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
   let spaceWarning: model.PoolFacts["spaceWarning"] = "";
   let isLost: model.PoolFacts["isLost"] = false;
   let snapshot: model.PoolFacts["snapshot"] = "";
+  let points: model.PoolFacts["points"] = rt.NOTHING;
+  let historyBytes: model.PoolFacts["historyBytes"] = 0;
+  let budgetBytes: model.PoolFacts["budgetBytes"] = 0;
+  let pointError: model.PoolFacts["pointError"] = "";
   let history: model.PoolFacts["history"] = rt.NOTHING;
   let names: model.PoolFacts["names"] = rt.NOTHING;
   let damage: model.PoolFacts["damage"] = "";
@@ -7590,6 +7789,26 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
       case 5: {
         rt.checkWire(tag, 2);
         snapshot = r.string();
+        break;
+      }
+      case 30: {
+        rt.checkWire(tag, 2);
+        (points = rt.grown(points)).push(readPoint(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 31: {
+        rt.checkWire(tag, 0);
+        historyBytes = rt.readUint64(r);
+        break;
+      }
+      case 32: {
+        rt.checkWire(tag, 0);
+        budgetBytes = rt.readUint64(r);
+        break;
+      }
+      case 33: {
+        rt.checkWire(tag, 2);
+        pointError = r.string();
         break;
       }
       case 20: {
@@ -7634,6 +7853,10 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
     spaceWarning,
     isLost,
     snapshot,
+    points,
+    historyBytes,
+    budgetBytes,
+    pointError,
     history,
     names,
     damage,
@@ -8800,6 +9023,166 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
 }
 
 export const StandbyCodec: Codec<model.Standby> = rt.codec("Standby", writeStandby, readStandby);
+
+export function writeHistoryStatus(w: Writer, m: model.HistoryStatus): Writer {
+  if (m.policy !== undefined) {
+    w.uint32(10);
+    writeHistoryPolicy(w.fork(), m.policy).ldelim();
+  }
+  if (m.count !== 0) {
+    w.uint32(16);
+    w.uint32(m.count);
+  }
+  if (m.oldestMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.oldestMs);
+  }
+  if (m.newestMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.newestMs);
+  }
+  if (m.bytes !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.bytes);
+  }
+  if (m.budgetBytes !== 0) {
+    w.uint32(48);
+    rt.writeInt64(w, m.budgetBytes);
+  }
+  if (m.error !== "") {
+    w.uint32(58);
+    w.string(m.error);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readHistoryStatus(r: Reader, end: number, depth: number): model.HistoryStatus {
+  rt.checkDepth(depth);
+  let policy: model.HistoryStatus["policy"] = undefined;
+  let count: model.HistoryStatus["count"] = 0;
+  let oldestMs: model.HistoryStatus["oldestMs"] = 0;
+  let newestMs: model.HistoryStatus["newestMs"] = 0;
+  let bytes: model.HistoryStatus["bytes"] = 0;
+  let budgetBytes: model.HistoryStatus["budgetBytes"] = 0;
+  let error: model.HistoryStatus["error"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        policy = readHistoryPolicy(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        count = r.uint32();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        oldestMs = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        newestMs = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        bytes = rt.readUint64(r);
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        budgetBytes = rt.readUint64(r);
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    policy,
+    count,
+    oldestMs,
+    newestMs,
+    bytes,
+    budgetBytes,
+    error,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const HistoryStatusCodec: Codec<model.HistoryStatus> = rt.codec("HistoryStatus", writeHistoryStatus, readHistoryStatus);
+
+export function writeHistoryPolicy(w: Writer, m: model.HistoryPolicy): Writer {
+  if (m.keepMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.keepMs);
+  }
+  if (m.budgetBytes !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.budgetBytes);
+  }
+  if (m.mayShorten) {
+    w.uint32(24);
+    w.bool(m.mayShorten);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readHistoryPolicy(r: Reader, end: number, depth: number): model.HistoryPolicy {
+  rt.checkDepth(depth);
+  let keepMs: model.HistoryPolicy["keepMs"] = 0;
+  let budgetBytes: model.HistoryPolicy["budgetBytes"] = 0;
+  let mayShorten: model.HistoryPolicy["mayShorten"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        keepMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        budgetBytes = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        mayShorten = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    keepMs,
+    budgetBytes,
+    mayShorten,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const HistoryPolicyCodec: Codec<model.HistoryPolicy> = rt.codec("HistoryPolicy", writeHistoryPolicy, readHistoryPolicy);
 
 export function writePoolCheck(w: Writer, m: model.PoolCheck): Writer {
   if (m.atMs !== 0) {

@@ -21,6 +21,7 @@ import type { TaskFile } from "../../model/task/task-file.ts";
 import type { MeasuredDisk } from "./disks/measure.ts";
 import type { Gates } from "./gates.ts";
 import { LEASE_EXPIRED } from "../../model/status/stored-texts.ts";
+import type { InstantCopy } from "./volumes/volume-pools.ts";
 
 /**
  * Runs tasks on this node. Implemented with Docker Engine, with plain processes and in the
@@ -192,6 +193,8 @@ export interface EngineVolumes {
     staging: string,
     sources: readonly CopySource[],
     signal: AbortSignal,
+    /** Captures all of those instead. */
+    custom?: InstantCopy,
   ): Promise<BackupCopies>;
   /** Like `stage`, for files that another program writes. Checks the free space first. */
   stageFiles(

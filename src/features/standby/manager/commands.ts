@@ -15,6 +15,8 @@ import type { Standbys } from "./standbys.ts";
 import { planSwitch, switchOver } from "./switch-over.ts";
 
 export { HomeWatch } from "./home-watch.ts";
+export { listPoints } from "./points.ts";
+export { takeReleasePoint } from "./release-point.ts";
 export { Standbys } from "./standbys.ts";
 export { useSurvivor } from "./use-survivor.ts";
 

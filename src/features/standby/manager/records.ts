@@ -21,7 +21,8 @@ function contactOf(tx: ReadTx, { clock, relay }: Deps, group: StandbyGroup): Hom
   const isConnected = relay.calls.isListening(group.homeId);
   const poolWaitMs = relay.waitedMs(
     group.homeId,
-    ({ action, pool }) => pool?.id === group.poolId && action !== "pool-check",
+    ({ action, pool }) =>
+      pool?.id === group.poolId && !["pool-check", "pool-points"].includes(action),
   );
   return { wallMs: clock.wallMs(), isConnected, poolWaitMs, leases: homeLeases(tx, group) };
 }

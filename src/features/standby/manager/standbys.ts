@@ -27,6 +27,7 @@ import { isReady } from "../../../scheduler/filters.ts";
 import { Checks } from "./checks.ts";
 import { confirmHome } from "./confirm-home.ts";
 import type { ConfirmHomeRequest } from "../../../model/generated/types.ts";
+import { Histories } from "./histories.ts";
 
 /** No event tells that a lease has run out, or that a round is due. */
 const POLL_MS = 1_000;
@@ -52,6 +53,7 @@ export class Standbys {
   readonly #pulls: StandbyPulls;
   readonly #background: WaitGroup;
   readonly #checks: Checks;
+  readonly #histories: Histories;
   readonly #startMs: number;
   readonly #wake = new Wake();
 
@@ -63,6 +65,7 @@ export class Standbys {
         term.log.error("a step of a standby failed", { error });
     });
     this.#pulls = new StandbyPulls(this.#term, this.#background);
+    this.#histories = new Histories(this.#term, this.#background);
     this.#checks = new Checks(this.#term, this.#background);
   }
 
@@ -143,6 +146,7 @@ export class Standbys {
       .join();
     const pacings = new Map<string, Pacing>();
     const groups = standbyGroups(volumeView(tx));
+    this.#histories.startDue(tx, groups);
     this.#checks.startDue(tx, groups);
     this.#pulls.startDue(tx, groups);
     for (const group of groups) {

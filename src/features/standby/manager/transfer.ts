@@ -2,6 +2,7 @@ import { OperationalError } from "../../../base/errors.ts";
 import { recordedIdentity } from "../../../manager/volumes/core/identity.ts";
 import { VOLUME_HOMES } from "../../../manager/volumes/volume-records.ts";
 import type {
+  Point,
   PoolFacts,
   Standby,
   VolumeChunk,
@@ -26,6 +27,8 @@ export interface RoundOptions {
   readonly isLast?: boolean;
   /** Sends the recorded snapshot again under a new name, without the writes since. */
   readonly isRepeat?: boolean;
+  /** Sends this point of the home. No round may have begun since it was taken. */
+  readonly point?: Point;
   /** Time for which the standby may make no progress. */
   readonly stallMs?: number;
   readonly onBytes?: (count: number) => void;
@@ -61,21 +64,24 @@ async function withStream<T>(
   call: CommandCall,
   group: StandbyGroup,
   { record }: StandbyTarget,
-  { isWhole = false, isFinal = false, isRepeat = false }: RoundOptions,
+  { isWhole = false, isFinal = false, isRepeat = false, point }: RoundOptions,
   use: (stream: Stream) => Promise<T>,
 ): Promise<T> {
   const home = homeNodeOf(call, group);
   const names = isRepeat
     ? record.names
     : group.names.filter((name) => !group.strays.includes(name));
-  const snapshot = nextSnapshot(record.snapshot, isRepeat ? record.copiedMs : call.clock.wallMs());
+  const snapshot = nextSnapshot(
+    record.snapshot,
+    isRepeat ? record.copiedMs : (point?.takenMs ?? call.clock.wallMs()),
+  );
   const identities = call.store.view((tx) =>
     names.map((name) => recordedIdentity(VOLUME_HOMES.get(tx, name))),
   );
   // The home keeps its base, so that the present standby can continue if a successor fails.
   const { id = "", snapshot: base = "", homeCheck } = group.record ?? {};
   const { controller, release } = childController(call.signal);
-  const pool = { snapshot, base, id: group.poolId, isWhole, isFinal, isRepeat, identities };
+  const pool = { snapshot, base, id: group.poolId, isWhole, isFinal, isRepeat, identities, point };
   const replies = call.relay.stream(home, poolOrder("send", pool, names), controller.signal);
   try {
     const first = await replies.next();

@@ -12,6 +12,8 @@ import { LOST, existing, refuse, type PoolCall, type Replies } from "./pool-call
 import type { Pools } from "./pools.ts";
 import { relocateVolumes } from "./relocate-order.ts";
 import { describe, receive, send } from "./round-orders.ts";
+import { isPointId } from "../core/points.ts";
+import { capturePoints, keepPoints } from "./point-orders.ts";
 
 /** Carries out the leader's orders for pools, one at a time for each pool. Those that only read run beside the others. */
 export class PoolOrders {
@@ -74,7 +76,7 @@ export class PoolOrders {
 }
 
 function queueOf({ order, staging }: OrderCall, { id }: PoolOrder): string {
-  if (id === "" || order.action === "pool-describe") return staging;
+  if (id === "" || ["pool-describe", "pool-points"].includes(order.action)) return staging;
   return order.action === "pool-check" ? `check of ${id}` : id;
 }
 
@@ -92,6 +94,10 @@ async function* repliesTo(call: PoolCall): Replies {
       return yield {
         pool: makePoolFacts({ damage: await host.check(pool.id, pool.isUrgent, signal) }),
       };
+    case "pool-points":
+      return yield* keepPoints(call);
+    case "pool-capture":
+      return yield* capturePoints(call);
     case "pool-reserve":
       return host.reserve(pool.id, pool.bytes, signal);
     case "pool-send":
@@ -148,6 +154,8 @@ async function* promote(call: PoolCall): Replies {
 function checked(pool: PoolOrder): PoolOrder {
   const isValid =
     (pool.id === "" || isPoolId(pool.id)) &&
+    pool.poolIds.every(isPoolId) &&
+    (!pool.point || isPointId(pool.point.id)) &&
     [pool.snapshot, pool.base].every((each) => each === "" || isSnapshotName(each));
   return isValid ? pool : refuse("the order names an invalid pool or snapshot");
 }

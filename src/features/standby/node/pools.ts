@@ -1,6 +1,7 @@
 import type { DirectoryTarget } from "../../../worker/engine/engine.ts";
 import type { PoolContents } from "../core/snapshots.ts";
 import type { CopyMark } from "../core/copy.ts";
+import type { PoolPoints } from "./pool-points.ts";
 
 export interface PoolState extends PoolContents {
   readonly mark: CopyMark;
@@ -18,6 +19,8 @@ export interface PoolState extends PoolContents {
  * except `inspect`, `changeMark` and `check`. A snapshot is complete only once it is on the disk, and `inspect` lists no others.
  */
 export interface Pools {
+  /** Its calls may run beside all others. */
+  readonly points: PoolPoints;
   /** Returns undefined if the host has no such pool. */
   inspect(id: string, signal: AbortSignal): Promise<PoolState | undefined>;
   /** Creates or grows the pool, so that it can hold this much data. Throws if the host has no room. */

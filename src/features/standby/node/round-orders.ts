@@ -45,6 +45,8 @@ export async function* send(call: PoolCall): Replies {
   await host.keepSnapshots(pool.id, [pool.base], signal);
   await checkStopped();
   if (pool.isRepeat) await host.repeatSnapshot(pool.id, pool.snapshot, pool.base, signal);
+  else if (pool.point)
+    await host.points.store.toSnapshot(pool.id, pool.point.id, pool.snapshot, signal);
   else await host.takeSnapshot(pool.id, pool.snapshot, signal);
   await checkStopped();
   const history = extended(before, pool.snapshot, pool.base);

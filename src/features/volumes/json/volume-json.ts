@@ -1,5 +1,7 @@
 import {
   makeFailover,
+  makeHistoryPolicy,
+  makeHistoryStatus,
   makeStandbyStatus,
   makeVolumeCopy,
   makeVolumeProgress,
@@ -40,6 +42,22 @@ const standbyStatus = record(makeStandbyStatus, {
   checkedMs: omitEmpty("CheckedAt", epochTime),
 });
 
+const historyPolicy = record(makeHistoryPolicy, {
+  keepMs: always("KeepMs", count),
+  budgetBytes: omitEmpty("Size", count),
+  mayShorten: HIDDEN,
+});
+
+const historyStatus = record(makeHistoryStatus, {
+  policy: omitEmpty("Policy", historyPolicy),
+  count: always("Points", count),
+  oldestMs: omitEmpty("OldestAt", epochTime),
+  newestMs: omitEmpty("NewestAt", epochTime),
+  bytes: always("Size", count),
+  budgetBytes: always("Budget", count),
+  error: omitEmpty("Error", text),
+});
+
 const failover = record(makeFailover, {
   atMs: always("At", epochTime),
   lostSinceMs: always("LostSince", epochTime),
@@ -73,6 +91,7 @@ export const volumeSummary = named(
     backup: omitEmpty("Backup", backupRecord),
     survivors: omitEmpty("SurvivingCopies", listOf(survivingCopy)),
     standby: omitEmpty("Standby", standbyStatus),
+    history: omitEmpty("History", historyStatus),
     failover: omitEmpty("Failover", failover),
     openFailovers: omitEmpty("OpenFailovers", listOf(failover)),
   }),

@@ -16,6 +16,7 @@ import { standbyStatusOf } from "./standby.ts";
 import { isRecreated, recordedIdentity } from "./identity.ts";
 import { openFailoversOf } from "./failovers.ts";
 import { allSurvivors, survivorChoice, survivorsOf } from "./survivors.ts";
+import { historyRecordOf } from "./history.ts";
 
 /** Returns the uses of every volume that is mounted, has a home or is on a node. */
 export function usesByName(view: VolumeView): ReadonlyMap<string, readonly VolumeUse[]> {
@@ -59,6 +60,7 @@ export function summaryOf(
     path: directoryPath(view, name),
     backup: view.backupOf?.(name),
     survivors: survivorsOf(view, name),
+    history: historyRecordOf(view, name),
     standby: standbyStatusOf(view, name),
     failover: home?.failover,
     openFailovers: openFailoversOf(view, name),

@@ -9,6 +9,7 @@ import type {
   TaskLease,
   VolumeHome,
   VolumeInventory,
+  HistoryStatus,
   MissingImages,
 } from "../../../model/generated/types.ts";
 import { volumeSetting } from "../../../model/task/named-volumes.ts";
@@ -32,6 +33,7 @@ export interface VolumeView {
   readonly inventoryOf: (nodeId: string) => VolumeInventory | undefined;
   readonly backupOf?: (name: string) => BackupRecord | undefined;
   readonly standbys?: () => readonly Standby[];
+  readonly historyOf?: (key: string) => HistoryStatus | undefined;
   readonly standbyOf?: (id: string) => Standby | undefined;
   readonly missingImagesOn?: (nodeId: string) => MissingImages | undefined;
   readonly leaseOf?: (taskId: string) => TaskLease | undefined;

@@ -143,7 +143,7 @@ async function capture(
   };
   const work = async (inner: AbortSignal): Promise<void> => {
     const sinceMs = deps.clock.wallMs() + 1;
-    for (const { copy } of copies) await copy.capture(inner);
+    for (const copy of new Set(copies.map((each) => each.copy))) await copy.capture(inner);
     for (const each of copies) await checkUnchanged(each, sinceMs, deps.clock, inner);
     if ((await running()).length > 0)
       throw new OperationalError("aborted", "a container started during the copy: try again");

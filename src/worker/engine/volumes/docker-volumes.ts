@@ -1,11 +1,7 @@
 import { mkdir, realpath, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { ignoreNotFound } from "../../../base/errors.ts";
-import {
-  makeVolumeFacts,
-  type CopySource,
-  type VolumeFacts,
-} from "../../../model/generated/types.ts";
+import { makeVolumeFacts, type VolumeFacts } from "../../../model/generated/types.ts";
 import type { Labels } from "../../../model/labels/schema/label.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { DockerHttp } from "../docker/docker-http.ts";
@@ -167,9 +163,7 @@ export class DockerVolumes implements EngineVolumes {
   }
 
   async copyForBackup(
-    staging: string,
-    sources: readonly CopySource[],
-    signal: AbortSignal,
+    ...[staging, sources, signal, custom]: Parameters<EngineVolumes["copyForBackup"]>
   ): Promise<BackupCopies> {
     const { scratchNeighbour, makeBackupCopies } =
       await import("../volume-copies/backup-copies.ts");
@@ -180,6 +174,7 @@ export class DockerVolumes implements EngineVolumes {
       pathOf: (name: string) => this.#realPath(name, signal),
       writersOf: (name: string) => this.#writers(name, signal),
       snapshotOf: async (index: number, name: string) => {
+        if (custom) return custom;
         const poolId = await this.#poolOf(name, signal);
         return poolId
           ? this.#pools?.snapshotOf(poolId, name, `${staging}-${index}`, signal)

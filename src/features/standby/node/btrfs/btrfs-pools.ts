@@ -19,11 +19,14 @@ import { writeFileAtomically } from "../../../../system/real/files.ts";
 import type { CopyMark } from "../../core/copy.ts";
 import { MARK_FILE, readCopy, readCopyMark } from "./read-copy.ts";
 import { errorCountOf, findDamage } from "./scrub.ts";
+import { PoolPoints } from "../pool-points.ts";
+import { BtrfsPoints } from "./btrfs-points.ts";
 
 interface Pool {
   readonly file: PoolFile;
   readonly subvolumes: Subvolumes;
   readonly markWrites: SerialQueue;
+  readonly pointWrites: SerialQueue;
   /** Removed volumes whose files remain, because the pool is read-only. */
   readonly undeleted: Set<string>;
   /** Ends the `send` in progress. */
@@ -33,6 +36,7 @@ interface Pool {
 /** The pools beside one engine's volumes. */
 export class BtrfsPools implements Pools, AdoptionDeps {
   readonly volumes: PooledVolumes;
+  readonly points = new PoolPoints(new BtrfsPoints((id) => this.pool(id)));
   /** The pools in which this daemon has left a journal. */
   readonly unfinishedIds = new Set<string>();
   readonly #root: string;
@@ -58,6 +62,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
       file,
       subvolumes: new Subvolumes(file.mountPoint),
       markWrites: new SerialQueue(),
+      pointWrites: new SerialQueue(),
       undeleted: new Set<string>(),
     };
     this.#pools.set(id, pool);
@@ -153,6 +158,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   async discard(id: string): Promise<void> {
     await this.pool(id).file.discard();
     this.#pools.delete(id);
+    this.points.forget(id);
   }
 
   async takeSnapshot(id: string, snapshot: string, signal: AbortSignal): Promise<void> {

@@ -52,7 +52,7 @@ export function readCopyMark(mountPoint: string): Promise<CopyMark> {
 }
 
 /** Follows no link, because another node may have written the directory. */
-async function volumeNamesIn(directory: string): Promise<readonly string[]> {
+export async function volumeNamesIn(directory: string): Promise<readonly string[]> {
   const isDirectory = async (...parts: readonly string[]): Promise<boolean> =>
     (await lstat(join(directory, ...parts)).catch(() => undefined))?.isDirectory() === true;
   const names: string[] = [];

@@ -4,12 +4,13 @@
 //   live/NAME/labels   its labels, as JSON
 //   snapshots/ROUND    read-only snapshots of `live`, taken here or received
 //   complete/ROUND     an empty file, written once that snapshot is on the disk
+//   points/ID          read-only snapshots that are kept as history, and described in points.json
 //   backups/STAGING    a snapshot that a backup reads
 //   checks/files       a snapshot in which a check looks for damaged files
 //   copy.json          the pool's `CopyMark`
 
 import { lstat, mkdir, readdir, realpath, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { errnoOf } from "../../../../base/errors.ts";
 import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
 import { syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
@@ -45,13 +46,49 @@ export class Subvolumes {
     await this.#markComplete(snapshot);
   }
 
-  /** A snapshot that is read-only from the start would count as received, like `base`. */
   async repeat(snapshot: string, base: string, signal: AbortSignal): Promise<void> {
-    const path = this.#pathOf(snapshot);
-    await run("btrfs", ["subvolume", "snapshot", this.#pathOf(base), path], signal);
-    await run("btrfs", ["property", "set", "-ts", path, "ro", "true"], signal);
-    await syncFileSystem(path, signal);
+    await duplicate(this.#pathOf(base), this.#pathOf(snapshot), signal);
     await this.#markComplete(snapshot);
+  }
+
+  async repeatPoint(snapshot: string, id: string, signal: AbortSignal): Promise<void> {
+    await duplicate(this.pointPath(id), this.#pathOf(snapshot), signal);
+    await this.#markComplete(snapshot);
+  }
+
+  points(): Promise<readonly string[]> {
+    return entriesOf(join(this.#root, "points"));
+  }
+
+  pointPath(id: string): string {
+    return join(this.#root, "points", id);
+  }
+
+  /** Returns the snapshot's path, or with "" that of `live`. */
+  sourceOf(snapshot: string): string {
+    return snapshot === "" ? this.live : this.#pathOf(snapshot);
+  }
+
+  async takePoint(id: string, snapshot: string, signal: AbortSignal): Promise<void> {
+    if (snapshot === "") await this.#snapshotInto("points", id, signal);
+    else await duplicate(await ownPath(this.#pathOf(snapshot)), this.pointPath(id), signal);
+  }
+
+  deletePoints(ids: readonly string[], signal: AbortSignal): Promise<void> {
+    return this.#deleteIn("points", (name) => ids.includes(name), signal);
+  }
+
+  /** False if the point was taken of `live`, and no transaction has touched that since. */
+  async hasChangedSincePoint(id: string, signal: AbortSignal): Promise<boolean> {
+    await syncFileSystem(this.live, signal);
+    const live = await run("btrfs", ["subvolume", "show", this.live], signal);
+    const point = await run("btrfs", ["subvolume", "show", this.pointPath(id)], signal);
+    const differs = (own: RegExp, other: RegExp): boolean =>
+      (own.exec(live)?.[1] ?? "") !== other.exec(point)?.[1];
+    return (
+      differs(/^\s*UUID:\s*(\S+)/m, /Parent UUID:\s*(\S+)/) ||
+      differs(/Generation:\s*(\d+)/, /Gen at creation:\s*(\d+)/)
+    );
   }
 
   /** Returns the path of a snapshot of `source`. None of its files is in the page cache. */
@@ -204,6 +241,14 @@ export class Subvolumes {
     }
     if (subvolumes.length > 0) await run("btrfs", ["subvolume", "delete", ...subvolumes], signal);
   }
+}
+
+/** A snapshot that is read-only from the start would count as received, like its source. */
+async function duplicate(source: string, path: string, signal: AbortSignal): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  await run("btrfs", ["subvolume", "snapshot", source, path], signal);
+  await run("btrfs", ["property", "set", "-ts", path, "ro", "true"], signal);
+  await syncFileSystem(path, signal);
 }
 
 /** Returns the path, unless it is missing or a link leads to it. Another node may have written it. */

@@ -1,0 +1,36 @@
+import type { Point } from "../../../model/generated/types.ts";
+import { spareBytesOf, type Space } from "./space.ts";
+
+const MIN_DEFAULT_BYTES = 2 * 2 ** 30;
+/** Thinning begins below the budget, because writes continue until the next measurement. */
+const THINNING_SHARE = 0.85;
+
+export interface PoolUsage {
+  readonly usedBytes: number;
+  /** The size of the present files. */
+  readonly dataBytes: number;
+  readonly host: Space;
+}
+
+export interface HistorySpace {
+  readonly bytes: number;
+  readonly budgetBytes: number;
+}
+
+/** The data counts with its largest size in any point. Otherwise, dropping a table would delete the points that have it. */
+export function historySpace(
+  points: readonly Point[],
+  { usedBytes, dataBytes, host }: PoolUsage,
+  chosenBytes: number,
+): HistorySpace {
+  const peakBytes = Math.max(dataBytes, ...points.map((each) => each.dataBytes));
+  const bytes = points.length === 0 ? 0 : Math.max(0, usedBytes - peakBytes);
+  // History takes at most half of what the host would have free without it.
+  const affordableBytes = Math.max(0, Math.floor((spareBytesOf(host) + bytes) / 2));
+  const wantedBytes = chosenBytes || Math.max(MIN_DEFAULT_BYTES, peakBytes);
+  return { bytes, budgetBytes: Math.min(wantedBytes, affordableBytes) };
+}
+
+export function needsThinning({ bytes, budgetBytes }: HistorySpace): boolean {
+  return bytes > budgetBytes * THINNING_SHARE;
+}

@@ -1,0 +1,88 @@
+import type { HistoryPolicy, Point } from "../../../model/generated/types.ts";
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const DAY_MS = 24 * HOUR_MS;
+const KEPT_RELEASES = 5;
+/** The oldest point goes before a gap opens that is this large a share of its own age. */
+const MAX_GAP_SHARE = 0.8;
+
+/** Returns the points that are too old, or too close together for their age. */
+export function expiredPoints(
+  points: readonly Point[],
+  policy: HistoryPolicy,
+  nowMs: number,
+): readonly Point[] {
+  const [timed, releases] = [points.filter((each) => !isRelease(each)), points.filter(isRelease)];
+  const latest = new Set([...latestReleases(points), ...lastResorts(points)]);
+  return points.filter((point) => {
+    const keepMs = policy.mayShorten ? policy.keepMs : Math.max(policy.keepMs, point.keepMs);
+    if (keepMs === 0) return true;
+    if (isRelease(point)) {
+      if (nowMs - point.takenMs > keepMs) return true;
+      // The first of a series of attempts has the data from before all of them.
+      const previous = releases[releases.indexOf(point) - 1];
+      return !latest.has(point) && !!previous && sharePeriod(previous, point, nowMs);
+    }
+    // An unchanged pool gets no points, so each stands for all the time until the next.
+    const next = timed[timed.indexOf(point) + 1];
+    if (!next) return policy.keepMs === 0 && nowMs - point.takenMs > keepMs;
+    const ageMs = nowMs - next.takenMs;
+    return ageMs > keepMs || (ageMs > HOUR_MS && sharePeriod(point, next, nowMs));
+  });
+}
+
+/** Returns the point to delete first for the budget. History gets coarser before it gets shorter. */
+export function sparePoint(points: readonly Point[]): Point | undefined {
+  const [newest, needed, releases] = [points.at(-1), lastResorts(points), latestReleases(points)];
+  if (!newest) return undefined;
+  const spare = points.filter((each) => each !== newest && !needed.includes(each));
+  const lossOf = (point: Point): number => {
+    const at = points.indexOf(point);
+    const [previous, next] = [points[at - 1], points[at + 1]];
+    const share =
+      previous && next && !releases.includes(point)
+        ? (next.takenMs - previous.takenMs) / (newest.takenMs - previous.takenMs + 1)
+        : 1;
+    return point === spare[0] ? Math.min(share, MAX_GAP_SHARE) : share;
+  };
+  return spare.toSorted((left, right) => lossOf(left) - lossOf(right))[0];
+}
+
+/** Returns the point to delete first if the live data or the host needs the space. */
+export function leastNeededPoint(points: readonly Point[]): Point | undefined {
+  const needed = lastResorts(points);
+  return sparePoint(points) ?? points.find((each) => !needed.includes(each)) ?? needed[0];
+}
+
+/** The points that the budget spares, the most needed last. */
+function lastResorts(points: readonly Point[]): readonly Point[] {
+  const releases = points.filter(isRelease);
+  const good = releases.filter(({ isGood }) => isGood);
+  // A deployer decides whether its own releases succeed. So its latest series also keeps its first point.
+  const first = releases.findLast(
+    (each, at) =>
+      each.takenMs - (releases[at - 1]?.takenMs ?? -Infinity) > HOUR_MS || !each.isDelegated,
+  );
+  const found = [releases.at(-1), good.at(-1), first === releases.at(-1) ? undefined : first];
+  return [...new Set(found.flatMap((each) => each ?? []))];
+}
+
+/** A deployer's releases do not count against those of admins. */
+function latestReleases(points: readonly Point[]): readonly Point[] {
+  return [false, true].flatMap((isDelegated) =>
+    points
+      .filter((each) => isRelease(each) && each.isDelegated === isDelegated)
+      .slice(-KEPT_RELEASES),
+  );
+}
+
+function sharePeriod(earlier: Point, later: Point, nowMs: number): boolean {
+  const ageMs = nowMs - later.takenMs;
+  const periodMs = ageMs > DAY_MS ? DAY_MS : ageMs > HOUR_MS ? HOUR_MS : MINUTE_MS;
+  return Math.ceil(earlier.takenMs / periodMs) === Math.ceil(later.takenMs / periodMs);
+}
+
+function isRelease({ release }: Point): boolean {
+  return release !== 0;
+}

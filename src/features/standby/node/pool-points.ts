@@ -1,0 +1,126 @@
+import type { HistoryPolicy, Point } from "../../../model/generated/types.ts";
+import { SerialQueue } from "../../../system/async/serial-queue.ts";
+import { historySpace, needsThinning, type HistorySpace, type PoolUsage } from "../core/budget.ts";
+import { MAX_POINTS } from "../core/points.ts";
+import { expiredPoints, leastNeededPoint, sparePoint } from "../core/retention.ts";
+import { refuse } from "./pool-call.ts";
+
+/** The points on one host's disks. Implemented with Btrfs, and in the simulator. */
+export interface PointStore {
+  list(poolId: string, signal: AbortSignal): Promise<readonly Point[]>;
+  /** Keeps the snapshot, or with "" the present files. Sets the point's `names` and `dataBytes`. */
+  add(poolId: string, point: Point, snapshot: string, signal: AbortSignal): Promise<void>;
+  /** Returns once their space is free. */
+  remove(poolId: string, ids: readonly string[], signal: AbortSignal): Promise<void>;
+  /** False only if the present files are certainly those of the point. */
+  hasChangedSince(poolId: string, id: string, signal: AbortSignal): Promise<boolean>;
+  /** Unless `isExact`, the size of the files may be from an earlier call. */
+  usage(poolId: string, isExact: boolean, signal: AbortSignal): Promise<PoolUsage>;
+  /** Gives a round a snapshot with the point's files. */
+  toSnapshot(poolId: string, id: string, snapshot: string, signal: AbortSignal): Promise<void>;
+  /** Has `NAME/data` for each volume. */
+  directoryOf(poolId: string, id: string): string;
+}
+
+/** Applies retention and the budget to the points of one host's pools. */
+export class PoolPoints {
+  readonly store: PointStore;
+  readonly #readers = new Set<{ readonly poolId: string; readonly id: string }>();
+  /** By pool. A deletion is measured before the next is chosen. */
+  readonly #deletions = new Map<string, SerialQueue>();
+
+  constructor(store: PointStore) {
+    this.store = store;
+  }
+
+  /** Keeps the point from being deleted while `read` runs. */
+  async use<T>(
+    poolId: string,
+    id: string,
+    read: (directory: string) => Promise<T>,
+    signal: AbortSignal,
+  ): Promise<T> {
+    const reader = { poolId, id };
+    this.#readers.add(reader);
+    try {
+      const points = await this.#queueOf(poolId).run(() => this.store.list(poolId, signal), signal);
+      if (!points.some((each) => each.id === id))
+        refuse('it no longer has that point: see "skein volume history"');
+      return await read(this.store.directoryOf(poolId, id));
+    } finally {
+      this.#readers.delete(reader);
+    }
+  }
+
+  /** Does nothing if a point has the same files. A release always gets its own. */
+  async add(poolId: string, point: Point, snapshot: string, signal: AbortSignal): Promise<void> {
+    const points = await this.store.list(poolId, signal);
+    if (points.some(({ id }) => id === point.id)) return;
+    const last = points.findLast(({ release }) => release === 0);
+    const mayRepeat = last && point.release === 0 && snapshot === "";
+    if (mayRepeat && !(await this.store.hasChangedSince(poolId, last.id, signal))) return;
+    if (points.length >= MAX_POINTS) await this.thin(poolId, signal);
+    await this.store.add(poolId, point, snapshot, signal);
+  }
+
+  /** Deletes the points that have expired, and then those that exceed the budget. */
+  async trim(
+    poolId: string,
+    policy: HistoryPolicy,
+    nowMs: number,
+    signal: AbortSignal,
+  ): Promise<HistorySpace> {
+    await this.#remove(poolId, (points) => expiredPoints(points, policy, nowMs), signal);
+    const measure = async (isExact: boolean): Promise<HistorySpace> =>
+      historySpace(
+        await this.store.list(poolId, signal),
+        await this.store.usage(poolId, isExact, signal),
+        policy.budgetBytes,
+      );
+    let space = await measure(false);
+    if (!sparePoint(await this.store.list(poolId, signal))) return space;
+    // New data must not be taken for history.
+    if (needsThinning(space)) space = await measure(true);
+    while (needsThinning(space) && (await this.#removeOne(poolId, sparePoint, signal)))
+      space = await measure(false);
+    return space;
+  }
+
+  /** Gives the space of one point to the live data or the host. Returns false if none is left. */
+  thin(poolId: string, signal: AbortSignal): Promise<boolean> {
+    return this.#removeOne(poolId, leastNeededPoint, signal);
+  }
+
+  forget(poolId: string): void {
+    this.#deletions.delete(poolId);
+  }
+
+  #removeOne(
+    poolId: string,
+    choose: (points: readonly Point[]) => Point | undefined,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    return this.#remove(poolId, (points) => [choose(points) ?? []].flat(), signal);
+  }
+
+  #remove(
+    poolId: string,
+    choose: (points: readonly Point[]) => readonly Point[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const isUnused = ({ id }: Point): boolean =>
+      ![...this.#readers].some((each) => each.poolId === poolId && each.id === id);
+    return this.#queueOf(poolId).run(async () => {
+      const points = (await this.store.list(poolId, signal)).filter(isUnused);
+      const ids = choose(points).map(({ id }) => id);
+      if (ids.length > 0) await this.store.remove(poolId, ids, signal);
+      return ids.length > 0;
+    }, signal);
+  }
+
+  #queueOf(poolId: string): SerialQueue {
+    const queue = this.#deletions.get(poolId) ?? new SerialQueue();
+    this.#deletions.set(poolId, queue);
+    return queue;
+  }
+}
