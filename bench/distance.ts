@@ -6,10 +6,12 @@ import { spreadOut } from "../test/e2e/rig/distance.ts";
 import { IMAGE } from "../test/e2e/rig/engine-image.ts";
 import { installPackages, onPath } from "../test/e2e/rig/prerequisites.ts";
 import { Cluster } from "../test/e2e/skein/cluster.ts";
-import type { Daemon } from "../test/e2e/skein/daemon.ts";
+import { builtIn, type Daemon } from "../test/e2e/skein/daemon.ts";
 import { volumeDirectory } from "../test/e2e/skein/volume-files.ts";
 import { exactMedian } from "./swarm/statistics.ts";
 import { limitRate, peakMib, timeOf, timesLogged } from "./volume.ts";
+import { releasedClone } from "../test/e2e/release/builds.ts";
+import { select } from "./select.ts";
 
 const ROUND_TRIP_MS = 80;
 const MEGABYTES = Number(process.env["MEGABYTES"] ?? 200);
@@ -17,6 +19,7 @@ const LOG_MEGABYTES = Math.ceil(MEGABYTES / 10);
 /** A link that a move saturates, with a queue that is longer than the election timeout. */
 const SLOW_LINK = { rate: "20mbit", queueMs: 1000, megabytes: 30 };
 const PORT = 7000;
+const MOVE_PARTS = ["plain TCP", "move"];
 
 interface Scene {
   readonly leader: Daemon;
@@ -34,9 +37,9 @@ const STREAMS: Readonly<Record<string, (scene: Scene) => Promise<number>>> = {
   move: (scene) => moveRate(scene, "spare", MEGABYTES),
   "slow link": async (scene) => {
     const { rate, queueMs, megabytes } = SLOW_LINK;
-    await limitRate(scene.leader.host, rate, queueMs);
+    await limitRate(scene.home.host, rate, queueMs);
     return moveRate(scene, "small", megabytes).finally(() =>
-      scene.leader.host.exec("tc qdisc del dev eth0 root".split(" ")),
+      scene.home.host.exec("tc qdisc del dev eth0 root".split(" ")),
     );
   },
   export: ({ folder }) =>
@@ -55,28 +58,43 @@ const STREAMS: Readonly<Record<string, (scene: Scene) => Promise<number>>> = {
 /**
  * Measures three managers that are 80 ms apart: each bulk stream between the two followers beside plain
  * TCP, and an unchanged `up` on a follower beside one on the leader. `--parts move,up` selects some.
+ * The move also runs with fc10e2b0, or with the built checkout in BASE.
  */
 export async function benchDistance(
   rounds: number,
   print: (text: string) => void,
 ): Promise<unknown> {
-  const { argv } = process;
-  const parts = argv.includes("--parts")
-    ? argv[argv.indexOf("--parts") + 1]?.split(",")
-    : undefined;
+  const { argv, env } = process;
+  const list = argv.includes("--parts") ? argv[argv.indexOf("--parts") + 1] : undefined;
+  const parts = select("--parts", [...Object.keys(STREAMS), "up"], list);
   if (!(await onPath("socat"))) await installPackages(["socat"]);
-  await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });
+  if (!parts.includes("move")) return measureBuild(".", parts, rounds, print);
+  const base = env["BASE"] ?? (await releasedClone("fc10e2b0"));
+  return {
+    ...(await measureBuild(".", [...parts, ...MOVE_PARTS], rounds, print)),
+    base: await measureBuild(base, MOVE_PARTS, rounds, (line) => print(`base, ${line}`)),
+  };
+}
+
+async function measureBuild(
+  checkout: string,
+  parts: readonly string[],
+  rounds: number,
+  print: (text: string) => void,
+): Promise<object> {
+  const installation = builtIn(checkout);
+  await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3, installation });
   const scene = await deployShop(cluster);
   await spreadOut(cluster.rig, cluster.rig.hosts, ROUND_TRIP_MS);
   const peakBeforeMib = cluster.daemons.map(peakMib);
   const countElections = (): number =>
     cluster.daemons.reduce((sum, daemon) => sum + timesLogged(daemon, "elected leader"), 0);
   const earlierElections = countElections();
-  const up = parts?.includes("up") === false ? undefined : await compareUp(scene, rounds);
+  const up = parts.includes("up") ? await compareUp(scene, rounds) : undefined;
   const rates: Record<string, number[]> = {};
   for (let round = 1; round <= rounds; round++) {
     for (const [name, measure] of Object.entries(STREAMS)) {
-      if (parts?.includes(name) === false) continue;
+      if (!parts.includes(name)) continue;
       const { rate, slowestPingMs } = await whilePinging(scene, measure);
       (rates[name] ??= []).push(rate);
       const elections = countElections() - earlierElections;
@@ -86,8 +104,10 @@ export async function benchDistance(
     }
   }
   const medians = Object.entries(rates).map(([name, each]) => [name, exactMedian(each)] as const);
+  const shares = rates["move"]?.map((rate, at) => rate / (rates["plain TCP"]?.[at] ?? NaN));
   return {
     up,
+    moveShareOfTcp: shares && Number(exactMedian(shares).toFixed(2)),
     megabytesPerSecond: Object.fromEntries(medians),
     elections: countElections() - earlierElections,
     peakBeforeMib,
@@ -161,7 +181,7 @@ async function whilePinging(
   scene: Scene,
   measure: (scene: Scene) => Promise<number>,
 ): Promise<{ readonly rate: number; readonly slowestPingMs: number }> {
-  const command = ["busybox", "ping", "-i", "0.1", scene.other.host.address];
+  const command = ["busybox", "ping", "-i", "0.1", scene.home.host.address];
   const ping = await scene.leader.host.spawn(command, { stdio: ["ignore", "pipe", "ignore"] });
   const printed = text(must(ping.stdout, "a pipe"));
   const rate = await measure(scene).finally(() => ping.kill("SIGINT"));

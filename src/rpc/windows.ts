@@ -3,6 +3,7 @@
 
 import {
   BlobsService,
+  DirectLinksService,
   LogBrokerService,
   LogsService,
   PassagesService,
@@ -20,6 +21,8 @@ export const WINDOW_HEADER = "skein-window";
 export const BULK_STREAMS: ReadonlySet<string> = new Set(
   [
     BlobsService.Read,
+    DirectLinksService.Pull,
+    DirectLinksService.Push,
     LogBrokerService.PublishLogs,
     LogsService.SubscribeLogs,
     PassagesService.Answer,

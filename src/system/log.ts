@@ -60,6 +60,8 @@ export interface LogFields {
   readonly count?: number | undefined;
   readonly factor?: number | undefined;
   readonly bytes?: number | undefined;
+  readonly relayedBytes?: number;
+  readonly directBytes?: number;
   /** Position in a file, in bytes. */
   readonly offset?: number | undefined;
   readonly retryInMs?: number | undefined;

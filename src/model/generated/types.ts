@@ -1668,6 +1668,59 @@ export function makeStackProblem(fields: Partial<StackProblem> = {}): StackProbl
   };
 }
 
+export interface DirectLink {
+  readonly id: string;
+  readonly peerId: string;
+  readonly address: string;
+  readonly isSource: boolean;
+  readonly afterBytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DirectLink. Omitted fields are absent or zero. */
+export function makeDirectLink(fields: Partial<DirectLink> = {}): DirectLink {
+  return {
+    id: "",
+    peerId: "",
+    address: "",
+    isSource: false,
+    afterBytes: 0,
+    ...fields,
+  };
+}
+
+export interface DirectLinkRequest {
+  readonly linkId: string;
+  readonly frame?: DirectFrame | undefined;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DirectLinkRequest. Omitted fields are absent or zero. */
+export function makeDirectLinkRequest(fields: Partial<DirectLinkRequest> = {}): DirectLinkRequest {
+  return {
+    linkId: "",
+    ...fields,
+  };
+}
+
+export interface DirectFrame {
+  readonly offset: number;
+  readonly data: Uint8Array;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DirectFrame. Omitted fields are absent or zero. */
+export function makeDirectFrame(fields: Partial<DirectFrame> = {}): DirectFrame {
+  return {
+    offset: 0,
+    data: NO_BYTES,
+    ...fields,
+  };
+}
+
 export interface ReportVolumesResponse {
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -2129,6 +2182,7 @@ export interface VolumeChunk {
   readonly data: Uint8Array;
   readonly isEnd: boolean;
   readonly fingerprint: string;
+  readonly directBytes: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2139,6 +2193,7 @@ export function makeVolumeChunk(fields: Partial<VolumeChunk> = {}): VolumeChunk 
     data: NO_BYTES,
     isEnd: false,
     fingerprint: "",
+    directBytes: 0,
     ...fields,
   };
 }
@@ -2171,6 +2226,7 @@ export interface VolumeOrder {
   readonly identity: string;
   readonly onlySizes: boolean;
   readonly pool?: PoolOrder | undefined;
+  readonly link?: DirectLink | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }

@@ -95,6 +95,7 @@ export const FEATURES = {
   copyMarks: sinceLevel(1, "comparisons and checks of standby copies"),
   symptoms: sinceLevel(1, "healing of half-broken hosts"),
   history: sinceLevel(1, "history of volumes"),
+  directCopies: sinceLevel(1, "direct moves and rounds"),
   keptImages: sinceLevel(1, "kept images"),
   volumeCopies: sinceLevel(1, "copies between volumes"),
 } as const satisfies Readonly<Record<string, Feature>>;

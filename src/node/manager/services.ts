@@ -11,7 +11,10 @@ import { attachmentCalls } from "../../manager/control-api/attachments.ts";
 import { controlCalls } from "../../manager/control-api/control.ts";
 import { Leases } from "../../manager/control-api/services/leases.ts";
 import { inventoryCalls } from "../../manager/control-api/volumes.ts";
-import { VolumeCommands } from "../../features/volumes/manager/volume-commands.ts";
+import {
+  VolumeCommands,
+  type VolumeCommandsDeps,
+} from "../../features/volumes/manager/volume-commands.ts";
 import { createDispatcher, type Dispatcher } from "../../manager/dispatcher/dispatcher.ts";
 import { LeaderOutage } from "../../manager/dispatcher/leader-outage.ts";
 import { createLogBroker, type LogBroker } from "../../manager/logbroker/log-broker.ts";
@@ -108,8 +111,7 @@ export class ManagerServices {
     const fenced = fencingStore(store);
     this.#leases = new Leases({ store, clock, epoch: () => epochOf(raft.status().term) });
     this.#standbys = this.#createStandbys();
-    const volumeDeps = { store: fenced, clock, entropy, log: log.child("volumes") };
-    this.#volumes = new VolumeCommands({ ...volumeDeps, moveToStandby: this.#standbys.move });
+    this.#volumes = this.#createVolumeCommands(fenced);
     this.#backups = new LazyBackups(this.#volumes, deps.openBackups);
     this.writer = new WriterWatch({ ...deps, log: log.child("backups") });
     this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
@@ -234,6 +236,15 @@ export class ManagerServices {
       membershipRoutes({ ...this.#deps, node: raft, refusal }),
       () => link.address() ?? (raft.docker.isPresent ? "self" : undefined),
     );
+  }
+
+  #createVolumeCommands(store: VolumeCommandsDeps["store"]): VolumeCommands {
+    const { clock, entropy, log, raft, nodeId } = this.#deps;
+    const addressOf = (id: string): string | undefined =>
+      raft.status().members.find((member) => member.nodeId === id)?.address;
+    const deps = { store, clock, entropy, managers: { leaderId: nodeId, addressOf } };
+    const moveToStandby = this.#standbys.move;
+    return new VolumeCommands({ ...deps, log: log.child("volumes"), moveToStandby });
   }
 
   #createDispatcher(): Dispatcher {

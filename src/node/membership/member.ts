@@ -31,6 +31,7 @@ import type { ContainerAttachments, NetworkMembers } from "../../api/node-contro
 import { REMOVED_FROM_SWARM } from "../../model/status/stored-texts.ts";
 import { SessionExtensionCodec } from "../../wire/generated/codecs.ts";
 import type { ShutdownHooks } from "../../worker/agent/shut-down.ts";
+import { LinkServer } from "../../worker/agent/volumes/direct/link-server.ts";
 
 /** A pilot has no agent. */
 type Deps = Omit<MemberDeps, "engine" | "describe">;
@@ -54,6 +55,7 @@ export class Member implements ManagerHost {
   readonly renewer: CertificateRenewer;
   readonly dialer: Dialer;
   /** Rejects managers of a replaced cluster. */
+  readonly linkServer: LinkServer;
   readonly agentDialer: NewestClusterDialer;
   readonly certificateChanged = new Wake();
   /** Set when the agent must send a new node description. */
@@ -124,6 +126,7 @@ export class Member implements ManagerHost {
       options.credentials,
       options.facts,
     );
+    this.linkServer = new LinkServer(deps.clock);
     this.dialer = deps.transport.dialer(() => this.renewer.credentials);
     this.agentDialer = newestClusterOnly({
       dialer: this.dialer,
@@ -234,6 +237,7 @@ export class Member implements ManagerHost {
   }
 
   attachManager(handle: ManagerHandle): () => void {
+    handle.server.addRoutes(this.linkServer.routes);
     this.#managerHandle = handle;
     // While the manager was opening, the agent may have found a newer cluster and the
     // certificate may have been renewed.

@@ -99,6 +99,7 @@ function runMemberAgent(
     storage,
     dependencies: member.dependencies,
     symptoms: member.symptoms,
+    linkServer: member.linkServer,
     onManagersLoaded: (add) => (member.addManager = add),
     onStandalone: (standalone) => {
       member.attachments = standalone;

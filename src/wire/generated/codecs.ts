@@ -5493,6 +5493,180 @@ export function readStackProblem(r: Reader, end: number, depth: number): model.S
 
 export const StackProblemCodec: Codec<model.StackProblem> = rt.codec("StackProblem", writeStackProblem, readStackProblem);
 
+export function writeDirectLink(w: Writer, m: model.DirectLink): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.peerId !== "") {
+    w.uint32(18);
+    w.string(m.peerId);
+  }
+  if (m.address !== "") {
+    w.uint32(26);
+    w.string(m.address);
+  }
+  if (m.isSource) {
+    w.uint32(32);
+    w.bool(m.isSource);
+  }
+  if (m.afterBytes !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.afterBytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDirectLink(r: Reader, end: number, depth: number): model.DirectLink {
+  rt.checkDepth(depth);
+  let id: model.DirectLink["id"] = "";
+  let peerId: model.DirectLink["peerId"] = "";
+  let address: model.DirectLink["address"] = "";
+  let isSource: model.DirectLink["isSource"] = false;
+  let afterBytes: model.DirectLink["afterBytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        peerId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        address = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        isSource = r.bool();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        afterBytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    peerId,
+    address,
+    isSource,
+    afterBytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DirectLinkCodec: Codec<model.DirectLink> = rt.codec("DirectLink", writeDirectLink, readDirectLink);
+
+export function writeDirectLinkRequest(w: Writer, m: model.DirectLinkRequest): Writer {
+  if (m.linkId !== "") {
+    w.uint32(10);
+    w.string(m.linkId);
+  }
+  if (m.frame !== undefined) {
+    w.uint32(18);
+    writeDirectFrame(w.fork(), m.frame).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDirectLinkRequest(r: Reader, end: number, depth: number): model.DirectLinkRequest {
+  rt.checkDepth(depth);
+  let linkId: model.DirectLinkRequest["linkId"] = "";
+  let frame: model.DirectLinkRequest["frame"] = undefined;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        linkId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        frame = readDirectFrame(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    linkId,
+    frame,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DirectLinkRequestCodec: Codec<model.DirectLinkRequest> = rt.codec("DirectLinkRequest", writeDirectLinkRequest, readDirectLinkRequest);
+
+export function writeDirectFrame(w: Writer, m: model.DirectFrame): Writer {
+  if (m.offset !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.offset);
+  }
+  if (m.data.length > 0) {
+    w.uint32(18);
+    w.bytes(m.data);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDirectFrame(r: Reader, end: number, depth: number): model.DirectFrame {
+  rt.checkDepth(depth);
+  let offset: model.DirectFrame["offset"] = 0;
+  let data: model.DirectFrame["data"] = rt.NO_BYTES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        offset = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        data = rt.readBytes(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    offset,
+    data,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DirectFrameCodec: Codec<model.DirectFrame> = rt.codec("DirectFrame", writeDirectFrame, readDirectFrame);
+
 export function writeReportVolumesResponse(w: Writer, m: model.ReportVolumesResponse): Writer {
 
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
@@ -7070,6 +7244,10 @@ export function writeVolumeChunk(w: Writer, m: model.VolumeChunk): Writer {
     w.uint32(26);
     w.string(m.fingerprint);
   }
+  if (m.directBytes !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.directBytes);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7079,6 +7257,7 @@ export function readVolumeChunk(r: Reader, end: number, depth: number): model.Vo
   let data: model.VolumeChunk["data"] = rt.NO_BYTES;
   let isEnd: model.VolumeChunk["isEnd"] = false;
   let fingerprint: model.VolumeChunk["fingerprint"] = "";
+  let directBytes: model.VolumeChunk["directBytes"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7099,6 +7278,11 @@ export function readVolumeChunk(r: Reader, end: number, depth: number): model.Vo
         fingerprint = r.string();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 0);
+        directBytes = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7109,6 +7293,7 @@ export function readVolumeChunk(r: Reader, end: number, depth: number): model.Vo
     data,
     isEnd,
     fingerprint,
+    directBytes,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -7207,6 +7392,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.uint32(482);
     writePoolOrder(w.fork(), m.pool).ldelim();
   }
+  if (m.link !== undefined) {
+    w.uint32(618);
+    writeDirectLink(w.fork(), m.link).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7227,6 +7416,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let identity: model.VolumeOrder["identity"] = "";
   let onlySizes: model.VolumeOrder["onlySizes"] = false;
   let pool: model.VolumeOrder["pool"] = undefined;
+  let link: model.VolumeOrder["link"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7302,6 +7492,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         pool = readPoolOrder(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 77: {
+        rt.checkWire(tag, 2);
+        link = readDirectLink(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7323,6 +7518,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     identity,
     onlySizes,
     pool,
+    link,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -366,6 +366,23 @@ export const VolumeOrdersService = {
   } satisfies ClientStreamMethod<model.VolumeReply, model.VolumeReplyEnd>,
 } as const;
 
+export const DirectLinksService = {
+  Push: {
+    path: "/skein.v1.DirectLinks/Push",
+    kind: "clientStream",
+    request: codecs.DirectLinkRequestCodec,
+    response: codecs.VolumeReplyEndCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies ClientStreamMethod<model.DirectLinkRequest, model.VolumeReplyEnd>,
+  Pull: {
+    path: "/skein.v1.DirectLinks/Pull",
+    kind: "serverStream",
+    request: codecs.DirectLinkRequestCodec,
+    response: codecs.DirectFrameCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.DirectLinkRequest, model.DirectFrame>,
+} as const;
+
 export const EntryService = {
   GetStatus: {
     path: "/skein.v1.Entry/GetStatus",

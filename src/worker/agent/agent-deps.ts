@@ -12,6 +12,7 @@ import type { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 import type { ShutDown } from "./shut-down.ts";
 import type { SymptomReporter } from "./symptom-reporter.ts";
 import type { AgentPools, BackupOrders } from "./volumes/carry-out.ts";
+import type { LinkServer } from "./volumes/direct/link-server.ts";
 
 export interface AgentOptions {
   /** Deadline of each call to a manager. Source: swarmkit agent. */
@@ -57,6 +58,8 @@ export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly passages?: PassageServer | undefined;
   /** True if managers must not read this host's volumes. */
   readonly keepsVolumesPrivate?: boolean | undefined;
+  /** Absent if this node can never serve the cluster port. */
+  readonly linkServer?: LinkServer | undefined;
   readonly backupOrders?: BackupOrders;
   readonly pools?: AgentPools | undefined;
   /** Reports resource usage for the duration of a session. */

@@ -17,6 +17,10 @@ import { withoutConflict } from "./compare.ts";
 import { changeRecord } from "./records.ts";
 import { flushMs, STALL_MS, unlessStalled, type Allow } from "./stall.ts";
 import { homeNodeOf, noFacts, poolOrder, type StandbyTarget } from "./standby-call.ts";
+import { bytesOf, planLink, type LinkPlan } from "../../volumes/manager/plan-link.ts";
+
+/** A smaller round is not worth a TLS handshake. */
+const RELAYED_BYTES = 64 << 10;
 
 export interface RoundOptions {
   /** Sends all data, for a standby that cannot apply a difference. */
@@ -44,10 +48,11 @@ export interface Transfer extends Pick<Standby, "snapshot" | "names" | "spaceWar
 
 interface Stream extends Pick<Standby, "snapshot" | "names"> {
   readonly facts: PoolFacts;
+  readonly links: LinkPlan;
   readonly replies: AsyncIterable<VolumeReply>;
 }
 
-/** Has the home take a snapshot, and relays it to the target. */
+/** Has the home take a snapshot, and send it to the target. */
 export async function transfer(
   call: CommandCall,
   group: StandbyGroup,
@@ -63,8 +68,8 @@ export async function transfer(
 async function withStream<T>(
   call: CommandCall,
   group: StandbyGroup,
-  { record }: StandbyTarget,
-  { isWhole = false, isFinal = false, isRepeat = false, point }: RoundOptions,
+  { record, node }: StandbyTarget,
+  { isWhole = false, isFinal = false, isRepeat = false, isLast = false, point }: RoundOptions,
   use: (stream: Stream) => Promise<T>,
 ): Promise<T> {
   const home = homeNodeOf(call, group);
@@ -82,7 +87,10 @@ async function withStream<T>(
   const { id = "", snapshot: base = "", homeCheck } = group.record ?? {};
   const { controller, release } = childController(call.signal);
   const pool = { snapshot, base, id: group.poolId, isWhole, isFinal, isRepeat, identities, point };
-  const replies = call.relay.stream(home, poolOrder("send", pool, names), controller.signal);
+  // A failing home has no time to try a link.
+  const links = isLast ? {} : planLink(call, home, node, RELAYED_BYTES);
+  const order = { ...poolOrder("send", pool, names), ...links.source };
+  const replies = call.relay.stream(home, order, controller.signal);
   try {
     const first = await replies.next();
     const facts = (first.done === true ? undefined : first.value.pool) ?? noFacts(home);
@@ -93,7 +101,7 @@ async function withStream<T>(
     }
     if (facts.hasNewErrors && homeCheck?.damage === "")
       await call.update((tx) => changeRecord(tx, id, { homeCheck: undefined }));
-    return await use({ snapshot, names, facts, replies });
+    return await use({ snapshot, names, facts, links, replies });
   } finally {
     controller.abort(new OperationalError("cancelled", "The command has ended"));
     release();
@@ -104,7 +112,7 @@ async function withStream<T>(
 async function relay(
   call: CommandCall,
   { record, node }: StandbyTarget,
-  { snapshot, names, facts, replies }: Stream,
+  { snapshot, names, facts, links, replies }: Stream,
   { stallMs = STALL_MS, onBytes, onStandbyFault }: RoundOptions,
 ): Promise<Transfer> {
   const { isWhole, history, usedBytes, spaceWarning } = facts;
@@ -117,8 +125,8 @@ async function relay(
       allow(undefined);
       for await (const { chunk } of replies) {
         if (!chunk) continue;
-        bytes += chunk.data.length;
-        onBytes?.(chunk.data.length);
+        bytes += bytesOf(chunk);
+        onBytes?.(bytesOf(chunk));
         allow(limitMs());
         yield chunk;
         allow(undefined);
@@ -133,7 +141,7 @@ async function relay(
   const { poolId: id, snapshot: base } = record;
   const order = poolOrder("receive", { snapshot, base, id, isWhole, history, bytes: usedBytes });
   const [reply] = await unlessStalled(call, node, stallMs, (signal, allow) =>
-    call.relay.call(node, order, signal, chunks(allow)),
+    call.relay.call(node, { ...order, ...links.target }, signal, chunks(allow)),
   ).catch((error: unknown) => {
     if (error !== homeError) onStandbyFault?.(error);
     throw error;

@@ -28,6 +28,11 @@ export interface CommandCall extends Pick<Context, "clock" | "entropy" | "log"> 
   /** Runs a transaction on behalf of the command's client. */
   readonly update: <T>(change: (tx: WriteTx) => T) => Promise<T>;
   readonly relay: OrderRelay;
+  readonly managers: {
+    readonly leaderId: string;
+    /** Returns the node's cluster port, or undefined for a worker. */
+    readonly addressOf: (nodeId: string) => string | undefined;
+  };
   readonly locks: VolumeLocks;
   /** Aborts when the client disconnects or the leadership ends. */
   readonly signal: AbortSignal;

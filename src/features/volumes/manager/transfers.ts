@@ -9,6 +9,7 @@ import { BoundedQueue } from "../../../system/async/bounded-queue.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import { readOrder, type CommandCall } from "./command-call.ts";
 import type { OrderRequest } from "./order-relay.ts";
+import { bytesOf, planLink } from "./plan-link.ts";
 
 /** The source's parts before it waits for the stop. See `VolumeChunk`. */
 const LIVE_PARTS = 2;
@@ -36,16 +37,17 @@ export function copyInOnePass(
   onFingerprint?: (fingerprint: string) => void,
 ): Promise<readonly VolumeReply[]> {
   const { relay, signal } = call;
+  const links = planLink(call, source, target);
   async function* read(): AsyncGenerator<VolumeChunk> {
-    const request = { ...readOrder(call, source, name), verify: true };
+    const request = { ...readOrder(call, source, name), ...links.source, verify: true };
     for await (const { chunk } of relay.stream(source, request, signal)) {
       if (!chunk) continue;
       if (chunk.fingerprint !== "") onFingerprint?.(chunk.fingerprint);
-      report(chunk.data.length > 0 ? "copying" : "verifying", chunk.data.length);
+      report(bytesOf(chunk) > 0 ? "copying" : "verifying", bytesOf(chunk));
       yield chunk;
     }
   }
-  return relay.call(target, { ...order, action: "write" }, signal, read());
+  return relay.call(target, { ...order, ...links.target, action: "write" }, signal, read());
 }
 
 /**
@@ -58,11 +60,12 @@ export async function copyFirstPass(
   abort: (error: unknown) => void,
 ): Promise<SecondPass> {
   const { relay, signal } = call;
+  const links = planLink(call, source, target);
   const toSource = new BoundedQueue(DIGEST_LIMITS);
   const compared = new Wake();
   let isStopped = false;
   async function* send(): AsyncGenerator<VolumeChunk> {
-    const request = { ...readOrder(call, source, name), action: "send" };
+    const request = { ...readOrder(call, source, name), ...links.source, action: "send" };
     let parts = 0;
     try {
       for await (const { chunk } of relay.stream(source, request, signal, toSource.read(signal))) {
@@ -70,8 +73,7 @@ export async function copyFirstPass(
         if (parts >= LIVE_PARTS && !isStopped)
           throw new OperationalError("internal", `the second pass of ${name} began too early`);
         if (chunk.isEnd && ++parts === LIVE_PARTS) compared.set();
-        else
-          report(parts === 1 || parts === ALL_PARTS ? "verifying" : "copying", chunk.data.length);
+        else report(parts === 1 || parts === ALL_PARTS ? "verifying" : "copying", bytesOf(chunk));
         yield chunk;
       }
     } finally {
@@ -82,7 +84,7 @@ export async function copyFirstPass(
     let written: readonly VolumeReply[] = [];
     for await (const reply of relay.stream(
       target,
-      { ...order, action: "receive" },
+      { ...order, ...links.target, action: "receive" },
       signal,
       send(),
     )) {

@@ -27,6 +27,7 @@ import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 
 export interface VolumeCommandsDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly store: Store;
+  readonly managers: CommandCall["managers"];
   readonly moveToStandby?: MoveToStandby;
 }
 

@@ -8,13 +8,13 @@ import { STAGING_PREFIX } from "../../../model/task/named-volumes.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { WaitGroup } from "../../../system/async/wait-group.ts";
 import { Wake } from "../../../system/async/wake.ts";
-import type { Context } from "../../../system/context.ts";
 import type { Channel } from "../../../system/rpc.ts";
 import { VolumeOrdersService } from "../../../wire/generated/services.ts";
 import type { Engine, EngineVolumes } from "../../engine/engine.ts";
-import { carryOut, type AgentPools, type BackupOrders } from "./carry-out.ts";
+import type { AgentPools, BackupOrders } from "./carry-out.ts";
+import { DirectLinks, type DirectLinksDeps } from "./direct/direct-links.ts";
 
-export interface VolumeOrdersDeps extends Pick<Context, "clock" | "log"> {
+export interface VolumeOrdersDeps extends DirectLinksDeps {
   readonly volumes: EngineVolumes;
   readonly engine: Pick<Engine, "pull">;
   /** False with `--no-remote-containers`, which also keeps the volumes' data on this node. */
@@ -35,6 +35,7 @@ const UNLOGGED_ACTIONS = ["measure", "space", "pool-measure", ...ROUND_ACTIONS];
 /** Carries out the leader's orders. They outlast the session in which they arrived. */
 export class VolumeOrders {
   readonly #deps: VolumeOrdersDeps;
+  readonly #links: DirectLinks;
   readonly #running: WaitGroup;
   readonly #lifetime = new AbortController();
   /** Names of the staging volumes that running orders may use. */
@@ -45,6 +46,7 @@ export class VolumeOrders {
 
   constructor(deps: VolumeOrdersDeps) {
     this.#deps = deps;
+    this.#links = new DirectLinks(deps);
     this.#running = new WaitGroup((error) => {
       deps.log.info("a volume order was interrupted", { reason: messageOf(error) });
     });
@@ -113,8 +115,8 @@ export class VolumeOrders {
     const work = async (signal: AbortSignal): Promise<void> => {
       const input = (own = signal) =>
         channel.serverStream(VolumeOrdersService.Fetch, { orderId }, { signal: own });
-      for await (const reply of carryOut({ ...this.#deps, order, staging, input, signal }))
-        await send(reply);
+      const call = { ...this.#deps, order, staging, input, signal };
+      for await (const reply of this.#links.carryOut(call)) await send(reply);
     };
     try {
       await runConcurrently(this.#lifetime.signal, [keepAlive, work], { untilFirst: true });
