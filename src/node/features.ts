@@ -15,6 +15,7 @@ import { switchRoutes, type HostSwitch } from "../features/takeover/api/switch-r
 import { volumeDataRoutes } from "../features/volumes/api/volume-data.ts";
 import { VOLUME_ROUTES } from "../features/volumes/api/volumes.ts";
 import { copyRoutes, type HostCopies } from "../features/standby/api/copies.ts";
+import { projectDataRoutes } from "../features/compose/api/project-data.ts";
 
 interface RouteDeps {
   readonly node: NodeControl;
@@ -40,6 +41,7 @@ export function featureRoutes({ node, clock, hostSwitch, copies }: RouteDeps): r
     planRoute(),
     ...ROLLOUT_ROUTES,
     ...projectRoutes(clock),
+    ...projectDataRoutes(node),
     ...switchRoutes(hostSwitch),
   ];
 }

@@ -15,6 +15,7 @@ import type { PoolCopy } from "../../src/model/generated/types.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import { PoolPoints } from "../../src/features/standby/node/pool-points.ts";
 import { simPointStore, type SimPoints } from "./points.ts";
+import { simRewinds } from "./rewinds.ts";
 
 /** A stream has this many chunks, so that a fault can hit in between. */
 const CHUNKS = 3;
@@ -22,7 +23,8 @@ const STEP_MS = 200;
 
 type Files = Readonly<Record<string, string>>;
 
-type EngineCalls = "promote" | "demote" | "setAside" | "expect" | "adopt" | "dropIfEmpty";
+type EngineCalls =
+  "rewinds" | "promote" | "demote" | "setAside" | "expect" | "adopt" | "dropIfEmpty";
 
 interface SimPool {
   hasVolumes: boolean;
@@ -162,6 +164,14 @@ export class SimPools {
   #engineSeam(engine: EngineVolumes, request: Request): Pick<Pools, EngineCalls> {
     const step = this.#writing(request, STEP_MS);
     return {
+      rewinds: simRewinds(
+        this.#volumes,
+        engine,
+        step,
+        ({ poolId, pointId }, name) =>
+          this.#pool(poolId).points?.get(pointId)?.files[name] ??
+          refuse("it no longer has that point"),
+      ),
       promote: async (id, snapshot, names, signal) => {
         for (const name of names) await step(signal, () => this.#promote(id, snapshot, name));
       },

@@ -27,6 +27,8 @@ export const restoreVolumes = record(makeRestoreVolumesRequest, {
   newName: omitEmpty("As", text),
   nodeId: omitEmpty("Node", text),
   snapshotIds: omitEmpty("SnapshotIDs", textMap),
+  usePoints: omitEmpty("Points", flag),
+  labels: omitEmpty("Labels", textMap),
   dryRun: omitEmpty("DryRun", flag),
 });
 
@@ -35,6 +37,7 @@ export const restoreProgress = record(makeRestoreProgress, {
   step: always("Step", text),
   newerPoolId: omitEmpty("NewerCopy", text),
   snapshot: omitEmpty("Snapshot", backupSnapshot),
+  isPoint: omitEmpty("Point", flag),
   hostname: omitEmpty("Hostname", text),
   services: omitEmpty("Services", listOf(text)),
   doneBytes: omitEmpty("Done", count),

@@ -85,7 +85,7 @@ function checkRequest(tx: ReadTx, stacks: readonly string[], path: string, reque
   } else if (path === StacksService.Check.path) {
     for (const spec of (request as CheckStackRequest).services)
       ownStackOf(stacks, spec.annotations);
-  } else if (path === ProjectsService.Lock.path || path === ProjectsService.Update.path) {
+  } else if (Object.values(ProjectsService).some((method) => method.path === path)) {
     const { name, take } = request as LockProjectRequest;
     checkOwnProject(stacks, name);
     if (take) deny("Take", "this needs the role admin");

@@ -26,6 +26,7 @@ import { checkGates } from "../validation/validate-features.ts";
 import { hasAllObjects, splitSlot, successorTask } from "../specs/successor.ts";
 import { directoryPath } from "./core/directories.ts";
 import type { Context } from "../../system/context.ts";
+import { isRewinding, rewindProblem } from "./core/rewinding.ts";
 
 // The transactions of the volume commands. No command ends its lock when it fails: `tidy` ends every
 // lock that has no running command, which also covers the loss of the leader. Its stored name is `hold`.
@@ -38,9 +39,16 @@ export function putLock(tx: WriteTx, name: string, lock: VolumeHold, target?: No
   const home =
     VOLUME_HOMES.get(tx, name) ??
     makeVolumeHome({ name, path: directoryPath(volumeView(tx), name) });
+  if (isRewinding(home)) precondition(rewindProblem(home));
   const added = target && target.id !== home.nodeId ? [target.id] : [];
   const supersededNodeIds = [...new Set([...home.supersededNodeIds, ...added])];
   VOLUME_HOMES.put(tx, name, { ...home, supersededNodeIds, hold: lock });
+}
+
+/** For a command that replaces all of the volume's data. Its own lock must follow in this transaction. */
+export function abandonRewind(tx: WriteTx, name: string): void {
+  const home = VOLUME_HOMES.get(tx, name);
+  if (home?.rewind) VOLUME_HOMES.put(tx, name, { ...home, rewind: undefined });
 }
 
 /** In a cluster without homes, tasks wait only for a volume that has one. */

@@ -572,6 +572,8 @@ export interface RestoreVolumesRequest {
   readonly nodeId: string;
   readonly dryRun: boolean;
   readonly snapshotIds: Readonly<Record<string, string>>;
+  readonly usePoints: boolean;
+  readonly labels: Readonly<Record<string, string>>;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -587,6 +589,8 @@ export function makeRestoreVolumesRequest(fields: Partial<RestoreVolumesRequest>
     nodeId: "",
     dryRun: false,
     snapshotIds: NO_ENTRIES,
+    usePoints: false,
+    labels: NO_ENTRIES,
     ...fields,
   };
 }
@@ -602,6 +606,7 @@ export interface RestoreProgress {
   readonly keptAs: string;
   readonly message: string;
   readonly newerPoolId: string;
+  readonly isPoint: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -618,6 +623,7 @@ export function makeRestoreProgress(fields: Partial<RestoreProgress> = {}): Rest
     keptAs: "",
     message: "",
     newerPoolId: "",
+    isPoint: false,
     ...fields,
   };
 }
@@ -2265,6 +2271,8 @@ export interface PoolOrder {
   readonly history: readonly SnapshotSpan[];
   readonly isRepeat: boolean;
   readonly isUrgent: boolean;
+  readonly sourcePointId: string;
+  readonly newNames: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2284,6 +2292,8 @@ export function makePoolOrder(fields: Partial<PoolOrder> = {}): PoolOrder {
     history: NOTHING,
     isRepeat: false,
     isUrgent: false,
+    sourcePointId: "",
+    newNames: NOTHING,
     ...fields,
   };
 }
@@ -2350,6 +2360,7 @@ export interface PoolFacts {
   readonly hasNewErrors: boolean;
   readonly relocatedMs: number;
   readonly isUnused: boolean;
+  readonly refusal: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2372,6 +2383,7 @@ export function makePoolFacts(fields: Partial<PoolFacts> = {}): PoolFacts {
     hasNewErrors: false,
     relocatedMs: 0,
     isUnused: false,
+    refusal: "",
     ...fields,
   };
 }
@@ -2594,6 +2606,7 @@ export interface VolumeHome {
   readonly standbyId: string;
   readonly failover?: Failover | undefined;
   readonly earlierFailovers: readonly Failover[];
+  readonly rewind?: Rewind | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2780,6 +2793,28 @@ export function makeVolumeHold(fields: Partial<VolumeHold> = {}): VolumeHold {
   return {
     id: "",
     activity: "",
+    ...fields,
+  };
+}
+
+export interface Rewind {
+  readonly id: string;
+  readonly pointId: string;
+  readonly atMs: number;
+  readonly keptAs: string;
+  readonly error: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Rewind. Omitted fields are absent or zero. */
+export function makeRewind(fields: Partial<Rewind> = {}): Rewind {
+  return {
+    id: "",
+    pointId: "",
+    atMs: 0,
+    keptAs: "",
+    error: "",
     ...fields,
   };
 }
@@ -4591,6 +4626,7 @@ export interface ProjectLock {
   readonly isReleased: boolean;
   readonly release: number;
   readonly isTaken: boolean;
+  readonly point?: ReleasePoint | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -4622,6 +4658,8 @@ export interface Release {
   readonly inherited: readonly string[];
   readonly deferred: readonly string[];
   readonly isByDeployer: boolean;
+  readonly point?: ReleasePoint | undefined;
+  readonly withData: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -4639,6 +4677,7 @@ export function makeRelease(fields: Partial<Release> = {}): Release {
     inherited: NOTHING,
     deferred: NOTHING,
     isByDeployer: false,
+    withData: false,
     ...fields,
   };
 }
@@ -4651,6 +4690,81 @@ export const Release_Result = {
   RUNNING: 4,
 } as const;
 export type Release_Result = (typeof Release_Result)[keyof typeof Release_Result];
+
+export interface ReleasePoint {
+  readonly id: string;
+  readonly takenMs: number;
+  readonly names: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ReleasePoint. Omitted fields are absent or zero. */
+export function makeReleasePoint(fields: Partial<ReleasePoint> = {}): ReleasePoint {
+  return {
+    id: "",
+    takenMs: 0,
+    names: NOTHING,
+    ...fields,
+  };
+}
+
+export interface TakeProjectPointRequest {
+  readonly name: string;
+  readonly isRollback: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TakeProjectPointRequest. Omitted fields are absent or zero. */
+export function makeTakeProjectPointRequest(fields: Partial<TakeProjectPointRequest> = {}): TakeProjectPointRequest {
+  return {
+    name: "",
+    isRollback: false,
+    ...fields,
+  };
+}
+
+export interface RewindProjectRequest {
+  readonly name: string;
+  readonly release: number;
+  readonly dryRun: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RewindProjectRequest. Omitted fields are absent or zero. */
+export function makeRewindProjectRequest(fields: Partial<RewindProjectRequest> = {}): RewindProjectRequest {
+  return {
+    name: "",
+    release: 0,
+    dryRun: false,
+    ...fields,
+  };
+}
+
+export interface ProjectData {
+  readonly point?: ReleasePoint | undefined;
+  readonly warnings: readonly string[];
+  readonly untouched: readonly string[];
+  readonly users: readonly string[];
+  readonly privileged: readonly string[];
+  readonly kept: Readonly<Record<string, string>>;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ProjectData. Omitted fields are absent or zero. */
+export function makeProjectData(fields: Partial<ProjectData> = {}): ProjectData {
+  return {
+    warnings: NOTHING,
+    untouched: NOTHING,
+    users: NOTHING,
+    privileged: NOTHING,
+    kept: NO_ENTRIES,
+    ...fields,
+  };
+}
 
 export interface RollbackPoint {
   readonly specKeys: Readonly<Record<string, string>>;

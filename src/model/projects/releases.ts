@@ -33,6 +33,11 @@ export function awaitsPromotion({ result, deferred }: Release): boolean {
   return result === CANARY && deferred.length === 0;
 }
 
+/** True if a rollback could return to the release, and the end of its data is not recorded yet. */
+export function awaitsPoint(release: Release): boolean {
+  return hasSucceeded(release) && release.point === undefined;
+}
+
 export function lostLockText(name: string): string {
   return `this command has lost the lock of project ${name}: run it again`;
 }
@@ -83,9 +88,11 @@ export function rollbackTargets(releases: readonly Release[]): readonly Release[
   return targets;
 }
 
-export function changesOf({ restored, changed, author }: Release): string {
+export function changesOf({ restored, changed, author, withData }: Release): string {
   if (author === "") return "deployed before the first record";
-  return restored > 0 ? `rollback to ${restored}` : listNames(changed);
+  return restored > 0
+    ? `rollback to ${restored}${withData ? " with data" : ""}`
+    : listNames(changed);
 }
 
 /** Kahn's algorithm. */

@@ -15,11 +15,13 @@ import { BackupsService as Service } from "../../wire/generated/services.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { WriterWatch } from "../../manager/leader/writer/writer-watch.ts";
+import type { OpenHistory } from "../../features/volumes/manager/volume-history.ts";
 
 /** The leader's entry to src/features/backups, which loads only once backups are enabled. */
 export class LazyBackups {
   readonly #volumes: VolumeCommands;
   readonly #open: (() => Promise<Backups>) | undefined;
+  readonly #openHistory: OpenHistory;
   #backups: Promise<Backups> | undefined;
 
   readonly routes: readonly Route[] = [
@@ -46,10 +48,11 @@ export class LazyBackups {
     ),
     serve(Service.Restore, (request, context) =>
       this.#volumes.stream(context, (call) =>
-        progressOf<RestoreProgress>(
-          async (report) => (await this.#enabled(call)).restore(call, request, report),
-          call.signal,
-        ),
+        progressOf<RestoreProgress>(async (report) => {
+          const history = request.usePoints ? await this.#openHistory() : undefined;
+          const backups = await (history ? this.#load() : this.#enabled(call));
+          return backups.restore({ ...call, history }, request, report);
+        }, call.signal),
       ),
     ),
     serve(Service.Verify, ({ names }, context) =>
@@ -57,7 +60,12 @@ export class LazyBackups {
     ),
   ];
 
-  constructor(volumes: VolumeCommands, open: (() => Promise<Backups>) | undefined) {
+  constructor(
+    volumes: VolumeCommands,
+    open: (() => Promise<Backups>) | undefined,
+    openHistory: OpenHistory,
+  ) {
+    this.#openHistory = openHistory;
     this.#volumes = volumes;
     this.#open = open;
   }

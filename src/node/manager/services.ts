@@ -112,7 +112,7 @@ export class ManagerServices {
     this.#leases = new Leases({ store, clock, epoch: () => epochOf(raft.status().term) });
     this.#standbys = this.#createStandbys();
     this.#volumes = this.#createVolumeCommands(fenced);
-    this.#backups = new LazyBackups(this.#volumes, deps.openBackups);
+    this.#backups = new LazyBackups(this.#volumes, deps.openBackups, this.#standbys.openHistory);
     this.writer = new WriterWatch({ ...deps, log: log.child("backups") });
     this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
     this.rebalancer = new Rebalancer(deps);
@@ -127,15 +127,15 @@ export class ManagerServices {
       ...tokenCalls(deps),
       ...rebalanceCalls(deps, this.rebalancer),
     ];
-    control.push(...deployerCalls(fenced, [...control, ...this.#volumes.clientRoutes]));
+    const volumeRoutes = [...this.#volumes.clientRoutes, ...this.#standbys.routes(this.#volumes)];
+    control.push(...deployerCalls(fenced, [...control, ...volumeRoutes]));
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
     const clientRoutes = [
       ...usageCalls(deps),
       ...this.#logs.readerRoutes,
       ...this.#passages.openerRoutes,
-      ...this.#volumes.clientRoutes,
+      ...volumeRoutes,
       ...this.#backups.routes,
-      ...this.#standbys.routes(this.#volumes),
       ...this.#authority.routes,
     ];
     this.local = localChannel([...control, ...clientRoutes, ...this.#overlays.readerRoutes], self);

@@ -11,12 +11,15 @@ import type { Service } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
-import { VolumesService } from "../../wire/generated/services.ts";
+import { ProjectsService, VolumesService } from "../../wire/generated/services.ts";
 import type { HomeWatchDeps } from "../../features/standby/manager/home-watch.ts";
 import { supervised } from "../../manager/leader/supervise.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { invalid } from "../../manager/validation/refuse.ts";
 import { MAX_INVENTORY_NAMES } from "../../model/task/named-volumes.ts";
+import type { OpenHistory } from "../../features/volumes/manager/volume-history.ts";
+import { onBehalfOf } from "../../manager/control-api/control-deps.ts";
+import { isRewinding } from "../../manager/volumes/core/rewinding.ts";
 
 export type StandbyFeature = typeof Feature;
 
@@ -39,6 +42,8 @@ export class LazyStandbys {
     return feature.moveToStandby(standbys, call, request, onProgress);
   };
 
+  readonly openHistory: OpenHistory = async () => (await this.#loaded()).feature.HISTORY;
+
   constructor(
     open: (() => Promise<StandbyFeature>) | undefined,
     leaseTimer: LeaseTimer,
@@ -57,6 +62,17 @@ export class LazyStandbys {
           await feature.failOverVolume(standbys, call, name);
           return call.store.view((tx) => summaryIn(tx, name));
         }),
+      ),
+      serve(ProjectsService.TakePoint, (request, context) =>
+        volumes.call(context, async (call) => {
+          const { feature, standbys } = await this.#loaded();
+          return feature.takeProjectPoint(standbys, call, request, onBehalfOf(context).caller);
+        }),
+      ),
+      serve(ProjectsService.Rewind, (request, context) =>
+        volumes.call(context, async (call) =>
+          (await this.#loaded()).feature.rewindProject(call, request, onBehalfOf(context).caller),
+        ),
       ),
       serve(VolumesService.UseCopy, (request, context) =>
         volumes.call(context, async (call) => {
@@ -105,7 +121,10 @@ export class LazyStandbys {
       const homes = new feature.HomeWatch(term, this.#watchDeps);
       await homes.awaitAfterOutage();
       const watch = supervised(term, "standby", (signal) => homes.run(signal));
-      await runConcurrently(term.signal, [watch, () => standbys.run()]);
+      const rewinds = supervised(term, "standby", (signal) =>
+        feature.completeRewinds(standbys, { ...term, signal }),
+      );
+      await runConcurrently(term.signal, [watch, rewinds, () => standbys.run()]);
     } finally {
       this.#load = undefined;
     }
@@ -120,6 +139,7 @@ function isInUse(tx: ReadTx): boolean {
   return (
     tx.services.all().some(wantsStandby) ||
     STANDBYS.keys(tx).length > 0 ||
+    volumeView(tx).homes.all().some(isRewinding) ||
     tx.nodes.all().some(({ id }) => hasPools(tx, id))
   );
 }

@@ -1909,6 +1909,17 @@ export function writeRestoreVolumesRequest(w: Writer, m: model.RestoreVolumesReq
     w.string(item);
     w.ldelim();
   }
+  if (m.usePoints) {
+    w.uint32(720);
+    w.bool(m.usePoints);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(730).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -1923,6 +1934,8 @@ export function readRestoreVolumesRequest(r: Reader, end: number, depth: number)
   let nodeId: model.RestoreVolumesRequest["nodeId"] = "";
   let dryRun: model.RestoreVolumesRequest["dryRun"] = false;
   let snapshotIds: model.RestoreVolumesRequest["snapshotIds"] = rt.NO_ENTRIES;
+  let usePoints: model.RestoreVolumesRequest["usePoints"] = false;
+  let labels: model.RestoreVolumesRequest["labels"] = rt.NO_ENTRIES;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -1968,6 +1981,16 @@ export function readRestoreVolumesRequest(r: Reader, end: number, depth: number)
         snapshotIds = rt.readEntry(r, snapshotIds, () => "", () => r.string());
         break;
       }
+      case 90: {
+        rt.checkWire(tag, 0);
+        usePoints = r.bool();
+        break;
+      }
+      case 91: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -1983,6 +2006,8 @@ export function readRestoreVolumesRequest(r: Reader, end: number, depth: number)
     nodeId,
     dryRun,
     snapshotIds,
+    usePoints,
+    labels,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -2030,6 +2055,10 @@ export function writeRestoreProgress(w: Writer, m: model.RestoreProgress): Write
     w.uint32(322);
     w.string(m.newerPoolId);
   }
+  if (m.isPoint) {
+    w.uint32(720);
+    w.bool(m.isPoint);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -2046,6 +2075,7 @@ export function readRestoreProgress(r: Reader, end: number, depth: number): mode
   let keptAs: model.RestoreProgress["keptAs"] = "";
   let message: model.RestoreProgress["message"] = "";
   let newerPoolId: model.RestoreProgress["newerPoolId"] = "";
+  let isPoint: model.RestoreProgress["isPoint"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -2101,6 +2131,11 @@ export function readRestoreProgress(r: Reader, end: number, depth: number): mode
         newerPoolId = r.string();
         break;
       }
+      case 90: {
+        rt.checkWire(tag, 0);
+        isPoint = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -2118,6 +2153,7 @@ export function readRestoreProgress(r: Reader, end: number, depth: number): mode
     keptAs,
     message,
     newerPoolId,
+    isPoint,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -7582,6 +7618,14 @@ export function writePoolOrder(w: Writer, m: model.PoolOrder): Writer {
     w.uint32(176);
     w.bool(m.isUrgent);
   }
+  if (m.sourcePointId !== "") {
+    w.uint32(722);
+    w.string(m.sourcePointId);
+  }
+  for (const item of m.newNames) {
+    w.uint32(730);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7602,6 +7646,8 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
   let history: model.PoolOrder["history"] = rt.NOTHING;
   let isRepeat: model.PoolOrder["isRepeat"] = false;
   let isUrgent: model.PoolOrder["isUrgent"] = false;
+  let sourcePointId: model.PoolOrder["sourcePointId"] = "";
+  let newNames: model.PoolOrder["newNames"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7677,6 +7723,16 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
         isUrgent = r.bool();
         break;
       }
+      case 90: {
+        rt.checkWire(tag, 2);
+        sourcePointId = r.string();
+        break;
+      }
+      case 91: {
+        rt.checkWire(tag, 2);
+        (newNames = rt.grown(newNames)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7698,6 +7754,8 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
     history,
     isRepeat,
     isUrgent,
+    sourcePointId,
+    newNames,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -7936,6 +7994,10 @@ export function writePoolFacts(w: Writer, m: model.PoolFacts): Writer {
     w.uint32(200);
     w.bool(m.isUnused);
   }
+  if (m.refusal !== "") {
+    w.uint32(722);
+    w.string(m.refusal);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7957,6 +8019,7 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
   let hasNewErrors: model.PoolFacts["hasNewErrors"] = false;
   let relocatedMs: model.PoolFacts["relocatedMs"] = 0;
   let isUnused: model.PoolFacts["isUnused"] = false;
+  let refusal: model.PoolFacts["refusal"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8037,6 +8100,11 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
         isUnused = r.bool();
         break;
       }
+      case 90: {
+        rt.checkWire(tag, 2);
+        refusal = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8059,6 +8127,7 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
     hasNewErrors,
     relocatedMs,
     isUnused,
+    refusal,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -8861,6 +8930,10 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(402);
     writeFailover(w.fork(), item).ldelim();
   }
+  if (m.rewind !== undefined) {
+    w.uint32(722);
+    writeRewind(w.fork(), m.rewind).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8883,6 +8956,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let standbyId: model.VolumeHome["standbyId"] = "";
   let failover: model.VolumeHome["failover"] = undefined;
   let earlierFailovers: model.VolumeHome["earlierFailovers"] = rt.NOTHING;
+  let rewind: model.VolumeHome["rewind"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8968,6 +9042,11 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         (earlierFailovers = rt.grown(earlierFailovers)).push(readFailover(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 90: {
+        rt.checkWire(tag, 2);
+        rewind = readRewind(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8991,6 +9070,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     standbyId,
     failover,
     earlierFailovers,
+    rewind,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -9633,6 +9713,86 @@ export function readVolumeHold(r: Reader, end: number, depth: number): model.Vol
 }
 
 export const VolumeHoldCodec: Codec<model.VolumeHold> = rt.codec("VolumeHold", writeVolumeHold, readVolumeHold);
+
+export function writeRewind(w: Writer, m: model.Rewind): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.pointId !== "") {
+    w.uint32(18);
+    w.string(m.pointId);
+  }
+  if (m.atMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.atMs);
+  }
+  if (m.keptAs !== "") {
+    w.uint32(34);
+    w.string(m.keptAs);
+  }
+  if (m.error !== "") {
+    w.uint32(42);
+    w.string(m.error);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRewind(r: Reader, end: number, depth: number): model.Rewind {
+  rt.checkDepth(depth);
+  let id: model.Rewind["id"] = "";
+  let pointId: model.Rewind["pointId"] = "";
+  let atMs: model.Rewind["atMs"] = 0;
+  let keptAs: model.Rewind["keptAs"] = "";
+  let error: model.Rewind["error"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        pointId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        atMs = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        keptAs = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    pointId,
+    atMs,
+    keptAs,
+    error,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RewindCodec: Codec<model.Rewind> = rt.codec("Rewind", writeRewind, readRewind);
 
 export function writeVolumeWriter(w: Writer, m: model.VolumeWriter): Writer {
   if (m.serviceName !== "") {
@@ -15640,6 +15800,10 @@ export function writeProjectLock(w: Writer, m: model.ProjectLock): Writer {
     w.uint32(72);
     w.bool(m.isTaken);
   }
+  if (m.point !== undefined) {
+    w.uint32(722);
+    writeReleasePoint(w.fork(), m.point).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -15655,6 +15819,7 @@ export function readProjectLock(r: Reader, end: number, depth: number): model.Pr
   let isReleased: model.ProjectLock["isReleased"] = false;
   let release: model.ProjectLock["release"] = 0;
   let isTaken: model.ProjectLock["isTaken"] = false;
+  let point: model.ProjectLock["point"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -15705,6 +15870,11 @@ export function readProjectLock(r: Reader, end: number, depth: number): model.Pr
         isTaken = r.bool();
         break;
       }
+      case 90: {
+        rt.checkWire(tag, 2);
+        point = readReleasePoint(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -15721,6 +15891,7 @@ export function readProjectLock(r: Reader, end: number, depth: number): model.Pr
     isReleased,
     release,
     isTaken,
+    point,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -15772,6 +15943,14 @@ export function writeRelease(w: Writer, m: model.Release): Writer {
     w.uint32(88);
     w.bool(m.isByDeployer);
   }
+  if (m.point !== undefined) {
+    w.uint32(722);
+    writeReleasePoint(w.fork(), m.point).ldelim();
+  }
+  if (m.withData) {
+    w.uint32(728);
+    w.bool(m.withData);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -15789,6 +15968,8 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
   let inherited: model.Release["inherited"] = rt.NOTHING;
   let deferred: model.Release["deferred"] = rt.NOTHING;
   let isByDeployer: model.Release["isByDeployer"] = false;
+  let point: model.Release["point"] = undefined;
+  let withData: model.Release["withData"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -15849,6 +16030,16 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
         isByDeployer = r.bool();
         break;
       }
+      case 90: {
+        rt.checkWire(tag, 2);
+        point = readReleasePoint(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 91: {
+        rt.checkWire(tag, 0);
+        withData = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -15867,11 +16058,270 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
     inherited,
     deferred,
     isByDeployer,
+    point,
+    withData,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const ReleaseCodec: Codec<model.Release> = rt.codec("Release", writeRelease, readRelease);
+
+export function writeReleasePoint(w: Writer, m: model.ReleasePoint): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.takenMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.takenMs);
+  }
+  for (const item of m.names) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readReleasePoint(r: Reader, end: number, depth: number): model.ReleasePoint {
+  rt.checkDepth(depth);
+  let id: model.ReleasePoint["id"] = "";
+  let takenMs: model.ReleasePoint["takenMs"] = 0;
+  let names: model.ReleasePoint["names"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        takenMs = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    takenMs,
+    names,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ReleasePointCodec: Codec<model.ReleasePoint> = rt.codec("ReleasePoint", writeReleasePoint, readReleasePoint);
+
+export function writeTakeProjectPointRequest(w: Writer, m: model.TakeProjectPointRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.isRollback) {
+    w.uint32(16);
+    w.bool(m.isRollback);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTakeProjectPointRequest(r: Reader, end: number, depth: number): model.TakeProjectPointRequest {
+  rt.checkDepth(depth);
+  let name: model.TakeProjectPointRequest["name"] = "";
+  let isRollback: model.TakeProjectPointRequest["isRollback"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        isRollback = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    isRollback,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TakeProjectPointRequestCodec: Codec<model.TakeProjectPointRequest> = rt.codec("TakeProjectPointRequest", writeTakeProjectPointRequest, readTakeProjectPointRequest);
+
+export function writeRewindProjectRequest(w: Writer, m: model.RewindProjectRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.release !== 0) {
+    w.uint32(16);
+    w.uint32(m.release);
+  }
+  if (m.dryRun) {
+    w.uint32(24);
+    w.bool(m.dryRun);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRewindProjectRequest(r: Reader, end: number, depth: number): model.RewindProjectRequest {
+  rt.checkDepth(depth);
+  let name: model.RewindProjectRequest["name"] = "";
+  let release: model.RewindProjectRequest["release"] = 0;
+  let dryRun: model.RewindProjectRequest["dryRun"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        release = r.uint32();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        dryRun = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    release,
+    dryRun,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RewindProjectRequestCodec: Codec<model.RewindProjectRequest> = rt.codec("RewindProjectRequest", writeRewindProjectRequest, readRewindProjectRequest);
+
+export function writeProjectData(w: Writer, m: model.ProjectData): Writer {
+  if (m.point !== undefined) {
+    w.uint32(10);
+    writeReleasePoint(w.fork(), m.point).ldelim();
+  }
+  for (const item of m.warnings) {
+    w.uint32(18);
+    w.string(item);
+  }
+  for (const item of m.untouched) {
+    w.uint32(26);
+    w.string(item);
+  }
+  for (const item of m.users) {
+    w.uint32(34);
+    w.string(item);
+  }
+  for (const item of m.privileged) {
+    w.uint32(42);
+    w.string(item);
+  }
+  for (const key of Object.keys(m.kept).sort()) {
+    const item = m.kept[key];
+    if (item === undefined) continue;
+    w.uint32(50).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readProjectData(r: Reader, end: number, depth: number): model.ProjectData {
+  rt.checkDepth(depth);
+  let point: model.ProjectData["point"] = undefined;
+  let warnings: model.ProjectData["warnings"] = rt.NOTHING;
+  let untouched: model.ProjectData["untouched"] = rt.NOTHING;
+  let users: model.ProjectData["users"] = rt.NOTHING;
+  let privileged: model.ProjectData["privileged"] = rt.NOTHING;
+  let kept: model.ProjectData["kept"] = rt.NO_ENTRIES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        point = readReleasePoint(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (warnings = rt.grown(warnings)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (untouched = rt.grown(untouched)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (users = rt.grown(users)).push(r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (privileged = rt.grown(privileged)).push(r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        kept = rt.readEntry(r, kept, () => "", () => r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    point,
+    warnings,
+    untouched,
+    users,
+    privileged,
+    kept,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ProjectDataCodec: Codec<model.ProjectData> = rt.codec("ProjectData", writeProjectData, readProjectData);
 
 export function writeRollbackPoint(w: Writer, m: model.RollbackPoint): Writer {
   for (const key of Object.keys(m.specKeys).sort()) {

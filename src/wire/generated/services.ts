@@ -687,6 +687,20 @@ export const ProjectsService = {
     response: codecs.ReleaseContentsCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.GetReleaseRequest, model.ReleaseContents>,
+  TakePoint: {
+    path: "/skein.v1.Projects/TakePoint",
+    kind: "unary",
+    request: codecs.TakeProjectPointRequestCodec,
+    response: codecs.ProjectDataCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.TakeProjectPointRequest, model.ProjectData>,
+  Rewind: {
+    path: "/skein.v1.Projects/Rewind",
+    kind: "unary",
+    request: codecs.RewindProjectRequestCodec,
+    response: codecs.ProjectDataCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RewindProjectRequest, model.ProjectData>,
 } as const;
 
 export const ProxyService = {

@@ -67,6 +67,7 @@ function stepText(progress: RestoreProgress, nowMs: number): string {
     hostname,
     services,
     keptAs,
+    isPoint,
     snapshot: { timeMs = 0, bytes = 0 } = {},
   } = progress;
   const stops = services.length === 0 ? "" : `, with a restart of ${listNames(services)}`;
@@ -75,7 +76,11 @@ function stepText(progress: RestoreProgress, nowMs: number): string {
     case "waiting":
       return "Waiting for the nodes to list their volumes\n";
     case "planned":
-      return `${name}: backup of ${time}, ${formatBytes(bytes)}, to ${hostname}${stops}\n`;
+      return isPoint
+        ? `${name}: point of ${time}, on ${hostname}${stops}\n`
+        : `${name}: backup of ${time}, ${formatBytes(bytes)}, to ${hostname}${stops}\n`;
+    case "switching":
+      return isPoint ? `Rewinding ${name}. This continues if you interrupt the command.\n` : "";
     case "restored":
       return `Restored ${name} on ${hostname}.${keptAs && keptText(keptAs)}\n`;
     default:

@@ -4,14 +4,14 @@ import { sinceQuery } from "../../../cli/flags/since.ts";
 import type { PointInTime } from "../../../model/backups/point-in-time.ts";
 
 const FORMS =
-  '"yesterday", an age such as 36h, 2026-03-01, 2026-03-01T14:30, or an ID of "skein backup ls VOLUME"';
+  '"yesterday", an age such as 36h, 14:30, 2026-03-01, 2026-03-01T14:30, or an ID of "skein backup ls VOLUME"';
 
 export const AT_FLAG = textFlag(
   "at",
   "Use the last backup up to this time, day or age, or the one with this ID",
 );
 
-/** A day includes its end. Times without a zone are local. */
+/** A day includes its end. A time of day is its latest occurrence. Times without a zone are local. */
 export function parsePointInTime(
   text: string | undefined,
   nowMs: number,
@@ -26,6 +26,13 @@ export function parsePointInTime(
 function timeOf(text: string, nowMs: number): number {
   if (text === "now") return Math.floor(nowMs);
   if (text === "yesterday") return new Date(nowMs).setHours(0, 0, 0, -1);
+  const [, hours, minutes, rest = 0] =
+    /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text) ?? [];
+  if (hours !== undefined) {
+    const date = new Date(nowMs);
+    const todayMs = date.setHours(Number(hours), Number(minutes), Number(rest), 0);
+    return todayMs <= nowMs ? todayMs : date.setDate(date.getDate() - 1);
+  }
   const time = text
     .replace(/^\d{4}-\d\d-\d\d$/, "$&T23:59:59.999")
     .replace(/^(\d{1,5})d$/, (_, days) => `${Number(days) * 24}h`)

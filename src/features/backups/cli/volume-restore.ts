@@ -3,26 +3,34 @@ import { defineCommand, orRefuse, refuse } from "../../../cli/command.ts";
 import { requireConsent } from "../../../cli/prompts/confirm.ts";
 import { switchFlag, textFlag } from "../../../cli/flags/flag.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
-import { AT_FLAG, parsePointInTime } from "./point-in-time.ts";
+import { parsePointInTime } from "./point-in-time.ts";
 import { restoreOrUseCopies } from "./offer-copies.ts";
 
 export const restoreCommand = defineCommand({
   name: "restore",
   usage: "[OPTIONS] [VOLUME...]",
-  summary: "Restore volumes from their backups",
+  summary: "Restore volumes from their history or their backups",
   details:
+    "With a time in --at, uses the nearest earlier point or backup, and prints which. Otherwise it uses a backup. " +
     "Services keep running during the download, and then restart on the restored data. Their former " +
     "data is kept as VOLUME.replaced-ID. Volumes that are named together and share a service change together.",
   examples: [
-    ["skein volume restore db --at yesterday", "Return a database to yesterday's last backup"],
+    ["skein volume restore db --at 14:02", "Return a database to just before a mistake"],
+    ["skein volume restore db --at yesterday", "Return a database to the end of yesterday"],
     ["skein volume restore db --as db-copy", "Look at a backup beside the running database"],
     ["skein volume restore --lost", "Restore the volumes of a lost node on the other nodes"],
   ],
-  seeAlso: ["skein backup ls   list a volume's backups"],
+  seeAlso: [
+    "skein volume history   list a volume's points",
+    "skein backup ls        list its backups",
+  ],
   arity: { least: 0, most: Infinity },
   shortNames: { of: "volume", in: "all" },
   flags: {
-    at: AT_FLAG,
+    at: textFlag(
+      "at",
+      "Use the last point or backup up to this time, day or age, or the backup with this ID",
+    ),
     newName: textFlag("as", "Create a volume of this name, and leave the original as it is"),
     nodeId: textFlag("node", "Restore on this node"),
     lost: switchFlag(
@@ -36,8 +44,10 @@ export const restoreCommand = defineCommand({
     // An unset variable in `--as "$NAME"` must not restore in place.
     if (Object.values(flags).includes("")) refuse("an option is empty: give a value, or omit it");
     const { at, newName = "", nodeId = "", lost = false, dryRun = false, yes = false } = flags;
+    const time = orRefuse(parsePointInTime(at, context.clock.wallMs()));
     const request = {
-      ...orRefuse(parsePointInTime(at, context.clock.wallMs())),
+      ...time,
+      usePoints: time.atMs > 0 && at !== "now" && !lost,
       names,
       newName,
       nodeId,

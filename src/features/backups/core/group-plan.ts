@@ -87,6 +87,10 @@ export function partialText(view: VolumeView, names: readonly string[], group: D
   const timeOf = (name: string): number | undefined => view.backupOf?.(name)?.last?.timeMs;
   const times = new Set<number | undefined>(names.flatMap((name) => timeOf(name) ?? []));
   const others = group.names.filter((name) => !names.includes(name) && times.has(timeOf(name)));
+  return omittedText(others);
+}
+
+export function omittedText(others: readonly string[]): string {
   if (others.length === 0) return "";
   return `its service also uses ${listNames(others)}, which this command does not restore`;
 }

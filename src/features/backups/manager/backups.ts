@@ -24,7 +24,7 @@ import { overviewOf, recallBackups, syncRecords, timetableOf } from "./records.t
 import { runBackup } from "./run.ts";
 import type { BackupSeams } from "./seams.ts";
 import { checkNotPaused, isReadOnly, removeSettings, rootDigestOf } from "./settings.ts";
-import { restoreVolumes } from "./restore/restore-volumes.ts";
+import { restoreVolumes, type RestoreCommand } from "./restore/restore-volumes.ts";
 import { Turns } from "./turns.ts";
 import { verifyBackup } from "./upkeep.ts";
 import { isDueAfterRotation } from "../core/root-rotation.ts";
@@ -162,7 +162,7 @@ export class Backups {
   }
 
   restore(
-    call: CommandCall,
+    call: RestoreCommand,
     request: RestoreVolumesRequest,
     report: (progress: RestoreProgress) => void,
   ): Promise<void> {

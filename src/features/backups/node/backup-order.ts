@@ -8,7 +8,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { checkSource, type OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
 import type { SaveOptions } from "../manager/seams.ts";
-import { repliesOf, type SendReply } from "./replies.ts";
+import { repliesOf, type SendReply } from "../../../worker/agent/volumes/replies.ts";
 import { groupTags } from "../core/instants.ts";
 
 export type Upload = (

@@ -7,7 +7,7 @@ import {
 } from "../../../model/generated/types.ts";
 import type { OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
 import type { OnProgress } from "../manager/seams.ts";
-import { repliesOf, type SendReply } from "./replies.ts";
+import { repliesOf, type SendReply } from "../../../worker/agent/volumes/replies.ts";
 import { replacedName } from "../../../model/task/replaced-name.ts";
 
 /** Writes the entry at the root of the item's backup into `directory`. */

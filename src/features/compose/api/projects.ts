@@ -90,14 +90,18 @@ export function projectRoutes(clock: Clock): readonly ApiRoute[] {
       summary: "Get the specs of a release that succeeded.",
       answers: returns("The release.", releaseContents.schema),
       handle: async (request) => {
-        const text = param(request, "number");
-        if (!/^[1-9]\d{0,8}$/.test(text)) badRequest("number must be an integer from 1");
-        const query = { name: param(request, "name"), number: Number(text) };
+        const query = { name: param(request, "name"), number: releaseNumberOf(request) };
         const call = request.control(ProjectsService.GetRelease, query, request.signal);
         return json(releaseContents.write(await call.catch(onOldLeader)));
       },
     },
   ];
+}
+
+export function releaseNumberOf(request: ApiRequest): number {
+  const text = param(request, "number");
+  if (!/^[1-9]\d{0,8}$/.test(text)) badRequest("number must be an integer from 1");
+  return Number(text);
 }
 
 function lockRoute(clock: Clock): ApiRoute {

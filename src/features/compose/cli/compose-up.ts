@@ -89,6 +89,7 @@ const FLAGS = {
     "Replace the tasks of the named services, or of all, and run such jobs again",
   ),
   noDeps: switchFlag("no-deps", "Do not deploy the dependencies of the named services"),
+  noPoint: switchFlag("no-point", "Take no point of the data for rollback --data"),
   noRecreate: switchFlag(
     "no-recreate",
     "Keep the settings of deployed services, except their replica counts",
@@ -157,6 +158,7 @@ export const up = defineCommand({
     const scaled = orRefuse(withScales(project.model.services, flags.scale ?? []));
     const options = {
       services,
+      noPoint: flags.noPoint === true,
       noRecreate: flags.noRecreate === true,
       forceRecreate,
       build: flags.build,

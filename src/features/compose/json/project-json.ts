@@ -1,5 +1,13 @@
 import { HIDDEN, always, named, omitEmpty, record } from "../../../api/json/codec/json-codec.ts";
-import { choice, flag, listOf, text, textMap, uint32 } from "../../../api/json/codec/values.ts";
+import {
+  choice,
+  count,
+  flag,
+  listOf,
+  text,
+  textMap,
+  uint32,
+} from "../../../api/json/codec/values.ts";
 import { serviceSpec } from "../../../api/json/service-spec/service-spec-json.ts";
 import { taskSpec } from "../../../api/json/service-spec/task-spec-json.ts";
 import { time } from "../../../api/json/time-json.ts";
@@ -13,7 +21,9 @@ import {
   makeProjectRecord,
   makeProjectState,
   makeProjectVolume,
+  makeProjectData,
   makeRelease,
+  makeReleasePoint,
   makeReleaseContents,
   makeReleaseDependency,
   makeRemovedService,
@@ -83,7 +93,14 @@ const lock = record(makeProjectLock, {
   renewals: HIDDEN,
   isReleased: HIDDEN,
   release: HIDDEN,
+  point: HIDDEN,
   isTaken: HIDDEN,
+});
+
+const releasePoint = record(makeReleasePoint, {
+  id: always("ID", text),
+  takenMs: always("TakenUnixMs", count),
+  names: always("Volumes", listOf(text)),
 });
 
 const release = named(
@@ -100,6 +117,8 @@ const release = named(
     deferred: always("Deferred", listOf(text)),
     inherited: always("Inherited", listOf(text)),
     isByDeployer: omitEmpty("ByDeployer", flag),
+    point: omitEmpty("Point", releasePoint),
+    withData: omitEmpty("WithData", flag),
   }),
 );
 
@@ -152,4 +171,13 @@ export const releaseContents = record(makeReleaseContents, {
   images: always("Images", listOf(image)),
   dependencies: always("Dependencies", listOf(dependency)),
   missing: always("Missing", listOf(text)),
+});
+
+export const projectData = record(makeProjectData, {
+  point: omitEmpty("Point", releasePoint),
+  warnings: omitEmpty("Warnings", listOf(text)),
+  untouched: omitEmpty("Untouched", listOf(text)),
+  users: omitEmpty("Users", listOf(text)),
+  privileged: omitEmpty("Privileged", listOf(text)),
+  kept: omitEmpty("Kept", textMap),
 });

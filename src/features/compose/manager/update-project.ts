@@ -17,6 +17,7 @@ import {
 } from "../../../wire/generated/codecs.ts";
 import {
   RESULTS,
+  awaitsPoint,
   awaitsPromotion,
   hasCycle,
   hasSucceeded,
@@ -41,7 +42,7 @@ type LockedRecord = ProjectRecord & { readonly lock: ProjectLock };
 export function updateProject(tx: WriteTx, request: UpdateProjectRequest, caller: Caller): void {
   const { name, unlock } = request;
   const isByDeployer = caller.stacks !== undefined;
-  const release = request.release && { ...request.release, isByDeployer };
+  const release = request.release && { ...request.release, isByDeployer, point: undefined };
   const adminState = isByDeployer ? undefined : request.adminState;
   // An admin must be able to add to a state that a deployer has filled.
   const maxBytes = (adminState ? 3 : 1) * MAX_REQUEST_BYTES;
@@ -103,10 +104,15 @@ function withRelease(
     writeRollbackPoint(tx, project, { ...reported, number }, dependencies);
   const replaced = own ?? nextToExpire(releases, reported);
   const release = { ...reported, number, at: lock.at, author: lock.author, caller: lock.caller };
+  const earlier = releases
+    .filter((each) => each !== replaced)
+    .map((each) =>
+      each.number === number - 1 && awaitsPoint(each) ? { ...each, point: lock.point } : each,
+    );
   return {
     ...project,
-    lock: { ...lock, release: number },
-    releases: [...releases.filter((each) => each !== replaced), release],
+    lock: { ...lock, release: number, point: undefined },
+    releases: [...earlier, release],
   };
 }
 

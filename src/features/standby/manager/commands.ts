@@ -12,13 +12,26 @@ import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { fetchLastWrites } from "./last-round.ts";
 import { failOver, refuseFailover } from "./promote.ts";
 import type { Standbys } from "./standbys.ts";
+import type { VolumeHistory } from "../../volumes/manager/volume-history.ts";
+import { listPoints } from "./points.ts";
+import { planRewind, rewindVolumes } from "./rewind/begin.ts";
+import { planCopy } from "./rewind/copy-point.ts";
 import { planSwitch, switchOver } from "./switch-over.ts";
 
 export { HomeWatch } from "./home-watch.ts";
 export { listPoints } from "./points.ts";
 export { takeReleasePoint } from "./release-point.ts";
+export { completeRewinds } from "./rewind/complete.ts";
+export { rewindProject, takeProjectPoint } from "./rewind/project-calls.ts";
 export { Standbys } from "./standbys.ts";
 export { useSurvivor } from "./use-survivor.ts";
+
+export const HISTORY: VolumeHistory = {
+  list: listPoints,
+  planRewind,
+  rewind: rewindVolumes,
+  planCopy,
+};
 
 /** Runs `skein volume failover`. */
 export async function failOverVolume(

@@ -14,6 +14,11 @@ import { relocateVolumes } from "./relocate-order.ts";
 import { describe, receive, send } from "./round-orders.ts";
 import { isPointId } from "../core/points.ts";
 import { capturePoints, keepPoints } from "./point-orders.ts";
+import { readPoint, rewind } from "./rewind-orders.ts";
+
+const CONCURRENT_ACTIONS = ["describe", "points", "size", "read", "extract"].map(
+  (each) => `pool-${each}`,
+);
 
 /** Carries out the leader's orders for pools, one at a time for each pool. Those that only read run beside the others. */
 export class PoolOrders {
@@ -76,7 +81,7 @@ export class PoolOrders {
 }
 
 function queueOf({ order, staging }: OrderCall, { id }: PoolOrder): string {
-  if (id === "" || ["pool-describe", "pool-points"].includes(order.action)) return staging;
+  if (id === "" || CONCURRENT_ACTIONS.includes(order.action)) return staging;
   return order.action === "pool-check" ? `check of ${id}` : id;
 }
 
@@ -98,6 +103,12 @@ async function* repliesTo(call: PoolCall): Replies {
       return yield* keepPoints(call);
     case "pool-capture":
       return yield* capturePoints(call);
+    case "pool-rewind":
+      return yield* rewind(call);
+    case "pool-size":
+    case "pool-read":
+    case "pool-extract":
+      return yield* readPoint(call);
     case "pool-reserve":
       return host.reserve(pool.id, pool.bytes, signal);
     case "pool-send":

@@ -2,6 +2,7 @@ import type { DirectoryTarget } from "../../../worker/engine/engine.ts";
 import type { PoolContents } from "../core/snapshots.ts";
 import type { CopyMark } from "../core/copy.ts";
 import type { PoolPoints } from "./pool-points.ts";
+import type { PoolRewinds } from "./pool-rewinds.ts";
 
 export interface PoolState extends PoolContents {
   readonly mark: CopyMark;
@@ -19,6 +20,7 @@ export interface PoolState extends PoolContents {
  * except `inspect`, `changeMark` and `check`. A snapshot is complete only once it is on the disk, and `inspect` lists no others.
  */
 export interface Pools {
+  readonly rewinds: PoolRewinds;
   /** Its calls may run beside all others. */
   readonly points: PoolPoints;
   /** Returns undefined if the host has no such pool. */

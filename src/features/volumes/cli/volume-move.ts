@@ -106,7 +106,7 @@ async function moveEach(context: CommandContext, node: string): Promise<void> {
   }
 }
 
-async function moveAndShow(
+export async function moveAndShow(
   context: CommandContext,
   name: string,
   query: Parameters<typeof moveVolume>[2],

@@ -25,6 +25,7 @@ import {
 import { chooseTarget, destinationOf } from "./choose-target.ts";
 import { readOrder, untilListed, type CommandCall, untilStopped } from "./command-call.ts";
 import {
+  abandonRewind,
   changeHome,
   checkLock,
   putLock,
@@ -148,6 +149,7 @@ export async function importVolume(
     const lock = { id: newId(entropy), activity: `imported on ${displayName(target)}` };
     await call.update((tx) => {
       checkImport(tx, request);
+      abandonRewind(tx, name);
       putLock(tx, name, lock, target);
     });
     const order = { action: "write", names: [name], labels };

@@ -18,6 +18,7 @@ import {
 } from "../../../manager/volumes/core/directories.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { guardChangeOf } from "../../../manager/volumes/core/prune-guards.ts";
+import { isRewinding } from "../../../manager/volumes/core/rewinding.ts";
 
 /** Limits how often all homes are read. */
 const PAUSE_MS = 500;
@@ -68,7 +69,7 @@ async function tidyOnce(call: CommandCall): Promise<boolean> {
         log.debug("a volume was not tidied", { volume: name, reason: messageOf(error) });
     });
   const homes = store.view((tx) => volumeView(tx).homes.all());
-  for (const { name } of homes.filter(({ hold }) => hold))
+  for (const { name } of homes.filter((home) => home.hold && !isRewinding(home)))
     await attempt(name, () => call.update((tx) => unlock(tx, name)));
   for (const { name } of homes.filter(({ supersededNodeIds }) => supersededNodeIds.length > 0))
     await attempt(name, () => markCopies(call, name));

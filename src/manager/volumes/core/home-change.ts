@@ -19,6 +19,7 @@ import { currentHome, hasCopy, isMarked, type VolumeView } from "./volume-view.t
 import { directoryPath } from "./directories.ts";
 import { failoversBeside } from "./failovers.ts";
 import { supersededIdentitiesOf } from "./former-homes.ts";
+import { isRewinding } from "./rewinding.ts";
 
 export interface HomeChange {
   readonly home: VolumeHome;
@@ -54,6 +55,7 @@ export function planHomeChange(
         rivalNodeIds: [],
         unfinishedNodeId: "",
         standbyId: "",
+        rewind: undefined,
         failover: undefined,
         earlierFailovers: failoversBeside(view, name, ""),
       };
@@ -121,10 +123,10 @@ export function withoutLostMark(
   };
 }
 
-/** Returns the record without its lock, and without the target of a copy that did not arrive. */
+/** Returns the record without a command's lock, and without the target of a copy that did not arrive. */
 export function withoutLock(view: VolumeView, home: VolumeHome): VolumeHome {
   const supersededNodeIds = home.supersededNodeIds.filter((id) => !lacksCopy(view, id, home.name));
-  return { ...home, supersededNodeIds, hold: undefined };
+  return { ...home, supersededNodeIds, hold: isRewinding(home) ? home.hold : undefined };
 }
 
 /** The inventory of a node that is down may be outdated. */

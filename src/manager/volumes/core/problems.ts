@@ -24,6 +24,7 @@ import { failoverAdviceOf, lastCopyAdviceOf } from "./standby.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
 import { conflictProblem } from "./copy-faults.ts";
 import { offeredCopy, survivorAdvice } from "./survivors.ts";
+import { isRewinding, rewindProblem } from "./rewinding.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
@@ -38,7 +39,9 @@ const waysOut = (view: VolumeView, home: HomeName, lastResort = ""): string =>
   survivorAdvice(view, home.name) + otherCopy(view, home) + FORGET(view, home.name) + lastResort;
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
-  if (home.hold) return lockProblem(home.name, home.hold);
+  if (isRewinding(home) && isUp(view.nodes.get(home.nodeId)))
+    return dataProblem(view, home) ?? rewindProblem(home);
+  if (home.hold && !isRewinding(home)) return lockProblem(home.name, home.hold);
   const node = isAnchor(home.name) ? undefined : view.nodes.get(home.nodeId);
   return dataProblem(view, home) ?? (node && nodeProblem(view, home.name, node));
 }

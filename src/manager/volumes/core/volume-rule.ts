@@ -49,6 +49,7 @@ import { homeLabelCommand } from "./label-advice.ts";
 import { peerHomesOf } from "./peer-homes.ts";
 import { memoize } from "../../../base/object/memoize.ts";
 import { survivorChoice } from "./survivors.ts";
+import { isRewinding, rewindProblem } from "./rewinding.ts";
 
 /** Where a task's volumes let it run. */
 export interface VolumeRule extends Restriction {
@@ -178,6 +179,8 @@ function homeDemandOf(view: VolumeView, use: VolumeUse): Demand | undefined {
   if (home ? !follows(view, use, home) : !claims(view, use) && !awaitsClaim(view, use)) {
     return record && !acceptsAnyCopy(use.task) ? avoidanceOf(view, use, home) : undefined;
   }
+  if (record && isRewinding(record))
+    return { use, hasHome: true, problem: homeProblem(view, record) ?? rewindProblem(record) };
   if (record?.hold) return { use, hasHome: true, problem: lockProblem(use.name, record.hold) };
   if (isAnchor(use.name)) return anchorDemandOf(view, use, home);
   if (!home) return firstDemandOf(view, use);

@@ -4,7 +4,7 @@ import { displayName } from "../../../../model/node/node-name.ts";
 import { firstWithRoom, followerTasks } from "../../../volumes/manager/choose-target.ts";
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
 import { checkReplaceable, optionalNode } from "../../../../manager/control-api/volumes.ts";
-import { volumeView } from "../../../../manager/volumes/volume-records.ts";
+import { VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
 import { partialText, planOn, restoredVolume, type GroupPlan } from "../../core/group-plan.ts";
 import type { ChosenBackup } from "../../core/instants.ts";
 import { restartedServices, type DataGroup } from "../../core/restore-plan.ts";
@@ -31,6 +31,7 @@ export async function planGroup(
     repository: accessOf(call, source),
     isRehearsal: store.view(isReadOnly),
     ...orPrecondition(store.view((tx) => restoredVolume(volumeView(tx), name, source))),
+    ...(request.newName !== "" && { labels: request.labels }),
   }));
   const names = [...new Set(found.flatMap(({ name, inner }) => [name, ...Object.keys(inner)]))];
   for (const name of names) store.view((tx) => checkReplaceable(tx, name));
@@ -43,7 +44,11 @@ export async function planGroup(
   const copies = found.flatMap(({ name, path, snapshot }) =>
     path === "" ? { name, bytes: snapshot.bytes } : [],
   );
-  const target = await firstWithRoom(call, nodes, { copies, nodeId: "", replace: false });
+  // A container on the original's node can mount both it and the copy of `--as`.
+  const besideId =
+    request.newName && store.view((tx) => VOLUME_HOMES.get(tx, request.names[0] ?? "")?.nodeId);
+  const ranked = nodes.toSorted((a, b) => Number(b.id === besideId) - Number(a.id === besideId));
+  const target = await firstWithRoom(call, ranked, { copies, nodeId: "", replace: false });
   return store.view((tx) => {
     const view = volumeView(tx);
     const plan = orPrecondition(planOn(view, request, { items: found, names, target }));

@@ -16,6 +16,7 @@ import { identityOn } from "../../../../manager/volumes/core/identity.ts";
 import { hasCopy, isMarked } from "../../../../manager/volumes/core/volume-view.ts";
 import { untilStored, untilStopped } from "../../../volumes/manager/command-call.ts";
 import {
+  abandonRewind,
   changeHome,
   checkLock,
   interruptUses,
@@ -91,6 +92,7 @@ function begin(tx: WriteTx, call: RestoreCall, plan: GroupPlan, lock: VolumeHold
   const running = orPrecondition(usesToStop(volumeView(tx), call.request, plan));
   for (const name of plan.names) {
     if (running.some((use) => use.name === name)) recordHome(tx, name, plan.target, running);
+    abandonRewind(tx, name);
     putLock(tx, name, lock, plan.target);
   }
   interruptUses(tx, call, running, `volume ${plan.names.join(", ")} is being ${lock.activity}`);

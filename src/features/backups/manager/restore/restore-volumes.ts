@@ -28,19 +28,26 @@ import { restoreGroup } from "./restore-group.ts";
 import { isLost, livingHomeProblem } from "../../../../manager/volumes/core/backup-advice.ts";
 import { chooseBackups, forgetAdvice } from "./choose-backups.ts";
 import { withoutNewerCopies } from "./newer-copies.ts";
+import { choosePoints, restorePoints } from "./restore-points.ts";
+import type { VolumeHistory } from "../../../volumes/manager/volume-history.ts";
 
 const MAX_NAMES = 1000;
 /** Above the time after which an adopted node that does not connect is down. */
 const SETTLE_MS = 150_000;
 
+export interface RestoreCommand extends CommandCall {
+  /** Present if the request allows points. */
+  readonly history?: VolumeHistory | undefined;
+}
+
 /** A group that fails is reported, and does not keep the others from being restored. */
 export async function restoreVolumes(
-  command: CommandCall,
+  command: RestoreCommand,
   seams: BackupSeams,
   request: RestoreVolumesRequest,
   onProgress: (progress: RestoreProgress) => void,
 ): Promise<void> {
-  const { store, signal } = command;
+  const { store, signal, history } = command;
   store.view((tx) => checkRequest(tx, request));
   const failed = new Set<string | undefined>();
   let lastStep: string | undefined;
@@ -52,9 +59,12 @@ export async function restoreVolumes(
   const call = { ...command, seams, request, report };
   if (request.lost) await untilSettled(call);
   const sources = store.view((tx) => (request.lost ? restorable(tx, call) : named(tx, request)));
-  const chosen = await chooseBackups(call, sources);
+  const points = history ? await choosePoints(call, history, sources) : [];
+  const others = sources.filter((name) => !points.some((each) => each.name === name));
+  const chosen = await chooseBackups(call, others);
   const backups = store.view((tx) => withoutNewerCopies(volumeView(tx), call, chosen));
   // Volumes that are named together may be one database.
+  if (history && points.length > 0 && failed.size === 0) await restorePoints(call, history, points);
   const names = request.lost || failed.size === 0 ? backups.map(({ name }) => name) : [];
   for (const group of store.view((tx) => dataGroupsOf(volumeView(tx), names))) {
     const own = backups.filter(({ name }) => group.names.includes(name));
@@ -81,7 +91,7 @@ export async function restoreVolumes(
 
 function checkRequest(
   tx: ReadTx,
-  { names, lost, newName, snapshotId }: RestoreVolumesRequest,
+  { names, lost, newName, snapshotId, usePoints, labels }: RestoreVolumesRequest,
 ): void {
   if (!lost && names.length === 0) invalid("give a volume, or --lost");
   if (names.length > MAX_NAMES) invalid(`give at most ${MAX_NAMES} volumes`);
@@ -89,6 +99,8 @@ function checkRequest(
     invalid("--as: give exactly one volume, without --lost");
   if (names.length !== 1 && snapshotId !== "")
     invalid("--at: an ID belongs to one volume: give a time");
+  if (usePoints && (lost || snapshotId !== "")) invalid("Points: omit Lost and SnapshotID");
+  if (newName === "" && Object.keys(labels).length > 0) invalid("Labels: they need As");
   // The generated name of a directory need not be valid for a volume.
   const unknown = names.filter((name) => !BACKUP_RECORDS.get(tx, name)?.last);
   const problem = [...unknown, ...(newName === "" ? [] : [newName])]

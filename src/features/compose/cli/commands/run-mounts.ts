@@ -1,12 +1,16 @@
 import { err, ok, type Result } from "../../../../base/result.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
-import type { Service } from "../../../../cli/engine-api/service.ts";
+import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
 import { isCurrent } from "../../../../cli/progress/task-failure.ts";
 import { readPathCluster } from "../up/path-cluster.ts";
 import { volumeUse, type VolumeUse } from "../../core/fields/read-volume.ts";
 import { scalarAt } from "../../core/located.ts";
 import { Report } from "../../core/report.ts";
 import { tasksOf } from "./containers.ts";
+import type { Mount } from "../../../../cli/engine-api/container.ts";
+import type { VolumeSummary } from "../../../../model/generated/types.ts";
+import { homeOf, listVolumes } from "../../../volumes/cli/volume-client.ts";
+import { moveAndShow } from "../../../volumes/cli/volume-move.ts";
 
 const USE_A_PIPE = "pass the files through stdin or stdout";
 
@@ -38,8 +42,50 @@ export async function nodeWithPaths(
   return ownId;
 }
 
+interface JobMounts {
+  readonly spec: ServiceSpec;
+  readonly current: Service | undefined;
+  readonly added: readonly Mount[];
+  readonly pathNodeId: string | undefined;
+}
+
+/**
+ * Returns the node to which the job's mounts tie it. An added volume without services, such as the copy of
+ * `volume restore --as`, moves there. If it replaces all of the service's mounts, the job goes to it instead.
+ */
+export async function gatherMounts(
+  context: CommandContext,
+  { spec, current, added, pathNodeId }: JobMounts,
+): Promise<string | undefined> {
+  const nodeId = pathNodeId ?? (await nodeWithMounts(context, current));
+  const volumes = added.length > 0 ? await listVolumes(context.client) : [];
+  const homed = (mounts: readonly Mount[]): readonly VolumeSummary[] =>
+    volumes.filter((each) => homeOf(each) && mounts.some(({ Source }) => Source === each.name));
+  const copies = homed(added).filter(({ services }) => services.length === 0);
+  const { ContainerSpec: container, Placement: placement } = spec.TaskTemplate;
+  const kept = (container?.Mounts ?? []).filter(
+    ({ Type, Target }) => Type !== "tmpfs" && added.every((each) => each.Target !== Target),
+  );
+  const isTied = kept.length > 0 || pathNodeId !== undefined || !!placement?.Constraints?.length;
+  const [first] = [
+    ...homed(kept),
+    ...homed(added).filter((each) => !copies.includes(each)),
+    ...copies,
+  ];
+  if (!first || copies.length === 0) return nodeId;
+  const targetId = (isTied ? nodeId : undefined) ?? homeOf(first)?.nodeId;
+  for (const { name } of copies.filter((each) => homeOf(each)?.nodeId !== targetId)) {
+    if (await context.client.isDeployer())
+      refuse(
+        `--volume: ${name} is not on the node of the job's other data: an admin can run "skein volume move ${name} ${targetId ?? ""}"`,
+      );
+    await moveAndShow(context, name, { node: targetId });
+  }
+  return targetId;
+}
+
 /** A home leads the job to most data, but not to a host path or a volume with a copy per node. */
-export async function nodeWithMounts(
+async function nodeWithMounts(
   context: CommandContext,
   service: Service | undefined,
 ): Promise<string | undefined> {

@@ -29,7 +29,7 @@ import { labelPorts } from "../../../../cli/spec/publish-labels.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { reviewSpecs } from "../releases/project-trust.ts";
-import { nodeWithMounts, nodeWithPaths, parseVolume } from "./run-mounts.ts";
+import { gatherMounts, nodeWithPaths, parseVolume } from "./run-mounts.ts";
 import { hasDeployersImage } from "../../../../model/labels/stack-labels.ts";
 import { withProgress } from "./output.ts";
 
@@ -217,8 +217,9 @@ async function createJob(
         resolveImage: "never",
         trust: up.held.trust,
       });
-      const nodeId = pathNodeId ?? (await nodeWithMounts(context, current));
       const here = { ...prepared.stackContext, folder: context.folder };
+      const mounts = volume.map((use) => mountOf(use, here));
+      const nodeId = await gatherMounts(context, { spec, current, added: mounts, pathNodeId });
       const job = oneOffSpec(spec, {
         ...request,
         stack: project.name,
@@ -228,7 +229,7 @@ async function createJob(
         nodeId,
         hasHostname,
         published,
-        mounts: volume.map((use) => mountOf(use, here)),
+        mounts,
       });
       if (hasDeployersImage(spec.Labels)) await refusePrivileges(context, key, job);
       ({ ID: id } = await context.client.post<{ ID: string }>("/services/create", job, {

@@ -14,7 +14,11 @@ import {
   type ServiceFacts,
 } from "../../core/up/plan-rollout.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
-import type { ProjectState, ReleaseDependency } from "../../../../model/generated/types.ts";
+import type {
+  PendingChange,
+  ProjectState,
+  ReleaseDependency,
+} from "../../../../model/generated/types.ts";
 import type { OrderedChange } from "./plan-stack.ts";
 import { routeKeysOf } from "../../../../model/proxy/routes.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
@@ -66,12 +70,7 @@ export function withDueJobs(
   const markDue = (key: string): boolean => {
     const job = observed.get(serviceNameOf(stack, key))?.service;
     if (!job || !isJobService(job) || steps.some((each) => each.key === key)) return false;
-    pending.set(key, {
-      service: key,
-      fingerprint: "",
-      staleGeneration: generationOf(job),
-      routes: [],
-    });
+    pending.set(key, dueChange(key, job));
     return true;
   };
   // The iteration also visits the keys that it adds.
@@ -83,6 +82,11 @@ export function withDueJobs(
     }
   }
   return { ...plan, pending: [...pending.values()] };
+}
+
+/** Returns the entry with which the next deployment runs an unchanged job. */
+export function dueChange(key: string, job: Service): PendingChange {
+  return { service: key, fingerprint: "", staleGeneration: generationOf(job), routes: [] };
 }
 
 /** Returns the plan's requests, with dependencies first. */

@@ -12,12 +12,18 @@ import { readRelease } from "./project-client.ts";
 import type { HeldProject } from "./held-project.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 
+interface Choice {
+  readonly name: string;
+  readonly to: number | undefined;
+  readonly withData?: boolean;
+}
+
 /** Returns the release that a rollback restores. Refuses if the current release is unknown. */
 export async function chooseRelease(
   client: EngineClient,
   { releases, trust }: HeldProject,
   observed: ReadonlyMap<string, Observation>,
-  { name, to }: { readonly name: string; readonly to: number | undefined },
+  { name, to, withData }: Choice,
 ): Promise<Release> {
   const usable = releases.filter(hasSucceeded);
   if (to !== undefined && usable.length > 0) {
@@ -33,6 +39,14 @@ export async function chooseRelease(
       : `project ${name} has no earlier release that succeeded: see 'skein compose history'`;
   const [newest, targets] = [releases.at(-1), rollbackTargets(releases)];
   if (!newest || !hasSucceeded(newest)) return targets[0] ?? refuse(none);
+  // The services may have gone back first, or the client may have missed the end of its own rollback.
+  if (withData === true && newest.restored > 0) {
+    if (newest.withData)
+      refuse(
+        `project ${name} is already rolled back to release ${newest.restored} with its data: to go elsewhere, choose from 'skein compose history' with --to`,
+      );
+    return usable.find(({ number }) => number === newest.restored) ?? refuse(none);
+  }
   const specsOf = async ({ number }: Release): Promise<Readonly<Record<string, ServiceSpec>>> => {
     const { specs } = await readRelease(client, name, number);
     // The API's own codec.

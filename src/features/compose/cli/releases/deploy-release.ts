@@ -18,6 +18,7 @@ import { RESULTS } from "../../../../model/projects/releases.ts";
 import type { HeldProject } from "./held-project.ts";
 import { kindsBefore } from "./release-services.ts";
 import { handOverRoutes, handsOverRoute } from "./hand-over-routes.ts";
+import { takePoint, withUndoAdvice } from "./release-point.ts";
 
 const NS_PER_MS = 1e6;
 
@@ -29,6 +30,10 @@ export interface Deployment extends Pick<Release, "commit" | "restored" | "inher
   readonly dependencies: readonly ReleaseDependency[];
   /** False for the dependencies of `run`, whose success says nothing about the rest. */
   readonly isRelease?: boolean;
+  /** Takes no point of the data first. */
+  readonly noPoint?: boolean;
+  /** True after the rewind of a rollback. */
+  readonly withData?: boolean;
   /** In nanoseconds. */
   readonly timeout: number | undefined;
   /** Runs between the removals and the first step. */
@@ -52,20 +57,22 @@ export async function deployRelease(
 
   const written = plan.steps.filter(({ action }) => action === "create" || action === "update");
   const changed = [...new Set([...written.map(({ key }) => key), ...removedKeys])];
-  const { inherited, dependencies } = deployment;
+  const { inherited, dependencies, noPoint = false, withData = false } = deployment;
   const report = (
     result: Release["result"],
     lists: Partial<ProjectState>,
     deferred: string[] = [],
   ): Promise<void> =>
     held.report(
-      makeRelease({ commit, restored, changed, result, inherited, deferred }),
+      makeRelease({ commit, restored, changed, result, inherited, deferred, withData }),
       lists,
       dependencies,
     );
   const isNew = isRelease && changed.length > 0;
   const kinds = restored === 0 && { kinds: kindsBefore(stack, plan, held.record?.kinds) };
   const lists = { pending: plan.pending, ...kinds };
+  const hasPoint =
+    isNew && !noPoint && (await takePoint(context, { stack, plan, isRollback: restored > 0 }));
   await (isNew ? report(RESULTS.running, lists) : held.update(lists));
   let unfinished: ReadonlySet<string>;
   try {
@@ -76,7 +83,7 @@ export async function deployRelease(
   } catch (error) {
     // Without this report, the release counts as interrupted.
     if (isNew) await report(RESULTS.failed, {}).catch(() => undefined);
-    throw error;
+    throw isRelease && restored === 0 ? withUndoAdvice(context, held, hasPoint, error) : error;
   }
   const pending = plan.pending.filter(({ service }) =>
     plan.steps.some(({ key }) => key === service)

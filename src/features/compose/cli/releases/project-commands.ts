@@ -78,9 +78,11 @@ export const rollback = defineCommand({
   summary: "Return the project to an earlier release",
   details:
     "Restores the services of the release with their images, configs and secrets, and removes " +
-    "those that were added since. It needs no source, runs no job and undoes no migration.",
+    "those that were added since. It needs no source and runs no job. With --data, it also stops the project, " +
+    "returns the volumes with a history to the end of that release, and keeps their present data as VOLUME.replaced-ID.",
   examples: [
     ["skein compose rollback", "Return to the last successful release before the current one"],
+    ["skein compose rollback --data", "Also undo its migration, and every write since"],
     ["skein compose rollback -p shop --to 4 --plan", "See what a return to release 4 would change"],
   ],
   seeAlso: ["skein compose history   list the releases"],
@@ -88,6 +90,8 @@ export const rollback = defineCommand({
   flags: {
     ...PROJECT_FLAGS,
     to: countFlag("to", "Return to this release", { takes: "release" }),
+    data: switchFlag("data", "Also return the data to the end of that release"),
+    yes: switchFlag("yes", "Do not ask before --data gives up writes", { short: "y" }),
     plan: PLAN_FLAG,
     ...ROLLOUT_FLAGS,
     takeLock: TAKE_LOCK_FLAG,
@@ -95,7 +99,8 @@ export const rollback = defineCommand({
   run: async (context, flags) => {
     const { to, plan = false, withRegistryAuth = false, takeLock = false } = flags;
     const name = await readProjectName(context, flags);
-    const options = { name, to, plan, withRegistryAuth, timeout: timeoutOf(flags) };
+    const { data: withData = false, yes = false } = flags;
+    const options = { name, to, plan, withData, yes, withRegistryAuth, timeout: timeoutOf(flags) };
     const { withProject } = await import("./project-lock.ts");
     const { rollBack } = await import("./roll-back.ts");
     await withProject(

@@ -31,11 +31,15 @@ import { sentFilesNote } from "../../core/up/path-records.ts";
 import { inheritedServices, inOrder, isScript } from "./release-services.ts";
 import { reviewRelease } from "./review-release.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
+import { requireConsent } from "../../../../cli/prompts/confirm.ts";
+import { checkRewind, rewindData, rewindNotes } from "./rewind-data.ts";
 
 export interface RollbackOptions {
   readonly name: string;
   readonly to: number | undefined;
   readonly plan: boolean;
+  readonly withData?: boolean;
+  readonly yes?: boolean;
   readonly withRegistryAuth: boolean;
   /** In nanoseconds. */
   readonly timeout: number | undefined;
@@ -85,14 +89,6 @@ export async function rollBack(
   const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
   await checkChanges(context, { ...Stack, Services: changes.map(({ spec }) => spec) });
   warnOfFormerSources(context, name, wanted);
-  const jobs = skipped.length > 0 ? ` Not run again: ${skipped.join(", ")}.` : "";
-  const note = `A rollback to release ${restored} undoes no migration: data stays as it is.${jobs}${sentFilesNote(contents.specs, held.record?.paths)}`;
-  if (options.plan) {
-    // With dependencies, the leader would predict a stop at each canary.
-    const Services = changes.map((each) => plannedService({ ...each, dependsOn: [] }));
-    return showPlan(context, { Stack, Services }, { notes: [note] });
-  }
-  stdout.write(`${note}\n`);
   const prepare = (): Promise<void> => held.update({ images: imagesAfter(held, contents, wanted) });
   const release = {
     commit,
@@ -100,7 +96,26 @@ export async function rollBack(
     dependencies,
     inherited: inheritedServices(name, plan, inherited),
   };
-  await deployRelease(context, held, { ...release, observer, plan, removed, timeout, prepare });
+  const deployment = { ...release, observer, plan, removed, timeout, prepare };
+  const data = options.withData === true ? await checkRewind(context, name, restored) : undefined;
+  const jobs = skipped.length > 0 ? ` Not run again: ${skipped.join(", ")}.` : "";
+  const files = sentFilesNote(contents.specs, held.record?.paths);
+  const offer = chosen.point ? ` '${context.program} rollback --data' also returns the data.` : "";
+  const notes = data
+    ? rewindNotes(data, deployment, context.clock.wallMs())
+    : [
+        `A rollback to release ${restored} undoes no migration: data stays as it is.${jobs}${files}${offer}`,
+      ];
+  if (options.plan) {
+    // With dependencies, the leader would predict a stop at each canary.
+    const Services = changes.map((each) => plannedService({ ...each, dependsOn: [] }));
+    return showPlan(context, { Stack, Services }, { notes });
+  }
+  stdout.write(`${notes.join("\n")}\n`);
+  if (!data) return deployRelease(context, held, deployment);
+  if (options.yes !== true) await requireConsent(context, "Give up these writes?");
+  const start = await rewindData(context, held, deployment, data);
+  await deployRelease(context, held, { ...deployment, plan: start, withData: true, noPoint: true });
 }
 
 async function compare(

@@ -22,7 +22,7 @@ import { reportRoutes } from "./report-routes.ts";
 import { reportSharedNodes } from "./report-shared-nodes.ts";
 
 export interface UpRequest
-  extends Pick<CheckedStack, "removed">, Pick<Deployment, "timeout" | "isRelease"> {
+  extends Pick<CheckedStack, "removed">, Pick<Deployment, "timeout" | "isRelease" | "noPoint"> {
   readonly held: HeldProject;
   readonly project: Project;
   /** The project's services to deploy. */

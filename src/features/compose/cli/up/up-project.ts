@@ -47,7 +47,10 @@ import { offerCarryOver } from "./offer-carry-over.ts";
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them to 0.3.0 or newer\n";
 
-export interface UpOptions extends Pick<UpRequest, "timeout" | "isRelease" | "noRecreate"> {
+export interface UpOptions extends Pick<
+  UpRequest,
+  "timeout" | "isRelease" | "noRecreate" | "noPoint"
+> {
   /** Overrides each service's `pull_policy`. */
   readonly pull: string | undefined;
   readonly withRegistryAuth: boolean;

@@ -17,6 +17,7 @@ import { readCopy, volumeNamesIn } from "./read-copy.ts";
 import { hostSpaceOf } from "./reservation.ts";
 import type { Subvolumes } from "./subvolumes.ts";
 import { DEFAULT_HISTORY_MS } from "../../../../model/task/history.ts";
+import type { BtrfsRewinds } from "./rewinds.ts";
 
 const INDEX_FILE = "points.json";
 /** Measuring visits every file, so it waits until the pool's usage has changed by this share. */
@@ -32,10 +33,12 @@ interface Pool {
 
 /** A point exists once its subvolume does. Its entry in the index is written before, so a deletion needs no space. */
 export class BtrfsPoints implements PointStore {
+  readonly #rewinds: BtrfsRewinds;
   readonly #poolOf: (id: string) => Pool;
   readonly #measured = new WeakMap<Pool, Omit<PoolUsage, "host">>();
 
-  constructor(poolOf: (id: string) => Pool) {
+  constructor(poolOf: (id: string) => Pool, rewinds: BtrfsRewinds) {
+    this.#rewinds = rewinds;
     this.#poolOf = poolOf;
   }
 
@@ -66,7 +69,9 @@ export class BtrfsPoints implements PointStore {
       if (points.some(({ id }) => id === point.id)) return;
       const index = JSON.stringify([...points, { ...point, names, dataBytes }]);
       await writeFileAtomically(join(file.mountPoint, INDEX_FILE), index, "open");
-      await subvolumes.takePoint(point.id, snapshot, signal);
+      await this.#rewinds.whileSettled(poolId, () =>
+        subvolumes.takePoint(point.id, snapshot, signal),
+      );
     }, signal);
   }
 

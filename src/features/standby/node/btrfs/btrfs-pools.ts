@@ -21,6 +21,7 @@ import { MARK_FILE, readCopy, readCopyMark } from "./read-copy.ts";
 import { errorCountOf, findDamage } from "./scrub.ts";
 import { PoolPoints } from "../pool-points.ts";
 import { BtrfsPoints } from "./btrfs-points.ts";
+import { BtrfsRewinds } from "./rewinds.ts";
 
 interface Pool {
   readonly file: PoolFile;
@@ -36,7 +37,8 @@ interface Pool {
 /** The pools beside one engine's volumes. */
 export class BtrfsPools implements Pools, AdoptionDeps {
   readonly volumes: PooledVolumes;
-  readonly points = new PoolPoints(new BtrfsPoints((id) => this.pool(id)));
+  readonly rewinds: BtrfsRewinds = new BtrfsRewinds(this);
+  readonly points = new PoolPoints(new BtrfsPoints((id) => this.pool(id), this.rewinds));
   /** The pools in which this daemon has left a journal. */
   readonly unfinishedIds = new Set<string>();
   readonly #root: string;
@@ -165,7 +167,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     const { file, subvolumes } = this.pool(id);
     const space = await file.space();
     if (space && isCritical(space)) throw noRoom();
-    await subvolumes.take(snapshot, signal);
+    await this.rewinds.whileSettled(id, () => subvolumes.take(snapshot, signal));
   }
 
   repeatSnapshot(id: string, snapshot: string, base: string, signal: AbortSignal): Promise<void> {

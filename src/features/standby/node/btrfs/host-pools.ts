@@ -137,6 +137,8 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
         name = journal?.name;
         if (journal) await completeAdoption(this.#pools, id, journal);
         await subvolumes.deleteChecks(signal);
+        // It may need the engine. Snapshots and starts try again, and fail if it does.
+        await this.#pools.rewinds.settle(id).catch(() => undefined);
         if (await exists(subvolumes.live)) await this.#pools.dropIfEmpty(id, signal);
         unrecovered.delete(id);
         this.#pools.unfinishedIds.delete(id);
@@ -172,6 +174,7 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
         "failedPrecondition",
         `this node cannot open volume ${name}, because ${problem}`,
       );
+    await this.#pools.rewinds.settleVolume(poolOf(volume), name);
   }
 
   /** After a failure the engine creates plain volumes. The leader then tries to move them, and reports why it cannot. */

@@ -7,6 +7,7 @@
 //   points/ID          read-only snapshots that are kept as history, and described in points.json
 //   backups/STAGING    a snapshot that a backup reads
 //   checks/files       a snapshot in which a check looks for damaged files
+//   rewind.json        the journal of a rewind in progress
 //   copy.json          the pool's `CopyMark`
 
 import { lstat, mkdir, readdir, realpath, rm, writeFile } from "node:fs/promises";

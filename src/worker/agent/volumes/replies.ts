@@ -2,7 +2,7 @@ import { OperationalError } from "../../../base/errors.ts";
 import type { VolumeReply } from "../../../model/generated/types.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import { progressOf } from "../../../system/async/progress.ts";
-import type { OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
+import type { OrderCall } from "./carry-out.ts";
 
 /** A slow reader may miss replies without `facts`. */
 export type SendReply = (reply: Partial<VolumeReply>) => void;

@@ -1,0 +1,63 @@
+import { errorCodeOf, messageOf } from "../../../../base/errors.ts";
+import { listNames } from "../../../../base/text.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { EXIT, ExitError } from "../../../../cli/exit.ts";
+import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { awaitsPoint, hasSucceeded } from "../../../../model/projects/releases.ts";
+import { wantsPool } from "../../../../model/task/history.ts";
+import { projectData } from "../../json/project-json.ts";
+import type { ProjectPlan } from "../plan/plan-project.ts";
+import type { HeldProject } from "./held-project.ts";
+import { projectPath } from "./project-client.ts";
+
+interface PointOptions {
+  readonly stack: string;
+  readonly plan: ProjectPlan;
+  /** A rollback may be the repair of an outage, so it continues without a point. */
+  readonly isRollback: boolean;
+}
+
+/** Has the leader keep the project's present data. Returns false if there is no point. */
+export async function takePoint(
+  { client, stdout, stderr, interrupt }: CommandContext,
+  { stack, plan, isRollback }: PointOptions,
+): Promise<boolean> {
+  const specs = [
+    ...plan.steps.map(({ change }) => change.spec),
+    ...[...plan.observed.values()].map(({ service }) => service.Spec),
+  ];
+  if (!specs.some(({ Labels: labels = {} }) => wantsPool(labels))) return false;
+  try {
+    const query = { rollback: isRollback };
+    const answer = await client.post<unknown>(`${projectPath(stack)}/point`, {}, { query });
+    const { point, warnings } = escapeForTerminal(stderr, projectData.read(answer, ""));
+    for (const warning of warnings) stderr.write(`WARNING: ${warning}\n`);
+    if (point) stdout.write(`Took a point of ${listNames(point.names)}\n`);
+    return point !== undefined;
+  } catch (error) {
+    if (interrupt.aborted) throw error;
+    // An older daemon takes it for a request to the engine, which only an admin may make.
+    if (["notFound", "permissionDenied"].includes(errorCodeOf(error))) return false;
+    const message = `cannot take a point of the data: ${messageOf(error)}`;
+    if (!isRollback)
+      refuse(
+        `${message}\nNo service was changed. To deploy without a way back for the data, add --no-point`,
+      );
+    stderr.write(`WARNING: ${escapeForTerminal(stderr, message)}\n`);
+    return false;
+  }
+}
+
+/** Names `rollback --data` in the error of a failed release, if that command would work. */
+export function withUndoAdvice(
+  { program }: CommandContext,
+  { releases }: HeldProject,
+  hasPoint: boolean,
+  error: unknown,
+): unknown {
+  const good = releases.findLast(hasSucceeded);
+  if (!good || !(error instanceof ExitError) || error.exitCode !== EXIT.failed) return error;
+  if (awaitsPoint(good) && !(hasPoint && good === releases.at(-1))) return error;
+  const advice = `If a migration has damaged the data, '${program} rollback --data' returns to release ${good.number} and its data`;
+  return new ExitError(`${error.message}\n${advice}`, EXIT.failed, { cause: error.cause });
+}

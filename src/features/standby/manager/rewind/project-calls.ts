@@ -1,0 +1,125 @@
+import { PROJECTS } from "../../../../manager/replicated-store/records/project-records.ts";
+import type { ReadTx } from "../../../../manager/store/store.ts";
+import { notFound, orPrecondition, precondition } from "../../../../manager/validation/refuse.ts";
+import { isInUse } from "../../../../manager/volumes/core/copies.ts";
+import { sourceOf } from "../../../../manager/volumes/core/move-plan.ts";
+import { poolOn } from "../../../../manager/volumes/core/standby.ts";
+import { usesByName } from "../../../../manager/volumes/core/summaries.ts";
+import { VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
+import type { Caller } from "../../../../model/access/caller.ts";
+import {
+  makeProjectData,
+  type ProjectData,
+  type ProjectRecord,
+  type ReleasePoint,
+  type RewindProjectRequest,
+  type Service,
+  type TakeProjectPointRequest,
+} from "../../../../model/generated/types.ts";
+import { awaitsPoint, lostLockText } from "../../../../model/projects/releases.ts";
+import type { CommandCall } from "../../../volumes/manager/command-call.ts";
+import type { VolumePoint } from "../../../volumes/manager/volume-history.ts";
+import { listPoints } from "../points.ts";
+import { takeReleasePoint } from "../release-point.ts";
+import type { Standbys } from "../standbys.ts";
+import { planRewind, rewindVolumes } from "./begin.ts";
+import {
+  checkDeletable,
+  isMember,
+  privilegedServices,
+  projectVolumes,
+  usersOf,
+} from "./project-volumes.ts";
+
+/** Each release stores their names, and a project's record must fit into one log entry. */
+const MAX_VOLUMES = 100;
+const OTHER_WAY = 'roll back without --data, and use "skein volume restore --at"';
+
+export async function takeProjectPoint(
+  standbys: Standbys,
+  call: CommandCall,
+  { name, isRollback }: TakeProjectPointRequest,
+  caller: Caller,
+): Promise<ProjectData> {
+  const project = call.store.view((tx) => lockedProject(tx, name, caller));
+  const names = call.store.view((tx) =>
+    projectVolumes(tx, project).own.filter(
+      (each) => poolOn(volumeView(tx), VOLUME_HOMES.get(tx, each)?.nodeId ?? "", each) !== "",
+    ),
+  );
+  if (names.length === 0) return makeProjectData();
+  if (names.length > MAX_VOLUMES) precondition(`a point covers at most ${MAX_VOLUMES} volumes`);
+  const ending = project.releases.findLast(({ number }) => number !== project.lock?.release);
+  const isGood = !isRollback && (!ending || awaitsPoint(ending));
+  const { point: taken, warnings } = await takeReleasePoint(standbys, call, names, {
+    release: (ending?.number ?? 1) + 1,
+    isGood,
+    isDelegated: caller.stacks !== undefined,
+  });
+  if (!taken) return makeProjectData({ warnings });
+  const point = { id: taken.id, takenMs: taken.takenMs, names: taken.names };
+  await call.update((tx) => {
+    const now = lockedProject(tx, name, caller);
+    PROJECTS.put(tx, name, { ...now, lock: now.lock && { ...now.lock, point } });
+  });
+  return makeProjectData({ point, warnings });
+}
+
+export async function rewindProject(
+  call: CommandCall,
+  { name: stack, release, dryRun }: RewindProjectRequest,
+  caller: Caller,
+): Promise<ProjectData> {
+  const { store } = call;
+  const project = store.view((tx) => PROJECTS.get(tx, stack)) ?? notFound("project", stack);
+  const point =
+    project.releases.find(({ number }) => number === release)?.point ??
+    precondition(`--data: no point was taken at the end of release ${release}: ${OTHER_WAY}`);
+  const check = (tx: ReadTx): void => {
+    if (caller.stacks) checkDeletable(tx, stack, point.names);
+    if (!dryRun) checkStopped(tx, lockedProject(tx, stack, caller), point);
+  };
+  store.view(check);
+  const targets: VolumePoint[] = [];
+  for (const name of point.names) targets.push(await targetOf(call, name, point));
+  const kept = dryRun ? {} : await rewindVolumes(call, targets, check);
+  const nameOf = ({ spec }: Service): string => spec.annotations.name;
+  return store.view((tx) =>
+    makeProjectData({
+      point,
+      kept,
+      untouched: projectVolumes(tx, project).all.filter((name) => !point.names.includes(name)),
+      users: usersOf(tx, point.names).map(nameOf),
+      privileged: caller.stacks ? privilegedServices(tx, stack).map(nameOf) : [],
+    }),
+  );
+}
+
+async function targetOf(
+  call: CommandCall,
+  name: string,
+  { id }: ReleasePoint,
+): Promise<VolumePoint> {
+  call.store.view((tx) => orPrecondition(sourceOf(volumeView(tx), name, [])));
+  const point =
+    (await listPoints(call, name)).find((each) => each.id === id) ??
+    precondition(`--data: volume ${name} no longer has the release's point: ${OTHER_WAY}`);
+  planRewind(call, { name, point });
+  return { name, point };
+}
+
+/** Otherwise the newer release would start on the older data, and might migrate it again. */
+function checkStopped(tx: ReadTx, { name: stack }: ProjectRecord, { names }: ReleasePoint): void {
+  const uses = usesByName(volumeView(tx));
+  const use = names
+    .flatMap((name) => uses.get(name) ?? [])
+    .find((each) => isInUse(each) && isMember(each.service, stack));
+  if (use)
+    precondition(`${use.service.spec.annotations.name} still uses volume ${use.name}: stop it`);
+}
+
+function lockedProject(tx: ReadTx, name: string, { lock }: Caller): ProjectRecord {
+  const project = PROJECTS.get(tx, name);
+  const isHeld = project?.lock && lock === `${name} ${project.lock.id}`;
+  return isHeld ? project : precondition(lostLockText(name));
+}

@@ -1,0 +1,204 @@
+// A rewind clones a point's files to live/NAME/rewind, and exchanges them with the entries of live/NAME/data.
+// That directory stays, because its birth time is the volume's identity. The pool's other volumes stay in use.
+
+import { chmod, chown, lstat, mkdir, readdir, rename, rm, rmdir } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { messageOf } from "../../../../base/errors.ts";
+import { POOL_MOUNTS, pooledPath } from "../../../../model/task/pools.ts";
+import { SerialQueue } from "../../../../system/async/serial-queue.ts";
+import { readFileIfExists, writeFileAtomically } from "../../../../system/real/files.ts";
+import { isTemporary } from "../../../../worker/engine/engine.ts";
+import { pack } from "../../../../worker/engine/volumes/archives.ts";
+import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
+import { diskUsage, syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
+import type { Exchange, PointSource, PoolRewinds } from "../pool-rewinds.ts";
+import type { PooledVolumes } from "./pooled-volumes.ts";
+import { run } from "./programs.ts";
+import { ownPath } from "./subvolumes.ts";
+import type { PoolPoints } from "../pool-points.ts";
+
+const UNCANCELLED = new AbortController().signal;
+
+interface Journal {
+  /** After a crash, "clone" is undone, and the others are completed. */
+  readonly phase: "clone" | "empty" | "fill";
+  readonly exchanges: readonly Exchange[];
+}
+
+interface RewindDeps {
+  readonly volumes: PooledVolumes;
+  readonly points: Pick<PoolPoints, "use">;
+  markVolume(poolId: string, name: string, isSuperseded: boolean): Promise<void>;
+}
+
+export class BtrfsRewinds implements PoolRewinds {
+  readonly #deps: RewindDeps;
+  /** By pool ID. */
+  readonly #queues = new Map<string, SerialQueue>();
+
+  constructor(deps: RewindDeps) {
+    this.#deps = deps;
+  }
+
+  measure({ poolId, pointId }: PointSource, name: string, signal: AbortSignal): Promise<number> {
+    return this.#deps.points.use(
+      poolId,
+      pointId,
+      async (directory) => diskUsage(await filesIn(directory, name), signal),
+      signal,
+    );
+  }
+
+  async *read(
+    { poolId, pointId }: PointSource,
+    name: string,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
+    let release = (): void => undefined;
+    const released = new Promise<void>((resolve) => (release = resolve));
+    const directory = await new Promise<string>((resolve, reject) => {
+      const hold = (path: string): Promise<void> => {
+        resolve(path);
+        return released;
+      };
+      this.#deps.points.use(poolId, pointId, hold, signal).catch(reject);
+    });
+    try {
+      yield* pack(await filesIn(directory, name), false, signal);
+    } finally {
+      release();
+    }
+  }
+
+  settle(poolId: string): Promise<void> {
+    return this.whileSettled(poolId, () => Promise.resolve());
+  }
+
+  /** Does not wait for a rewind of other volumes. */
+  async settleVolume(poolId: string, name: string): Promise<void> {
+    const journal = await readJournal(poolId);
+    if (journal?.exchanges.some((each) => each.name === name) === true) await this.settle(poolId);
+  }
+
+  /** Runs work that must not see a half-done rewind, such as a snapshot. */
+  whileSettled<T>(poolId: string, work: () => Promise<T>): Promise<T> {
+    const queue = this.#queues.get(poolId) ?? new SerialQueue();
+    this.#queues.set(poolId, queue);
+    return queue.run(async () => {
+      await this.#complete(poolId);
+      return work();
+    });
+  }
+
+  async rewind(
+    { poolId, pointId }: PointSource,
+    exchanges: readonly Exchange[],
+    signal: AbortSignal,
+  ): Promise<string> {
+    const exchange = (directory: string): Promise<string> =>
+      this.whileSettled(poolId, async () => {
+        await this.#clone(poolId, directory, exchanges, signal);
+        await writeJournal(poolId, { phase: "empty", exchanges });
+        await this.#complete(poolId);
+        return "";
+      });
+    try {
+      return await this.#deps.points.use(poolId, pointId, exchange, signal);
+    } catch (error) {
+      await this.settle(poolId);
+      for (const { kept } of exchanges) if (await exists(pooledPath(poolId, kept))) return "";
+      if (signal.aborted || isTemporary(error)) throw error;
+      return messageOf(error);
+    }
+  }
+
+  async #clone(
+    poolId: string,
+    directory: string,
+    exchanges: readonly Exchange[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    await writeJournal(poolId, { phase: "clone", exchanges });
+    for (const { name } of exchanges) {
+      const [from, to] = [await filesIn(directory, name), clonePath(poolId, name)];
+      await run("rm", ["-rf", to], signal);
+      // Btrfs cannot clone a file without checksums into one with them.
+      await run("cp", ["-aT", "--reflink=auto", from, to], signal);
+    }
+    for (const { name } of exchanges) await this.#deps.volumes.engine.checkUnused(name, signal);
+  }
+
+  async #complete(poolId: string): Promise<void> {
+    const journal = await readJournal(poolId);
+    if (!journal) return;
+    const open: Exchange[] = [];
+    // The others are done, or the user has removed or restored them since.
+    for (const each of journal.exchanges)
+      if (await exists(clonePath(poolId, each.name))) open.push(each);
+    if (journal.phase === "empty") {
+      for (const each of open) await this.#empty(poolId, each);
+      await writeJournal(poolId, { ...journal, phase: "fill" });
+    }
+    for (const { name } of open) {
+      if (journal.phase === "clone") await run("rm", ["-rf", clonePath(poolId, name)], UNCANCELLED);
+      else await fill(poolId, name);
+    }
+    await writeJournal(poolId, undefined);
+  }
+
+  async #empty(poolId: string, { name, kept }: Exchange): Promise<void> {
+    const [from, to] = [pooledPath(poolId, name), pooledPath(poolId, kept)];
+    const { uid, gid, mode } = await lstat(from);
+    await mkdir(to, { recursive: true });
+    await chown(to, uid, gid);
+    await chmod(to, mode);
+    await writeFileAtomically(join(dirname(to), "labels"), "{}", "open");
+    await this.#deps.markVolume(poolId, kept, true);
+    await this.#deps.volumes.bind(poolId, kept, {}, UNCANCELLED);
+    await moveEntries(from, to);
+  }
+}
+
+async function fill(poolId: string, name: string): Promise<void> {
+  const [from, to] = [clonePath(poolId, name), pooledPath(poolId, name)];
+  await moveEntries(from, to);
+  // The clone is empty by now, so this copies only its owner, mode and extended attributes.
+  await run("cp", ["-aT", from, to], UNCANCELLED);
+  await rmdir(from);
+}
+
+/** A file's name need not be UTF-8. */
+async function moveEntries(from: string, to: string): Promise<void> {
+  for (const entry of await readdir(from, "buffer")) {
+    const pathIn = (directory: string): Buffer =>
+      Buffer.concat([Buffer.from(`${directory}/`), entry]);
+    await rename(pathIn(from), pathIn(to));
+  }
+}
+
+/** Another node may have written the point. */
+async function filesIn(directory: string, name: string): Promise<string> {
+  const path = await ownPath(join(directory, name, "data"));
+  if ((await lstat(path)).isDirectory()) return path;
+  throw refusal(`its point of volume ${name} is damaged`);
+}
+
+async function readJournal(poolId: string): Promise<Journal | undefined> {
+  const text = await readFileIfExists(journalPath(poolId));
+  return text === undefined ? undefined : (JSON.parse(text) as Journal); // Only this node writes it.
+}
+
+/** The work of the previous phase reaches the disk first. */
+async function writeJournal(poolId: string, journal: Journal | undefined): Promise<void> {
+  await syncFileSystem(join(POOL_MOUNTS, poolId), UNCANCELLED);
+  if (journal) await writeFileAtomically(journalPath(poolId), JSON.stringify(journal), "secret");
+  else await rm(journalPath(poolId));
+}
+
+function journalPath(poolId: string): string {
+  return join(POOL_MOUNTS, poolId, "rewind.json");
+}
+
+function clonePath(poolId: string, name: string): string {
+  return join(dirname(pooledPath(poolId, name)), "rewind");
+}

@@ -1,0 +1,162 @@
+// Load: busy
+import test from "ava";
+import { OperationalError } from "../../../../../src/base/errors.ts";
+import { SharedCluster, plain, privileged } from "../../../../manager/access/shared-cluster.ts";
+
+const ROLLBACK = "rollback --data --yes --take-lock";
+
+/** Each run of `migrate` appends its version to the data. */
+async function openShop(more: object = {}): Promise<SharedCluster> {
+  const shop = await SharedCluster.up();
+  for (const { engine } of shop.cluster.machines) {
+    const { onStart } = engine;
+    engine.onStart = (task) => {
+      onStart(task);
+      if (task.serviceAnnotations.name === "shop_migrate")
+        append(
+          shop,
+          task.spec.container!.env.find((each) => each.startsWith("V="))!,
+        );
+    };
+  }
+  write(shop, "1", { more });
+  await shop.must("admin", "up");
+  await shop.cluster.sim.advance(15_000);
+  append(shop, "order");
+  return shop;
+}
+
+function write(shop: SharedCluster, V: string, { code = "0", more = {} } = {}): void {
+  const migrated = { migrate: { condition: "service_completed_successfully" } };
+  const job = { restart: "no", entrypoint: ["sleep", "100", code], depends_on: ["db"] };
+  const services = {
+    db: plain({ volumes: ["db:/db"], "x-skein": { standby: "auto" } }),
+    migrate: plain({ ...job, environment: { V } }),
+    web: plain({ environment: { V }, volumes: ["cache:/cache"], depends_on: migrated }),
+  };
+  shop.write({ ...services, ...more }, { volumes: { db: {}, cache: {} } });
+}
+
+function dataOf({ scene }: SharedCluster): string {
+  return scene.volumesOn(scene.hostOf("shop_db")).get("shop_db")!.data;
+}
+
+function append(shop: SharedCluster, text: string): void {
+  shop.scene.volumesOn(shop.scene.hostOf("shop_db")).write("shop_db", `${dataOf(shop)}${text};`);
+}
+
+test.serial(
+  "rollback --data: it asks, returns release and data, and the next up migrates again",
+  async (t) => {
+    await using shop = await openShop();
+    t.notRegex(await shop.must("admin", "up"), /point/);
+    write(shop, "2");
+    t.regex(await shop.must("admin", "up"), /Took a point of shop_db/);
+
+    const { text } = await shop.run("admin", "rollback --data");
+    t.regex(text, /gives up the writes from .*\n.*left as it is: shop_cache\n.*add --yes/);
+    t.regex((await shop.run("admin", "rollback --data --plan")).text, /gives up the writes/);
+    t.is(dataOf(shop), "V=1;order;V=2;");
+    t.regex(await shop.must("admin", ROLLBACK), /kept as shop_db\.replaced-/);
+
+    t.is(dataOf(shop), "V=1;order;");
+    t.deepEqual(shop.container("shop_web")?.env, ["V=1"]);
+    t.regex(await shop.must("admin", "compose history"), /succeeded +rollback to 1 with data/);
+    t.regex((await shop.run("admin", ROLLBACK)).text, /already rolled back to release 1/);
+    await shop.must("admin", "up migrate");
+    t.is(dataOf(shop), "V=1;order;V=2;");
+    append(shop, "later");
+    await shop.must("admin", `${ROLLBACK} --to 2`);
+    t.is(dataOf(shop), "V=1;order;V=2;");
+  },
+);
+
+test.serial(
+  "rollback --data: after a plain rollback and a failover, it fetches the same release's data",
+  async (t) => {
+    await using shop = await openShop({
+      web: plain({ depends_on: { migrate: { condition: "service_completed_successfully" } } }),
+    });
+    const web = plain({
+      environment: { V: "2" },
+      depends_on: { migrate: { condition: "service_completed_successfully" } },
+    });
+    write(shop, "2", { more: { web } });
+    await shop.must("admin", "up");
+    t.regex(await shop.must("admin", "rollback"), /rollback --data' also returns the data/);
+    await shop.scene.lose(shop.scene.hostOf("shop_db"));
+
+    await shop.must("admin", ROLLBACK);
+
+    t.is(dataOf(shop), "V=1;order;");
+  },
+);
+
+test.serial(
+  "rollback --data: a deployer's failed migrations name it, and do not displace the good point",
+  async (t) => {
+    await using shop = await openShop();
+    for (let version = 2; version < 14; version++) {
+      write(shop, String(version), { code: "1" });
+      t.regex((await shop.run("deployer", "up")).text, /rollback --data' returns to release 1 /);
+      await shop.cluster.sim.advance(10_000);
+    }
+
+    await shop.must("deployer", "rollback --data --yes");
+
+    t.is(dataOf(shop), "V=1;order;");
+  },
+);
+
+test.serial(
+  "rollback --data: a deployer cannot rewind a volume that a privileged service mounts",
+  async (t) => {
+    const more = { agent: privileged({ volumes: ["db:/db:ro"], depends_on: ["db"] }) };
+    await using shop = await openShop(more);
+    write(shop, "2", { more });
+    await shop.must("admin", "up");
+
+    t.regex(
+      (await shop.run("deployer", "rollback --data --yes")).text,
+      /shop_agent uses the data too/,
+    );
+    t.regex((await shop.run("deployer", "volume restore -y shop_db --at 1m")).text, /role admin/);
+    t.is(dataOf(shop), "V=1;order;V=2;");
+  },
+);
+
+test.serial("up: without a point it changes nothing, and --no-point continues", async (t) => {
+  await using shop = await openShop();
+  const { pools } = shop.cluster.machine(shop.scene.hostOf("shop_db")).engine;
+  write(shop, "2");
+
+  pools.isHung = true;
+  t.regex((await shop.run("admin", "up")).text, /cannot take a point[^]*--no-point/);
+  pools.isHung = false;
+  await shop.cluster.sim.advance(60_000);
+
+  t.is(dataOf(shop), "V=1;order;");
+  await shop.must("admin", "up --no-point");
+  t.regex((await shop.run("admin", ROLLBACK)).text, /no point was taken at the end of release 1/);
+});
+
+test.serial("rollback --data: killed before any of its changes, it can be repeated", async (t) => {
+  await using shop = await openShop();
+  write(shop, "2");
+  for (let allowed = 0, isKilled = true; isKilled; allowed++) {
+    await shop.must("admin", "up --take-lock");
+    t.is(dataOf(shop), "V=1;order;V=2;");
+    let changes = 0;
+    const onCall = async (path: string): Promise<void> => {
+      if (/\/(Update\w*|TakePoint|Rewind)$/.test(path) && ++changes > allowed)
+        throw new OperationalError("failedPrecondition", "killed");
+    };
+
+    isKilled = (await shop.run("admin", ROLLBACK, { onCall })).code !== 0;
+    if (isKilled) await shop.must("admin", ROLLBACK);
+
+    t.is(dataOf(shop), "V=1;order;", `after ${allowed} changes`);
+    t.deepEqual(shop.container("shop_web")?.env, ["V=1"]);
+    t.is(shop.scene.hostsOf("shop_web").length, 1);
+  }
+});

@@ -1,0 +1,55 @@
+import test from "ava";
+import { LABELS } from "../../../src/model/labels/table.ts";
+import { runLine } from "../../features/volumes/command-line.ts";
+import { RewindScene } from "./rewind-scene.ts";
+
+test.serial(
+  "rewind: without backups, only the named volume returns, and a failover at once keeps that",
+  async (t) => {
+    const scene = await RewindScene.up();
+    const { home, volumes, cluster } = scene;
+
+    t.regex(
+      await scene.restore("data --at 2001-01-01"),
+      /history of data begins at .*: give a later/,
+    );
+    t.regex(await scene.restore("data --at now"), /backups are off/);
+    t.regex(
+      await scene.restore(`data ${scene.at} --plan`),
+      /point of .*restart of db\n.*also uses wal/,
+    );
+    for (const host of ["w1", "w2", "w3"]) {
+      await scene.restore(`data ${scene.at} --as on-${host} --node ${volumes.idOf(host)}`);
+      t.like(volumes.volumesOn(host).get(`on-${host}`), { data: "good", poolId: undefined });
+    }
+    t.regex(await scene.restore(`data ${scene.at} --as wal`), /volume wal exists/);
+    t.deepEqual(scene.starts, []);
+
+    t.regex(
+      await runLine(cluster, `skein volume restore data ${scene.at}`),
+      /kept as data\.replaced-/,
+    );
+    await volumes.lose(home);
+
+    t.not(scene.home, home);
+    t.is(scene.dataOn(scene.home), "good,bad");
+    t.deepEqual(scene.kept(), ["bad"]);
+  },
+);
+
+test.serial(
+  "rewind: the nearer of a point and a backup is used, also without a standby",
+  async (t) => {
+    const scene = await RewindScene.up(1, { [LABELS.history.key]: "1d" });
+    const { cluster } = scene;
+    await runLine(cluster, "skein backup enable /store --schedule off");
+    await scene.write("saved", 0);
+    await runLine(cluster, "skein backup run");
+    const now = new Date(cluster.sim.wallMs).toISOString();
+
+    t.regex(await scene.restore(`data --at ${now} --as copy`), /copy: backup of/);
+    t.is(scene.volumes.volumesOn(scene.home).get("copy")?.data, "saved");
+    t.regex(await scene.restore(`data wal ${scene.at}`), /data: point of/);
+    t.deepEqual(scene.starts, ["good,good"]);
+  },
+);
