@@ -293,11 +293,10 @@ export class DockerVolumes implements EngineVolumes {
   }
 
   async guard(names: readonly string[], signal: AbortSignal): Promise<void> {
-    const volumes = names.length === 0 ? [] : await this.#list(signal);
-    await this.#guard.set(
-      volumes.map(nameOf).filter((name) => names.includes(name)),
-      signal,
-    );
+    await this.#guard.protect(async () => {
+      const volumes = names.length === 0 ? [] : await this.#list(signal);
+      return volumes.map(nameOf).filter((name) => names.includes(name));
+    }, signal);
     this.#watch.changed();
   }
 
@@ -310,13 +309,7 @@ export class DockerVolumes implements EngineVolumes {
   /** Like `remove`, but the files of a volume in a pool stay. */
   async removeFromEngine(name: string, signal: AbortSignal): Promise<void> {
     await this.#mounts.removeUsers(name, signal);
-    const guarded = await this.#guard.names(signal);
-    if (guarded.includes(name))
-      await this.#guard.set(
-        guarded.filter((each) => each !== name),
-        signal,
-      );
-    await this.#delete(name, signal);
+    await this.#guard.without(name, () => this.#delete(name, signal), signal);
   }
 
   /** Returns the engine's directory of volumes. */

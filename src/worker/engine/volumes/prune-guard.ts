@@ -4,6 +4,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import type { JsonView } from "../json-view.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
+import { SerialQueue } from "../../../system/async/serial-queue.ts";
 
 /** An empty image, so that no registry is needed. The container runs the host's `sh` and `sleep`. */
 const IMAGE = "skein-prune-guard";
@@ -20,6 +21,9 @@ export function isPruneGuard(container: JsonView): boolean {
 export class PruneGuard {
   readonly #http: DockerHttp;
   readonly #owner: string;
+  /** Each change replaces the container, so concurrent ones would mount each other's volumes again. */
+  readonly #changes = new SerialQueue();
+  readonly #removals = new Set<{ readonly name: string }>();
 
   constructor(http: DockerHttp, owner: string) {
     this.#http = http;
@@ -33,8 +37,32 @@ export class PruneGuard {
       .flatMap((mount) => mount.at("Name").text() || []);
   }
 
-  /** The volumes must exist, or the engine creates them. */
-  async set(names: readonly string[], signal: AbortSignal): Promise<void> {
+  /** `list` must return only volumes that exist, or the engine creates them. */
+  protect(list: () => Promise<readonly string[]>, signal: AbortSignal): Promise<void> {
+    return this.#changes.run(async () => {
+      const leaving = [...this.#removals].map(({ name }) => name);
+      const names = (await list()).filter((name) => !leaving.includes(name));
+      await this.#set(names, signal);
+    });
+  }
+
+  /** Leaves the volume unmounted while `remove` runs. */
+  async without(name: string, remove: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    const removal = { name };
+    this.#removals.add(removal);
+    try {
+      await this.#changes.run(async () => {
+        const names = await this.names(signal);
+        const others = names.filter((each) => each !== name);
+        if (others.length < names.length) await this.#set(others, signal);
+      });
+      await remove();
+    } finally {
+      this.#removals.delete(removal);
+    }
+  }
+
+  async #set(names: readonly string[], signal: AbortSignal): Promise<void> {
     if (names.length > 0 && deepEqual(names.toSorted(), (await this.names(signal)).toSorted()))
       return;
     const former = await this.#containers(signal);
