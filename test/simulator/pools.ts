@@ -1,6 +1,7 @@
 // A simulated snapshot is the text of each volume in the pool. A stream is that as JSON, after the name of its base.
 
 import { OperationalError } from "../../src/base/errors.ts";
+import { deepEqual } from "../../src/base/object/deep-equal.ts";
 import { newVolumesOf } from "../../src/features/standby/node/new-volumes.ts";
 import { PoolOrders } from "../../src/features/standby/node/orders.ts";
 import type { Pools, PoolState } from "../../src/features/standby/node/pools.ts";
@@ -130,6 +131,8 @@ export class SimPools {
       },
       repeatSnapshot: (id, snapshot, base, signal) =>
         step(signal, () => void this.#pool(id).snapshots.set(snapshot, this.#snapshot(id, base))),
+      isUnchanged: (id, snapshot, signal) =>
+        request(signal, () => deepEqual(this.#filesIn(id), this.#snapshot(id, snapshot))),
       reserve: (id, _bytes, signal) => step(signal, () => void this.#reserve(id)),
       discard: (id, signal) => step(signal, () => void this.byId.delete(id)),
       takeSnapshot: (id, snapshot, signal) =>
@@ -143,10 +146,10 @@ export class SimPools {
       receive: async (id, snapshot, stream, signal) => {
         let text = "";
         for await (const chunk of stream) text += Buffer.from(chunk).toString();
-        const { base, files } = JSON.parse(text) as { base?: string; files: Files };
+        const { base, files } = JSON.parse(text) as { base?: string; files?: Files };
         await step(signal, () => {
-          if (base !== undefined) this.#snapshot(id, base);
-          this.#pool(id).snapshots.set(snapshot, files);
+          const before = base === undefined ? {} : this.#snapshot(id, base);
+          this.#pool(id).snapshots.set(snapshot, files ?? before);
         });
       },
     };
@@ -219,6 +222,9 @@ export class SimPools {
   ): AsyncGenerator<Uint8Array> {
     this.onSend(base);
     if (base === undefined && this.#pool(id).rot) refuse("btrfs: send ioctl failed");
+    const { snapshots } = this.#pool(id);
+    if (base !== undefined && deepEqual(snapshots.get(base), this.#snapshot(id, snapshot)))
+      return yield Buffer.from(await step(signal, () => JSON.stringify({ base })));
     for (let at = 0; at < CHUNKS; at++) {
       // The padding makes a round count as one with changes.
       const text = await step(signal, () =>

@@ -2263,6 +2263,7 @@ export interface PoolOrder {
   readonly isWhole: boolean;
   readonly isFinal: boolean;
   readonly bytes: number;
+  readonly minBytes: number;
   readonly identities: readonly string[];
   readonly point?: Point | undefined;
   readonly policy?: HistoryPolicy | undefined;
@@ -2286,6 +2287,7 @@ export function makePoolOrder(fields: Partial<PoolOrder> = {}): PoolOrder {
     isWhole: false,
     isFinal: false,
     bytes: 0,
+    minBytes: 0,
     identities: NOTHING,
     nowMs: 0,
     poolIds: NOTHING,

@@ -94,6 +94,14 @@ export const GATES = {
       !!LABELS.history.read(spec?.annotations.labels) &&
       !LABELS.history.read(before?.annotations.labels),
   },
+  poolSize: {
+    // An older home would ignore the size, and its tasks can run nowhere else.
+    feature: FEATURES.leanPools,
+    includesWorkers: true,
+    isAddedBy: (spec, before) =>
+      LABELS.poolSize.isSet(spec?.annotations.labels) &&
+      !LABELS.poolSize.isSet(before?.annotations.labels),
+  },
   autoscaling: {
     feature: FEATURES.autoscaling,
     includesWorkers: false,

@@ -93,6 +93,8 @@ export const FEATURES = {
   silenceAfterFault: sinceLevel(1, "noticing that a faulty or rebooting node is off"),
   taskHealth: sinceLevel(1, "early checks and avoidance of hung replicas"),
   copyMarks: sinceLevel(1, "comparisons and checks of standby copies"),
+  /** Includes the order that confirms an unchanged pool. */
+  leanPools: sinceLevel(1, "sizes of pools"),
   symptoms: sinceLevel(1, "healing of half-broken hosts"),
   history: sinceLevel(1, "history of volumes"),
   directCopies: sinceLevel(1, "direct moves and rounds"),

@@ -7586,6 +7586,10 @@ export function writePoolOrder(w: Writer, m: model.PoolOrder): Writer {
     w.uint32(48);
     rt.writeInt64(w, m.bytes);
   }
+  if (m.minBytes !== 0) {
+    w.uint32(560);
+    rt.writeInt64(w, m.minBytes);
+  }
   for (const item of m.identities) {
     w.uint32(58);
     w.string(item);
@@ -7638,6 +7642,7 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
   let isWhole: model.PoolOrder["isWhole"] = false;
   let isFinal: model.PoolOrder["isFinal"] = false;
   let bytes: model.PoolOrder["bytes"] = 0;
+  let minBytes: model.PoolOrder["minBytes"] = 0;
   let identities: model.PoolOrder["identities"] = rt.NOTHING;
   let point: model.PoolOrder["point"] = undefined;
   let policy: model.PoolOrder["policy"] = undefined;
@@ -7681,6 +7686,11 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
       case 6: {
         rt.checkWire(tag, 0);
         bytes = rt.readUint64(r);
+        break;
+      }
+      case 70: {
+        rt.checkWire(tag, 0);
+        minBytes = rt.readUint64(r);
         break;
       }
       case 7: {
@@ -7746,6 +7756,7 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
     isWhole,
     isFinal,
     bytes,
+    minBytes,
     identities,
     point,
     policy,

@@ -66,6 +66,8 @@ function isOnlyOlder(record: Standby, { home, copy }: Sides): boolean {
   const isKnown = (name: string): boolean =>
     record.names.includes(name) || home.names.includes(name);
   return (
-    latest !== "" && takenMsOf(latest) <= record.copiedMs && (copy?.names ?? []).every(isKnown)
+    latest !== "" &&
+    takenMsOf(latest) <= takenMsOf(record.snapshot) &&
+    (copy?.names ?? []).every(isKnown)
   );
 }

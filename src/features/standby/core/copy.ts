@@ -15,6 +15,8 @@ export interface CopyMark {
   readonly errorCount: number;
   /** True from a promotion until just before the first task starts. */
   readonly isUnused: boolean;
+  /** The size that the user has set for the pool of a home, or 0. */
+  readonly minBytes: number;
 }
 
 export const NO_MARK: CopyMark = {
@@ -24,6 +26,7 @@ export const NO_MARK: CopyMark = {
   damage: "",
   errorCount: 0,
   isUnused: false,
+  minBytes: 0,
 };
 
 export interface CopiedVolume {

@@ -24,6 +24,7 @@ import {
 import { isExcluded } from "./candidates.ts";
 import type { StandbyGroup } from "./groups.ts";
 import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";
+import { takenMsOf } from "./snapshots.ts";
 import { imageObstacle, startObstacle } from "./start-obstacle.ts";
 import { mayWriteOn } from "./write-times.ts";
 import { isAwaitedHome } from "../../../manager/volumes/core/awaited-homes.ts";
@@ -118,7 +119,7 @@ export function predatesMove(view: VolumeView, group: StandbyGroup): boolean {
   const pools = (view.inventoryOf(homeId)?.poolCopies ?? []).filter((pool) =>
     names.some((name) => pool.names.includes(name)),
   );
-  return pools.length > 0 && pools.every(({ copiedMs }) => copiedMs < record.copiedMs);
+  return pools.length > 0 && pools.every(({ copiedMs }) => copiedMs < takenMsOf(record.snapshot));
 }
 
 export function isRebootAnnounced(node: Node | undefined): boolean {

@@ -37,6 +37,8 @@ export class Pacing {
   wasRunningOutdated = false;
   /** Set after the standby has rejected a difference. */
   needsWholeCopy = false;
+  /** True if the latest round found no change. That round also frees the last deleted data on both nodes. */
+  isIdle = false;
   /** Set by the step in progress. */
   hasStoppedServices = false;
   readonly #dueMs = new Map<Step, number>();
@@ -68,7 +70,8 @@ export class Pacing {
 
   copied(startMs: number, bytes: number, isShuttingDown: boolean): void {
     [this.standbyFaults, this.stalls, this.needsWholeCopy] = [0, 0, false];
-    const usualMs = bytes < IDLE_BYTES ? IDLE_ROUND_MS : ROUND_MS;
+    this.isIdle = bytes < IDLE_BYTES;
+    const usualMs = this.isIdle ? IDLE_ROUND_MS : ROUND_MS;
     this.#dueMs.set("copy", startMs + (isShuttingDown ? LAST_ROUND_MS : usualMs));
     this.#dueMs.set("measure", startMs + MEASURE_MS);
   }

@@ -136,6 +136,8 @@ export async function openCopy(
   const { isLost, snapshot } = replies[0]?.pool ?? noFacts(node);
   if (isLost) return giveUpCopy(call, group, displayName(node));
   await untilListed(call, node, group.names, "usable", replies);
+  // The record also knows for how long the home stayed unchanged after that snapshot.
+  if (snapshot === record.snapshot) return record;
   const takenMs = isSnapshotName(snapshot) ? takenMsOf(snapshot) : Infinity;
   return takenMs <= call.clock.wallMs() ? { snapshot, copiedMs: takenMs } : record;
 }

@@ -68,17 +68,18 @@ export async function copyToSuccessor(
   });
 }
 
-function recordCopy(
+export function recordCopy(
   tx: WriteTx,
   { clock }: CommandCall,
   group: StandbyGroup,
   id: string,
-  { snapshot, names, spaceWarning }: Transfer,
+  { snapshot, names, spaceWarning }: Pick<Transfer, "snapshot" | "names" | "spaceWarning">,
+  copiedMs = takenMsOf(snapshot),
 ): void {
   changeRecord(tx, id, {
     snapshot,
     names: unchanged(tx, group, names),
-    copiedMs: takenMsOf(snapshot),
+    copiedMs,
     seenMs: Math.floor(clock.wallMs()),
     spaceWarning,
     conflict: "",

@@ -8,6 +8,7 @@ import {
   type PoolOrder,
   type Standby,
 } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { OrderRequest } from "../../volumes/manager/order-relay.ts";
@@ -36,6 +37,17 @@ export function poolOrder(
   return { action: `pool-${action}`, names, pool: makePoolOrder(pool) };
 }
 
+/** Returns the ID of the home's pool, and the size that its services have set. */
+export function homePool({ poolId, services }: StandbyGroup): Pick<PoolOrder, "id" | "minBytes"> {
+  const sizes = services.map(({ spec }) => LABELS.poolSize.read(spec.annotations.labels) ?? 0);
+  return { id: poolId, minBytes: Math.max(0, ...sizes) };
+}
+
+export function spaceWarningOf(home: PoolFacts, copy: PoolFacts, standby: Node): string {
+  const { spaceWarning } = copy;
+  return home.spaceWarning || (spaceWarning && `on ${displayName(standby)}, ${spaceWarning}`);
+}
+
 export function homeNodeOf({ store }: CommandCall, { homeId }: StandbyGroup): Node {
   return store.view((tx) => tx.nodes.get(homeId) ?? notFound("node", homeId));
 }
@@ -47,11 +59,7 @@ export function standbyOf({ store }: CommandCall, { record }: StandbyGroup): Sta
 
 export async function measurePool(call: CommandCall, group: StandbyGroup): Promise<PoolFacts> {
   const home = homeNodeOf(call, group);
-  const [reply] = await call.relay.call(
-    home,
-    poolOrder("measure", { id: group.poolId }),
-    call.signal,
-  );
+  const [reply] = await call.relay.call(home, poolOrder("measure", homePool(group)), call.signal);
   return reply?.pool ?? noFacts(home);
 }
 

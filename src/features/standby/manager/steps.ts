@@ -5,6 +5,7 @@ import { isEvacuated } from "../../../model/node/findings.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import type { Step } from "../core/next-step.ts";
 import { chooseStandby } from "./choose.ts";
+import { confirmCopy } from "./idle-round.ts";
 import { fetchLastWrites } from "./last-round.ts";
 import type { Pacing } from "./pacing.ts";
 import { failOver, type Objection } from "./promote.ts";
@@ -78,11 +79,9 @@ async function copy(call: StepCall, group: StandbyGroup): Promise<void> {
   };
   // A standby that is only slow, and that no node can replace, must finish in the end.
   const stallMs = backoffMs(STALLS, pacing.stalls + 1);
-  const bytes = await copyOnce(call, group, {
-    isWhole: pacing.needsWholeCopy,
-    stallMs,
-    onStandbyFault,
-  });
+  const options = { isWhole: pacing.needsWholeCopy, stallMs, onStandbyFault };
+  const isCurrent = pacing.isIdle && (await confirmCopy(call, group, options));
+  const bytes = isCurrent ? 0 : await copyOnce(call, group, options);
   pacing.copied(startMs, bytes, isShutDown(homeNodeOf(call, group)));
 }
 

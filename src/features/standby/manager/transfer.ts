@@ -16,7 +16,14 @@ import { nextSnapshot } from "../core/snapshots.ts";
 import { withoutConflict } from "./compare.ts";
 import { changeRecord } from "./records.ts";
 import { flushMs, STALL_MS, unlessStalled, type Allow } from "./stall.ts";
-import { homeNodeOf, noFacts, poolOrder, type StandbyTarget } from "./standby-call.ts";
+import {
+  homeNodeOf,
+  homePool,
+  noFacts,
+  poolOrder,
+  spaceWarningOf,
+  type StandbyTarget,
+} from "./standby-call.ts";
 import { bytesOf, planLink, type LinkPlan } from "../../volumes/manager/plan-link.ts";
 
 /** A smaller round is not worth a TLS handshake. */
@@ -86,7 +93,16 @@ async function withStream<T>(
   // The home keeps its base, so that the present standby can continue if a successor fails.
   const { id = "", snapshot: base = "", homeCheck } = group.record ?? {};
   const { controller, release } = childController(call.signal);
-  const pool = { snapshot, base, id: group.poolId, isWhole, isFinal, isRepeat, identities, point };
+  const pool = {
+    snapshot,
+    base,
+    ...homePool(group),
+    isWhole,
+    isFinal,
+    isRepeat,
+    identities,
+    point,
+  };
   // A failing home has no time to try a link.
   const links = isLast ? {} : planLink(call, home, node, RELAYED_BYTES);
   const order = { ...poolOrder("send", pool, names), ...links.source };
@@ -115,7 +131,7 @@ async function relay(
   { snapshot, names, facts, links, replies }: Stream,
   { stallMs = STALL_MS, onBytes, onStandbyFault }: RoundOptions,
 ): Promise<Transfer> {
-  const { isWhole, history, usedBytes, spaceWarning } = facts;
+  const { isWhole, history, usedBytes } = facts;
   let bytes = 0;
   let homeError: unknown;
   const limitMs = (): number => stallMs + flushMs(bytes);
@@ -146,6 +162,7 @@ async function relay(
     if (error !== homeError) onStandbyFault?.(error);
     throw error;
   });
-  const { isLost } = reply?.pool ?? noFacts(node);
+  const copy = reply?.pool ?? noFacts(node);
+  const [{ isLost }, spaceWarning] = [copy, spaceWarningOf(facts, copy, node)];
   return { snapshot, names, spaceWarning, isLost, bytes };
 }

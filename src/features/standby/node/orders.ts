@@ -8,10 +8,10 @@ import type { Clock } from "../../../system/clock.ts";
 import { identify, type OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
 import { historyOf } from "../core/history.ts";
 import { isSnapshotName, snapshotToPromote } from "../core/snapshots.ts";
-import { LOST, existing, refuse, type PoolCall, type Replies } from "./pool-call.ts";
+import { LOST, existing, existingHome, refuse, type PoolCall, type Replies } from "./pool-call.ts";
 import type { Pools } from "./pools.ts";
 import { relocateVolumes } from "./relocate-order.ts";
-import { describe, receive, send } from "./round-orders.ts";
+import { confirm, describe, receive, send } from "./round-orders.ts";
 import { isPointId } from "../core/points.ts";
 import { capturePoints, keepPoints } from "./point-orders.ts";
 import { readPoint, rewind } from "./rewind-orders.ts";
@@ -30,7 +30,7 @@ export class PoolOrders {
     { readonly controller: AbortController; readonly ended: Promise<unknown> }
   >();
   #orderCount = 0;
-  /** The number of each pool's latest order, if that has sent a snapshot. */
+  /** For each pool that takes rounds, the number of the latest order that has sent a snapshot. */
   readonly #sent = new Map<string, number>();
 
   constructor(host: Pools, clock: Clock) {
@@ -71,6 +71,7 @@ export class PoolOrders {
       yield* replies;
       signal.throwIfAborted();
       if (call.order.action === "pool-send") this.#sent.set(key, number);
+      else if (call.order.action === "pool-confirm") this.#sent.set(key, this.#sent.get(key) ?? 0);
       else this.#sent.delete(key);
     } finally {
       await close();
@@ -89,7 +90,7 @@ async function* repliesTo(call: PoolCall): Replies {
   const { host, pool, order, signal } = call;
   switch (order.action) {
     case "pool-measure": {
-      const { usedBytes, spaceWarning } = await existing(call);
+      const { usedBytes, spaceWarning } = await existingHome(call);
       return yield { pool: makePoolFacts({ usedBytes, spaceWarning }) };
     }
     case "pool-describe":
@@ -113,6 +114,8 @@ async function* repliesTo(call: PoolCall): Replies {
       return host.reserve(pool.id, pool.bytes, signal);
     case "pool-send":
       return yield* send(call);
+    case "pool-confirm":
+      return yield* confirm(call);
     case "pool-receive":
       return yield* receive(call);
     case "pool-vacate":

@@ -21,6 +21,14 @@ export async function existing({ host, pool, signal }: PoolCall): Promise<PoolSt
   );
 }
 
+/** Like `existing`, and records the size that the order sets. */
+export async function existingHome(call: PoolCall): Promise<PoolState> {
+  const [state, { id, minBytes }] = [await existing(call), call.pool];
+  if (state.mark.minBytes === minBytes) return state;
+  await call.host.changeMark(id, { minBytes }, call.signal);
+  return existing(call);
+}
+
 export function refuse(message: string): never {
   throw new OperationalError("failedPrecondition", message);
 }

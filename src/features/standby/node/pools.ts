@@ -11,7 +11,7 @@ export interface PoolState extends PoolContents {
   /** True if a read has failed since the latest check. */
   readonly hasNewErrors: boolean;
   readonly usedBytes: number;
-  /** Why the pool cannot grow, if it is nearly full. Otherwise "". */
+  /** Why the pool lacks room, or would after a promotion. Otherwise "". */
   readonly spaceWarning: string;
 }
 
@@ -30,6 +30,8 @@ export interface Pools {
   discard(id: string, signal: AbortSignal): Promise<void>;
   /** Takes a snapshot of all volumes in the pool, at one instant. */
   takeSnapshot(id: string, snapshot: string, signal: AbortSignal): Promise<void>;
+  /** True only if the volumes have no write that the snapshot lacks. */
+  isUnchanged(id: string, snapshot: string, signal: AbortSignal): Promise<boolean>;
   /** Takes a snapshot with the same files as `base`. */
   repeatSnapshot(id: string, snapshot: string, base: string, signal: AbortSignal): Promise<void>;
   /** Also writes this node's cluster into the mark. */

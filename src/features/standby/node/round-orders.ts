@@ -4,7 +4,7 @@ import { archiveIn, checkSource, partOf } from "../../../worker/agent/volumes/ca
 import { isTemporary } from "../../../worker/engine/engine.ts";
 import { extended, historyOf, includes } from "../core/history.ts";
 import { canReceive, keptOnStandby, newestOf } from "../core/snapshots.ts";
-import { LOST, existing, refuse, type PoolCall, type Replies } from "./pool-call.ts";
+import { LOST, existingHome, refuse, type PoolCall, type Replies } from "./pool-call.ts";
 import type { PoolState } from "./pools.ts";
 
 /** A round waits no longer for the engine. */
@@ -21,10 +21,24 @@ export async function* describe({ host, pool, order, volumes, signal }: PoolCall
   }
   const state = await host.inspect(pool.id, signal);
   if (!state) return yield LOST;
-  const { mark, snapshots, names, hasVolumes } = state;
+  const { mark, snapshots, names, hasVolumes, spaceWarning } = state;
   const history = hasVolumes ? historyOf(mark.history, snapshots) : [];
-  const { isUnused } = mark;
-  yield { pool: makePoolFacts({ history, names, isUnused, snapshot: newestOf(snapshots) ?? "" }) };
+  const [{ isUnused }, snapshot] = [mark, newestOf(snapshots) ?? ""];
+  yield { pool: makePoolFacts({ history, names, isUnused, snapshot, spaceWarning }) };
+}
+
+/** Replies with the order's base if the volumes have not changed since that snapshot. */
+export async function* confirm(call: PoolCall): Replies {
+  const { host, pool, signal } = call;
+  const state = await existingHome(call);
+  const { snapshots, hasNewErrors, spaceWarning } = state;
+  await checkVolumes(call, state);
+  // Only a round reports failed reads.
+  const isCurrent =
+    !hasNewErrors &&
+    snapshots.includes(pool.base) &&
+    (await host.isUnchanged(pool.id, pool.base, signal));
+  yield { pool: makePoolFacts({ snapshot: isCurrent ? pool.base : "", spaceWarning }) };
 }
 
 /** Replies with the pool's facts, and then with the stream of a new snapshot. */
@@ -33,7 +47,7 @@ export async function* send(call: PoolCall): Replies {
   const checkStopped = async (): Promise<void> => {
     for (const name of pool.isFinal ? order.names : []) await volumes.checkUnused(name, signal);
   };
-  const state = await existing(call);
+  const state = await existingHome(call);
   const { mark, snapshots, usedBytes, spaceWarning, hasNewErrors } = state;
   await checkVolumes(call, state);
   const before = historyOf(mark.history, snapshots);
@@ -66,10 +80,11 @@ export async function* receive({ host, pool, input, signal }: PoolCall): Replies
   await host.keepSnapshots(pool.id, kept, signal);
   // The present copy stays until the new one is complete.
   const keptBytes = pool.isWhole && kept.length > 0 ? state.usedBytes : 0;
-  await host.reserve(pool.id, keptBytes + pool.bytes, signal);
+  // The pool grows with a difference. The home's usage includes history that this node need not keep.
+  await host.reserve(pool.id, pool.isWhole ? keptBytes + pool.bytes : 0, signal);
   await host.changeMark(pool.id, {}, signal);
   await host.receive(pool.id, pool.snapshot, archiveIn(input()[Symbol.asyncIterator]()), signal);
-  yield { pool: makePoolFacts() };
+  yield { pool: makePoolFacts({ spaceWarning: state.spaceWarning }) };
 }
 
 /** Containers can outlive their engine and keep writing. Without an engine, the pool's own facts suffice. */

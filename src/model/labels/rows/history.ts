@@ -1,5 +1,5 @@
 import { err, ok } from "../../../base/result.ts";
-import { SIZE } from "../schema/container-types.ts";
+import { sizeBetween } from "../schema/container-types.ts";
 import { label } from "../schema/label.ts";
 import type { ValueType } from "../schema/value-types.ts";
 
@@ -19,15 +19,6 @@ const PERIOD: ValueType<number> = {
   },
   format: (ms) => (ms === 0 ? "off" : ms % DAY_MS === 0 ? `${ms / DAY_MS}d` : `${ms / HOUR_MS}h`),
   normalize: (text) => (/^(?:false|0[hd]?)$/i.test(text) ? "off" : text.toLowerCase()),
-};
-
-const BUDGET: ValueType<number> = {
-  ...SIZE,
-  parse: (text) => {
-    const bytes = SIZE.parse(text);
-    const isValid = bytes.ok && bytes.value >= 2 ** 28 && bytes.value <= 2 ** 46;
-    return isValid ? bytes : err("it must be a size from 256m to 64t, such as 20g");
-  },
 };
 
 /** The rows of `LABELS` for the points that pools keep. */
@@ -53,7 +44,7 @@ export const HISTORY_LABELS = {
   historySize: label({
     key: "skein.history.size",
     scopes: ["service"],
-    type: BUDGET,
+    type: sizeBetween("256m", "64t"),
     description:
       "Space that the history may take on each node, from 256m to 64t; without it, the size of the data, and at least 2 GiB",
     setting: {

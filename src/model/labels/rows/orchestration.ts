@@ -1,5 +1,5 @@
 import { DEFAULT_PATIENCE_MS } from "../../node/timers.ts";
-import { SWITCH } from "../schema/container-types.ts";
+import { SWITCH, sizeBetween } from "../schema/container-types.ts";
 import { label } from "../schema/label.ts";
 import { choice, durationMs } from "../schema/value-types.ts";
 import { countUpTo } from "../schema/count-type.ts";
@@ -171,6 +171,24 @@ export const ORCHESTRATION_LABELS = {
         flag: "standby",
         composeKey: "standby",
         example: ["auto", "Let a database survive the loss of its host"],
+      },
+    },
+  }),
+  poolSize: label({
+    key: "skein.pool-size",
+    scopes: ["service"],
+    type: sizeBetween("1g", "15t"),
+    description:
+      "With a standby or history, reserve at least this much space for the volumes on their home, from 1g to 15t",
+    setting: {
+      title: "Pool size",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: { feature: "leanPools", onlyManagers: true },
+      option: {
+        flag: "pool-size",
+        composeKey: "pool_size",
+        example: ["20g", "Make room for a database that allocates large files at once"],
       },
     },
   }),

@@ -27,6 +27,20 @@ export const SIZE: ValueType<number> = {
   format: (bytes) => (bytes % 2 ** 20 === 0 ? `${bytes / 2 ** 20}MiB` : `${bytes}B`),
 };
 
+export function sizeBetween(min: string, max: string): ValueType<number> {
+  const bytesOf = (text: string): number => {
+    const bytes = parseBytes(text);
+    return bytes.ok ? bytes.value : NaN;
+  };
+  return {
+    ...SIZE,
+    parse: (text) =>
+      bytesOf(text) >= bytesOf(min) && bytesOf(text) <= bytesOf(max)
+        ? ok(bytesOf(text))
+        : err(`it must be a size from ${min} to ${max}, such as 20g`),
+  };
+}
+
 export const NAME: ValueType<string> = {
   name: "string",
   parse: (text) =>

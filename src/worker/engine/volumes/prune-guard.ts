@@ -43,7 +43,7 @@ export class PruneGuard {
       const leaving = [...this.#removals].map(({ name }) => name);
       const names = (await list()).filter((name) => !leaving.includes(name));
       await this.#set(names, signal);
-    });
+    }, signal);
   }
 
   /** Leaves the volume unmounted while `remove` runs. */
@@ -55,7 +55,7 @@ export class PruneGuard {
         const names = await this.names(signal);
         const others = names.filter((each) => each !== name);
         if (others.length < names.length) await this.#set(others, signal);
-      });
+      }, signal);
       await remove();
     } finally {
       this.#removals.delete(removal);

@@ -1,17 +1,19 @@
 import { dirname, join } from "node:path";
-import { OperationalError, errnoOf, messageOf } from "../../../../base/errors.ts";
-import { bytesText } from "../../../../model/board/text.ts";
+import { OperationalError, errnoOf } from "../../../../base/errors.ts";
 import { pooledPath } from "../../../../model/task/pools.ts";
 import { childController } from "../../../../system/async/deadline.ts";
+import type { Clock } from "../../../../system/clock.ts";
 import type { DirectoryTarget } from "../../../../worker/engine/engine.ts";
 import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
 import { labelsOf, poolOf } from "../../../../worker/engine/volumes/volume-fields.ts";
-import { isCritical, isLow, type Space } from "../../core/space.ts";
+import { isCritical } from "../../core/space.ts";
 import type { Pools, PoolState } from "../pools.ts";
 import { adopt, type AdoptionDeps } from "./adoption.ts";
 import { PoolFile } from "./pool-file.ts";
 import type { PooledVolumes } from "./pooled-volumes.ts";
 import { run } from "./programs.ts";
+import { Room } from "./room.ts";
+import { isUnchanged } from "./unchanged.ts";
 import { Subvolumes, entriesOf } from "./subvolumes.ts";
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
 import { SerialQueue } from "../../../../system/async/serial-queue.ts";
@@ -25,6 +27,7 @@ import { BtrfsRewinds } from "./rewinds.ts";
 
 interface Pool {
   readonly file: PoolFile;
+  readonly room: Room;
   readonly subvolumes: Subvolumes;
   readonly markWrites: SerialQueue;
   readonly pointWrites: SerialQueue;
@@ -42,10 +45,12 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   /** The pools in which this daemon has left a journal. */
   readonly unfinishedIds = new Set<string>();
   readonly #root: string;
+  readonly #clock: Clock;
   readonly #clusterId: string;
   readonly #pools = new Map<string, Pool>();
 
-  constructor(volumesRoot: string, volumes: PooledVolumes, clusterId = "") {
+  constructor(volumesRoot: string, volumes: PooledVolumes, clock: Clock, clusterId = "") {
+    this.#clock = clock;
     this.#clusterId = clusterId;
     this.#root = volumesRoot;
     this.volumes = volumes;
@@ -60,9 +65,11 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     const known = this.#pools.get(id);
     if (known) return known;
     const file = new PoolFile(this.#root, id);
+    const subvolumes = new Subvolumes(file.mountPoint);
     const pool = {
       file,
-      subvolumes: new Subvolumes(file.mountPoint),
+      room: new Room(file, subvolumes.live, this.#clock),
+      subvolumes,
       markWrites: new SerialQueue(),
       pointWrites: new SerialQueue(),
       undeleted: new Set<string>(),
@@ -72,15 +79,14 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   }
 
   async inspect(id: string): Promise<PoolState | undefined> {
-    const { file, subvolumes } = this.pool(id);
-    const space = (await file.mount()) && (await file.space());
-    if (!space) return undefined;
-    const spaceWarning = await this.makeRoom(id, space);
+    const { file, room, subvolumes } = this.pool(id);
+    if (!(await file.mount()) || !(await file.space())) return undefined;
+    const spaceWarning = await room.warning();
     const [snapshots, hasVolumes] = [await subvolumes.complete(), await exists(subvolumes.live)];
     const mark = await readCopyMark(file.mountPoint);
     const names = (await readCopy(file)).volumes.map(({ name }) => name);
     const hasNewErrors = mark.damage === "" && (await errorCountOf(file)) > mark.errorCount;
-    const usedBytes = space.sizeBytes - space.freeBytes;
+    const usedBytes = await room.usedBytes();
     return { snapshots, hasVolumes, mark, names, hasNewErrors, usedBytes, spaceWarning };
   }
 
@@ -124,19 +130,6 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     return damage;
   }
 
-  /** Grows a pool that is low on space. Returns a warning if it stays so, or "". */
-  async makeRoom(id: string, space: Space): Promise<string> {
-    const { file } = this.pool(id);
-    if (!isLow(space)) return "";
-    const failure = await file
-      .reserve(space.sizeBytes - space.freeBytes)
-      .then(() => undefined, messageOf);
-    const grown = await file.space();
-    if (!grown || !isLow(grown)) return "";
-    const cause = failure ?? `its disk is nearly full: free some space in ${this.#root}`;
-    return `its pool has ${bytesText(grown.freeBytes)} left and cannot grow, because ${cause}`;
-  }
-
   /** Gives the space of the snapshots to the services. The next round then sends all data again. */
   async dropSnapshots(id: string, signal: AbortSignal): Promise<void> {
     const { file, subvolumes, sending } = this.pool(id);
@@ -151,13 +144,18 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     await run("btrfs", ["filesystem", "sync", file.mountPoint], signal);
   }
 
-  async reserve(id: string, dataBytes: number): Promise<void> {
-    const { file } = this.pool(id);
-    const { sizeBytes = 0 } = (await file.space()) ?? {};
-    if (isLow({ sizeBytes, freeBytes: sizeBytes - dataBytes })) await file.reserve(dataBytes);
+  reserve(id: string, dataBytes: number): Promise<void> {
+    return this.pool(id).room.reserve(dataBytes);
+  }
+
+  /** Gives a home its room, and at least this size. */
+  async growTo(id: string, minBytes: number): Promise<void> {
+    await this.#writeMark(id, (mark) => ({ minBytes: Math.max(mark.minBytes, minBytes) }));
+    await this.pool(id).room.ensure();
   }
 
   async discard(id: string): Promise<void> {
+    await this.pool(id).room.stopShrinking();
     await this.pool(id).file.discard();
     this.#pools.delete(id);
     this.points.forget(id);
@@ -168,6 +166,10 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     const space = await file.space();
     if (space && isCritical(space)) throw noRoom();
     await this.rewinds.whileSettled(id, () => subvolumes.take(snapshot, signal));
+  }
+
+  isUnchanged(id: string, snapshot: string, signal: AbortSignal): Promise<boolean> {
+    return isUnchanged(this.pool(id).file, snapshot, signal);
   }
 
   repeatSnapshot(id: string, snapshot: string, base: string, signal: AbortSignal): Promise<void> {
@@ -200,7 +202,8 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     stream: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<void> {
-    return this.pool(id).subvolumes.receive(snapshot, stream, signal);
+    const { room, subvolumes } = this.pool(id);
+    return subvolumes.receive(snapshot, room.aheadOf(stream), signal);
   }
 
   async promote(
@@ -211,6 +214,8 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   ): Promise<void> {
     const { subvolumes } = this.pool(id);
     await subvolumes.createLive(snapshot, signal);
+    // On a full disk, the services start with the room of a standby.
+    await this.pool(id).room.ensure();
     for (const name of names) await this.volumes.bindReceived(id, name, signal);
     // The former home keeps the other files of its pool, such as those that a restore has replaced.
     const bound = await this.volumes.namesIn(id, signal);
@@ -259,6 +264,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     await this.pool(id).subvolumes.createLive(undefined, signal);
     await this.changeMark(id, {});
     await this.markVolume(id, name, false);
+    await this.pool(id).room.ensure();
     return { path: await this.volumes.makeDirectory(id, name, labelsOf(volume)), replace: false };
   }
 

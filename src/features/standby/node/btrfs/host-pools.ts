@@ -2,6 +2,7 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { OperationalError, messageOf } from "../../../../base/errors.ts";
 import type { Task, VolumeReply } from "../../../../model/generated/types.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
 import { namedVolumesOf } from "../../../../model/task/named-volumes.ts";
 import { POOL_FILE_PREFIX, isPoolId } from "../../../../model/task/pools.ts";
 import { SerialQueue } from "../../../../system/async/serial-queue.ts";
@@ -15,13 +16,14 @@ import { syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
 import type { DockerVolumes } from "../../../../worker/engine/volumes/docker-volumes.ts";
 import { poolOf } from "../../../../worker/engine/volumes/volume-fields.ts";
 import type { InstantCopy, VolumePools } from "../../../../worker/engine/volumes/volume-pools.ts";
-import { isCritical } from "../../core/space.ts";
+import { isCritical, isScarce, type Space } from "../../core/space.ts";
 import { newVolumesOf, type NewVolumes } from "../new-volumes.ts";
 import { PoolOrders } from "../orders.ts";
 import { completeAdoption, readJournal } from "./adoption.ts";
 import { BtrfsPools } from "./btrfs-pools.ts";
 import { PooledVolumes } from "./pooled-volumes.ts";
 import type { PoolCopies } from "../../../../worker/agent/volumes/copy-reader.ts";
+import { resizePools } from "./resize-pools.ts";
 import { LocalCopies } from "./local-copies.ts";
 
 /** No event reports that a file system fills up. */
@@ -51,14 +53,19 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
     this.#pools = new BtrfsPools(
       deps.root,
       new PooledVolumes(deps.http, deps.volumes),
+      deps.clock,
       deps.clusterId,
     );
     this.#orders = new PoolOrders(this.#pools, deps.clock);
     this.local = new LocalCopies(deps.root, this.#pools);
   }
 
-  /** Grows the pools ahead of need, and deletes the snapshots of finished backups, until `signal` aborts. */
+  /** Keeps room in the pools, and deletes the snapshots of finished backups, until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
+    await Promise.all([resizePools(this.#pools, this.#deps, signal), this.#keepAll(signal)]);
+  }
+
+  async #keepAll(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#deps;
     const warning = new RepeatedWarning(log, "a pool of volumes needs attention");
     while (!signal.aborted) {
@@ -89,6 +96,7 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
       for (const name of names) await this.#mountFor(name, signal);
       const wanted = await newVolumesOf(this.#deps.volumes, task, signal);
       if (wanted) await this.#create(wanted, signal);
+      await this.#makeRoomFor(task, names, signal);
     });
   }
 
@@ -177,6 +185,17 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
     await this.#pools.rewinds.settleVolume(poolOf(volume), name);
   }
 
+  /** A program may allocate its files as it starts, before the leader's next order sets the size. */
+  async #makeRoomFor(task: Task, names: readonly string[], signal: AbortSignal): Promise<void> {
+    const minBytes = LABELS.poolSize.read(task.serviceAnnotations.labels) ?? 0;
+    for (const name of names) {
+      const volume = await this.#pools.volumes.find(name, signal);
+      if (!volume || poolOf(volume) === "") continue;
+      // A full pool must not keep its services from starting. The next round reports it.
+      await this.#pools.growTo(poolOf(volume), minBytes).catch(() => undefined);
+    }
+  }
+
   /** After a failure the engine creates plain volumes. The leader then tries to move them, and reports why it cannot. */
   async #create({ poolId, labelsByName }: NewVolumes, signal: AbortSignal): Promise<void> {
     try {
@@ -199,13 +218,15 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
     const { file, subvolumes } = this.#pools.pool(id);
     const space = await file.space();
     if (!space) return "";
-    const warning = await this.#pools.makeRoom(id, space);
+    const warning = await this.#pools.pool(id).room.ensure();
     const finished: string[] = [];
     for (const staging of await subvolumes.backups())
       if (!(await exists(join(this.#deps.root, staging)))) finished.push(staging);
     if (finished.length > 0) await subvolumes.deleteBackups(finished, signal);
-    if (warning !== "" && isCritical((await file.space()) ?? space))
-      await this.#pools.dropSnapshots(id, signal);
+    const left = async (): Promise<Space> => (await file.usage()) ?? space;
+    while (warning !== "" && isScarce(await left()))
+      if (!(await this.#pools.points.thin(id, signal))) break;
+    if (warning !== "" && isCritical(await left())) await this.#pools.dropSnapshots(id, signal);
     return warning && `${file.path} is low on space, and cannot grow`;
   }
 }

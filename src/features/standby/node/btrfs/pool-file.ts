@@ -7,6 +7,7 @@ import {
   rmdir,
   stat,
   statfs,
+  truncate,
   writeFile,
 } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -17,9 +18,12 @@ import { SerialQueue } from "../../../../system/async/serial-queue.ts";
 import { syncDirectory } from "../../../../system/real/files.ts";
 import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
 import { runToEnd } from "../../../../worker/engine/volumes/programs.ts";
-import { leastSizeFor, plannedSize, type Space } from "../../core/space.ts";
+import { HOME, leastSizeFor, plannedSize, type Demand, type Space } from "../../core/space.ts";
+import type { Usage } from "../../core/write-trend.ts";
+import { countersOf, usageOf } from "./devices.ts";
 import { run } from "./programs.ts";
 import { checkReserved, extend, fillHoles, hostSpaceOf, turnOffDiscards } from "./reservation.ts";
+import { shrinkFileSystem } from "./shrink.ts";
 
 const BTRFS_MAGIC = 0x9123683e;
 /** Half-done steps would leave a device attached, or a file that is larger than its file system. */
@@ -32,6 +36,7 @@ export class PoolFile {
   readonly #changes = new SerialQueue();
   /** False until this daemon has checked the reservation. */
   #isChecked = false;
+  #counters: string | undefined;
 
   /** The engine takes only directories in `volumesRoot` for volumes. */
   constructor(volumesRoot: string, id: string) {
@@ -46,6 +51,18 @@ export class PoolFile {
     });
     if (stats?.type !== BTRFS_MAGIC) return undefined;
     return { sizeBytes: stats.blocks * stats.bsize, freeBytes: stats.bavail * stats.bsize };
+  }
+
+  /** Returns undefined unless it is mounted. */
+  async usage(): Promise<Usage | undefined> {
+    const space = await this.space();
+    this.#counters = space && (this.#counters ?? (await countersOf(this.mountPoint)));
+    if (!space) return undefined;
+    return this.#counters ? usageOf(space, this.#counters) : { ...space, unassignedBytes: 0 };
+  }
+
+  async bytes(): Promise<number> {
+    return (await stat(this.path)).size;
   }
 
   /** Btrfs turns read-only after a failed write. */
@@ -63,18 +80,28 @@ export class PoolFile {
   }
 
   /** Creates the pool, or grows it as far as the host allows. Throws if that is too small for the data. */
-  reserve(dataBytes: number): Promise<void> {
+  reserve(dataBytes: number, demand = HOME): Promise<void> {
+    return this.#changes.run(async () => this.#reserve(dataBytes, demand, !(await this.#mount())));
+  }
+
+  /** Like `reserve`, but a pool that was just discarded is not created again. */
+  grow(dataBytes: number, demand: Demand): Promise<void> {
     return this.#changes.run(async () => {
-      const isNew = !(await this.#mount());
-      const fileBytes = isNew ? 0 : (await stat(this.path)).size;
-      const bytes = plannedSize(fileBytes, dataBytes, await hostSpaceOf(this.path));
-      const isEnough = bytes >= leastSizeFor(dataBytes);
-      if (isNew && isEnough) await this.#create(bytes);
-      else if (bytes > ((await this.space())?.sizeBytes ?? Infinity)) await this.#grow(bytes);
-      if (!isEnough)
-        throw refusal(
-          `its disk has no room for a pool of ${bytesText(leastSizeFor(dataBytes))}: free some space in ${dirname(this.path)}`,
-        );
+      if (await this.space()) await this.#reserve(dataBytes, demand, false);
+    });
+  }
+
+  /** Returns false if the file is no smaller than before. */
+  shrinkTowards(bytes: number, signal: AbortSignal): Promise<boolean> {
+    const measure = async (): Promise<Usage> =>
+      (await this.usage()) ?? Promise.reject(refusal(`${this.path} is not mounted`));
+    return this.#changes.run(async () => {
+      const sizeBytes = await shrinkFileSystem(this.mountPoint, bytes, measure, signal);
+      if ((await this.isReadOnly()) || sizeBytes >= (await this.bytes())) return false;
+      await truncate(this.path, sizeBytes);
+      await run("losetup", ["--set-capacity", await this.#device()], UNCANCELLED);
+      await this.#repairReservation();
+      return true;
     });
   }
 
@@ -84,6 +111,18 @@ export class PoolFile {
       await rmdir(this.mountPoint).catch(() => undefined);
       await rm(this.path, { force: true });
     });
+  }
+
+  async #reserve(dataBytes: number, demand: Demand, isNew: boolean): Promise<void> {
+    const fileBytes = isNew ? 0 : await this.bytes();
+    const bytes = plannedSize(fileBytes, dataBytes, await hostSpaceOf(this.path), demand);
+    const isEnough = bytes >= leastSizeFor(dataBytes);
+    if (isNew && isEnough) await this.#create(bytes);
+    else if (bytes > ((await this.space())?.sizeBytes ?? Infinity)) await this.#grow(bytes);
+    if (!isEnough)
+      throw refusal(
+        `its disk has no room for a pool of ${bytesText(leastSizeFor(dataBytes))}: free some space in ${dirname(this.path)}`,
+      );
   }
 
   async #create(bytes: number): Promise<void> {
@@ -115,6 +154,7 @@ export class PoolFile {
   async #mount(): Promise<boolean> {
     if (!(await this.space())) {
       if (!(await exists(this.path))) return false;
+      this.#counters = undefined;
       await this.#attach();
     } else if (this.#isChecked) return true;
     // The data must stay available if the repair fails.

@@ -1,0 +1,195 @@
+import { dirname } from "node:path";
+import { backoffMs } from "../../../../base/backoff.ts";
+import { messageOf } from "../../../../base/errors.ts";
+import { bytesText } from "../../../../model/board/text.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { childController } from "../../../../system/async/deadline.ts";
+import type { Clock } from "../../../../system/clock.ts";
+import { exists } from "../../../../worker/engine/volumes/directories.ts";
+import {
+  LEAN,
+  hasSurplus,
+  isCritical,
+  isLow,
+  isTight,
+  shouldGrow,
+  spareBytesOf,
+  wantedSize,
+  type Demand,
+  type Space,
+} from "../../core/space.ts";
+import { burstBytesOf, nextTrend, usedBytesOf, type WriteTrend } from "../../core/write-trend.ts";
+import type { PoolFile } from "./pool-file.ts";
+import { readCopyMark } from "./read-copy.ts";
+import { hostSpaceOf } from "./reservation.ts";
+import { entriesOf } from "./subvolumes.ts";
+
+/** A surplus must last this long before the pool shrinks. Each attempt that gains nothing doubles it. */
+const SURPLUS = { firstMs: 300_000, maxMs: 86_400_000 };
+const SURPLUS_ON_TIGHT_DISK = { ...SURPLUS, firstMs: 20_000 };
+/** Linux before 5.16 sends no snapshot during a step, so each is followed by a pause of this many times its length. */
+const PAUSE_FACTOR = 3;
+const OVERFLOW_NOTICE_MS = 600_000;
+const STREAM_STEP_BYTES = 16 << 20;
+
+interface Shrinking {
+  readonly controller: AbortController;
+  readonly ended: Promise<unknown>;
+  /** From before the step, during which Btrfs counts the space that it vacates as used. */
+  readonly usedBytes: number;
+}
+
+/** Grows one pool ahead of its writers, and returns its surplus to the host. */
+export class Room {
+  readonly #file: PoolFile;
+  readonly #live: string;
+  readonly #clock: Pick<Clock, "monotonicMs">;
+  #demand = LEAN;
+  #trend: WriteTrend | undefined;
+  #overflowMs = -Infinity;
+  #surplusSinceMs: number | undefined;
+  #nextStepMs = 0;
+  #futileSteps = 0;
+  #shrinking: Shrinking | undefined;
+
+  constructor(file: PoolFile, live: string, clock: Pick<Clock, "monotonicMs">) {
+    this.#file = file;
+    this.#live = live;
+    this.#clock = clock;
+  }
+
+  async usedBytes(): Promise<number> {
+    const usage = await this.#file.usage();
+    return this.#shrinking?.usedBytes ?? (usage ? usedBytesOf(usage) : 0);
+  }
+
+  /** Creates or grows the pool for this much data. Throws if the host has no room. */
+  async reserve(dataBytes: number): Promise<void> {
+    await this.#readDemand();
+    const spaceWithData = async (): Promise<Space> => {
+      const { sizeBytes = 0 } = (await this.#file.space()) ?? {};
+      return { sizeBytes, freeBytes: sizeBytes - dataBytes };
+    };
+    if (hasSurplus(await spaceWithData(), this.#demand)) return;
+    await this.stopShrinking();
+    if (shouldGrow(await spaceWithData(), this.#demand))
+      await this.#file.reserve(dataBytes, this.#demand);
+  }
+
+  /** Grows the pool as far as its role needs and the host allows. Returns a warning if it stays low, or "". */
+  async ensure(): Promise<string> {
+    await this.#readDemand();
+    const failure = await this.#grow(0).then(() => undefined, messageOf);
+    const usage = await this.#file.usage();
+    if (!usage || this.#shrinking || !(this.#demand.isLean ? isCritical : isLow)(usage)) return "";
+    const { path } = this.#file;
+    const cause = failure ?? `its disk is nearly full: free some space in ${dirname(path)}`;
+    return `its pool has ${bytesText(usage.freeBytes)} left and cannot grow, because ${cause}`;
+  }
+
+  /** Like `ensure`, but also warns of what is not yet a lack of space. */
+  async warning(): Promise<string> {
+    const lack = await this.ensure();
+    const [{ path }, usage] = [this.#file, await this.#file.usage()];
+    if (lack !== "") return `${lack}. The pool is ${path}`;
+    if (!usage || this.#shrinking) return "";
+    const [{ sizeBytes }, { isLean, minBytes }] = [usage, this.#demand];
+    const advice = `free some space in ${dirname(path)}`;
+    if (isLean) {
+      const freeBytes = usage.freeBytes + Math.max(0, spareBytesOf(await hostSpaceOf(path)));
+      return isLow({ sizeBytes, freeBytes })
+        ? `its pool would have only ${bytesText(freeBytes)} left after a failover: ${advice}`
+        : "";
+    }
+    if (sizeBytes < minBytes)
+      return `its pool ${path} has ${bytesText(sizeBytes)} instead of ${bytesText(minBytes)}: ${advice}, or lower ${LABELS.poolSize.key}`;
+    return this.#clock.monotonicMs() - this.#overflowMs < OVERFLOW_NOTICE_MS
+      ? `a write did not fit its pool ${path}, which now has ${bytesText(usage.freeBytes)} left: repeat the write, or reserve more with "skein service update --pool-size SIZE SERVICE"`
+      : "";
+  }
+
+  /** Samples a home's usage, and grows it by the speed of its writers. Calls must not overlap. */
+  async followWrites(): Promise<void> {
+    const usage = this.#demand.isLean ? undefined : await this.#file.usage();
+    const nowMs = this.#clock.monotonicMs();
+    this.#trend = usage && !this.#shrinking ? nextTrend(this.#trend, usage, nowMs) : undefined;
+    if (this.#trend?.hasOverflowed === true) this.#overflowMs = nowMs;
+    const burstBytes = this.#trend ? burstBytesOf(this.#trend) : 0;
+    if (usage && shouldGrow(usage, { ...this.#demand, burstBytes })) await this.#grow(burstBytes);
+  }
+
+  /** Holds the stream back while the pool grows. It can exceed the sender's usage, because holes arrive as zeros. */
+  async *aheadOf(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    let bytes = 0;
+    for await (const chunk of stream) {
+      if ((bytes += chunk.length) >= STREAM_STEP_BYTES) {
+        bytes = 0;
+        await this.#grow(0);
+      }
+      yield chunk;
+    }
+  }
+
+  /** Shrinks the pool by one step, if that is due. Calls must not overlap. */
+  async giveBack(signal: AbortSignal): Promise<void> {
+    const [usage, startMs] = [await this.#file.usage(), this.#clock.monotonicMs()];
+    const burstBytes = this.#trend ? burstBytesOf(this.#trend) : 0;
+    if (!usage) return;
+    // After an interruption, the file is larger than its file system.
+    const [sizeBytes, usedBytes] = [await this.#file.bytes(), usedBytesOf(usage)];
+    const space = { sizeBytes, freeBytes: sizeBytes - usedBytes };
+    if (!hasSurplus(space, { ...this.#demand, burstBytes })) {
+      [this.#surplusSinceMs, this.#futileSteps] = [undefined, 0];
+      return;
+    }
+    const wait = isTight(await hostSpaceOf(this.#file.path)) ? SURPLUS_ON_TIGHT_DISK : SURPLUS;
+    const dueMs = (this.#surplusSinceMs ??= startMs) + backoffMs(wait, this.#futileSteps + 1);
+    if (startMs < Math.max(dueMs, this.#nextStepMs)) return;
+    const { controller, release } = childController(signal);
+    const step = this.#shrink(wantedSize(usedBytes, this.#demand), controller.signal);
+    const ended = step.catch(() => false).finally(() => (this.#shrinking = undefined));
+    this.#shrinking = { controller, ended, usedBytes };
+    if (!(await ended.finally(release)))
+      [this.#surplusSinceMs, this.#futileSteps] = [undefined, this.#futileSteps + 1];
+    const endMs = this.#clock.monotonicMs();
+    this.#nextStepMs = endMs + PAUSE_FACTOR * (endMs - startMs);
+    if (!controller.signal.aborted) await step;
+  }
+
+  async stopShrinking(): Promise<void> {
+    this.#surplusSinceMs = undefined;
+    this.#shrinking?.controller.abort();
+    await this.#shrinking?.ended;
+  }
+
+  /** Moving damaged metadata would make the pool read-only. */
+  async #shrink(bytes: number, signal: AbortSignal): Promise<boolean> {
+    const { damage } = await readCopyMark(this.#file.mountPoint);
+    return damage === "" && this.#file.shrinkTowards(bytes, signal);
+  }
+
+  async #grow(burstBytes: number): Promise<void> {
+    const demand = { ...this.#demand, burstBytes };
+    const isShrinking = this.#shrinking !== undefined;
+    const usage = await this.#file.usage();
+    if (!usage || !shouldGrow(usage, demand) || (isShrinking && !isLow(usage))) return;
+    await this.stopShrinking();
+    await (isShrinking ? this.#grow(burstBytes) : this.#file.grow(usedBytesOf(usage), demand));
+  }
+
+  async #readDemand(): Promise<void> {
+    const before = this.#demand;
+    const demand = await demandOf(this.#file.mountPoint, this.#live);
+    if (demand.isLean === before.isLean && demand.minBytes === before.minBytes) return;
+    [this.#demand, this.#overflowMs] = [demand, -Infinity];
+    await this.stopShrinking();
+  }
+}
+
+async function demandOf(mountPoint: string, live: string): Promise<Demand> {
+  if (!(await exists(live))) return LEAN;
+  const { supersededNames, minBytes } = await readCopyMark(mountPoint);
+  const names = supersededNames.length === 0 ? [] : await entriesOf(live);
+  const isSuperseded = names.length > 0 && names.every((name) => supersededNames.includes(name));
+  return isSuperseded ? LEAN : { isLean: false, minBytes, burstBytes: 0 };
+}
