@@ -6,6 +6,10 @@ import {
   snapshotToPromote,
 } from "../../../src/features/standby/core/snapshots.ts";
 import {
+  HOME,
+  LEAN,
+  hasSurplus,
+  shouldGrow,
   isCritical,
   isLow,
   leastSizeFor,
@@ -46,7 +50,16 @@ test("space: a pool that has just grown is not low, and the smallest one can tak
   }
 });
 
-test("space: a pool never shrinks, and leaves the host its reserve", (t) => {
+test("space: a pool that has just been resized neither grows nor shrinks", (t) => {
+  for (const demand of [HOME, LEAN, { ...HOME, minBytes: 5e9 }, { ...HOME, burstBytes: 8 * GIB }])
+    for (const dataBytes of [0, GIB, 3.4 * GIB, 7 * GIB, 1000 * GIB]) {
+      const sizeBytes = plannedSize(0, dataBytes, LARGE_DISK, demand);
+      const space = { sizeBytes, freeBytes: sizeBytes - dataBytes };
+      t.false(shouldGrow(space, demand) || hasSurplus(space, demand));
+    }
+});
+
+test("space: a growth never shrinks a pool, and leaves the host its reserve", (t) => {
   t.is(plannedSize(10 * GIB, GIB, LARGE_DISK), 10 * GIB);
   t.is(plannedSize(10 * GIB, 9 * GIB, { sizeBytes: 100 * GIB, freeBytes: 3 * GIB }), 12 * GIB);
   t.is(plannedSize(10 * GIB, 9 * GIB, { sizeBytes: 100 * GIB, freeBytes: GIB / 2 }), 10 * GIB);

@@ -66,7 +66,9 @@ test("idle pool: a size reaches the home, and a lack of room on the standby is r
   const [pool] = home.engine.pools.byId.values();
 
   for (const labels of [{ [LABELS.poolSize.key]: "8g" }, {}]) {
-    await scene.volumes.do(() => scene.volumes.cluster.operator.declare(quietSpec(labels)));
+    await scene.volumes.do(() =>
+      scene.volumes.cluster.operator.alter("quiet", () => quietSpec(labels)),
+    );
     await scene.advance(15_000);
     t.is(pool?.mark?.minBytes, LABELS.poolSize.read(labels) ?? 0);
   }

@@ -4,6 +4,9 @@ import type { CopyMark } from "../core/copy.ts";
 import type { PoolPoints } from "./pool-points.ts";
 import type { PoolRewinds } from "./pool-rewinds.ts";
 
+/** Begins the error of `reserve` on a full disk. */
+export const NO_ROOM = "its disk has no room";
+
 export interface PoolState extends PoolContents {
   readonly mark: CopyMark;
   /** The volumes of a home, or those in a standby's newest snapshot. */

@@ -1,11 +1,12 @@
+import { messageOf } from "../../../base/errors.ts";
 import { makePoolFacts } from "../../../model/generated/types.ts";
 import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
 import { archiveIn, checkSource, partOf } from "../../../worker/agent/volumes/carry-out.ts";
 import { isTemporary } from "../../../worker/engine/engine.ts";
 import { extended, historyOf, includes } from "../core/history.ts";
 import { canReceive, keptOnStandby, newestOf } from "../core/snapshots.ts";
-import { LOST, existingHome, refuse, type PoolCall, type Replies } from "./pool-call.ts";
-import type { PoolState } from "./pools.ts";
+import { LOST, existing, existingHome, refuse, type PoolCall, type Replies } from "./pool-call.ts";
+import { NO_ROOM, type PoolState } from "./pools.ts";
 
 /** A round waits no longer for the engine. */
 const ENGINE_MS = 2_000;
@@ -70,7 +71,8 @@ export async function* send(call: PoolCall): Replies {
   yield* partOf(host.send(pool.id, pool.snapshot, base, signal));
 }
 
-export async function* receive({ host, pool, input, signal }: PoolCall): Replies {
+export async function* receive(call: PoolCall): Replies {
+  const { host, pool, input, signal } = call;
   const state = await host.inspect(pool.id, signal);
   if (!state || !canReceive(state, pool.base)) return yield LOST;
   const newest = newestOf(state.snapshots);
@@ -78,13 +80,25 @@ export async function* receive({ host, pool, input, signal }: PoolCall): Replies
     refuse('its copy has writes that the home lacks: see "skein volume ls"');
   const kept = keptOnStandby(state.snapshots, pool.base);
   await host.keepSnapshots(pool.id, kept, signal);
-  // The present copy stays until the new one is complete.
-  const keptBytes = pool.isWhole && kept.length > 0 ? state.usedBytes : 0;
   // The pool grows with a difference. The home's usage includes history that this node need not keep.
-  await host.reserve(pool.id, pool.isWhole ? keptBytes + pool.bytes : 0, signal);
+  await (pool.isWhole ? reserveWhole(call, kept.length > 0) : host.reserve(pool.id, 0, signal));
   await host.changeMark(pool.id, {}, signal);
   await host.receive(pool.id, pool.snapshot, archiveIn(input()[Symbol.asyncIterator]()), signal);
   yield { pool: makePoolFacts({ spaceWarning: state.spaceWarning }) };
+}
+
+/** The present copy stays until the new one is complete, but its points give way. */
+async function reserveWhole(call: PoolCall, hasCopy: boolean): Promise<void> {
+  const { host, pool, signal } = call;
+  for (;;) {
+    const keptBytes = hasCopy ? (await existing(call)).usedBytes : 0;
+    try {
+      return await host.reserve(pool.id, keptBytes + pool.bytes, signal);
+    } catch (error) {
+      const lacksRoom = messageOf(error).startsWith(NO_ROOM);
+      if (!lacksRoom || !(await host.points.thin(pool.id, signal))) throw error;
+    }
+  }
 }
 
 /** Containers can outlive their engine and keep writing. Without an engine, the pool's own facts suffice. */

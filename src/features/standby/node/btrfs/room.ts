@@ -48,6 +48,7 @@ export class Room {
   #trend: WriteTrend | undefined;
   #overflowMs = -Infinity;
   #surplusSinceMs: number | undefined;
+  #isReceiving = false;
   #nextStepMs = 0;
   #futileSteps = 0;
   #shrinking: Shrinking | undefined;
@@ -87,7 +88,7 @@ export class Room {
     return `its pool has ${bytesText(usage.freeBytes)} left and cannot grow, because ${cause}`;
   }
 
-  /** Like `ensure`, but also warns of what is not yet a lack of space. */
+  /** Like `ensure`, but also reports a failed write, a missed size, and too little room for a promotion. */
   async warning(): Promise<string> {
     const lack = await this.ensure();
     const [{ path }, usage] = [this.#file, await this.#file.usage()];
@@ -118,15 +119,20 @@ export class Room {
     if (usage && shouldGrow(usage, { ...this.#demand, burstBytes })) await this.#grow(burstBytes);
   }
 
-  /** Holds the stream back while the pool grows. It can exceed the sender's usage, because holes arrive as zeros. */
+  /** Pauses the stream while the pool grows. It can exceed the sender's usage, because holes arrive as zeros. */
   async *aheadOf(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     let bytes = 0;
-    for await (const chunk of stream) {
-      if ((bytes += chunk.length) >= STREAM_STEP_BYTES) {
-        bytes = 0;
-        await this.#grow(0);
+    this.#isReceiving = true;
+    try {
+      for await (const chunk of stream) {
+        if ((bytes += chunk.length) >= STREAM_STEP_BYTES) {
+          bytes = 0;
+          await this.#grow(0);
+        }
+        yield chunk;
       }
-      yield chunk;
+    } finally {
+      this.#isReceiving = false;
     }
   }
 
@@ -144,7 +150,7 @@ export class Room {
     }
     const wait = isTight(await hostSpaceOf(this.#file.path)) ? SURPLUS_ON_TIGHT_DISK : SURPLUS;
     const dueMs = (this.#surplusSinceMs ??= startMs) + backoffMs(wait, this.#futileSteps + 1);
-    if (startMs < Math.max(dueMs, this.#nextStepMs)) return;
+    if (this.#isReceiving || startMs < Math.max(dueMs, this.#nextStepMs)) return;
     const { controller, release } = childController(signal);
     const step = this.#shrink(wantedSize(usedBytes, this.#demand), controller.signal);
     const ended = step.catch(() => false).finally(() => (this.#shrinking = undefined));
