@@ -9,6 +9,7 @@ import { planRoute } from "../features/plans/api/plan.ts";
 import { ROLLOUT_ROUTES } from "../features/plans/api/rollouts.ts";
 import { projectRoutes } from "../features/compose/api/projects.ts";
 import { CERTIFICATE_ROUTES, PROXY_ROUTES } from "../features/proxy/api/proxy.ts";
+import { POINTS_ROUTE } from "../features/standby/api/points.ts";
 import { failoverRoute } from "../features/standby/api/failover.ts";
 import type { Clock } from "../system/clock.ts";
 import { switchRoutes, type HostSwitch } from "../features/takeover/api/switch-routes.ts";
@@ -31,6 +32,7 @@ export function featureRoutes({ node, clock, hostSwitch, copies }: RouteDeps): r
     ...VOLUME_ROUTES,
     ...volumeDataRoutes(node),
     failoverRoute(node),
+    POINTS_ROUTE,
     ...copyRoutes(copies),
     ...imageRoutes({ node, clock }),
     ...PROXY_ROUTES,

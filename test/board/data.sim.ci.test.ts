@@ -24,6 +24,7 @@ test.serial(
       services: ["db"],
       home: "w1",
       standby: "none",
+      history: "none",
       bytes: 3,
       warnings: [],
     });

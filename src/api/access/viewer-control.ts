@@ -50,7 +50,7 @@ const PUBLIC = [
     KeptImagesService.List,
     ProxyService.GetStatus,
   ],
-  ...[VolumesService.Measure, JobsService.List, EntryService.GetStatus],
+  ...[VolumesService.Measure, VolumesService.ListPoints, JobsService.List, EntryService.GetStatus],
   ...[RebalancingService.GetStatus, RebalancingService.Plan],
   ...[SiteCertificatesService.List, SiteCertificatesService.Root],
   ...[ChangesService.ListRevisions, ChangesService.ListDataUses, OverlaysService.FindListeners],

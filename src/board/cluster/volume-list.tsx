@@ -6,7 +6,7 @@ import type { ViewProps } from "../data/scene.ts";
 import { Table, type Row } from "./table.tsx";
 
 const POLL_MS = 3000;
-const COLUMNS = ["Volume", "Used by", "Size", "Home", "Standby", "Last backup"];
+const COLUMNS = ["Volume", "Used by", "Size", "Home", "Standby", "History", "Last backup"];
 
 export function VolumeList({ scene }: ViewProps): VNode {
   const { value, error } = usePolled<BoardVolumes>("volumes", POLL_MS);
@@ -42,6 +42,7 @@ function rowOf(volume: BoardVolume, serviceIds: ReadonlyMap<string, string>): Ro
       bytes === undefined ? "unknown" : bytesText(bytes),
       cell("home"),
       cell("standby"),
+      cell("history"),
       cell("backup"),
     ],
   };

@@ -68,8 +68,9 @@ const VOLUME = object(
     services: list(text),
     home: described(text, "Name of the node that has the data."),
     standby: text,
+    history: text,
     backup: text,
-    warnings: list(oneOf("home", "standby", "backup")),
+    warnings: list(oneOf("home", "standby", "history", "backup")),
   },
   { bytes: number },
 );

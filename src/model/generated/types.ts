@@ -2300,6 +2300,34 @@ export function makePoolOrder(fields: Partial<PoolOrder> = {}): PoolOrder {
   };
 }
 
+export interface ListPointsRequest {
+  readonly name: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListPointsRequest. Omitted fields are absent or zero. */
+export function makeListPointsRequest(fields: Partial<ListPointsRequest> = {}): ListPointsRequest {
+  return {
+    name: "",
+    ...fields,
+  };
+}
+
+export interface ListPointsResponse {
+  readonly points: readonly Point[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListPointsResponse. Omitted fields are absent or zero. */
+export function makeListPointsResponse(fields: Partial<ListPointsResponse> = {}): ListPointsResponse {
+  return {
+    points: NOTHING,
+    ...fields,
+  };
+}
+
 export interface Point {
   readonly id: string;
   readonly takenMs: number;
@@ -2310,6 +2338,7 @@ export interface Point {
   readonly nodeIds: readonly string[];
   readonly keepMs: number;
   readonly dataBytes: number;
+  readonly continuesSeries: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2326,6 +2355,7 @@ export function makePoint(fields: Partial<Point> = {}): Point {
     nodeIds: NOTHING,
     keepMs: 0,
     dataBytes: 0,
+    continuesSeries: false,
     ...fields,
   };
 }

@@ -27,6 +27,7 @@ import { canaryPhase } from "../../model/status/reasons.ts";
 import { CANARY_PHASES } from "../../model/status/stored-texts.ts";
 import { projectMetrics } from "../../features/compose/manager/project-metrics.ts";
 import { entryMetrics } from "./entry-metrics.ts";
+import { volumeHistoryMetrics } from "./volume-history-metrics.ts";
 import { standbyMetrics } from "./standby-metrics.ts";
 import { writerMetric } from "./writer-metrics.ts";
 
@@ -144,6 +145,7 @@ export class StoreMetrics {
       writerMetric(tx),
       projectMetrics(tx),
       ...standbyMetrics(tx, MAX_SERIES),
+      ...volumeHistoryMetrics(tx, MAX_SERIES),
       counter("skein_service_restarts_total", "Ended tasks that this manager replaced.", restarts),
       gauge("skein_network_free_addresses", "Free addresses in the fuller IP family.", free),
       gauge(

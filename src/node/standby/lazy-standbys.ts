@@ -74,6 +74,11 @@ export class LazyStandbys {
           (await this.#loaded()).feature.rewindProject(call, request, onBehalfOf(context).caller),
         ),
       ),
+      serve(VolumesService.ListPoints, ({ name }, context) =>
+        volumes.call(context, async (call) => ({
+          points: await (await this.#loaded()).feature.listPoints(call, name),
+        })),
+      ),
       serve(VolumesService.UseCopy, (request, context) =>
         volumes.call(context, async (call) => {
           const { feature, standbys } = await this.#loaded();

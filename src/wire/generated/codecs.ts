@@ -7773,6 +7773,78 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
 
 export const PoolOrderCodec: Codec<model.PoolOrder> = rt.codec("PoolOrder", writePoolOrder, readPoolOrder);
 
+export function writeListPointsRequest(w: Writer, m: model.ListPointsRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListPointsRequest(r: Reader, end: number, depth: number): model.ListPointsRequest {
+  rt.checkDepth(depth);
+  let name: model.ListPointsRequest["name"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListPointsRequestCodec: Codec<model.ListPointsRequest> = rt.codec("ListPointsRequest", writeListPointsRequest, readListPointsRequest);
+
+export function writeListPointsResponse(w: Writer, m: model.ListPointsResponse): Writer {
+  for (const item of m.points) {
+    w.uint32(10);
+    writePoint(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListPointsResponse(r: Reader, end: number, depth: number): model.ListPointsResponse {
+  rt.checkDepth(depth);
+  let points: model.ListPointsResponse["points"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (points = rt.grown(points)).push(readPoint(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    points,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListPointsResponseCodec: Codec<model.ListPointsResponse> = rt.codec("ListPointsResponse", writeListPointsResponse, readListPointsResponse);
+
 export function writePoint(w: Writer, m: model.Point): Writer {
   if (m.id !== "") {
     w.uint32(10);
@@ -7810,6 +7882,10 @@ export function writePoint(w: Writer, m: model.Point): Writer {
     w.uint32(72);
     rt.writeInt64(w, m.dataBytes);
   }
+  if (m.continuesSeries) {
+    w.uint32(80);
+    w.bool(m.continuesSeries);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7825,6 +7901,7 @@ export function readPoint(r: Reader, end: number, depth: number): model.Point {
   let nodeIds: model.Point["nodeIds"] = rt.NOTHING;
   let keepMs: model.Point["keepMs"] = 0;
   let dataBytes: model.Point["dataBytes"] = 0;
+  let continuesSeries: model.Point["continuesSeries"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7875,6 +7952,11 @@ export function readPoint(r: Reader, end: number, depth: number): model.Point {
         dataBytes = rt.readUint64(r);
         break;
       }
+      case 10: {
+        rt.checkWire(tag, 0);
+        continuesSeries = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7891,6 +7973,7 @@ export function readPoint(r: Reader, end: number, depth: number): model.Point {
     nodeIds,
     keepMs,
     dataBytes,
+    continuesSeries,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

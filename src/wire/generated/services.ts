@@ -284,6 +284,13 @@ export const VolumesService = {
     response: codecs.MeasureVolumesResponseCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.MeasureVolumesRequest, model.MeasureVolumesResponse>,
+  ListPoints: {
+    path: "/skein.v1.Volumes/ListPoints",
+    kind: "unary",
+    request: codecs.ListPointsRequestCodec,
+    response: codecs.ListPointsResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListPointsRequest, model.ListPointsResponse>,
   Remove: {
     path: "/skein.v1.Volumes/Remove",
     kind: "unary",

@@ -2,8 +2,8 @@ import type { Point } from "../../../model/generated/types.ts";
 import { spareBytesOf, type Space } from "./space.ts";
 
 const MIN_DEFAULT_BYTES = 2 * 2 ** 30;
-/** Thinning begins below the budget, because writes continue until the next measurement. */
-const THINNING_SHARE = 0.85;
+/** A pool does not shrink for less. */
+const MIN_RETURNED_BYTES = 512 * 2 ** 20;
 
 export interface PoolUsage {
   readonly usedBytes: number;
@@ -31,6 +31,13 @@ export function historySpace(
   return { bytes, budgetBytes: Math.min(wantedBytes, affordableBytes) };
 }
 
-export function needsThinning({ bytes, budgetBytes }: HistorySpace): boolean {
-  return bytes > budgetBytes * THINNING_SHARE;
+/** Leaves room for the writes until the next measurement. `growthBytes` is the growth since the last one. */
+export function needsThinning({ bytes, budgetBytes }: HistorySpace, growthBytes: number): boolean {
+  const marginBytes = Math.min(budgetBytes * 0.15 + Math.max(0, growthBytes), budgetBytes / 2);
+  return bytes + marginBytes > budgetBytes;
+}
+
+/** True if the host's disk is nearly full, and the pool could shrink without its points. */
+export function crowdsHost({ usedBytes, dataBytes, host }: PoolUsage): boolean {
+  return spareBytesOf(host) <= 0 && usedBytes - dataBytes > MIN_RETURNED_BYTES;
 }

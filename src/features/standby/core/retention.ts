@@ -55,17 +55,23 @@ export function leastNeededPoint(points: readonly Point[]): Point | undefined {
   return sparePoint(points) ?? points.find((each) => !needed.includes(each)) ?? needed[0];
 }
 
+/** Marks a deployer's release that follows another within an hour. Deletions would later hide that. */
+export function withSeries(points: readonly Point[], added: Point): Point {
+  const last = points.findLast(isRelease);
+  const isClose = last?.isDelegated === true && added.takenMs - last.takenMs <= HOUR_MS;
+  return { ...added, continuesSeries: added.isDelegated && isClose };
+}
+
 /** The points that the budget spares, the most needed last. */
 function lastResorts(points: readonly Point[]): readonly Point[] {
-  const releases = points.filter(isRelease);
-  const good = releases.filter(({ isGood }) => isGood);
-  // A deployer decides whether its own releases succeed. So its latest series also keeps its first point.
-  const first = releases.findLast(
-    (each, at) =>
-      each.takenMs - (releases[at - 1]?.takenMs ?? -Infinity) > HOUR_MS || !each.isDelegated,
-  );
-  const found = [releases.at(-1), good.at(-1), first === releases.at(-1) ? undefined : first];
-  return [...new Set(found.flatMap((each) => each ?? []))];
+  const releases = points.filter(isRelease).toReversed();
+  const needed = [
+    releases[0],
+    releases.find(({ isGood }) => isGood),
+    // A release can succeed and still damage the data.
+    releases.find(({ continuesSeries }) => !continuesSeries),
+  ];
+  return releases.filter((each) => needed.includes(each));
 }
 
 /** A deployer's releases do not count against those of admins. */

@@ -1,7 +1,7 @@
 import { messageOf } from "../../../base/errors.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { precondition } from "../../../manager/validation/refuse.ts";
-import { homeProblem } from "../../../manager/volumes/core/problems.ts";
+import { dataProblem, lockProblem } from "../../../manager/volumes/core/problems.ts";
 import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import {
   makeCopySource,
@@ -83,7 +83,7 @@ function groupsWithHistory(tx: ReadTx, names: readonly string[]): readonly Stand
     if (name === undefined || policyOf(view, group).keepMs === 0) return false;
     if (!hasFeature(tx.nodes.get(group.homeId), FEATURES.history)) return false;
     const home = VOLUME_HOMES.get(tx, name);
-    const problem = home && homeProblem(view, home);
+    const problem = home?.hold ? lockProblem(name, home.hold) : home && dataProblem(view, home);
     if (problem === undefined && holdersOf(tx, group).home) return true;
     return precondition(problem ?? `the home of volume ${name} is down: start it, and try again`);
   });

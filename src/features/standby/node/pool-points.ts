@@ -1,9 +1,15 @@
+import { OperationalError } from "../../../base/errors.ts";
 import type { HistoryPolicy, Point } from "../../../model/generated/types.ts";
 import { SerialQueue } from "../../../system/async/serial-queue.ts";
-import { historySpace, needsThinning, type HistorySpace, type PoolUsage } from "../core/budget.ts";
+import {
+  crowdsHost,
+  historySpace,
+  needsThinning,
+  type HistorySpace,
+  type PoolUsage,
+} from "../core/budget.ts";
 import { MAX_POINTS } from "../core/points.ts";
-import { expiredPoints, leastNeededPoint, sparePoint } from "../core/retention.ts";
-import { refuse } from "./pool-call.ts";
+import { expiredPoints, leastNeededPoint, sparePoint, withSeries } from "../core/retention.ts";
 
 /** The points on one host's disks. Implemented with Btrfs, and in the simulator. */
 export interface PointStore {
@@ -28,6 +34,8 @@ export class PoolPoints {
   readonly #readers = new Set<{ readonly poolId: string; readonly id: string }>();
   /** By pool. A deletion is measured before the next is chosen. */
   readonly #deletions = new Map<string, SerialQueue>();
+  /** The size of each pool's history after its latest trim. */
+  readonly #bytes = new Map<string, number>();
 
   constructor(store: PointStore) {
     this.store = store;
@@ -45,7 +53,10 @@ export class PoolPoints {
     try {
       const points = await this.#queueOf(poolId).run(() => this.store.list(poolId, signal), signal);
       if (!points.some((each) => each.id === id))
-        refuse('it no longer has that point: see "skein volume history"');
+        throw new OperationalError(
+          "failedPrecondition",
+          'it no longer has that point: see "skein volume history"',
+        );
       return await read(this.store.directoryOf(poolId, id));
     } finally {
       this.#readers.delete(reader);
@@ -60,7 +71,7 @@ export class PoolPoints {
     const mayRepeat = last && point.release === 0 && snapshot === "";
     if (mayRepeat && !(await this.store.hasChangedSince(poolId, last.id, signal))) return;
     if (points.length >= MAX_POINTS) await this.thin(poolId, signal);
-    await this.store.add(poolId, point, snapshot, signal);
+    await this.store.add(poolId, withSeries(points, point), snapshot, signal);
   }
 
   /** Deletes the points that have expired, and then those that exceed the budget. */
@@ -78,20 +89,35 @@ export class PoolPoints {
         policy.budgetBytes,
       );
     let space = await measure(false);
-    if (!sparePoint(await this.store.list(poolId, signal))) return space;
+    const earlierBytes = this.#bytes.get(poolId) ?? space.bytes;
+    const hasSpare = sparePoint(await this.store.list(poolId, signal)) !== undefined;
     // New data must not be taken for history.
-    if (needsThinning(space)) space = await measure(true);
-    while (needsThinning(space) && (await this.#removeOne(poolId, sparePoint, signal)))
+    if (hasSpare && needsThinning(space, space.bytes - earlierBytes)) space = await measure(true);
+    const growthBytes = space.bytes - earlierBytes;
+    while (needsThinning(space, growthBytes) && (await this.#removeOne(poolId, sparePoint, signal)))
       space = await measure(false);
+    while (
+      crowdsHost(await this.store.usage(poolId, false, signal)) &&
+      (await this.thin(poolId, signal))
+    )
+      space = await measure(false);
+    this.#bytes.set(poolId, space.bytes);
     return space;
+  }
+
+  /** A standby must have room for the data, but not for the home's history. */
+  withoutHistory(poolId: string, usedBytes: number): number {
+    return Math.max(0, usedBytes - (this.#bytes.get(poolId) ?? 0));
   }
 
   /** Gives the space of one point to the live data or the host. Returns false if none is left. */
   thin(poolId: string, signal: AbortSignal): Promise<boolean> {
+    this.#bytes.delete(poolId);
     return this.#removeOne(poolId, leastNeededPoint, signal);
   }
 
   forget(poolId: string): void {
+    this.#bytes.delete(poolId);
     this.#deletions.delete(poolId);
   }
 

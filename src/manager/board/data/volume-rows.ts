@@ -8,6 +8,7 @@ import {
   backupProblem,
   lastBackupText,
 } from "../../../model/status/backup-status.ts";
+import { historyText } from "../../../model/status/history-status.ts";
 import { standbyText } from "../../../model/status/standby-status.ts";
 import { hostPathOf } from "../../../model/task/directories.ts";
 import { isAnchor, mountsOf } from "../../../model/task/named-volumes.ts";
@@ -31,7 +32,7 @@ export function shownVolumes({
 
 export function volumeRow(view: DataView, name: string, uses: readonly VolumeUse[]): BoardVolume {
   const { volumes, nowMs } = view;
-  const { path, services, copies, standby, backup } = summaryOf(volumes, name, uses);
+  const { path, services, copies, standby, history, backup } = summaryOf(volumes, name, uses);
   const home = currentHome(volumes, name) ? copies[0] : undefined;
   const isHomeDown = isDown(volumes.nodes.get(home?.nodeId ?? ""));
   const state = home?.role === "missing" ? ", missing" : isHomeDown ? ", down" : "";
@@ -43,6 +44,7 @@ export function volumeRow(view: DataView, name: string, uses: readonly VolumeUse
   const troubles = {
     home: state !== "",
     standby: standby !== undefined && standby.problem !== "",
+    history: !!history?.error,
     backup: backup !== undefined && backupProblem(backup) !== undefined,
   };
   return {
@@ -51,8 +53,11 @@ export function volumeRow(view: DataView, name: string, uses: readonly VolumeUse
     services,
     home: home ? home.hostname + state : homeless,
     standby: standby ? `${standbyText(standby, nowMs)}, ${standby.mode}` : "none",
+    history: history
+      ? [historyText(history, nowMs), history.error].filter(Boolean).join(": ")
+      : "none",
     backup: backupText(view, name),
-    warnings: (["home", "standby", "backup"] as const).filter((each) => troubles[each]),
+    warnings: (["home", "standby", "history", "backup"] as const).filter((each) => troubles[each]),
     ...(bytes !== undefined && { bytes }),
   };
 }
@@ -86,7 +91,8 @@ export function mountRows(view: DataView, service: Service): readonly SpecRow[] 
         own.filter((use) => use.name === each),
       );
       const size = row.bytes === undefined ? "" : `Size: ${bytesText(row.bytes)}\n`;
-      const value = `at ${target}\n${size}Home: ${row.home}\nStandby: ${row.standby}\nLast backup: ${row.backup}`;
+      const history = row.history === "none" ? "" : `History: ${row.history}\n`;
+      const value = `at ${target}\n${size}Home: ${row.home}\nStandby: ${row.standby}\n${history}Last backup: ${row.backup}`;
       return { name: row.path || row.name, value };
     });
   });

@@ -17,6 +17,8 @@ import { capitalized } from "../../../model/board/text.ts";
 import { failoverText, standbySentence } from "../../../model/status/standby-status.ts";
 import { standbyStatusOf } from "./standby.ts";
 import { openFailoversOf } from "./failovers.ts";
+import { historySentence } from "../../../model/status/history-status.ts";
+import { historyRecordOf } from "./history.ts";
 
 export const TURN_ON_HOMES = "skein swarm update --volumes home";
 
@@ -66,11 +68,13 @@ export function standbyNotes(view: VolumeView, service: Service): readonly Volum
   const names = new Set(usesBy(service, view.tasks.ofService(service.id)).map(({ name }) => name));
   return [...names].flatMap((volume) => {
     const [status, failovers] = [standbyStatusOf(view, volume), openFailoversOf(view, volume)];
+    const history = historyRecordOf(view, volume);
     const texts = [
       status && (status.problem || standbySentence(volume, status)),
       ...failovers.map((failover) => failoverText(volume, failover)),
+      history && historySentence(volume, history),
     ];
-    const isWarning = failovers.length > 0 || !!status?.problem;
+    const isWarning = failovers.length > 0 || !!status?.problem || !!history?.error;
     return texts.flatMap((text) =>
       text ? { volume, text: `${capitalized(text)}.`, isWarning } : [],
     );

@@ -33,7 +33,7 @@ export const HISTORY_LABELS = {
       title: "History",
       onInvalid: "reject",
       replacesTasks: false,
-      support: { feature: "history" },
+      support: { feature: "history", onlyManagers: true },
       option: {
         flag: "history",
         composeKey: "history",

@@ -1,0 +1,28 @@
+import test from "ava";
+import { volumeHistoryMetrics } from "../../../src/node/monitor/volume-history-metrics.ts";
+import { pointsOf } from "./points.ts";
+import { Scene } from "./scene.ts";
+
+test("points: a volume with a standby has them on both nodes, and they survive a failover", async (t) => {
+  const scene = await Scene.up();
+  await scene.advance(140_000);
+  const [before, { nodeId, hostname }] = [await pointsOf(scene), await scene.status()];
+  t.deepEqual(
+    before.map(({ nodeIds }) => nodeIds.length),
+    [2, 2, 2],
+  );
+  t.regex(await scene.volumes.explain("db"), /Volume data has points since/);
+  const [count] = scene.volumes.cluster.view((tx) => volumeHistoryMetrics(tx, 10));
+  t.regex(JSON.stringify(count), /"data"\}\D+3/);
+
+  await scene.volumes.lose(scene.home);
+  await scene.advance(20_000);
+
+  t.is(scene.home, hostname);
+  const after = await pointsOf(scene);
+  t.deepEqual(
+    after.slice(0, 3),
+    before.map((each) => ({ ...each, nodeIds: [nodeId] })),
+  );
+  t.like((await scene.volumes.volume("data"))?.history, { count: 4, oldestMs: before[0]!.takenMs });
+});
