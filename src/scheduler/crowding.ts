@@ -9,6 +9,14 @@ const SERIES_WEIGHT = 2 ** 20;
 /** Ranks nodes by a task's peers on them. The lowest is the best. */
 export type Crowding = (node: NodeInfo) => number;
 
+/** Ranks by peers, and then by the restriction's preference. */
+export function rankingFor(task: Task, restriction: Restriction): Crowding | undefined {
+  const [crowding, ids] = [crowdingFor(task, restriction), restriction.preference?.()];
+  if (!ids) return crowding;
+  const shares = new Map(ids.map((id, at) => [id, at / (ids.length + 1)]));
+  return (node) => (crowding?.(node) ?? 0) + (shares.get(node.id) ?? 1);
+}
+
 /** Returns undefined if the task cannot have peers, or if its service asks for bin packing itself. */
 export function crowdingFor(
   task: Task,

@@ -25,4 +25,6 @@ export interface Restriction {
   readonly explain: (unfit: string) => string;
   /** Counts the task's peers by the id of the node that has their data. It scans all volumes. */
   readonly peerHomes?: (() => Counter) | undefined;
+  /** Orders the ids of all nodes, the best first. It decides among those with equally many peers. */
+  readonly preference?: () => readonly string[];
 }

@@ -5,7 +5,7 @@ import { isTerminal } from "../model/task/task-state.ts";
 import { timestampMs } from "../model/time.ts";
 import { LABELS } from "../model/labels/table.ts";
 import { mountsNamedVolume } from "../model/task/named-volumes.ts";
-import { crowdingFor, type Crowding } from "./crowding.ts";
+import { rankingFor, type Crowding } from "./crowding.ts";
 import type { Restriction } from "./filter.ts";
 import { HEALTHY } from "./filters.ts";
 import { admitsAll, checksOf, explain, noSuitableNode } from "./fit.ts";
@@ -211,7 +211,7 @@ export class Scheduler {
     // A full disk must not drive a task away from data that has no home.
     const mayAvoid = restriction !== undefined || sharedStorageOf(first.spec).length === 0;
     if (restriction && nodes.length > 1 && !round.crowdings.has(group))
-      round.crowdings.set(group, crowdingFor(first, restriction));
+      round.crowdings.set(group, rankingFor(first, restriction));
     const options: SpreadOptions = {
       serviceId: first.serviceId,
       preferences: first.spec.placement?.preferences ?? [],

@@ -86,7 +86,7 @@ export class SimPools {
       },
       watchSends: () => orders.watchSends(),
       prepare: async (task, signal) => {
-        const wanted = await newVolumesOf(engine, task, signal);
+        const wanted = await newVolumesOf(engine, this.#diskSeam(disk), task, signal);
         if (!wanted || this.refusal !== undefined) return;
         await request(signal, () => {
           this.#reserve(wanted.poolId).hasVolumes = true;

@@ -1,4 +1,4 @@
-import type { Deadline } from "../../src/model/node/leases.ts";
+import { type Deadline, isWaived } from "../../src/model/node/leases.ts";
 import type { Watchdog } from "../../src/worker/engine/engine.ts";
 import type { SimEngineHost } from "./engine.ts";
 import { SimGates } from "./gates.ts";
@@ -35,7 +35,7 @@ export class SimWatchdog implements Watchdog {
     this.#cancel(taskId);
     this.#deadlines.set(taskId, deadline);
     // The real one kills a task whose gate is not closed. Here, the gate alone must be enough.
-    if (deadline.isGated) return;
+    if (deadline.isGated || isWaived(deadline)) return;
     const engine = this.#engine;
     const at = (ms: number, act: () => void): (() => void) =>
       this.#sim.schedule(Math.max(0, ms - this.nowMs()) / this.rate + LATE_MS, act);

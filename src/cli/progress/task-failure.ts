@@ -2,7 +2,7 @@ import { ENDED_STATES, type Task } from "../engine-api/task.ts";
 import type { Labels } from "../engine-api/common.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { timeOrder } from "../format/ago.ts";
-import { isHealthOverdue, troubleIn } from "../../model/status/stored-texts.ts";
+import { isHealthOverdue, troubleIn, isPoolWait } from "../../model/status/stored-texts.ts";
 
 /** Only the tasks of a job are meant to exit, so for other tasks exit code 0 is a failure too. */
 export function hasFailed({ Status: { State: state }, JobIteration: job }: Task): boolean {
@@ -51,6 +51,7 @@ export function isBlocked(task: Task): boolean {
   return (
     isCurrent(task) &&
     error !== "" &&
+    !isPoolWait(error) &&
     (state === "new" ||
       state === "pending" ||
       isHealthOverdue(error) ||

@@ -25,6 +25,7 @@ import type { Change, ReadTx } from "../store/store.ts";
 import { standbyRecordOf } from "../volumes/core/standby.ts";
 import { isMarked, type VolumeView } from "../volumes/core/volume-view.ts";
 import { volumeView } from "../volumes/volume-records.ts";
+import { outlastsLease } from "../volumes/core/lease-waivers.ts";
 
 /** A "withdrawn" task is about to lose its data or lease, and a "fenced" one has lost it. */
 type Standing = "usable" | "withdrawn" | "fenced";
@@ -106,7 +107,7 @@ function standingOf(tx: ReadTx, node: Node, task: Task): Standing {
   if (!acceptsAnyCopy(task) && namedVolumesOf(task).some(isSuperseded)) return "fenced";
   if (!needsLease(task) || task.status.state !== TaskState.RUNNING) return "usable";
   if (TASK_LEASES.get(tx, task.id) === undefined) return "fenced";
-  if (sendsLastWrites(view, node, task)) return "usable";
+  if (outlastsLease(view, task) || sendsLastWrites(view, node, task)) return "usable";
   const mayRenew = isConnected(node) || serves(node);
   // While a lease runs out, the failover would lose every further write.
   return mayRenew && !isLeaseWithheld(view, node, task) ? "usable" : "withdrawn";

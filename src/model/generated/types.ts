@@ -27,6 +27,8 @@ export interface LeaseClaim {
   readonly isGated: boolean;
   readonly heldMs: number;
   readonly isStopping: boolean;
+  readonly isWaived: boolean;
+  readonly endedWaiver: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -39,6 +41,8 @@ export function makeLeaseClaim(fields: Partial<LeaseClaim> = {}): LeaseClaim {
     isGated: false,
     heldMs: 0,
     isStopping: false,
+    isWaived: false,
+    endedWaiver: 0,
     ...fields,
   };
 }
@@ -63,6 +67,8 @@ export interface LeaseResult {
   readonly refusal: string;
   readonly allowsGate: boolean;
   readonly mayResume: boolean;
+  readonly isWaived: boolean;
+  readonly endedWaiver: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -75,6 +81,8 @@ export function makeLeaseResult(fields: Partial<LeaseResult> = {}): LeaseResult 
     refusal: "",
     allowsGate: false,
     mayResume: false,
+    isWaived: false,
+    endedWaiver: 0,
     ...fields,
   };
 }
@@ -1871,6 +1879,8 @@ export interface StandbyStatus {
   readonly damage: string;
   readonly homeDamage: string;
   readonly checkedMs: number;
+  readonly progress?: StandbyProgress | undefined;
+  readonly failoverMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1890,6 +1900,7 @@ export function makeStandbyStatus(fields: Partial<StandbyStatus> = {}): StandbyS
     damage: "",
     homeDamage: "",
     checkedMs: 0,
+    failoverMs: 0,
     ...fields,
   };
 }
@@ -2053,6 +2064,7 @@ export interface MoveVolumeRequest {
   readonly name: string;
   readonly nodeId: string;
   readonly replace: boolean;
+  readonly join: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2063,6 +2075,7 @@ export function makeMoveVolumeRequest(fields: Partial<MoveVolumeRequest> = {}): 
     name: "",
     nodeId: "",
     replace: false,
+    join: false,
     ...fields,
   };
 }
@@ -2683,6 +2696,9 @@ export interface Standby {
   readonly copyCheck?: PoolCheck | undefined;
   readonly pullError: string;
   readonly isFrozen: boolean;
+  readonly awaitsLeases: boolean;
+  readonly progress?: StandbyProgress | undefined;
+  readonly failoverMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2706,6 +2722,26 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     hasUncheckedStart: false,
     pullError: "",
     isFrozen: false,
+    awaitsLeases: false,
+    failoverMs: 0,
+    ...fields,
+  };
+}
+
+export interface StandbyProgress {
+  readonly step: string;
+  readonly bytes: number;
+  readonly totalBytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a StandbyProgress. Omitted fields are absent or zero. */
+export function makeStandbyProgress(fields: Partial<StandbyProgress> = {}): StandbyProgress {
+  return {
+    step: "",
+    bytes: 0,
+    totalBytes: 0,
     ...fields,
   };
 }
@@ -2878,6 +2914,7 @@ export interface TaskLease {
   readonly renewedMs: number;
   readonly isGated: boolean;
   readonly epoch: number;
+  readonly waiver: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2895,6 +2932,7 @@ export function makeTaskLease(fields: Partial<TaskLease> = {}): TaskLease {
     renewedMs: 0,
     isGated: false,
     epoch: 0,
+    waiver: 0,
     ...fields,
   };
 }
@@ -4633,6 +4671,7 @@ export interface PendingChange {
   readonly fingerprint: string;
   readonly staleGeneration: string;
   readonly routes: readonly string[];
+  readonly pool?: PoolNeeds | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -4644,6 +4683,28 @@ export function makePendingChange(fields: Partial<PendingChange> = {}): PendingC
     fingerprint: "",
     staleGeneration: "",
     routes: NOTHING,
+    ...fields,
+  };
+}
+
+export interface PoolNeeds {
+  readonly mode: string;
+  readonly volumes: readonly string[];
+  readonly constraints: readonly string[];
+  readonly nanoCpus: number;
+  readonly memoryBytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a PoolNeeds. Omitted fields are absent or zero. */
+export function makePoolNeeds(fields: Partial<PoolNeeds> = {}): PoolNeeds {
+  return {
+    mode: "",
+    volumes: NOTHING,
+    constraints: NOTHING,
+    nanoCpus: 0,
+    memoryBytes: 0,
     ...fields,
   };
 }

@@ -1,4 +1,4 @@
-import type { Node } from "../generated/types.ts";
+import { type Node, NodeRole } from "../generated/types.ts";
 import type { Label, Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import {
@@ -92,6 +92,8 @@ export const FEATURES = {
   // Each further feature is a row of `sinceLevel`.
   silenceAfterFault: sinceLevel(1, "noticing that a faulty or rebooting node is off"),
   taskHealth: sinceLevel(1, "early checks and avoidance of hung replicas"),
+  projectPools: sinceLevel(1, "one pool for a project"),
+  leaseWaivers: sinceLevel(1, "waived leases"),
   copyMarks: sinceLevel(1, "comparisons and checks of standby copies"),
   /** Includes the order that confirms an unchanged pool. */
   leanPools: sinceLevel(1, "sizes of pools"),
@@ -131,4 +133,9 @@ export function announces(labels: Labels, feature: Feature): boolean {
 export function hasFeature(node: Node | undefined, feature: Feature): boolean {
   const labels = node?.description?.engine?.labels;
   return labels !== undefined && announces(labels, feature);
+}
+
+/** True if every node that could become the leader has the feature. */
+export function managersHave(nodes: readonly Node[], feature: Feature): boolean {
+  return nodes.every((node) => node.role !== NodeRole.MANAGER || hasFeature(node, feature));
 }

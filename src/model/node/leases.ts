@@ -30,6 +30,13 @@ export interface Deadline {
   readonly isGated?: boolean;
 }
 
+/** Never passes. Watchdogs of earlier releases read it too. */
+export const WAIVED: Deadline = { stopAtMs: 2 ** 50, killAtMs: 2 ** 50 };
+
+export function isWaived(deadline: Deadline | undefined): boolean {
+  return deadline?.stopAtMs === WAIVED.stopAtMs;
+}
+
 /** True for `skein.standby=auto`, which implies `skein.at-most-one`. */
 export function failsOverAlone(serviceLabels: Labels | undefined): boolean {
   return LABELS.standby.read(serviceLabels) === "auto";

@@ -9,7 +9,7 @@ export const LAST_WRITES_MS = 20_000;
 /** Names the standby's node and the age of its copy, as in "host2 (4s old)". */
 export function standbyText(status: StandbyStatus, nowMs: number): string {
   const { state, hostname, copiedMs, damage, isAhead } = status;
-  if (state === "missing") return "none";
+  if (state === "missing" || state === "local") return "none";
   if (state === "copying") return `${hostname} (first copy)`;
   if (damage !== "") return `${hostname} (damaged)`;
   if (isAhead) return `${hostname} (ahead of the home)`;
@@ -19,10 +19,12 @@ export function standbyText(status: StandbyStatus, nowMs: number): string {
 /** Describes a standby that has no problem. */
 export function standbySentence(
   name: string,
-  { state, mode, hostname, copiedMs }: StandbyStatus,
+  { state, mode, hostname, copiedMs, progress }: StandbyStatus,
 ): string {
+  if (progress?.step === "pooling") return `volume ${name} is being copied into or out of its pool`;
+  if (state === "local") return `volume ${name} has a pool for its history, and no standby`;
   if (state === "missing")
-    return `volume ${name} gets its standby once its services have run undisturbed for a moment`;
+    return `volume ${name} gets its ${mode === "history" ? "history" : "standby"} once its services have run undisturbed for a moment`;
   if (state === "copying")
     return `volume ${name} is being copied to its standby on ${hostname} for the first time`;
   const way =

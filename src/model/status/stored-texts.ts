@@ -181,3 +181,11 @@ export function splitCommandOutput(error: string): readonly [own: string, output
 export function reportsRemoval(error: string | undefined): boolean {
   return error?.startsWith(REMOVED_FROM_SWARM) === true;
 }
+
+/** Follows "volume NAME". */
+export const POOL_WAIT = "is being copied into its pool";
+
+/** True if the task waits for a copy that may take any time. */
+export function isPoolWait(error: string | undefined): boolean {
+  return error?.endsWith(POOL_WAIT) === true;
+}

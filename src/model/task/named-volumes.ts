@@ -12,6 +12,7 @@ import { directoriesOf, hostPathOf, isInside } from "./directories.ts";
 import { isNamedVolume } from "./mount-kind.ts";
 import { memoize } from "../../base/object/memoize.ts";
 import { groupBy } from "../../base/object/group-by.ts";
+import { wantsPool } from "./history.ts";
 
 export const PER_SLOT = /\{\{[^{}]*\.Task\.Slot\b/;
 
@@ -118,7 +119,7 @@ export function volumeSetting(
   clusterLabels: Labels | undefined,
 ): "home" | "any" | undefined {
   const { labels } = annotations;
-  const impliesHome = LABELS.volumeGroup.isSet(labels) || LABELS.standby.isSet(labels);
+  const impliesHome = LABELS.volumeGroup.isSet(labels) || wantsPool(labels);
   return LABELS.volumes.find(labels) ?? (impliesHome ? "home" : LABELS.volumes.find(clusterLabels));
 }
 

@@ -7,6 +7,7 @@ import { LABELS } from "../labels/table.ts";
 import { mountsNamedVolume } from "./named-volumes.ts";
 import { isOfProject } from "./project-habits.ts";
 import { sharedStorageOf } from "./shared-storage.ts";
+import type { Labels } from "../labels/schema/label.ts";
 
 /** Both keys include the stack, so services of different stacks are never peers. */
 export interface PeerKeys {
@@ -21,16 +22,23 @@ export function peerKeysOf(annotations: Annotations, spec: TaskSpec): PeerKeys |
     return undefined;
   if (!mountsNamedVolume(spec) || sharedStorageOf(spec).length === 0) return undefined;
   const stack = annotations.labels[STACK_LABEL] ?? "";
-  return peerKeys(stack, annotations.name, spec.container?.image ?? "");
+  return peerKeys(stack, annotations.name, spec.container?.image ?? "", annotations.labels);
 }
 
-export function peerKeys(stack: string, serviceName: string, reference: string): PeerKeys {
+export function peerKeys(
+  stack: string,
+  serviceName: string,
+  reference: string,
+  labels?: Labels,
+): PeerKeys {
   // Each service's build has its own name. A registry's tag can have moved between two deployments.
   const built = isStoredImage(reference) ? splitReference(reference).digest : "";
   const image = built || reference.replace(/@.*/s, "");
+  const series = JSON.stringify([stack, image, seriesOf(stack, serviceName)]);
+  // Services with a standby outlive their node, and share it so that their data returns to one instant.
   return {
-    image: JSON.stringify([stack, image]),
-    series: JSON.stringify([stack, image, seriesOf(stack, serviceName)]),
+    image: LABELS.standby.isSet(labels) ? `${series} standby` : JSON.stringify([stack, image]),
+    series,
   };
 }
 

@@ -1,7 +1,6 @@
 import { readdir } from "node:fs/promises";
 import type { HostPools } from "../../features/standby/node/btrfs/host-pools.ts";
 import type { Task, VolumeReply, PoolCopy } from "../../model/generated/types.ts";
-import { LABELS } from "../../model/labels/table.ts";
 import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import { POOL_FILE_PREFIX, POOL_MOUNTS } from "../../model/task/pools.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -12,6 +11,7 @@ import { isTemporary } from "../../worker/engine/engine.ts";
 import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
 import type { InstantCopy, VolumePools } from "../../worker/engine/volumes/volume-pools.ts";
 import { readFileIfExists, writeFileAtomically } from "../../system/real/files.ts";
+import { createsInPool } from "../../model/task/pool-mode.ts";
 
 /** Names the engine's directory of volumes for the next daemon of this boot. */
 const ROOT_FILE = `${POOL_MOUNTS}.root`;
@@ -47,7 +47,7 @@ export class LazyPools implements AgentPools, VolumePools {
 
   async prepare(task: Task, signal: AbortSignal): Promise<void> {
     if (!mountsNamedVolume(task.spec)) return;
-    const isWanted = LABELS.standby.isSet(task.serviceAnnotations.labels);
+    const isWanted = createsInPool(task);
     await (await this.#openIf(isWanted, signal))?.prepare(task, signal);
   }
 

@@ -8,7 +8,6 @@ import type { Change, ReadTx } from "../../manager/store/store.ts";
 import { standbyRecordOf } from "../../manager/volumes/core/standby.ts";
 import { STANDBYS, VOLUME_INVENTORIES, volumeView } from "../../manager/volumes/volume-records.ts";
 import type { Service } from "../../model/generated/types.ts";
-import { LABELS } from "../../model/labels/table.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { ProjectsService, VolumesService } from "../../wire/generated/services.ts";
@@ -20,6 +19,7 @@ import { MAX_INVENTORY_NAMES } from "../../model/task/named-volumes.ts";
 import type { OpenHistory } from "../../features/volumes/manager/volume-history.ts";
 import { onBehalfOf } from "../../manager/control-api/control-deps.ts";
 import { isRewinding } from "../../manager/volumes/core/rewinding.ts";
+import { wantsPool } from "../../model/task/history.ts";
 
 export type StandbyFeature = typeof Feature;
 
@@ -37,8 +37,10 @@ export class LazyStandbys {
   #load: (() => Promise<Loaded>) | undefined;
 
   readonly move: MoveToStandby = async (call, request, onProgress) => {
-    if (!call.store.view((tx) => standbyRecordOf(volumeView(tx), request.name))) return false;
+    if (!request.join && !call.store.view((tx) => standbyRecordOf(volumeView(tx), request.name)))
+      return false;
     const { feature, standbys } = await this.#loaded();
+    if (request.join) return feature.joinPool(standbys, call, request, onProgress).then(() => true);
     return feature.moveToStandby(standbys, call, request, onProgress);
   };
 
@@ -156,7 +158,7 @@ function beginsUse(tx: ReadTx, change: Change): boolean {
 }
 
 function wantsStandby({ spec }: Service): boolean {
-  return LABELS.standby.isSet(spec.annotations.labels);
+  return wantsPool(spec.annotations.labels);
 }
 
 function hasPools(tx: ReadTx, nodeId: string): boolean {

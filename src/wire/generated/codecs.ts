@@ -72,6 +72,14 @@ export function writeLeaseClaim(w: Writer, m: model.LeaseClaim): Writer {
     w.uint32(40);
     w.bool(m.isStopping);
   }
+  if (m.isWaived) {
+    w.uint32(640);
+    w.bool(m.isWaived);
+  }
+  if (m.endedWaiver !== 0) {
+    w.uint32(648);
+    rt.writeInt64(w, m.endedWaiver);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -83,6 +91,8 @@ export function readLeaseClaim(r: Reader, end: number, depth: number): model.Lea
   let isGated: model.LeaseClaim["isGated"] = false;
   let heldMs: model.LeaseClaim["heldMs"] = 0;
   let isStopping: model.LeaseClaim["isStopping"] = false;
+  let isWaived: model.LeaseClaim["isWaived"] = false;
+  let endedWaiver: model.LeaseClaim["endedWaiver"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -113,6 +123,16 @@ export function readLeaseClaim(r: Reader, end: number, depth: number): model.Lea
         isStopping = r.bool();
         break;
       }
+      case 80: {
+        rt.checkWire(tag, 0);
+        isWaived = r.bool();
+        break;
+      }
+      case 81: {
+        rt.checkWire(tag, 0);
+        endedWaiver = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -125,6 +145,8 @@ export function readLeaseClaim(r: Reader, end: number, depth: number): model.Lea
     isGated,
     heldMs,
     isStopping,
+    isWaived,
+    endedWaiver,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -188,6 +210,14 @@ export function writeLeaseResult(w: Writer, m: model.LeaseResult): Writer {
     w.uint32(40);
     w.bool(m.mayResume);
   }
+  if (m.isWaived) {
+    w.uint32(640);
+    w.bool(m.isWaived);
+  }
+  if (m.endedWaiver !== 0) {
+    w.uint32(648);
+    rt.writeInt64(w, m.endedWaiver);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -199,6 +229,8 @@ export function readLeaseResult(r: Reader, end: number, depth: number): model.Le
   let refusal: model.LeaseResult["refusal"] = "";
   let allowsGate: model.LeaseResult["allowsGate"] = false;
   let mayResume: model.LeaseResult["mayResume"] = false;
+  let isWaived: model.LeaseResult["isWaived"] = false;
+  let endedWaiver: model.LeaseResult["endedWaiver"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -229,6 +261,16 @@ export function readLeaseResult(r: Reader, end: number, depth: number): model.Le
         mayResume = r.bool();
         break;
       }
+      case 80: {
+        rt.checkWire(tag, 0);
+        isWaived = r.bool();
+        break;
+      }
+      case 81: {
+        rt.checkWire(tag, 0);
+        endedWaiver = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -241,6 +283,8 @@ export function readLeaseResult(r: Reader, end: number, depth: number): model.Le
     refusal,
     allowsGate,
     mayResume,
+    isWaived,
+    endedWaiver,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -6162,6 +6206,14 @@ export function writeStandbyStatus(w: Writer, m: model.StandbyStatus): Writer {
     w.uint32(184);
     rt.writeInt64(w, m.checkedMs);
   }
+  if (m.progress !== undefined) {
+    w.uint32(642);
+    writeStandbyProgress(w.fork(), m.progress).ldelim();
+  }
+  if (m.failoverMs !== 0) {
+    w.uint32(648);
+    rt.writeInt64(w, m.failoverMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6180,6 +6232,8 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
   let damage: model.StandbyStatus["damage"] = "";
   let homeDamage: model.StandbyStatus["homeDamage"] = "";
   let checkedMs: model.StandbyStatus["checkedMs"] = 0;
+  let progress: model.StandbyStatus["progress"] = undefined;
+  let failoverMs: model.StandbyStatus["failoverMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6245,6 +6299,16 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
         checkedMs = rt.readUint64(r);
         break;
       }
+      case 80: {
+        rt.checkWire(tag, 2);
+        progress = readStandbyProgress(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 81: {
+        rt.checkWire(tag, 0);
+        failoverMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6264,6 +6328,8 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
     damage,
     homeDamage,
     checkedMs,
+    progress,
+    failoverMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -6772,6 +6838,10 @@ export function writeMoveVolumeRequest(w: Writer, m: model.MoveVolumeRequest): W
     w.uint32(24);
     w.bool(m.replace);
   }
+  if (m.join) {
+    w.uint32(640);
+    w.bool(m.join);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6781,6 +6851,7 @@ export function readMoveVolumeRequest(r: Reader, end: number, depth: number): mo
   let name: model.MoveVolumeRequest["name"] = "";
   let nodeId: model.MoveVolumeRequest["nodeId"] = "";
   let replace: model.MoveVolumeRequest["replace"] = false;
+  let join: model.MoveVolumeRequest["join"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6801,6 +6872,11 @@ export function readMoveVolumeRequest(r: Reader, end: number, depth: number): mo
         replace = r.bool();
         break;
       }
+      case 80: {
+        rt.checkWire(tag, 0);
+        join = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6811,6 +6887,7 @@ export function readMoveVolumeRequest(r: Reader, end: number, depth: number): mo
     name,
     nodeId,
     replace,
+    join,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -9244,6 +9321,18 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(200);
     w.bool(m.isFrozen);
   }
+  if (m.awaitsLeases) {
+    w.uint32(640);
+    w.bool(m.awaitsLeases);
+  }
+  if (m.progress !== undefined) {
+    w.uint32(650);
+    writeStandbyProgress(w.fork(), m.progress).ldelim();
+  }
+  if (m.failoverMs !== 0) {
+    w.uint32(656);
+    rt.writeInt64(w, m.failoverMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9268,6 +9357,9 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let copyCheck: model.Standby["copyCheck"] = undefined;
   let pullError: model.Standby["pullError"] = "";
   let isFrozen: model.Standby["isFrozen"] = false;
+  let awaitsLeases: model.Standby["awaitsLeases"] = false;
+  let progress: model.Standby["progress"] = undefined;
+  let failoverMs: model.Standby["failoverMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9363,6 +9455,21 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
         isFrozen = r.bool();
         break;
       }
+      case 80: {
+        rt.checkWire(tag, 0);
+        awaitsLeases = r.bool();
+        break;
+      }
+      case 81: {
+        rt.checkWire(tag, 2);
+        progress = readStandbyProgress(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 82: {
+        rt.checkWire(tag, 0);
+        failoverMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9388,11 +9495,72 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     copyCheck,
     pullError,
     isFrozen,
+    awaitsLeases,
+    progress,
+    failoverMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const StandbyCodec: Codec<model.Standby> = rt.codec("Standby", writeStandby, readStandby);
+
+export function writeStandbyProgress(w: Writer, m: model.StandbyProgress): Writer {
+  if (m.step !== "") {
+    w.uint32(10);
+    w.string(m.step);
+  }
+  if (m.bytes !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.bytes);
+  }
+  if (m.totalBytes !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.totalBytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readStandbyProgress(r: Reader, end: number, depth: number): model.StandbyProgress {
+  rt.checkDepth(depth);
+  let step: model.StandbyProgress["step"] = "";
+  let bytes: model.StandbyProgress["bytes"] = 0;
+  let totalBytes: model.StandbyProgress["totalBytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        step = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        bytes = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        totalBytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    step,
+    bytes,
+    totalBytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const StandbyProgressCodec: Codec<model.StandbyProgress> = rt.codec("StandbyProgress", writeStandbyProgress, readStandbyProgress);
 
 export function writeHistoryStatus(w: Writer, m: model.HistoryStatus): Writer {
   if (m.policy !== undefined) {
@@ -9976,6 +10144,10 @@ export function writeTaskLease(w: Writer, m: model.TaskLease): Writer {
     w.uint32(80);
     rt.writeInt64(w, m.epoch);
   }
+  if (m.waiver !== 0) {
+    w.uint32(640);
+    rt.writeInt64(w, m.waiver);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9992,6 +10164,7 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
   let renewedMs: model.TaskLease["renewedMs"] = 0;
   let isGated: model.TaskLease["isGated"] = false;
   let epoch: model.TaskLease["epoch"] = 0;
+  let waiver: model.TaskLease["waiver"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10047,6 +10220,11 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
         epoch = rt.readUint64(r);
         break;
       }
+      case 80: {
+        rt.checkWire(tag, 0);
+        waiver = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10064,6 +10242,7 @@ export function readTaskLease(r: Reader, end: number, depth: number): model.Task
     renewedMs,
     isGated,
     epoch,
+    waiver,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -15805,6 +15984,10 @@ export function writePendingChange(w: Writer, m: model.PendingChange): Writer {
     w.uint32(34);
     w.string(item);
   }
+  if (m.pool !== undefined) {
+    w.uint32(642);
+    writePoolNeeds(w.fork(), m.pool).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -15815,6 +15998,7 @@ export function readPendingChange(r: Reader, end: number, depth: number): model.
   let fingerprint: model.PendingChange["fingerprint"] = "";
   let staleGeneration: model.PendingChange["staleGeneration"] = "";
   let routes: model.PendingChange["routes"] = rt.NOTHING;
+  let pool: model.PendingChange["pool"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -15840,6 +16024,11 @@ export function readPendingChange(r: Reader, end: number, depth: number): model.
         (routes = rt.grown(routes)).push(r.string());
         break;
       }
+      case 80: {
+        rt.checkWire(tag, 2);
+        pool = readPoolNeeds(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -15851,11 +16040,92 @@ export function readPendingChange(r: Reader, end: number, depth: number): model.
     fingerprint,
     staleGeneration,
     routes,
+    pool,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const PendingChangeCodec: Codec<model.PendingChange> = rt.codec("PendingChange", writePendingChange, readPendingChange);
+
+export function writePoolNeeds(w: Writer, m: model.PoolNeeds): Writer {
+  if (m.mode !== "") {
+    w.uint32(10);
+    w.string(m.mode);
+  }
+  for (const item of m.volumes) {
+    w.uint32(18);
+    w.string(item);
+  }
+  for (const item of m.constraints) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.nanoCpus !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.nanoCpus);
+  }
+  if (m.memoryBytes !== 0) {
+    w.uint32(40);
+    rt.writeInt64(w, m.memoryBytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPoolNeeds(r: Reader, end: number, depth: number): model.PoolNeeds {
+  rt.checkDepth(depth);
+  let mode: model.PoolNeeds["mode"] = "";
+  let volumes: model.PoolNeeds["volumes"] = rt.NOTHING;
+  let constraints: model.PoolNeeds["constraints"] = rt.NOTHING;
+  let nanoCpus: model.PoolNeeds["nanoCpus"] = 0;
+  let memoryBytes: model.PoolNeeds["memoryBytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        mode = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (constraints = rt.grown(constraints)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        nanoCpus = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        memoryBytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    mode,
+    volumes,
+    constraints,
+    nanoCpus,
+    memoryBytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PoolNeedsCodec: Codec<model.PoolNeeds> = rt.codec("PoolNeeds", writePoolNeeds, readPoolNeeds);
 
 export function writeProjectLock(w: Writer, m: model.ProjectLock): Writer {
   if (m.id !== "") {

@@ -70,7 +70,9 @@ export class HostGates implements Gates {
     const [earliestMs, latestMs] = [nowMs + leftMs * (1 - EARLY_SHARE), nowMs + leftMs];
     const fits = ({ endMs }: StartedTimer): boolean => endMs <= latestMs;
     const started = known?.identity === identity ? this.#started.get(taskId) : undefined;
-    if (started && known && known.closesAtMs >= earliestMs) return;
+    // The end of a waiver shortens the lease.
+    const { closesAtMs = 0 } = known ?? {};
+    if (started && closesAtMs >= earliestMs && closesAtMs <= latestMs + TICK_MS / 2) return;
     let timer = started?.findLast(fits);
     if (!timer || timer.endMs < earliestMs) {
       const hooks = started ? [] : hookScript(devices, this.#nextKey++);

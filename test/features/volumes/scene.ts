@@ -98,9 +98,14 @@ export class VolumeScene {
   async move(
     name: string,
     host: string | undefined,
-    { replace = false, limitMs = 120_000, onStep = (_step: string): void => undefined } = {},
+    {
+      replace = false,
+      join = false,
+      limitMs = 120_000,
+      onStep = (_step: string): void => undefined,
+    } = {},
   ): Promise<string> {
-    const request = { name, nodeId: host === undefined ? "" : this.idOf(host), replace };
+    const request = { name, nodeId: host === undefined ? "" : this.idOf(host), replace, join };
     const seen = new Set<string>();
     const read = this.cluster.operator.read(VolumesService.Move, request, limitMs, (each) => {
       const step = each.isLive ? `${each.step} live` : each.step;

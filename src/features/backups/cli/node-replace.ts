@@ -27,6 +27,7 @@ import { findLostNode, joinOptionsOf } from "../../hosts/core/succession.ts";
 import { homeOf, listVolumes } from "../../volumes/cli/volume-client.ts";
 import { isFailingOver, standbyRefusal } from "../core/recovery.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
+import { awaitProtection } from "../../volumes/cli/await-protection.ts";
 
 /** Several times the default lease. */
 const FAILOVER_LIMIT_MS = 240_000;
@@ -113,6 +114,7 @@ async function run(
         `which lets the services start empty, and 'skein node rm ${lost.ID}'`,
     );
   await removeLostNode(context, lost);
+  await awaitProtection(context);
 }
 
 /** Also ends if the node returns. */

@@ -41,6 +41,7 @@ import {
   type RestoreFromOptions,
   type Stage,
 } from "./restore-from.ts";
+import { awaitProtection } from "../../volumes/cli/await-protection.ts";
 
 const REPEAT = "The state is restored. Run this command again to continue.";
 
@@ -210,7 +211,9 @@ async function complete(
     stdout.write(
       `${nameOf(node)} is lost. To give its labels to a host, run '${replaceCommand(diagnose(node, nameOf(node)))}', and otherwise 'skein node rm ${nameOf(node)}'.\n`,
     );
-  if (!options.noVolumes) await awaitServices(context);
+  if (options.noVolumes) return;
+  await awaitServices(context);
+  await awaitProtection(context);
 }
 
 /** Selects a context for the cluster of the client, and returns its name. */

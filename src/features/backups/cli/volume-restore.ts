@@ -5,6 +5,7 @@ import { switchFlag, textFlag } from "../../../cli/flags/flag.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
 import { parsePointInTime } from "./point-in-time.ts";
 import { restoreOrUseCopies } from "./offer-copies.ts";
+import { awaitProtection } from "../../volumes/cli/await-protection.ts";
 
 export const restoreCommand = defineCommand({
   name: "restore",
@@ -77,5 +78,6 @@ export const restoreCommand = defineCommand({
     }
     checkComplete(outcome);
     if (outcome.planned.length === 0) context.stdout.write("No volume needs a restore.\n");
+    else if (!dryRun && newName === "") await awaitProtection(context, outcome.planned);
   },
 });

@@ -28,6 +28,7 @@ import {
   makeReleaseDependency,
   makeRemovedService,
   makeUpdateProjectRequest,
+  makePoolNeeds,
 } from "../../../model/generated/types.ts";
 import { RESULTS } from "../../../model/projects/releases.ts";
 
@@ -62,11 +63,20 @@ const removedService = record(makeRemovedService, {
   release: always("Release", uint32),
 });
 
+const poolNeeds = record(makePoolNeeds, {
+  mode: always("Mode", text),
+  volumes: always("Volumes", listOf(text)),
+  constraints: always("Constraints", listOf(text)),
+  nanoCpus: always("NanoCPUs", count),
+  memoryBytes: always("MemoryBytes", count),
+});
+
 const pendingChange = record(makePendingChange, {
   service: always("Service", text),
   fingerprint: always("Fingerprint", text),
   staleGeneration: always("StaleGeneration", text),
   routes: always("Routes", listOf(text)),
+  pool: omitEmpty("Pool", poolNeeds),
 });
 
 const state = named(

@@ -9,7 +9,7 @@ import {
   type NodeChange,
   type ServiceChange,
 } from "../../../model/generated/types.ts";
-import { always, named, omitEmpty, record } from "../../../api/json/codec/json-codec.ts";
+import { always, named, omitEmpty, record, HIDDEN } from "../../../api/json/codec/json-codec.ts";
 import { choice, flag, listOf, text, textMap, uint32 } from "../../../api/json/codec/values.ts";
 import { nodeSpec } from "../../../api/json/node-json.ts";
 import { serviceSpec } from "../../../api/json/service-spec/service-spec-json.ts";
@@ -20,6 +20,7 @@ const clusterChange = record(makeClusterChange, {
 });
 
 const volumeMove = record(makeMoveVolumeRequest, {
+  join: HIDDEN,
   name: always("Name", text),
   nodeId: omitEmpty("Node", text),
   replace: omitEmpty("Replace", flag),

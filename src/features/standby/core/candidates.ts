@@ -1,10 +1,6 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import { targetsOf } from "../../../manager/volumes/core/targets.ts";
-import {
-  hasCopy,
-  isExternalOn,
-  type VolumeView,
-} from "../../../manager/volumes/core/volume-view.ts";
+import { isExternalOn, type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { satisfiesAll } from "../../../model/constraint.ts";
 import type { Node, Task } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
@@ -14,11 +10,9 @@ import { constraintsOf } from "../../../model/task/requirements.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import type { StandbyGroup } from "./groups.ts";
 import { startObstacle } from "./start-obstacle.ts";
+import { failoverLoads } from "./standby-ranking.ts";
 
-/**
- * Returns the nodes that could become the standby and run `tasks`: first those in another zone, then
- * those without an old copy, which a failover would have to rename.
- */
+/** Returns some nodes that could become the standby and run `tasks`, both in the home's zone and outside it. */
 export function candidatesOf(
   view: VolumeView,
   group: StandbyGroup,
@@ -31,7 +25,9 @@ export function candidatesOf(
     .all()
     .filter((node) => isReady(node) && node.id !== homeId && node.id !== formerId);
   if (others.length === 0) return err("no other node is active: start or add one");
-  const request = { names: [], tasks, node: undefined, sourceId: homeId, replace: false };
+  const loads = failoverLoads(view, group);
+  const rank = ({ id }: Node): number => loads.get(id);
+  const request = { rank, names: [], tasks, node: undefined, sourceId: homeId, replace: false };
   const able = others.filter(
     (node) =>
       hasFeature(node, FEATURES.standby) &&
@@ -41,13 +37,9 @@ export function candidatesOf(
     return err(`no other node runs ${FEATURES.standby.requirement}: upgrade one`);
   const home = view.nodes.get(homeId);
   const isNear = (node: Node): boolean => home !== undefined && zoneOf(node) === zoneOf(home);
-  const hasOldCopy = ({ id }: Node): boolean =>
-    id === record?.nodeId || names.some((name) => hasCopy(view, id, name));
   const fitting = [able.filter((node) => !isNear(node)), able.filter(isNear)].flatMap((among) => {
     const found = targetsOf(view, request, among);
-    return (found.ok ? found.value : [])
-      .filter((node) => !startObstacle(view, group, node))
-      .toSorted((left, right) => Number(hasOldCopy(left)) - Number(hasOldCopy(right)));
+    return (found.ok ? found.value : []).filter((node) => !startObstacle(view, group, node));
   });
   if (fitting.length > 0) return ok(fitting);
   const first = targetsOf(view, { ...request, node: able[0] });

@@ -28,6 +28,7 @@ import { takenMsOf } from "./snapshots.ts";
 import { imageObstacle, startObstacle } from "./start-obstacle.ts";
 import { mayWriteOn } from "./write-times.ts";
 import { isAwaitedHome } from "../../../manager/volumes/core/awaited-homes.ts";
+import { outlastsLease } from "../../../manager/volumes/core/lease-waivers.ts";
 
 /** What the leader has timed about a group's home. */
 export interface HomeSilence {
@@ -78,6 +79,7 @@ export function autoObstacle(view: VolumeView, group: StandbyGroup): string | un
   const writer = group.uses.find((use) => writesWithoutLease(use, group.homeId));
   if (writer)
     return `${writer.service.spec.annotations.name} writes ${writer.name} without a lease: set ${LABELS.standby.key}=auto on it too, or mount the volume read-only`;
+  if (hasWaivedLease(view, group)) return "its home has not confirmed that it enforces its leases";
   if (home && hasHoldLabel(home)) return `${displayName(home)} is held for a reboot or takeover`;
   const managers = view.nodes.all().filter(({ role }) => role === NodeRole.MANAGER);
   if (home?.role === NodeRole.MANAGER && isUp(home) && !isEvacuated(home) && managers.length < 3)
@@ -162,6 +164,10 @@ export function placementObstacle(
 
 export function runsOnHome({ uses, homeId }: StandbyGroup): boolean {
   return uses.some(({ task }) => task.nodeId === homeId && task.status.state === TaskState.RUNNING);
+}
+
+export function hasWaivedLease(view: VolumeView, { uses }: StandbyGroup): boolean {
+  return uses.some(({ task }) => outlastsLease(view, task));
 }
 
 export function wantsTasks({ services }: StandbyGroup): boolean {

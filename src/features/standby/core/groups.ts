@@ -12,8 +12,12 @@ import {
 import type { Service, Standby } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
+import { POOL_MODES, isStandbyMode, poolModeOf } from "../../../model/task/pool-mode.ts";
+import { commonProjectOf } from "../../../manager/volumes/core/pool-sharing.ts";
+import { isDownOrRemoved } from "../../../model/node/condition.ts";
+import { isEvacuated } from "../../../model/node/findings.ts";
 
-/** Volumes that tasks mount together. They share a pool and a standby, because a task cannot use two nodes. */
+/** Volumes with one pool and one standby: those that tasks mount together, and their project's others in that pool. */
 export interface StandbyGroup {
   /** Sorted. */
   readonly names: readonly string[];
@@ -21,7 +25,7 @@ export interface StandbyGroup {
   /** The services that follow the volumes. */
   readonly services: readonly Service[];
   readonly uses: readonly VolumeUse[];
-  /** Undefined if the services want no standby. Without services, the recorded mode stays. */
+  /** One of `POOL_MODES`, or undefined if the services want no pool. Without services, the recorded mode stays. */
   readonly mode: string | undefined;
   /** The group's pool on its home, or "". */
   readonly poolId: string;
@@ -37,7 +41,17 @@ interface Members {
   readonly services: readonly Service[];
 }
 
-/** Returns the groups that want a standby, have one, or are still in a pool. */
+/** A volume, with those that tasks mount beside it. */
+interface Seed extends Members {
+  readonly name: string;
+  readonly nodeId: string;
+  /** Lower ranks choose their pools first. */
+  readonly rank: number;
+  /** Seeds in one pool form one group if they have this in common. */
+  readonly kinship: string | undefined;
+}
+
+/** Returns the groups that want a pool, have a standby, or are still in a pool. */
 export function standbyGroups(view: VolumeView): readonly StandbyGroup[] {
   const uses = usesByName(view);
   const seeds = view.homes
@@ -47,12 +61,8 @@ export function standbyGroups(view: VolumeView): readonly StandbyGroup[] {
       return isWanted === true || standbyId !== "" || poolOn(view, nodeId, name) !== "";
     })
     .filter(({ name, nodeId }) => currentHome(view, name) && holdsData(view, nodeId, name))
-    .map(({ name, nodeId }) => ({ name, nodeId, ...membersOf(view, uses, name, nodeId) }))
-    // Those with a service choose their pools first.
-    .sort(
-      (left, right) =>
-        Number(!hasService(left)) - Number(!hasService(right)) || (left.name < right.name ? -1 : 1),
-    );
+    .map(({ name, nodeId }) => seedOf(view, uses, name, nodeId))
+    .sort((left, right) => left.rank - right.rank || (left.name < right.name ? -1 : 1));
   const groups: StandbyGroup[] = [];
   for (const seed of seeds) {
     if (groups.some(({ names }) => names.includes(seed.name))) continue;
@@ -62,17 +72,43 @@ export function standbyGroups(view: VolumeView): readonly StandbyGroup[] {
         .map((name) => poolOn(view, seed.nodeId, name))
         .find((id) => id !== "" && !others.some((other) => other.poolId === id)) ?? "";
     // A volume that no service mounts stays with its pool.
-    const idle = seeds.filter(
+    const mates = seeds.filter(
       (each) =>
-        !hasService(each) &&
         poolId !== "" &&
         each.nodeId === seed.nodeId &&
-        poolOn(view, each.nodeId, each.name) === poolId,
+        (!hasService(each) || (each.kinship !== undefined && each.kinship === seed.kinship)) &&
+        poolOn(view, each.nodeId, each.name) === poolId &&
+        !others.some(({ names }) => names.includes(each.name)),
     );
-    const names = [...new Set([...seed.names, ...idle.map(({ name }) => name)])].sort();
-    groups.push(describe(view, uses, { ...seed, names }, { homeId: seed.nodeId, poolId }, others));
+    const kin = [seed, ...mates.filter(hasService)];
+    const names = [
+      ...new Set([...kin.flatMap((each) => each.names), ...mates.map(({ name }) => name)]),
+    ].sort();
+    const services = [...new Set(kin.flatMap((each) => each.services))];
+    groups.push(describe(view, uses, { names, services }, { homeId: seed.nodeId, poolId }, others));
   }
   return groups;
+}
+
+function seedOf(view: VolumeView, uses: UsesByName, name: string, nodeId: string): Seed {
+  const members = membersOf(view, uses, name, nodeId);
+  const [mode, node] = [modeOf(members.services), view.nodes.get(nodeId)];
+  const project =
+    refusalOf(view, members) === undefined ? commonProjectOf(members.services) : undefined;
+  // A service that has just joined the pool must not keep the others from failing over.
+  const isLeftBehind =
+    project !== undefined &&
+    isStandbyMode(mode) &&
+    (isDownOrRemoved(node) || isEvacuated(node)) &&
+    !members.names.some((each) => standbyRecordOf(view, each)?.names.includes(each));
+  const rank = [
+    isStandbyMode(mode) && !isLeftBehind,
+    mode !== undefined,
+    hasService(members),
+    true,
+  ].indexOf(true);
+  // `up` changes one service after another from manual to auto, so those two stay together.
+  return { ...members, name, nodeId, rank, kinship: project && mode && `${project} ${rank}` };
 }
 
 export function groupWith(view: VolumeView, name: string): StandbyGroup | undefined {
@@ -92,9 +128,15 @@ function describe(
 ): StandbyGroup {
   const names = all.filter((name) => directoryPath(view, name) === "");
   const strays = names.filter((name) => poolId === "" || poolOn(view, homeId, name) !== poolId);
-  const record = [...names.filter((name) => !strays.includes(name)), ...strays]
-    .flatMap((name) => standbyRecordOf(view, name) ?? [])
-    .find(({ id }) => !others.some((other) => other.record?.id === id));
+  // A volume that has joined the pool may bring a record without a copy.
+  const recordsOf = (some: readonly string[]): readonly Standby[] =>
+    some
+      .flatMap((name) => standbyRecordOf(view, name) ?? [])
+      .sort((left, right) => Number(left.nodeId === "") - Number(right.nodeId === ""));
+  const record = [
+    ...recordsOf(names.filter((name) => !strays.includes(name))),
+    ...recordsOf(strays),
+  ].find(({ id }) => !others.some((other) => other.record?.id === id));
   // Only a volume that a service mounts moves into a pool, so this record would never get a copy.
   const isFutile = poolId === "" && record?.nodeId === "";
   const idleMode = isFutile ? undefined : record?.mode;
@@ -129,9 +171,9 @@ function holdsData(view: VolumeView, nodeId: string, name: string): boolean {
 
 function modeOf(services: readonly Service[]): string | undefined {
   const modes = services.flatMap(({ spec }) =>
-    spec.replicated ? (LABELS.standby.read(spec.annotations.labels) ?? []) : [],
+    spec.replicated ? (poolModeOf(spec.annotations.labels) ?? []) : [],
   );
-  return modes.includes("auto") ? "auto" : modes[0];
+  return POOL_MODES.find((mode) => modes.includes(mode));
 }
 
 function refusalOf(view: VolumeView, { names, services }: Members): string | undefined {
@@ -142,9 +184,11 @@ function refusalOf(view: VolumeView, { names, services }: Members): string | und
   const isDeployers = ({ spec }: Service): boolean =>
     LABELS.confined.isSet(spec.annotations.labels);
   const own = services.filter((service) => !isDeployers(service));
-  const [other] = modeOf(own) === undefined && modeOf(services) !== undefined ? own : [];
+  const [allowed, wanted] = [modeOf(own), modeOf(services)];
+  const [other] = allowed === wanted || isStandbyMode(allowed) ? [] : own;
+  const label = isStandbyMode(wanted) ? LABELS.standby : LABELS.history;
   return (
     other &&
-    `${other.spec.annotations.name} would move with it, and is not a deployer's: an admin can set ${LABELS.standby.key} on that service`
+    `${other.spec.annotations.name} would move with it, and is not a deployer's: an admin can set ${label.key} on that service`
   );
 }

@@ -28,9 +28,16 @@ import { hasService, type StandbyGroup } from "./groups.ts";
 import { START_MS, formerHomeOf, reversibleFailover } from "./return-rule.ts";
 import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";
 import { startObstacle } from "./start-obstacle.ts";
+import { isStandbyMode } from "../../../model/task/pool-mode.ts";
+import { isDeploying } from "../../../manager/volumes/core/pool-waits.ts";
+import { isRelocationAwaited, misplacedNames } from "./relocation.ts";
 
 /** A move into or out of a pool restarts the services, so it waits for the end of a deployment. */
 const SETTLE_MS = 20_000;
+/** Outlasts most migrations. A command that was killed never reports the end of its deployment. */
+const DEPLOYMENT_MS = 600_000;
+/** A host that has just returned may fail again. */
+const SPREAD_MS = 600_000;
 /** Rounds that may fail in a row on the standby before another node is tried. */
 const MAX_FAULTS = 5;
 /** Once a host that shuts down is off, each attempt takes 15 s, in which no failover begins. */
@@ -49,6 +56,8 @@ export type Step =
   /** Moves volumes into their pool, or out of it. */
   | "relocate"
   | "choose"
+  /** Moves the standby to a node that a failover would load less. */
+  | "spread"
   | "copy"
   /** Compares the home with its standby while no round does. */
   | "compare"
@@ -62,6 +71,7 @@ const URGENCY = [
   "switch",
   "relocate",
   "choose",
+  "spread",
   "copy",
   "measure",
 ] as const;
@@ -77,6 +87,8 @@ export interface GroupHistory extends HomeSilence {
   readonly failedRounds: number;
   /** Time for which `settledStateOf` has had its present value. */
   readonly settledMs: number;
+  /** Time for which the same nodes have been ready. */
+  readonly steadyMs: number;
   readonly wallMs: number;
 }
 
@@ -86,15 +98,14 @@ export function neededSteps(
   group: StandbyGroup,
   history: GroupHistory,
 ): readonly Step[] {
-  const { mode, record, strays, poolId } = group;
+  const { mode, record, poolId } = group;
   if (isFailoverDue(view, group, history)) return ["failOver"];
   if (awaitsPromotion(view, group)) return [];
   const home = usableHome(view, group);
   if (!home) return stepsWithoutHome(view, group, history);
-  const isSettled = settledStateOf(group) !== undefined && history.settledMs >= SETTLE_MS;
   const node = view.nodes.get(record?.nodeId ?? "");
   const isPooled = poolId !== "";
-  const isWanted = mode !== undefined && record !== undefined && group.refusal === undefined;
+  const isWanted = isStandbyMode(mode) && record !== undefined && group.refusal === undefined;
   const failover = reversibleFailover(view, group);
   const isNeeded: Readonly<Record<Exclude<Step, "failOver" | "compare">, boolean>> = {
     keep: !!failover && runsOnHome(group),
@@ -103,15 +114,31 @@ export function neededSteps(
       Math.abs(history.wallMs - failover.atMs) >= START_MS &&
       !!formerHomeOf(view, group),
     // The record stays until the volumes have left their pool, and shows why they cannot.
-    drop: mode === undefined && record !== undefined && !isPooled,
+    drop:
+      (mode === undefined && record !== undefined && !isPooled) ||
+      (mode === "history" && !!record?.nodeId),
     switch: isWanted && mustLeave(view, group, home, node),
-    relocate:
-      isSettled && isReady(home) && (mode === undefined ? isPooled : isWanted && strays.length > 0),
+    relocate: isReady(home) && isRelocationDue(view, group, history),
+    spread: isWanted && isUp(node) && Math.min(history.steadyMs, history.settledMs) >= SPREAD_MS,
     choose: isWanted && isPooled && (!node || needsSuccessor(view, group, node, history)),
     copy: isPooled && group.refusal === undefined && takesRounds(node),
     measure: isPooled && record !== undefined,
   };
   return URGENCY.filter((step) => isNeeded[step]);
+}
+
+function isRelocationDue(
+  view: VolumeView,
+  group: StandbyGroup,
+  { settledMs }: GroupHistory,
+): boolean {
+  const { mode, record, refusal, services } = group;
+  if (mode !== undefined && (!record || refusal !== undefined)) return false;
+  if (misplacedNames(view, group).length === 0) return false;
+  const waitMs = services.some((each) => isDeploying(view, each)) ? DEPLOYMENT_MS : SETTLE_MS;
+  return (
+    (settledStateOf(group) !== undefined && settledMs >= waitMs) || isRelocationAwaited(view, group)
+  );
 }
 
 /** Returns a text that changes with every restart or change of the services, and undefined during one. */

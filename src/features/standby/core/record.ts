@@ -4,6 +4,7 @@ import { autoObstacle } from "./failover-rule.ts";
 import type { StandbyGroup } from "./groups.ts";
 import { writeTimes, type HomeContact } from "./write-times.ts";
 import { dataProblem } from "../../../manager/volumes/core/problems.ts";
+import { gatedLifetimeMs } from "../../../model/node/leases.ts";
 
 /** Returns `record` as the group's present state makes it, apart from the results of rounds. */
 export function currentRecord(
@@ -13,21 +14,33 @@ export function currentRecord(
   contact: HomeContact,
 ): Standby {
   // A standby that was turned off lasts a little longer.
-  const mode = group.mode ?? "manual";
+  const mode = group.mode ?? (record.mode === "history" ? "history" : "manual");
+  // Without a standby, no round clears the error.
+  const isComplete = group.mode === "history" && group.strays.length === 0;
   const next = {
     ...record,
     mode,
     // A home that names another record has changed since the snapshot, as in a restore.
     names: record.names.filter((name) => view.homes.get(name)?.standbyId === record.id),
     ...writeTimes(view, group, record, contact),
-    error: group.refusal ?? pauseOf(view, record) ?? record.error,
+    error:
+      group.refusal ??
+      pauseOf(view, group.strays.length > 0 ? group : record) ??
+      (isComplete ? "" : record.error),
+    progress: contact.progress,
+    failoverMs: Math.max(
+      0,
+      ...contact.leases.map(({ isGated, leaseMs, holdMs }) =>
+        isGated ? gatedLifetimeMs(leaseMs) : holdMs,
+      ),
+    ),
   };
   const obstacle = mode === "auto" ? autoObstacle(view, { ...group, record: next }) : undefined;
   return { ...next, failoverObstacle: obstacle ?? "" };
 }
 
 /** No round runs while the home's data is in doubt, so the error of the last one would mislead. */
-function pauseOf(view: VolumeView, { names }: Standby): string | undefined {
+function pauseOf(view: VolumeView, { names }: Pick<Standby, "names">): string | undefined {
   const homes = names.flatMap((name) => view.homes.get(name) ?? []);
   const home = homes.find((each) => !each.hold && dataProblem(view, each) !== undefined);
   return home && `nothing is copied until the problem of volume ${home.name} is solved`;

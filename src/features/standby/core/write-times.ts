@@ -22,6 +22,7 @@ export interface HomeContact {
   readonly poolWaitMs: number;
   /** Those of the group's services on the home. */
   readonly leases: readonly TaskLease[];
+  readonly progress?: Standby["progress"];
 }
 
 /** Returns the times from which the lag follows. They advance in steps, because each change is a write. */

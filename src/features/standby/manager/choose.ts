@@ -10,13 +10,25 @@ import { candidatesOf } from "../core/candidates.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { changeRecord, linkRecord, sameGroup } from "./records.ts";
 import { copyToSuccessor } from "./round.ts";
-import { measurePool, poolOrder, type StandbyCall } from "./standby-call.ts";
+import {
+  measurePool,
+  poolOrder,
+  type StandbyCall,
+  ignoreOperational,
+  standbyOf,
+} from "./standby-call.ts";
 import { hasUnknownWrites } from "../core/comparison.ts";
 import { describePool, requireCurrentHome } from "./compare.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
+import { must } from "../../../base/assert.ts";
+import { failoverLoads, rankOffers, type Offer } from "../core/standby-ranking.ts";
 
 /** Creating a large pool shows no progress until it ends. */
 const RESERVE_MS = 4 * STALL_MS;
+/** A node that does not report its free space in this time is tried last. */
+const SPACE_MS = 2_000;
+/** The present standby gets no rounds while its successor is filled, so a larger pool keeps it. */
+const MAX_SPREAD_BYTES = 2 ** 30;
 
 /** Gives the group a new standby. A complete copy stays in use until another node has one. */
 export async function chooseStandby(call: StandbyCall, planned: StandbyGroup): Promise<void> {
@@ -28,9 +40,10 @@ export async function chooseStandby(call: StandbyCall, planned: StandbyGroup): P
   const group = await requireCurrentHome(call, planned);
   const { usedBytes } = await measurePool(call, group);
   const failures: unknown[] = [];
-  for (const node of candidates) {
+  const offers = await offersOf(call, candidates, usedBytes);
+  while (offers.size > 0) {
     try {
-      await appoint(call, group, node, usedBytes, (error) => failures.push(error));
+      await appoint(call, group, offers, usedBytes, (error) => failures.push(error));
       return;
     } catch (error) {
       // Further attempts with a home that has failed would delay the failover.
@@ -40,25 +53,81 @@ export async function chooseStandby(call: StandbyCall, planned: StandbyGroup): P
   throw failures[0];
 }
 
-/** Writes the record first, so that the pool is deleted after any failure. */
+/** Uses a node that was added or has returned, so that the next failover does not put all projects on one host. */
+export async function spreadStandby(call: StandbyCall, planned: StandbyGroup): Promise<void> {
+  const { record, node: present } = standbyOf(call, planned);
+  if (record.snapshot === "" || record.error !== "" || record.homeCheck?.damage) return;
+  const tasks = followerTasks(planned, call.clock.wallMs());
+  const emptier = call.store.view((tx) => {
+    const [found, loads] = [
+      candidatesOf(volumeView(tx), planned, tasks),
+      failoverLoads(volumeView(tx), planned),
+    ];
+    return found.ok
+      ? found.value.filter(({ id }) => loads.get(id) + 1 < loads.get(present.id))
+      : [];
+  });
+  if (emptier.length === 0) return;
+  const { usedBytes } = await measurePool(call, planned);
+  if (usedBytes > MAX_SPREAD_BYTES) return;
+  const offers = [
+    ...(await offersOf(call, [present], 0)),
+    ...(await offersOf(call, emptier, usedBytes)),
+  ];
+  const [best] = call.store.view((tx) => rankOffers(volumeView(tx), planned, offers));
+  if (best && best.node !== present)
+    await appoint(
+      call,
+      await requireCurrentHome(call, planned),
+      new Set([best]),
+      usedBytes,
+      () => undefined,
+    );
+}
+
+async function offersOf(
+  call: CommandCall,
+  nodes: readonly Node[],
+  bytes: number,
+): Promise<Set<Offer>> {
+  const ask = async (node: Node): Promise<Offer> => {
+    const replies = await unlessStalled(call, node, SPACE_MS, (signal) =>
+      call.relay.call(node, { action: "space" }, signal),
+    ).catch(ignoreOperational);
+    return { node, leftBytes: (replies?.[0]?.freeBytes ?? 0) - bytes };
+  };
+  const offers = await Promise.all(nodes.map(ask));
+  call.signal.throwIfAborted();
+  return new Set(offers);
+}
+
+/**
+ * Takes the best offer out of `offers`. Writes the record first, so that the pool is deleted after any failure,
+ * and so that the choice for the next group counts it.
+ */
 async function appoint(
   call: StandbyCall,
   group: StandbyGroup,
-  node: Node,
+  offers: Set<Offer>,
   bytes: number,
   onStandbyFault: (error: unknown) => void,
 ): Promise<void> {
   const id = newId(call.entropy);
-  const record = makeStandby({
+  const draft = makeStandby({
     id,
-    nodeId: node.id,
     poolId: id,
     mode: group.mode ?? "",
     homeCheck: group.record?.homeCheck,
   });
   call.pending.add(id);
   try {
-    await call.update((tx) => STANDBYS.put(tx, id, record));
+    const offer = await call.update((tx) => {
+      const best = must(rankOffers(volumeView(tx), group, [...offers])[0], "an offer is left");
+      STANDBYS.put(tx, id, { ...draft, nodeId: best.node.id });
+      return best;
+    });
+    offers.delete(offer);
+    const [{ node }, record] = [offer, { ...draft, nodeId: offer.node.id }];
     await unlessStalled(call, node, RESERVE_MS, (signal) =>
       call.relay.call(node, poolOrder("reserve", { id, bytes }), signal),
     ).catch((error: unknown) => {

@@ -23,6 +23,7 @@ export { listPoints } from "./points.ts";
 export { takeReleasePoint } from "./release-point.ts";
 export { completeRewinds } from "./rewind/complete.ts";
 export { rewindProject, takeProjectPoint } from "./rewind/project-calls.ts";
+export { joinPool } from "./join-pool.ts";
 export { Standbys } from "./standbys.ts";
 export { useSurvivor } from "./use-survivor.ts";
 

@@ -11,12 +11,14 @@ const IDLE_BYTES = 140;
 const COMPARE_MS = 10_000;
 const MEASURE_MS = 30_000;
 const CHOOSE_MS = 5_000;
+const SPREAD_MS = 300_000;
 
 const RETRIES: Readonly<Record<Step, Backoff>> = {
   failOver: { firstMs: 1_000, maxMs: 15_000 },
   copy: { firstMs: 1_000, maxMs: 15_000 },
   compare: { firstMs: COMPARE_MS, maxMs: COMPARE_MS },
   choose: { firstMs: 2_000, maxMs: 30_000 },
+  spread: { firstMs: SPREAD_MS, maxMs: 72 * SPREAD_MS },
   measure: { firstMs: MEASURE_MS, maxMs: MEASURE_MS },
   keep: { firstMs: 1_000, maxMs: 15_000 },
   return: { firstMs: 5_000, maxMs: 60_000 },
@@ -45,6 +47,8 @@ export class Pacing {
   readonly #failures = new Map<Step, number>();
   #restarts = 0;
   #readyIds = "";
+  /** When a node last came or went. */
+  steadySinceMs = 0;
   #settled: { readonly state: string | undefined; readonly sinceMs: number } | undefined;
 
   /** Returns for how long `state` has been passed without a change. */
@@ -58,9 +62,9 @@ export class Pacing {
   }
 
   /** When a node comes or goes, earlier attempts say nothing about the next. */
-  seeReadyNodes(ids: string): void {
+  seeReadyNodes(ids: string, nowMs: number): void {
     if (ids === this.#readyIds) return;
-    this.#readyIds = ids;
+    [this.#readyIds, this.steadySinceMs] = [ids, nowMs];
     for (const step of ["copy", "choose"] as const) this.#dueMs.delete(step);
   }
 
@@ -81,6 +85,7 @@ export class Pacing {
     this.hasStoppedServices = false;
     if (step === "measure") this.#dueMs.set(step, nowMs + MEASURE_MS);
     if (step === "compare") this.#dueMs.set(step, nowMs + COMPARE_MS);
+    if (step === "spread") this.#dueMs.set(step, nowMs + SPREAD_MS);
     if (step === "choose") this.#dueMs.set(step, nowMs + CHOOSE_MS);
   }
 

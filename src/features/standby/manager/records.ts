@@ -6,25 +6,32 @@ import { recordHome } from "../../../manager/volumes/locks.ts";
 import { STANDBYS, VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import { makeStandby, type Standby, type TaskLease } from "../../../model/generated/types.ts";
 import { newId } from "../../../system/entropy.ts";
-import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { currentRecord } from "../core/record.ts";
 import type { HomeContact } from "../core/write-times.ts";
 import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
+import type { StandbyCall } from "./standby-call.ts";
 
 /** Nodes write these texts. */
 export const MAX_TEXT_CHARS = 400;
 
-type Deps = Pick<CommandCall, "clock" | "entropy" | "relay">;
+type Deps = Pick<StandbyCall, "clock" | "entropy" | "relay" | "progress">;
 
-function contactOf(tx: ReadTx, { clock, relay }: Deps, group: StandbyGroup): HomeContact {
+function contactOf(tx: ReadTx, { clock, relay, progress }: Deps, group: StandbyGroup): HomeContact {
   const isConnected = relay.calls.isListening(group.homeId);
   const poolWaitMs = relay.waitedMs(
     group.homeId,
     ({ action, pool }) =>
       pool?.id === group.poolId && !["pool-check", "pool-points"].includes(action),
   );
-  return { wallMs: clock.wallMs(), isConnected, poolWaitMs, leases: homeLeases(tx, group) };
+  const [step] = group.names.flatMap((name) => progress.get(name) ?? []);
+  return {
+    progress: step && { ...step },
+    wallMs: clock.wallMs(),
+    isConnected,
+    poolWaitMs,
+    leases: homeLeases(tx, group),
+  };
 }
 
 export function homeLeases(tx: ReadTx, { homeId, services }: StandbyGroup): readonly TaskLease[] {
@@ -45,7 +52,8 @@ export function sameGroup(tx: ReadTx, planned: StandbyGroup): StandbyGroup {
 
 export function isRecordCurrent(tx: ReadTx, deps: Deps, group: StandbyGroup): boolean {
   const { record, mode, names } = group;
-  if (!record) return mode === undefined;
+  if (!record)
+    return mode === undefined && !names.some((name) => VOLUME_HOMES.get(tx, name)?.standbyId);
   return (
     names.every((name) => VOLUME_HOMES.get(tx, name)?.standbyId === record.id) &&
     deepEqual(record, currentRecord(volumeView(tx), group, record, contactOf(tx, deps, group)))
@@ -55,7 +63,9 @@ export function isRecordCurrent(tx: ReadTx, deps: Deps, group: StandbyGroup): bo
 /** Gives the group a record if it has none, and brings that up to date. */
 export function refreshRecord(tx: WriteTx, deps: Deps, name: string): void {
   const group = groupWith(volumeView(tx), name);
-  if (!group || (!group.record && group.mode === undefined)) return;
+  if (!group) return;
+  // Volumes that leave a shared pool still name its record.
+  if (!group.record && group.mode === undefined) return linkRecord(tx, group, undefined);
   const record = group.record ?? makeStandby({ id: newId(deps.entropy) });
   linkRecord(tx, group, currentRecord(volumeView(tx), group, record, contactOf(tx, deps, group)));
 }

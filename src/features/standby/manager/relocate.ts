@@ -10,33 +10,28 @@ import { makeVolumeChunk, type VolumeChunk } from "../../../model/generated/type
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
-import {
-  untilInventory,
-  untilStopped,
-  type CommandCall,
-} from "../../volumes/manager/command-call.ts";
+import { untilInventory, untilStopped } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import { releaseCopy, sameGroup } from "./records.ts";
-import { homeNodeOf, poolOrder } from "./standby-call.ts";
+import { releaseCopy, sameGroup, changeRecord } from "./records.ts";
+import { homeNodeOf, poolOrder, type StandbyCall } from "./standby-call.ts";
 import { requireCurrentHome } from "./compare.ts";
+import { withProgress } from "./progress.ts";
 
 /**
- * Moves the group's volumes into its pool, or out of it if the standby was turned off. The home copies
+ * Moves volumes of the group into the pool `id`, or with "" out of theirs. The caller must have their locks. The home copies
  * them while the services run, and these stop only for the changes. The data keeps its identity, so no record changes.
  */
 export async function relocate(
-  call: CommandCall,
+  call: StandbyCall,
   group: StandbyGroup,
+  { id, names }: { readonly id: string; readonly names: readonly string[] },
   onStop: () => void,
 ): Promise<void> {
-  const { store, locks, relay, entropy, log, signal } = call;
+  const { store, relay, entropy, log, signal } = call;
   const home = homeNodeOf(call, group);
   if (!hasFeature(home, FEATURES.standby))
     precondition(`${displayName(home)} does not run ${FEATURES.standby.requirement}: upgrade it`);
-  const isOn = group.mode !== undefined;
-  const names = isOn ? group.strays : group.names.filter((name) => !group.strays.includes(name));
-  const id = isOn ? group.poolId || newId(entropy) : "";
-  const activity = isOn ? POOL_ACTIVITIES.into : POOL_ACTIVITIES.outOf;
+  const activity = id === "" ? POOL_ACTIVITIES.outOf : POOL_ACTIVITIES.into;
   const lock = { id: newId(entropy), activity };
   const runningIn = (tx: ReadTx): readonly VolumeUse[] => {
     const { uses } = sameGroup(tx, group);
@@ -66,7 +61,7 @@ export async function relocate(
   }
   store.view((tx) => checkRestartable(tx, runningIn(tx)));
   await requireCurrentHome(call, group);
-  await locks.whileLocked(names, signal, async () => {
+  await withProgress(call, group, "pooling", 0, async () => {
     await relay.call(home, poolOrder("relocate", { id }, names), signal, permission());
     await untilInventory(call, home, (view) =>
       names.every(
@@ -75,5 +70,6 @@ export async function relocate(
       ),
     );
   });
+  await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { error: "" }));
   log.info("moved volumes into or out of a pool", { volume: names.join(", "), nodeId: home.id });
 }

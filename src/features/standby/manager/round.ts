@@ -15,6 +15,7 @@ import { standbyOf, type StandbyCall, type StandbyTarget } from "./standby-call.
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { compareCopies, describePool, withoutConflict } from "./compare.ts";
 import { transfer, type RoundOptions, type Transfer } from "./transfer.ts";
+import { endWaivers } from "./end-waivers.ts";
 
 /** Sends a snapshot to the standby, and records it once it is on that disk. Returns the bytes sent. */
 export async function copyOnce(
@@ -28,6 +29,7 @@ export async function copyOnce(
   const copy = await transfer(call, group, target, options);
   if (copy.isLost && options.isLast === true) return 0;
   if (copy.isLost) return giveUpCopy(call, group, displayName(target.node));
+  await endWaivers(call, group, copy.names);
   await call.update((tx) => recordCopy(tx, call, group, target.record.id, copy));
   call.matching.add(target.record.id);
   return copy.bytes;
@@ -84,6 +86,7 @@ export function recordCopy(
     spaceWarning,
     conflict: "",
     hasUncheckedStart: false,
+    awaitsLeases: false,
     isFrozen: false,
     // The error may say why a volume cannot enter or leave the pool, or why a damaged copy stays.
     ...(group.strays.length === 0 &&

@@ -7,6 +7,7 @@ import {
   type PoolFacts,
   type PoolOrder,
   type Standby,
+  type StandbyProgress,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { displayName } from "../../../model/node/node-name.ts";
@@ -19,6 +20,8 @@ export interface StandbyCall extends CommandCall {
   readonly pending: Set<string>;
   /** IDs of the records whose latest round has succeeded in this term. They are known to match their standby. */
   readonly matching: Set<string>;
+  /** The long steps in progress, by volume name. Each poll copies them into the records. */
+  readonly progress: Map<string, StandbyProgress>;
   readonly leaseTimer: LeaseTimer;
 }
 

@@ -22,7 +22,7 @@ import {
   homeLeases,
 } from "./records.ts";
 import { ignoreOperational, type LeaseTimer, type StandbyCall } from "./standby-call.ts";
-import { STEPS, type StepCall } from "./steps.ts";
+import { STEPS, turnsOf, type StepCall } from "./steps.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { Checks } from "./checks.ts";
 import { confirmHome } from "./confirm-home.ts";
@@ -44,7 +44,7 @@ interface Work {
 /** Keeps every group's standby current during one term, with one step at a time for each group. */
 export class Standbys {
   readonly #term: StandbyCall;
-  /** By volume name, or by the ID of a record whose copy is being deleted. */
+  /** By volume name, by a key of `turnsOf`, or by the ID of a record whose copy is being deleted. */
   readonly #work = new Map<string, Work>();
   #pacings = new Map<string, Pacing>();
   /** By node ID. */
@@ -58,7 +58,13 @@ export class Standbys {
   readonly #wake = new Wake();
 
   constructor(term: CommandCall, leaseTimer: LeaseTimer) {
-    this.#term = { ...term, leaseTimer, pending: new Set(), matching: new Set() };
+    this.#term = {
+      ...term,
+      leaseTimer,
+      progress: new Map(),
+      pending: new Set(),
+      matching: new Set(),
+    };
     this.#startMs = term.clock.monotonicMs();
     this.#background = new WaitGroup((error) => {
       if (!(error instanceof OperationalError))
@@ -154,7 +160,7 @@ export class Standbys {
       const key = [group.names[0], group.homeId, group.record?.id, ...group.strays].join(" ");
       const pacing = this.#pacings.get(key) ?? new Pacing();
       pacings.set(key, pacing);
-      pacing.seeReadyNodes(readyIds);
+      pacing.seeReadyNodes(readyIds, this.#term.clock.monotonicMs());
       this.#startStep(tx, group, pacing);
     }
     this.#pacings = pacings;
@@ -179,6 +185,7 @@ export class Standbys {
       stalls: pacing.stalls,
       failedRounds: pacing.failedRounds,
       settledMs: pacing.settledMs(settledStateOf(group), nowMs),
+      steadyMs: nowMs - pacing.steadySinceMs,
       wallMs: clock.wallMs(),
     };
     const isBusy = group.names.some((name) => this.#work.has(name));
@@ -187,8 +194,14 @@ export class Standbys {
       // A host that shuts down waits for the round in progress, and gets no other.
       if (!isShutDown(tx.nodes.get(group.homeId))) this.#background.start(this.interrupt(group));
     } else if (!isBusy) {
-      const step = neededSteps(view, group, history).find((each) => pacing.isDue(each, nowMs));
-      if (step) this.#start(group.names, (signal) => this.#take(step, group, pacing, signal));
+      const step = neededSteps(view, group, history).find(
+        (each) =>
+          pacing.isDue(each, nowMs) && !turnsOf(each, group).some((key) => this.#work.has(key)),
+      );
+      if (step)
+        this.#start([...group.names, ...turnsOf(step, group)], (signal) =>
+          this.#take(step, group, pacing, signal),
+        );
     }
   }
 
@@ -204,6 +217,7 @@ export class Standbys {
       signal,
       pacing,
       protect: () => this.#protect(group.names, signal),
+      borrow: (names, work) => this.command(call, names, work, { yields: true }),
       autoObjection: (tx, now) =>
         isFailoverDue(volumeView(tx), now, this.#silenceOf(tx, now))
           ? undefined

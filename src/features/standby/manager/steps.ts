@@ -4,7 +4,7 @@ import { isShutDown } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import type { Step } from "../core/next-step.ts";
-import { chooseStandby } from "./choose.ts";
+import { chooseStandby, spreadStandby } from "./choose.ts";
 import { confirmCopy } from "./idle-round.ts";
 import { fetchLastWrites } from "./last-round.ts";
 import type { Pacing } from "./pacing.ts";
@@ -19,6 +19,11 @@ import { runsOnHome } from "../core/failover-rule.ts";
 import { askStandby, compareCopies } from "./compare.ts";
 import { STALL_MS } from "./stall.ts";
 import { backoffMs, type Backoff } from "../../../base/backoff.ts";
+import { projectOf } from "../../../manager/volumes/core/pool-sharing.ts";
+import { volumeView } from "../../../manager/volumes/volume-records.ts";
+import { newId } from "../../../system/entropy.ts";
+import { affectedGroups, hostGroupOf, misplacedNames } from "../core/relocation.ts";
+import { withCopyProgress } from "./progress.ts";
 
 const STALLS: Backoff = { firstMs: STALL_MS, maxMs: 32 * STALL_MS };
 
@@ -28,6 +33,11 @@ export interface StepCall extends StandbyCall {
   readonly autoObjection: Objection;
   /** Keeps a failover that becomes due from interrupting the step. */
   readonly protect: () => void;
+  /** Runs `work` with the locks of other groups' volumes, and without their rounds. */
+  readonly borrow: (
+    names: readonly string[],
+    work: (call: StandbyCall) => Promise<void>,
+  ) => Promise<void>;
 }
 
 type StepWork = (call: StepCall, group: StandbyGroup) => Promise<void>;
@@ -44,15 +54,42 @@ export const STEPS: Readonly<Record<Step, StepWork>> = {
     returnHome(call, group, () => (call.pacing.hasStoppedServices = true)),
   ),
   drop: (call, group) => call.update((tx) => linkRecord(tx, sameGroup(tx, group), undefined)),
-  relocate: (call, group) => relocate(call, group, () => (call.pacing.hasStoppedServices = true)),
+  relocate: locked(changePool),
+  spread: spreadStandby,
   choose: chooseStandby,
-  copy,
+  copy: (call, group) => withCopyProgress(call, group, (onBytes) => copy(call, group, onBytes)),
   compare,
   async measure(call, group) {
     const { spaceWarning } = await measurePool(call, group);
     await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { spaceWarning }));
   },
 };
+
+/** Returns a key for a step that only one of several groups may take at a time. */
+export function turnsOf(step: Step, { homeId, services }: StandbyGroup): readonly string[] {
+  if (step === "spread") return ["/spread"];
+  // The second group of a project then finds the pool of the first.
+  const projects = step === "relocate" ? services.flatMap((each) => projectOf(each) ?? []) : [];
+  return projects.map((project) => `/relocate ${homeId} ${project}`);
+}
+
+function changePool(call: StepCall, group: StandbyGroup): Promise<void> {
+  const { move, others } = call.store.view((tx) => {
+    const view = volumeView(tx);
+    const found =
+      group.poolId === "" && group.mode !== undefined ? hostGroupOf(view, group) : undefined;
+    const host = found?.ok ? found.value : undefined;
+    const id = group.mode === undefined ? "" : (host ?? group).poolId || newId(call.entropy);
+    return {
+      move: { id, names: misplacedNames(view, group) },
+      others: affectedGroups(view, group, host),
+    };
+  });
+  return call.borrow(
+    others.flatMap(({ names }) => names),
+    (inner) => relocate(inner, group, move, () => (call.pacing.hasStoppedServices = true)),
+  );
+}
 
 function locked(work: StepWork): StepWork {
   return (call, group) => call.locks.whileLocked(group.names, call.signal, () => work(call, group));
@@ -68,7 +105,11 @@ function leaveHome(call: StepCall, group: StandbyGroup): Promise<void> {
   return switchOver(call, group, onProgress, isUrgent ? { onStopped: call.protect } : undefined);
 }
 
-async function copy(call: StepCall, group: StandbyGroup): Promise<void> {
+async function copy(
+  call: StepCall,
+  group: StandbyGroup,
+  onBytes: (count: number) => void,
+): Promise<void> {
   const { pacing, clock } = call;
   const startMs = clock.monotonicMs();
   const onStandbyFault = (error: unknown): void => {
@@ -79,7 +120,7 @@ async function copy(call: StepCall, group: StandbyGroup): Promise<void> {
   };
   // A standby that is only slow, and that no node can replace, must finish in the end.
   const stallMs = backoffMs(STALLS, pacing.stalls + 1);
-  const options = { isWhole: pacing.needsWholeCopy, stallMs, onStandbyFault };
+  const options = { isWhole: pacing.needsWholeCopy, stallMs, onBytes, onStandbyFault };
   const isCurrent = pacing.isIdle && (await confirmCopy(call, group, options));
   const bytes = isCurrent ? 0 : await copyOnce(call, group, options);
   pacing.copied(startMs, bytes, isShutDown(homeNodeOf(call, group)));

@@ -3,9 +3,12 @@ import type { Labels } from "../../../model/labels/schema/label.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isAnchor, namedVolumesOf, requiredVolumesOf } from "../../../model/task/named-volumes.ts";
 import type { EngineVolumes } from "../../../worker/engine/engine.ts";
+import type { Pools } from "./pools.ts";
+import { createsInPool } from "../../../model/task/pool-mode.ts";
+import { isPoolId } from "../../../model/task/pools.ts";
 
 export interface NewVolumes {
-  /** The pool of the task's other volumes, or a new one. */
+  /** The pool of the task's other volumes, that of its project, or a new one. */
   readonly poolId: string;
   readonly labelsByName: ReadonlyMap<string, Labels>;
 }
@@ -16,10 +19,11 @@ export interface NewVolumes {
  */
 export async function newVolumesOf(
   volumes: Pick<EngineVolumes, "inspect">,
+  pools: Pick<Pools, "inspect">,
   task: Task,
   signal: AbortSignal,
 ): Promise<NewVolumes | undefined> {
-  if (!LABELS.standby.isSet(task.serviceAnnotations.labels)) return undefined;
+  if (!createsInPool(task)) return undefined;
   const labelsByName = new Map<string, Labels>();
   let poolId: string | undefined;
   for (const { name, path, mount } of namedVolumesOf(task)) {
@@ -30,5 +34,24 @@ export async function newVolumesOf(
     if (!volume && requiredVolumesOf(task).includes(name)) return undefined;
     if (!volume) labelsByName.set(name, mount.volumeOptions?.labels ?? {});
   }
-  return labelsByName.size === 0 ? undefined : { poolId: poolId ?? task.id, labelsByName };
+  return labelsByName.size === 0
+    ? undefined
+    : { poolId: poolId ?? (await assignedPoolOf(pools, task, signal)), labelsByName };
+}
+
+/** Since the task's assignment, its project's pool may have become a standby or a superseded copy. */
+async function assignedPoolOf(
+  pools: Pick<Pools, "inspect">,
+  task: Task,
+  signal: AbortSignal,
+): Promise<string> {
+  const id = LABELS.newVolumesPool.read(task.annotations.labels) ?? task.id;
+  if (id === task.id || !isPoolId(id)) return task.id;
+  const isOpen = await pools.inspect(id, signal).then(
+    (state) =>
+      !state ||
+      (state.hasVolumes && state.names.some((name) => !state.mark.supersededNames.includes(name))),
+    () => false,
+  );
+  return isOpen ? id : task.id;
 }

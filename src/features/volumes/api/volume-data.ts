@@ -69,10 +69,15 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
       query: {
         node: TARGET_NODE,
         replace: booleanParameter("Overwrite a superseded copy on the node."),
+        join: booleanParameter("Also move the volume into its project's pool on the node."),
       },
       answers: sends('JSON lines of progress. The last one has the `Step` "moved", or an `Error`.'),
       handle: async (request) => {
-        const move = { ...(await targetOf(request)), replace: strictFlag(request, "replace") };
+        const move = {
+          ...(await targetOf(request)),
+          replace: strictFlag(request, "replace"),
+          join: strictFlag(request, "join"),
+        };
         const call = node.control().serverStream(VolumesService.Move, move, optionsOf(request));
         return { kind: "lines", objects: progressLines(await started(call), move.name) };
       },

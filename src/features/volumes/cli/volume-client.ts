@@ -58,7 +58,11 @@ export async function removeVolume(
 export function moveVolume(
   client: EngineClient,
   name: string,
-  query: { readonly node?: string | undefined; readonly replace?: boolean | undefined },
+  query: {
+    readonly node?: string | undefined;
+    readonly replace?: boolean | undefined;
+    readonly join?: boolean | undefined;
+  },
 ): AsyncGenerator<VolumeProgress> {
   return progressOf(client.download(`${volumePath(name)}/move`, { query }));
 }

@@ -1,5 +1,5 @@
 import { OperationalError, errorCodeOf } from "../../../base/errors.ts";
-import { defineCommand, PLAN_FLAG, type CommandContext } from "../../../cli/command.ts";
+import { defineCommand, PLAN_FLAG, type CommandContext, refuse } from "../../../cli/command.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import { ENDED_STATES, type Task } from "../../../cli/engine-api/task.ts";
 import { EXIT, ExitError } from "../../../cli/exit.ts";
@@ -14,6 +14,7 @@ import { observe, waitForService } from "../../../cli/progress/wait.ts";
 import { showPlan } from "../../../cli/plan/show-plan.ts";
 import { drainNode, moveVolume, volumesAt } from "./volume-client.ts";
 import type { VolumeProgress } from "../../../model/generated/types.ts";
+import { awaitProtection } from "./await-protection.ts";
 
 const RETRY_MS = 500;
 /** A request that has lasted this long had reached the leader. */
@@ -25,11 +26,15 @@ export const move = defineCommand({
   summary: "Move a volume or directory and its services to another node",
   details:
     "Copies and verifies the files, stops the services for the last changes, and starts them on NODE. Other " +
-    "volumes that they mount go along. Without NODE, their standby is chosen, or else a node with room and few tasks. " +
+    "volumes that they mount go along, and so does the rest of a project's pool. Without NODE, their standby is chosen, or else a node with room and few tasks. " +
     "The old copy stays, marked as superseded. After an interruption, the services start on the old node.",
   examples: [
     ["skein volume move db host3", "Move a database to host3"],
     ["skein volume move --replace db host2", "Move it back, over the copy that it left there"],
+    [
+      "skein volume move --join uploads host2",
+      "Let it fail over together with its project's data on host2",
+    ],
   ],
   seeAlso: ["skein volume rm --superseded   delete the old copy"],
   arity: { least: 1, most: 2 },
@@ -39,13 +44,19 @@ export const move = defineCommand({
       "replace",
       "Overwrite a superseded copy on NODE, or rename a directory that is in the way",
     ),
+    join: switchFlag(
+      "join",
+      "Also move it into its project's pool on NODE, or on its home. It loses its history",
+    ),
     detach: switchFlag("detach", "Do not wait for the services to start", { short: "d" }),
     plan: PLAN_FLAG,
   },
-  run: async (context, { replace, detach = false, plan = false }, [name = "", node]) => {
+  run: async (context, { replace, join, detach = false, plan = false }, [name = "", node]) => {
+    if (plan && join) refuse("--plan cannot show --join: omit one of them");
     if (plan) return showPlan(context, { Volumes: [{ Name: name, Node: node, Replace: replace }] });
-    const { services } = await moveAndShow(context, name, { node, replace });
+    const { services, volumes } = await moveAndShow(context, name, { node, replace, join });
     if (!detach) await waitForAll(context, services);
+    if (!detach && join) await awaitProtection(context, volumes);
   },
 });
 
@@ -178,7 +189,10 @@ function stepText(progress: VolumeProgress, previous: string, hasFirstPass: bool
       return "Verifying\n";
     case "waiting":
       return `Waiting for ${services.join(", ") || "nodes to reconnect, or another volume command to end"}\n`;
+    case "pooling":
+      return `Copying ${volumes} into the project's pool, then restarting ${services.join(", ")}\n`;
     case "moved":
+      if (source === target) return `Moved ${volumes} into the project's pool on ${target}.\n`;
       if (progress.isSwapped)
         return `Moved ${volumes} to ${target}. ${source} is now the standby.\n`;
       return (

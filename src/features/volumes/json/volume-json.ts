@@ -8,6 +8,7 @@ import {
   makeVolumeSize,
   makeVolumeSummary,
   makeSurvivingCopy,
+  makeStandbyProgress,
 } from "../../../model/generated/types.ts";
 import { HIDDEN, always, named, omitEmpty, record } from "../../../api/json/codec/json-codec.ts";
 import { count, flag, listOf, text } from "../../../api/json/codec/values.ts";
@@ -27,6 +28,12 @@ export const volumeCopy = record(makeVolumeCopy, {
   isGuarded: omitEmpty("Guarded", flag),
 });
 
+const standbyProgress = record(makeStandbyProgress, {
+  step: always("Step", text),
+  bytes: always("Copied", count),
+  totalBytes: always("Total", count),
+});
+
 const standbyStatus = record(makeStandbyStatus, {
   mode: always("Mode", text),
   state: always("State", text),
@@ -40,6 +47,8 @@ const standbyStatus = record(makeStandbyStatus, {
   damage: omitEmpty("Damage", text),
   homeDamage: omitEmpty("HomeDamage", text),
   checkedMs: omitEmpty("CheckedAt", epochTime),
+  progress: omitEmpty("Progress", standbyProgress),
+  failoverMs: omitEmpty("FailoverMs", count),
 });
 
 const historyPolicy = record(makeHistoryPolicy, {

@@ -39,7 +39,7 @@ export interface CommandCall extends Pick<Context, "clock" | "entropy" | "log"> 
   readonly moveToStandby?: MoveToStandby | undefined;
 }
 
-/** Carries out a move to the volume's standby. Returns false for any other move. */
+/** Carries out a move to the volume's standby, or into a pool. Returns false for any other move. */
 export type MoveToStandby = (
   call: CommandCall,
   request: MoveVolumeRequest,

@@ -8,7 +8,7 @@ import {
   type VolumeProgress,
 } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { planMove, uncreatedOn, type MovePlan } from "../../../manager/volumes/core/move-plan.ts";
+import { uncreatedOn, type MovePlan } from "../../../manager/volumes/core/move-plan.ts";
 import { usesByName } from "../../../manager/volumes/core/summaries.ts";
 import { newId } from "../../../system/entropy.ts";
 import { volumeView, VOLUME_HOMES } from "../../../manager/volumes/volume-records.ts";
@@ -38,6 +38,7 @@ import {
   type SecondPass,
   type Transfer,
 } from "./transfers.ts";
+import { planPoolMove } from "../../../manager/volumes/core/pool-move.ts";
 
 /** Each keeps one of a node's 32 orders open. Further volumes of a group are copied after the stop. */
 const MAX_FIRST_PASSES = 8;
@@ -136,7 +137,7 @@ export function movePlanOf(tx: ReadTx, { name, nodeId }: MoveVolumeRequest): Mov
   const view = volumeView(tx);
   const uses = usesByName(view);
   if (!uses.has(name)) notFound("volume", name);
-  const plan = orPrecondition(planMove(view, uses, name));
+  const plan = orPrecondition(planPoolMove(view, uses, name, nodeId));
   if (plan.source.id === nodeId)
     precondition(`volume ${name} is already on ${displayName(plan.source)}`);
   // The target must suit the specs that the successors get.

@@ -30,6 +30,7 @@ import { Dependents } from "./dependents.ts";
 import { FailedView } from "./failed-view.ts";
 import { replacementTimes } from "./replacement-times.ts";
 import type { RiskView } from "./risk-view.ts";
+import { TASK_LEASES } from "../../replicated-store/records/lease-records.ts";
 
 /** Why a task gets no replacement. "room" also covers ports, platforms and limits per node. */
 export type Obstacle = "global" | "restart" | "constraint" | "data" | "room";
@@ -80,7 +81,7 @@ export class Forecast {
     this.#scheduler.putTask(task, this.#nowMs);
     if (!isServing(task) || isLost(tx, task)) return;
     this.running.add(task.serviceId);
-    if (needsLease(task)) this.leased.push(task);
+    if (needsLease(task) && !TASK_LEASES.get(tx, task.id)?.waiver) this.leased.push(task);
   }
 
   /** Leaves the scheduler as it was, so that the next node can be tried. Returns no jobs. */

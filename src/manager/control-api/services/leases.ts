@@ -33,6 +33,7 @@ import { isLeaseWithheld } from "../../recovery/withheld-leases.ts";
 import { gateObstacle } from "../../volumes/core/gated-leases.ts";
 import { recordResume } from "../../volumes/record-resume.ts";
 import { volumeView } from "../../volumes/volume-records.ts";
+import { mayWaiveLease, nextWaiver, outlastsLease } from "../../volumes/core/lease-waivers.ts";
 
 const RECOVERY_AGE = new ResourceKind("skein.v1.RecoveryAge", RecoveryAgeCodec);
 const RECOVERY_KEY = "cluster";
@@ -116,9 +117,17 @@ export class Leases {
         ? { ...gatedLease(task, outcome, own, claim), epoch }
         : outcome;
     const renewedMs = this.#renewedMs(own, isUsable);
-    putLease(tx, { ...lease, renewedMs });
+    const isWaived = task !== undefined && mayWaiveLease(view, task);
+    const waiver = nextWaiver(own?.lease.waiver ?? 0, claim, isWaived, this.#deps.clock.wallMs());
+    putLease(tx, { ...lease, renewedMs, waiver });
     if (task && isUsable && !claim.isHeld) recordResume(tx, task, renewedMs);
-    return { leaseMs: lease.leaseMs, allowsGate, mayResume };
+    return {
+      leaseMs: lease.leaseMs,
+      allowsGate,
+      mayResume,
+      isWaived,
+      endedWaiver: isWaived ? 0 : waiver,
+    };
   }
 
   /** A node also claims a lease that has run out, until its engine confirms the task's end. */
@@ -147,7 +156,9 @@ export class Leases {
     const wait = findLeaseWait(tx, { task, service, leases, recoveredMs, wallMs });
     if (wait !== undefined) return wait;
     // A holder that returns must not renew a lease whose end this grant relies on.
-    for (const old of leases) if (old.remainingMs <= 0) removeLease(tx, old.lease);
+    for (const old of leases)
+      if (old.remainingMs <= 0 && !outlastsLease(volumeView(tx), tx.tasks.get(old.lease.taskId)))
+        removeLease(tx, old.lease);
     return lease;
   }
 

@@ -37,6 +37,9 @@ import { recordRevision } from "../../replicated-store/records/revision-records.
 import { changeSpec } from "../../specs/change-spec.ts";
 import { OperationalError } from "../../../base/errors.ts";
 import { pullFailureIn } from "../../../model/status/stored-texts.ts";
+import { wantsPool } from "../../../model/task/history.ts";
+import { defersUpdate } from "../../volumes/core/pool-waits.ts";
+import { volumeView } from "../../volumes/volume-records.ts";
 
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
@@ -133,6 +136,9 @@ function viewOf(
     allNodes: () => tx.nodes.all(),
     runningSinceMs: (taskId) => startTimesMs.get(taskId),
     ageMs,
+    ...(wantsPool(service.spec.annotations.labels) && {
+      isDeferred: (task: Task) => defersUpdate(volumeView(tx), service, task),
+    }),
   };
 }
 

@@ -50,6 +50,7 @@ export function newLease(view: ClusterView, task: Task, service: Service): TaskL
     renewedMs: 0,
     isGated: false,
     epoch: 0,
+    waiver: 0,
   };
 }
 

@@ -68,6 +68,8 @@ export interface UpdatePlan {
 export interface UpdateView extends PullsView {
   /** The task's start time, if known. The store loses it when the task ends. */
   readonly runningSinceMs: (taskId: string) => number | undefined;
+  /** True for an outdated task that must keep running for now. */
+  readonly isDeferred?: (task: Task) => boolean;
 }
 
 const EMPTY_PLAN: UpdatePlan = { verdict: { kind: "goOn" }, steps: [] };
@@ -121,7 +123,8 @@ export function planSlots(
   const delayMs = durationMs(config.delay, 0);
   const awaited = slots.map((slot) => slot.awaited).filter((task) => task !== undefined);
   const delaysLeftMs = awaited.map((task) => busyForMs(task, delayMs, view)).filter((ms) => ms > 0);
-  const next = pulls.ready
+  const ready = pulls.ready.filter(({ dirty }) => !dirty.some((task) => view.isDeferred?.(task)));
+  const next = ready
     .filter((slot) => !waitsForRelease(slot, view))
     .slice(0, Math.max(0, parallelism - delaysLeftMs.length));
   const steps = [
@@ -136,7 +139,10 @@ export function planSlots(
     return { verdict: pause(service, cause), steps };
   if (pending.length > 0 || mixed.length > 0) {
     const kind = isUpdating(service) ? "goOn" : "start";
-    const waitsMs = pulls.isPulling ? [...delaysLeftMs, PULL_POLL_MS] : delaysLeftMs;
+    const waitsMs =
+      pulls.isPulling || ready.length < pulls.ready.length
+        ? [...delaysLeftMs, PULL_POLL_MS]
+        : delaysLeftMs;
     return { verdict: { kind }, steps, lookAgainInMs: minOf(waitsMs) };
   }
   const awaitsTasks = updatesFromStop(service) && slots.length < (replicas ?? 1);

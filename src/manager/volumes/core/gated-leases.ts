@@ -31,6 +31,8 @@ export function explainLeases(view: VolumeView, service: Service): readonly stri
       (each) => each === TaskState.RUNNING,
     );
     if (!lease || !isRunning || !failsOverAlone(task.serviceAnnotations.labels)) return [];
+    if (lease.waiver !== 0)
+      return "Its volumes have no copy to fail over to, so it keeps running without a leader.";
     const wait = `A failover waits ${Math.round(lease.holdMs / 1000)} s after the last renewal of its lease`;
     if (lease.isGated) return `${wait}, at whose end ${lease.hostname} closes its network.`;
     const reason =

@@ -34,6 +34,7 @@ export function planMove(
   view: VolumeView,
   uses: UsesByName,
   name: string,
+  companions: readonly string[] = [],
 ): Result<MovePlan, string> {
   const nodeOf = (each: string): Result<Node, string> => {
     const node = uncreatedOn(view, each);
@@ -41,7 +42,7 @@ export function planMove(
   };
   const source = nodeOf(name);
   if (!source.ok) return source;
-  const names = new Set([name]);
+  const names = new Set([name, ...companions]);
   const services = new Set<Service>();
   const running: VolumeUse[] = [];
   for (const each of names) {

@@ -55,10 +55,13 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
   const lagMs = isCopied ? lagMsOf(record) : 0;
   const copyState =
     (mode === "auto" ? contactLagMsOf(record) : lagMs) > MAX_LAG_MS ? "behind" : "current";
-  const state = isCopied ? copyState : node ? "copying" : "missing";
+  const isLocal =
+    mode === "history" && poolOn(view, currentHome(view, name)?.nodeId ?? "", name) !== "";
+  const state = isCopied ? copyState : node ? "copying" : isLocal ? "local" : "missing";
   const cause = error === "" ? "" : `: ${error}`;
   const problems = {
-    missing: error && `volume ${name} has no standby${cause}`,
+    missing: error && `volume ${name} has no ${mode === "history" ? "history" : "standby"}${cause}`,
+    local: error && `the pool of volume ${name} needs attention${cause}`,
     copying: error && `volume ${name} has no complete copy on ${hostname}${cause}`,
     behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind: ${lagCause(record, node)}`,
     current: obstacleText(name, record, node) || (homeWaitText(view, name) ?? ""),
@@ -76,6 +79,8 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
       cutOffProblem(view, name, record) ??
       (spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state]),
     volumes,
+    progress: record.progress,
+    failoverMs: record.failoverMs,
     ...faultsOf(record),
     isAhead: standbyAheadOf(view, name) !== undefined,
   });
@@ -84,7 +89,7 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
 /** With `auto`, the lease ends the home's writes. */
 function cutOffProblem(view: VolumeView, name: string, { mode }: Standby): string | undefined {
   const home = view.nodes.get(currentHome(view, name)?.nodeId ?? "");
-  if (mode === "auto" || !home || !cutOffSymptomOf(home)) return undefined;
+  if (mode !== "manual" || !home || !cutOffSymptomOf(home)) return undefined;
   return `${displayName(home)} is still running, and its writes to volume ${name} are not copied: to keep them, restore its connection to the managers instead of failing over`;
 }
 

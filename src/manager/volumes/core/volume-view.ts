@@ -11,6 +11,7 @@ import type {
   VolumeInventory,
   HistoryStatus,
   MissingImages,
+  ProjectRecord,
 } from "../../../model/generated/types.ts";
 import { volumeSetting } from "../../../model/task/named-volumes.ts";
 
@@ -36,6 +37,8 @@ export interface VolumeView {
   readonly historyOf?: (key: string) => HistoryStatus | undefined;
   readonly standbyOf?: (id: string) => Standby | undefined;
   readonly missingImagesOn?: (nodeId: string) => MissingImages | undefined;
+  /** Deployers write the records of their own projects. */
+  readonly projectOf?: (name: string) => ProjectRecord | undefined;
   readonly leaseOf?: (taskId: string) => TaskLease | undefined;
   readonly awaitedHomeOf?: (nodeId: string) => AwaitedHome | undefined;
 }

@@ -51,6 +51,11 @@ export const INTERNAL_LABELS = {
     "task",
     "Identities of the data in those volumes, in the same order",
   ),
+  newVolumesPool: internalLabel(
+    "skein.new-volumes-pool",
+    "task",
+    "ID of the pool in which the node creates the task's new volumes",
+  ),
   hold: label({
     key: "skein.hold",
     scopes: ["node"],

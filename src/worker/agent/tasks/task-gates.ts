@@ -3,6 +3,7 @@ import { TaskState, type Task } from "../../../model/generated/types.ts";
 import type { Context } from "../../../system/context.ts";
 import { RepeatedWarning } from "../../../system/repeated-warning.ts";
 import type { Gates } from "../../engine/gates.ts";
+import { WAIVED } from "../../../model/node/leases.ts";
 
 /** A host that cannot create a gate seldom changes. */
 const CREATE_RETRY_MS = 60_000;
@@ -55,6 +56,7 @@ export class TaskGates {
     if (!gates || !(isWanted || gates.has(task.id))) return;
     this.#progress.set(task.id, progress);
     progress.next = grant;
+    if (isEndless(grant)) progress.isWorking = false;
     progress.inFlight ??= this.#follow(gates, task, progress);
   }
 
@@ -71,19 +73,21 @@ export class TaskGates {
     // A grant stays valid after its session has ended.
     const never = new AbortController().signal;
     while (progress.next) {
-      const { untilMs, leaseMs } = progress.next;
+      const grant = progress.next;
+      const { untilMs, leaseMs } = grant;
       progress.next = undefined;
       await gates.open({ taskId: task.id, containerId, untilMs }, never).then(
-        () => this.#succeeded(progress),
+        () => this.#succeeded(progress, grant),
         (error: unknown) => this.#failed(task, progress, leaseMs, error),
       );
     }
     progress.inFlight = undefined;
   }
 
-  #succeeded(progress: Progress): void {
-    if (!progress.isWorking) this.#deps.onWorking();
-    [progress.isWorking, progress.failures] = [true, undefined];
+  #succeeded(progress: Progress, grant: GateGrant): void {
+    const isWorking = !isEndless(grant) && !isEndless(progress.next);
+    if (isWorking && !progress.isWorking) this.#deps.onWorking();
+    [progress.isWorking, progress.failures] = [isWorking, undefined];
     progress.warning.succeeded();
   }
 
@@ -97,4 +101,9 @@ export class TaskGates {
     if (++failures.count >= MIN_FAILURES && nowMs - failures.sinceMs >= leaseMs)
       this.#deps.onStuck(task);
   }
+}
+
+/** A gate that is open for a waived lease enforces nothing until a later call has shortened it. */
+function isEndless(grant: GateGrant | undefined): boolean {
+  return grant?.untilMs === WAIVED.stopAtMs;
 }

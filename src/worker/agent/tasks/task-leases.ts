@@ -11,6 +11,8 @@ import {
   extendedDeadline,
   MAX_LEASES_PER_CALL,
   needsLease,
+  WAIVED,
+  isWaived,
 } from "../../../model/node/leases.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { Condition } from "../../../system/async/condition.ts";
@@ -28,6 +30,8 @@ import { TaskGates } from "./task-gates.ts";
 const RENEWALS_PER_LEASE = 10;
 /** A longer patience takes effect with the next renewal. */
 const MAX_RENEWAL_MS = 10_000;
+/** A first copy counts only after the next renewal. */
+const WAIVED_RENEWAL_MS = 2_000;
 const RETRY_MS = 500;
 const TIMEOUT_MS = 5_000;
 /** Delays a stop of the daemon. Outlasts the search for a new leader. */
@@ -58,6 +62,8 @@ export class TaskLeases {
   readonly #waitingNeighbours = new Set<string>();
   /** Tasks with a neighbour that the leader may not have known when it answered the request in flight. */
   readonly #withNewNeighbour = new Set<string>();
+  /** By task id, for the next claim. */
+  readonly #endedWaivers = new Map<string, number>();
   #stop: "requested" | "granted" | undefined;
   readonly #renewed = new Condition();
 
@@ -176,6 +182,7 @@ export class TaskLeases {
     for (const taskId of this.#waitingNeighbours) this.#deps.onResponse(taskId, "");
     this.#waitingNeighbours.clear();
     const delaysMs = results.map(({ leaseMs }) => leaseMs / RENEWALS_PER_LEASE);
+    if (results.some((each) => each.isWaived)) delaysMs.push(WAIVED_RENEWAL_MS);
     return Math.max(RETRY_MS, Math.min(MAX_RENEWAL_MS, ...delaysMs));
   }
 
@@ -189,7 +196,15 @@ export class TaskLeases {
   #claimOf(watchdog: Watchdog, taskId: string): LeaseClaim {
     const { stopAtMs = 0, isGated = false } = watchdog.get(taskId) ?? {};
     const heldMs = Math.max(0, Math.ceil(stopAtMs - watchdog.nowMs()));
-    return { taskId, isHeld: heldMs > 0, isGated, heldMs, isStopping: this.#stop !== undefined };
+    return {
+      taskId,
+      isHeld: heldMs > 0,
+      isGated,
+      heldMs,
+      isStopping: this.#stop !== undefined,
+      isWaived: isWaived(watchdog.get(taskId)),
+      endedWaiver: this.#endedWaivers.get(taskId) ?? 0,
+    };
   }
 
   #apply(watchdog: Watchdog, result: LeaseResult, sentAtMs: number): void {
@@ -201,17 +216,25 @@ export class TaskLeases {
       if (!current.isGated) return;
       if (!result.mayResume) return this.#expire(watchdog, task);
     }
-    const { leaseMs, allowsGate, refusal } = result;
-    const grantedMs = sentAtMs + leaseMs;
-    if (grantedMs > watchdog.nowMs()) {
-      const hasNewGate = this.#gates.isWorking(task.id) && !this.#withNewNeighbour.has(task.id);
-      const isGated = allowsGate && (current?.isGated === true || hasNewGate);
-      const deadline = extendedDeadline(task, current, grantedMs, isGated);
-      watchdog.set(task.id, deadline);
-      this.#gates.onGrant(task, { untilMs: deadline.stopAtMs, leaseMs, allowsGate });
-      if (isGated && !current?.isGated) this.#renewWake.set();
-    }
+    const { leaseMs, refusal } = result;
+    if (refusal !== "" && isWaived(current)) return this.#expire(watchdog, task);
+    if (sentAtMs + leaseMs > watchdog.nowMs())
+      this.#extend(watchdog, task, result, sentAtMs + leaseMs);
     if (!current) this.#deps.onResponse(task.id, refusal);
+  }
+
+  #extend(watchdog: Watchdog, task: Task, result: LeaseResult, grantedMs: number): void {
+    const { leaseMs, endedWaiver } = result;
+    const stored = watchdog.get(task.id);
+    const current = isWaived(stored) ? undefined : stored;
+    const allowsGate = result.allowsGate && !result.isWaived;
+    const hasNewGate = this.#gates.isWorking(task.id) && !this.#withNewNeighbour.has(task.id);
+    const isGated = allowsGate && (current?.isGated === true || hasNewGate);
+    const deadline = result.isWaived ? WAIVED : extendedDeadline(task, current, grantedMs, isGated);
+    watchdog.set(task.id, deadline);
+    this.#endedWaivers.set(task.id, endedWaiver);
+    this.#gates.onGrant(task, { untilMs: deadline.stopAtMs, leaseMs, allowsGate });
+    if ((isGated && !current?.isGated) || endedWaiver !== 0) this.#renewWake.set();
   }
 
   /** The leader knows of the task, so its next grant ends the reliance on those gates. */
@@ -257,6 +280,7 @@ export class TaskLeases {
     if (!this.#ending.has(taskId)) return;
     this.#watchdog?.clear(taskId);
     this.#gates.forget(taskId);
+    this.#endedWaivers.delete(taskId);
     this.#ending.delete(taskId);
     this.#claimed.delete(taskId);
     this.#released.add(taskId);

@@ -22,6 +22,7 @@ import type {
 import type { OrderedChange } from "./plan-stack.ts";
 import { routeKeysOf } from "../../../../model/proxy/routes.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
+import { poolNeedsOf } from "./pool-needs.ts";
 
 /** A service as the files or a release define it. */
 export interface WantedService extends Pick<ServiceFacts, "key" | "dependencies" | "isRecreated"> {
@@ -118,6 +119,7 @@ function compare(wanted: WantedService, all: ReadonlyMap<string, Observation>): 
     // The tasks that a stop has ended still count on their nodes, unless the restart policy replaces them.
     isRecreated: wanted.isRecreated || (isStoppedGlobal && !isStopped(spec)),
     routes: routeKeysOf(spec.Labels),
+    pool: poolNeedsOf(spec),
     state: before ? stateOf(before) : "absent",
     generation: current ? generationOf(current) : "",
     fingerprint: hash.digest("base64url"),

@@ -40,5 +40,5 @@ function placedService(stack: string, { service, tasks }: Observation): PlacedSe
   const nodeIds = tasks.flatMap(({ DesiredState: state, NodeID: id = "" }) =>
     state === "running" && id !== "" ? id : [],
   );
-  return { name, keys: peerKeys(stack, name, image), storage, nodeIds };
+  return { name, keys: peerKeys(stack, name, image, labels), storage, nodeIds };
 }

@@ -31,6 +31,8 @@ export interface UpRequest
   readonly recreated: ReadonlySet<string>;
   /** Deployed services keep their settings. */
   readonly noRecreate?: boolean;
+  /** Called before the rollout of a release in which a service wants a pool. */
+  readonly onPools?: () => void;
 }
 
 /** Reads the cluster's state once, and plans the services of the files. */
@@ -76,6 +78,7 @@ export async function executeUp(
   const { services } = project.model;
   const inherited = inheritedServices(project.name, plan, [...services.keys()]);
   const release = { commit, restored: 0, inherited, dependencies: allDependencies(services) };
+  if (request.isRelease !== false && plan.steps.some(({ pool }) => pool)) request.onPools?.();
   await deployRelease(context, held, { ...request, ...release, observer, plan, prepare });
   if (request.isRelease === false) return;
   const replaced = plan.steps.flatMap(({ name, action, before }) =>

@@ -43,13 +43,14 @@ import { confirmOwnImages } from "./privileged-services.ts";
 import { offerCopies } from "./offer-copies.ts";
 import { checkUnclaimedVolumes } from "./own-host.ts";
 import { offerCarryOver } from "./offer-carry-over.ts";
+import { reportProtection } from "./report-protection.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them to 0.3.0 or newer\n";
 
 export interface UpOptions extends Pick<
   UpRequest,
-  "timeout" | "isRelease" | "noRecreate" | "noPoint"
+  "timeout" | "isRelease" | "noRecreate" | "noPoint" | "onPools"
 > {
   /** Overrides each service's `pull_policy`. */
   readonly pull: string | undefined;
@@ -83,11 +84,15 @@ export async function upProject(
   options: UpOptions,
 ): Promise<void> {
   refuseWindows(context);
+  let endMs: number | undefined;
+  const onPools = (): void =>
+    void (endMs = context.clock.monotonicMs() + (options.timeout || Infinity) / 1e6);
   await withProject(context, written.name, { ...options, command: "up" }, (held, locked) =>
-    deployProject(locked, held, written, options),
+    deployProject(locked, held, written, { ...options, onPools }),
   ).catch(async (error: unknown) => {
     throw options.withRegistryAuth ? error : await withLoginHint(context, written, error);
   });
+  if (endMs !== undefined) await reportProtection(context, written.name, endMs);
 }
 
 async function deployProject(

@@ -19,6 +19,7 @@ export interface ServiceFacts {
   readonly fingerprint: string;
   readonly isRecreated: boolean;
   readonly routes?: PendingChange["routes"];
+  readonly pool?: PendingChange["pool"];
 }
 
 export interface Decision {
@@ -59,6 +60,7 @@ export function planRollout<T extends ServiceFacts>(
         fingerprint,
         staleGeneration: isStale ? generation : "",
         routes: service.routes ?? [],
+        ...(service.pool && { pool: service.pool }),
       });
     return { ...service, action, force, isUnverified, after };
   });

@@ -94,7 +94,7 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
     return this.#starts.run(async () => {
       await this.#recover(names, signal);
       for (const name of names) await this.#mountFor(name, signal);
-      const wanted = await newVolumesOf(this.#deps.volumes, task, signal);
+      const wanted = await newVolumesOf(this.#deps.volumes, this.#pools, task, signal);
       if (wanted) await this.#create(wanted, signal);
       await this.#makeRoomFor(task, names, signal);
     });

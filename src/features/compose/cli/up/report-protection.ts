@@ -1,0 +1,59 @@
+import { OperationalError } from "../../../../base/errors.ts";
+import type { CommandContext } from "../../../../cli/command.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { escapeControls } from "../../../../cli/format/terminal-text.ts";
+import type { VolumeSummary } from "../../../../model/generated/types.ts";
+import { isAnchor } from "../../../../model/task/named-volumes.ts";
+import { isStandbyMode } from "../../../../model/task/pool-mode.ts";
+import { followProtection, poolModesOf } from "../../../volumes/cli/await-protection.ts";
+import { homeOf, listVolumes } from "../../../volumes/cli/volume-client.ts";
+import { lossSummary, splitNote } from "../../core/up/loss-summary.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+
+/** The gates follow the first copy, and shorten the wait of a failover. */
+const GATES_MS = 1_500;
+
+/**
+ * Waits until the project's volumes have their pool and first copy, or until the monotonic `endMs`. Call it
+ * without the project's lock, so that a long copy blocks no other deployment.
+ */
+export async function reportProtection(
+  context: CommandContext,
+  stack: string,
+  endMs: number,
+): Promise<void> {
+  try {
+    await report(context, stack, endMs);
+  } catch (error) {
+    if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
+    context.stderr.write(
+      `WARNING: ${stack} is deployed, but the state of its volumes is unknown: ${escapeControls(error.message)}\n`,
+    );
+  }
+}
+
+async function report(context: CommandContext, stack: string, endMs: number): Promise<void> {
+  const { client, clock, interrupt, stdout, stderr } = context;
+  const specs = (await listStackObjects<Service>(client, "services", stack)).map(
+    ({ Spec: spec }) => spec,
+  );
+  const modes = poolModesOf(specs);
+  const { volumes, awaited } = await followProtection(context, modes, { endMs });
+  if (![...modes.values()].some(isStandbyMode)) return;
+  const isOwn = (each: VolumeSummary): boolean =>
+    homeOf(each)?.role === "home" &&
+    !isAnchor(each.name) &&
+    specs.some(({ Name: name = "" }) => each.services.includes(name));
+  const isFresh =
+    awaited.length > 0 && volumes.some((each) => isOwn(each) && each.standby?.copiedMs);
+  if (isFresh) await clock.sleep(GATES_MS, interrupt);
+  const own = (isFresh ? await listVolumes(client) : volumes).filter(isOwn);
+  const problems = new Map(
+    own.flatMap(({ standby }) =>
+      standby?.copiedMs && standby.problem ? [[standby.volumes[0], standby.problem] as const] : [],
+    ),
+  );
+  for (const text of problems.values()) stderr.write(`WARNING: ${escapeControls(text)}\n`);
+  for (const line of [splitNote(own), lossSummary(own)])
+    if (line) stdout.write(`${escapeControls(line)}\n`);
+}

@@ -1,0 +1,47 @@
+import { groupBy } from "../../../../base/object/group-by.ts";
+import { listNames } from "../../../../base/text.ts";
+import type { VolumeSummary } from "../../../../model/generated/types.ts";
+import { wholeSeconds } from "../../../../model/status/standby-status.ts";
+
+/** Two rounds. */
+const USUAL_LOSS_MS = 10_000;
+
+/** Says what the loss of each host with one of a project's volumes would cost now. */
+export function lossSummary(volumes: readonly VolumeSummary[]): string {
+  return [...groupBy(volumes, hostOf)]
+    .map(([host, here]) => {
+      const fates = [...groupBy(here, fateOf)].map(([fate, same]) => `${namesOf(same)} ${fate}`);
+      return `If ${host} is lost, ${fates.join("; ")}.`;
+    })
+    .join(" ");
+}
+
+/** Returns a note if the volumes are in several pools. */
+export function splitNote(volumes: readonly VolumeSummary[]): string | undefined {
+  const copied = volumes.filter(({ standby }) => standby?.copiedMs);
+  const pools = [...groupBy(copied, ({ standby }) => standby?.volumes[0]).values()];
+  const [main, other] = pools.sort((left, right) => right.length - left.length);
+  if (!main?.[0] || !other?.[0]) return undefined;
+  return (
+    `${namesOf(other)} would not return to the same instant as ${namesOf(main)}. ` +
+    `If their services can share a host, run "skein volume move --join ${other[0].name} ${hostOf(main[0])}".`
+  );
+}
+
+function fateOf({ standby, backup }: VolumeSummary): string {
+  if (!standby?.copiedMs)
+    return backup?.last ? "would need a restore from the last backup" : "would be lost with it";
+  const { mode, problem, hostname, failoverMs, lagMs } = standby;
+  const loss = `without about the last ${wholeSeconds(Math.max(USUAL_LOSS_MS, lagMs))} of writes`;
+  if (problem !== "") return `would have a copy on ${hostname}, ${loss}, but see the warning`;
+  if (mode !== "auto") return `would wait for "skein volume failover" to ${hostname}, ${loss}`;
+  return `would fail over to ${hostname}${failoverMs > 0 ? ` after ${wholeSeconds(failoverMs)}` : ""}, ${loss}`;
+}
+
+function hostOf({ copies }: VolumeSummary): string {
+  return copies.find(({ role }) => role === "home")?.hostname ?? "";
+}
+
+function namesOf(volumes: readonly VolumeSummary[]): string {
+  return listNames(volumes.map(({ name, path }) => path || name));
+}

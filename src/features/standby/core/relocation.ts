@@ -1,0 +1,91 @@
+import { err, ok, type Result } from "../../../base/result.ts";
+import { isWanted, isLive } from "../../../manager/orchestrator/task-order.ts";
+import { commonProjectOf, sharingObstacle } from "../../../manager/volumes/core/pool-sharing.ts";
+import { awaitsPool } from "../../../manager/volumes/core/pool-waits.ts";
+import { poolOn } from "../../../manager/volumes/core/standby.ts";
+import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
+import { earlyPullOf } from "../../../model/labels/early-pull.ts";
+import { standbyGroups, type StandbyGroup } from "./groups.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
+
+/** Returns the volumes that must enter the group's pool, or leave theirs. */
+export function misplacedNames(
+  view: VolumeView,
+  { mode, names, strays, homeId }: StandbyGroup,
+): readonly string[] {
+  return mode === undefined ? names.filter((name) => poolOn(view, homeId, name) !== "") : strays;
+}
+
+/** True if an update or a start waits for the move into the pool. An update first pulls its image. */
+export function isRelocationAwaited(view: VolumeView, group: StandbyGroup): boolean {
+  const wanted = group.uses.filter(({ task }) => isWanted(task));
+  if (
+    wanted.some(({ task }) => earlyPullOf(task)?.state === "pulling") ||
+    isPoolImminent(view, group)
+  )
+    return false;
+  return wanted.some(({ service, task }) => awaitsPool(view, service, task));
+}
+
+/** True if another task of the project is about to create the pool that the group should enter. */
+function isPoolImminent(view: VolumeView, { homeId, services }: StandbyGroup): boolean {
+  const project = commonProjectOf(services);
+  return view.tasks
+    .onNode(homeId)
+    .some(
+      (task) =>
+        isWanted(task) &&
+        isLive(task) &&
+        LABELS.newVolumesPool.isSet(task.annotations.labels) &&
+        task.serviceAnnotations.labels[STACK_LABEL] === project &&
+        namedVolumesOf(task).every(({ name }) => view.homes.get(name)?.isCreated === false),
+    );
+}
+
+/** Returns the group of the same project whose pool on the node this one may enter. */
+export function hostGroupOf(
+  view: VolumeView,
+  group: StandbyGroup,
+  nodeId = group.homeId,
+): Result<StandbyGroup, string> {
+  const project = commonProjectOf(group.services);
+  const hosts = standbyGroups(view)
+    .filter(
+      (each) =>
+        project !== undefined &&
+        commonProjectOf(each.services) === project &&
+        each.homeId === nodeId &&
+        each.mode === group.mode &&
+        each.poolId !== "" &&
+        !each.record?.conflict &&
+        !each.names.some((name) => view.homes.get(name)?.hold?.rewind) &&
+        !group.names.some((name) => poolOn(view, nodeId, name) === each.poolId),
+    )
+    .sort((left, right) => right.names.length - left.names.length);
+  const obstacles = hosts.map(
+    (each) =>
+      each.refusal ?? group.refusal ?? sharingObstacle(view, nodeId, each.services, group.services),
+  );
+  const host = hosts[obstacles.indexOf(undefined)];
+  return host
+    ? ok(host)
+    : err(
+        obstacles[0] ??
+          'its project has no other pool with the same "standby" there: see "skein volume ls"',
+      );
+}
+
+/** Returns the other groups whose pool the move changes. A pool takes one order at a time. */
+export function affectedGroups(
+  view: VolumeView,
+  group: StandbyGroup,
+  host: StandbyGroup | undefined,
+): readonly StandbyGroup[] {
+  const ids = [host?.poolId, ...group.names.map((name) => poolOn(view, group.homeId, name))];
+  return standbyGroups(view).filter(
+    ({ homeId, poolId }) =>
+      homeId === group.homeId && poolId !== "" && poolId !== group.poolId && ids.includes(poolId),
+  );
+}

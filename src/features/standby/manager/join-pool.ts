@@ -1,0 +1,54 @@
+import { precondition } from "../../../manager/validation/refuse.ts";
+import { volumeView } from "../../../manager/volumes/volume-records.ts";
+import type { MoveVolumeRequest, VolumeProgress } from "../../../model/generated/types.ts";
+import { untilInventory, type CommandCall } from "../../volumes/manager/command-call.ts";
+import { moveReporter } from "../../volumes/manager/move-progress.ts";
+import { moveVolume } from "../../volumes/manager/move.ts";
+import { groupWith, type StandbyGroup } from "../core/groups.ts";
+import { hostGroupOf } from "../core/relocation.ts";
+import { relocate } from "./relocate.ts";
+import { homeNodeOf } from "./standby-call.ts";
+import type { Standbys } from "./standbys.ts";
+
+/** Runs `skein volume move --join`. After an interruption between its two steps, a repetition takes the second. */
+export async function joinPool(
+  standbys: Standbys,
+  call: CommandCall,
+  request: MoveVolumeRequest,
+  onProgress: (progress: VolumeProgress) => void,
+): Promise<void> {
+  const before = planJoin(call, request);
+  const home = homeNodeOf(call, before.host);
+  let moved: VolumeProgress | undefined;
+  if (before.group.homeId !== home.id) {
+    // The client ends the call at the step "moved".
+    await moveVolume(call, { ...request, join: false }, (each) =>
+      each.step === "moved" ? void (moved = each) : onProgress(each),
+    );
+    await untilInventory(call, home, (view) => !!groupWith(view, request.name)?.record);
+  }
+  const { group, host } = planJoin(call, request);
+  const report = moveReporter(call, { ...group, source: home }, home, 0, onProgress);
+  report("pooling");
+  await standbys.command(
+    call,
+    [...group.names, ...host.names],
+    (inner) => relocate(inner, group, { id: host.poolId, names: group.names }, () => undefined),
+    { yields: true },
+  );
+  if (moved && !moved.isSwapped) onProgress(moved);
+  else report("moved");
+}
+
+function planJoin(
+  { store }: CommandCall,
+  { name, nodeId }: MoveVolumeRequest,
+): Readonly<Record<"group" | "host", StandbyGroup>> {
+  return store.view((tx) => {
+    const refuse = (reason: string): never =>
+      precondition(`volume ${name} cannot join a pool, because ${reason}`);
+    const group = groupWith(volumeView(tx), name) ?? refuse("it has neither a standby nor history");
+    const host = hostGroupOf(volumeView(tx), group, nodeId || group.homeId);
+    return host.ok ? { group, host: host.value } : refuse(host.error);
+  });
+}

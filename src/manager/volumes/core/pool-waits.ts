@@ -1,0 +1,78 @@
+// A move into a pool stops the volume's users. A start or an update that is due anyway waits for it, which saves a
+// restart. Any failure of the move ends the wait.
+
+import type { Service, Task } from "../../../model/generated/types.ts";
+import { wantsPool } from "../../../model/task/history.ts";
+import { isAnchor, namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { isReady } from "../../../scheduler/filters.ts";
+import { updatesStartFirst } from "../../orchestrator/moves/replacement.ts";
+import { isServing, isWanted } from "../../orchestrator/task-order.ts";
+import { hasCanary } from "../../orchestrator/update/canary-specs.ts";
+import { projectOf } from "./pool-sharing.ts";
+import { dataProblem, unreachableProblem, POOL_ACTIVITIES } from "./problems.ts";
+import { poolOn, standbyRecordOf } from "./standby.ts";
+import { currentHome, type VolumeView } from "./volume-view.ts";
+import { usesBy } from "./copies.ts";
+import { isUpdating } from "../../orchestrator/update/update.ts";
+
+/** True if the update that gives the service a pool must leave this task running until its files are copied. */
+export function defersUpdate(view: VolumeView, service: Service, task: Task): boolean {
+  if (wantsPool(task.serviceAnnotations.labels) || !isServing(task)) return false;
+  if (hasCanary(service) || updatesStartFirst(service)) return false;
+  return currentHome(view, dueVolumeOf(view, service, task) ?? "")?.nodeId === task.nodeId;
+}
+
+/** Returns the volume for whose move a task of a deployment waits, because no task of its service runs on it. */
+export function awaitedVolumeOf(
+  view: VolumeView,
+  service: Service,
+  task: Task,
+): string | undefined {
+  const name = task.nodeId === "" ? dueVolumeOf(view, service, task) : undefined;
+  if (name === undefined || !isDeploying(view, service)) return undefined;
+  return view.tasks.ofService(service.id).some(isServing) ? undefined : name;
+}
+
+/** Returns a volume of the services that is entering its pool. Their project's new volumes wait for that pool. */
+export function enteringVolumeOf(
+  view: VolumeView,
+  services: readonly Service[],
+): string | undefined {
+  return services
+    .flatMap((service) => usesBy(service, view.tasks.ofService(service.id).filter(isWanted)))
+    .find(
+      ({ name, service, task }) =>
+        view.homes.get(name)?.hold?.activity === POOL_ACTIVITIES.into ||
+        awaitsPool(view, service, task),
+    )?.name;
+}
+
+/** True if the task's start or update is due, and waits for a move into a pool. */
+export function awaitsPool(view: VolumeView, service: Service, task: Task): boolean {
+  return (
+    (isUpdating(service) && defersUpdate(view, service, task)) ||
+    awaitedVolumeOf(view, service, task) !== undefined
+  );
+}
+
+/** True while a command deploys the service's project, and after such a command was killed. */
+export function isDeploying(view: VolumeView, service: Service): boolean {
+  const project = projectOf(service);
+  const { lock, state } = (project === undefined ? undefined : view.projectOf?.(project)) ?? {};
+  return lock?.isReleased === false && (state?.pending.length ?? 0) > 0;
+}
+
+function dueVolumeOf(view: VolumeView, { spec }: Service, task: Task): string | undefined {
+  if (!spec.replicated || !wantsPool(spec.annotations.labels)) return undefined;
+  return namedVolumesOf(task).find(({ name, path }) => {
+    const home = path === undefined && !isAnchor(name) ? currentHome(view, name) : undefined;
+    const node = view.nodes.get(home?.nodeId ?? "");
+    if (!home?.isCreated || home.hold || !node || poolOn(view, node.id, name) !== "") return false;
+    return (
+      isReady(node) &&
+      !unreachableProblem(view, node) &&
+      !dataProblem(view, home) &&
+      !standbyRecordOf(view, name)?.error
+    );
+  })?.name;
+}
