@@ -26,6 +26,7 @@ import { REBALANCE_ROUTES } from "./automation/rebalance.ts";
 import type { Context } from "../system/context.ts";
 import { returns, anyObject } from "./description/operation.ts";
 import { ADOPT_ENTRY_ROUTE, ENTRY_ROUTE } from "./automation/entry.ts";
+import { ALERT_ROUTES } from "./automation/alerts.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -77,6 +78,7 @@ export function apiRoutes(
     ...JOB_ROUTES,
     ENTRY_ROUTE,
     ADOPT_ENTRY_ROUTE,
+    ...ALERT_ROUTES,
     ...taskRoutes(clock),
     ...nodeRoutes(),
     ...networkRoutes({ engine, node }),

@@ -211,6 +211,7 @@ export const ENTRIES: readonly Entry[] = [
 
 /** Top-level names that the help omits, with the command that each stands for. */
 export const ALIASES: ReadonlyMap<string, string> = new Map([
+  ["alerts", "swarm alerts"],
   ["backups", "backup"],
   ["cert", "proxy cert"],
   ["handback", "swarm handback"],

@@ -66,3 +66,13 @@ test("risks: accepts a key or its kind, and refuses a mistyped one", async (t) =
     /--reopen: room is not in the accepted list/,
   );
 });
+
+test("risks: advice is shown, but does not change the exit status", async (t) => {
+  const advice = [{ ...RISK, key: "alerts", isAccepted: false }];
+  const routes = { "GET /board/api/risks": { json: { risks: [], nodes: [], advice } } };
+
+  const { code, stdout } = await skein(["risks"], { routes });
+
+  t.is(code, 0);
+  t.regex(stdout, /^No risks are open\.\n\nAdvice, which is not counted:\n.*\(alerts\)/);
+});

@@ -110,7 +110,9 @@ rigTest("state of fc10e2b0: the API reports every record as that release did", a
 rigTest(
   "state of fc10e2b0: risks stay accepted, and the next up would change nothing",
   async (t) => {
-    t.regex((await manager.skein("risks")).stdout, /^Accepted: managers/m);
+    const { stdout: risks } = await manager.skein("risks");
+    t.regex(risks, /^Accepted: managers/m);
+    t.regex(risks, /^Advice, which is not counted:\n.*\(alerts\)$/m);
     // A plan exits with 2 if anything would change.
     await skein("up --no-build --plan");
   },

@@ -5,6 +5,11 @@ import { SimEngineHost, type EngineOptions } from "./engine.ts";
 import type { Links } from "./links.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
+import {
+  makeAlertOutcome,
+  type AlertOutcome,
+  type AlertRequest,
+} from "../../src/model/generated/types.ts";
 
 /** Runs the daemon as `process` on `machine` until it is killed. A rejection indicates a bug. */
 export type Daemon = (machine: SimMachine, process: SimProcess) => Promise<void>;
@@ -21,6 +26,9 @@ export class SimMachine {
   reportsMissingEngine = false;
   /** From its next start, the daemon also checks its host, probes its peers, and outlives a failed disk. */
   checksHost = false;
+  /** Answers this machine's requests to the outside. */
+  outside = async (_request: AlertRequest, _signal: AbortSignal): Promise<AlertOutcome> =>
+    makeAlertOutcome({ error: "no route" });
   readonly #sim: Simulation;
   readonly #links: Links;
   readonly #daemon: Daemon;

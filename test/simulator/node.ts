@@ -106,6 +106,7 @@ export async function runNode(
     identifyMachine: (address) => ({ hardware: hardwareOf(machine), system: "", address, mac: "" }),
     ...SimRepositories.on(network).connect(machine, clock),
     openStandby: async () => standby,
+    sendAlert: (request, signal) => machine.outside(request, signal),
     probeHost: async (address) =>
       network.links.passes(machine.name, hostOf(address)) &&
       network.links.passes(hostOf(address), machine.name),

@@ -59,6 +59,10 @@ export function RiskList({ scene, report }: ViewProps & ReportProps): VNode {
         {open.map((risk) => (
           <Item key={risk.key} scene={scene} risk={risk} />
         ))}
+        {report.advice && <h2>Advice</h2>}
+        {report.advice?.map((risk) => (
+          <Item key={risk.key} scene={scene} risk={risk} />
+        ))}
         {accepted.length > 0 && <h2>Accepted</h2>}
         {accepted.map(({ key, title }) => (
           <p key={key} class="note">

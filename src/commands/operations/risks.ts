@@ -104,6 +104,7 @@ function riskParagraphs(report: RiskReport): readonly string[] {
   return [
     `${capitalized(spelled(open.length, "risk is", "risks are"))} open.`,
     ...open.map(riskText),
+    ...(report.advice ?? []).map((each) => `Advice, which is not counted:\n${riskText(each)}`),
     ...(accepted.length > 0 ? [`Accepted: ${accepted.join(", ")}`] : []),
   ];
 }
@@ -124,7 +125,10 @@ async function changeAccepted(
   const known = [
     ...former,
     ...NAMED_KINDS,
-    ...report.risks.flatMap(({ key }) => [key, textBefore(key, ":")]),
+    ...[...report.risks, ...(report.advice ?? [])].flatMap(({ key }) => [
+      key,
+      textBefore(key, ":"),
+    ]),
   ];
   for (const key of accept)
     if (!known.includes(key))

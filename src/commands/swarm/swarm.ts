@@ -15,6 +15,11 @@ export const swarm: CommandGroup = {
   commands: [
     ...[init, join, joinToken, leave, inspect, update, ca, unlock, unlockKey].map(entryOf),
     {
+      name: "alerts",
+      summary: "Have problems posted to a chat, and a dead cluster noticed",
+      load: async () => (await import("./alerts.ts")).alerts,
+    },
+    {
       name: "export",
       summary: "Write the swarm's state to an encrypted file",
       load: async () => (await import("../operations/backup.ts")).exportState,

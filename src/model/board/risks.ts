@@ -54,10 +54,18 @@ const RISK = object(
 );
 export type Risk = TypeOf<typeof RISK>;
 
-export const RISK_REPORT = object({
-  risks: described(list(RISK), "Worst first."),
-  nodes: described(list(NODE_FAILURE), "One for each node that is not down."),
-});
+export const RISK_REPORT = object(
+  {
+    risks: described(list(RISK), "Worst first."),
+    nodes: described(list(NODE_FAILURE), "One for each node that is not down."),
+  },
+  {
+    advice: described(
+      list(RISK),
+      "Risks that are newer than the cluster, and do not count as open.",
+    ),
+  },
+);
 export type RiskReport = TypeOf<typeof RISK_REPORT>;
 
 /** The kinds whose keys are `KIND:NAME`. They can be accepted before such a risk exists. */

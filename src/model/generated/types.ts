@@ -275,6 +275,131 @@ export function makeInviteResponse(fields: Partial<InviteResponse> = {}): Invite
   };
 }
 
+export interface AlertsRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AlertsRequest. Omitted fields are absent or zero. */
+export function makeAlertsRequest(fields: Partial<AlertsRequest> = {}): AlertsRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface RemoveAlertsRequest {
+  readonly onlyPing: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RemoveAlertsRequest. Omitted fields are absent or zero. */
+export function makeRemoveAlertsRequest(fields: Partial<RemoveAlertsRequest> = {}): RemoveAlertsRequest {
+  return {
+    onlyPing: false,
+    ...fields,
+  };
+}
+
+export interface AlertTargets {
+  readonly url: string;
+  readonly pingUrl: string;
+  readonly pingSeconds: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AlertTargets. Omitted fields are absent or zero. */
+export function makeAlertTargets(fields: Partial<AlertTargets> = {}): AlertTargets {
+  return {
+    url: "",
+    pingUrl: "",
+    pingSeconds: 0,
+    ...fields,
+  };
+}
+
+export interface AlertSettings {
+  readonly secretId: string;
+  readonly clusterId: string;
+  readonly postError: string;
+  readonly pingError: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AlertSettings. Omitted fields are absent or zero. */
+export function makeAlertSettings(fields: Partial<AlertSettings> = {}): AlertSettings {
+  return {
+    secretId: "",
+    clusterId: "",
+    postError: "",
+    pingError: "",
+    ...fields,
+  };
+}
+
+export interface AlertStatus {
+  readonly host: string;
+  readonly postError: string;
+  readonly pingHost: string;
+  readonly pingSeconds: number;
+  readonly pingError: string;
+  readonly localWebhooks: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AlertStatus. Omitted fields are absent or zero. */
+export function makeAlertStatus(fields: Partial<AlertStatus> = {}): AlertStatus {
+  return {
+    host: "",
+    postError: "",
+    pingHost: "",
+    pingSeconds: 0,
+    pingError: "",
+    localWebhooks: NOTHING,
+    ...fields,
+  };
+}
+
+export interface AlertRequest {
+  readonly url: string;
+  readonly body: string;
+  readonly timeoutMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AlertRequest. Omitted fields are absent or zero. */
+export function makeAlertRequest(fields: Partial<AlertRequest> = {}): AlertRequest {
+  return {
+    url: "",
+    body: "",
+    timeoutMs: 0,
+    ...fields,
+  };
+}
+
+export interface AlertOutcome {
+  readonly error: string;
+  readonly status: number;
+  readonly retryAfter: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AlertOutcome. Omitted fields are absent or zero. */
+export function makeAlertOutcome(fields: Partial<AlertOutcome> = {}): AlertOutcome {
+  return {
+    error: "",
+    status: 0,
+    retryAfter: "",
+    ...fields,
+  };
+}
+
 export interface EnableBackupsRequest {
   readonly location: string;
   readonly credentials: string;
@@ -2542,6 +2667,20 @@ export interface FeaturesInUse {
 export function makeFeaturesInUse(fields: Partial<FeaturesInUse> = {}): FeaturesInUse {
   return {
     labels: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ClusterOrigin {
+  readonly protocolLevel: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ClusterOrigin. Omitted fields are absent or zero. */
+export function makeClusterOrigin(fields: Partial<ClusterOrigin> = {}): ClusterOrigin {
+  return {
+    protocolLevel: 0,
     ...fields,
   };
 }

@@ -21,6 +21,7 @@ import { isScheduledJob } from "../task/service-mode.ts";
 import { listNames } from "../../base/text.ts";
 import { hasBackups } from "../status/backup-status.ts";
 import { STANDBY_KIND } from "../status/standby-status.ts";
+import { hasAlerts } from "../status/alert-targets.ts";
 
 /** Refuses a feature while a node would ignore or misread it. Released features are never gated. */
 export interface Gate {
@@ -159,6 +160,8 @@ export const GATES = {
   },
   // Under an older leader, backups would stop without an alert.
   backups: { feature: FEATURES.backups, includesWorkers: false, isAddedBy: () => false },
+  // An older leader would neither post nor ping.
+  alerts: { feature: FEATURES.alerts, includesWorkers: false, isAddedBy: () => false },
   // Under an older leader, no token could be revoked.
   tokens: { feature: FEATURES.tokens, includesWorkers: false, isAddedBy: () => false },
   deployers: {
@@ -307,6 +310,9 @@ export function storedFeatureUses(store: {
     // A volume keeps its standby after its service is removed.
     ...(store.resources.all().some(({ kind }) => kind === STANDBY_KIND)
       ? [{ gate: GATES.standby, serviceNames: ["volumes"] }]
+      : []),
+    ...(hasAlerts(store.resources.all())
+      ? [{ gate: GATES.alerts, serviceNames: ["skein swarm alerts"] }]
       : []),
     ...(hasBackups(store.resources.all())
       ? [{ gate: GATES.backups, serviceNames: ["skein backup"] }]

@@ -91,6 +91,7 @@ export const FEATURES = {
   stopTimeouts: labelled("0.4.0", LABELS.stopTimeoutSupport, "timeouts for stopping a project"),
   // Each further feature is a row of `sinceLevel`.
   silenceAfterFault: sinceLevel(1, "noticing that a faulty or rebooting node is off"),
+  alerts: sinceLevel(1, "alerts of the cluster"),
   taskHealth: sinceLevel(1, "early checks and avoidance of hung replicas"),
   projectPools: sinceLevel(1, "one pool for a project"),
   leaseWaivers: sinceLevel(1, "waived leases"),

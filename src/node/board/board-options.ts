@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { parseHostPort } from "../../base/notation/host-port.ts";
+import { isWebhookUrl } from "../alerts/send-request.ts";
 
 export interface BoardOptions {
   /** HTTPS address of the board, as `host:port`. Default: none. */
@@ -31,10 +32,7 @@ export function readBoardOptions(command: Command, hasTls: boolean): BoardOption
         "error: --board-listen requires TLS: add --tlsverify, --tlscacert, --tlscert and --tlskey",
       );
   }
-  if (
-    boardWebhook !== undefined &&
-    !(URL.canParse(boardWebhook) && /^https?:\/\/[^/@]+(\/|$)/.test(boardWebhook))
-  ) {
+  if (boardWebhook !== undefined && !isWebhookUrl(boardWebhook)) {
     command.error("error: --board-webhook must be an http:// or https:// URL without a user name");
   }
   return {

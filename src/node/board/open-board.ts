@@ -8,8 +8,7 @@ import type { DaemonOptions } from "../config/daemon-options.ts";
 import type { Daemon } from "../daemon.ts";
 import type { BoardDeps, BoardHost } from "./board-deps.ts";
 import { boardSource } from "./source.ts";
-import { readForWebhook } from "./webhook-reading.ts";
-import { postJson, runWebhook, type WebhookDeps } from "./webhook.ts";
+import { runAlerts } from "../alerts/run-alerts.ts";
 
 export interface OpenBoardDeps extends Context {
   readonly daemon: Daemon;
@@ -44,16 +43,7 @@ export async function openBoard(deps: OpenBoardDeps, signal: AbortSignal): Promi
     nodeAddress: () => daemon.status().nodeAddress,
   });
   if (boardListen !== undefined && tls) await server.listen(boardListen, tls, signal);
-  if (boardWebhook !== undefined) {
-    const read: WebhookDeps["read"] = async (inner) => {
-      const manager = daemon.member?.manager;
-      if (!manager) return { cluster: "", problems: [], covers: () => false };
-      return readForWebhook(manager, sourceOf(manager), inner);
-    };
-    void runWebhook(
-      { ...deps, log, read, send: (body, inner) => postJson(boardWebhook, body, inner) },
-      signal,
-    );
-  }
+  const alerts = { manager: () => daemon.member?.manager, sourceOf, localUrl: boardWebhook };
+  void runAlerts({ ...deps, ...alerts, log }, signal);
   return server;
 }

@@ -22,6 +22,9 @@ import type { BoardDeps } from "./board-deps.ts";
 import { readManagers } from "./live-facts.ts";
 import { VolumeSizes } from "./volume-sizes.ts";
 import { keptView } from "../../manager/replicated-store/records/kept-images.ts";
+import { withAlertRisk, type AlertFacts } from "../../manager/board/risks/alert-risks.ts";
+import { alertsOf } from "../../manager/replicated-store/records/alert-records.ts";
+import { ORIGIN } from "../../manager/replicated-store/records/origin-record.ts";
 
 const MAX_VOLUMES = 500;
 const VOLUMES_PER_TURN = 20;
@@ -116,9 +119,15 @@ export class Reports {
       });
     }
     await slice.renew();
+    const risks = read((view) => findRisks(view, fates.flat(), forecast.stuckJobs));
     return {
-      risks: read((view) => findRisks(view, fates.flat(), forecast.stuckJobs)),
+      ...read((view) => withAlertRisk(risks, view, alertFacts(view.tx))),
       nodes: failures.sort((left, right) => compareNames(left.name, right.name)),
     };
   }
+}
+
+function alertFacts(tx: ReadTx): AlertFacts {
+  const { url, postError } = alertsOf(tx);
+  return { hasUrl: url !== "", hasFailed: postError !== "", isUpgraded: !ORIGIN.get(tx, "") };
 }

@@ -2,20 +2,17 @@ import type { BoardSource } from "../../api/board/board-source.ts";
 import { NO_LEADER_KEY } from "../../manager/board/problems/cluster-problems.ts";
 import { isFailoverKey } from "../../manager/board/problems/standby-problems.ts";
 import { clusterTitle } from "../../manager/board/summary.ts";
-import { ResourceKind } from "../../manager/replicated-store/resources.ts";
+import { ANNOUNCED } from "../../manager/replicated-store/records/alert-records.ts";
 import type { Problem } from "../../model/board/messages.ts";
-import { AnnouncedProblemsCodec } from "../../wire/generated/codecs.ts";
 import type { BoardHost } from "./board-deps.ts";
 import type { Reading, SharedList } from "./webhook.ts";
-
-/** One record, under "". */
-const ANNOUNCED = new ResourceKind("skein.v1.AnnouncedProblems", AnnouncedProblemsCodec);
 
 /** The leader sends all problems. Any manager reports that there is no leader. */
 export async function readForWebhook(
   manager: BoardHost,
   source: BoardSource,
   signal: AbortSignal,
+  list = "",
 ): Promise<Reading> {
   const { leading, members } = manager.status();
   const covers = (key: string): boolean => leading || key === NO_LEADER_KEY;
@@ -26,7 +23,7 @@ export async function readForWebhook(
     cluster,
     problems: problems.flatMap(withFailovers).filter(({ key }) => covers(key)),
     covers,
-    ...(leading && { shared: sharedList(manager) }),
+    ...(leading && { shared: sharedList(manager, list) }),
   };
 }
 
@@ -36,9 +33,9 @@ function withFailovers(problem: Problem): readonly Problem[] {
   return [problem, ...failovers.map((each) => ({ ...each, tone: problem.tone }))];
 }
 
-function sharedList({ store }: BoardHost): SharedList {
+function sharedList({ store }: BoardHost, list: string): SharedList {
   return {
-    problems: store.view((tx) => ANNOUNCED.get(tx, "")?.problems ?? []),
-    save: (problems) => store.update((tx) => ANNOUNCED.put(tx, "", { problems })),
+    problems: store.view((tx) => ANNOUNCED.get(tx, list)?.problems ?? []),
+    save: (problems) => store.update((tx) => ANNOUNCED.put(tx, list, { problems })),
   };
 }

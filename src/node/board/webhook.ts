@@ -1,16 +1,17 @@
-import { OperationalError, messageOf } from "../../base/errors.ts";
+import { OperationalError } from "../../base/errors.ts";
 import { retryAfterMs } from "../../base/notation/retry-after.ts";
 import { shortened } from "../../base/text.ts";
 import type { Summary } from "../../model/board/messages.ts";
 import { adviceLines } from "../../model/board/problem-text.ts";
 import { ageText } from "../../model/board/text.ts";
-import type { AnnouncedProblem } from "../../model/generated/types.ts";
+import type { AlertOutcome, AnnouncedProblem } from "../../model/generated/types.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
 import { Notices, RETRY_MS, type Notice } from "./notices.ts";
+import { sendRequest } from "../alerts/send-request.ts";
 
 const POLL_MS = 1000;
-const TIMEOUT_MS = 10_000;
+export const TIMEOUT_MS = 10_000;
 /** A mistaken `Retry-After` must not silence the webhook permanently. */
 const MAX_PAUSE_MS = 3_600_000;
 /** Discord refuses more than 2,000 characters. */
@@ -44,11 +45,13 @@ export interface WebhookDeps extends Pick<Context, "clock" | "log"> {
   /** Returns the problems that this manager is responsible for sending. */
   readonly read: (signal: AbortSignal) => Promise<Reading>;
   readonly send: (body: object, signal: AbortSignal) => Promise<void>;
+  /** For a `send` that makes several attempts. */
+  readonly timeoutMs?: number;
 }
 
 /** Sends the beginning and the end of each problem, at most one per second, and retries failures. */
 export async function runWebhook(
-  { clock, log, read, send }: WebhookDeps,
+  { clock, log, read, send, timeoutMs = TIMEOUT_MS }: WebhookDeps,
   signal: AbortSignal,
 ): Promise<void> {
   const notices = new Notices();
@@ -63,7 +66,7 @@ export async function runWebhook(
       notices.observe(problems, covers, nowMs);
       const next = notices.take(nowMs);
       if (next) {
-        await withDeadline(clock, TIMEOUT_MS, signal, (deadline) =>
+        await withDeadline(clock, timeoutMs, signal, (deadline) =>
           send(bodyOf(cluster, next), deadline),
         );
         notices.confirm(next, nowMs);
@@ -110,34 +113,18 @@ function chatText(lines: readonly string[]): string {
   return shortened(quiet, MAX_TEXT_LENGTH);
 }
 
-/** Errors name only the host, because the rest of a webhook's URL is a secret. */
-export async function postJson(url: string, body: object, signal: AbortSignal): Promise<void> {
-  const headers = { "Content-Type": "application/json" };
-  const request = {
-    method: "POST",
-    headers,
-    body: JSON.stringify(body),
-    redirect: "manual",
-    signal,
-  } as const;
-  const { host } = new URL(url);
-  const response = await fetch(url, request).catch((error: unknown) => {
-    const outcome = signal.aborted
-      ? "did not answer in time"
-      : `cannot be reached: ${causeOf(error)}`;
-    throw new OperationalError("unavailable", `${host} ${outcome}`);
-  });
-  await response.body?.cancel();
-  if (response.ok) return;
-  const message = `${host} responded with status ${response.status}`;
-  throw new WebhookRefusal(message, response.headers.get("Retry-After"));
+export async function postJson(
+  url: string,
+  body: object,
+  signal: AbortSignal,
+  send = sendRequest,
+): Promise<void> {
+  checkOutcome(await send({ url, body: JSON.stringify(body) }, signal));
 }
 
-/** `fetch` says only "fetch failed". Its cause is the error of DNS, TCP or TLS, which never sees the path. */
-function causeOf(error: unknown): string {
-  const cause = error instanceof Error ? error.cause : undefined;
-  if (cause === undefined) return "the request is invalid";
-  // A name with several addresses fails once for each.
-  const causes: readonly unknown[] = cause instanceof AggregateError ? cause.errors : [cause];
-  return causes.map((each) => messageOf(each).trim()).join("; ");
+/** Throws unless the request has arrived. */
+export function checkOutcome({ error, status, retryAfter }: AlertOutcome): void {
+  if (error === "") return;
+  if (status === 0) throw new OperationalError("unavailable", error);
+  throw new WebhookRefusal(error, retryAfter || null);
 }

@@ -29,6 +29,7 @@ import type { RunRules } from "../../worker/engine/create/host-ports.ts";
 /** First major version of Docker Engine with `EnableIPv4`. */
 const IPV6_ONLY_ENGINE = 28;
 
+const WEBHOOK_LABELS = { [LABELS.localWebhook.key]: "true" };
 const RELEASE_LABELS = {
   [LABELS.version.key]: SKEIN_LABEL_VALUE,
   [LABELS.release.key]: SKEIN_VERSION,
@@ -128,6 +129,7 @@ export async function describeNode(
     ...featureLabels(engineMajor >= IPV6_ONLY_ENGINE ? [FEATURES.ipv6Only] : []),
     ...(isFirewallFlushed === true && { [LABELS.firewallFlushed.key]: "true" }),
     ...accessLabels,
+    ...(options.boardWebhook !== undefined && WEBHOOK_LABELS),
     ...RELEASE_LABELS,
   };
   const isSupported = ({ type, name }: PluginDescription): boolean =>
@@ -144,9 +146,14 @@ export async function describeNode(
 }
 
 /** Description of this machine while its Docker Engine does not answer. */
-export function describeWithoutEngine({ hostname, dockerSocket }: DaemonOptions): NodeDescription {
+export function describeWithoutEngine({
+  hostname,
+  dockerSocket,
+  boardWebhook,
+}: DaemonOptions): NodeDescription {
   const labels = {
     [LABELS.engineMissing.key]: engineMissingMessage(dockerSocket),
+    ...(boardWebhook !== undefined && WEBHOOK_LABELS),
     ...RELEASE_LABELS,
   };
   return makeNodeDescription({

@@ -30,6 +30,8 @@ import {
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { durationOf } from "../../model/time.ts";
+import { ORIGIN } from "../../manager/replicated-store/records/origin-record.ts";
+import { PROTOCOL_LEVELS } from "../../model/node/protocol-level.ts";
 
 /** Objects of a new cluster, created by `init` and written by the first leader. */
 export interface InitialObjects {
@@ -137,6 +139,7 @@ export async function writeInitialObjects(store: Store, objects: InitialObjects)
   await store.update((tx) => {
     if (tx.clusters.size > 0) return;
     tx.create("cluster", objects.cluster);
+    ORIGIN.put(tx, "", { protocolLevel: Math.max(...PROTOCOL_LEVELS) });
     if (!tx.nodes.get(objects.node.id)) tx.create("node", objects.node);
     for (const network of objects.networks) {
       const allocation = allocateNetwork(network, tx.networks.all(), objects.cluster, [

@@ -15,6 +15,7 @@ import type { Backups } from "../../features/backups/manager/backups.ts";
 import type { StandbyFeature } from "../standby/lazy-standbys.ts";
 import type { MachineIdentity } from "../state/machine-identity.ts";
 import type { Capture } from "../../features/images/node/keep/keeper.ts";
+import type { AlertOutcome, AlertRequest } from "../../model/generated/types.ts";
 
 /** Dependencies that stay the same across restarts of this node's manager. */
 export interface ManagerContext extends Context {
@@ -36,6 +37,8 @@ export interface ManagerContext extends Context {
   readonly openBackups?: () => Promise<Backups>;
   /** Called once a service or volume has a standby. */
   readonly openStandby?: () => Promise<StandbyFeature>;
+  /** Sends one HTTP request to the outside. A failure is part of the outcome. */
+  readonly sendAlert?: (request: AlertRequest, signal: AbortSignal) => Promise<AlertOutcome>;
   /** Resolves to true if a host runs at `host:port`, even if nothing listens there. */
   readonly probeHost?: (address: string, signal: AbortSignal) => Promise<boolean>;
   /** Called when the node's state, raft status or store may have changed. Must be cheap. */

@@ -37,6 +37,8 @@ import { supervised } from "../../manager/leader/supervise.ts";
 import { volumeBackupMetrics } from "../state-backup/backup-metrics.ts";
 import { FEATURE_LOOPS } from "./features.ts";
 import { acceptMove, pauseIfMoved, recordMachine } from "../lifecycle/moved-manager.ts";
+import { alertMetrics } from "../../manager/replicated-store/records/alert-records.ts";
+import type { AlertSender } from "../alerts/alert-sender.ts";
 
 /** With more nodes, a follower lists them from its own store. */
 const MAX_FORWARDED_NODES = 100;
@@ -116,6 +118,10 @@ export class Manager {
     this.routes = this.#services.routes;
     this.images = this.#services.images;
     this.tokens = new TokenChecker({ store, clock, barrier: (signal) => raft.readIndex(signal) });
+  }
+
+  get alerts(): AlertSender {
+    return this.#services.alerts;
   }
 
   get store(): ReplicatedStore {
@@ -198,6 +204,7 @@ export class Manager {
       ...this.#storeMetrics.collect(),
       ...this.store.view((tx) => imageMetrics(tx, this.#deps.nodeId)),
       ...this.store.view(tokenMetrics),
+      ...this.store.view(alertMetrics),
       ...this.store.view(volumeBackupMetrics),
       ...(this.#services.proxyMetrics?.() ?? []),
       gauge("skein_dispatcher_sessions", "Open agent sessions.", this.#services.sessionCount),

@@ -63,6 +63,8 @@ import { featureCalls } from "./features.ts";
 import { hostAnswers } from "../standby/host-answers.ts";
 import { recordStop } from "../../manager/volumes/record-stop.ts";
 import { WriterWatch } from "../../manager/leader/writer/writer-watch.ts";
+import { alertCalls } from "../alerts/alert-calls.ts";
+import { AlertSender } from "../alerts/alert-sender.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -80,6 +82,7 @@ export class ManagerServices {
   readonly leadership: Leadership;
   /** Set while this manager leads a cluster with the proxy. */
   proxyMetrics: (() => readonly MetricFamily[]) | undefined;
+  readonly alerts: AlertSender;
   readonly rebalancer: Rebalancer;
   readonly writer: WriterWatch;
   readonly #dispatcher: Dispatcher;
@@ -115,6 +118,7 @@ export class ManagerServices {
     this.#backups = new LazyBackups(this.#volumes, deps.openBackups, this.#standbys.openHistory);
     this.writer = new WriterWatch({ ...deps, log: log.child("backups") });
     this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
+    this.alerts = new AlertSender(deps);
     this.rebalancer = new Rebalancer(deps);
     const members = (): RaftStatus["members"] =>
       raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
@@ -125,6 +129,7 @@ export class ManagerServices {
       ...changeCalls({ ...deps, members }),
       ...proxyCalls(deps, this.#overlays.findListeners),
       ...tokenCalls(deps),
+      ...alertCalls(deps, this.alerts),
       ...rebalanceCalls(deps, this.rebalancer),
     ];
     const volumeRoutes = [...this.#volumes.clientRoutes, ...this.#standbys.routes(this.#volumes)];
@@ -143,6 +148,7 @@ export class ManagerServices {
     this.routes = [
       ...raft.routes(),
       ...healthCalls(),
+      this.alerts.route,
       ...this.images.routes,
       ...this.#membershipRoutes(link),
       // Control calls are not forwarded: other managers call the leader directly.

@@ -33,6 +33,7 @@ import { LazyPools } from "../standby/lazy-pools.ts";
 import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
 import { probeHost } from "../../system/real/probe-host.ts";
 import { identifyMachine } from "../addresses/identify-machine.ts";
+import { sendRequest } from "../alerts/send-request.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -183,6 +184,7 @@ function hostSeams(
   | "loadIssuance"
   | "openBackups"
   | "openStandby"
+  | "sendAlert"
   | "probeHost"
   | "backupOrders"
   | "identifyMachine"
@@ -196,6 +198,7 @@ function hostSeams(
     async *backupOrders(call) {
       yield* (await import("../backups/orders.ts")).carryOutBackup(call, path);
     },
+    sendAlert: sendRequest,
     probeHost,
     identifyMachine,
     gossip: { network: gossipSockets, cipher: gossipCipher },

@@ -36,6 +36,7 @@ import type {
 } from "../../features/takeover/core/facts.ts";
 import { anonymousMountsOf, containerNameOf } from "./kept-volumes.ts";
 import { hasBackups } from "../../model/status/backup-status.ts";
+import { hasAlerts } from "../../model/status/alert-targets.ts";
 
 /** Calls a manager of Docker or Skein with a manager's rights. */
 export type ControlCall = <Request, Response>(
@@ -72,6 +73,7 @@ export async function gatherClusterFacts(call: ControlCall): Promise<ClusterFact
     csiVolumeNames: await listCsiVolumes(call).catch(noneIfUnimplemented),
     homes: VOLUME_HOMES.valuesIn(resources),
     tokenNames: tokenNames(resources),
+    hasAlerts: hasAlerts(resources),
     hasBackups: hasBackups(resources),
   };
 }

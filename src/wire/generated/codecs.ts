@@ -783,6 +783,405 @@ export function readInviteResponse(r: Reader, end: number, depth: number): model
 
 export const InviteResponseCodec: Codec<model.InviteResponse> = rt.codec("InviteResponse", writeInviteResponse, readInviteResponse);
 
+export function writeAlertsRequest(w: Writer, m: model.AlertsRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAlertsRequest(r: Reader, end: number, depth: number): model.AlertsRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AlertsRequestCodec: Codec<model.AlertsRequest> = rt.codec("AlertsRequest", writeAlertsRequest, readAlertsRequest);
+
+export function writeRemoveAlertsRequest(w: Writer, m: model.RemoveAlertsRequest): Writer {
+  if (m.onlyPing) {
+    w.uint32(8);
+    w.bool(m.onlyPing);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRemoveAlertsRequest(r: Reader, end: number, depth: number): model.RemoveAlertsRequest {
+  rt.checkDepth(depth);
+  let onlyPing: model.RemoveAlertsRequest["onlyPing"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        onlyPing = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    onlyPing,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RemoveAlertsRequestCodec: Codec<model.RemoveAlertsRequest> = rt.codec("RemoveAlertsRequest", writeRemoveAlertsRequest, readRemoveAlertsRequest);
+
+export function writeAlertTargets(w: Writer, m: model.AlertTargets): Writer {
+  if (m.url !== "") {
+    w.uint32(10);
+    w.string(m.url);
+  }
+  if (m.pingUrl !== "") {
+    w.uint32(18);
+    w.string(m.pingUrl);
+  }
+  if (m.pingSeconds !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.pingSeconds);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAlertTargets(r: Reader, end: number, depth: number): model.AlertTargets {
+  rt.checkDepth(depth);
+  let url: model.AlertTargets["url"] = "";
+  let pingUrl: model.AlertTargets["pingUrl"] = "";
+  let pingSeconds: model.AlertTargets["pingSeconds"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        url = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        pingUrl = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        pingSeconds = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    url,
+    pingUrl,
+    pingSeconds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AlertTargetsCodec: Codec<model.AlertTargets> = rt.codec("AlertTargets", writeAlertTargets, readAlertTargets);
+
+export function writeAlertSettings(w: Writer, m: model.AlertSettings): Writer {
+  if (m.secretId !== "") {
+    w.uint32(10);
+    w.string(m.secretId);
+  }
+  if (m.clusterId !== "") {
+    w.uint32(18);
+    w.string(m.clusterId);
+  }
+  if (m.postError !== "") {
+    w.uint32(26);
+    w.string(m.postError);
+  }
+  if (m.pingError !== "") {
+    w.uint32(34);
+    w.string(m.pingError);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAlertSettings(r: Reader, end: number, depth: number): model.AlertSettings {
+  rt.checkDepth(depth);
+  let secretId: model.AlertSettings["secretId"] = "";
+  let clusterId: model.AlertSettings["clusterId"] = "";
+  let postError: model.AlertSettings["postError"] = "";
+  let pingError: model.AlertSettings["pingError"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        secretId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        clusterId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        postError = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        pingError = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    secretId,
+    clusterId,
+    postError,
+    pingError,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AlertSettingsCodec: Codec<model.AlertSettings> = rt.codec("AlertSettings", writeAlertSettings, readAlertSettings);
+
+export function writeAlertStatus(w: Writer, m: model.AlertStatus): Writer {
+  if (m.host !== "") {
+    w.uint32(10);
+    w.string(m.host);
+  }
+  if (m.postError !== "") {
+    w.uint32(18);
+    w.string(m.postError);
+  }
+  if (m.pingHost !== "") {
+    w.uint32(26);
+    w.string(m.pingHost);
+  }
+  if (m.pingSeconds !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.pingSeconds);
+  }
+  if (m.pingError !== "") {
+    w.uint32(42);
+    w.string(m.pingError);
+  }
+  for (const item of m.localWebhooks) {
+    w.uint32(50);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAlertStatus(r: Reader, end: number, depth: number): model.AlertStatus {
+  rt.checkDepth(depth);
+  let host: model.AlertStatus["host"] = "";
+  let postError: model.AlertStatus["postError"] = "";
+  let pingHost: model.AlertStatus["pingHost"] = "";
+  let pingSeconds: model.AlertStatus["pingSeconds"] = 0;
+  let pingError: model.AlertStatus["pingError"] = "";
+  let localWebhooks: model.AlertStatus["localWebhooks"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        host = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        postError = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        pingHost = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        pingSeconds = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        pingError = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        (localWebhooks = rt.grown(localWebhooks)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    host,
+    postError,
+    pingHost,
+    pingSeconds,
+    pingError,
+    localWebhooks,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AlertStatusCodec: Codec<model.AlertStatus> = rt.codec("AlertStatus", writeAlertStatus, readAlertStatus);
+
+export function writeAlertRequest(w: Writer, m: model.AlertRequest): Writer {
+  if (m.url !== "") {
+    w.uint32(10);
+    w.string(m.url);
+  }
+  if (m.body !== "") {
+    w.uint32(18);
+    w.string(m.body);
+  }
+  if (m.timeoutMs !== 0) {
+    w.uint32(24);
+    w.uint32(m.timeoutMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAlertRequest(r: Reader, end: number, depth: number): model.AlertRequest {
+  rt.checkDepth(depth);
+  let url: model.AlertRequest["url"] = "";
+  let body: model.AlertRequest["body"] = "";
+  let timeoutMs: model.AlertRequest["timeoutMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        url = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        body = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        timeoutMs = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    url,
+    body,
+    timeoutMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AlertRequestCodec: Codec<model.AlertRequest> = rt.codec("AlertRequest", writeAlertRequest, readAlertRequest);
+
+export function writeAlertOutcome(w: Writer, m: model.AlertOutcome): Writer {
+  if (m.error !== "") {
+    w.uint32(10);
+    w.string(m.error);
+  }
+  if (m.status !== 0) {
+    w.uint32(16);
+    w.uint32(m.status);
+  }
+  if (m.retryAfter !== "") {
+    w.uint32(26);
+    w.string(m.retryAfter);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAlertOutcome(r: Reader, end: number, depth: number): model.AlertOutcome {
+  rt.checkDepth(depth);
+  let error: model.AlertOutcome["error"] = "";
+  let status: model.AlertOutcome["status"] = 0;
+  let retryAfter: model.AlertOutcome["retryAfter"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        status = r.uint32();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        retryAfter = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    error,
+    status,
+    retryAfter,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AlertOutcomeCodec: Codec<model.AlertOutcome> = rt.codec("AlertOutcome", writeAlertOutcome, readAlertOutcome);
+
 export function writeEnableBackupsRequest(w: Writer, m: model.EnableBackupsRequest): Writer {
   if (m.location !== "") {
     w.uint32(10);
@@ -8703,6 +9102,42 @@ export function readFeaturesInUse(r: Reader, end: number, depth: number): model.
 }
 
 export const FeaturesInUseCodec: Codec<model.FeaturesInUse> = rt.codec("FeaturesInUse", writeFeaturesInUse, readFeaturesInUse);
+
+export function writeClusterOrigin(w: Writer, m: model.ClusterOrigin): Writer {
+  if (m.protocolLevel !== 0) {
+    w.uint32(8);
+    w.uint32(m.protocolLevel);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readClusterOrigin(r: Reader, end: number, depth: number): model.ClusterOrigin {
+  rt.checkDepth(depth);
+  let protocolLevel: model.ClusterOrigin["protocolLevel"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        protocolLevel = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    protocolLevel,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ClusterOriginCodec: Codec<model.ClusterOrigin> = rt.codec("ClusterOrigin", writeClusterOrigin, readClusterOrigin);
 
 export function writeAnnouncedProblems(w: Writer, m: model.AnnouncedProblems): Writer {
   for (const item of m.problems) {

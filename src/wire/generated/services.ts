@@ -52,6 +52,44 @@ export const AdoptionService = {
   } satisfies UnaryMethod<model.InviteRequest, model.InviteResponse>,
 } as const;
 
+export const AlertsService = {
+  Get: {
+    path: "/skein.v1.Alerts/Get",
+    kind: "unary",
+    request: codecs.AlertsRequestCodec,
+    response: codecs.AlertStatusCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.AlertsRequest, model.AlertStatus>,
+  Set: {
+    path: "/skein.v1.Alerts/Set",
+    kind: "unary",
+    request: codecs.AlertTargetsCodec,
+    response: codecs.AlertStatusCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.AlertTargets, model.AlertStatus>,
+  Test: {
+    path: "/skein.v1.Alerts/Test",
+    kind: "unary",
+    request: codecs.AlertsRequestCodec,
+    response: codecs.AlertStatusCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.AlertsRequest, model.AlertStatus>,
+  Remove: {
+    path: "/skein.v1.Alerts/Remove",
+    kind: "unary",
+    request: codecs.RemoveAlertsRequestCodec,
+    response: codecs.AlertStatusCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RemoveAlertsRequest, model.AlertStatus>,
+  Send: {
+    path: "/skein.v1.Alerts/Send",
+    kind: "unary",
+    request: codecs.AlertRequestCodec,
+    response: codecs.AlertOutcomeCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.AlertRequest, model.AlertOutcome>,
+} as const;
+
 export const BackupsService = {
   Enable: {
     path: "/skein.v1.Backups/Enable",

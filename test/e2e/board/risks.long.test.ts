@@ -114,8 +114,9 @@ async function acceptsRisks(t: ExecutionContext, folder: ProjectFolder): Promise
     "room",
     "replicas:shop_api",
     "entry",
+    "alerts",
   ]);
-  t.regex(await folder.run("skein top"), /Six risks are open/);
+  t.regex(await folder.run("skein top"), /Seven risks are open/);
   await folder.run(`skein risks ${keys.map((key) => `--accept ${key}`).join(" ")}`);
   t.regex(await folder.run("skein risks"), /No risks are open/);
   await folder.run("skein risks --reopen standby:shop_db");

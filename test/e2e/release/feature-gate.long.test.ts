@@ -87,8 +87,9 @@ rigTest(
     await untilStateVersion(second, 1);
     await install(second, released);
     await until("h2 is a manager again", async () => (await second.skein("node", "ls")).code === 0);
-    // Each kind's extension, one record of features, and the inventories of two nodes.
+    // Each kind's extension, one record each of the origin and the features, and the inventories of two nodes.
     t.deepEqual((await resourceKindsInBackup(second)).toSorted(), [
+      ...Array.from({ length: 2 }, () => "skein.v1.ClusterOrigin"),
       ...Array.from({ length: 2 }, () => "skein.v1.FeaturesInUse"),
       ...Array.from({ length: 3 }, () => "skein.v1.VolumeInventory"),
     ]);

@@ -11,6 +11,8 @@ import { Daemon } from "../skein/daemon.ts";
 import { DockerSwarm } from "./scene.ts";
 import { IDLE } from "./workload.ts";
 import { useRestic } from "../rig/backup-programs.ts";
+import { addressOf } from "../rig/network.ts";
+import { Chat } from "../sick/chat.ts";
 
 const rigTest = await rigTests();
 
@@ -32,7 +34,7 @@ function usesOf(
   deployer: string,
   pushed: string,
   stored: string,
-  location: string,
+  { location, chatUrl }: { readonly location: string; readonly chatUrl: string },
 ): Record<Exclude<keyof typeof GATES, "volumeHomes" | "dataGroups">, Use> {
   const create = (flags: string, image = pushed): string =>
     `${CREATE} --name shop_app ${flags} ${image} sleep 9999`;
@@ -53,6 +55,7 @@ function usesOf(
     oneOffJobs: [create("--mode replicated-job --label skein.one-off=detached"), REMOVE],
     imageStore: [create("", stored), REMOVE, "image store"],
     backups: [`backups enable ${location}`, "backups disable", "no backups"],
+    alerts: [`alerts set ${chatUrl}`, "alerts off", "no alerts"],
     tokens: ["token create --role viewer ci", "token revoke ci"],
     deployers: [`-H ${deployer} ${create(`--label ${STACK} --container-label ${STACK}`)}`, REMOVE],
     routeSettings: [create("--route-allow 192.0.2.1"), REMOVE],
@@ -77,7 +80,12 @@ rigTest(
     await until("the node is ready", async () => (await skein("node ls")).includes("Ready"));
     const [stored] = /127\.0\.0\.1:2378\S+/.exec(await skein(`image push ${IMAGE}`))!;
 
-    const uses = usesOf(deployer, await pushImage(host), stored, join(host.directory, "backups"));
+    const chat = new Chat();
+    t.teardown(() => chat.close());
+    const uses = usesOf(deployer, await pushImage(host), stored, {
+      location: join(host.directory, "backups"),
+      chatUrl: await chat.listen(addressOf(rig.slot, 254)),
+    });
     for (const [name, [begin, end, refusal]] of Object.entries(uses)) {
       await skein(begin);
       const { stdout, stderr } = await daemon.skein("handback", "host", "--plan");

@@ -303,6 +303,7 @@ const HANDBACK_CASES: readonly Case[] = [
     /REFUSED Docker ignores schedules.*: dump\./,
   ],
   ["backups", { hasBackups: true }, /REFUSED .* take no backups/],
+  ["alerts", { hasAlerts: true }, /REFUSED .* no alerts/],
   ["a token", { tokenNames: ["ci"] }, /REFUSED .* API tokens: ci\./],
   [
     "a gated feature of a service without tasks",

@@ -188,6 +188,7 @@ export function dockerManagerChecks({
   services,
   tokenNames,
   hasBackups,
+  hasAlerts = false,
   homes,
 }: ClusterFacts): readonly Finding[] {
   const checked: readonly Gate[] = [
@@ -218,6 +219,7 @@ export function dockerManagerChecks({
       "Docker cannot open these volumes, which have a standby",
       'Deploy their services without it, and wait until "skein volume ls" shows none.',
     ),
+    ...refuse(hasAlerts, "Docker's managers post no alerts", 'Run "skein swarm alerts off".'),
     ...refuse(hasBackups, "Docker's managers take no backups", 'Run "skein backup disable".'),
     ...refuse(
       tokenNames,

@@ -22,6 +22,7 @@ export interface ClusterFacts {
   readonly csiVolumeNames: readonly string[];
   readonly homes: readonly VolumeHome[];
   readonly tokenNames: readonly string[];
+  readonly hasAlerts?: boolean;
   readonly hasBackups: boolean;
 }
 
@@ -96,6 +97,7 @@ export function visibleTo(facts: ClusterFacts, nodeId: string): ClusterFacts {
     tasks: own,
     csiVolumeNames: [],
     tokenNames: [],
+    hasAlerts: false,
     hasBackups: false,
     homes: facts.homes.filter((home) => home.nodeId === nodeId),
   };

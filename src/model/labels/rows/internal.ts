@@ -237,6 +237,11 @@ export const INTERNAL_LABELS = {
     "engine",
     "Why the node does not support encrypted networks",
   ),
+  localWebhook: internalLabel(
+    "io.skein.board-webhook",
+    "engine",
+    "`true` if the daemon has a `board-webhook`",
+  ),
   meshIpv6: internalLabel(
     "io.skein.networks.mesh-ipv6",
     "engine",
