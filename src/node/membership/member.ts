@@ -31,7 +31,7 @@ import type { ContainerAttachments, NetworkMembers } from "../../api/node-contro
 import { REMOVED_FROM_SWARM } from "../../model/status/stored-texts.ts";
 import { SessionExtensionCodec } from "../../wire/generated/codecs.ts";
 import type { ShutdownHooks } from "../../worker/agent/shut-down.ts";
-import { LinkServer } from "../../worker/agent/volumes/direct/link-server.ts";
+import { LinkServer } from "../../worker/agent/direct/link-server.ts";
 
 /** A pilot has no agent. */
 type Deps = Omit<MemberDeps, "engine" | "describe">;

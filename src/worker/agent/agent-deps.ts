@@ -12,7 +12,7 @@ import type { StandaloneNetworks } from "./standalone/standalone-networks.ts";
 import type { ShutDown } from "./shut-down.ts";
 import type { SymptomReporter } from "./symptom-reporter.ts";
 import type { AgentPools, BackupOrders } from "./volumes/carry-out.ts";
-import type { LinkServer } from "./volumes/direct/link-server.ts";
+import type { LinkServer } from "./direct/link-server.ts";
 
 export interface AgentOptions {
   /** Deadline of each call to a manager. Source: swarmkit agent. */

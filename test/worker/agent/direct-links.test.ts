@@ -9,10 +9,10 @@ import {
 import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { DirectLinksService } from "../../../src/wire/generated/services.ts";
 import { partOf } from "../../../src/worker/agent/volumes/carry-out.ts";
-import type { LinkEnd } from "../../../src/worker/agent/volumes/direct/link-end.ts";
-import { LinkServer } from "../../../src/worker/agent/volumes/direct/link-server.ts";
-import { DirectReceiver } from "../../../src/worker/agent/volumes/direct/receiver.ts";
-import { DirectSender } from "../../../src/worker/agent/volumes/direct/sender.ts";
+import type { LinkEnd } from "../../../src/worker/agent/direct/link-end.ts";
+import { LinkServer } from "../../../src/worker/agent/direct/link-server.ts";
+import { DirectReceiver } from "../../../src/worker/agent/direct/receiver.ts";
+import { DirectSender } from "../../../src/worker/agent/direct/sender.ts";
 import { Simulation } from "../../simulator/simulation.ts";
 
 const START = { afterBytes: 0, connect: () => undefined };

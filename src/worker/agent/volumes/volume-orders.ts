@@ -12,7 +12,7 @@ import type { Channel } from "../../../system/rpc.ts";
 import { VolumeOrdersService } from "../../../wire/generated/services.ts";
 import type { Engine, EngineVolumes } from "../../engine/engine.ts";
 import type { AgentPools, BackupOrders } from "./carry-out.ts";
-import { DirectLinks, type DirectLinksDeps } from "./direct/direct-links.ts";
+import { DirectLinks, type DirectLinksDeps } from "../direct/direct-links.ts";
 
 export interface VolumeOrdersDeps extends DirectLinksDeps {
   readonly volumes: EngineVolumes;

@@ -1,4 +1,4 @@
-import type { DirectFrame } from "../../../../model/generated/types.ts";
+import type { DirectFrame } from "../../../model/generated/types.ts";
 
 /** The most that each end buffers. Twice the widest window of the connection. */
 export const WINDOW_BYTES = 8 << 20;

@@ -2,10 +2,10 @@ import {
   makeVolumeChunk,
   type DirectFrame,
   type VolumeReply,
-} from "../../../../model/generated/types.ts";
-import { BoundedQueue } from "../../../../system/async/bounded-queue.ts";
-import { Wake } from "../../../../system/async/wake.ts";
-import type { Clock } from "../../../../system/clock.ts";
+} from "../../../model/generated/types.ts";
+import { BoundedQueue } from "../../../system/async/bounded-queue.ts";
+import { Wake } from "../../../system/async/wake.ts";
+import type { Clock } from "../../../system/clock.ts";
 import { WINDOW_BYTES, sizeOf, type LinkEnd, type LinkStart } from "./link-end.ts";
 
 /** Data that waits this long for any acknowledgement takes the relay. The leader's limits are far longer. */

@@ -1,12 +1,12 @@
-import { OperationalError } from "../../../../base/errors.ts";
+import { OperationalError } from "../../../base/errors.ts";
 import {
   makeDirectFrame,
   makeVolumeChunk,
   type DirectFrame,
   type VolumeChunk,
-} from "../../../../model/generated/types.ts";
-import { Condition } from "../../../../system/async/condition.ts";
-import type { Clock } from "../../../../system/clock.ts";
+} from "../../../model/generated/types.ts";
+import { Condition } from "../../../system/async/condition.ts";
+import type { Clock } from "../../../system/clock.ts";
 import { WINDOW_BYTES, sizeOf, type LinkEnd, type LinkStart } from "./link-end.ts";
 
 /** Pause between acknowledgements, each of which costs the leader a message. */

@@ -1,9 +1,9 @@
-import { OperationalError } from "../../../../base/errors.ts";
-import type { DirectFrame, DirectLink } from "../../../../model/generated/types.ts";
-import { Condition } from "../../../../system/async/condition.ts";
-import type { Clock } from "../../../../system/clock.ts";
-import { callerIdOf, serve, type CallContext, type Route } from "../../../../system/rpc.ts";
-import { DirectLinksService } from "../../../../wire/generated/services.ts";
+import { OperationalError } from "../../../base/errors.ts";
+import type { DirectFrame, DirectLink } from "../../../model/generated/types.ts";
+import { Condition } from "../../../system/async/condition.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { callerIdOf, serve, type CallContext, type Route } from "../../../system/rpc.ts";
+import { DirectLinksService } from "../../../wire/generated/services.ts";
 import type { LinkEnd } from "./link-end.ts";
 
 /** The peer's call can overtake this node's own order. */
