@@ -63,6 +63,8 @@ export class Subscription {
   readonly #streams = new Map<string, NodeStream>();
   readonly #missing: string[] = [];
   #follow: boolean;
+  /** False until all nodes are asked: the first may be down. */
+  #hasBegun = false;
 
   constructor(
     deps: SubscriptionDeps,
@@ -90,6 +92,7 @@ export class Subscription {
       }
     }
     for (const nodeId of this.#selector.nodeIds) this.#include(nodeId);
+    this.#hasBegun = true;
     this.#endIfComplete();
   }
 
@@ -256,7 +259,7 @@ export class Subscription {
   }
 
   #endIfComplete(): void {
-    if (this.#follow) return;
+    if (this.#follow || !this.#hasBegun) return;
     const streams = [...this.#streams.values()];
     if (streams.every(({ state }) => state === "done" || state === "lost")) this.queue.end();
   }

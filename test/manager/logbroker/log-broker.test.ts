@@ -62,6 +62,17 @@ test("log broker: does not wait for a node that is down", async (t) => {
   t.true(scene.sim.nowMs - before < 1_000);
 });
 
+test("log broker: a down node that is asked first does not hide the others' lines", async (t) => {
+  const scene = await twoNodeScene();
+  await scene.addNode("n1", NodeStatus_State.DOWN);
+  const agent2 = scene.agent("n2");
+  const reader = scene.read({ serviceIds: ["s"] });
+  await agent2.answer((await agent2.awaitRequest(1)).id, "t2", [[1, "b"]]);
+  await scene.sim.runUntil(() => reader.outcome !== undefined, 5_000, "the end");
+
+  t.deepEqual(reader.texts, ["b"]);
+});
+
 test("log broker: an agent that connects shortly after the reader receives the request", async (t) => {
   const scene = await twoNodeScene();
   const reader = scene.read({ taskIds: ["t1"] });
