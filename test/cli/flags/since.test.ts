@@ -12,6 +12,8 @@ const SINCE: readonly (readonly [text: string, seconds: string | undefined])[] =
   ["2026-01-02T04:04:05+01:00", "1767323045"],
   ["10s", "1767323035.250000000"],
   ["1m", "1767322985.250000000"],
+  ["1d", "1767236645.250000000"],
+  ["24:00", undefined],
   ["yesterday", undefined],
   ["2026-13-02", undefined],
   ["2026-02-30", undefined],
@@ -30,6 +32,14 @@ for (const [text, seconds] of SINCE) {
 
 test("sinceQuery: a fraction just below one second has nine digits", (t) => {
   t.deepEqual(sinceQuery("0s", 1999.9999999), { ok: true, value: "1.999999999" });
+});
+
+test("sinceQuery: a time of day is its last occurrence", (t) => {
+  const at = (iso: string): string => `${Date.parse(iso) / 1000}.000000000`;
+  const nowMs = Date.parse("2026-01-02T09:00:00");
+
+  t.like(sinceQuery("8:30", nowMs), { value: at("2026-01-02T08:30:00") });
+  t.like(sinceQuery("23:00", nowMs), { value: at("2026-01-01T23:00:00") });
 });
 
 test("sinceQuery: dates and times without a zone use local time", (t) => {
