@@ -25,6 +25,7 @@ import { FEATURES, RELEASE_FEATURES, featureLabels } from "../../model/node/feat
 import { HostKernel } from "../../worker/network/kernel/host-kernel.ts";
 import { outputOf, realPrograms } from "../../worker/network/kernel/programs.ts";
 import type { RunRules } from "../../worker/engine/create/host-ports.ts";
+import { SAVED_LOGS } from "../state/state-directory.ts";
 
 /** First major version of Docker Engine with `EnableIPv4`. */
 const IPV6_ONLY_ENGINE = 28;
@@ -79,6 +80,7 @@ export function openEngine(
       ...directories,
       socketPath,
       owner: nodeId,
+      savedLogsDirectory: join(options.stateDirectory, SAVED_LOGS),
       runRules,
       reloadProxy: async (reload, signal) => {
         const { reloadProxy } = await import("../proxy/reload-proxy.ts");

@@ -14,7 +14,7 @@ export interface MemberFiles {
   rotateDataKeys(): Promise<void>;
   /** Opens a manager's part of the image store. */
   openBlobs(): BlobFiles;
-  /** Also removes the blobs. */
+  /** Also removes the blobs and the history. */
   removeRaftLog(): Promise<void>;
   /**
    * Archives the closed log with its keys, credentials and `archivedState`.

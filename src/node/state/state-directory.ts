@@ -27,11 +27,14 @@ import { hasRoomToReopen } from "./room.ts";
 import { formatNodeState, parseNodeState, type NodeState } from "./state-file.ts";
 import { BlobDirectory } from "../../system/real/blob-directory.ts";
 import type { BlobFiles } from "../../system/storage/blob-files.ts";
+import { HistoryDirectory } from "../../system/real/history-directory.ts";
 
 const CERTIFICATES = "certificates";
 const RAFT = "raft";
 const TASKS = "tasks";
 export const IMAGES = "images";
+export const HISTORY = "history";
+export const SAVED_LOGS = "saved-task-logs";
 export const BACKUP_CACHE = "backup-cache";
 const TASK_KEYS = "task-keys.json";
 export const PULLED_IMAGES = "pulled-images.json";
@@ -184,8 +187,8 @@ export class StateDirectory {
       // On a full disk, or with a damaged file, a node that is interrupted here has to leave again.
       if (!(error instanceof OperationalError)) throw error;
     }
-    await this.#removeBlobs();
-    for (const name of [...MEMBERSHIP_FOLDERS, PULLED_IMAGES, BACKUP_CACHE]) {
+    await this.#removeManagerFiles();
+    for (const name of [...MEMBERSHIP_FOLDERS, PULLED_IMAGES, BACKUP_CACHE, SAVED_LOGS]) {
       await rm(join(this.path, name), { recursive: true, force: true });
     }
     await rm(path, { force: true });
@@ -285,14 +288,15 @@ export class StateDirectory {
     await rm(join(this.path, CERTIFICATES, LOG_KEYS), { force: true });
     await this.#removeManagerCredentials();
     await rm(trash, { recursive: true, force: true });
-    await this.#removeBlobs();
+    await this.#removeManagerFiles();
   }
 
-  /** The folder may be older than the node, and hold the user's files. */
-  async #removeBlobs(): Promise<void> {
+  /** These folders may be older than the node, and hold the user's files. */
+  async #removeManagerFiles(): Promise<void> {
     const blobs = this.openBlobs();
     for (const digest of await blobs.list()) await blobs.remove(digest);
     await rmdir(join(this.path, IMAGES)).catch(() => undefined);
+    await new HistoryDirectory(join(this.path, HISTORY)).removeAll();
   }
 
   openBlobs(): BlobFiles {
@@ -310,6 +314,8 @@ export class StateDirectory {
       await writeCredentials(certificates, copy, await this.#managerCredentials());
       await keys.copyTo(join(certificates, LOG_KEYS), copy);
       await this.save(next);
+      // A worker would never expire or purge the kept logs.
+      await new HistoryDirectory(join(this.path, HISTORY)).removeAll();
       const folder = await this.#replaced.moveLog();
       await rm(options.path, { force: true });
       await this.#removeManagerCredentials();

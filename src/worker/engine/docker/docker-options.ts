@@ -30,6 +30,8 @@ export interface DockerOptions extends Pick<Context, "clock" | "log"> {
   readonly restartPermits?: RestartPermits | undefined;
   /** Absent outside a cluster. */
   readonly imageStore?: ImageStoreAccess | undefined;
+  /** For the logs of containers that are removed before their tasks. */
+  readonly savedLogsDirectory?: string | undefined;
   readonly pools?: VolumePools | undefined;
   readonly cleanup?: CreateDeps["cleanup"];
   /** Called when the connection to the engine breaks. */

@@ -1,5 +1,4 @@
 import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
-import { TaskState } from "../../../model/generated/types.ts";
 import type {
   ImagePull,
   LogSubscriptionOptions,
@@ -12,7 +11,7 @@ import { AttachedContainers } from "./attached-containers.ts";
 import { stopTimeoutOf } from "../../../model/task/stopped.ts";
 import { containerConfig, graceSeconds } from "./container-config.ts";
 import { DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
-import { logLines, logsQuery } from "../docker-logs.ts";
+import { TaskLogs } from "./task-logs.ts";
 import { engineSecurity, type EngineSecurity } from "../create/docker-security.ts";
 import { DockerHttp, pathOf } from "./docker-http.ts";
 import { DockerNetworks } from "./docker-networks.ts";
@@ -83,6 +82,7 @@ export class DockerEngine implements Engine {
   readonly #nodeLocal: NodeLocalNetworks;
   readonly #attached: AttachedContainers;
   readonly #containers: ContainerWatch;
+  readonly #logs: TaskLogs;
   readonly #starts: ContainerStarts;
   readonly #hooks: ContainerHooks;
   readonly #interruptions: Interruptions;
@@ -124,7 +124,8 @@ export class DockerEngine implements Engine {
       shutDown: (task, signal) => this.shutDown(task, signal),
     });
     this.networks = new DockerNetworks(this.#http, owner);
-    this.volumes = new DockerVolumes(this.#http, owner, clock, options.pools);
+    this.#logs = new TaskLogs(options, this.#http, this.#containers);
+    this.volumes = new DockerVolumes(this.#http, owner, clock, options.pools, this.#logs.saved);
     this.#nodeLocal = new NodeLocalNetworks(this.#http);
     this.#attached = new AttachedContainers(this.#http, this.networks);
     const pulls = new ImagePulls(this.#http, clock, options.imageStore, cleanup);
@@ -298,6 +299,7 @@ export class DockerEngine implements Engine {
     await this.#removeContainers(taskId, signal);
     this.#interruptions.forget(taskId);
     this.#hooks.progress.forget(taskId);
+    await this.#logs.saved?.remove(taskId);
     await this.#files.withdraw(taskId);
   }
 
@@ -342,18 +344,7 @@ export class DockerEngine implements Engine {
     options: LogSubscriptionOptions,
     signal: AbortSignal,
   ): AsyncGenerator<LogLine> {
-    const query = logsQuery(options);
-    const id = options.follow
-      ? await this.#containers.awaitStart(task, signal)
-      : (await this.#containers.find(task, signal))?.id;
-    if (id === undefined) {
-      // A task that has not started has no output.
-      if (task.status.state < TaskState.STARTING) return;
-      throw new OperationalError("notFound", "its container is gone, along with its logs");
-    }
-    const path = pathOf(`/containers/${id}/logs`, query);
-    const bytes = await this.#http.bytes({ path }, signal);
-    yield* logLines(bytes, containerSpecOf(task).tty);
+    yield* this.#logs.read(task, options, signal);
   }
 
   warnings(task: Task, signal: AbortSignal): Promise<readonly string[]> {

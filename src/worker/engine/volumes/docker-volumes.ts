@@ -53,6 +53,7 @@ import { resumeRecorded } from "../volume-copies/pause.ts";
 import { fillStaging, swapFiles } from "./restored-files.ts";
 import { writeMark } from "./marks.ts";
 import { VolumeMounts, checkNone, containerName } from "./volume-mounts.ts";
+import type { SavedLogs } from "../saved-logs.ts";
 
 /** Deleting many files takes long. */
 const REMOVE_MS = 3_600_000;
@@ -63,17 +64,23 @@ export class DockerVolumes implements EngineVolumes {
   readonly #owner: string;
   readonly #guard: PruneGuard;
   readonly #watch: VolumeWatch;
-  readonly #mounts: VolumeMounts;
+  readonly mounts: VolumeMounts;
   readonly #clock: Clock;
   readonly #pauses = new SerialQueue();
   readonly #pools: VolumePools | undefined;
 
-  constructor(http: DockerHttp, owner: string, clock: Clock, pools?: VolumePools) {
+  constructor(
+    http: DockerHttp,
+    owner: string,
+    clock: Clock,
+    pools?: VolumePools,
+    logs?: SavedLogs,
+  ) {
     this.#pools = pools;
     this.#http = http;
     this.#owner = owner;
     this.#clock = clock;
-    this.#mounts = new VolumeMounts(http);
+    this.mounts = new VolumeMounts(http, logs);
     this.#guard = new PruneGuard(http, owner);
     this.#watch = new VolumeWatch({ http, guard: this.#guard, clock, owner });
   }
@@ -115,7 +122,7 @@ export class DockerVolumes implements EngineVolumes {
     await checkTar(signal);
     const volumes = await this.root(signal);
     if (directory?.replace === true)
-      checkNone(await this.#mounts.binding(directory.path, signal), directory.path);
+      checkNone(await this.mounts.binding(directory.path, signal), directory.path);
     return directory ? roomAt(directory) : freeBytes(volumes);
   }
 
@@ -230,7 +237,7 @@ export class DockerVolumes implements EngineVolumes {
     target: DirectoryTarget,
     signal: AbortSignal,
   ): Promise<string> {
-    checkNone(await this.#mounts.binding(target.path, signal), target.path);
+    checkNone(await this.mounts.binding(target.path, signal), target.path);
     const register = async (): Promise<void> => {
       await this.link(name, target.path, signal);
       await this.mark(name, false, signal);
@@ -308,7 +315,7 @@ export class DockerVolumes implements EngineVolumes {
 
   /** Like `remove`, but the files of a volume in a pool stay. */
   async removeFromEngine(name: string, signal: AbortSignal): Promise<void> {
-    await this.#mounts.removeUsers(name, signal);
+    await this.mounts.removeUsers(name, signal);
     await this.#guard.without(name, () => this.#delete(name, signal), signal);
   }
 
@@ -372,13 +379,13 @@ export class DockerVolumes implements EngineVolumes {
   async #users(name: string, signal: AbortSignal): Promise<readonly JsonView[]> {
     const volume = await this.#find(name, signal);
     return volume && linkOf(volume)
-      ? this.#mounts.binding(linkOf(volume), signal)
-      : this.#mounts.containers(name, { all: false }, signal);
+      ? this.mounts.binding(linkOf(volume), signal)
+      : this.mounts.containers(name, { all: false }, signal);
   }
 
   async #writers(name: string, signal: AbortSignal): Promise<readonly JsonView[]> {
     const path = await directoryOf(await this.#get(name, signal));
-    return this.#mounts.binding(path, signal, (mount) => mount.at("RW").isTrue());
+    return this.mounts.binding(path, signal, (mount) => mount.at("RW").isTrue());
   }
 }
 

@@ -5,14 +5,17 @@ import type { JsonView } from "../json-view.ts";
 import { refusal } from "./directories.ts";
 import { isPruneGuard } from "./prune-guard.ts";
 import { nameOf } from "./volume-fields.ts";
+import type { SavedLogs } from "../saved-logs.ts";
 
 const TASK_LABEL = "com.docker.swarm.task.id";
 
 /** Finds the containers that mount a volume or a path. */
 export class VolumeMounts {
   readonly #http: DockerHttp;
+  readonly #logs: SavedLogs | undefined;
 
-  constructor(http: DockerHttp) {
+  constructor(http: DockerHttp, logs?: SavedLogs) {
+    this.#logs = logs;
     this.#http = http;
   }
 
@@ -49,8 +52,11 @@ export class VolumeMounts {
   /** Removes the stopped tasks' containers that mount the volume. Throws if any other container does. */
   async removeUsers(name: string, signal: AbortSignal): Promise<void> {
     checkNone(await this.containers(name, { all: false }, signal), `volume ${name}`);
-    for (const each of await this.checkOnlyTasks(name, signal))
-      await this.#removeContainer(each.at("Id").text(), signal);
+    const users = await this.checkOnlyTasks(name, signal);
+    const saveLogs = async (each: JsonView): Promise<void> =>
+      this.#logs?.save(each.at("Labels", TASK_LABEL).text(), each.at("Id").text(), signal);
+    await Promise.all(users.map(saveLogs));
+    for (const each of users) await this.#removeContainer(each.at("Id").text(), signal);
   }
 
   /** Returns the containers that mount the volume, running or not. Throws if one of them is not a task's. */

@@ -16,7 +16,7 @@ import {
   nameOf,
   poolOf,
 } from "../../../../worker/engine/volumes/volume-fields.ts";
-import { VolumeMounts } from "../../../../worker/engine/volumes/volume-mounts.ts";
+import type { VolumeMounts } from "../../../../worker/engine/volumes/volume-mounts.ts";
 import { run } from "./programs.ts";
 import { ownPath } from "./subvolumes.ts";
 
@@ -35,7 +35,7 @@ export class PooledVolumes {
   constructor(http: DockerHttp, engine: DockerVolumes) {
     this.#http = http;
     this.engine = engine;
-    this.mounts = new VolumeMounts(http);
+    this.mounts = engine.mounts;
   }
 
   find(name: string, signal: AbortSignal): Promise<JsonView | undefined> {
