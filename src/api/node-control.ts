@@ -15,6 +15,7 @@ import type { RestoreReport } from "./json/backup-json.ts";
 import type { EndpointSettings } from "../model/labels/reservation.ts";
 import type { Destination } from "../model/backups/location.ts";
 import type { PointInTime } from "../model/backups/point-in-time.ts";
+import type { HistoryHolder } from "./history/cluster-history.ts";
 
 /** Membership state, as shown by `docker info`. */
 export type LocalNodeState = "inactive" | "pending" | "active" | "error" | "locked";
@@ -140,7 +141,7 @@ export interface HostInfo {
 }
 
 /** The API's view of the node: swarm membership and access to the managers. */
-export interface NodeControl {
+export interface NodeControl extends HistoryHolder {
   status(): NodeStatus;
   host(): HostInfo;
   /** Resolves once a restarted manager serves requests, has failed or takes too long. Never rejects. */

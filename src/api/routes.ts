@@ -9,7 +9,7 @@ import { eventRoutes } from "./events/events.ts";
 import { backupRoutes } from "./swarm/backup.ts";
 import { explainRoutes } from "./swarm/explain.ts";
 import { JOB_ROUTES } from "./automation/jobs.ts";
-import { logRoutes } from "./objects/logs.ts";
+import { keptLogRoutes, logRoutes } from "./objects/logs.ts";
 import { networkRoutes } from "./networks/networks.ts";
 import { nodeRoutes } from "./objects/nodes.ts";
 import { json, type ApiRoute } from "./http/request.ts";
@@ -27,6 +27,7 @@ import type { Context } from "../system/context.ts";
 import { returns, anyObject } from "./description/operation.ts";
 import { ADOPT_ENTRY_ROUTE, ENTRY_ROUTE } from "./automation/entry.ts";
 import { ALERT_ROUTES } from "./automation/alerts.ts";
+import { incidentRoute } from "./history/incidents.ts";
 
 export type BoardHandler = (
   request: IncomingMessage,
@@ -69,7 +70,8 @@ export function apiRoutes(
 ): readonly ApiRoute[] {
   const routes: readonly ApiRoute[] = [
     ...systemRoutes({ node, clock, engine }),
-    ...eventRoutes({ ring, engine, clock }),
+    ...eventRoutes({ ring, engine, clock }, node),
+    incidentRoute(node),
     ...monitoringRoutes(monitor),
     ...swarmRoutes({ node }),
     ...tokenRoutes(entropy),
@@ -87,6 +89,7 @@ export function apiRoutes(
     ...explainRoutes(),
     ...REBALANCE_ROUTES,
     ...logRoutes({ node, clock }),
+    ...keptLogRoutes({ node, clock }),
     ...features,
     {
       method: "GET",

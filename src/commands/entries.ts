@@ -166,6 +166,12 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./operations/risks.ts")).risks,
   },
   {
+    name: "incidents",
+    summary: "Show past outages, their causes and what Skein did",
+    heading: CLUSTER,
+    load: async () => (await import("./operations/incidents.ts")).incidents,
+  },
+  {
     name: "events",
     summary: "Follow changes of tasks, services and nodes",
     heading: CLUSTER,

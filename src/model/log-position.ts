@@ -1,4 +1,21 @@
-import type { LogMessage, Timestamp } from "./generated/types.ts";
+import type {
+  LogMessage,
+  LogSelector,
+  LogSubscriptionOptions,
+  Timestamp,
+} from "./generated/types.ts";
+
+/** Names the task and host of a kept line, as in `web.1@host2`: both may be gone. */
+export const ORIGIN_ATTRIBUTE = "kept-from";
+
+export interface KeptLogQuery {
+  readonly selector: LogSelector;
+  readonly options: LogSubscriptionOptions;
+  /** A deployer reads only the lines that were written in these stacks. */
+  readonly stacks?: readonly string[] | undefined;
+  /** Adds deleted tasks, and earlier services of the same name. Docker's CLI fails on their lines. */
+  readonly withRemoved?: boolean;
+}
 
 /**
  * Position in one log stream: the latest timestamp and the number of lines read with that

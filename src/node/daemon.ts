@@ -107,6 +107,10 @@ export class Daemon implements NodeControl {
     return this.#requireManager().control();
   }
 
+  get history(): Manager["history"] {
+    return this.member?.manager?.history;
+  }
+
   sessionChannel(): Channel {
     const { member } = this;
     if (member?.hasSession === true && member.sessionChannel) return member.sessionChannel;

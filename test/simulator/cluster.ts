@@ -33,6 +33,7 @@ import { probePaths } from "./path-probes.ts";
 import type { SimProcess } from "./process.ts";
 import { Simulation } from "./simulation.ts";
 import { clusterProblems } from "./cluster-convergence.ts";
+import { SimHistory } from "./history-files.ts";
 
 export interface ClusterOptions {
   readonly managers?: number;
@@ -42,6 +43,7 @@ export interface ClusterOptions {
   /** Applies to all engines. High latencies simulate busy machines. */
   readonly engine?: Partial<EngineOptions>;
   readonly checksHosts?: boolean;
+  readonly keepsHistory?: boolean;
 }
 
 /** Interval of the periodic invariant and convergence checks. */
@@ -202,6 +204,7 @@ export class SimCluster implements FaultTarget {
       });
     const machine = new SimMachine(sim, network.links, name, daemon, engine);
     machine.checksHost = checksHosts;
+    if (this.#options.keepsHistory) machine.history = new SimHistory();
     const running = (): readonly Task[] => machine.engine.running.map(({ task }) => task);
     machine.engine.onStart = (task) => this.#containers.checkStart(name, task, running());
     machine.engine.onRestart = (container) => checkRestart(name, container);

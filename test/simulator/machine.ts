@@ -10,6 +10,7 @@ import {
   type AlertOutcome,
   type AlertRequest,
 } from "../../src/model/generated/types.ts";
+import type { SimHistory } from "./history-files.ts";
 
 /** Runs the daemon as `process` on `machine` until it is killed. A rejection indicates a bug. */
 export type Daemon = (machine: SimMachine, process: SimProcess) => Promise<void>;
@@ -29,6 +30,8 @@ export class SimMachine {
   /** Answers this machine's requests to the outside. */
   outside = async (_request: AlertRequest, _signal: AbortSignal): Promise<AlertOutcome> =>
     makeAlertOutcome({ error: "no route" });
+  /** Absent, as on a manager of an earlier release, unless the cluster `keepsHistory`. */
+  history: SimHistory | undefined;
   readonly #sim: Simulation;
   readonly #links: Links;
   readonly #daemon: Daemon;

@@ -111,6 +111,7 @@ export async function runNode(
       network.links.passes(machine.name, hostOf(address)) &&
       network.links.passes(hostOf(address), machine.name),
     pools: engine.pools,
+    historyFiles: machine.history?.open(() => clock.sleep(1, new AbortController().signal)),
     ...((machine.reportsMissingEngine || machine.checksHost) && {
       describeWithoutEngine: () => describeSkein(withoutEngine(machine), machine, facts.nodeId),
     }),

@@ -8,6 +8,7 @@ import {
 } from "../../model/generated/types.ts";
 import { timestampMs } from "../../model/time.ts";
 import { readLogs } from "../objects/log-reader.ts";
+import type { HistoryHolder } from "../history/cluster-history.ts";
 
 /** Longer lines are truncated. */
 const MAX_LINE_BYTES = 1000;
@@ -20,19 +21,17 @@ interface LogQuery {
 }
 
 export async function* logLines(
-  deps: Parameters<typeof readLogs>[0],
+  deps: Parameters<typeof readLogs>[0] & HistoryHolder,
   { selector, tail, follow }: LogQuery,
   signal: AbortSignal,
 ): AsyncGenerator<BoardLogLine> {
   const streams = [LogStream.LOG_STREAM_STDOUT, LogStream.LOG_STREAM_STDERR];
   const options = makeLogSubscriptionOptions({ streams, follow, tail: -(tail + 1) });
   const decoder = new TextDecoder();
-  for await (const { timestamp, context, stream, data } of readLogs(
-    deps,
-    makeLogSelector(selector),
-    options,
-    signal,
-  )) {
+  const query = { selector: makeLogSelector(selector), options };
+  const live = readLogs(deps, query.selector, options, signal);
+  const messages = deps.history?.logs.complete(live, query, signal) ?? live;
+  for await (const { timestamp, context, stream, data } of messages) {
     yield {
       atMs: timestampMs(timestamp) || deps.clock.wallMs(),
       taskId: context?.taskId ?? "",

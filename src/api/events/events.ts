@@ -14,11 +14,13 @@ import { matchesFilters } from "./event-filter.ts";
 import { eventResponse } from "./event-format.ts";
 import { EventQueue } from "./event-queue.ts";
 import type { EventRing } from "./event-ring.ts";
-import type { SwarmEvent } from "./swarm-event.ts";
+import { eventLine, type SwarmEvent } from "./swarm-event.ts";
 import { stringParameter, sends } from "../description/operation.ts";
+import type { HistoryHolder } from "../history/cluster-history.ts";
 
 /** Queue length at which reading from the engine pauses. */
 const MAX_QUEUED = 1024;
+const EVENTS_PER_TURN = 256;
 const NEWLINE = 0x0a;
 
 interface Deps {
@@ -28,7 +30,7 @@ interface Deps {
 }
 
 /** Merges engine and cluster events into one stream. Source: moby daemon/events. */
-export function eventRoutes(deps: Deps): readonly ApiRoute[] {
+export function eventRoutes(deps: Deps, node: HistoryHolder = {}): readonly ApiRoute[] {
   return [
     {
       method: "GET",
@@ -48,7 +50,12 @@ export function eventRoutes(deps: Deps): readonly ApiRoute[] {
         // The engine would ignore this filter and send all its events.
         const tasksOnly = valuesOf(query.filters, "task").length > 0;
         const engine = tasksOnly ? undefined : await openEngine(deps.engine, request);
-        const chunks = mergeEvents(deps, query, engine, request.signal);
+        const chunks = mergeEvents(
+          { ...deps, history: node.history },
+          query,
+          engine,
+          request.signal,
+        );
         return eventResponse(request, chunks);
       },
     },
@@ -98,7 +105,7 @@ async function openEngine(
 }
 
 async function* mergeEvents(
-  { ring, clock }: Deps,
+  { ring, clock, history }: Deps & HistoryHolder,
   { filters, sinceMs, untilMs }: EventQuery,
   engine: IncomingMessage | undefined,
   signal: AbortSignal,
@@ -118,7 +125,9 @@ async function* mergeEvents(
     if (queue.isFull) controller.abort();
     wake.set();
   };
-  if (sinceMs !== undefined || untilMs !== undefined) ring.last.forEach(enqueue);
+  const recent = sinceMs !== undefined || untilMs !== undefined ? ring.last : undefined;
+  const past =
+    recent && (history?.events.read(sinceMs ?? 0, untilMs ?? Infinity, recent) ?? [recent]);
   const unlisten = ring.listen(enqueue);
   const lines = engine && readLines(engine, queue, wake, () => controller.abort());
   const cancel =
@@ -130,6 +139,7 @@ async function* mergeEvents(
         });
   wake.set();
   try {
+    yield* replay(past ?? [], (each) => isInRange(each) && matchesFilters(each, filters), signal);
     while (!controller.signal.aborted || (queue.length > 0 && !signal.aborted)) {
       if (queue.length > 0) {
         yield* queue.take();
@@ -144,6 +154,21 @@ async function* mergeEvents(
     unlisten();
     engine?.destroy();
     release();
+  }
+}
+
+async function* replay(
+  batches: AsyncIterable<readonly SwarmEvent[]> | Iterable<readonly SwarmEvent[]>,
+  isWanted: (event: SwarmEvent) => boolean,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  let count = 0;
+  for await (const events of batches) {
+    if (signal.aborted) return;
+    for (const event of events) {
+      if (isWanted(event)) yield Buffer.from(eventLine(event));
+      if (++count % EVENTS_PER_TURN === 0) await setImmediate();
+    }
   }
 }
 

@@ -12,15 +12,9 @@ import {
 import { hasHoldLabel } from "../../model/node/hold.ts";
 import { isScheduledJob } from "../../model/task/service-mode.ts";
 import { canaryPhase } from "../../model/status/reasons.ts";
+import type { SwarmEvent } from "../history/cluster-history.ts";
 
-/** An event as `docker events` shows it. */
-export interface SwarmEvent {
-  readonly type: ClusterChange["kind"] | "task";
-  readonly action: string;
-  readonly id: string;
-  readonly attributes: Readonly<Record<string, string>>;
-  readonly time: Timestamp;
-}
+export type { SwarmEvent };
 
 /** Source: moby daemon/events.go, generateClusterEvent. */
 export function eventOf(change: ClusterChange, now: Timestamp): SwarmEvent {

@@ -12,7 +12,7 @@ import {
   type Timestamp,
 } from "../../model/generated/types.ts";
 import type { Clock } from "../../system/clock.ts";
-import { ControlService } from "../../wire/generated/services.ts";
+import { ControlService, HistoryService } from "../../wire/generated/services.ts";
 import { ApiError, fromControl } from "../api-error.ts";
 import { isOlder } from "../../rpc/engine-api/version.ts";
 import type { ControlCall } from "../control-client.ts";
@@ -21,6 +21,7 @@ import { readLogs } from "./log-reader.ts";
 import { findService, findTask } from "./lookup.ts";
 import type { NodeControl } from "../node-control.ts";
 import {
+  OK,
   lenientFlag,
   param,
   type ApiResponse,
@@ -28,10 +29,14 @@ import {
   type ApiRoute,
 } from "../http/request.ts";
 import { checkStack } from "../../model/access/rules/scope.ts";
-import { booleanParameter, stringParameter, sends } from "../description/operation.ts";
+import { DONE, booleanParameter, stringParameter, sends } from "../description/operation.ts";
+import { ORIGIN_ATTRIBUTE } from "../../model/log-position.ts";
+import { requireHistory } from "../history/cluster-history.ts";
+import { KEPT_LOGS_PATH } from "../json/incident-json.ts";
+import { adviseUpgrade } from "../swarm/old-leader.ts";
 
 interface Deps {
-  readonly node: Pick<NodeControl, "control">;
+  readonly node: Pick<NodeControl, "control" | "history">;
   readonly clock: Clock;
 }
 
@@ -47,6 +52,7 @@ const LOGS = {
     details: booleanParameter("Prefix each line with its node, service and task."),
     tail: stringParameter("Number of most recent lines per task, or `all`."),
     notices: booleanParameter("Report missing logs in separate frames. Not part of Docker's API."),
+    kept: booleanParameter("Add the kept lines of deleted tasks. Not part of Docker's API."),
   },
   answers: sends("Multiplexed frames, or raw bytes for a TTY.", "*/*"),
 };
@@ -83,6 +89,45 @@ export function logRoutes(deps: Deps): readonly ApiRoute[] {
   ];
 }
 
+/** Routes for the logs that managers keep, by the name of a service that may be gone. */
+export function keptLogRoutes({ node }: Deps): readonly ApiRoute[] {
+  const path = `${KEPT_LOGS_PATH}/{name}`;
+  const { stdout, stderr, since, timestamps, details } = LOGS.query;
+  const tail = stringParameter("Number of most recent lines, or `all`.");
+  return [
+    {
+      method: "GET",
+      path,
+      access: "read log",
+      summary: "Get the kept logs of a service, also of a removed one. Needs no leader.",
+      query: { stdout, stderr, since, timestamps, details, tail },
+      answers: sends("Multiplexed frames.", "*/*"),
+      handle: async (request) => {
+        const name = param(request, "name");
+        const query = { options: optionsOf(request), stacks: request.caller.stacks };
+        const messages = await requireHistory(node).logs.read(name, query, request.signal);
+        if (!messages) throw new ApiError(404, `no logs of service ${name} are kept`);
+        const chunks = frames(request, messages, undefined, formatOf(request, false));
+        return { kind: "bytes", contentType: "application/vnd.docker.multiplexed-stream", chunks };
+      },
+    },
+    {
+      method: "DELETE",
+      path,
+      access: "delete log",
+      summary: "Delete the kept logs of a service on all managers.",
+      answers: DONE,
+      handle: async (request) => {
+        const purge = { serviceName: param(request, "name"), atMs: 0 };
+        await request
+          .control(HistoryService.PurgeLogs, purge, request.signal)
+          .catch(adviseUpgrade("delete kept logs"));
+        return OK;
+      },
+    },
+  ];
+}
+
 interface LogRequest {
   readonly selector: LogSelector;
   readonly options: LogSubscriptionOptions;
@@ -95,32 +140,57 @@ function stream(deps: Deps, request: ApiRequest, logRequest: LogRequest): ApiRes
   const raw = logRequest.task.container.tty;
   const isMultiplexed = !raw && !isOlder(request.version, "1.42");
   const type = isMultiplexed ? "multiplexed" : "raw";
+  const { selector, options } = logRequest;
+  const { caller, signal } = request;
+  const live = withSafeAttributes(readLogs(deps, selector, options, signal), request);
+  const query = {
+    selector,
+    options,
+    stacks: caller.stacks,
+    withRemoved: lenientFlag(request, "kept"),
+  };
+  const messages = deps.node.history?.logs.complete(live, query, signal) ?? live;
   return {
     kind: "bytes",
     contentType: `application/vnd.docker.${type}-stream`,
-    chunks: frames(deps, request, logRequest, {
-      timestamps: lenientFlag(request, "timestamps"),
-      details: lenientFlag(request, "details"),
-      raw,
-    }),
+    chunks: frames(request, messages, selector, formatOf(request, raw)),
   };
 }
 
+function formatOf(request: ApiRequest, raw: boolean): LogFormat {
+  return {
+    timestamps: lenientFlag(request, "timestamps"),
+    details: lenientFlag(request, "details"),
+    raw,
+  };
+}
+
+/** The log option `env` copies variables into attributes, and could also forge an origin. */
+async function* withSafeAttributes(
+  messages: AsyncIterable<LogMessage>,
+  { caller }: ApiRequest,
+): AsyncGenerator<LogMessage> {
+  for await (const message of messages) {
+    const attrs = message.attrs.filter(
+      ({ key }) => caller.role === "admin" && key !== ORIGIN_ATTRIBUTE,
+    );
+    yield attrs.length === message.attrs.length ? message : { ...message, attrs };
+  }
+}
+
 async function* frames(
-  deps: Deps,
   request: ApiRequest,
-  { selector, options }: LogRequest,
+  messages: AsyncIterable<LogMessage>,
+  selector: LogSelector | undefined,
   format: LogFormat,
 ): AsyncGenerator<Uint8Array> {
   // Notices use their own frame type on request, and are ordinary log lines otherwise.
   const separateNotices = lenientFlag(request, "notices");
   const encode = lineEncoder(format);
-  // The log option `env` copies variables into them.
-  const hasAttributes = request.caller.role === "admin";
   try {
-    for await (const message of readLogs(deps, selector, options, request.signal)) {
-      if (!isNotice(message)) yield encode(hasAttributes ? message : { ...message, attrs: [] });
-      else if (separateNotices)
+    for await (const message of messages) {
+      if (!isNotice(message)) yield encode(message);
+      else if (separateNotices || !selector)
         yield errorFrame(Buffer.from(message.data).toString("utf8"), format);
       else {
         const line = await asLine(request.control, selector, message, request.signal);

@@ -7,11 +7,15 @@ import { refuse } from "../command.ts";
 import type { Node } from "../engine-api/node.ts";
 import type { Service } from "../engine-api/service.ts";
 import type { Task } from "../engine-api/task.ts";
+import { ORIGIN_ATTRIBUTE } from "../../model/log-position.ts";
 
 const CONTEXT = "com.docker.swarm";
 const SHORT_ID = 12;
 const SPACE = 0x20;
 const COLORS = [36, 33, 32, 35, 34, 31];
+const ORIGIN = /^([^@]*)\.(\d+)@(.*)/;
+
+type Names = readonly [service: string, slot: string, node: string];
 
 export interface LineOptions {
   readonly timestamps: boolean;
@@ -51,6 +55,7 @@ export class LogLines {
     const attributes = new Map(new URLSearchParams(details.replaceAll(",", "&")));
     const prefix = await this.#prefix(attributes);
     for (const key of ["node.id", "service.id", "task.id"]) attributes.delete(`${CONTEXT}.${key}`);
+    attributes.delete(ORIGIN_ATTRIBUTE);
     const pairs = [...attributes].map(([key, value]) => `${key}=${value}`).sort();
     const head =
       (timestamps ? `${time} ` : "") +
@@ -61,22 +66,40 @@ export class LogLines {
   }
 
   async #prefix(details: ReadonlyMap<string, string>): Promise<string> {
-    const [nodeId, serviceId, taskId] = ["node.id", "service.id", "task.id"].map((key) => {
-      const id = details.get(`${CONTEXT}.${key}`);
-      return id ?? refuse(`a log line has no ${key} attribute: use --raw to print it unformatted`);
-    });
+    const [nodeId = "", serviceId = "", taskId = ""] = ["node.id", "service.id", "task.id"].map(
+      (key) => {
+        const id = details.get(`${CONTEXT}.${key}`);
+        return (
+          id ?? refuse(`a log line has no ${key} attribute: use --raw to print it unformatted`)
+        );
+      },
+    );
     const key = `${nodeId} ${taskId}`;
     const cached = this.#prefixes.get(key);
     if (cached !== undefined) return cached;
-    const plainPrefix = await this.#newPrefix(nodeId ?? "", serviceId ?? "", taskId ?? "");
+    const plainPrefix = this.#join(
+      taskId,
+      this.#keptNames(details, nodeId, serviceId) ??
+        (await this.#lookUp(nodeId, serviceId, taskId)),
+    );
     const color = itemAt(COLORS, this.#prefixes.size % COLORS.length);
     const prefix = this.#options.colors ? `\u001B[${color}m${plainPrefix}\u001B[0m` : plainPrefix;
     this.#prefixes.set(key, prefix);
     return prefix;
   }
 
-  async #newPrefix(nodeId: string, serviceId: string, taskId: string): Promise<string> {
-    const { truncate, taskIds, slotDigits } = this.#options;
+  #keptNames(
+    details: ReadonlyMap<string, string>,
+    nodeId: string,
+    serviceId: string,
+  ): Names | undefined {
+    const [, service = "", slot, node = ""] =
+      ORIGIN.exec(details.get(ORIGIN_ATTRIBUTE) ?? "") ?? [];
+    if (slot === undefined) return undefined;
+    return this.#options.resolve ? [service, slot, node] : [serviceId, slot, nodeId];
+  }
+
+  async #lookUp(nodeId: string, serviceId: string, taskId: string): Promise<Names> {
     const node = await this.#nameOf(nodeId, async () => {
       const { Spec, Description } = await this.#client.get<Node>(`/nodes/${nodeId}`);
       return Spec.Name ?? Description.Hostname;
@@ -87,7 +110,11 @@ export class LogLines {
     });
     // Log lines can outlive their task, service or node.
     const task = await this.#client.get<Task>(`/tasks/${taskId}`).catch(ignoreNotFound);
-    const slot = String(task?.Slot ?? 0);
+    return [service, String(task?.Slot ?? 0), node];
+  }
+
+  #join(taskId: string, [service, slot, node]: Names): string {
+    const { truncate, taskIds, slotDigits } = this.#options;
     const id = truncate ? taskId.slice(0, SHORT_ID) : taskId;
     const name = `${service}.${slot}${taskIds ? `.${id}` : ""}`;
     return `${name}@${node}${" ".repeat(Math.max(0, slotDigits - slot.length))}`;

@@ -1,4 +1,4 @@
-import { errorCodeOf } from "../../base/errors.ts";
+import { errorCodeOf, reasonOf } from "../../base/errors.ts";
 import type { EngineClient, Query } from "../client/client.ts";
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../command.ts";
 import type { Service } from "../engine-api/service.ts";
@@ -11,6 +11,8 @@ import { escapeLogLine } from "../format/terminal-text.ts";
 import { framesOf } from "./log-frames.ts";
 import { LogLines, continuations } from "./log-lines.ts";
 import { servicePath } from "../client/services.ts";
+import { KEPT_LOGS_PATH } from "../../api/json/incident-json.ts";
+import { EVENTS_FLAG, printWithEvents } from "./with-events.ts";
 
 export const LOG_FLAGS = {
   details: switchFlag("details", "Show extra attributes from the logging driver"),
@@ -34,7 +36,8 @@ export const logs = defineCommand({
   summary: "Fetch the logs of a service or task",
   details:
     "Shows the logs of all tasks, including finished tasks whose logs are still on their " +
-    "nodes. Missing logs are reported on stderr. --follow continues across rescheduled tasks " +
+    "nodes. After 'skein swarm update --keep-logs', it also shows those of dead hosts and of " +
+    "removed tasks and services. Missing logs are reported on stderr. --follow continues across rescheduled tasks " +
     "and leader changes until you press Ctrl-C.",
   examples: [
     ["skein service logs web", "Logs of all tasks"],
@@ -43,6 +46,10 @@ export const logs = defineCommand({
       "The last ten lines of each task, then the new ones",
     ],
     ["skein service logs --since 5m --timestamps web", "Logs of the last five minutes"],
+    [
+      "skein service logs --events --since 14:00 web",
+      "With updates and failures between the lines",
+    ],
     ["skein service logs --raw --no-trunc job", "Raw output for a script"],
   ],
   seeAlso: [
@@ -51,9 +58,52 @@ export const logs = defineCommand({
   ],
   arity: { least: 1, most: 1 },
   shortNames: { of: "service", in: "first" },
-  flags: LOG_FLAGS,
-  run: (context, flags, [name = ""]) => printLogs(context, flags, name),
+  flags: {
+    ...LOG_FLAGS,
+    events: EVENTS_FLAG,
+    purge: switchFlag("purge", "Delete the service's kept logs on all managers"),
+  },
+  run: (context, flags, [name = ""]) => {
+    if (flags.purge === true) return purge(context, flags, name);
+    if (flags.events !== true) return printLogs(context, flags, name);
+    return printWithEvents(context, flags, [name], (inner) =>
+      printLogs(inner, { ...flags, timestamps: true }, name),
+    );
+  },
 });
+
+async function purge(
+  { client, stdout }: CommandContext,
+  flags: LogFlags,
+  name: string,
+): Promise<void> {
+  if ((flags.since ?? flags.tail ?? flags.follow) !== undefined)
+    refuse("--purge deletes all kept lines of the service: omit --since, --tail and --follow");
+  await client.delete(keptPath(name));
+  stdout.write(`Deleted the kept logs of ${name}. Its containers still have their own.\n`);
+}
+
+function keptPath(name: string): string {
+  return `${KEPT_LOGS_PATH}/${encodeURIComponent(name)}`;
+}
+
+/** Falls back to the kept lines of a removed service, or of any while there is no leader. */
+async function keptTarget(
+  { client, stderr }: CommandContext,
+  name: string,
+  cause: unknown,
+): Promise<Target> {
+  const isRemoved = cause instanceof ExitError;
+  if (!isRemoved && reasonOf(cause) !== "noLeader") throw cause;
+  try {
+    for await (const _ of client.stream(keptPath(name), { stdout: 1, tail: 0 }));
+  } catch {
+    throw cause;
+  }
+  const reason = isRemoved ? `${name} was removed` : "The cluster has no leader";
+  stderr.write(`${reason}, so these are only the kept lines.\n`);
+  return { path: keptPath(name), tty: false, lastSlot: 1 };
+}
 
 /** `name` is a service or a task. */
 export async function printLogs(
@@ -62,11 +112,13 @@ export async function printLogs(
   name: string,
 ): Promise<void> {
   const { client } = context;
-  const target = await findTarget(client, name);
+  const target = await findTarget(client, name).catch((error: unknown) =>
+    keptTarget(context, name, error),
+  );
   if (target.tty && flags.raw !== true) {
     refuse("tty service logs only supported with --raw");
   }
-  const chunks = client.stream(`${target.path}/logs`, queryOf(flags, context), context.interrupt);
+  const chunks = client.stream(target.path, queryOf(flags, context), context.interrupt);
   try {
     if (target.tty) for await (const chunk of chunks) await context.stdout.writeBytes(chunk);
     else await printFrames(context, flags, target, chunks);
@@ -87,7 +139,7 @@ async function findTarget(client: EngineClient, name: string): Promise<Target> {
   try {
     const { ID, Spec } = await client.get<Service>(servicePath(name));
     return {
-      path: servicePath(ID),
+      path: `${servicePath(ID)}/logs`,
       tty: Spec.TaskTemplate.ContainerSpec?.TTY === true,
       lastSlot: Number(Spec.Mode?.Replicated?.Replicas ?? 1),
     };
@@ -96,7 +148,7 @@ async function findTarget(client: EngineClient, name: string): Promise<Target> {
   }
   try {
     const { ID, Spec, Slot = 0 } = await client.get<Task>(`/tasks/${encodeURIComponent(name)}`);
-    return { path: `/tasks/${ID}`, tty: Spec.ContainerSpec?.TTY === true, lastSlot: Slot };
+    return { path: `/tasks/${ID}/logs`, tty: Spec.ContainerSpec?.TTY === true, lastSlot: Slot };
   } catch (error) {
     if (errorCodeOf(error) !== "notFound") throw error;
     throw new ExitError(`no such task or service: ${name}`, EXIT.failed, { cause: error });
@@ -115,6 +167,7 @@ function queryOf(flags: LogFlags, { clock }: CommandContext): Query {
     ...(flags.timestamps === true && { timestamps: 1 }),
     ...(since !== undefined && { since: orRefuse(sinceQuery(since, clock.wallMs())) }),
     notices: 1,
+    kept: 1,
   };
 }
 

@@ -90,7 +90,8 @@ export class Archive {
   async *lines({ name, size }: HistoryFile, part = ""): AsyncGenerator<readonly string[]> {
     const { files } = this.#deps;
     for (let offset = 0; offset < size;) {
-      const blocks = await files.read(name, offset);
+      // Lines that were added since the listing are omitted.
+      const blocks = (await files.read(name, offset)).subarray(0, size - offset);
       if (blocks.length === 0) return;
       offset += blocks.length;
       const text = await files.unpack(blocks);

@@ -6,6 +6,7 @@ import type {
   SubscribeLogsMessage,
   SubscribeLogsRequest,
   SubscriptionMessage,
+  Timestamp,
 } from "../../model/generated/types.ts";
 import { isDown } from "../../model/node/condition.ts";
 import { childController, untilAborted } from "../../system/async/deadline.ts";
@@ -16,6 +17,7 @@ import type { Context } from "../../system/context.ts";
 import { Listener } from "./listener.ts";
 import { checkSelector } from "./selection.ts";
 import { Subscription, type SubscriptionDeps } from "./subscription.ts";
+import { Tap, type TappedTask } from "./tap.ts";
 
 export interface LogBrokerDeps extends Pick<Context, "clock" | "entropy"> {
   readonly store: Store;
@@ -25,7 +27,7 @@ export interface LogBrokerDeps extends Pick<Context, "clock" | "entropy"> {
 const MAX_SUBSCRIPTIONS = 1_000;
 
 interface NodeRequest {
-  readonly subscription: Subscription;
+  readonly subscription: Subscription | Tap;
   readonly nodeId: string;
 }
 
@@ -37,6 +39,7 @@ export class LeadingBroker {
   readonly #deps: LogBrokerDeps;
   readonly #leadership: AbortSignal;
   readonly #subscriptions = new Set<Subscription>();
+  readonly #taps = new Set<Tap>();
   readonly #requests = new Map<string, NodeRequest>();
   /** The function that ends each call when leadership is lost. */
   readonly #openCalls = new Set<() => void>();
@@ -93,6 +96,29 @@ export class LeadingBroker {
     if (incomplete !== undefined) throw new OperationalError("unknown", incomplete);
   }
 
+  /** See `LogBroker`. */
+  async *tap(
+    task: TappedTask,
+    since: Timestamp,
+    caller: AbortSignal,
+  ): AsyncGenerator<readonly LogMessage[]> {
+    const tap: Tap = new Tap(
+      this.#subscriptionDeps(() => tap),
+      task,
+      since,
+    );
+    const { signal, release } = this.#whileLeading(caller);
+    this.#taps.add(tap);
+    try {
+      tap.onConnected(task.nodeId);
+      for (let messages; (messages = await tap.queue.take(signal));) yield messages;
+    } finally {
+      this.#taps.delete(tap);
+      tap.end();
+      release();
+    }
+  }
+
   /** Streams log requests to the node's agent. */
   async *listen(nodeId: string, caller: AbortSignal): AsyncGenerator<SubscriptionMessage> {
     const listener = new Listener();
@@ -102,6 +128,7 @@ export class LeadingBroker {
     this.#listeners.set(nodeId, listener);
     try {
       for (const subscription of this.#subscriptions) subscription.onConnected(nodeId);
+      for (const tap of this.#taps) tap.onConnected(nodeId);
       yield* listener.messages(caller);
       listener.controller.signal.throwIfAborted();
     } finally {
@@ -188,7 +215,7 @@ export class LeadingBroker {
     });
   }
 
-  #subscriptionDeps(subscription: () => Subscription): SubscriptionDeps {
+  #subscriptionDeps(subscription: () => Subscription | Tap): SubscriptionDeps {
     return {
       store: this.#deps.store,
       clock: this.#deps.clock,

@@ -8,6 +8,8 @@ import { LeadingBroker, type LogBrokerDeps } from "./leading-broker.ts";
 export interface LogBroker {
   readonly readerRoutes: readonly Route[];
   readonly agentRoutes: readonly Route[];
+  /** Follows one task on the leader. Ends without an error if the node reconnects, or `signal` aborts. */
+  readonly tap: LeadingBroker["tap"];
   /** Runs until `signal` aborts. At other times, calls fail with `unavailable`. */
   run(signal: AbortSignal): Promise<void>;
 }
@@ -30,6 +32,7 @@ export function createLogBroker(deps: LogBrokerDeps): LogBroker {
         return makePublishLogsResponse();
       }),
     ],
+    tap: (...call) => term.current().tap(...call),
     run: (signal) => term.run(new LeadingBroker(deps, signal), signal),
   };
 }

@@ -3360,6 +3360,7 @@ export interface Incident {
   readonly steps: readonly IncidentStep[];
   readonly lostWrites: readonly LostWrites[];
   readonly isClosed: boolean;
+  readonly isCounted: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3378,6 +3379,7 @@ export function makeIncident(fields: Partial<Incident> = {}): Incident {
     steps: NOTHING,
     lostWrites: NOTHING,
     isClosed: false,
+    isCounted: false,
     ...fields,
   };
 }

@@ -101,6 +101,7 @@ export const FEATURES = {
   symptoms: sinceLevel(1, "healing of half-broken hosts"),
   history: sinceLevel(1, "history of volumes"),
   directCopies: sinceLevel(1, "direct moves and rounds"),
+  keptLogs: sinceLevel(1, "kept logs"),
   keptImages: sinceLevel(1, "kept images"),
   volumeCopies: sinceLevel(1, "copies between volumes"),
 } as const satisfies Readonly<Record<string, Feature>>;

@@ -3,7 +3,7 @@ import type { Change, ChangeOf, Commit, Store } from "../../manager/store/store.
 import type { RaftStatus } from "../../raft/status.ts";
 import { SCALING_RECORDS } from "../../manager/replicated-store/records/balancing-records.ts";
 
-interface ChangeSource {
+export interface ChangeSource {
   readonly store: Pick<Store, "onCommit"> & Partial<Pick<Store, "view">>;
   status(): Pick<RaftStatus, "leaderId" | "commitIndex">;
 }

@@ -16,6 +16,7 @@ import type { StandbyFeature } from "../standby/lazy-standbys.ts";
 import type { MachineIdentity } from "../state/machine-identity.ts";
 import type { Capture } from "../../features/images/node/keep/keeper.ts";
 import type { AlertOutcome, AlertRequest } from "../../model/generated/types.ts";
+import type { HistoryFiles } from "../../system/storage/history-files.ts";
 
 /** Dependencies that stay the same across restarts of this node's manager. */
 export interface ManagerContext extends Context {
@@ -33,6 +34,8 @@ export interface ManagerContext extends Context {
   readonly loadIssuance?: ProxyDeps["loadIssuance"];
   /** Takes the advertised IP address. If absent, this manager does not notice a move. */
   readonly identifyMachine?: (address: string) => MachineIdentity;
+  /** If absent, this manager keeps no incidents, events, samples or logs. */
+  readonly historyFiles?: HistoryFiles | undefined;
   /** Called once backups are enabled. */
   readonly openBackups?: () => Promise<Backups>;
   /** Called once a service or volume has a standby. */

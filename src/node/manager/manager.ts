@@ -39,6 +39,7 @@ import { FEATURE_LOOPS } from "./features.ts";
 import { acceptMove, pauseIfMoved, recordMachine } from "../lifecycle/moved-manager.ts";
 import { alertMetrics } from "../../manager/replicated-store/records/alert-records.ts";
 import type { AlertSender } from "../alerts/alert-sender.ts";
+import type { History } from "../history/history.ts";
 
 /** With more nodes, a follower lists them from its own store. */
 const MAX_FORWARDED_NODES = 100;
@@ -97,6 +98,7 @@ export class Manager {
   readonly routes: readonly Route[];
   readonly usage = new UsageHistory();
   readonly images: ImageReplica;
+  readonly history: History | undefined;
   readonly tokens: TokenChecker;
   readonly #deps: ManagerDeps;
   readonly #link: LeaderLink;
@@ -115,7 +117,8 @@ export class Manager {
     this.#services = new ManagerServices(deps, this.#link);
     this.#demotions = new Demotions({ store, clock, isLeader: () => raft.leading });
     this.#storeMetrics = new StoreMetrics(store);
-    this.routes = this.#services.routes;
+    this.history = this.#services.history;
+    this.routes = [...this.#services.routes, ...(this.history?.peerRoutes ?? [])];
     this.images = this.#services.images;
     this.tokens = new TokenChecker({ store, clock, barrier: (signal) => raft.readIndex(signal) });
   }
@@ -207,6 +210,7 @@ export class Manager {
       ...this.store.view(alertMetrics),
       ...this.store.view(volumeBackupMetrics),
       ...(this.#services.proxyMetrics?.() ?? []),
+      ...(this.history?.metrics() ?? []),
       gauge("skein_dispatcher_sessions", "Open agent sessions.", this.#services.sessionCount),
     ];
   }
@@ -239,6 +243,7 @@ export class Manager {
         guardDowngrades({ ...this.#deps, barrier }, signal),
         this.#runGossip(signal),
         this.images.run(signal),
+        this.history?.run(signal),
         this.#services.leadership.run(signal),
         followLeadership(
           leadership,

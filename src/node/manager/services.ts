@@ -65,6 +65,7 @@ import { recordStop } from "../../manager/volumes/record-stop.ts";
 import { WriterWatch } from "../../manager/leader/writer/writer-watch.ts";
 import { alertCalls } from "../alerts/alert-calls.ts";
 import { AlertSender } from "../alerts/alert-sender.ts";
+import { History } from "../history/history.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -79,6 +80,7 @@ export class ManagerServices {
   readonly stalls: StallMonitor;
   readonly outage: LeaderOutage;
   readonly images: ImageReplica;
+  readonly history: History | undefined;
   readonly leadership: Leadership;
   /** Set while this manager leads a cluster with the proxy. */
   proxyMetrics: (() => readonly MetricFamily[]) | undefined;
@@ -109,6 +111,7 @@ export class ManagerServices {
     this.#dispatcher = this.#createDispatcher();
     this.#authority = createCertificateAuthority({ ...deps, log: log.child("ca") });
     this.#logs = createLogBroker({ store, clock, entropy });
+    this.history = deps.historyFiles && new History(deps, deps.historyFiles, this.#logs);
     this.#passages = createPassages({ store, clock, entropy });
     this.images = this.#createImageReplica(link);
     const fenced = fencingStore(store);
@@ -130,6 +133,7 @@ export class ManagerServices {
       ...proxyCalls(deps, this.#overlays.findListeners),
       ...tokenCalls(deps),
       ...alertCalls(deps, this.alerts),
+      ...(this.history?.leaderRoutes ?? []),
       ...rebalanceCalls(deps, this.rebalancer),
     ];
     const volumeRoutes = [...this.#volumes.clientRoutes, ...this.#standbys.routes(this.#volumes)];
@@ -184,6 +188,7 @@ export class ManagerServices {
         (signal) => this.#dispatcher.run(signal),
       ),
       loop("logs", (signal) => this.#logs.run(signal)),
+      async (signal) => this.history?.lead(signal),
       loop("passages", (signal) => this.#passages.run(signal)),
       loop("volumes", (signal) =>
         this.#volumes.run(

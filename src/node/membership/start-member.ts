@@ -16,7 +16,7 @@ import { describeNode, describeWithoutEngine, openEngine } from "../engine/engin
 import type { EngineKind } from "../engine/engine-kind.ts";
 import { openNetworks, type HostNetworks } from "../engine/host-networks.ts";
 import { overlayFileOf } from "../engine/overlay-file.ts";
-import { PULLED_IMAGES, type StateDirectory } from "../state/state-directory.ts";
+import { HISTORY, PULLED_IMAGES, type StateDirectory } from "../state/state-directory.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
@@ -34,6 +34,7 @@ import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.t
 import { probeHost } from "../../system/real/probe-host.ts";
 import { identifyMachine } from "../addresses/identify-machine.ts";
 import { sendRequest } from "../alerts/send-request.ts";
+import { HistoryDirectory } from "../../system/real/history-directory.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -186,6 +187,7 @@ function hostSeams(
   | "openStandby"
   | "sendAlert"
   | "probeHost"
+  | "historyFiles"
   | "backupOrders"
   | "identifyMachine"
 > {
@@ -200,6 +202,7 @@ function hostSeams(
     },
     sendAlert: sendRequest,
     probeHost,
+    historyFiles: new HistoryDirectory(join(path, HISTORY)),
     identifyMachine,
     gossip: { network: gossipSockets, cipher: gossipCipher },
     loadIssuance: async () =>

@@ -11525,6 +11525,10 @@ export function writeIncident(w: Writer, m: model.Incident): Writer {
     w.uint32(88);
     w.bool(m.isClosed);
   }
+  if (m.isCounted) {
+    w.uint32(96);
+    w.bool(m.isCounted);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11542,6 +11546,7 @@ export function readIncident(r: Reader, end: number, depth: number): model.Incid
   let steps: model.Incident["steps"] = rt.NOTHING;
   let lostWrites: model.Incident["lostWrites"] = rt.NOTHING;
   let isClosed: model.Incident["isClosed"] = false;
+  let isCounted: model.Incident["isCounted"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11602,6 +11607,11 @@ export function readIncident(r: Reader, end: number, depth: number): model.Incid
         isClosed = r.bool();
         break;
       }
+      case 12: {
+        rt.checkWire(tag, 0);
+        isCounted = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11620,6 +11630,7 @@ export function readIncident(r: Reader, end: number, depth: number): model.Incid
     steps,
     lostWrites,
     isClosed,
+    isCounted,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -1,8 +1,25 @@
 import { internalLabel, label } from "../schema/label.ts";
 import { NAME, listOf } from "../schema/container-types.ts";
-import { TEXT, choice } from "../schema/value-types.ts";
+import { TEXT, choice, type ValueType } from "../schema/value-types.ts";
 import { parseBytes } from "../../../base/notation/byte-size.ts";
 import { bytesText } from "../../board/text.ts";
+import { err, ok } from "../../../base/result.ts";
+import { durationText } from "../../duration-text.ts";
+
+const MAX_LOG_HOURS = 90 * 24;
+
+/** Read as milliseconds. */
+const LOG_AGE: ValueType<number> = {
+  name: "duration",
+  parse: (text) => {
+    const [, count, unit] = /^([1-9]\d{0,3})([hd])$/.exec(text) ?? [];
+    const hours = text === "off" ? 0 : Number(count) * (unit === "d" ? 24 : 1);
+    return hours <= MAX_LOG_HOURS
+      ? ok(hours * 3_600_000)
+      : err("it must be off, or hours or days from 1h to 90d, such as 7d");
+  },
+  format: (ms) => (ms === 0 ? "off" : durationText(ms)),
+};
 
 /** The rows of `LABELS` that configure the cluster and its nodes. */
 export const CLUSTER_LABELS = {
@@ -52,6 +69,21 @@ export const CLUSTER_LABELS = {
       replacesTasks: false,
       support: { feature: "keptImages", onlyManagers: true },
       option: { flag: "keep-images", example: ["20g", "Give the kept images more space"] },
+    },
+  }),
+  keepLogs: label({
+    key: "skein.logs.keep",
+    scopes: ["cluster"],
+    type: LOG_AGE,
+    default: "off",
+    description:
+      "Keep the output of all tasks on the managers for this long, up to 90d. off deletes what was kept",
+    setting: {
+      title: "Kept logs",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: { feature: "keptLogs", onlyManagers: true },
+      option: { flag: "keep-logs", example: ["7d", "Let logs outlive their tasks and hosts"] },
     },
   }),
   cleanupSupport: internalLabel(

@@ -12,6 +12,7 @@ import { childController } from "../../../../system/async/deadline.ts";
 import { WaitGroup } from "../../../../system/async/wait-group.ts";
 import { PROJECT_FLAGS } from "../project-flags.ts";
 import { findServices, listServices } from "./project-tasks.ts";
+import { EVENTS_FLAG, printWithEvents } from "../../../../cli/logs/with-events.ts";
 
 /** How often `--follow` looks for new services. Their logs are read from the beginning. */
 const POLL = { intervalMs: 1000, maxOutageMs: Infinity, interrupted: "" };
@@ -49,16 +50,20 @@ export const logs = defineCommand({
   ],
   seeAlso: ["skein service logs   fetch the logs of one task"],
   arity: { least: 0, most: Infinity },
-  flags: FLAGS,
+  flags: { ...FLAGS, events: EVENTS_FLAG },
   run: async (context, flags, keys) => {
     const { stack, services } = await findServices(context, flags, keys);
+    const printAll = (inner: CommandContext, options: LogOptions): Promise<void> =>
+      forEachItem(services, (each) => printLines(inner, options, each.ID, each.Spec.TaskTemplate));
+    const names = services.map(({ ID, Spec }) => Spec.Name ?? ID);
     if (services.length === 0) context.stderr.write(`Nothing found in project: ${stack}\n`);
+    else if (flags.events === true)
+      await printWithEvents(context, flags, names, (inner) =>
+        printAll(inner, { ...flags, timestamps: true }),
+      );
     else if (flags.follow === true)
       await follow(context, flags, services, () => listServices(context, stack, keys));
-    else
-      await forEachItem(services, (each) =>
-        printLines(context, flags, each.ID, each.Spec.TaskTemplate),
-      );
+    else await printAll(context, flags);
   },
 });
 

@@ -1,0 +1,47 @@
+import { INCIDENTS_PATH, type IncidentJson } from "../../api/json/incident-json.ts";
+import { ignoreNotFound } from "../../base/errors.ts";
+import { defineCommand, orRefuse, refuse } from "../../cli/command.ts";
+import { textFlag } from "../../cli/flags/flag.ts";
+import { sinceQuery } from "../../cli/flags/since.ts";
+import { renderValue } from "../../cli/format/inspect.ts";
+import { incidentText } from "../../cli/format/objects/incident-text.ts";
+import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
+
+export const incidents = defineCommand({
+  name: "incidents",
+  usage: "[OPTIONS]",
+  summary: "Show past outages, their causes and what Skein did",
+  details:
+    "Lists failed hosts, services and updates, oldest first and in local time. An incident ends " +
+    "when its services answer again. Any manager answers, also without a leader.",
+  examples: [
+    ["skein incidents --since 12h", "What happened last night"],
+    ["skein incidents --format json", "One line for each incident of the last 30 days"],
+  ],
+  seeAlso: [
+    "skein events   list every change of tasks, services and nodes",
+    "skein logs     with --events, read a service's output around an incident",
+  ],
+  arity: { least: 0, most: 0 },
+  flags: {
+    format: textFlag("format", "Print each incident as json, as yaml or with a Go template"),
+    since: textFlag("since", 'Omit those that ended before a time ("14:00" or "7d"; default 30d)'),
+  },
+  run: async ({ client, clock, stdout }, { format = "", since = "30d" }) => {
+    const nowMs = clock.wallMs();
+    const sinceMs = Number(orRefuse(sinceQuery(since, nowMs))) * 1000;
+    const all =
+      (await client.get<IncidentJson[]>(INCIDENTS_PATH).catch(ignoreNotFound)) ??
+      refuse("This manager records no incidents: upgrade it to skeind 0.5.0 or newer");
+    const found = all.filter(({ End }) => End === "" || Date.parse(End) >= sinceMs);
+    if (format === "") {
+      const texts = escapeForTerminal(stdout, found).map((each) => incidentText(each, nowMs));
+      stdout.write(texts.join("\n") || "No incidents.\n");
+      return;
+    }
+    for (const each of found)
+      stdout.write(
+        (format === "yaml" ? "---\n" : "") + orRefuse(renderValue(each, format, stdout)),
+      );
+  },
+});

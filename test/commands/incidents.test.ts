@@ -1,0 +1,77 @@
+import test from "ava";
+import type { IncidentJson } from "../../src/api/json/incident-json.ts";
+import type { Routes } from "../cli/recorded-daemon.ts";
+import { skein } from "../cli/run-in-process.ts";
+
+const at = (time: string): string => new Date(`2020-01-02T${time}`).toISOString();
+const SPAN = { Start: at("03:12:04"), End: at("03:12:33") };
+const INCIDENT: IncidentJson = {
+  ...SPAN,
+  ID: "a",
+  Kind: "host",
+  Cause: "h2\u001B[2J\n stopped answering",
+  Sites: ["shop.example.org"],
+  Outages: [{ ...SPAN, Service: "db" }],
+  Steps: [{ Time: SPAN.End, Text: "db runs on h1" }],
+  LostWrites: [{ Volume: "data", From: at("03:12:01"), To: SPAN.End }],
+};
+const IDS = ["node", "service", "task"].map((kind) => `com.docker.swarm.${kind}.id=x`).join();
+
+function frame(text: string): string {
+  return `\u0001\0\0\0\0\0\u0001\0${text.padEnd(255)}\n`;
+}
+
+const ROUTES: Routes = {
+  "GET /skein/incidents": { json: [INCIDENT] },
+  "GET /events": { text: "" },
+  "GET /services/db": { status: 404, message: "no such service" },
+  "GET /tasks/db": { status: 404, message: "no such task" },
+  "GET /skein/logs/db": {
+    text: frame(
+      `${at("03:12:10").replace("Z", "000000Z")} ${IDS},kept-from=db.1%40h2 bye\u001B[2J`,
+    ),
+  },
+};
+
+test("incidents: prints each as a paragraph, and escapes its texts on a terminal", async (t) => {
+  const { stdout } = await skein(["incidents", "--since", "1"], {
+    routes: ROUTES,
+    isTerminal: true,
+  });
+  t.deepEqual(stdout.split("\n"), [
+    "2020-01-02 03:12:04 to 03:12:33 (29 s): h2\\x1b[2J\\n stopped answering",
+    "  Sites:    shop.example.org",
+    "  Away:     db (29 s)",
+    "  Lost:     writes to data after 03:12:01",
+    "  03:12:33  db runs on h1",
+    "",
+  ]);
+  t.is(
+    (await skein(["incidents", "--since", "2020-01-03"], { routes: ROUTES })).stdout,
+    "No incidents.\n",
+  );
+});
+
+test("logs --events: prints a removed service's lines between the steps of an incident, as text", async (t) => {
+  const { stdout, stderr } = await skein(["logs", "--events", "db"], {
+    routes: ROUTES,
+    isTerminal: true,
+  });
+  t.regex(
+    stdout,
+    /^\S+ --- Incident: h2.*\n.*db\.1\.x@h2.*bye\\x1b\[2J *\n\S+ --- db runs on h1\n$/,
+  );
+  t.false(stdout.includes("\u001B[2J"));
+  t.is(stderr, "db was removed, so these are only the kept lines.\n");
+});
+
+test("logs: prints the kept lines without a leader", async (t) => {
+  const refusal = { status: 503, message: "no leader", reason: "noLeader" } as const;
+  const routes = { ...ROUTES, "GET /services/db": refusal };
+  t.regex((await skein(["logs", "-t", "db"], { routes })).stdout, /db\.1\.x@h2 +\| bye/);
+});
+
+test("logs --purge: refuses a range, because it deletes everything", async (t) => {
+  const { stderr } = await skein(["logs", "--purge", "--since", "1h", "db"], { routes: ROUTES });
+  t.regex(stderr, /--purge deletes all kept lines/);
+});
