@@ -225,6 +225,7 @@ export const ALIASES: ReadonlyMap<string, string> = new Map([
   ["join", "swarm join"],
   ["join-token", "swarm join-token"],
   ["leave", "swarm leave"],
+  ["port-forward", "service port-forward"],
   ["rebalance", "node rebalance"],
   ["rejoin", "swarm rejoin"],
   ["restore", "swarm restore"],

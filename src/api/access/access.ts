@@ -20,7 +20,7 @@ export const KINDS = [
 export type Access = `${(typeof VERBS)[number]} ${(typeof KINDS)[number]}`;
 
 const CONTAINER_PATH = /^\/(containers|exec)\//;
-const EXEC_PATH = /^\/(exec\/|containers\/.+\/(exec|attach|attach\/ws)$)/;
+const EXEC_PATH = /^\/(exec\/|containers\/.+\/(exec|port|attach|attach\/ws)$)/;
 
 /** Derives the access of a request for an engine, whose routes Skein does not list. */
 export function engineAccess({ method, url = "/" }: IncomingMessage): Access {

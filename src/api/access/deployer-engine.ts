@@ -47,7 +47,7 @@ export async function confineToOwnTask(
     return { route };
   }
   const forAttach = route.action === "attach" || route.action === "resize";
-  const forExec = forAttach || route.action === "exec";
+  const forExec = forAttach || route.action === "exec" || route.action === "port";
   const settings =
     route.action === "exec" ? confinedExec(await readJson(request, SETTINGS)) : undefined;
   const reference = await find({ container: route.reference, forExec, forAttach });

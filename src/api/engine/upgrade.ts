@@ -134,10 +134,10 @@ function headOf(answer: IncomingMessage, headers: readonly string[]): string {
 }
 
 /** Copies data in both directions. Calls `done` once both sockets are closed. */
-function joinStreams(
+export function joinStreams(
   clock: Clock,
   client: Duplex,
-  { engine, early, trailer }: Extract<UpgradeResult, { engine: Duplex }>,
+  { engine, early, trailer }: { engine: Duplex; early?: Buffer; trailer?: Buffer | undefined },
   done: () => void,
 ): void {
   let open = 2;
@@ -154,7 +154,7 @@ function joinStreams(
     if (!client.writableEnded) client.destroy();
   });
   pump(client, engine);
-  if (early.length > 0) engine.unshift(early);
+  if (early?.length) engine.unshift(early);
   // Delay the stream: some clients discard data that arrives together with the headers.
   clock.after(1, () => pump(engine, client, trailer));
 }

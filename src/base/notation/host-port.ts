@@ -32,6 +32,11 @@ export function parseHostPort(
   return { ...parts, port: Number(parts.port) };
 }
 
+/** Returns undefined unless the text is a decimal number from 1 to 65535. */
+export function parsePortNumber(text: string): number | undefined {
+  return /^[1-9]\d{0,4}$/.test(text) && Number(text) <= MAX_PORT ? Number(text) : undefined;
+}
+
 export function joinHostPort(host: string, port: number | string): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }

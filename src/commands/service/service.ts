@@ -32,6 +32,11 @@ export const service: CommandGroup = {
       load: async () => (await import("../../cli/logs/service-logs.ts")).logs,
     },
     {
+      name: "port-forward",
+      summary: "Open a service's TCP port on this machine",
+      load: async () => (await import("./port-forward.ts")).portForward,
+    },
+    {
       name: "scale",
       summary: "Scale one or multiple replicated services",
       load: async () => (await import("./service-change.ts")).scale,

@@ -4,6 +4,7 @@ import type { Context } from "../../system/context.ts";
 import type { PassageServer } from "../../worker/agent/passages.ts";
 import type { DaemonOptions } from "../config/daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
+import { portDialer } from "./port-dialer.ts";
 
 /** Serves managers' requests for this host's containers. */
 export interface ContainerAccess {
@@ -19,6 +20,6 @@ export function openContainers(
 ): ContainerAccess | undefined {
   if (engineKind !== "docker" || !remoteContainers) return undefined;
   const engine = new LocalEngine(dockerSocket, clock);
-  const server = new ContainerServer({ engine, log });
+  const server = new ContainerServer({ engine, log, dialPort: portDialer() });
   return { server, close: () => engine.close() };
 }

@@ -16,11 +16,14 @@ import { writeError } from "../../http/write-response.ts";
 import { parseContainerRoute, pathForAudit, type ContainerRoute } from "./endpoints.ts";
 import type { ByteStreams } from "./open-passage.ts";
 import { PassageSocket } from "./passage-socket.ts";
+import { tunnelPort, type PortDialer } from "./port-tunnel.ts";
 import { type ExecJson, commandText, execCommand, isEngineId } from "./remote-exec.ts";
 
 export interface ContainerServerDeps {
   readonly engine: LocalEngine;
   readonly log: Log;
+  /** Without it, no port is forwarded. */
+  readonly dialPort?: PortDialer;
 }
 
 /** Limits the buffered body of an exec request. */
@@ -32,13 +35,15 @@ const MAX_EXEC_BYTES = 1024 * 1024;
  */
 export class ContainerServer {
   readonly #engine: LocalEngine;
+  readonly #dialPort: PortDialer | undefined;
   readonly #networkIds: ContainerNetworkIds;
   readonly #log: Log;
   readonly #audit: Log;
   readonly #server: Server;
   readonly #calls = new WeakMap<Duplex, PassageCall>();
 
-  constructor({ engine, log }: ContainerServerDeps) {
+  constructor({ engine, log, dialPort }: ContainerServerDeps) {
+    this.#dialPort = dialPort;
     this.#engine = engine;
     this.#networkIds = new ContainerNetworkIds(engine);
     this.#log = log;
@@ -107,7 +112,10 @@ export class ContainerServer {
     try {
       const { route, call } = this.#check(request);
       this.#auditRequest(route, call, await this.#commandOf(route, call, controller.signal));
-      const target = { transport: this.#engine, url: request.url ?? "/" };
+      const [engine, dialPort] = [this.#engine, this.#dialPort];
+      if (route.action === "port" && dialPort)
+        return await tunnelPort({ engine, dialPort }, route, socket, controller.signal);
+      const target = { transport: engine, url: request.url ?? "/" };
       await passUpgrade(target, request, socket, head, controller.signal);
     } catch (error) {
       if (controller.signal.aborted) return;

@@ -9,6 +9,8 @@ const CONTAINER_ACTIONS: Readonly<Record<string, readonly string[]>> = {
   export: ["GET"],
   json: ["GET"],
   logs: ["GET"],
+  // Skein's own, in port-tunnel.ts.
+  port: ["POST"],
   resize: ["POST"],
   stats: ["GET"],
   top: ["GET"],
@@ -20,6 +22,8 @@ const EXEC_ACTIONS: Readonly<Record<string, readonly string[]>> = {
   resize: ["POST"],
   start: ["POST"],
 };
+
+const AUDITED_PARAMETERS: Readonly<Record<string, string>> = { archive: "path", port: "number" };
 
 const PATH = /^\/(containers|exec)\/([^/]+)\/([a-z]+)$/;
 
@@ -58,11 +62,12 @@ export function urlFor(route: ContainerRoute, reference: string): string {
   return `${version}/${kind}/${encodeURIComponent(reference)}/${action}${query}`;
 }
 
-/** Drops the query, except for the file path of `docker cp`. */
+/** Drops the query, except for the file path of `docker cp` and a forwarded port. */
 export function pathForAudit({ kind, reference, action, query }: ContainerRoute): string {
-  const file = action === "archive" ? new URLSearchParams(query).get("path") : null;
+  const key = AUDITED_PARAMETERS[action];
+  const value = key === undefined ? null : new URLSearchParams(query).get(key);
   const path = `/${kind}/${reference}/${action}`;
-  return file === null ? path : `${path}?path=${file}`;
+  return value === null ? path : `${path}?${key}=${value}`;
 }
 
 function tryDecode(text: string): string | undefined {

@@ -33,7 +33,7 @@ const DEPLOYER_CHANGES = [
 /** `docker logs` and `docker exec` inspect the container first. */
 const DEPLOYER_ENGINE = [
   /^GET \/(containers\/\w[\w.-]*\/(json|logs)|exec\/\w[\w.]*\/json)$/,
-  /^POST \/(containers\/\w[\w.-]*\/(exec|attach|resize)|exec\/\w[\w.]*\/(start|resize))$/,
+  /^POST \/(containers\/\w[\w.-]*\/(exec|port|attach|resize)|exec\/\w[\w.]*\/(start|resize))$/,
 ];
 
 /** Clients pin a tag with this. It asks only the registry, with the client's own login. */
@@ -56,7 +56,7 @@ function deployerRefusal({ method, path, access, isUpgrade }: Attempt): string |
   if (path.startsWith("/board")) return "a deployer cannot use the board, which shows all logs";
   if (access.endsWith(" container") || access.endsWith(" engine")) {
     // The body of an upgraded request is passed on unchecked.
-    if (isAmong(DEPLOYER_ENGINE) && (!isUpgrade || /\/(start|attach)$/.test(path)))
+    if (isAmong(DEPLOYER_ENGINE) && (!isUpgrade || /\/(start|port|attach)$/.test(path)))
       return undefined;
     return "of an engine, a deployer can use only inspect, logs and exec, for its own tasks";
   }

@@ -1,5 +1,6 @@
 // The values of the proxy's labels. Their alphabets have no braces, which Caddy reads as placeholders.
 
+import { parsePortNumber } from "../../../base/notation/host-port.ts";
 import { asciiName, isAscii } from "../../../base/notation/international-name.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import { parseConstraint } from "../../constraint.ts";
@@ -45,7 +46,7 @@ function parseRoute(text: string): Result<Route, string> {
   if (name === "" || rest.length > 0) return invalid("write HOST[:PORT][/PATH]");
   const problem = hostError(name.replace(/[A-Z]/g, (letter) => letter.toLowerCase()));
   if (problem !== undefined) return invalid(`the host name ${problem}`);
-  if (!/^[1-9]\d{0,4}$/.test(port) || Number(port) > 65_535) {
+  if (parsePortNumber(port) === undefined) {
     return invalid("the port must be a number from 1 to 65535");
   }
   const path = segments.map((each) => `/${each}`).join("");
