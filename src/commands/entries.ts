@@ -220,6 +220,7 @@ export const ALIASES: ReadonlyMap<string, string> = new Map([
   ["alerts", "swarm alerts"],
   ["backups", "backup"],
   ["cert", "proxy cert"],
+  ["connect", "swarm connect"],
   ["handback", "swarm handback"],
   ["init", "swarm init"],
   ["join", "swarm join"],

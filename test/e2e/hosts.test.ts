@@ -26,6 +26,9 @@ rigTest(
 
     t.regex(output, /h1: reboot; down meanwhile: shop_db; the cluster loses its quorum/);
     t.is(await scene.sh(LIST_NODES), "h1 Ready Active\nh2 Ready Active");
+    const connect = "export DOCKER_CONFIG=$PWD/second-laptop; skein connect";
+    t.regex((await scene.attempt(`${connect} root@h2`)).stderr, /root@h2 is no manager/);
+    t.regex(await scene.sh(`${connect} root@h1; ${LIST_NODES}`), /^Selected .*\nh1 Ready/);
     t.is(
       await scene.systems[0]!.sh("xargs < /var/lib/docker/volumes/shop_data/_data/log"),
       "start stop start",

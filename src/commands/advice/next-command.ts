@@ -12,6 +12,7 @@ const NO_CLUSTER = `No cluster is selected, and this machine runs no skeind.
 To create a cluster on your servers:
   skein node add root@HOST
 To use an existing one:
+  skein connect root@HOST
   skein -H ssh://root@HOST node ls
 If this machine is to be a node:
   systemctl start skeind`;

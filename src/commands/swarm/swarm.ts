@@ -20,6 +20,11 @@ export const swarm: CommandGroup = {
       load: async () => (await import("./alerts.ts")).alerts,
     },
     {
+      name: "connect",
+      summary: "Select an existing cluster on this machine",
+      load: async () => (await import("../../features/hosts/cli/connect-cluster.ts")).connect,
+    },
+    {
       name: "export",
       summary: "Write the swarm's state to an encrypted file",
       load: async () => (await import("../operations/backup.ts")).exportState,

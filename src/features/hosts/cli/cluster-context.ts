@@ -54,10 +54,24 @@ export async function contextHost(
   return isOld ? host : DEFAULT_HOST.replace("unix://", host);
 }
 
-/**
- * Returns the plan's line for `selectContext`. Only a context that the user has named may move from
- * another SSH host. Also fails if Docker's settings are unreadable.
- */
+/** Returns the context's host if it must keep that. Only a context that the user has named may move from another SSH host. */
+export async function conflictingHost(
+  context: CommandContext,
+  chosenName: string | undefined,
+  host: string,
+): Promise<string | undefined> {
+  const former = (await hostOf(context, chosenName ?? DEFAULT_CONTEXT)) ?? host;
+  return former === host || (chosenName !== undefined && former.startsWith("ssh://"))
+    ? undefined
+    : former;
+}
+
+async function hostOf(context: CommandContext, name: string): Promise<string | undefined> {
+  if (!context.exists(contextPaths(name, context).meta)) return undefined;
+  return (await readContext(name, context)).host;
+}
+
+/** Returns the plan's line for `selectContext`. Also fails if Docker's settings are unreadable. */
 export async function planContext(
   context: CommandContext,
   chosenName: string | undefined,
@@ -65,9 +79,8 @@ export async function planContext(
 ): Promise<string> {
   const name = chosenName ?? DEFAULT_CONTEXT;
   await currentContext(context);
-  const exists = context.exists(contextPaths(name, context).meta);
-  const former = exists ? (await readContext(name, context)).host : host;
-  if (former !== host && (chosenName === undefined || !former.startsWith("ssh://"))) {
+  const former = (await hostOf(context, name)) ?? host;
+  if (await conflictingHost(context, chosenName, host)) {
     refuse(
       `The context "${name}" leads to ${former}. To extend that cluster, use 'skein --context ${name} node add'. Otherwise, choose another name with --new NAME`,
     );
