@@ -99,7 +99,7 @@ export class LeadingPassages {
   }
 
   #resolve(
-    { container, taskId }: OpenPassageRequest,
+    { container, taskId, includesOwnNode }: OpenPassageRequest,
     managerId: string,
   ): { readonly task: Task; readonly hostname: string; readonly containerId: string } {
     return this.#deps.store.view((tx) => {
@@ -114,7 +114,7 @@ export class LeadingPassages {
       const containerId = task === "none" ? undefined : containerIdOf(task);
       const wasTriedLocally =
         task !== "none" && task.nodeId === managerId && isKnownToEngine(task, container);
-      if (task === "none" || containerId === undefined || wasTriedLocally) {
+      if (task === "none" || containerId === undefined || (wasTriedLocally && !includesOwnNode)) {
         throw new OperationalError("notFound", `No such container: ${container || taskId}`);
       }
       const node = tx.nodes.get(task.nodeId);

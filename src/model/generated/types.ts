@@ -4628,6 +4628,7 @@ export interface OpenPassageRequest {
   readonly container: string;
   readonly taskId: string;
   readonly client: string;
+  readonly includesOwnNode: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -4638,6 +4639,7 @@ export function makeOpenPassageRequest(fields: Partial<OpenPassageRequest> = {})
     container: "",
     taskId: "",
     client: "",
+    includesOwnNode: false,
     ...fields,
   };
 }

@@ -15759,6 +15759,10 @@ export function writeOpenPassageRequest(w: Writer, m: model.OpenPassageRequest):
     w.uint32(26);
     w.string(m.client);
   }
+  if (m.includesOwnNode) {
+    w.uint32(32);
+    w.bool(m.includesOwnNode);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -15768,6 +15772,7 @@ export function readOpenPassageRequest(r: Reader, end: number, depth: number): m
   let container: model.OpenPassageRequest["container"] = "";
   let taskId: model.OpenPassageRequest["taskId"] = "";
   let client: model.OpenPassageRequest["client"] = "";
+  let includesOwnNode: model.OpenPassageRequest["includesOwnNode"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -15788,6 +15793,11 @@ export function readOpenPassageRequest(r: Reader, end: number, depth: number): m
         client = r.string();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 0);
+        includesOwnNode = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -15798,6 +15808,7 @@ export function readOpenPassageRequest(r: Reader, end: number, depth: number): m
     container,
     taskId,
     client,
+    includesOwnNode,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

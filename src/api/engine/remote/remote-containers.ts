@@ -210,7 +210,9 @@ export class RemoteContainers {
     if (route.kind === "exec" && exec === undefined) return undefined;
     const channel = this.#channel();
     if (channel === undefined) return undefined;
-    const target = exec ? { taskId: exec.taskId } : { container: route.reference };
+    const target = exec
+      ? { taskId: exec.taskId }
+      : { container: route.reference, includesOwnNode: route.action === "port" };
     try {
       const passage = await openPassage(channel, clock, { ...target, client }, signal);
       localResponse?.resume(); // Discard the local 404.
