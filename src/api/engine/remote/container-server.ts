@@ -113,10 +113,10 @@ export class ContainerServer {
       const { route, call } = this.#check(request);
       this.#auditRequest(route, call, await this.#commandOf(route, call, controller.signal));
       const [engine, dialPort] = [this.#engine, this.#dialPort];
-      if (route.action === "port" && dialPort)
-        return await tunnelPort({ engine, dialPort }, route, socket, controller.signal);
       const target = { transport: engine, url: request.url ?? "/" };
-      await passUpgrade(target, request, socket, head, controller.signal);
+      await (route.action === "port" && dialPort
+        ? tunnelPort({ engine, dialPort }, route, socket, controller.signal)
+        : passUpgrade(target, request, socket, head, controller.signal));
     } catch (error) {
       if (controller.signal.aborted) return;
       this.#logFailure(error, request);
