@@ -1,6 +1,4 @@
-import { Agent, type IncomingMessage } from "node:http";
-import type * as Https from "node:https";
-import { createRequire } from "node:module";
+import type { Agent, IncomingMessage } from "node:http";
 import { Readable, type Duplex } from "node:stream";
 import {
   OperationalError,
@@ -25,6 +23,7 @@ import { Semaphore } from "../../system/async/semaphore.ts";
 import { isReset, isTlsError, withUnknownOutcome } from "./connection-errors.ts";
 import type { DaemonAddress } from "./host.ts";
 import type { ClusterLogin } from "./remote/cluster-login.ts";
+import { https, socketAgent, tlsOptions } from "./socket-agent.ts";
 import type { ClientTls } from "./tls.ts";
 
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
@@ -331,20 +330,6 @@ export class EngineClient {
       { cause, reason: "unreachable" },
     );
   }
-}
-
-/** Loaded on demand, because most commands use a Unix socket. */
-function https(): typeof Https {
-  return createRequire(import.meta.url)("node:https") as typeof Https;
-}
-
-function socketAgent(keepAlive: boolean, tls: ClientTls | undefined): Agent {
-  const options = { keepAlive, maxSockets: 8 };
-  return tls ? new (https().Agent)({ ...options, ...tlsOptions(tls) }) : new Agent(options);
-}
-
-function tlsOptions({ ca, cert, key }: ClientTls): { ca: Buffer; cert: Buffer; key: Buffer } {
-  return { ca: Buffer.from(ca), cert: Buffer.from(cert), key: Buffer.from(key) };
 }
 
 function isRead({ method }: ApiRequest): boolean {
