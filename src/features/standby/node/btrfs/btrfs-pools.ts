@@ -5,6 +5,7 @@ import { childController } from "../../../../system/async/deadline.ts";
 import type { Clock } from "../../../../system/clock.ts";
 import type { DirectoryTarget } from "../../../../worker/engine/engine.ts";
 import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
+import { syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
 import { labelsOf, poolOf } from "../../../../worker/engine/volumes/volume-fields.ts";
 import { isCritical } from "../../core/space.ts";
 import type { Pools, PoolState } from "../pools.ts";
@@ -165,6 +166,8 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     const { file, subvolumes } = this.pool(id);
     const space = await file.space();
     if (space && isCritical(space)) throw noRoom();
+    // A snapshot that has to write the dirty pages itself stalls the services' `fsync` for longer.
+    await syncFileSystem(file.mountPoint, signal);
     await this.rewinds.whileSettled(id, () => subvolumes.take(snapshot, signal));
   }
 
