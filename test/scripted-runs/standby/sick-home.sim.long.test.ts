@@ -90,10 +90,13 @@ for (const kind of ["noForwarding", "engineHangs"] as const)
 
 test.serial("sick home: a command that hangs on it does not block the failover", async (t) => {
   const { volumes, home, standby, harm, untilMoved } = await checkedScene();
+  const third = ["w1", "w2", "w3"].find((host) => host !== home && host !== standby)!;
+  // A superseded copy makes it a plain move, which has no time limit.
+  await volumes.addCopy("data", third);
+  await volumes.setHome("data", home);
   harm("dataDiskHangs");
-  const third = ["w1", "w2", "w3"].find((host) => host !== home && host !== standby);
 
-  t.regex(await volumes.move("data", third), /is failing over/);
+  t.regex(await volumes.move("data", third, { replace: true }), /is failing over/);
   await untilMoved(5_000);
 });
 

@@ -105,12 +105,13 @@ async function offersOf(
  * Takes the best offer out of `offers`. Writes the record first, so that the pool is deleted after any failure,
  * and so that the choice for the next group counts it.
  */
-async function appoint(
+export async function appoint(
   call: StandbyCall,
   group: StandbyGroup,
   offers: Set<Offer>,
   bytes: number,
   onStandbyFault: (error: unknown) => void,
+  onBytes: (count: number) => void = () => undefined,
 ): Promise<void> {
   const id = newId(call.entropy);
   const draft = makeStandby({
@@ -138,7 +139,7 @@ async function appoint(
     if (former?.names.length && call.store.view((tx) => tx.nodes.get(former.nodeId))) {
       const error = `${displayName(node)} is receiving a copy to replace it`;
       await call.update((tx) => changeRecord(tx, former.id, { error }));
-      await copyToSuccessor(call, group, { record, node }, { onStandbyFault });
+      await copyToSuccessor(call, group, { record, node }, { onStandbyFault, onBytes });
     } else {
       await call.update((tx) => linkRecord(tx, sameGroup(tx, group), record));
     }

@@ -10,6 +10,7 @@ import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { manualProblem, promotionProblem } from "../core/failover-rule.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { fetchLastWrites } from "./last-round.ts";
+import { moveByNewStandby } from "./move-by-standby.ts";
 import { failOver, refuseFailover } from "./promote.ts";
 import type { Standbys } from "./standbys.ts";
 import type { VolumeHistory } from "../../volumes/manager/volume-history.ts";
@@ -59,19 +60,21 @@ export async function failOverVolume(
   });
 }
 
-/** Moves the volume to its standby, unless the request names another node or the standby cannot take it. */
+/** Moves the volume by a switch to a standby. Returns false if it needs a plain move. */
 export async function moveToStandby(
   standbys: Standbys,
   call: CommandCall,
-  { name, nodeId }: MoveVolumeRequest,
+  request: MoveVolumeRequest,
   onProgress: (progress: VolumeProgress) => void,
 ): Promise<boolean> {
+  const { name, nodeId } = request;
   const group = call.store.view((tx) => {
     const found = groupWith(volumeView(tx), name);
     return found && promotionProblem(volumeView(tx), found) === undefined ? found : undefined;
   });
-  if (!group || (nodeId === "" ? !canSwitch(call, group) : nodeId !== group.record?.nodeId))
-    return false;
+  if (!group || (nodeId === "" && !canSwitch(call, group))) return false;
+  if (nodeId !== "" && nodeId !== group.record?.nodeId)
+    return moveByNewStandby(standbys, call, group, request, onProgress);
   await standbys.command(call, group.names, (inner) => switchOver(inner, group, onProgress), {
     yields: true,
   });

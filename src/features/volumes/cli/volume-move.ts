@@ -27,7 +27,7 @@ export const move = defineCommand({
   details:
     "Copies and verifies the files, stops the services for the last changes, and starts them on NODE. Other " +
     "volumes that they mount go along, and so does the rest of a project's pool. Without NODE, their standby is chosen, or else a node with room and few tasks. " +
-    "The old copy stays, marked as superseded. After an interruption, the services start on the old node.",
+    "The old copy becomes their standby, or else stays, marked as superseded. After an interruption, the services start on the old node.",
   examples: [
     ["skein volume move db host3", "Move a database to host3"],
     ["skein volume move --replace db host2", "Move it back, over the copy that it left there"],
