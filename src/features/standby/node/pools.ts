@@ -1,11 +1,12 @@
+import { OperationalError } from "../../../base/errors.ts";
 import type { DirectoryTarget } from "../../../worker/engine/engine.ts";
 import type { PoolContents } from "../core/snapshots.ts";
 import type { CopyMark } from "../core/copy.ts";
 import type { PoolPoints } from "./pool-points.ts";
 import type { PoolRewinds } from "./pool-rewinds.ts";
 
-/** Begins the error of `reserve` on a full disk. */
-export const NO_ROOM = "its disk has no room";
+/** The error of `reserve` on a full disk. */
+export class DiskFull extends OperationalError {}
 
 export interface PoolState extends PoolContents {
   readonly mark: CopyMark;

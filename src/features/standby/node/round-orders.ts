@@ -1,4 +1,3 @@
-import { messageOf } from "../../../base/errors.ts";
 import { makePoolFacts } from "../../../model/generated/types.ts";
 import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
 import { archiveIn, checkSource, partOf } from "../../../worker/agent/volumes/carry-out.ts";
@@ -6,7 +5,7 @@ import { isTemporary } from "../../../worker/engine/engine.ts";
 import { extended, historyOf, includes } from "../core/history.ts";
 import { canReceive, keptOnStandby, newestOf } from "../core/snapshots.ts";
 import { LOST, existing, existingHome, refuse, type PoolCall, type Replies } from "./pool-call.ts";
-import { NO_ROOM, type PoolState } from "./pools.ts";
+import { DiskFull, type PoolState } from "./pools.ts";
 
 /** A round waits no longer for the engine. */
 const ENGINE_MS = 2_000;
@@ -95,8 +94,7 @@ async function reserveWhole(call: PoolCall, hasCopy: boolean): Promise<void> {
     try {
       return await host.reserve(pool.id, keptBytes + pool.bytes, signal);
     } catch (error) {
-      const lacksRoom = messageOf(error).startsWith(NO_ROOM);
-      if (!lacksRoom || !(await host.points.thin(pool.id, signal))) throw error;
+      if (!(error instanceof DiskFull) || !(await host.points.thin(pool.id, signal))) throw error;
     }
   }
 }

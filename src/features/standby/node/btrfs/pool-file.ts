@@ -20,7 +20,7 @@ import { exists, refusal } from "../../../../worker/engine/volumes/directories.t
 import { runToEnd } from "../../../../worker/engine/volumes/programs.ts";
 import { HOME, leastSizeFor, plannedSize, type Demand, type Space } from "../../core/space.ts";
 import type { Usage } from "../../core/write-trend.ts";
-import { NO_ROOM } from "../pools.ts";
+import { DiskFull } from "../pools.ts";
 import { countersOf, usageOf } from "./devices.ts";
 import { run } from "./programs.ts";
 import { checkReserved, extend, fillHoles, hostSpaceOf, turnOffDiscards } from "./reservation.ts";
@@ -121,8 +121,9 @@ export class PoolFile {
     if (isNew && isEnough) await this.#create(bytes);
     else if (bytes > ((await this.space())?.sizeBytes ?? Infinity)) await this.#grow(bytes);
     if (!isEnough)
-      throw refusal(
-        `${NO_ROOM} for a pool of ${bytesText(leastSizeFor(dataBytes))}: free some space in ${dirname(this.path)}`,
+      throw new DiskFull(
+        "failedPrecondition",
+        `its disk has no room for a pool of ${bytesText(leastSizeFor(dataBytes))}: free some space in ${dirname(this.path)}`,
       );
   }
 
