@@ -8,6 +8,7 @@ import type {
   DirectoryTarget,
 } from "../../src/worker/engine/engine.ts";
 import { simReceiver, simSender } from "./move-passes.ts";
+import { simOrigins } from "./origins.ts";
 import type { SimProcess } from "./process.ts";
 
 /** Runs a function on the engine within `maxMs`. */
@@ -135,6 +136,7 @@ export class SimVolumes {
   connect(process: SimProcess, request: Request): EngineVolumes {
     const dataOf = (name: string): string => this.#existing(name).data;
     const volumes: EngineVolumes = {
+      origins: simOrigins(this, request),
       send: async (name, signal) => simSender(volumes, name, () => dataOf(name), signal),
       receive: async (staging, signal) => simReceiver(volumes, staging, dataOf, signal),
       inspect: (name, signal) => request(signal, () => this.get(name)),

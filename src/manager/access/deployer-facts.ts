@@ -4,6 +4,7 @@ import {
   volumeFamily,
   volumeProblem,
 } from "../../model/access/rules/volume-rules.ts";
+import { convertedNames, directoryNameOf } from "../../model/task/origins.ts";
 import { VolumeOwnerCodec } from "../../wire/generated/codecs.ts";
 import { storedImages } from "../images/image-records.ts";
 import { ResourceKind } from "../replicated-store/resources.ts";
@@ -34,6 +35,9 @@ export function factsOf(tx: ReadTx): ClusterFacts {
     ],
     volumeOwner: (family) => VOLUME_OWNERS.get(tx, family)?.stack,
     isDirectory: (name) =>
+      // The files of a converted volume come from a host's path, and return there.
+      directoryNameOf(name.replace(/\.replaced-[\w-]+$/, "")) !== undefined ||
+      convertedNames(name).some((each) => VOLUME_HOMES.get(tx, each)) ||
       !!VOLUME_HOMES.get(tx, name)?.path ||
       tx.nodes.all().some(({ spec }) => LABELS.tiedPath.key + name in spec.annotations.labels),
   };

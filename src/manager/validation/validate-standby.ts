@@ -16,12 +16,14 @@ export function validateStandby(spec: ServiceSpec): void {
   const [directory] = directoriesOf(spec.task);
   if (directory)
     refuse(
-      `copies only named volumes, and the service mounts ${directory.path} of its host: use a volume or a config for it`,
+      `copies only named volumes, and the service mounts ${directory.path} of its host: set x-skein in the Compose file, so that "skein up" converts it`,
     );
   const written = mountsOf(spec.task).filter(
     (mount) => isNamedVolume(mount) && !mount.readonly && !isAnchor(mount.source),
   );
-  if (written.length === 0)
+  // A project's service also needs the copy of a volume that it only reads.
+  const readsShared = LABELS.sharedVolumes.read(labels) && mountsOf(spec.task).some(isNamedVolume);
+  if (written.length === 0 && !readsShared)
     refuse("has nothing to copy: mount a writable named volume without a driver or options");
   const spread = written.find((mount) => !usesOneCopy(spec, mount));
   if (spread)

@@ -2279,6 +2279,50 @@ export function makeCopyVolumeRequest(fields: Partial<CopyVolumeRequest> = {}): 
   };
 }
 
+export interface ConvertRequest {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly path: string;
+  readonly check: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ConvertRequest. Omitted fields are absent or zero. */
+export function makeConvertRequest(fields: Partial<ConvertRequest> = {}): ConvertRequest {
+  return {
+    name: "",
+    nodeId: "",
+    path: "",
+    check: false,
+    ...fields,
+  };
+}
+
+export interface Conversion {
+  readonly step: string;
+  readonly volume: string;
+  readonly copiedBytes: number;
+  readonly totalBytes: number;
+  readonly services: readonly string[];
+  readonly keptAs: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Conversion. Omitted fields are absent or zero. */
+export function makeConversion(fields: Partial<Conversion> = {}): Conversion {
+  return {
+    step: "",
+    volume: "",
+    copiedBytes: 0,
+    totalBytes: 0,
+    services: NOTHING,
+    keptAs: "",
+    ...fields,
+  };
+}
+
 export interface ExportVolumeRequest {
   readonly name: string;
   readonly nodeId: string;
@@ -2602,6 +2646,7 @@ export interface VolumeReply {
   readonly facts?: VolumeFacts | undefined;
   readonly backup?: BackupProgress | undefined;
   readonly pool?: PoolFacts | undefined;
+  readonly conversion?: Conversion | undefined;
   readonly freeBytes: number;
   readonly isDone: boolean;
   readonly error: string;

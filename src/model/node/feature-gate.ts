@@ -95,6 +95,14 @@ export const GATES = {
       !!LABELS.history.read(spec?.annotations.labels) &&
       !LABELS.history.read(before?.annotations.labels),
   },
+  origins: {
+    // An older leader would let a deployer mount such a volume.
+    feature: FEATURES.origins,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      LABELS.origins.isSet(spec?.task.container?.labels) &&
+      !LABELS.origins.isSet(before?.task.container?.labels),
+  },
   poolSize: {
     // An older home would ignore the size, and its tasks can run nowhere else.
     feature: FEATURES.leanPools,

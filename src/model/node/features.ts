@@ -102,6 +102,7 @@ export const FEATURES = {
   history: sinceLevel(1, "history of volumes"),
   directCopies: sinceLevel(1, "direct moves and rounds"),
   keptLogs: sinceLevel(1, "kept logs"),
+  origins: sinceLevel(1, "standbys of directories"),
   keptImages: sinceLevel(1, "kept images"),
   volumeCopies: sinceLevel(1, "copies between volumes"),
 } as const satisfies Readonly<Record<string, Feature>>;

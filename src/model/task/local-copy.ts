@@ -20,6 +20,8 @@ export interface Release {
   readonly doneBytes: number;
   readonly totalBytes: number;
   readonly released: readonly string[];
+  /** Sentences about the paths of converted volumes. */
+  readonly notes: readonly string[];
   /** For each pool that still has volumes: the cause, and the ways out. */
   readonly problems: readonly string[];
 }
@@ -29,6 +31,7 @@ export const NO_RELEASE: Release = {
   doneBytes: 0,
   totalBytes: 0,
   released: [],
+  notes: [],
   problems: [],
 };
 

@@ -2,6 +2,7 @@ import type { ReleaseDeps } from "../../features/standby/node/btrfs/release.ts";
 import { NO_RELEASE, type Release } from "../../model/task/local-copy.ts";
 import type { Context } from "../../system/context.ts";
 import { DockerHttp } from "../../worker/engine/docker/docker-http.ts";
+import { putBackAll } from "../../worker/engine/origins/put-back-all.ts";
 import { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
 import { VolumeMounts } from "../../worker/engine/volumes/volume-mounts.ts";
 import { LazyPools } from "./lazy-pools.ts";
@@ -26,8 +27,26 @@ export class IdlePools implements Disposable {
     this.#volumes = new DockerVolumes(this.#http, deps.nodeId ?? "", deps.clock, this.pools);
   }
 
-  /** Turns the volumes in pools into plain ones, or only looks for obstacles. */
+  async hasOrigins(signal: AbortSignal): Promise<boolean> {
+    // A daemon that cannot see its engine's files has converted nothing.
+    const records = await this.#volumes.origins.records(signal).catch(() => undefined);
+    return ((await records?.names().catch(() => undefined))?.length ?? 0) > 0;
+  }
+
+  /** Turns the volumes in pools into plain ones and restores converted directories, or only looks for obstacles. */
   async release(
+    mode: "run" | "check",
+    onProgress: ReleaseDeps["onProgress"],
+    signal: AbortSignal,
+  ): Promise<Release> {
+    const release = await this.#releasePools(mode, onProgress, signal);
+    if (mode === "check" || !(await this.hasOrigins(signal))) return release;
+    const deps = { ...this.#deps, volumes: this.#volumes, onProgress };
+    const { notes, problems } = await putBackAll(deps, signal);
+    return { ...release, notes, problems: [...release.problems, ...problems] };
+  }
+
+  async #releasePools(
     mode: "run" | "check",
     onProgress: ReleaseDeps["onProgress"],
     signal: AbortSignal,

@@ -34,16 +34,17 @@ export async function runRelease(
         `Volumes that had a standby stay in their pools (docs/reference/standby.md#pools): ${messageOf(error)}`,
       );
   });
-  if (!pools) return;
+  if (!pools && !(await probe.hasOrigins(signal))) return;
   // The lock keeps a daemon from starting a task on a volume that is moving.
   const directory = mode === "run" ? await StateDirectory.open(options.stateDirectory) : undefined;
   try {
     const state = await directory?.load().catch(() => undefined);
     using idle = new IdlePools({ ...deps, nodeId: state?.nodeId });
-    const { released, problems } = await idle.release(mode, progressPrinter(print), signal);
+    const { released, notes, problems } = await idle.release(mode, progressPrinter(print), signal);
     for (const name of released) print(`Volume ${name} is a plain Docker volume again.`);
+    for (const note of notes) print(note);
     if (problems.length > 0) throw new OperationalError("failedPrecondition", problems.join("\n"));
-    for (const { path, volumes } of directory ? await pools.local.list(signal) : [])
+    for (const { path, volumes } of directory && pools ? await pools.local.list(signal) : [])
       print(
         `Kept ${path}, with ${JSON.stringify(volumes)}. To read it, see docs/reference/standby.md#pools`,
       );

@@ -7580,6 +7580,166 @@ export function readCopyVolumeRequest(r: Reader, end: number, depth: number): mo
 
 export const CopyVolumeRequestCodec: Codec<model.CopyVolumeRequest> = rt.codec("CopyVolumeRequest", writeCopyVolumeRequest, readCopyVolumeRequest);
 
+export function writeConvertRequest(w: Writer, m: model.ConvertRequest): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.path !== "") {
+    w.uint32(26);
+    w.string(m.path);
+  }
+  if (m.check) {
+    w.uint32(32);
+    w.bool(m.check);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readConvertRequest(r: Reader, end: number, depth: number): model.ConvertRequest {
+  rt.checkDepth(depth);
+  let name: model.ConvertRequest["name"] = "";
+  let nodeId: model.ConvertRequest["nodeId"] = "";
+  let path: model.ConvertRequest["path"] = "";
+  let check: model.ConvertRequest["check"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        path = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        check = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    path,
+    check,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ConvertRequestCodec: Codec<model.ConvertRequest> = rt.codec("ConvertRequest", writeConvertRequest, readConvertRequest);
+
+export function writeConversion(w: Writer, m: model.Conversion): Writer {
+  if (m.step !== "") {
+    w.uint32(10);
+    w.string(m.step);
+  }
+  if (m.volume !== "") {
+    w.uint32(18);
+    w.string(m.volume);
+  }
+  if (m.copiedBytes !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.copiedBytes);
+  }
+  if (m.totalBytes !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.totalBytes);
+  }
+  for (const item of m.services) {
+    w.uint32(42);
+    w.string(item);
+  }
+  if (m.keptAs !== "") {
+    w.uint32(50);
+    w.string(m.keptAs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readConversion(r: Reader, end: number, depth: number): model.Conversion {
+  rt.checkDepth(depth);
+  let step: model.Conversion["step"] = "";
+  let volume: model.Conversion["volume"] = "";
+  let copiedBytes: model.Conversion["copiedBytes"] = 0;
+  let totalBytes: model.Conversion["totalBytes"] = 0;
+  let services: model.Conversion["services"] = rt.NOTHING;
+  let keptAs: model.Conversion["keptAs"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        step = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        volume = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        copiedBytes = rt.readUint64(r);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        totalBytes = rt.readUint64(r);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        keptAs = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    step,
+    volume,
+    copiedBytes,
+    totalBytes,
+    services,
+    keptAs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ConversionCodec: Codec<model.Conversion> = rt.codec("Conversion", writeConversion, readConversion);
+
 export function writeExportVolumeRequest(w: Writer, m: model.ExportVolumeRequest): Writer {
   if (m.name !== "") {
     w.uint32(10);
@@ -8852,6 +9012,10 @@ export function writeVolumeReply(w: Writer, m: model.VolumeReply): Writer {
     w.uint32(482);
     writePoolFacts(w.fork(), m.pool).ldelim();
   }
+  if (m.conversion !== undefined) {
+    w.uint32(882);
+    writeConversion(w.fork(), m.conversion).ldelim();
+  }
   if (m.freeBytes !== 0) {
     w.uint32(32);
     rt.writeInt64(w, m.freeBytes);
@@ -8875,6 +9039,7 @@ export function readVolumeReply(r: Reader, end: number, depth: number): model.Vo
   let facts: model.VolumeReply["facts"] = undefined;
   let backup: model.VolumeReply["backup"] = undefined;
   let pool: model.VolumeReply["pool"] = undefined;
+  let conversion: model.VolumeReply["conversion"] = undefined;
   let freeBytes: model.VolumeReply["freeBytes"] = 0;
   let isDone: model.VolumeReply["isDone"] = false;
   let error: model.VolumeReply["error"] = "";
@@ -8908,6 +9073,11 @@ export function readVolumeReply(r: Reader, end: number, depth: number): model.Vo
         pool = readPoolFacts(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 110: {
+        rt.checkWire(tag, 2);
+        conversion = readConversion(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       case 4: {
         rt.checkWire(tag, 0);
         freeBytes = rt.readUint64(r);
@@ -8935,6 +9105,7 @@ export function readVolumeReply(r: Reader, end: number, depth: number): model.Vo
     facts,
     backup,
     pool,
+    conversion,
     freeBytes,
     isDone,
     error,

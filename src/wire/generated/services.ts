@@ -350,6 +350,13 @@ export const VolumesService = {
     response: codecs.VolumeProgressCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies ServerStreamMethod<model.CopyVolumeRequest, model.VolumeProgress>,
+  Convert: {
+    path: "/skein.v1.Volumes/Convert",
+    kind: "serverStream",
+    request: codecs.ConvertRequestCodec,
+    response: codecs.ConversionCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.ConvertRequest, model.Conversion>,
   Drain: {
     path: "/skein.v1.Volumes/Drain",
     kind: "serverStream",

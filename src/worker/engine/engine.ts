@@ -22,6 +22,7 @@ import type { MeasuredDisk } from "./disks/measure.ts";
 import type { Gates } from "./gates.ts";
 import { LEASE_EXPIRED } from "../../model/status/stored-texts.ts";
 import type { InstantCopy } from "./volumes/volume-pools.ts";
+import type { EngineOrigins } from "./origins/engine-origins.ts";
 
 /**
  * Runs tasks on this node. Implemented with Docker Engine, with plain processes and in the
@@ -163,6 +164,7 @@ export async function checkLease(watchdog: Watchdog | undefined, task: Task): Pr
 
 /** The engine's named volumes. Errors are meant for the user who moves or removes one. */
 export interface EngineVolumes {
+  readonly origins?: EngineOrigins;
   /** Returns undefined if the volume does not exist. */
   inspect(name: string, signal: AbortSignal): Promise<EngineVolume | undefined>;
   /** Yields all complete volumes, at once and after every change. Ends if the engine is lost. */

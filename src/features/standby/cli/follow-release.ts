@@ -24,9 +24,10 @@ export async function followRelease(
   await runConcurrently(context.interrupt, [request, (signal) => showProgress(context, signal)], {
     untilFirst: true,
   });
-  const { released, problems } = await latestRelease(context);
+  const { released, notes, problems } = await latestRelease(context);
   for (const name of released)
     context.stderr.write(`Volume ${name} is a plain Docker volume again.\n`);
+  for (const note of escapeForTerminal(context.stderr, notes)) context.stderr.write(`${note}\n`);
   return problems;
 }
 

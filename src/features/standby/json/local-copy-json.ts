@@ -29,6 +29,7 @@ export const release = record(
     doneBytes: always("Copied", count),
     totalBytes: always("Total", count),
     released: always("Released", listOf(text)),
+    notes: omitEmpty("Notes", listOf(text)),
     problems: always("Problems", listOf(text)),
   },
 );

@@ -3,6 +3,7 @@ import { parseJson } from "../../../base/json.ts";
 import {
   makeImportVolumeRequest,
   makeVolumeChunk,
+  type Conversion,
   type ImportVolumeRequest,
   type VolumeProgress,
 } from "../../../model/generated/types.ts";
@@ -18,7 +19,7 @@ import {
 import { textMap } from "../../../api/json/codec/values.ts";
 import type { NodeControl } from "../../../api/node-control.ts";
 import { findNode } from "../../../api/objects/lookup.ts";
-import { volumeCopy, volumeProgress, volumeSummary } from "../json/volume-json.ts";
+import { conversion, volumeCopy, volumeProgress, volumeSummary } from "../json/volume-json.ts";
 import { must } from "../../../base/assert.ts";
 import { dataOf } from "../../../system/async/streams.ts";
 import { deployerMethod } from "../../../wire/deployer-methods.ts";
@@ -84,6 +85,7 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
     },
     ...archiveRoutes(node),
     copyRoute(node),
+    convertRoute(node),
     drainRoute(node),
   ];
 }
@@ -169,6 +171,37 @@ function copyRoute(node: Leader): ApiRoute {
       return { kind: "lines", objects: progressLines(await started(call), copy.name) };
     },
   };
+}
+
+function convertRoute(node: Leader): ApiRoute {
+  return {
+    method: "POST",
+    path: "/skein/volumes/{name}/convert",
+    access: "exec volume",
+    summary: "For `skein up`: convert an unused directory to a volume, or such a volume back.",
+    query: {
+      node: stringParameter("Name or ID of the node that has the data."),
+      path: stringParameter("The directory's path, with at most 4096 characters."),
+      check: booleanParameter("Only report the size and the services, or the obstacle."),
+    },
+    answers: sends(
+      'JSON lines of progress. The last one has a `Step` other than "copying", or an `Error`.',
+    ),
+    handle: async (request) => {
+      const [path, check] = [request.query.get("path") ?? "", strictFlag(request, "check")];
+      const wanted = { ...(await targetOf(request)), path, check };
+      const call = node.control().serverStream(VolumesService.Convert, wanted, optionsOf(request));
+      return { kind: "lines", objects: conversionLines(await started(call)) };
+    },
+  };
+}
+
+async function* conversionLines(steps: AsyncIterable<Conversion>): AsyncGenerator {
+  try {
+    for await (const step of steps) yield conversion.write(step);
+  } catch (error) {
+    yield errorLine(error);
+  }
 }
 
 function drainRoute(node: Leader): ApiRoute {

@@ -2,8 +2,13 @@ import { ignoreNotFound, OperationalError } from "../../../base/errors.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
 import type { EngineClient } from "../../../cli/client/client.ts";
 import { jsonLines } from "../../../cli/client/json-lines.ts";
-import type { VolumeSummary, VolumeCopy, VolumeProgress } from "../../../model/generated/types.ts";
-import { volumeProgress, volumeSummary } from "../json/volume-json.ts";
+import type {
+  Conversion,
+  VolumeCopy,
+  VolumeProgress,
+  VolumeSummary,
+} from "../../../model/generated/types.ts";
+import { conversion, volumeProgress, volumeSummary } from "../json/volume-json.ts";
 import { listOf } from "../../../api/json/codec/values.ts";
 
 export const VOLUMES_PATH = "/skein/volumes";
@@ -76,6 +81,21 @@ export async function copyVolume(
 ): Promise<VolumeProgress> {
   for await (const progress of progressOf(client.download(`${volumePath(name)}/copy`, { query }))) {
     if (["copied", "vacant", "occupied"].includes(progress.step)) return progress;
+    onProgress?.(progress);
+  }
+  throw new OperationalError("unavailable", "The daemon ended its response early: is it stopping?");
+}
+
+/** Converts a directory to a volume or back, or checks that. Returns the last step. */
+export async function convertVolume(
+  client: EngineClient,
+  name: string,
+  query: { readonly node: string; readonly path: string; readonly check?: boolean },
+  onProgress?: (progress: Conversion) => void,
+): Promise<Conversion> {
+  for await (const line of resultLines(client.download(`${volumePath(name)}/convert`, { query }))) {
+    const progress = conversion.read(line, "");
+    if (progress.step !== "copying") return progress;
     onProgress?.(progress);
   }
   throw new OperationalError("unavailable", "The daemon ended its response early: is it stopping?");

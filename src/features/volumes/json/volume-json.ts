@@ -1,4 +1,5 @@
 import {
+  makeConversion,
   makeFailover,
   makeHistoryPolicy,
   makeHistoryStatus,
@@ -105,6 +106,15 @@ export const volumeSummary = named(
     openFailovers: omitEmpty("OpenFailovers", listOf(failover)),
   }),
 );
+
+export const conversion = record(makeConversion, {
+  step: always("Step", text),
+  volume: always("Volume", text),
+  copiedBytes: always("Copied", count),
+  totalBytes: always("Total", count),
+  services: always("Services", listOf(text)),
+  keptAs: omitEmpty("KeptAs", text),
+});
 
 export const volumeProgress = record(makeVolumeProgress, {
   step: always("Step", text),

@@ -1,5 +1,6 @@
 import { OperationalError, notLeading } from "../../../base/errors.ts";
 import type {
+  Conversion,
   ImportVolumeRequest,
   VolumeChunk,
   VolumeProgress,
@@ -15,6 +16,7 @@ import { invalid } from "../../../manager/validation/refuse.ts";
 import { onBehalfOf } from "../../../manager/control-api/control-deps.ts";
 import { exportVolume, importVolume } from "./archives.ts";
 import type { CommandCall, MoveToStandby } from "./command-call.ts";
+import { convert } from "./convert.ts";
 import { measureCopies, removeCopies, setHome } from "./copies.ts";
 import { moveVolume } from "./move.ts";
 import { OrderRelay } from "./order-relay.ts";
@@ -59,6 +61,11 @@ export class VolumeCommands {
     serve(VolumesService.Copy, (request, context) =>
       this.stream(context, (call) =>
         progressOf<VolumeProgress>((report) => copyVolume(call, request, report), call.signal),
+      ),
+    ),
+    serve(VolumesService.Convert, (request, context) =>
+      this.stream(context, (call) =>
+        progressOf<Conversion>((report) => convert(call, request, report), call.signal),
       ),
     ),
     serve(VolumesService.Drain, ({ nodeId }, context) =>

@@ -2,8 +2,8 @@ import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
-import { directoriesOf } from "../../../model/task/directories.ts";
-import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { namedVolumesOf, PER_SLOT } from "../../../model/task/named-volumes.ts";
+import { isOfProject } from "../../../model/task/project-habits.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { completeStandby } from "../../recovery/data-steps.ts";
 import { standbyRecordOf } from "../../volumes/core/standby.ts";
@@ -47,7 +47,7 @@ function standbyRisk(view: RiskView, group: readonly Fate[]): FoundRisk | undefi
   const change = (purpose: string) =>
     changeOf(service, {
       purpose,
-      compose: (key) => `set "x-skein: { standby: ${mode} }" for ${key}`,
+      compose: (key) => `set "x-skein: { standby: ${mode} }" at the top level or for ${key}`,
       flags: `--standby ${mode}`,
     });
   if (modeOf(owner) === "auto") return blockedRisk(view, owner, users);
@@ -65,10 +65,23 @@ function standbyRisk(view: RiskView, group: readonly Fate[]): FoundRisk | undefi
     title: `${name} has no standby`,
     detail: `If ${host} fails, ${users} must wait for it. ${volume} ${lossOf(view, task.nodeId, volume).text}.`,
   };
-  const [directory] = directoriesOf(service.spec.task);
-  if (!directory) return { ...risk, ...change("To keep a copy on a second node") };
-  const advice = `A standby copies only volumes. Put the files of ${directory.path} into a volume or a config, and then add one.`;
-  return { ...risk, advice, serviceId: service.id };
+  const mounts = namedVolumesOf(task);
+  const isConvertible = (path: string): boolean =>
+    isOfProject(service.spec.annotations) &&
+    group.some((each) =>
+      namedVolumesOf(each.task).some((use) => use.path === path && !use.mount.readonly),
+    );
+  const staying = mounts.find(({ path }) => path !== undefined && !isConvertible(path))?.path;
+  if (staying !== undefined) {
+    const advice = `A standby cannot copy ${staying}. Put its files into a volume or a config, and then add one.`;
+    return { ...risk, advice, serviceId: service.id };
+  }
+  // Such a volume stands for an image's VOLUME, or for an anonymous one.
+  const mayBeCache =
+    isOfProject(service.spec.annotations) &&
+    mounts.every(({ mount }) => PER_SLOT.test(mount.source));
+  const cache = mayBeCache ? 'If it is only a cache, give it "x-skein: { volumes: any }". ' : "";
+  return { ...risk, ...change(`${cache}To keep a copy on a second node`) };
 }
 
 /** Returns why the leader would not promote a standby, although its copy is current. */

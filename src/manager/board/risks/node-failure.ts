@@ -21,6 +21,7 @@ import { homelessFiles } from "./homeless-files.ts";
 import { patienceNotes } from "./patience-notes.ts";
 import { withUnsavedWrites } from "./redis-risks.ts";
 import type { RiskView } from "./risk-view.ts";
+import { uncopiedNotes } from "./uncopied-notes.ts";
 
 const EFFECTS = ["away", "degraded", "interrupted"];
 /** Times are estimates, so they are rounded up to this. */
@@ -60,6 +61,7 @@ export function nodeFailure(
   const notes = [
     ...imageNotes(view, node.id, replaced),
     ...patienceNotes(view, replaced),
+    ...uncopiedNotes(view, fates),
     unplaced > 0 && `The other nodes lack room for ${counted(unplaced, "task")}.`,
     unplaced === 0 &&
       movedTasks > 0 &&

@@ -8,6 +8,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { directoriesOf, hostPathOf, isInside } from "../../../model/task/directories.ts";
 import { mountsOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
+import { convertedNames } from "../../../model/task/origins.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { isActive } from "../../../scheduler/node-info.ts";
 import { hasCopy, type VolumeView } from "./volume-view.ts";
@@ -63,6 +64,9 @@ export function labelledHomes(view: VolumeView): readonly VolumeHome[] {
 export function pathProblem(view: VolumeView, { name, path }: Directory): string | undefined {
   const recorded = view.homes.get(name)?.path;
   if (recorded === path) return undefined;
+  const volume = convertedNames(name).find((each) => view.homes.get(each)?.nodeId);
+  if (volume !== undefined)
+    return `volume ${volume} has the data of ${path} now: run "skein up" or "skein rollback"`;
   if (recorded === "")
     return `volume ${name} has the name of the directory ${path}: export its data, and run "skein volume rm ${name}"`;
   return recorded === undefined

@@ -41,6 +41,20 @@ export const MOUNT_LABELS = {
       setBy: { composeKey: "volumes" },
     },
   }),
+  origins: label({
+    key: "skein.origins",
+    scopes: ["container"],
+    type: DIRECTORIES,
+    description:
+      "Up to 200 volumes that stand for a directory with a standby, and its path on the host",
+    setting: {
+      title: "Origins",
+      onInvalid: "reject",
+      replacesTasks: true,
+      support: { feature: "origins" },
+      setBy: { composeKey: "volumes" },
+    },
+  }),
   relabel: label({
     key: "skein.relabel",
     scopes: ["container"],

@@ -8,7 +8,7 @@ import type {
 } from "../../../model/generated/types.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import type { AgentPools } from "../volumes/carry-out.ts";
-import { checkVolumes } from "../volumes/check-volumes.ts";
+import { checkConvertedExist, checkVolumes } from "../volumes/check-volumes.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
 import { holdsLease, isTemporary } from "../../engine/engine.ts";
 import type {
@@ -223,8 +223,12 @@ export class ExpandingEngine implements Engine {
       const expanded = valueOrThrow(expandTask(task, node, budget));
       const files = valueOrThrow(taskFiles(expanded, node, this.#dependencies, budget));
       if (files.length > 0) await this.#engine.provide(expanded, files, signal);
+      const origins = this.volumes?.origins;
+      // Otherwise a pool or the engine would create an empty one.
+      if (origins) await checkConvertedExist(this.volumes, task, signal);
       await this.#standby?.pools?.prepare(task, signal);
-      await step(expanded, await checkVolumes(this.#engine.volumes, task, signal));
+      const volumes = await checkVolumes(this.#engine.volumes, task, signal);
+      await step(origins ? await origins.prepare(expanded, signal) : expanded, volumes);
     } catch (error) {
       if (!signal.aborted && !isTemporary(error)) await this.#engine.withdraw(task.id);
       throw error;

@@ -11,6 +11,7 @@ import {
 } from "../../../model/generated/types.ts";
 import type { Engine, EngineVolumes, DirectoryTarget } from "../../engine/engine.ts";
 import { isOtherData } from "../../../model/task/data-identity.ts";
+import { convertOrder } from "./convert-order.ts";
 import type { PoolCopies } from "./copy-reader.ts";
 
 /** Carries out the orders that have a repository. */
@@ -79,6 +80,11 @@ export async function* carryOut(call: OrderCall): Replies {
       await write(call, name);
       yield { facts: await identify(call, name) };
       return;
+    case "convert":
+    case "put-back":
+      return yield* convertOrder(call);
+    case "identify":
+      return yield { facts: await identify(call, name) };
     case "guard":
       return volumes.guard(order.names, signal);
     case "link":

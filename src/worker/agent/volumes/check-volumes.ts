@@ -7,6 +7,7 @@ import {
   requiredVolumesOf,
   mountsOf,
 } from "../../../model/task/named-volumes.ts";
+import { originsOf } from "../../../model/task/origins.ts";
 import type { EngineVolume, EngineVolumes } from "../../engine/engine.ts";
 import { hostPathOf, isInside } from "../../../model/task/directories.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
@@ -36,6 +37,19 @@ export async function checkVolumes(
     if (volume) found.push(volume);
   }
   return found;
+}
+
+export async function checkConvertedExist(
+  volumes: EngineVolumes | undefined,
+  task: Task,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const { name, path } of originsOf(task.spec)) {
+    // `checkVolumes` tests a required one, after an interrupted move into a pool was completed.
+    if (requiredVolumesOf(task).includes(name) || (await volumes?.inspect(name, signal))) continue;
+    const message = `volume ${name} does not exist, and its data may be at ${path} again: run "skein up"`;
+    throw new OperationalError("failedPrecondition", message);
+  }
 }
 
 /** A rollback can bring back a spec that an earlier `skein up` pinned to the former home of a directory. */

@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import { realpath, stat, writeFile } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { OperationalError } from "../../../base/errors.ts";
+import { SINGLE_FILE } from "../../../model/task/origins.ts";
 import { freeBytes, diskFullError } from "./disk.ts";
 import {
   runToEnd,
@@ -13,9 +14,6 @@ import {
 
 // The host's GNU tar reads and writes the files, because the engine's archive API drops extended
 // attributes and fills the holes of sparse files. ACLs and capabilities are extended attributes.
-
-/** Name of the only entry in the archive of a bind-mounted file. */
-export const SINGLE_FILE = "skein-single-file";
 
 const RECORD_BYTES = 256 << 10;
 const COMMON = ["--numeric-owner", "--xattrs", "--file=-"];

@@ -1,12 +1,13 @@
 // The files of a directory with a home are the user's, so only staging directories are ever deleted.
 // The "directory" may be a single file.
 
-import { mkdir, readdir, realpath, rename, rmdir, stat } from "node:fs/promises";
+import { mkdir, readdir, readlink, realpath, rename, rm, rmdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { OperationalError, errnoOf } from "../../../base/errors.ts";
 import { STAGING_PREFIX } from "../../../model/task/named-volumes.ts";
+import { MOVED_LINK, SINGLE_FILE } from "../../../model/task/origins.ts";
 import type { DirectoryTarget } from "../engine.ts";
-import { SINGLE_FILE, checkClean } from "./archives.ts";
+import { checkClean } from "./archives.ts";
 import { freeBytes, syncFileSystem } from "./disk.ts";
 import { runToEnd } from "./programs.ts";
 
@@ -70,6 +71,8 @@ export async function putInPlace(
     await rename(real, kept);
   }
   await register();
+  // The directory was a volume when it left this host.
+  if ((await readlink(real).catch(() => "")).startsWith(MOVED_LINK)) await rm(real);
   await rename(await unpackedPath(staged), real);
   await syncFileSystem(real, signal);
   return kept;
@@ -79,7 +82,7 @@ function resolved(path: string): Promise<string> {
   return realpath(path).catch(() => path);
 }
 
-function isEmptyDirectory(path: string): Promise<boolean> {
+export function isEmptyDirectory(path: string): Promise<boolean> {
   return readdir(path).then(
     (names) => names.length === 0,
     () => false,

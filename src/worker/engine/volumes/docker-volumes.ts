@@ -15,6 +15,7 @@ import type {
   BackupCopies,
 } from "../engine.ts";
 import type { JsonView } from "../json-view.ts";
+import { DockerOrigins } from "../origins/docker-origins.ts";
 import { checkTar, copyTree, pack, unpack } from "./archives.ts";
 import { diskUsage, freeBytes, syncFileSystem } from "./disk.ts";
 import { sizesOf } from "./sizes.ts";
@@ -60,6 +61,7 @@ const REMOVE_MS = 3_600_000;
 
 /** The engine creates, lists and removes volumes. Their files are read and written directly. */
 export class DockerVolumes implements EngineVolumes {
+  readonly origins: DockerOrigins;
   readonly #http: DockerHttp;
   readonly #owner: string;
   readonly #guard: PruneGuard;
@@ -81,6 +83,7 @@ export class DockerVolumes implements EngineVolumes {
     this.#owner = owner;
     this.#clock = clock;
     this.mounts = new VolumeMounts(http, logs);
+    this.origins = new DockerOrigins(this, this.mounts);
     this.#guard = new PruneGuard(http, owner);
     this.#watch = new VolumeWatch({ http, guard: this.#guard, clock, owner });
   }
@@ -157,7 +160,7 @@ export class DockerVolumes implements EngineVolumes {
 
   async send(name: string, signal: AbortSignal): Promise<MoveSender> {
     await checkTar(signal);
-    const root = await this.#realPath(name, signal);
+    const root = await this.realPath(name, signal);
     const fingerprint = (known: KnownChecksums) => this.fingerprint(name, signal, known);
     return moveSender({ root, fingerprint, signal }, this.#clock);
   }
@@ -178,7 +181,7 @@ export class DockerVolumes implements EngineVolumes {
       http: this.#http,
       clock: this.#clock,
       pauses: this.#pauses,
-      pathOf: (name: string) => this.#realPath(name, signal),
+      pathOf: (name: string) => this.realPath(name, signal),
       writersOf: (name: string) => this.#writers(name, signal),
       snapshotOf: async (index: number, name: string) => {
         if (custom) return custom;
@@ -330,7 +333,7 @@ export class DockerVolumes implements EngineVolumes {
     return volume ? poolOf(volume) : "";
   }
 
-  async #realPath(name: string, signal: AbortSignal): Promise<string> {
+  async realPath(name: string, signal: AbortSignal): Promise<string> {
     return realpath(await directoryOf(await this.#get(name, signal)));
   }
 

@@ -1,8 +1,8 @@
 import { mkdir, readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { bytesText } from "../../../model/board/text.ts";
+import { SINGLE_FILE } from "../../../model/task/origins.ts";
 import type { DirectoryTarget, FileSource } from "../engine.ts";
-import { SINGLE_FILE } from "./archives.ts";
 import { exists, refusal, roomAt } from "./directories.ts";
 import { freeBytes, syncFileSystem } from "./disk.ts";
 import type { JsonView } from "../json-view.ts";

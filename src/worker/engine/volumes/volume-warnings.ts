@@ -1,6 +1,7 @@
 import { OperationalError } from "../../../base/errors.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
 import type { Driver, Mount, Task } from "../../../model/generated/types.ts";
+import { isConvertedPart } from "../../../model/task/origins.ts";
 import { tmpfsOptionsOf } from "../../../model/task/tmpfs-options.ts";
 import type { JsonView } from "../json-view.ts";
 import type { DockerHttp } from "../docker/docker-http.ts";
@@ -18,7 +19,12 @@ const RECENT_OPTIONS: readonly (readonly [
     25,
     (mount) => mount.bindOptions?.readonlyforcerecursive === true,
   ],
-  ["volume-subpath", "1.45", 26, (mount) => (mount.volumeOptions?.subpath ?? "") !== ""],
+  [
+    "volume-subpath",
+    "1.45",
+    26,
+    (mount) => (mount.volumeOptions?.subpath ?? "") !== "" && !isConvertedPart(mount),
+  ],
   [
     "tmpfs options",
     "1.46",

@@ -16,6 +16,7 @@ import {
   type Network,
   type Service,
 } from "../../../../model/generated/types.ts";
+import { withoutCover } from "../../core/cover/settings.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import { scopedName } from "../../core/model.ts";
 import type { Finding } from "../../core/report.ts";
@@ -33,7 +34,7 @@ import { readStackData } from "./stack-data.ts";
 /** Rejects a project that `up` would refuse on every cluster, with the managers' own checks. Needs no daemon. */
 export async function checkProject(cli: CliEnvironment, written: Project): Promise<void> {
   const { name, model } = await withSeccompProfiles(cli, written);
-  const services = withLifecycles(withPreStartJobs(model.services));
+  const services = withoutCover(withLifecycles(withPreStartJobs(model.services)));
   const project = { ...written, model: { ...model, services } };
   const data = await readStackData(cli, name, project);
   throwErrors(validateStack(name, project, data));

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { ok } from "../../../../base/result.ts";
 import type { CliEnvironment } from "../../../../cli/cli-environment.ts";
-import { fieldOf, mapAt, nodeAt, textOf, withFields } from "../../core/edit.ts";
+import { entriesOf, fieldOf, itemsOf, mapAt, nodeAt, textOf, withFields } from "../../core/edit.ts";
 import { parseDotEnvAs } from "../../core/dotenv.ts";
 import { SERVICE_FIELDS } from "../../core/fields/read-service.ts";
 import type { FieldContext } from "../../core/fields/read.ts";
@@ -50,6 +50,14 @@ export async function withEnvFiles(
     completed.set(name, service);
   }
   return withFields(document, { services: withFields(services, Object.fromEntries(completed)) });
+}
+
+/** Returns the paths that `withEnvFiles` reads. */
+export function envFilesOf(document: LocatedMap): readonly string[] {
+  return [...entriesOf(fieldOf(document, "services")).values()]
+    .flatMap(({ value }) => FILE_KEYS.flatMap(([key]) => fieldOf(value, key) ?? []))
+    .flatMap((files) => [files, ...itemsOf(files)])
+    .flatMap((file) => textOf(fieldOf(file, "path") ?? file) ?? []);
 }
 
 async function readFiles(

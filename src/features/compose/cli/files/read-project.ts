@@ -13,7 +13,7 @@ import type { ProjectModel } from "../../core/project/project-service.ts";
 import { findingText, ProjectReport, Report } from "../../core/report.ts";
 import type { StackFiles } from "./stack-files.ts";
 import { withEmptyData } from "./empty-data.ts";
-import { withEnvFiles } from "./env-files.ts";
+import { envFilesOf, withEnvFiles } from "./env-files.ts";
 import { locateProject, type ProjectFlags, type ProjectLocation } from "./locate-project.ts";
 import { ProjectLoader } from "./project-loader.ts";
 import { printFindings } from "./read-files.ts";
@@ -28,6 +28,7 @@ export class NoProjectError extends ExitError {}
 export interface Project extends StackFiles {
   readonly name: string;
   readonly model: ProjectModel;
+  readonly envFiles: readonly string[];
 }
 
 /**
@@ -72,7 +73,8 @@ async function readSelection(
     folder,
     lookup: loader.lookupOf(kind, key) ?? lookup,
   }));
-  return { ...project, model, name, merged, ...scope, typedValues: report.typedValues };
+  const envFiles = envFilesOf(document);
+  return { ...project, model, name, merged, envFiles, ...scope, typedValues: report.typedValues };
 }
 
 /** Merges a project's files, but neither replaces their variables nor checks the values. */

@@ -91,7 +91,9 @@ export const rollback = defineCommand({
     ...PROJECT_FLAGS,
     to: countFlag("to", "Return to this release", { takes: "release" }),
     data: switchFlag("data", "Also return the data to the end of that release"),
-    yes: switchFlag("yes", "Do not ask before --data gives up writes", { short: "y" }),
+    yes: switchFlag("yes", "Do not ask before writes are given up, or a directory is moved", {
+      short: "y",
+    }),
     plan: PLAN_FLAG,
     ...ROLLOUT_FLAGS,
     takeLock: TAKE_LOCK_FLAG,

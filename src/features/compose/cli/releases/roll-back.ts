@@ -5,6 +5,7 @@ import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { registryAuthHeader } from "../../../../cli/spec/registry-auth.ts";
+import { rollBackPaths } from "../cover/roll-back-paths.ts";
 import { isSameSpec } from "../stack/same-spec.ts";
 import { keepAutoscaledCount, keepTasks } from "../stack/service-change.ts";
 import { networkNames } from "../stack/stack-networks.ts";
@@ -84,11 +85,12 @@ export async function rollBack(
     kinds: held.record?.kinds,
     trust: held.trust,
   });
-  const plan = planProject(wanted, held.record, observed);
+  let plan = planProject(wanted, held.record, observed);
   const changes = projectChanges(plan);
   const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
   await checkChanges(context, { ...Stack, Services: changes.map(({ spec }) => spec) });
   warnOfFormerSources(context, name, wanted);
+  plan = await rollBackPaths(context, held, { observer, plan, timeout, wanted }, options);
   const prepare = (): Promise<void> => held.update({ images: imagesAfter(held, contents, wanted) });
   const release = {
     commit,

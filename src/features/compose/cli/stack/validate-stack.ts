@@ -9,6 +9,7 @@ import {
   validateSecretSpec,
 } from "../../../../manager/validation/validate-data.ts";
 import { validateServiceSpec } from "../../../../manager/validation/validate-service.ts";
+import { uncovered } from "../../core/cover/settings.ts";
 import { positionOf, valueOf, type Located } from "../../core/located.ts";
 import { serviceLabelsOf } from "../../core/up/service-labels.ts";
 import type { ComposeService } from "../../core/fields/read-service.ts";
@@ -115,7 +116,7 @@ function serviceError(
   return errorOf(() => {
     const spec = stackServiceSpec(
       name,
-      { image: "scratch", ...service },
+      { image: "scratch", ...(context.model.isProject ? uncovered(service) : service) },
       { ...context, environments },
     );
     validateServiceSpec(serviceSpec.read(spec, ""));

@@ -5,6 +5,8 @@ import type { Labels } from "../../../../cli/engine-api/common.ts";
 import type { Node, NodeSpec } from "../../../../cli/engine-api/node.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import type { PlannedNode } from "../../../../cli/plan/plan-types.ts";
+import { convertedNames } from "../../../../model/task/origins.ts";
+import type { ProjectModel } from "../../core/project/project-service.ts";
 import { rootsOf, type Comparisons, type PathDecision } from "../../core/up/decide-paths.ts";
 import { describePath } from "../../core/up/describe-path.ts";
 import { isWritten, localRootOf, locationOf } from "../../core/up/host-path.ts";
@@ -14,10 +16,11 @@ export async function applyPaths(
   context: CommandContext,
   decision: PathDecision,
   { volumes }: Comparisons,
+  deployed: ProjectModel,
 ): Promise<void> {
   const { paths, storage, actions, cluster } = decision;
   for (const path of paths) {
-    const line = describePath(path, decision);
+    const line = describePath(path, decision, volumeFor(storage.get(path)?.name ?? "", deployed));
     if (line) context.stdout.write(`${path.service}: ${path.use.source ?? ""} ${line}\n`);
   }
   for (const [path, { name, subpath, directory, nodeId }] of storage) {
@@ -40,12 +43,21 @@ export async function applyPaths(
     await updateNode(context.client, id, (node) => withLabels(node, labels));
 }
 
+function volumeFor(directory: string, { volumes }: ProjectModel): string | undefined {
+  return convertedNames(directory).find((name) => volumes.has(name));
+}
+
 export function labelledNodes(
   { client }: CommandContext,
   decision: PathDecision,
+  deployed: ProjectModel,
 ): Promise<readonly PlannedNode[]> {
+  // A conversion removes the label again.
+  const storage = new Map(
+    [...decision.storage].filter(([, { name }]) => !volumeFor(name, deployed)),
+  );
   return Promise.all(
-    [...newLabels(decision)].map(async ([ID, labels]) => ({
+    [...newLabels({ ...decision, storage })].map(async ([ID, labels]) => ({
       ID,
       Spec: withLabels(await client.get<Node>(`/nodes/${ID}`), labels),
     })),

@@ -1,4 +1,5 @@
 import { taskSpec } from "../../../../api/json/service-spec/task-spec-json.ts";
+import type { CliEnvironment } from "../../../../cli/cli-environment.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { TaskSpec as TaskJson } from "../../../../cli/engine-api/task.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
@@ -21,7 +22,7 @@ export function storageSpecOf({
 }
 
 export function wantedSpecs(
-  cli: CommandContext,
+  cli: CliEnvironment,
   { name: stack, model, folder }: Project,
 ): ReadonlyMap<string, TaskSpec> {
   return new Map(

@@ -1,7 +1,10 @@
-import { existsSync } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import { pipeline } from "node:stream/promises";
 import { buffer, text } from "node:stream/consumers";
 import { messageOf } from "../../../../base/errors.ts";
 import { startProgram } from "../../../../cli/client/run-program.ts";
+import { holdsSingleFile, SINGLE_FILE } from "../../../../model/task/origins.ts";
 import { importVolume } from "../../../volumes/cli/volume-client.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import { TransferBar } from "../../../../cli/progress/transfer-bar.ts";
@@ -20,7 +23,7 @@ export async function fillVolume(
   async function* upload(): AsyncGenerator<Uint8Array> {
     try {
       if (listed) yield await listEntry(listed);
-      yield* bar.follow(archiveOf(context, source));
+      yield* bar.follow(holdsSingleFile(name) ? archiveOfFile(source) : archiveOf(context, source));
     } catch (error) {
       readError = error;
       throw error;
@@ -42,6 +45,17 @@ async function listEntry(lines: readonly string[]): Promise<Uint8Array> {
   archive.entry({ name: UPDATE_LIST, mode: 0o600 }, lines.join("\n"));
   archive.finalize();
   return (await buffer(archive as AsyncIterable<Uint8Array>)).subarray(0, -EMPTY_ARCHIVE.length);
+}
+
+async function* archiveOfFile(source: string): AsyncGenerator<Uint8Array> {
+  const archive = (await import("tar-stream")).pack();
+  const { size, mode, uid, gid, mtime } = await stat(source);
+  const entry = archive.entry({ name: SINGLE_FILE, size, mode, uid, gid, mtime });
+  pipeline(createReadStream(source), entry).then(
+    () => archive.finalize(),
+    (cause: unknown) => archive.destroy(new Error(messageOf(cause), { cause })),
+  );
+  yield* archive as AsyncIterable<Uint8Array>;
 }
 
 export async function* archiveOf(

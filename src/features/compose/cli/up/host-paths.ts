@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { open, readdir, stat } from "node:fs/promises";
+import { open, readdir, readlink, stat } from "node:fs/promises";
 import { basename, dirname, relative, resolve } from "node:path";
 import { errnoOf } from "../../../../base/errors.ts";
 import type { CliEnvironment } from "../../../../cli/cli-environment.ts";
+import { MOVED_LINK } from "../../../../model/task/origins.ts";
 import { hostSourceOf, type Ancestor, type HostPath } from "../../core/up/host-path.ts";
 import { PLACEHOLDER } from "../../../../model/task/data-identity.ts";
 import { isInside } from "../../../../model/task/directories.ts";
@@ -37,6 +38,8 @@ export async function hostPathsOf(
         kind,
         hasFiles: kind !== "missing" && (await hasFiles(source)),
         looksLive: isBeside && (await looksLive({ source, kind, use }, folder).catch(() => false)),
+        isMoved:
+          kind === "missing" && (await readlink(source).catch(() => "")).startsWith(MOVED_LINK),
         ancestry: ancestryOf(project, source, isBeside ? folder : undefined),
       });
     }
@@ -124,5 +127,5 @@ export function clusterName(project: string, path: string): string {
 
 /** True for the results of `clusterName`: a project's directories, and the volumes that stand for them. */
 export function isPathName(project: string, name: string): boolean {
-  return name.startsWith(`${project.slice(0, 20)}_`) && /-[0-9a-f]{8}$/.test(name);
+  return name.startsWith(`${project.slice(0, 20)}_`) && /-[0-9a-f]{8}(?:\.dir|\.file)?$/.test(name);
 }

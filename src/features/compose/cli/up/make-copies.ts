@@ -9,10 +9,9 @@ import { copyVolume } from "../../../volumes/cli/volume-client.ts";
 import { withCopy } from "../../core/up/copy-records.ts";
 import type { DataCopy } from "../../core/up/data-copies.ts";
 import { sourcesOf, sourceText } from "../../core/up/source-changes.ts";
-import { withDependencies } from "../../core/up/order.ts";
+import { withDependencies, type Services } from "../../core/up/order.ts";
 import { stopServices } from "../commands/stop-services.ts";
 import { isStopped, startedSpec } from "../commands/stopped-spec.ts";
-import type { Project } from "../files/read-project.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { storageSpecOf } from "./changed-sources.ts";
 import { composeNameOf } from "./project-services.ts";
@@ -22,9 +21,11 @@ import { StackObserver } from "./stack-observer.ts";
 
 const NS_PER_MS = 1e6;
 
-interface CopyRun {
+export interface CopyRun {
   readonly held: HeldProject;
-  readonly project: Project;
+  readonly stack: string;
+  /** Orders the stops. Empty without files. */
+  readonly graph: Services;
   readonly stoppable: readonly Service[];
   /** In nanoseconds. */
   readonly timeout: number | undefined;
@@ -36,9 +37,8 @@ export async function makeCopies(
   copies: readonly DataCopy[],
   run: CopyRun,
 ): Promise<void> {
-  const { held, project, stoppable } = run;
+  const { held, stack, graph, stoppable } = run;
   if (copies.length === 0) return;
-  const stack = project.name;
   const users = stoppable.filter((each) => {
     const sources = sourcesOf(
       stack,
@@ -52,7 +52,7 @@ export async function makeCopies(
   for (const copy of copies) await record(held, copy, "");
   let hasCopy = false;
   try {
-    await stopServices(context, users, { stack, graph: project.model.services });
+    await stopServices(context, users, { stack, graph });
     for (const copy of copies) {
       await held.confirm();
       const fingerprint = await transfer(context, copy);
@@ -82,16 +82,16 @@ export async function makeCopies(
 }
 
 /** A migration must not lose its database halfway. */
-async function waitForDependentJobs(
+export async function waitForDependentJobs(
   context: CommandContext,
   users: readonly Service[],
-  { project: { name: stack, model }, timeout = Infinity }: CopyRun,
+  { stack, graph, timeout = Infinity }: CopyRun,
 ): Promise<void> {
   const observer = new StackObserver(context.client, stack);
   const dependents = [...(await observer.all()).values()].filter(({ service }) => {
     const key = composeNameOf(stack, service);
-    const needed = withDependencies(model.services, model.services.has(key) ? [key] : []);
-    return users.some((each) => needed.has(composeNameOf(stack, each)));
+    const needed = withDependencies(graph, graph.has(key) ? [key] : []);
+    return users.some((each) => each.ID === service.ID || needed.has(composeNameOf(stack, each)));
   });
   await waitForJobs(
     context,
@@ -124,7 +124,7 @@ async function transfer(
   return fingerprint;
 }
 
-async function restart(
+export async function restart(
   context: CommandContext,
   held: HeldProject,
   users: readonly Service[],

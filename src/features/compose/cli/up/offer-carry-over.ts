@@ -31,7 +31,7 @@ const COPY_LATER =
   'deploy the former mount with "skein up --no-copy-data", and then the new one with "skein up --copy-data"';
 
 /** A part of `UpOptions`. */
-interface CopyOptions {
+export interface CopyOptions {
   readonly copyData?: boolean | undefined;
   readonly yes?: boolean;
   readonly plan?: boolean;
@@ -78,14 +78,7 @@ export async function offerCarryOver(
   );
   const recorded = withoutDeleted(held.record?.copies ?? [], cluster.data);
   const planned = planCopies(changes, { model: project.model, cluster, filled, mounted, recorded });
-  const stoppable = scope.existing.filter((each) => {
-    const key = composeNameOf(stack, each);
-    // `compose run` does not deploy the service that it names.
-    const isKept =
-      options.noRecreate === true ||
-      (options.runInstead !== undefined && options.services.includes(key));
-    return scope.deployed.has(key) && !isKept && !isJobService(each);
-  });
+  const stoppable = replacedServices(scope, options).filter((each) => !isJobService(each));
   const [copies, declined]: [DataCopy[], DataCopy[]] = [[], []];
   const pairOf = ({ from, to }: PlannedCopy): string =>
     [from, to].map((each) => each && sourceText(each)).join("\0");
@@ -100,8 +93,29 @@ export async function offerCarryOver(
   }
   return async () => {
     await held.update({ copies: withoutDeclined(recorded, declined, cluster.data) });
-    await makeCopies(context, copies, { held, project, stoppable, timeout: options.timeout });
+    await makeCopies(context, copies, {
+      held,
+      stack,
+      graph: project.model.services,
+      stoppable,
+      timeout: options.timeout,
+    });
   };
+}
+
+/** Returns the existing services that the deployment gives their new specs. */
+export function replacedServices(
+  { project, existing, deployed }: CopyScope,
+  options: CopyOptions,
+): readonly Service[] {
+  return existing.filter((each) => {
+    const key = composeNameOf(project.name, each);
+    // `compose run` does not deploy the service that it names.
+    const isKept =
+      options.noRecreate === true ||
+      (options.runInstead !== undefined && options.services.includes(key));
+    return deployed.has(key) && !isKept;
+  });
 }
 
 async function findChanges(

@@ -5,6 +5,7 @@ import type { EngineClient } from "../../../../cli/client/client.ts";
 import type { ContainerSummary } from "../../../../cli/engine-api/container.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Task } from "../../../../cli/engine-api/task.ts";
+import { directoryNameOf } from "../../../../model/task/origins.ts";
 import type { Traces } from "../../core/up/path-history.ts";
 import type { Swarm } from "../../../../cli/engine-api/swarm.ts";
 import type { Info } from "../../../../cli/engine-api/system.ts";
@@ -50,9 +51,13 @@ export async function readPathCluster(client: EngineClient): Promise<PathCluster
 function dataOf(volume: VolumeSummary): ClusterData {
   const home = homeOf(volume);
   const copies = home ? [home] : volume.copies.filter(({ role }) => role === "other");
-  const nodeIds = copies.map(({ nodeId }) => nodeId);
+  // Otherwise its path would count as new, and start empty.
+  const isLost = copies.length === 0 && directoryNameOf(volume.name) !== undefined;
+  const survivors = isLost ? volume.survivors.filter(({ isOffered }) => isOffered) : [];
   return {
-    nodeIds,
+    nodeIds: [...copies, ...survivors].map(({ nodeId }) => nodeId),
+    hasHome: home !== undefined,
+    isSurvivor: survivors.length > 0,
     directory: volume.path || undefined,
     isMounted: volume.services.length > 0,
     identity: volume.identity,

@@ -1,6 +1,8 @@
 import { posix } from "node:path";
 import type { Result } from "../../../../base/result.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { directoryNameOf } from "../../../../model/task/origins.ts";
+import { withConvertedData } from "../../core/cover/converted-data.ts";
 import {
   formatRecords,
   parseRecords,
@@ -46,6 +48,8 @@ export interface PathPlan {
   readonly cluster?: PathCluster;
   /** The volumes that `apply` fills with files. */
   readonly filled?: ReadonlySet<string>;
+  /** Returns this machine's counterpart of a directory. */
+  readonly localPathOf?: (name: string) => string | undefined;
   /** Labels the services that share data, once the project has all its services. */
   readonly withSharing: (project: Project) => Project;
   /** Asks before a path starts without data that may exist. */
@@ -53,9 +57,9 @@ export interface PathPlan {
   /** The paths to record before `apply`. */
   readonly pending: RecordedPaths;
   /** Creates directories and volumes, and prints a line for each path. Returns the paths to record. */
-  readonly apply: () => Promise<RecordedPaths>;
+  readonly apply: (deployed?: Project) => Promise<RecordedPaths>;
   /** Returns the node specs that `apply` would write. */
-  readonly nodeChanges: () => Promise<readonly PlannedNode[]>;
+  readonly nodeChanges: (deployed?: Project) => Promise<readonly PlannedNode[]>;
 }
 
 /**
@@ -67,7 +71,7 @@ export async function planPaths(
   project: Project,
   stored?: RecordedPaths,
 ): Promise<PathPlan> {
-  const { name, model } = project;
+  const { model } = project;
   const uses = [...model.services.values()]
     .flatMap((service) => [service, ...(service.pre_start ?? [])])
     .flatMap(({ volumes = [] }) => volumes);
@@ -79,15 +83,24 @@ export async function planPaths(
     nodeChanges: () => Promise.resolve([]),
   };
   if (uses.length === 0) return { ...unchanged, withSharing: (same) => same };
-  const cluster = await readPathCluster(context.client);
+  const listed = await readPathCluster(context.client);
   if (!uses.some((use) => hostSourceOf(use, model) !== undefined))
-    return { ...unchanged, withSharing: (whole) => withSharing(whole, cluster) };
-  const traces = await readTraces(context.client, project, cluster);
-  const paths = (await hostPathsOf(context, project, cluster.isOnNode)).map((path) => ({
-    ...path,
-    ...historyOf(path, traces),
-  }));
+    return { ...unchanged, withSharing: (whole) => withSharing(whole, listed) };
+  return planBindMounts(context, project, listed, stored);
+}
+
+async function planBindMounts(
+  context: CommandContext,
+  project: Project,
+  listed: PathCluster,
+  stored: RecordedPaths | undefined,
+): Promise<PathPlan> {
+  const { name, model } = project;
   const recorded = stored && parseRecords(stored);
+  const found = await hostPathsOf(context, project, listed.isOnNode);
+  const cluster = withConvertedData(listed, found, recorded ?? []);
+  const traces = await readTraces(context.client, project, cluster);
+  const paths = found.map((path) => ({ ...path, ...historyOf(path, traces) }));
   const report = new Report();
   const input = { project: name, model, cluster, host: hostOf(recorded ?? [], cluster) };
   const layout = layOutPaths(paths, input, cachedCopies(), report);
@@ -100,7 +113,12 @@ export async function planPaths(
     requireOwnHost(context.client, `${unplaced.use.source ?? ""} of ${unplaced.service}`);
   const data = new Map(cluster.data);
   for (const { name: key, directory, nodeId = "" } of decision.storage.values())
-    data.set(key, { directory, nodeIds: [nodeId], isMounted: true });
+    data.set(key, {
+      directory,
+      nodeIds: [nodeId],
+      isMounted: true,
+      convertedTo: data.get(key)?.convertedTo,
+    });
   const filled = [...decision.storage].flatMap(([{ hasFiles }, { name: key }]) =>
     hasFiles && ["fill", "update"].includes(decision.actions.get(key) ?? "") ? key : [],
   );
@@ -111,14 +129,26 @@ export async function planPaths(
     withSharing: (whole) => withSharing(whole, { ...cluster, data }),
     confirm: () => confirmPaths(context, decision, compared, traces),
     pending: { ...stored, ...formatRecords(pendingRecords(decision, compared)) },
-    apply: () =>
-      applyPaths(context, decision, compared).then(() => formatRecords(decision.records)),
-    nodeChanges: () => labelledNodes(context, decision),
+    localPathOf: (key) => {
+      const root = rootsOf(decision).find(([, each]) => each.name === key);
+      return root && localRootOf(...root);
+    },
+    apply: (deployed = project) =>
+      applyPaths(context, decision, compared, deployed.model).then(() =>
+        formatRecords(decision.records),
+      ),
+    nodeChanges: (deployed = project) => labelledNodes(context, decision, deployed.model),
   };
 }
 
 function withSharing(project: Project, cluster: PathCluster): Project {
-  const model = withSharedData(project.name, project.model, cluster);
+  // A directory becomes a volume on its own node.
+  const data = new Map(cluster.data);
+  for (const name of project.model.volumes.keys()) {
+    const directory = data.get(directoryNameOf(name) ?? "");
+    if (directory) data.set(name, { ...directory, directory: undefined });
+  }
+  const model = withSharedData(project.name, project.model, { ...cluster, data });
   return model.ok ? { ...project, model: model.value } : refuse(model.error);
 }
 
@@ -141,6 +171,7 @@ async function compare(
   const [folders, volumes] = [new Map<string, FolderState>(), new Map<string, VolumeState>()];
   for (const [path, storage] of rootsOf(layout)) {
     const { name, directory, nodeId } = storage;
+    if ((data.get(name)?.convertedTo ?? directoryNameOf(name)) !== undefined) continue;
     const local = localRootOf(path, storage);
     const sent = recorded?.find((each) => each.name === name && each.source === (directory ?? ""));
     if (directory === undefined) {

@@ -1,10 +1,13 @@
 import { nearest } from "../../../../base/notation/nearest.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { withoutCover } from "../../core/cover/settings.ts";
 import { isJob, withLifecycles } from "../../core/up/lifecycle.ts";
 import { withDependencies, type Services } from "../../core/up/order.ts";
 import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
+import { offerDataMoves } from "../cover/offer-data-moves.ts";
+import { planCover, type CoverPlan } from "../cover/plan-cover.ts";
 import { checkStack, readInputs, type StackInputs } from "../stack/check-stack.ts";
 import { confirmStackWriters } from "../stack/confirm-writers.ts";
 import { reviewFiles } from "../stack/review-stack.ts";
@@ -42,7 +45,6 @@ import { confirmNewMounts } from "./unnamed-volumes.ts";
 import { confirmOwnImages } from "./privileged-services.ts";
 import { offerCopies } from "./offer-copies.ts";
 import { checkUnclaimedVolumes } from "./own-host.ts";
-import { offerCarryOver } from "./offer-carry-over.ts";
 import { reportProtection } from "./report-protection.ts";
 
 const NO_RECORD =
@@ -128,13 +130,13 @@ async function deployProject(
   const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
   await confirmNewLogs(context, checked, options);
   await offerCopies(context, withServices(project, deployed), options);
-  const copyData = await offerCarryOver(context, { ...resolved, ...scope, held }, options);
+  const copyData = await offerDataMoves(context, { ...resolved, ...scope, ...request }, options);
   if (options.plan === true) {
     return planStack(context, checked, {
       changesOf: async (inputs) => projectChanges(await planUp(context, inputs, request)),
       isRelease: true,
       prune: options.removeOrphans,
-      nodes: await paths.nodeChanges(),
+      nodes: await paths.nodeChanges(project),
       objects: volumes.map(({ name }) => removalOf("volume", name)),
     });
   }
@@ -143,7 +145,7 @@ async function deployProject(
   await held.confirm();
   await recordData(context, held, withServices(project, deployed), { ...images, existing });
   await held.update({ paths: paths.pending });
-  await held.update({ paths: await paths.apply() });
+  await held.update({ paths: await paths.apply(project) });
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, { ...checked, removed: [] });
   await copyData();
@@ -185,6 +187,7 @@ interface ResolvedProject {
   readonly project: Project;
   readonly paths: PathPlan;
   readonly images: PreparedImages;
+  readonly cover: CoverPlan;
   readonly existing: readonly Service[];
   /** Set if the leader had to review the files. */
   readonly inputs: StackInputs | undefined;
@@ -226,7 +229,7 @@ async function resolveProject(
   await checkOtherStacks(context, paths.project, selected);
   const { trust } = held;
   const withJobs = withServices(paths.project, withPreStartJobs(paths.project.model.services));
-  const reviewed = withServices(withJobs, withSteps(withJobs, selected));
+  const reviewed = withServices(withJobs, withoutCover(withSteps(withJobs, selected)));
   const inputs = trust && (await readInputs(context, written.name, reviewed));
   if (inputs) trust.addSpecs(await reviewFiles(context.client, inputs));
   const known = { written, selected, existing, trust, recorded: held.record?.images ?? [] };
@@ -239,12 +242,26 @@ async function resolveProject(
   const kept = new Set([...deployed].filter((key) => !options.renewing.has(key)));
   const next = withServices(images.project, withSteps(images.project, kept));
   await confirmNewMounts(context, next, existing, asks);
-  let { project } = images;
-  project = withServices(project, withLifecycles(withPreStartJobs(project.model.services)));
+  const completed = await completeServices(context, images.project, { paths, existing, trust });
+  return { ...completed, paths, images, existing, inputs };
+}
+
+/** Adds the steps, and the settings that depend on other services. */
+async function completeServices(
+  context: CommandContext,
+  withImages: Project,
+  {
+    paths,
+    existing,
+    trust,
+  }: Pick<ResolvedProject, "paths" | "existing"> & Pick<HeldProject, "trust">,
+): Promise<Pick<ResolvedProject, "project" | "cover">> {
+  const withJobs = withServices(withImages, withPreStartJobs(withImages.model.services));
+  const cover = await planCover(context, withJobs, paths, existing);
+  const project = withServices(cover.project, withLifecycles(cover.project.model.services));
   const trusted = existing.filter((each) => trust?.keeps(each) !== false);
-  project = withServices(project, keepEarlierSteps(context, project, trusted));
-  project = paths.withSharing(project);
-  return { project, paths, images, existing, inputs };
+  const services = keepEarlierSteps(context, project, trusted);
+  return { project: paths.withSharing(withServices(project, services)), cover };
 }
 
 /** Precedes the first change, so that `down` and a repeated `up` know of an interrupted deployment. */

@@ -3,6 +3,8 @@ import type { Node } from "../../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 import { displayName } from "../../../../model/node/node-name.ts";
 import { isInside } from "../../../../model/task/directories.ts";
+import { convertedName, holdsSingleFile } from "../../../../model/task/origins.ts";
+import { hasCover } from "../cover/settings.ts";
 import type { Report } from "../report.ts";
 import {
   isWritten,
@@ -139,6 +141,11 @@ function storageOf(
   const earlier = alike.find((each) => each.source === root.source && each.storage)?.storage;
   const outer = earlier ?? newStorage(root, node, input);
   const storage = storageBelow(outer, path.source.slice(root.source.length + 1));
+  const { convertedTo } = input.cluster.data.get(path.storage?.name ?? "") ?? {};
+  if (convertedTo !== undefined && path.storage?.name !== storage.name)
+    return err(
+      `has its data in volume ${convertedTo}: deploy once without its standby before you mount ${root.use.source ?? ""} too`,
+    );
   if (path.storage && locationOf(path.storage) !== locationOf(storage)) {
     return err(
       `has its data in ${locationOf(path.storage)}, outside the storage of ${root.use.source ?? ""}: mount only one of them`,
@@ -154,11 +161,15 @@ function storageOf(
   if (earlier || path.source !== root.source) return ok(storage);
   const problem =
     hostProblem(path, group, node, input) ??
-    (isVolume ? fillProblem(path, node, input) : undefined);
+    (isVolume ? fillProblem(path, storage, node, input) : undefined);
   return problem === undefined ? ok(storage) : err(problem);
 }
 
-function newStorage(path: HostPath, { id: nodeId }: Node, { cluster, host }: PathInput): Storage {
+function newStorage(
+  path: HostPath,
+  { id: nodeId }: Node,
+  { cluster, host, model }: PathInput,
+): Storage {
   const {
     source,
     relative,
@@ -167,6 +178,13 @@ function newStorage(path: HostPath, { id: nodeId }: Node, { cluster, host }: Pat
   } = path;
   if (relative === undefined || (cluster.isOnNode && nodeId === cluster.ownId))
     return { ...own, nodeId, directory: source };
+  const isFile = path.kind === "file" || path.kind === "stateFile";
+  if (
+    isFile &&
+    hasCover(model) &&
+    cluster.nodes.every((node) => hasFeature(node, FEATURES.origins))
+  )
+    return { ...own, nodeId, name: convertedName(own.name, true), directory: undefined };
   const isInFolder = nodeId === host.nodeId && host.folder !== "" && !relative.startsWith("..");
   return {
     ...own,
@@ -197,10 +215,16 @@ function hostProblem(
   );
 }
 
-function fillProblem(path: HostPath, node: Node, { obstacles }: StorageInput): string | undefined {
+function fillProblem(
+  path: HostPath,
+  { name }: Storage,
+  node: Node,
+  { obstacles }: StorageInput,
+): string | undefined {
   const onNode = `run the command on ${displayName(node)}`;
   const obstacle = obstacles.get(path);
   if (obstacle !== undefined) return `${obstacle}: copy it into the image, or ${onNode}`;
   if (path.kind === "directory" || path.kind === "missing" || !isWritten(path)) return undefined;
+  if (holdsSingleFile(name)) return undefined;
   return `is a writable file: add :ro, mount its directory instead, or ${onNode}`;
 }

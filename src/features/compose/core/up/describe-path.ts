@@ -6,11 +6,20 @@ import type { Copy } from "./rewrite-paths.ts";
 import { isHostData, isLive } from "./staying-paths.ts";
 
 /** Returns the rest of a line that begins with the service and the path, unless that needs no remark. */
-export function describePath(path: ProjectMount, decision: PathDecision): string | undefined {
+export function describePath(
+  path: ProjectMount,
+  decision: PathDecision,
+  volume?: string,
+): string | undefined {
   const [copy, storage] = [decision.copies.get(path), decision.storage.get(path)];
   if (copy) return describeCopy(path, copy, decision);
   if (!storage) return describeOwn(path, decision);
   const node = decision.cluster.nodes.find(({ id }) => id === storage.nodeId);
+  if (volume !== undefined) {
+    const isStale =
+      path.hasFiles && decision.cluster.data.get(storage.name)?.convertedTo !== undefined;
+    return `is in volume ${volume} on ${node ? displayName(node) : "its node"}${isStale ? "; the files here are not used" : ""}`;
+  }
   const describe = storage.directory === undefined ? describeVolume : describeDirectory;
   return describe(path, storage, node ? displayName(node) : "its node", decision);
 }

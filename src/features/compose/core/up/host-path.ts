@@ -18,6 +18,8 @@ export interface HostPath {
   readonly hasFiles: boolean;
   /** True if its name, mode or owner suggests that a program changes it between deployments. */
   readonly looksLive: boolean;
+  /** True if it is the link that a conversion to a volume has left. */
+  readonly isMoved?: boolean;
   /** The path itself, then each directory above it. */
   readonly ancestry: readonly [Ancestor, ...Ancestor[]];
 }
@@ -58,6 +60,11 @@ export interface ClusterData {
   readonly isMounted: boolean;
   /** Identity of the directory when its home last saw it. */
   readonly identity?: string;
+  readonly hasHome?: boolean;
+  /** True for a converted volume that exists only as a surviving copy. */
+  readonly isSurvivor?: boolean;
+  /** The volume that has the data of this directory. */
+  readonly convertedTo?: string | undefined;
   /** Nodes with an outdated copy. */
   readonly supersededIds?: readonly string[];
 }
@@ -108,7 +115,7 @@ export function locationOf({ name, directory = name, subpath }: Storage): string
 }
 
 /** Returns this machine's counterpart of the storage's top directory. */
-export function localRootOf({ source }: HostPath, { subpath }: Storage): string {
+export function localRootOf({ source }: HostPath, { subpath }: Ancestor): string {
   return subpath === "" ? source : source.slice(0, -subpath.length - 1);
 }
 

@@ -1,4 +1,5 @@
 import { err, ok, type Result } from "../../../../base/result.ts";
+import { directoryNameOf } from "../../../../model/task/origins.ts";
 import { UNKNOWN, pathRecord, type PathRecord } from "./path-records.ts";
 import type { HostPath } from "./host-path.ts";
 
@@ -80,8 +81,8 @@ export function sendingOf(path: HostPath, input: SendingInput): Result<Sending, 
   const time = Math.max(local?.time ?? 0, volume?.time ?? 0);
   const record = local && pathRecord({ name, ...local, time });
   if (input.isNew) return ok({ action: "fill", record });
-  if (!path.hasFiles || path.use.read_only === false || isSent(local, sent))
-    return ok({ action: "none", record: sent });
+  const isData = path.use.read_only === false || directoryNameOf(name) !== undefined;
+  if (!path.hasFiles || isData || isSent(local, sent)) return ok({ action: "none", record: sent });
   if (record && input.isUnfinished === true) return ok({ action: "update", record });
   const isUnwritten =
     !!volume &&

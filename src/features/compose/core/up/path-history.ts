@@ -53,9 +53,10 @@ export function writersOf(
 }
 
 function recordedStorage(ancestor: Ancestor, { data }: PathCluster): Storage | undefined {
-  const { nodeIds = [], directory } = data.get(ancestor.name) ?? {};
+  const { nodeIds = [], directory, convertedTo = ancestor.name } = data.get(ancestor.name) ?? {};
   if (nodeIds.length === 0) return undefined;
-  return { ...ancestor, directory, nodeId: nodeIds.length === 1 ? nodeIds[0] : undefined };
+  const name = directory === undefined ? convertedTo : ancestor.name;
+  return { ...ancestor, name, directory, nodeId: nodeIds.length === 1 ? nodeIds[0] : undefined };
 }
 
 /** Finds a path in another project's directory that was moved off this node, and is outdated here. */
@@ -80,6 +81,8 @@ function deployedAs(path: HostPath, service: Service): PathHistory["deployedAs"]
   ];
   if (files.some((each) => each.startsWith(name))) return "copy";
   if (files.some((each) => each.startsWith(`empty-${name}`))) return "emptyCopy";
+  if (LABELS.origins.read(container?.Labels)?.some((each) => isInside(path.source, each.path)))
+    return "home";
   const source = bindSourceOf(container, path);
   if (source === undefined) return undefined;
   return hasDirectory(container, source) || pinnedIdOf(service) !== undefined ? "home" : "own";

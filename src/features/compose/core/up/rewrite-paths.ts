@@ -1,4 +1,5 @@
 import { LABELS } from "../../../../model/labels/table.ts";
+import { holdsSingleFile, SINGLE_FILE } from "../../../../model/task/origins.ts";
 import { chunkTarget } from "../../../../model/task/task-file.ts";
 import { isOnEveryNode } from "../../../../model/task/system-paths.ts";
 import type { FileUse } from "../fields/read-service.ts";
@@ -157,11 +158,12 @@ function fileUses(path: HostPath, { chunks, file }: Copy): readonly FileUse[] {
   }));
 }
 
-function volumeUse(use: VolumeUse, storage: Storage): VolumeUse {
+export function volumeUse(use: VolumeUse, storage: Storage): VolumeUse {
   if (storage.directory !== undefined)
     return use.type === "bind" ? { ...use, source: locationOf(storage) } : use;
   const { at, target, read_only: isReadOnly = false } = use;
-  const { name: source, subpath } = storage;
+  const { name: source } = storage;
+  const subpath = holdsSingleFile(source) ? SINGLE_FILE : storage.subpath;
   // Like a bind mount, the volume hides the image's files.
   const volume = {
     at,

@@ -2,6 +2,7 @@ import type { Mount, TaskSpec } from "../../../../model/generated/types.ts";
 import { directoriesOf, hostPathOf, isInside } from "../../../../model/task/directories.ts";
 import { mountKindOf } from "../../../../model/task/mount-kind.ts";
 import { isAnchor, mountsOf } from "../../../../model/task/named-volumes.ts";
+import { directoryNameOf, holdsSingleFile } from "../../../../model/task/origins.ts";
 import { withoutExtraSlashes } from "../../../../model/task/shared-storage.ts";
 import { isOnEveryNode } from "../../../../model/task/system-paths.ts";
 import { anonymousVolumeName, templateOf } from "../project/volumes.ts";
@@ -111,6 +112,11 @@ function sourceOf(mount: Mount, spec: TaskSpec): DataSource | undefined {
 
 function isSame(from: DataSource, to: DataSource): boolean {
   if (from.path !== "" && from.path === to.path) return true;
+  // A conversion takes the data along.
+  const [before, after] = [from, to].map(
+    ({ name, subpath }) => (directoryNameOf(name) ?? name) + (holdsSingleFile(name) ? "" : subpath),
+  );
+  if (before === after) return true;
   // A job's anonymous volume loses its template. A directory keeps its name in another checkout.
   const isAnonymous = from.kind === "anonymous" && to.kind === "anonymous";
   const hasName = isAnonymous

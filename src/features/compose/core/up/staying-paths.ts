@@ -2,6 +2,7 @@ import { must } from "../../../../base/assert.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { isInside } from "../../../../model/task/directories.ts";
 import { isOnEveryNode } from "../../../../model/task/system-paths.ts";
+import { wantsCover } from "../cover/settings.ts";
 import type { ProjectService } from "../project/project-service.ts";
 import { admits, staysOn } from "./choose-storage.ts";
 import { isWritten, type HostPath, type PathInput, type ProjectMount } from "./host-path.ts";
@@ -22,7 +23,10 @@ export function stayingPaths(
   );
   for (const path of paths.filter((each) => !staying.includes(each) && isLive(each, input))) {
     const fits = staysOn(input.cluster.ownId, path, staying, input);
-    if (fits && !isSpread(serviceOf(path, input))) staying.push(path);
+    const service = serviceOf(path, input);
+    // A guess must not tie a service that is meant to survive this host.
+    const mayTie = isKnownLive(path, service) || !wantsCover(service, input.model);
+    if (fits && mayTie && !isSpread(service)) staying.push(path);
   }
   return staying;
 }
@@ -31,10 +35,14 @@ export function stayingPaths(
 export function isLive(path: ProjectMount, input: PathInput): boolean {
   const service = serviceOf(path, input);
   if (path.relative === undefined || !input.cluster.isOnNode || runsAnywhere(service)) return false;
-  const isDeclared = LABELS.volumes.find(serviceLabelsOf(service)) === "home";
-  if (path.kind !== "file" && (isDeclared || path.hasOtherWriter)) return true;
+  if (isKnownLive(path, service)) return true;
   // A guess does not move a service that is deployed.
   return path.looksLive && path.deployedAs !== "copy" && path.deployedAs !== "emptyCopy";
+}
+
+function isKnownLive(path: ProjectMount, service: ProjectService): boolean {
+  const isDeclared = LABELS.volumes.find(serviceLabelsOf(service)) === "home";
+  return path.kind !== "file" && (isDeclared || path.hasOtherWriter);
 }
 
 /** True for an absolute path that may differ between nodes, unless the user has allowed for that. */

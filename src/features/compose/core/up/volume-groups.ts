@@ -119,7 +119,8 @@ export function possibleNodes(
   const constraints = services.flatMap((key) => constraintsOf(model.services.get(key)));
   const theirs = `the constraints of ${services.join(" and ")}`;
   const homes = new Map<Node, string>();
-  for (const { name, nodeId } of locations) {
+  for (const { name: key, nodeId } of locations) {
+    const name = cluster.data.get(key)?.convertedTo ?? key;
     const node = cluster.nodes.find(({ id }) => id === nodeId);
     if (!node)
       return err(

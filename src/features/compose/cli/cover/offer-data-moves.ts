@@ -1,0 +1,49 @@
+import type { CommandContext } from "../../../../cli/command.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { wantedSpecs } from "../up/changed-sources.ts";
+import {
+  offerCarryOver,
+  replacedServices,
+  type CopyOptions,
+  type CopyScope,
+} from "../up/offer-carry-over.ts";
+import { makeConversions } from "./make-conversions.ts";
+import { confirmConversions, planConversions } from "./plan-conversions.ts";
+import type { CoverPlan } from "./plan-cover.ts";
+
+/** Asks about all data that `up` must move before its rollout. Returns the function that moves it. */
+export async function offerDataMoves(
+  context: CommandContext,
+  scope: CopyScope & { readonly cover: CoverPlan; readonly removed: readonly Service[] },
+  options: CopyOptions,
+): Promise<() => Promise<void>> {
+  const { held, project, paths, cover, deployed, removed } = scope;
+  const carryOver = await offerCarryOver(context, { ...scope, project: cover.unmoved }, options);
+  const specs = [...wantedSpecs(context, project)].flatMap(([key, spec]) =>
+    deployed.has(key) ? spec : [],
+  );
+  const replaced = [...replacedServices(scope, options), ...removed];
+  const stoppable = [...new Map(replaced.map((each) => [each.ID, each])).values()];
+  const conversions = await planConversions(context, {
+    held,
+    specs,
+    stoppable,
+    planned: paths.cluster,
+    checks: cover.checks,
+  });
+  if (options.yes !== true && options.plan !== true) await confirmConversions(context, conversions);
+  return async () => {
+    await carryOver();
+    const {
+      name: stack,
+      model: { services: graph },
+    } = project;
+    await makeConversions(context, conversions, {
+      held,
+      stack,
+      graph,
+      stoppable,
+      timeout: options.timeout,
+    });
+  };
+}

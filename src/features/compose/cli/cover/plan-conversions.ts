@@ -1,0 +1,161 @@
+import { OperationalError } from "../../../../base/errors.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { formatBytes } from "../../../../cli/format/quantity.ts";
+import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { confirm } from "../../../../cli/prompts/confirm.ts";
+import {
+  NodeRole,
+  NodeSpec_Availability,
+  type Conversion,
+  type TaskSpec,
+} from "../../../../model/generated/types.ts";
+import type { Directory } from "../../../../model/labels/schema/volume-types.ts";
+import { takesTasks } from "../../../../model/node/condition.ts";
+import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
+import { displayName } from "../../../../model/node/node-name.ts";
+import { directoriesOf } from "../../../../model/task/directories.ts";
+import { directoryNameOf, originsOf } from "../../../../model/task/origins.ts";
+import { convertVolume } from "../../../volumes/cli/volume-client.ts";
+import { convertedVolumeOf } from "../../core/cover/converted-data.ts";
+import type { PathCluster } from "../../core/up/host-path.ts";
+import { parseRecords } from "../../core/up/path-records.ts";
+import { HeldProject } from "../releases/held-project.ts";
+import { readPathCluster } from "../up/path-cluster.ts";
+
+interface Source extends Directory {
+  readonly nodeId: string;
+}
+
+/** `name` is that of the directory, or of the volume to put back. */
+export interface PlannedConversion extends Source {
+  readonly isBack: boolean;
+  readonly host: string;
+  readonly found: Conversion;
+  /** Set if the volume has left the host of its path, which works. */
+  readonly origin?: { readonly id: string; readonly host: string };
+}
+
+export interface ConversionScope {
+  readonly held: HeldProject;
+  /** The specs that the command deploys. */
+  readonly specs: readonly TaskSpec[];
+  /** The services that it replaces or removes. */
+  readonly stoppable: readonly Service[];
+  /** The cluster with the directories that the command creates. */
+  readonly planned?: PathCluster | undefined;
+  readonly checks?: ReadonlyMap<string, Conversion>;
+}
+
+export async function checkConversion(
+  { client }: CommandContext,
+  { name, path, nodeId: node }: Source,
+  { nodes }: PathCluster,
+): Promise<Conversion> {
+  if (nodes.some((each) => each.role === NodeRole.MANAGER && !hasFeature(each, FEATURES.origins)))
+    throw new OperationalError(
+      "failedPrecondition",
+      `all managers need ${FEATURES.origins.requirement}: run "skein upgrade"`,
+    );
+  return convertVolume(client, name, { node, path, check: true });
+}
+
+/** Finds the data that is not in the form in which the specs mount it, and says what will happen to it. */
+export async function planConversions(
+  context: CommandContext,
+  scope: ConversionScope,
+): Promise<readonly PlannedConversion[]> {
+  const { held, specs, stoppable, checks } = scope;
+  const mounted = new Map(
+    specs
+      .flatMap((spec) => [...directoriesOf(spec), ...originsOf(spec)])
+      .map((each) => [each.name, each]),
+  );
+  if (mounted.size === 0 || (await context.client.isDeployer())) return [];
+  const cluster = await readPathCluster(context.client);
+  const planned: PlannedConversion[] = [];
+  for (const source of [...mounted.values()].flatMap(
+    (each) => sourceFor(each, cluster, scope.planned) ?? [],
+  )) {
+    const found = checks?.get(source.name) ?? (await checkConversion(context, source, cluster));
+    const user = found.services.find((name) => !stoppable.some(({ Spec }) => Spec.Name === name));
+    if (user !== undefined)
+      refuse(
+        `the data of ${source.path} must move, but ${user} uses it too: include that service in "skein up", or remove it`,
+      );
+    const originId = parseRecords(held.record?.paths ?? {}).find(
+      ({ name }) => name === source.name,
+    )?.nodeId;
+    const [node, origin] = [source.nodeId, originId].map((id) =>
+      cluster.nodes.find((each) => each.id === id),
+    );
+    const isUsable =
+      origin &&
+      origin !== node &&
+      takesTasks(origin) &&
+      origin.spec.availability === NodeSpec_Availability.ACTIVE;
+    planned.push({
+      ...source,
+      found,
+      isBack: source.name === found.volume,
+      host: node ? displayName(node) : source.nodeId,
+      ...(isUsable &&
+        found.step !== "done" && { origin: { id: origin.id, host: displayName(origin) } }),
+    });
+  }
+  for (const each of planned)
+    context.stderr.write(`${escapeForTerminal(context.stderr, describe(each))}\n`);
+  return planned;
+}
+
+function sourceFor(
+  { name, path }: Directory,
+  cluster: PathCluster,
+  planned = cluster,
+): Source | undefined {
+  const directory = directoryNameOf(name);
+  const volume = convertedVolumeOf(directory ?? name, cluster);
+  const { hasHome, isSurvivor, nodeIds: [holderId] = [] } = cluster.data.get(volume ?? "") ?? {};
+  if (directory === undefined)
+    return volume === undefined ? undefined : { name: volume, path, nodeId: holderId ?? "" };
+  if (hasHome === true || isSurvivor === true) return undefined;
+  const home = planned.data.get(directory);
+  const nodeId =
+    holderId ??
+    home?.nodeIds[0] ??
+    refuse(`neither volume ${name} nor ${path} has a home: run "skein up"`);
+  return { name: directory, path: home?.directory ?? path, nodeId };
+}
+
+function describe({
+  path,
+  host,
+  origin,
+  isBack,
+  found: { step, volume, totalBytes },
+}: PlannedConversion): string {
+  const size = formatBytes(totalBytes);
+  if (step === "done")
+    return `${path} on ${host} has its data ${isBack ? "again" : `in volume ${volume}`}.`;
+  if (isBack)
+    return `${path} on ${origin?.host ?? host} gets its data back (${size}), while its services are stopped. Volume ${volume} is then deleted, with its history.`;
+  if (step === "missing")
+    return `${path} on ${host} is new. Its data will be in volume ${volume}, and the path only a broken link.`;
+  return (
+    `${path} on ${host} (${size}) moves into volume ${volume}, while its services are stopped.\n` +
+    `  Its files stay as ${path}.original-ID. The path becomes a broken link, so that nothing starts on outdated files.`
+  );
+}
+
+/** A new path has nothing to take away. */
+export async function confirmConversions(
+  context: CommandContext,
+  planned: readonly PlannedConversion[],
+): Promise<void> {
+  if (!planned.some(({ isBack, found }) => !isBack && found.step === "possible")) return;
+  context.stderr.write(
+    "Programs on the host lose access to these files. If containers only read a path, add :ro to its mount instead.\n",
+  );
+  if ((await confirm(context, "Move the data?")) !== true)
+    refuse("Nothing was changed. To move the data, repeat the command with --yes");
+}

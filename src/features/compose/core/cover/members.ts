@@ -1,0 +1,25 @@
+import { peerKeys } from "../../../../model/task/peers.ts";
+import type { ProjectService } from "../project/project-service.ts";
+
+const REPLICATION = /replica|slave|master|primary|cluster|seed|peer|join/i;
+
+type Entry = readonly [key: string, service: ProjectService];
+
+/**
+ * True for two services that seem to be members of one replicated database. A member that returned
+ * from a standby would lack writes that it has confirmed to the others. The same image is not enough:
+ * many projects have a queue and a cache, or two unrelated databases.
+ */
+export function replicateEachOther(left: Entry, right: Entry): boolean {
+  const [one, other] = [left, right].map(([key, { image = key }]) => peerKeys("", key, image));
+  if (one?.image !== other?.image) return false;
+  return one?.series === other?.series || follows(left, right) || follows(right, left);
+}
+
+function follows([, { command = [], environment }]: Entry, [key, other]: Entry): boolean {
+  const names = [key, other.hostname, other.container_name];
+  const variables = [...(environment ?? [])].map(([name, value]) => `${name}=${value ?? ""}`);
+  return [command.join(" "), ...variables].some(
+    (text) => REPLICATION.test(text) && text.split(/[^\w-]+/).some((word) => names.includes(word)),
+  );
+}

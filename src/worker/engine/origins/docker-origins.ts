@@ -1,0 +1,250 @@
+import { lstat, mkdir, readdir, readFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { OperationalError } from "../../../base/errors.ts";
+import { bytesText } from "../../../model/board/text.ts";
+import {
+  makeConversion,
+  type Conversion,
+  type Mount,
+  type Task,
+} from "../../../model/generated/types.ts";
+import type { Directory } from "../../../model/labels/schema/volume-types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { PLACEHOLDER } from "../../../model/task/data-identity.ts";
+import {
+  convertedName,
+  convertedNames,
+  holdsSingleFile,
+  isConvertedPart,
+  originsOf,
+  SINGLE_FILE,
+} from "../../../model/task/origins.ts";
+import { replacedName } from "../../../model/task/replaced-name.ts";
+import { SerialQueue } from "../../../system/async/serial-queue.ts";
+import type { EngineVolumes } from "../engine.ts";
+import { checkClean, pack } from "../volumes/archives.ts";
+import { exists, isEmptyDirectory, putInPlace, refusal, roomAt } from "../volumes/directories.ts";
+import { diskUsage } from "../volumes/disk.ts";
+import { fingerprintOf } from "../volumes/fingerprint.ts";
+import { runToEnd } from "../volumes/programs.ts";
+import { checkNone, VolumeMounts } from "../volumes/volume-mounts.ts";
+import { bindPart } from "./bind-part.ts";
+import type { ConversionCall, EngineOrigins } from "./engine-origins.ts";
+import { completeLink, locate, removeLink, replaceByLink } from "./moved-link.ts";
+import { OriginRecords } from "./origin-records.ts";
+import { pathObstacle } from "./path-obstacle.ts";
+
+const UNCANCELLED = new AbortController().signal;
+
+interface HostVolumes extends EngineVolumes {
+  root(signal: AbortSignal): Promise<string>;
+  realPath(name: string, signal: AbortSignal): Promise<string>;
+}
+
+export class DockerOrigins implements EngineOrigins {
+  readonly #volumes: HostVolumes;
+  readonly #mounts: VolumeMounts;
+  readonly #claims = new SerialQueue();
+
+  constructor(volumes: HostVolumes, mounts: VolumeMounts) {
+    this.#volumes = volumes;
+    this.#mounts = mounts;
+  }
+
+  async records(signal: AbortSignal): Promise<OriginRecords> {
+    return new OriginRecords(await this.#volumes.root(signal));
+  }
+
+  async checkConvert(
+    { name, path }: Directory,
+    pathHasData: boolean,
+    signal: AbortSignal,
+  ): Promise<Conversion> {
+    const [volumes, mounts] = [this.#volumes, this.#mounts];
+    const { real, volume: linked } = await locate(path);
+    for (const volume of convertedNames(name)) {
+      if ((await volumes.inspect(volume, signal))?.isSuperseded !== false) continue;
+      if (linked === volume) await completeLink(real);
+      else if (pathHasData || (await this.#isReturned(volume, real, signal))) continue;
+      return makeConversion({ step: "done", volume });
+    }
+    if (linked !== undefined)
+      throw refusal(
+        `its data has moved to volume ${linked}: restore or mount that volume, or remove the link ${real} to start without it`,
+      );
+    const engineRoot = dirname(await volumes.root(signal));
+    const obstacle = pathObstacle(real, await readFile("/proc/self/mountinfo", "utf8"), engineRoot);
+    if (obstacle !== undefined) throw refusal(obstacle);
+    const stats = await lstat(real).catch(() => undefined);
+    const volume = convertedName(name, stats?.isFile() === true);
+    if (!stats) return makeConversion({ step: "missing", volume });
+    if (!stats.isFile() && !stats.isDirectory()) throw refusal("it is a socket, pipe or device");
+    const users = await mounts.binding(path, signal);
+    checkNone(
+      users.filter((each) => !each.at("Labels", LABELS.owner.key).exists),
+      path,
+    );
+    const totalBytes = (await isEmptyDirectory(real))
+      ? 0
+      : Math.max(1, await diskUsage(real, signal));
+    checkRoom(totalBytes, await volumes.freeBytes(signal), engineRoot);
+    return makeConversion({ step: "possible", volume, totalBytes });
+  }
+
+  async convert(call: ConversionCall): Promise<string> {
+    const [volumes, mounts] = [this.#volumes, this.#mounts];
+    const { name, path, staging, signal } = call;
+    const [{ real }, records] = [await locate(path), await this.records(signal)];
+    if (!holdsSingleFile(name)) await mkdir(real, { recursive: true });
+    await this.#copy(call, real, async () => {
+      for (const each of new Set([path, real])) checkNone(await mounts.binding(each, signal), path);
+    });
+    // The path stays the data until the link exists, so an interruption before that loses nothing.
+    if (await volumes.inspect(name, signal))
+      await volumes.replace(staging, name, replacedName(name, staging), UNCANCELLED);
+    else await volumes.publish(staging, name, {}, UNCANCELLED);
+    await volumes.mark(name, false, UNCANCELLED);
+    await records.put(name, { path });
+    return replaceByLink(real, name, staging);
+  }
+
+  async checkPutBack({ name: volume, path }: Directory, signal: AbortSignal): Promise<Conversion> {
+    const { real, volume: linked } = await locate(path);
+    // The caller may delete the volume, so these must be the very files that were copied.
+    const { returned } = (await (await this.records(signal)).get(volume)) ?? {};
+    if (returned === (await this.#pairOf(volume, real, signal)))
+      return makeConversion({ step: "done", volume });
+    await checkVacant(real, linked === volume);
+    const { bytes: totalBytes } = await this.#volumes.measure(volume, signal);
+    checkRoom(totalBytes, await roomAt({ path: real, replace: true }), dirname(real));
+    return makeConversion({ step: "possible", volume, totalBytes });
+  }
+
+  async putBack(call: ConversionCall): Promise<void> {
+    const [volumes, mounts] = [this.#volumes, this.#mounts];
+    const { name, path, staging, signal } = call;
+    const [{ real }, records] = [await locate(path), await this.records(signal)];
+    const files = await volumes.realPath(name, signal);
+    const checkUnused = async (): Promise<void> => {
+      await volumes.checkUnused(name, signal);
+      checkNone(await mounts.binding(files, signal), `volume ${name}`);
+    };
+    const copy = await this.#copy(call, await dataIn(files, name), checkUnused, real);
+    const isLinked = (await locate(path)).volume === name;
+    await checkVacant(real, isLinked);
+    const record = { path, returned: await this.#pairOf(name, copy, signal) };
+    await records.put(name, record);
+    const unlink = (): Promise<void> => (isLinked ? removeLink(real) : Promise.resolve());
+    await putInPlace(
+      await volumes.realPath(staging, signal),
+      { path: real, replace: true },
+      unlink,
+      UNCANCELLED,
+    );
+    // `#claim` compares the files with the time of this write.
+    await records.put(name, record);
+  }
+
+  async prepare(task: Task, signal: AbortSignal): Promise<Task> {
+    for (const origin of originsOf(task.spec))
+      await this.#claims.run(() => this.#claim(origin, task.id, signal));
+    const { container } = task.spec;
+    // A deployer could swap a part for a link after the check.
+    if (
+      !container?.mounts.some(isConvertedPart) ||
+      LABELS.confined.isSet(task.serviceAnnotations.labels)
+    )
+      return task;
+    const mounts: Mount[] = [];
+    for (const mount of container.mounts) {
+      const files = isConvertedPart(mount) && (await this.#volumes.realPath(mount.source, signal));
+      mounts.push(files === false ? mount : await bindPart(mount, files));
+    }
+    return { ...task, spec: { ...task.spec, container: { ...container, mounts } } };
+  }
+
+  /** Records the origin. A copy at the path would be outdated once the task starts. */
+  async #claim({ name, path }: Directory, taskId: string, signal: AbortSignal): Promise<void> {
+    const records = await this.records(signal);
+    const record = await records.get(name);
+    if (record?.path === path && record.returned === undefined) return;
+    const real = record?.returned && (await locate(record.path)).real;
+    if (real && (await this.#isReturned(name, real, signal))) {
+      checkNone(await this.#mounts.binding(real, signal), real);
+      const newer = await runToEnd(
+        "find",
+        [real, "-cnewer", records.fileOf(name), "-print", "-quit"],
+        signal,
+      );
+      checkClean(newer);
+      if (newer.printed !== "")
+        throw refusal(
+          `${real} has changed since volume ${name} was copied there. To use those files, run "skein down", "skein volume rm ${name}" and "skein up". To use the volume, rename ${real}`,
+        );
+      await replaceByLink(real, name, taskId);
+    }
+    await records.put(name, { path });
+  }
+
+  /** Returns the path of a verified copy, which is next to `beside` or among the engine's volumes. */
+  async #copy(
+    { name, staging, onProgress, signal }: ConversionCall,
+    from: string,
+    checkUnused: () => Promise<void>,
+    beside?: string,
+  ): Promise<string> {
+    async function* archive(): AsyncGenerator<Uint8Array> {
+      let bytes = 0;
+      for await (const chunk of pack(from, false, signal)) {
+        onProgress((bytes += chunk.length));
+        yield chunk;
+      }
+    }
+    await checkUnused();
+    const target = beside === undefined ? undefined : { path: beside, replace: true };
+    await this.#volumes.stage(staging, archive(), signal, target);
+    const copy = await dataIn(await this.#volumes.realPath(staging, signal), name);
+    if ((await fingerprintOf(copy, signal)) !== (await fingerprintOf(from, signal)))
+      throw new OperationalError(
+        "dataLoss",
+        "the copy differs from the source: stop whatever writes there, and check the disk",
+      );
+    await checkUnused();
+    return copy;
+  }
+
+  /** True if the volume was copied to the path, and no task has started on it since. */
+  async #isReturned(name: string, real: string, signal: AbortSignal): Promise<boolean> {
+    const { returned } = (await (await this.records(signal)).get(name)) ?? {};
+    const { identity = "" } = (await this.#volumes.inspect(name, signal)) ?? {};
+    return returned?.startsWith(`${identity} `) === true && exists(real);
+  }
+
+  async #pairOf(name: string, copy: string, signal: AbortSignal): Promise<string> {
+    const { identity } = (await this.#volumes.inspect(name, signal)) ?? {};
+    const stats = await lstat(copy, { bigint: true }).catch(() => undefined);
+    return [identity, stats?.ino, stats?.birthtimeNs].join(" ");
+  }
+}
+
+async function dataIn(files: string, name: string): Promise<string> {
+  if (!holdsSingleFile(name)) return files;
+  const path = join(files, SINGLE_FILE);
+  if ((await lstat(path).catch(() => undefined))?.isFile() === true) return path;
+  throw refusal(`volume ${name} has lost its file: restore it`);
+}
+
+/** After a failover, the path may belong to something else on this host. */
+async function checkVacant(real: string, isLinked: boolean): Promise<void> {
+  const stats = isLinked ? undefined : await lstat(real).catch(() => undefined);
+  if (!stats) return;
+  if (stats.isDirectory() && (await readdir(real)).every((each) => PLACEHOLDER.test(each))) return;
+  throw refusal(`${real} has other files there: rename it, or delete the volume if they are newer`);
+}
+
+function checkRoom(bytes: number, freeBytes: number, directory: string): void {
+  if (bytes >= freeBytes)
+    throw refusal(
+      `there is no room for a copy of ${bytesText(bytes)}: free some space in ${directory}`,
+    );
+}

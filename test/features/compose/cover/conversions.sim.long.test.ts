@@ -1,0 +1,124 @@
+import test from "ava";
+import { clusterName } from "../../../../src/features/compose/cli/up/host-paths.ts";
+import { MOVED_LINK } from "../../../../src/model/task/origins.ts";
+import { VolumesService } from "../../../../src/wire/generated/services.ts";
+import { plain, type SharedCluster } from "../../../manager/access/shared-cluster.ts";
+import { awayIn, LINE, openCluster, reportOf } from "./cover-scene.ts";
+
+const PATH = "/srv/data";
+const DIRECTORY = clusterName("shop", PATH);
+const VOLUME = `${DIRECTORY}.dir`;
+const db = plain({ volumes: [`${PATH}:/data`] });
+
+async function withDirectory(services: object = { db }): Promise<SharedCluster> {
+  const shop = await openCluster();
+  shop.scene.volumesOn("m1").setPath(PATH, "old");
+  shop.write(services);
+  await shop.must("admin", "up");
+  shop.write(services, LINE);
+  return shop;
+}
+
+test.serial("cover: the advice of risks covers every writer of a shared volume", async (t) => {
+  await using shop = await openCluster();
+  const [php, top] = [plain({ volumes: ["data:/data"] }), { volumes: { data: {} } }];
+  shop.write({ nginx: php, php }, top);
+  await shop.must("admin", "up");
+  t.regex(
+    JSON.stringify((await reportOf(shop)).risks),
+    /standby: auto }\\" at the top level or for nginx/,
+  );
+
+  shop.write({ nginx: { ...php, ...LINE }, php }, top);
+  await shop.must("admin", "up");
+
+  t.deepEqual(awayIn(await reportOf(shop)), []);
+});
+
+test.serial("cover: data follows the line through down, a move and rollbacks", async (t) => {
+  await using shop = await withDirectory({ db, web: db });
+  const { scene } = shop;
+  t.regex((await shop.run("admin", "up --yes db")).text, /shop_web uses it too/);
+  await shop.must("admin", "up --yes");
+  scene.volumesOn("m1").write(VOLUME, "new");
+  await shop.must("admin", "down -v");
+  await shop.must("admin", "up");
+  await shop.cluster.sim.advance(40_000);
+  await shop.must("admin", `volume move ${VOLUME}`);
+
+  await shop.must("admin", "rollback --to 1");
+  await shop.cluster.sim.advance(40_000);
+  t.deepEqual([scene.volumesOn("m1").paths.get(PATH), scene.hostOf("shop_db")], ["new", "m1"]);
+  t.deepEqual([scene.hostsWith(VOLUME), await scene.volume(VOLUME)], [[], undefined]);
+
+  scene.volumesOn("m1").setPath(PATH, "newer");
+  await shop.must("admin", "rollback --to 2 --yes");
+  t.is(scene.volumesOn("m1").get(VOLUME)?.data, "newer");
+});
+
+test.serial("cover: a service's own rollback does not start on the former path", async (t) => {
+  await using shop = await withDirectory();
+  await shop.must("admin", "up --yes");
+
+  await shop.must("admin", "service rollback --detach shop_db");
+  await shop.cluster.sim.advance(30_000);
+
+  t.regex(await shop.scene.explain("shop_db"), /has the data of \/srv\/data now: run "skein up"/);
+  await shop.must("admin", "up");
+});
+
+test.serial(
+  "cover: a deployer gets its volumes copied, and nothing of a host's path",
+  async (t) => {
+    await using shop = await withDirectory();
+    await shop.must("admin", "up --yes");
+    await shop.must("admin", "down");
+
+    t.not((await shop.run("deployer", "up --yes")).code, 0);
+    t.not((await shop.run("deployer", `volume rm ${VOLUME}`)).code, 0);
+    const create = "service create --detach --name shop_x --label com.docker.stack.namespace=shop";
+    for (const [flag, refusal] of [
+      [`--mount src=${VOLUME},dst=/data`, /is a directory of a host/],
+      ['--container-label skein.origins={"shop_own":"/srv/other"}', /skein.origins/],
+    ] as const)
+      t.regex((await shop.run("deployer", `${create} ${flag} app.invalid/app:1`)).text, refusal);
+
+    shop.write(
+      { web: plain({ volumes: ["own:/own", "/cache"] }) },
+      { ...LINE, volumes: { own: {} } },
+    );
+    await shop.must("deployer", "up");
+    t.deepEqual(awayIn(await reportOf(shop)), []);
+  },
+);
+
+for (const name of [DIRECTORY, VOLUME]) {
+  for (const afterMs of [300, 1_500, 3_000]) {
+    test.serial(
+      `cover: up completes a conversion of ${name} that lost its power after ${afterMs} ms`,
+      async (t) => {
+        await using shop = await withDirectory();
+        const { scene, cluster } = shop;
+        const [isBack, volumes] = [name === VOLUME, scene.volumesOn("m1")];
+        if (isBack) {
+          await shop.must("admin", "up --yes");
+          volumes.write(VOLUME, "new");
+          shop.write({ db });
+        }
+        await shop.must("admin", "compose stop");
+        const request = { name, nodeId: scene.idOf("m1"), path: PATH, check: false };
+        cluster.operator
+          .read(VolumesService.Convert, request, 10_000, () => undefined)
+          .catch(() => undefined);
+        await cluster.sim.advance(afterMs);
+        await scene.lose("m1");
+        await scene.recover("m1");
+
+        await shop.must("admin", "up --yes");
+
+        t.is(volumes.paths.get(PATH), isBack ? "new" : MOVED_LINK + VOLUME);
+        if (!isBack) t.is(volumes.get(VOLUME)?.data, "old");
+      },
+    );
+  }
+}

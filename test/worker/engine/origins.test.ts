@@ -1,0 +1,69 @@
+import {
+  mkdir,
+  mkdtemp,
+  readFile,
+  realpath,
+  rename,
+  rm,
+  symlink,
+  writeFile,
+} from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { makeMount, makeMount_VolumeOptions } from "../../../src/model/generated/types.ts";
+import { bindPart } from "../../../src/worker/engine/origins/bind-part.ts";
+import { locate, replaceByLink } from "../../../src/worker/engine/origins/moved-link.ts";
+import { pathObstacle } from "../../../src/worker/engine/origins/path-obstacle.ts";
+import test, { type ExecutionContext } from "ava";
+
+const VOLUME = "shop_data-0123abcd.dir";
+const MOUNTS = [
+  "1 0 8:1 / / rw - ext4 /dev/sda1 rw",
+  "2 1 0:9 / /mnt/my\\040share rw shared:1 - nfs4 nas:/export rw",
+  "3 1 8:2 / /data/disk rw - xfs /dev/sdb rw",
+].join("\n");
+
+async function folderFor(t: ExecutionContext): Promise<string> {
+  const folder = await realpath(await mkdtemp(join(tmpdir(), "origins-")));
+  t.teardown(() => rm(folder, { recursive: true }));
+  await mkdir(join(folder, "data"));
+  await writeFile(join(folder, "data/rows"), "one");
+  return folder;
+}
+
+test("origins: network storage, mount points and the host's own paths stay", (t) => {
+  const obstacleOf = (path: string): string => pathObstacle(path, MOUNTS, "/big/docker") ?? "";
+  t.regex(obstacleOf("/mnt/my share/shop"), /network storage/);
+  for (const path of ["/data", "/data/disk"]) t.regex(obstacleOf(path), /mount point/);
+  for (const path of ["/var/log", "/home/anna", "/root/.ssh", "/big", "/etc"])
+    t.regex(obstacleOf(path), /host's system/);
+  for (const path of ["/data/disk/db", "/home/anna/shop/data"]) t.is(obstacleOf(path), "");
+});
+
+test("origins: a moved path is found through a user's link, and after a crash", async (t) => {
+  const folder = await folderFor(t);
+  const real = join(folder, "data");
+  await symlink("data", join(folder, "alias"));
+
+  const kept = await replaceByLink(real, VOLUME, "12345678");
+
+  t.is(await readFile(join(kept, "rows"), "utf8"), "one");
+  t.deepEqual(await locate(join(folder, "alias")), { real, volume: VOLUME });
+  await t.throwsAsync(locate(join(real, "part")), { message: /has moved to volume/ });
+  await rename(real, join(folder, ".data.skein-link"));
+  t.deepEqual(await locate(real), { real, volume: VOLUME });
+});
+
+test("origins: a part of a volume cannot lead out of it", async (t) => {
+  const root = join(await folderFor(t), "data");
+  const bind = (subpath: string) =>
+    bindPart(
+      makeMount({ source: VOLUME, volumeOptions: makeMount_VolumeOptions({ subpath }) }),
+      root,
+    );
+  await symlink("..", join(root, "out"));
+
+  t.is((await bind("new/part")).source, join(root, "new/part"));
+  for (const subpath of ["out", "out/new", ".."])
+    await t.throwsAsync(bind(subpath), { message: /leaves it/ });
+});
