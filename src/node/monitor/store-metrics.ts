@@ -87,7 +87,8 @@ export class StoreMetrics {
       gauge("skein_update_pulls", "Pulls ahead of updates, one per service and node.", pulls),
       gauge("skein_canary_updates", "Updates that are not promoted yet.", canariesByPhase(tx)),
       gauge("skein_task_leases", "Leases of at-most-one tasks.", TASK_LEASES.keys(tx).length),
-      gauge("skein_gated_leases", "Leases whose end closes a network.", gatedLeaseCount(tx)),
+      gauge("skein_gated_leases", "Leases whose end closes a network.", leaseCount(tx, "isGated")),
+      gauge("skein_waived_leases", "Leases without a copy to promote.", leaseCount(tx, "waiver")),
       gauge(
         "skein_autoscaling_blocked",
         "Services that cannot follow their load.",
@@ -190,6 +191,6 @@ function blockedScaling(tx: ReadTx): readonly Sample[] {
   ]);
 }
 
-function gatedLeaseCount(tx: ReadTx): number {
-  return TASK_LEASES.keys(tx).filter((taskId) => TASK_LEASES.get(tx, taskId)?.isGated).length;
+function leaseCount(tx: ReadTx, field: "isGated" | "waiver"): number {
+  return TASK_LEASES.keys(tx).filter((taskId) => TASK_LEASES.get(tx, taskId)?.[field]).length;
 }

@@ -106,4 +106,8 @@ await open(365 * 24 * 3_600_000);
 assert.equal(await passing(0), "loopback ip frames", "after a restart of the daemon");
 beforeScript = () => assert.fail("an early renewal runs nft");
 await open(365 * 24 * 3_600_000);
+
+beforeScript = undefined;
+await open();
+await checkCloses(0, "after the end of a waiver");
 process.exit(0);

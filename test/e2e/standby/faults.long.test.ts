@@ -146,9 +146,12 @@ sceneTest(
     for (const [standby, call] of steps) {
       const before = await countOf(scene);
       await folder.write("compose.yaml", counterProject(standby));
-      await folder.run("skein up");
-      await breakpoints.reach({ pattern: `${home.name},${call}`, withinMs: PATIENCE.withinMs });
-      await scene.switchOff(home);
+      const reached = breakpoints.reach({
+        pattern: `${home.name},${call}`,
+        withinMs: PATIENCE.withinMs,
+      });
+      // It waits for the move into the pool, and ends with a warning once the home is down.
+      await Promise.all([folder.run("skein up"), reached.then(() => scene.switchOff(home))]);
       await scene.switchOn(home);
       t.true((await countOf(scene)) >= before, call);
       t.is((await scene.volume("shop_data")).problem, "", call);

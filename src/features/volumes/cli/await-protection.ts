@@ -13,6 +13,7 @@ import { filterQuery } from "../../../cli/flags/filter-flag.ts";
 import type { Task } from "../../../cli/engine-api/task.ts";
 import { isCurrent } from "../../../cli/progress/task-failure.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { OperationalError } from "../../../base/errors.ts";
 
 const POLL_MS = 500;
 /** A problem that lasts this long ends the wait. The leader repeats a failed step sooner. */
@@ -32,9 +33,22 @@ export async function awaitProtection(
   context: CommandContext,
   names?: readonly string[],
 ): Promise<void> {
-  const specs = (await context.client.get<Service[]>("/services")).map(({ Spec: spec }) => spec);
-  const modes = poolModesOf(specs);
-  if (modes.size > 0) await followProtection(context, modes, { names });
+  await unlessUnknown(context, async () => {
+    const specs = (await context.client.get<Service[]>("/services")).map(({ Spec: spec }) => spec);
+    const modes = poolModesOf(specs);
+    if (modes.size > 0) await followProtection(context, modes, { names });
+  });
+}
+
+/** The command's own work has succeeded, even if the manager no longer answers. */
+export async function unlessUnknown(
+  { stderr }: CommandContext,
+  wait: () => Promise<void>,
+): Promise<void> {
+  await wait().catch((error: unknown) => {
+    if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
+    stderr.write(`WARNING: cannot check the volumes' standbys: ${escapeControls(error.message)}\n`);
+  });
 }
 
 /** By service name. */
@@ -60,7 +74,7 @@ export async function followProtection(
   const [display, awaited] = [new Display(context), new Set<string>()];
   const openOf = (all: readonly VolumeSummary[]): readonly VolumeSummary[] =>
     all.filter((each) => (names?.includes(each.name) ?? true) && isOpen(each, modes));
-  const problemMs = (await client.get<unknown[]>("/nodes")).length > 1 ? PROBLEM_MS : 0;
+  const isAlone = (await client.get<unknown[]>("/nodes")).length === 1;
   let [hopefulMs, activeMs] = [clock.monotonicMs(), clock.monotonicMs()];
   const isOver = (all: readonly VolumeSummary[]): boolean => {
     const [open, nowMs] = [openOf(all), clock.monotonicMs()];
@@ -76,7 +90,8 @@ export async function followProtection(
       )
     )
       activeMs = nowMs;
-    const isStuck = hopeful.length === 0 && nowMs - hopefulMs >= problemMs;
+    const isFinal = isAlone && open.every(({ standby }) => standby?.problem);
+    const isStuck = hopeful.length === 0 && (isFinal || nowMs - hopefulMs >= PROBLEM_MS);
     return open.length === 0 || isStuck || nowMs >= Math.min(endMs, activeMs + IDLE_MS);
   };
   const options = { intervalMs: POLL_MS, interrupted: inBackground(`${program} volume ls`) };

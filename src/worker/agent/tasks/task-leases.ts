@@ -218,8 +218,8 @@ export class TaskLeases {
     }
     const { leaseMs, refusal } = result;
     if (refusal !== "" && isWaived(current)) return this.#expire(watchdog, task);
-    if (sentAtMs + leaseMs > watchdog.nowMs())
-      this.#extend(watchdog, task, result, sentAtMs + leaseMs);
+    const grantedMs = sentAtMs + leaseMs;
+    if (grantedMs > watchdog.nowMs()) this.#extend(watchdog, task, result, grantedMs);
     if (!current) this.#deps.onResponse(task.id, refusal);
   }
 

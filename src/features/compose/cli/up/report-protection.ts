@@ -1,11 +1,14 @@
-import { OperationalError } from "../../../../base/errors.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { escapeControls } from "../../../../cli/format/terminal-text.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
 import { isAnchor } from "../../../../model/task/named-volumes.ts";
 import { isStandbyMode } from "../../../../model/task/pool-mode.ts";
-import { followProtection, poolModesOf } from "../../../volumes/cli/await-protection.ts";
+import {
+  followProtection,
+  poolModesOf,
+  unlessUnknown,
+} from "../../../volumes/cli/await-protection.ts";
 import { homeOf, listVolumes } from "../../../volumes/cli/volume-client.ts";
 import { lossSummary, splitNote } from "../../core/up/loss-summary.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
@@ -22,14 +25,7 @@ export async function reportProtection(
   stack: string,
   endMs: number,
 ): Promise<void> {
-  try {
-    await report(context, stack, endMs);
-  } catch (error) {
-    if (!(error instanceof OperationalError) || error.code === "cancelled") throw error;
-    context.stderr.write(
-      `WARNING: ${stack} is deployed, but the state of its volumes is unknown: ${escapeControls(error.message)}\n`,
-    );
-  }
+  await unlessUnknown(context, () => report(context, stack, endMs));
 }
 
 async function report(context: CommandContext, stack: string, endMs: number): Promise<void> {

@@ -18,6 +18,7 @@ import { describeProgress, isUnstable, startTracker } from "./service-state.ts";
 import type { StackObserver } from "./stack-observer.ts";
 import { applyStep } from "./start-service.ts";
 import { EXITED, waitUntilReady } from "./wait-ready.ts";
+import { wantsPool } from "../../../../model/task/history.ts";
 
 export interface RolloutOptions {
   readonly observer: StackObserver;
@@ -123,6 +124,8 @@ class Rollout {
     if (action !== "keep") this.#say(key, VERBS[action]);
     await held.confirm();
     await applyStep(context, observer, step);
+    if (step.pool?.mode === "auto" && step.before && !wantsPool(step.before.service.Spec.Labels))
+      this.#say(key, "moving its data into a pool, with one restart");
     this.#advance(key, "deployed");
     let state = await this.#wait(step, context);
     if (promotes && this.#stages.get(key) === "trying") {

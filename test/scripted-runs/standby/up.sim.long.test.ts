@@ -1,0 +1,70 @@
+import test from "ava";
+import { runSkein } from "../../../src/commands/program.ts";
+import { SerialQueue } from "../../../src/system/async/serial-queue.ts";
+import { ApiScene } from "../../api/support/api-scene.ts";
+import { inProcessCli } from "../../cli/run-in-process.ts";
+import { steppingChannel } from "../../features/volumes/command-line.ts";
+import { VolumeScene } from "../../features/volumes/scene.ts";
+import { copiedWith, watchStarts } from "./projects.ts";
+
+function service(volume: string, standby?: string, constraint?: string): object {
+  return {
+    image: "app.invalid/db:1",
+    restart: "always",
+    network_mode: "host",
+    volumes: [`${volume}:/data`],
+    "x-skein": standby && { standby },
+    deploy: constraint && { placement: { constraints: [constraint] } },
+  };
+}
+
+/** Returns the exit code and the output. */
+async function skein({ cluster }: VolumeScene, line: string, services = {}): Promise<string> {
+  await using api = await ApiScene.managing();
+  const queue = new SerialQueue();
+  api.node.control = () => steppingChannel(cluster, queue);
+  const files = {
+    "/compose.yaml": JSON.stringify({ name: "shop", services, volumes: { db: {}, files: {} } }),
+  };
+  const cli = inProcessCli({ host: `unix://${api.socket}`, files, isTerminal: false });
+  const code = await runSkein(line.split(" "), cli);
+  await queue.idle();
+  return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
+}
+
+test.serial(
+  "up: a new project ends protected, on a node that suits its last service",
+  async (t) => {
+    const scene = await VolumeScene.up(1, { networkDrivers: ["host"] });
+    for (const host of ["w2", "w3"])
+      await scene.create(host, [], { constraints: [`node.hostname==${host}`] });
+    const files = { ...service("files", "auto", "node.hostname!=w1"), depends_on: ["db"] };
+
+    const output = await skein(scene, "up", { db: service("db", "auto"), files });
+
+    t.regex(output, /^0:.*If w[23] is lost, shop_db, shop_files would fail over to w[23] after/s);
+    t.deepEqual(await copiedWith(scene, "shop_db"), ["shop_db", "shop_files"]);
+  },
+);
+
+test.serial(
+  "up: existing data on two hosts restarts once, and the advised command joins it",
+  async (t) => {
+    const scene = await VolumeScene.up(1, { networkDrivers: ["host"] });
+    await skein(scene, "up", { db: service("db"), files: service("files") });
+    const starts = watchStarts(scene);
+
+    const output = await skein(scene, "up", {
+      db: service("db", "manual"),
+      files: service("files", "manual"),
+    });
+
+    t.regex(
+      output,
+      /^0:.*Copying shop_db to the standby on w.*would wait for "skein volume failover"/s,
+    );
+    t.deepEqual(starts.toSorted(), ["shop_db", "shop_files"]);
+    t.regex(await skein(scene, /run "skein (volume move .+?)"/.exec(output)?.[1] ?? ""), /^0:/);
+    t.deepEqual(await copiedWith(scene, "shop_db"), ["shop_db", "shop_files"]);
+  },
+);
