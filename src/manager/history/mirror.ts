@@ -11,9 +11,11 @@ import { HistoryService } from "../../wire/generated/services.ts";
 import type { Archive } from "./archive.ts";
 
 const FILES_PER_MESSAGE = 200;
-const BACKOFF = { firstMs: 500, maxMs: 10_000 };
+const BACKOFF = { firstMs: 500, maxMs: 5000 };
 /** For a manager of an earlier release, or a full disk. */
 const LONG_RETRY_MS = 60_000;
+/** A manager that is starting does not serve the calls yet either. */
+const PROMPT_RETRIES = 10;
 const READ_TIMEOUT_MS = 60_000;
 /** 8 MB/s, so that a new manager's copying does not delay the syncs of its Raft log. */
 const BYTES_PER_MS = 8000;
@@ -73,9 +75,9 @@ export class Mirror {
 
   async #follow(address: string, signal: AbortSignal): Promise<void> {
     const { clock, log, dialer } = this.#deps;
+    let refusals = 0;
     for (let failures = 1; !signal.aborted; failures++) {
       let channel: Channel | undefined;
-      let isLasting = false;
       try {
         channel = dialer.certified(address, { isBulk: true });
         const lists = channel.serverStream(HistoryService.WatchFiles, {}, { signal });
@@ -86,11 +88,11 @@ export class Mirror {
       } catch (error) {
         const level = error instanceof OperationalError || signal.aborted ? "debug" : "error";
         log[level]("cannot copy a manager's history", { address, error });
-        const code = errorCodeOf(error);
-        isLasting = code === "unimplemented" || code === "resourceExhausted" || code === "internal";
+        refusals = errorCodeOf(error) === "unavailable" ? 0 : refusals + 1;
       } finally {
         channel?.close();
       }
+      const isLasting = refusals > PROMPT_RETRIES;
       await clock.sleep(isLasting ? LONG_RETRY_MS : backoffMs(BACKOFF, failures), signal);
     }
   }

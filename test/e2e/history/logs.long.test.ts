@@ -27,7 +27,7 @@ async function checkMove(t: ExecutionContext, site: SickSite): Promise<void> {
   t.regex(before, /^started/);
   await site.skein("volume move shop_notes h3");
   await site.cluster.untilRunning(site.manager, "shop_notes", 1);
-  await site.manager.skein("volume", "rm", "--superseded", "shop_notes");
+  await site.skein("volume rm --yes --superseded shop_notes");
   t.notRegex(await site.daemonOf("h2").host.docker("ps", "--all"), /shop_notes\./);
   t.true((await site.skein("logs --raw shop_notes")).includes(before));
 }
