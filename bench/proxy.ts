@@ -10,7 +10,10 @@ const NAMES = Array.from({ length: 200 }, (_, index) => `s${100 + index}.test`);
 /** Caddy tries the routes in order, so the last name is the slowest. */
 const MEASURED = NAMES.at(-1)!;
 const PORTS = { skein: 443, byHand: 8443 } as const;
-const PROTOCOLS = { http1: "--h1 --clients=32", http2: "--clients=4 --max-concurrent-streams=8" };
+export const PROTOCOLS = {
+  http1: "--h1 --clients=32",
+  http2: "--clients=4 --max-concurrent-streams=8",
+};
 const SECONDS = 4;
 
 /** The usual Caddyfile, with certificates from Caddy's own CA. */

@@ -1,20 +1,55 @@
+import { isRecord } from "../../base/object/is-record.ts";
 import { described, list, number, object, text, type TypeOf } from "./shape.ts";
 
 /** Every field but `atMs` is a sum, so samples merge by addition. */
 const SAMPLE = object({
-  atMs: described(number, "End of the period."),
+  atMs: described(number, "End of its step."),
   requests: number,
   errors: described(number, "Responses with a status from 500."),
-  waitMs: described(number, "Sum of the times until each response began."),
+  waitMs: described(number, "Sum of the requests' durations."),
 });
 export type TrafficSample = TypeOf<typeof SAMPLE>;
 
 export const TRAFFIC = object({
   fromMs: number,
   toMs: number,
-  stepMs: described(number, "Length of each sample's period."),
+  stepMs: number,
   sites: list(
-    object({ host: text, samples: described(list(SAMPLE), "Omits periods without a request.") }),
+    object({ name: text, samples: described(list(SAMPLE), "Omits steps without a request.") }),
   ),
 });
 export type BoardTraffic = TypeOf<typeof TRAFFIC>;
+
+export const TRAFFIC_STEP_MS = 60_000;
+/** Limits the counts in one message between nodes. */
+export const MAX_TRAFFIC_ROWS = 5000;
+
+const HOUR_MS = 3_600_000;
+export const PERIOD_NAMES = ["hour", "day", "week"] as const;
+export type Period = (typeof PERIOD_NAMES)[number];
+export const PERIODS: Readonly<Record<Period, { lengthMs: number; stepMs: number }>> = {
+  hour: { lengthMs: HOUR_MS, stepMs: TRAFFIC_STEP_MS },
+  day: { lengthMs: 24 * HOUR_MS, stepMs: HOUR_MS / 4 },
+  week: { lengthMs: 168 * HOUR_MS, stepMs: 2 * HOUR_MS },
+};
+
+export const NO_TRAFFIC: TrafficSample = { atMs: 0, requests: 0, errors: 0, waitMs: 0 };
+
+export function stepEndMs(atMs: number, stepMs: number): number {
+  return Math.ceil(atMs / stepMs) * stepMs;
+}
+
+export function addTraffic<T extends TrafficSample>(sample: T, other = NO_TRAFFIC): T {
+  return {
+    ...sample,
+    requests: sample.requests + other.requests,
+    errors: sample.errors + other.errors,
+    waitMs: Math.round(sample.waitMs + other.waitMs),
+  };
+}
+
+export function isTrafficSample(value: unknown): value is TrafficSample {
+  const isCount = (each: unknown): boolean =>
+    typeof each === "number" && each >= 0 && each < 2 ** 50;
+  return isRecord(value) && Object.keys(NO_TRAFFIC).every((key) => isCount(value[key]));
+}

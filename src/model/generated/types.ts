@@ -943,6 +943,7 @@ export interface UsageReport {
   readonly tasks: readonly TaskUsage[];
   readonly disk?: DiskUsage | undefined;
   readonly disks?: DiskList | undefined;
+  readonly traffic: readonly SiteTraffic[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -951,6 +952,29 @@ export interface UsageReport {
 export function makeUsageReport(fields: Partial<UsageReport> = {}): UsageReport {
   return {
     tasks: NOTHING,
+    traffic: NOTHING,
+    ...fields,
+  };
+}
+
+export interface SiteTraffic {
+  readonly name: string;
+  readonly atMs: number;
+  readonly requests: number;
+  readonly errors: number;
+  readonly waitMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SiteTraffic. Omitted fields are absent or zero. */
+export function makeSiteTraffic(fields: Partial<SiteTraffic> = {}): SiteTraffic {
+  return {
+    name: "",
+    atMs: 0,
+    requests: 0,
+    errors: 0,
+    waitMs: 0,
     ...fields,
   };
 }
@@ -1030,6 +1054,7 @@ export function makeDisk(fields: Partial<Disk> = {}): Disk {
 export interface UsageTotals {
   readonly totals: readonly UsageTotal[];
   readonly autoscaledServiceIds: readonly string[];
+  readonly traffic: readonly SiteTraffic[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1039,6 +1064,7 @@ export function makeUsageTotals(fields: Partial<UsageTotals> = {}): UsageTotals 
   return {
     totals: NOTHING,
     autoscaledServiceIds: NOTHING,
+    traffic: NOTHING,
     ...fields,
   };
 }

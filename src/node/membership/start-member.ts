@@ -19,6 +19,7 @@ import { overlayFileOf } from "../engine/overlay-file.ts";
 import { HISTORY, PULLED_IMAGES, type StateDirectory } from "../state/state-directory.ts";
 import type { NodeState } from "../state/state-file.ts";
 import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts";
+import { ProxyTraffic } from "../proxy/proxy-traffic.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { Member } from "./member.ts";
 import { checkCanStart } from "./premature-credentials.ts";
@@ -130,6 +131,7 @@ export function startMember(
     } finally {
       checks.close();
       containers?.close();
+      await usage.readTraffic?.([]);
       await hostNetworks?.close();
     }
   };
@@ -270,6 +272,7 @@ function hostLoops(
 }
 
 function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Member): UsageDeps {
+  const proxies = new ProxyTraffic({ clock, log });
   return {
     clock,
     log,
@@ -277,7 +280,11 @@ function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Memb
     dockerSocket: engineKind === "docker" ? options.dockerSocket : undefined,
     stateDirectory: options.stateDirectory,
     disks: () => member.disks(),
-    onTotals: (totals) => member.manager?.usage.add(clock.wallMs(), totals),
+    readTraffic: (running) => proxies.read(running),
+    onTotals: (totals, traffic) => {
+      member.manager?.usage.add(clock.wallMs(), totals);
+      member.manager?.usage.traffic.add(clock.wallMs(), traffic);
+    },
   };
 }
 

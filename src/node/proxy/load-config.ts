@@ -11,6 +11,7 @@ import {
   reloadableConfig,
   steeringRules,
 } from "../../features/proxy/core/plan/caddy-reload.ts";
+import { TALLY_PATH, countingConfig } from "../../features/proxy/core/plan/caddy-counting.ts";
 
 const POLL_MS = 25;
 /** Caddy reports a rejected configuration only in its log. */
@@ -49,7 +50,7 @@ export async function loadConfig(
   const own = chooseOwnPorts(config.id, earlier);
   const hasOwn = (open: readonly number[]): boolean =>
     open.includes(own.http) && open.includes(own.https);
-  await caddy.submit(reloadableConfig(config.text, own));
+  await caddy.submit(reloadableConfig(countingConfig(config.text, TALLY_PATH), own));
   await untilPorts(hasOwn);
   if (earlier.length === 0) return;
   await kernel

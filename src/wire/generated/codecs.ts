@@ -3186,6 +3186,10 @@ export function writeUsageReport(w: Writer, m: model.UsageReport): Writer {
     w.uint32(26);
     writeDiskList(w.fork(), m.disks).ldelim();
   }
+  for (const item of m.traffic) {
+    w.uint32(34);
+    writeSiteTraffic(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3195,6 +3199,7 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
   let tasks: model.UsageReport["tasks"] = rt.NOTHING;
   let disk: model.UsageReport["disk"] = undefined;
   let disks: model.UsageReport["disks"] = undefined;
+  let traffic: model.UsageReport["traffic"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3215,6 +3220,11 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
         disks = readDiskList(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (traffic = rt.grown(traffic)).push(readSiteTraffic(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3225,11 +3235,92 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
     tasks,
     disk,
     disks,
+    traffic,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const UsageReportCodec: Codec<model.UsageReport> = rt.codec("UsageReport", writeUsageReport, readUsageReport);
+
+export function writeSiteTraffic(w: Writer, m: model.SiteTraffic): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.atMs !== 0) {
+    w.uint32(17);
+    w.double(m.atMs);
+  }
+  if (m.requests !== 0) {
+    w.uint32(25);
+    w.double(m.requests);
+  }
+  if (m.errors !== 0) {
+    w.uint32(33);
+    w.double(m.errors);
+  }
+  if (m.waitMs !== 0) {
+    w.uint32(41);
+    w.double(m.waitMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSiteTraffic(r: Reader, end: number, depth: number): model.SiteTraffic {
+  rt.checkDepth(depth);
+  let name: model.SiteTraffic["name"] = "";
+  let atMs: model.SiteTraffic["atMs"] = 0;
+  let requests: model.SiteTraffic["requests"] = 0;
+  let errors: model.SiteTraffic["errors"] = 0;
+  let waitMs: model.SiteTraffic["waitMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 1);
+        atMs = r.double();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 1);
+        requests = r.double();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 1);
+        errors = r.double();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 1);
+        waitMs = r.double();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    atMs,
+    requests,
+    errors,
+    waitMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SiteTrafficCodec: Codec<model.SiteTraffic> = rt.codec("SiteTraffic", writeSiteTraffic, readSiteTraffic);
 
 export function writeTaskUsage(w: Writer, m: model.TaskUsage): Writer {
   if (m.taskId !== "") {
@@ -3472,6 +3563,10 @@ export function writeUsageTotals(w: Writer, m: model.UsageTotals): Writer {
     w.uint32(18);
     w.string(item);
   }
+  for (const item of m.traffic) {
+    w.uint32(26);
+    writeSiteTraffic(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3480,6 +3575,7 @@ export function readUsageTotals(r: Reader, end: number, depth: number): model.Us
   rt.checkDepth(depth);
   let totals: model.UsageTotals["totals"] = rt.NOTHING;
   let autoscaledServiceIds: model.UsageTotals["autoscaledServiceIds"] = rt.NOTHING;
+  let traffic: model.UsageTotals["traffic"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3495,6 +3591,11 @@ export function readUsageTotals(r: Reader, end: number, depth: number): model.Us
         (autoscaledServiceIds = rt.grown(autoscaledServiceIds)).push(r.string());
         break;
       }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (traffic = rt.grown(traffic)).push(readSiteTraffic(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3504,6 +3605,7 @@ export function readUsageTotals(r: Reader, end: number, depth: number): model.Us
   return {
     totals,
     autoscaledServiceIds,
+    traffic,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -2,10 +2,12 @@ import { messageOf } from "../../base/errors.ts";
 import {
   TaskState,
   makeUsageReport,
+  type SiteTraffic,
   type Task,
   type UsageTotal,
   type Disk,
 } from "../../model/generated/types.ts";
+import { MAX_TRAFFIC_ROWS } from "../../model/board/traffic.ts";
 import { timestampMs } from "../../model/time.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
@@ -36,8 +38,10 @@ export interface UsageDeps extends Pick<Context, "log">, ReadingDeps {
   readonly stateDirectory: string;
   readonly disks: () => Promise<readonly Disk[]>;
   readonly onReadings?: (readings: Readings) => void;
+  /** Returns the requests to the proxy since the last call. */
+  readonly readTraffic?: (running: readonly Task[]) => Promise<readonly SiteTraffic[]>;
   /** Receives the cluster's totals, which are empty on a worker. */
-  readonly onTotals: (totals: readonly UsageTotal[]) => void;
+  readonly onTotals: (totals: readonly UsageTotal[], traffic: readonly SiteTraffic[]) => void;
 }
 
 /** Reports this node's usage until `signal` aborts. A failure only leaves a gap in the samples. */
@@ -76,17 +80,14 @@ async function reportAllTasks(
       const [state] = await measureDisks([{ use: "state", path: deps.stateDirectory }]);
       const disk = state && { free: state.free, total: state.total };
       const disks = { items: await deps.disks() };
-      const { totals, autoscaledServiceIds } = await withDeadline(
-        clock,
-        TIMEOUT_MS,
-        signal,
-        (deadline) =>
-          channel.unary(UsageService.Report, makeUsageReport({ tasks, disk, disks }), {
-            signal: deadline,
-          }),
+      const traffic = (await deps.readTraffic?.(running))?.slice(-MAX_TRAFFIC_ROWS) ?? [];
+      const response = await withDeadline(clock, TIMEOUT_MS, signal, (deadline) =>
+        channel.unary(UsageService.Report, makeUsageReport({ tasks, disk, disks, traffic }), {
+          signal: deadline,
+        }),
       );
-      load.follow(autoscaledServiceIds);
-      deps.onTotals(totals);
+      load.follow(response.autoscaledServiceIds);
+      deps.onTotals(response.totals, response.traffic);
     } catch (error) {
       // Managers of Skein 1659a7a do not have this service.
       log.debug("usage was not reported", { reason: messageOf(error) });

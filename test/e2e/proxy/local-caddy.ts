@@ -8,6 +8,7 @@ import { reservePort } from "../../support/addresses.ts";
 import { run, until } from "../rig/shell.ts";
 import { send, type Target } from "./client.ts";
 import { canReload, reloadableConfig } from "../../../src/features/proxy/core/plan/caddy-reload.ts";
+import { countingConfig } from "../../../src/features/proxy/core/plan/caddy-counting.ts";
 
 const HOST = "shop.example.org";
 const ADDRESS = "127.0.0.1";
@@ -25,6 +26,8 @@ export class LocalCaddy {
   target: Target = { address: ADDRESS, host: HOST };
   plainTarget = this.target;
   log = "";
+  /** Set it before the start to count requests, as a node does. */
+  tallyPath: string | undefined;
   #process: ChildProcess | undefined;
 
   async start(program: string, directory: string, site: LocalSite = {}): Promise<void> {
@@ -47,6 +50,7 @@ export class LocalCaddy {
       thumbprint: undefined,
     }).replaceAll('[{"dial":"replicas:80"}]', JSON.stringify(upstreams));
     const own = { http: 1, https: 2 };
+    if (this.tallyPath !== undefined) config = countingConfig(config, this.tallyPath);
     if (canReload(await run([program, "version"]))) config = reloadableConfig(config, own);
     for (const fixed of [...Object.values(PORTS), ...Object.values(own)]) {
       const port = await reservePort();

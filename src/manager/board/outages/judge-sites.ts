@@ -29,8 +29,8 @@ const ROOT_FIRST: readonly OutageCause[] = [
 
 export interface SiteFacts {
   dependencies(tx: ReadTx, service: Service): readonly ReleaseDependency[];
-  /** Returns the proxy's latest counts for a host name. */
-  traffic?(host: string): Pick<TrafficSample, "requests" | "errors"> | undefined;
+  /** Returns the proxy's latest counts for a route. */
+  traffic?(name: string): Pick<TrafficSample, "requests" | "errors"> | undefined;
 }
 
 /** A route, or the first published port of a service without one. */
@@ -57,7 +57,7 @@ export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[]
       const found = [...needed, service, ...(proxy && host ? [proxy] : [])]
         .flatMap((each) => outagesOf(each))
         .sort((left, right) => ROOT_FIRST.indexOf(left.cause) - ROOT_FIRST.indexOf(right.cause));
-      const outages = found.length > 0 ? found : countedErrors(facts, service, host);
+      const outages = found.length > 0 ? found : countedErrors(facts, service, name);
       return { name, host, service, state: stateOf(service, outages), outages };
     });
   });
@@ -78,8 +78,8 @@ function namesOf(service: Service, hasProxy: boolean): readonly { name: string; 
     .map(({ port }) => ({ name: `${serviceName(service)}:${port.publishedPort}`, host: "" }));
 }
 
-function countedErrors(facts: SiteFacts, service: Service, host: string): readonly Outage[] {
-  const { requests = 0, errors = 0 } = facts.traffic?.(host) ?? {};
+function countedErrors(facts: SiteFacts, service: Service, name: string): readonly Outage[] {
+  const { requests = 0, errors = 0 } = facts.traffic?.(name) ?? {};
   if (errors < MIN_ERRORS || errors < requests * FAILING_SHARE) return [];
   const text = `${serviceName(service)} runs, but ${figure(errors)} of the last ${figure(requests)} requests failed`;
   return [{ cause: "errors", service, nodeId: "", text }];

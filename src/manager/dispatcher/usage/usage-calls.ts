@@ -17,6 +17,7 @@ import { TASKS_PER_TURN, forEachInTurns } from "../../../system/async/pacing.ts"
 import { autoscaledIds } from "../../../model/labels/autoscaling.ts";
 import { MAX_DISKS, disksOf, judgeDisks, withFullDisk } from "../../../model/disks/space.ts";
 import { shortened } from "../../../base/text.ts";
+import { TrafficRelay } from "./traffic-relay.ts";
 
 /** More than twice the longest interval between an agent's reports. */
 const MAX_AGE_MS = 150_000;
@@ -37,6 +38,7 @@ export function usageCalls({
   readonly clock: Clock;
 }): readonly Route[] {
   const latest = new Map<string, NodeUsage & { readonly atMs: number }>();
+  const relay = new TrafficRelay();
   const dropStale = (tx: ReadTx): void => {
     for (const [nodeId, { atMs }] of latest) {
       const isGone = isDownOrRemoved(tx.nodes.get(nodeId));
@@ -49,6 +51,7 @@ export function usageCalls({
       const usage = store.view((tx) => accept(tx, nodeId, report));
       latest.set(nodeId, { ...usage, atMs: clock.monotonicMs() });
       await markFullDisk(store, nodeId, disksOf(usage.report));
+      store.view((tx) => relay.add(tx, nodeId, report.traffic));
       const autoscaledServiceIds = store.view((tx) => autoscaledIds(tx.services.all()));
       if (context.caller?.role !== NodeRole.MANAGER)
         return makeUsageTotals({ autoscaledServiceIds });
@@ -62,7 +65,8 @@ export function usageCalls({
         context.signal,
       );
       context.signal.throwIfAborted();
-      return makeUsageTotals({ totals: [...sums.values()], autoscaledServiceIds });
+      const traffic = relay.take(nodeId);
+      return makeUsageTotals({ totals: [...sums.values()], autoscaledServiceIds, traffic });
     }),
     serve(UsageService.GetReport, async ({ nodeId }) => {
       store.view(dropStale);

@@ -1,6 +1,7 @@
 import type { UsageSample } from "../../../model/board/details.ts";
 import type { DiskUsage, UsageTotal, Disk } from "../../../model/generated/types.ts";
 import { disksOf } from "../../../model/disks/space.ts";
+import { TrafficHistory } from "./traffic-history.ts";
 
 const RETENTION_MS = 2 * 3_600_000;
 /** Bounds the memory if the clock jumps back or sessions restart often. */
@@ -16,6 +17,7 @@ interface Round {
 
 /** Recent usage of every service and node, at 20 bytes per sample. */
 export class UsageHistory {
+  readonly traffic = new TrafficHistory();
   #rounds: readonly Round[] = [];
   #nodes = new Map<string, UsageTotal>();
 

@@ -1,0 +1,98 @@
+// Caddy's own metrics per host keep a series for every Host header that arrives over HTTPS, so any
+// client could fill the proxy's memory. The proxy writes a sampled tally to its tmpfs instead: a log
+// with only the time, the route's name, the status and the duration.
+
+import { objectIn } from "../../../../base/json.ts";
+import { TRAFFIC_STEP_MS, addTraffic, stepEndMs } from "../../../../model/board/traffic.ts";
+import type { SiteTraffic } from "../../../../model/generated/types.ts";
+
+export const TALLY_PATH = "/tmp/skein-tally.log";
+export const MAX_TALLY_MIB = 2;
+/** In each window, Caddy writes the first requests, and then every nth. Errors have windows of their own. */
+const SAMPLING = { windowMs: 10_000, first: 500, thereafter: 50 };
+/** Keeps one download or stream from dominating the average. */
+const MAX_DURATION_MS = 10_000;
+const ACCESS_LOG = "http.log.access";
+const OMITTED = ["request", "resp_headers", "user_id", "bytes_read", "size"];
+
+interface RenderedRoute {
+  readonly match?: readonly { readonly host?: string[]; readonly path?: string[] }[];
+  readonly handle: object[];
+}
+
+interface Rendered {
+  readonly logging: { readonly logs: { default: object; tally?: object } };
+  readonly apps: { http: { servers: { https: { routes: RenderedRoute[]; logs?: object } } } };
+}
+
+/** Takes the output of `renderCaddyConfig`. The result needs Caddy 2.8. */
+export function countingConfig(config: string, filename: string): string {
+  const parsed = JSON.parse(config) as Rendered;
+  const { logs } = parsed.logging;
+  const { https } = parsed.apps.http.servers;
+  for (const { match: [{ host, path } = {}] = [], handle } of https.routes) {
+    if (host)
+      handle.unshift({
+        handler: "log_append",
+        key: "site",
+        value: host.join() + (path?.[0] ?? ""),
+      });
+  }
+  if (!https.logs) logs.default = { ...logs.default, exclude: [ACCESS_LOG] };
+  https.logs ??= {};
+  const { windowMs, ...counts } = SAMPLING;
+  logs.tally = {
+    include: [ACCESS_LOG],
+    sampling: { interval: windowMs * 1e6, ...counts },
+    writer: {
+      output: "file",
+      filename,
+      roll_size_mb: MAX_TALLY_MIB,
+      roll_keep: 1,
+      roll_gzip: false,
+    },
+    encoder: {
+      format: "filter",
+      wrap: { format: "json", message_key: "", name_key: "", level_key: "" },
+      fields: Object.fromEntries(OMITTED.map((name) => [name, { filter: "delete" }])),
+    },
+  };
+  return JSON.stringify(parsed);
+}
+
+/** Turns one proxy's lines into counts. It follows Caddy's sampling to find the weight of each line. */
+export class Tally {
+  readonly #sinceMs: number;
+  readonly #errors = { endMs: 0, lines: 0 };
+  readonly #others = { endMs: 0, lines: 0 };
+
+  /** Lines before `sinceMs` were counted by an earlier process. */
+  constructor(sinceMs: number) {
+    this.#sinceMs = sinceMs;
+  }
+
+  count(lines: readonly string[]): readonly SiteTraffic[] {
+    const sums = new Map<string, SiteTraffic>();
+    for (const line of lines) {
+      const part = this.#read(line);
+      const key = `${part?.atMs} ${part?.name}`;
+      if (part) sums.set(key, addTraffic(part, sums.get(key)));
+    }
+    return [...sums.values()];
+  }
+
+  #read(line: string): SiteTraffic | undefined {
+    const { ts, status, duration, site: name } = objectIn(line) ?? {};
+    if (typeof ts !== "number" || typeof status !== "number" || typeof duration !== "number")
+      return undefined;
+    const [timeMs, isError] = [ts * 1000, status >= 500];
+    const window = isError ? this.#errors : this.#others;
+    if (timeMs >= window.endMs) [window.endMs, window.lines] = [timeMs + SAMPLING.windowMs, 0];
+    const requests = ++window.lines > SAMPLING.first ? SAMPLING.thereafter : 1;
+    if (typeof name !== "string" || timeMs < this.#sinceMs) return undefined;
+    // The duration of a WebSocket is that of the visit.
+    const durationMs = status === 101 ? 0 : Math.min(duration * 1000, MAX_DURATION_MS);
+    const atMs = stepEndMs(timeMs, TRAFFIC_STEP_MS);
+    return { name, atMs, requests, errors: isError ? requests : 0, waitMs: requests * durationMs };
+  }
+}
