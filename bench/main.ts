@@ -31,6 +31,8 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   proxy: async (...args) => (await import("./proxy.ts")).benchProxy(...args),
   "proxy-changes": async (...args) =>
     (await import("./proxy-changes.ts")).benchProxyChanges(...args),
+  "proxy-counting": async (...args) =>
+    (await import("./proxy-counting.ts")).benchProxyCounting(...args),
   pull: async (...args) => (await import("./pull.ts")).benchPull(...args),
   raft: benchRaft,
   "raft-soak": benchRaftSoak,

@@ -2,12 +2,13 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TallyFile } from "../src/features/proxy/node/tally-file.ts";
+import { processCounters } from "../src/worker/usage/counters.ts";
 import { caddyProgram } from "../test/e2e/proxy/caddy-image.ts";
 import { LocalCaddy } from "../test/e2e/proxy/local-caddy.ts";
 import { installPackages, onPath } from "../test/e2e/rig/prerequisites.ts";
 import { run } from "../test/e2e/rig/shell.ts";
 import { PROTOCOLS } from "./proxy.ts";
-import { median } from "./swarm/statistics.ts";
+import { exactMedian } from "./swarm/statistics.ts";
 
 const REQUESTS = 8000;
 
@@ -41,10 +42,12 @@ export async function benchProxyCounting(
       if (round > 0) ratios.push(rates.get(counting)! / rates.get(plain)!);
       print(`${protocol}, round ${round}: ${rates.get(counting)}/s, without ${rates.get(plain)}/s`);
     }
-    results[protocol] = Number(median(ratios).toFixed(2));
+    results[protocol] = Number(exactMedian(ratios).toFixed(2));
   }
   await file.close();
-  return { ratios: results, sent: 2 * (rounds + 1) * REQUESTS, counted };
+  const cpuMsOf = async ({ pid }: LocalCaddy) => (await processCounters(pid))?.cpuMs;
+  const cpuMs = { counting: await cpuMsOf(counting), without: await cpuMsOf(plain) };
+  return { ratios: results, cpuMs, sent: 2 * (rounds + 1) * REQUESTS, counted };
 }
 
 async function load(

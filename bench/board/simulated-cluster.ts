@@ -48,6 +48,7 @@ const CONTEXT = { clock: realClock, entropy: realEntropy, log: SILENT_LOG };
 /** The real store, loops, scheduler and board over TLS, with simulated nodes and no Raft. */
 export class SimulatedCluster implements Disposable {
   readonly store = testStore(CONTEXT).store;
+  readonly usage = new UsageHistory();
   taskChanges = 0;
   /** Set by `start`. */
   source: BoardSource | undefined;
@@ -113,6 +114,12 @@ export class SimulatedCluster implements Disposable {
     });
   }
 
+  loseQuorum(): void {
+    this.#members = this.#members.map(({ nodeId }) =>
+      member(nodeId, { reachable: nodeId === "m1" }),
+    );
+  }
+
   /** Stops tasks at this rate. The page sees each one stop and go, and its replacement start and run. */
   churn(perSecond: number): void {
     let queue: Task[] = [];
@@ -166,7 +173,7 @@ export class SimulatedCluster implements Disposable {
     });
     const manager = {
       store: this.store,
-      usage: new UsageHistory(),
+      usage: this.usage,
       status: () => ({ leading: true, members: this.#members }),
       control: () => channel,
     };

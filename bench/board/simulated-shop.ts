@@ -45,17 +45,7 @@ const BACKUP_AGE_MS = 7.5 * 3_600_000;
 export function startShop(cluster: SimulatedCluster): Promise<string> {
   const taskCount = Object.values(REPLICAS).reduce((sum, count) => sum + count);
   return cluster.startWith(["m1", "m2", "m3", "w1"].map(hostOf), taskCount, (tx) => {
-    const stored = tx.clusters.all()[0]!;
-    const labels = {
-      name: "production",
-      "skein.volumes": "home",
-      "skein.cleanup": "on",
-      "skein.rebalance": "auto",
-    };
-    tx.update("cluster", {
-      ...stored,
-      spec: { ...stored.spec, annotations: makeAnnotations({ labels }) },
-    });
+    configure(tx);
     const spec = makeNetworkSpec({ annotations: makeAnnotations({ name: "shop_default" }) });
     tx.create("network", makeNetwork({ id: "back", spec }));
     for (const [key, replicas] of Object.entries(REPLICAS))
@@ -64,7 +54,22 @@ export function startShop(cluster: SimulatedCluster): Promise<string> {
   });
 }
 
-function hostOf(id: string, index: number): Node {
+export function configure(tx: WriteTx, more: Readonly<Record<string, string>> = {}): void {
+  const stored = tx.clusters.all()[0]!;
+  const labels = {
+    name: "production",
+    "skein.volumes": "home",
+    "skein.cleanup": "on",
+    "skein.rebalance": "auto",
+    ...more,
+  };
+  tx.update("cluster", {
+    ...stored,
+    spec: { ...stored.spec, annotations: makeAnnotations({ labels }) },
+  });
+}
+
+export function hostOf(id: string, index: number): Node {
   const built = node(id, { labels: id === "m3" ? { db: "true" } : {} });
   return {
     ...built,

@@ -12,13 +12,13 @@ import { Header, OutageBanner, type Outage } from "./parts/header.tsx";
 import { ShellDialog } from "./parts/shell-dialog.tsx";
 
 const KEY_ROUTES = new Map([
-  ...LENSES.map((name, at) => [String(at + 1), `#/${name}`] as const),
-  ["Escape", "#/nodes"],
+  ...LENSES.map((name, at) => [String(at), `#/${name}`] as const),
+  ["Escape", "#/"],
 ]);
 
 export function App({ state, outage }: { state: BoardState; outage: Outage | undefined }): VNode {
   const hash = useBrowserValue(window, "hashchange", () => location.hash);
-  const [, view = "nodes", id = ""] = hash.split("/");
+  const [, view = "", id = ""] = hash.split("/");
   const [preview, setPreview] = useState<BoardPlan>();
   const [highlightKey, setHighlight] = useState<string>();
   const [shellTask, openShell] = useState<BoardTask>();
@@ -70,7 +70,7 @@ function View({ scene, view, id }: ViewProps & { view: string; id: string }): VN
     <main>
       <section class="words">
         <h1>This {view === "nodes" ? "node" : "service"} no longer exists</h1>
-        <a href="#/nodes">Back to the cluster</a>
+        <a href="#/">Back to the cluster</a>
       </section>
     </main>
   );

@@ -1,10 +1,11 @@
 /**
- * `npm run board:pictures [-- FOLDER]`: writes docs/operate/board.png from a project on simulated hosts.
+ * `npm run board:pictures [-- FOLDER]`: writes docs/operate/board.png from a scripted failover on simulated hosts.
  * With a folder, also saves every view there in two widths, also of five real daemons and of large clusters.
  */
 import { existsSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { SimulatedCluster } from "../../bench/board/simulated-cluster.ts";
+import { visitFailover } from "../../test/e2e/board/failover-views.ts";
 import { visitShop } from "../../test/e2e/board/shop-views.ts";
 import { installPackages } from "../../test/e2e/rig/prerequisites.ts";
 import { DESKTOP, PHONE, find, launchBrowser, runTunnel } from "../../test/e2e/skein/browser.ts";
@@ -63,9 +64,10 @@ if (!existsSync("/usr/share/doc/fonts-inter"))
 await using browser = await launchBrowser();
 const page = await browser.newPage({ viewport: DESKTOP, ignoreHTTPSErrors: true });
 page.setDefaultTimeout(180_000);
-await visitShop(page, async (name) => {
+if (folder !== undefined) await visitShop(page, (name) => save(page, name));
+await visitFailover(page, async (name) => {
   if (folder !== undefined) await save(page, name);
-  if (name === "incident") await page.screenshot({ path: "docs/operate/board.png" });
+  if (name === "after") await page.screenshot({ path: "docs/operate/board.png" });
 });
 if (folder !== undefined) await realCluster(page);
 for (const [nodes, tasks] of folder === undefined

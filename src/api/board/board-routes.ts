@@ -20,6 +20,8 @@ import {
   type BoardAction,
 } from "../../model/board/messages.ts";
 import { RISK_REPORT } from "../../model/board/risks.ts";
+import { TIMELINE } from "../../model/board/timeline.ts";
+import { PERIOD_NAMES, TRAFFIC } from "../../model/board/traffic.ts";
 import { badRequest } from "../api-error.ts";
 import {
   OK,
@@ -123,6 +125,27 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     summary: "List routes, published ports and entry addresses",
     answers: success("Sites", SITE_LIST),
     handle: async (_, { source }) => json(await source().sites()),
+  },
+  {
+    method: "GET",
+    path: "/board/api/traffic/{period}/{site}",
+    access: "read service",
+    summary: "Count a route's requests in the last hour, day or week",
+    answers: success("Traffic", TRAFFIC),
+    handle: async (request: ApiRequest, { source }: RouteDeps): Promise<ApiResponse> => {
+      const period =
+        PERIOD_NAMES.find((each) => each === param(request, "period")) ??
+        badRequest(`period must be one of ${PERIOD_NAMES.join(", ")}`);
+      return json(await source().traffic(param(request, "site"), period));
+    },
+  },
+  {
+    method: "GET",
+    path: "/board/api/timeline",
+    access: "read board",
+    summary: "List the last 300 incidents and releases",
+    answers: success("Timeline", TIMELINE),
+    handle: async (_, { source }) => json(source().timeline()),
   },
   {
     method: "GET",

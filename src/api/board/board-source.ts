@@ -7,6 +7,8 @@ import type {
 } from "../../model/board/details.ts";
 import type { BoardAction, Overview } from "../../model/board/messages.ts";
 import type { RiskReport } from "../../model/board/risks.ts";
+import type { TimelineEntry } from "../../model/board/timeline.ts";
+import type { BoardTraffic, Period } from "../../model/board/traffic.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
@@ -22,6 +24,8 @@ export interface BoardSource {
   node(id: string, signal: AbortSignal): Promise<NodeDetails>;
   volumes(signal: AbortSignal): Promise<BoardVolumes>;
   sites(): Promise<BoardSites>;
+  traffic(site: string, period: Period): Promise<BoardTraffic>;
+  timeline(): readonly TimelineEntry[];
   risks(signal: AbortSignal): Promise<RiskReport>;
   plan(action: BoardAction, signal: AbortSignal): Promise<BoardPlan>;
   /** Returns the equivalent command, for the audit log. */

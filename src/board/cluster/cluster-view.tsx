@@ -4,6 +4,9 @@ import { compareNodes, type BoardState } from "../../model/board/state.ts";
 import { ageText, capitalized } from "../../model/board/text.ts";
 import { useBrowserValue } from "../data/hooks.ts";
 import type { ViewProps } from "../data/scene.ts";
+import { Overview } from "../overview/overview.tsx";
+import { TimelineList, useTimeline } from "../overview/timeline.tsx";
+import { Headline } from "../parts/headline.tsx";
 import { Command, Problems } from "../parts/problems.tsx";
 import { Legend, PreviewStrip, WaitingStrip } from "../parts/strips.tsx";
 import { pictureArea } from "./layout.ts";
@@ -15,28 +18,43 @@ import { SiteList } from "./site-list.tsx";
 import { VolumeList } from "./volume-list.tsx";
 import { ProjectList } from "./project-list.tsx";
 
+/** A cluster with more nodes opens with the view of its nodes. */
+const MAX_OVERVIEW_NODES = 12;
 const RECENT_CHANGES = 4;
-/** In the order of their keys. */
-export const LENSES = ["nodes", "services", "room", "projects", "data", "sites", "risks"];
+/** In the order of their keys, from 0. */
+export const LENSES = [
+  "overview",
+  "nodes",
+  "services",
+  "room",
+  "projects",
+  "data",
+  "sites",
+  "risks",
+];
 const TASK_LENSES = ["nodes", "services", "projects"];
 
 export function ClusterView({ scene, view }: ViewProps & { view: string }): VNode {
-  const lens = LENSES.includes(view) ? view : "nodes";
+  const first = scene.state.nodes.size > MAX_OVERVIEW_NODES ? "nodes" : "overview";
+  const lens = LENSES.includes(view) ? view : first;
   const { value: report, error } = useRisks(scene);
   const { state } = scene;
-  const { headline, detail, problems } = state.summary;
+  const timeline = useTimeline(state.nowMs);
+  const hasReleases = timeline.entries.some(({ kind }) => kind === "release");
   const area = useBrowserValue(window, "resize", pictureArea);
   const nodes = useMemo(() => [...state.nodes.values()].sort(compareNodes), [state.nodes]);
   const waitingSize = state.byNode.get("")?.find(({ memory }) => memory > 0)?.memory;
   const [size, setSize] = useState(waitingSize ?? 2 ** 30);
   return (
-    <main>
+    <main class={lens === "overview" ? lens : ""}>
+      {lens === "overview" && <Headline scene={scene} />}
       <section class="words" aria-label="Summary" tabIndex={0}>
-        <h1 aria-live="polite">{headline}</h1>
-        <p class="lead">{detail}</p>
-        <Problems scene={scene} problems={problems} />
+        {lens !== "overview" && <Headline scene={scene} />}
+        <Problems scene={scene} problems={state.summary.problems} />
+        {timeline.entries.length > 0 && <TimelineList {...timeline} />}
         {report && lens !== "risks" && <RiskTitles report={report} />}
-        {state.services.size > 0 ? <RecentChanges state={state} /> : scene.isLive && <FirstSteps />}
+        {state.services.size > 0 && !hasReleases && <RecentChanges state={state} />}
+        {state.services.size === 0 && scene.isLive && <FirstSteps />}
       </section>
       <section class="picture" aria-label="Cluster">
         <div class="bar">
@@ -53,11 +71,14 @@ export function ClusterView({ scene, view }: ViewProps & { view: string }): VNod
         {TASK_LENSES.includes(lens) && <WaitingStrip scene={scene} />}
         <PreviewStrip scene={scene} />
         {lens === "room" && <Room scene={scene} nodes={nodes} area={area} size={size} />}
+        {lens === "overview" && (
+          <Overview scene={scene} nodes={nodes} area={area} timeline={timeline} />
+        )}
         {lens === "services" && <ServiceList scene={scene} />}
         {lens === "projects" && <ProjectList scene={scene} />}
         {lens === "nodes" && <NodeGrid scene={scene} nodes={nodes} area={area} />}
         {lens === "data" && <VolumeList scene={scene} />}
-        {lens === "sites" && <SiteList />}
+        {lens === "sites" && <SiteList scene={scene} />}
         {lens === "risks" && error !== undefined && <p class="warning">{error}</p>}
         {lens === "risks" && report && <RiskList scene={scene} report={report} />}
       </section>
@@ -85,7 +106,8 @@ function RecentChanges({ state }: { state: BoardState }): VNode {
       <h2 class="caption">Recent changes</h2>
       {services.slice(0, RECENT_CHANGES).map(({ id, name, image, changedMs }) => (
         <a class="change" href={`#/services/${id}`}>
-          <span>{ageText(state.nowMs - changedMs)} ago</span> <b>{name}</b> {image}
+          <span>{ageText(state.nowMs - changedMs)} ago</span> <b>{name}</b>{" "}
+          {image.split("/").at(-1)}
         </a>
       ))}
     </>

@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
 import type { BoardNode } from "../../model/board/messages.ts";
+import { nodeStateOf } from "../../model/board/state.ts";
 import { bytesText, compareNames, counted } from "../../model/board/text.ts";
 import { NO_TASKS, percent, type ViewProps } from "../data/scene.ts";
 import { chooseLayout, type Area, type Layout } from "./layout.ts";
@@ -73,19 +74,20 @@ function NodeColumn({
   const tasks = state.byNode.get(node.id) ?? NO_TASKS;
   const isLeader = state.summary.managers.some((each) => each.isLeader && each.nodeId === node.id);
   const role = isLeader ? "leads" : node.isManager ? "manager" : "";
+  const shown = nodeStateOf(state.summary, node);
   const emphasis = emphasisOf(scene, tasks);
   const isDense = density === "squares";
   // In a large cluster, only the nodes that changed are rendered again.
   const draw = (): VNode => (
     <li
-      class={`node ${node.state}${tasks.some((task) => emphasis.healthOf(task) === "failed") ? " troubled" : ""}`}
+      class={`node ${shown}${tasks.some((task) => emphasis.healthOf(task) === "failed") ? " troubled" : ""}`}
     >
       <a
         class="node-name"
         href={`#/nodes/${node.id}`}
-        title={`${node.name}: ${node.state}, ${bytesText(node.reservedMemory)} of ${bytesText(node.memory)} reserved`}
+        title={`${node.name}: ${shown}, ${bytesText(node.reservedMemory)} of ${bytesText(node.memory)} reserved`}
       >
-        <b>{node.name}</b> <small>{node.state === "ready" ? role : node.state}</small>
+        <b>{node.name}</b> <small>{shown === "ready" ? role : shown}</small>
       </a>
       {!isDense && (
         <div class="meter">
@@ -102,7 +104,7 @@ function NodeColumn({
   return (
     <Memo
       draw={draw}
-      inputs={[node, tasks, role, density, highlight?.key, emphasis.key, isDense || state]}
+      inputs={[node, tasks, role, shown, density, highlight?.key, emphasis.key, isDense || state]}
     />
   );
 }

@@ -1,29 +1,36 @@
 import type { VNode } from "preact";
 import type { BoardSites } from "../../model/board/details.ts";
 import { usePolled } from "../data/hooks.ts";
+import type { ViewProps } from "../data/scene.ts";
 import { Table } from "./table.tsx";
 
 const POLL_MS = 3000;
 
-export function SiteList(): VNode {
+export function SiteList({ scene }: ViewProps): VNode {
   const { value: sites, error } = usePolled<BoardSites>("sites", POLL_MS);
   return (
     <div class="sites">
       {error !== undefined && <p class="warning">{error}</p>}
-      {sites && <Routes {...sites} />}
+      {sites && <Routes {...sites} scene={scene} />}
       {sites && sites.ports.length > 0 && <Ports {...sites} />}
       {sites && <Entry {...sites} />}
     </div>
   );
 }
 
-function Routes({ proxy, routes }: BoardSites): VNode {
+function Routes({ proxy, routes, scene }: BoardSites & ViewProps): VNode {
+  const faultOf = (url: string): string | undefined => {
+    const site = scene.state.summary.sites?.find(({ name }) => url.endsWith(`//${name}`));
+    return site && site.state !== "working"
+      ? `${site.state}${site.detail && `: ${site.detail}`}`
+      : undefined;
+  };
   const rows = routes.map(({ url, serviceId, target, state, isWorking, certificate }) => ({
     key: `${serviceId}/${url}`,
     cells: [
       url,
       <a href={`#/services/${serviceId}`}>{target}</a>,
-      <span class={isWorking ? "" : "error"}>{state}</span>,
+      <span class={isWorking && !faultOf(url) ? "" : "error"}>{faultOf(url) ?? state}</span>,
       certificate,
     ],
   }));

@@ -21,7 +21,7 @@ interface GroupProps {
   readonly emphasis: Emphasis;
 }
 
-/** Keeps a task in a restart loop red between crashes, and dims tasks outside the highlighted problem. */
+/** Keeps a task in a restart loop amber between crashes, and dims tasks outside the highlighted problem. */
 export function emphasisOf({ state, highlight }: Scene, tasks: readonly BoardTask[]): Emphasis {
   const looping = tasks.filter(
     ({ id, health, failures }) =>
@@ -34,7 +34,7 @@ export function emphasisOf({ state, highlight }: Scene, tasks: readonly BoardTas
 
 /** A function of its own, so that the closures do not retain the state. */
 function emphasize(looping: readonly BoardTask[], highlight: Scene["highlight"]): Emphasis {
-  const healthOf = (task: BoardTask): Health => (looping.includes(task) ? "failed" : task.health);
+  const healthOf = (task: BoardTask): Health => (looping.includes(task) ? "waiting" : task.health);
   const isDim = ({ serviceId, nodeId }: BoardTask): boolean =>
     highlight !== undefined &&
     !affects(highlight, serviceId) &&
@@ -89,8 +89,12 @@ export function Tiles({
   }
   const noteOf = (task: BoardTask, count: number): string => {
     const health = emphasis.healthOf(task);
+    const outage = state.summary.outages?.find(({ serviceId }) => serviceId === task.serviceId);
+    if (health === "lost" && outage?.target && !task.movedTo) return `moves to ${outage.target}`;
     if (task.movedTo !== undefined)
       return task.movedTo === "" ? "waits" : `→ ${nodeName(state, task.movedTo)}`;
+    if (!isJoined && health !== task.health) return "restarted";
+    if (!isJoined && health === "lost") return "down";
     if (!isJoined) return health === "running" ? ageText(state.nowMs - task.sinceMs) : health;
     if (count > 1) return `×${count}`;
     return health === "running" || task.slot === 0 ? "" : `.${task.slot}`;

@@ -77,6 +77,7 @@ async function pollTitle(): Promise<void> {
 }
 
 function setTitle(summary: Summary | undefined): void {
-  const count = summary?.problems.length ?? "stale";
+  const failing = summary?.sites?.filter(({ state }) => state === "failing").length ?? 0;
+  const count = summary ? summary.problems.length || failing : "stale";
   document.title = `${count === 0 ? "" : `(${count}) `}${summary?.cluster ?? "Skein"}`;
 }

@@ -32,6 +32,14 @@ export function clockText(ms: number): string {
   return new Date(ms).toTimeString().slice(0, 8);
 }
 
+/** Formats local time as `03:10`, or as `Mar 05 03:10` on another day than that of `nowMs`. */
+export function timeText(ms: number, nowMs: number): string {
+  const day = new Date(ms).toDateString();
+  return (
+    (day === new Date(nowMs).toDateString() ? "" : day.slice(4, 11)) + clockText(ms).slice(0, 5)
+  );
+}
+
 /** Formats a CSS percentage between 0 and 100. */
 export function percent(part: number, whole: number): string {
   return `${(whole > 0 ? 100 * Math.min(1, Math.max(0, part / whole)) : 0).toFixed(2)}%`;

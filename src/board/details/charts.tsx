@@ -1,13 +1,14 @@
 import type { VNode } from "preact";
 import type { UsageSample } from "../../model/board/details.ts";
-import { clockText, percent } from "../data/scene.ts";
+import { PERIODS, type Period } from "../../model/board/traffic.ts";
+import { clockText, timeText, percent } from "../data/scene.ts";
 
 const MIN_WINDOW_MS = 60_000;
-const MAX_WINDOW_MS = 2 * 3_600_000;
 /** Keeps the noise of an idle task from filling its CPU chart. */
 const MIN_SCALE = 0.01;
-/** Samples that are further apart are not joined, and an older one is not shown as current. */
-const GAP_MS = 150_000;
+/** Samples that are further apart are not joined. The older ones are means of five minutes. */
+const GAP_MS = 450_000;
+const CURRENT_MS = 150_000;
 
 /** Time range shared by the lanes and charts of one view. */
 export interface TimeAxis {
@@ -15,17 +16,17 @@ export interface TimeAxis {
   readonly lengthMs: number;
 }
 
-/** Returns the shortest window that contains all of `timesMs`, up to two hours. */
-export function axisOf(nowMs: number, timesMs: readonly number[]): TimeAxis {
+/** Returns the shortest window that contains all of `timesMs`, up to the period. */
+export function axisOf(nowMs: number, timesMs: readonly number[], period: Period): TimeAxis {
   const ageMs = nowMs - Math.min(nowMs, ...timesMs);
-  const lengthMs = Math.min(Math.max(ageMs, MIN_WINDOW_MS), MAX_WINDOW_MS);
+  const lengthMs = Math.min(Math.max(ageMs, MIN_WINDOW_MS), PERIODS[period].lengthMs);
   return { fromMs: nowMs - lengthMs, lengthMs };
 }
 
 export function AxisLabels({ axis: { fromMs, lengthMs } }: { axis: TimeAxis }): VNode {
-  const labels = [0, 1, 2, 3].map((at) =>
-    clockText(fromMs + (at * lengthMs) / 4).slice(0, lengthMs > 600_000 ? 5 : 8),
-  );
+  const labels = [0, 1, 2, 3]
+    .map((at) => fromMs + (at * lengthMs) / 4)
+    .map((ms) => (lengthMs > 600_000 ? timeText(ms, fromMs + lengthMs) : clockText(ms)));
   return (
     <p class="axis">
       {[...labels, "now"].map((label) => (
@@ -58,17 +59,17 @@ export function Chart({
   limit,
   limitName,
 }: ChartProps): VNode {
-  const highest = Math.max(MIN_SCALE, ...samples.map(peak ?? value));
+  const shown = samples.filter(({ atMs }) => atMs >= axis.fromMs);
+  const highest = Math.max(MIN_SCALE, ...shown.map(peak ?? value));
   const top = Math.max(limit, highest);
   const pathOf = (read: ChartProps["value"]): string =>
-    samples
-      .filter(({ atMs }) => atMs >= axis.fromMs)
-      .map((sample, at, shown) => {
+    shown
+      .map((sample, at) => {
         const isJoined = sample.atMs - (shown[at - 1]?.atMs ?? 0) < GAP_MS;
         return `${isJoined ? "L" : "M"}${(100 * (sample.atMs - axis.fromMs)) / axis.lengthMs} ${100 - (100 * read(sample)) / top}h0.01`;
       })
       .join("");
-  const last = samples.findLast(({ atMs }) => axis.fromMs + axis.lengthMs - atMs < GAP_MS);
+  const last = samples.findLast(({ atMs }) => axis.fromMs + axis.lengthMs - atMs < CURRENT_MS);
   return (
     <div class="track chart">
       <p>

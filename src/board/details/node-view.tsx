@@ -1,4 +1,5 @@
 import type { VNode } from "preact";
+import { useState } from "preact/hooks";
 import type { BoardPlan, NodeDetails } from "../../model/board/details.ts";
 import type { BoardNode, Problem } from "../../model/board/messages.ts";
 import type { BoardState } from "../../model/board/state.ts";
@@ -8,6 +9,8 @@ import { usePolled } from "../data/hooks.ts";
 import type { ViewProps } from "../data/scene.ts";
 import { Problems } from "../parts/problems.tsx";
 import { PreviewStrip } from "../parts/strips.tsx";
+import type { Period } from "../../model/board/traffic.ts";
+import { PeriodPicker } from "../parts/period-picker.tsx";
 import { AxisLabels, Chart, axisOf } from "./charts.tsx";
 import { Facts } from "./facts.tsx";
 import { NodeTasks } from "./node-tasks.tsx";
@@ -33,11 +36,6 @@ export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNod
       problem.key === `down/${id}` ? { ...problem, title: "It sends no heartbeats" } : problem,
     );
   if (plan && node.state !== "down" && node.state !== "drained") problems.push(drainItem(id, plan));
-  const axis = axisOf(
-    state.nowMs,
-    details.usage.map(({ atMs }) => atMs),
-  );
-  const shared = { axis, samples: details.usage, limitName: "installed" };
   const isReady = node.state === "ready";
   return (
     <main>
@@ -56,21 +54,7 @@ export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNod
         </div>
         <PreviewStrip scene={scene} />
         <NodeTasks scene={scene} node={node} details={details} plan={plan} />
-        <Chart
-          {...shared}
-          name="Memory"
-          format={bytesText}
-          limit={node.memory}
-          value={({ memory }) => memory}
-        />
-        <Chart
-          {...shared}
-          name="CPU"
-          format={cpusText}
-          limit={node.cpus}
-          value={({ cpus }) => cpus}
-        />
-        <AxisLabels axis={axis} />
+        <Usage nowMs={state.nowMs} node={node} samples={details.usage} />
       </section>
     </main>
   );
@@ -105,4 +89,42 @@ function drainItem(id: string, { moves, effect, command }: BoardPlan): Problem {
     command,
     action: { kind: "drain", id },
   };
+}
+
+function Usage({
+  nowMs,
+  node,
+  samples,
+}: {
+  nowMs: number;
+  node: BoardNode;
+  samples: NodeDetails["usage"];
+}): VNode {
+  const [period, setPeriod] = useState<Period>("hour");
+  const axis = axisOf(
+    nowMs,
+    samples.map(({ atMs }) => atMs),
+    period,
+  );
+  const shared = { axis, samples, limitName: "installed" };
+  return (
+    <>
+      <PeriodPicker period={period} setPeriod={setPeriod} />{" "}
+      <Chart
+        {...shared}
+        name="Memory"
+        format={bytesText}
+        limit={node.memory}
+        value={({ memory }) => memory}
+      />
+      <Chart
+        {...shared}
+        name="CPU"
+        format={cpusText}
+        limit={node.cpus}
+        value={({ cpus }) => cpus}
+      />
+      <AxisLabels axis={axis} />
+    </>
+  );
 }

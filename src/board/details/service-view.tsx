@@ -9,6 +9,9 @@ import { NO_TASKS, type ViewProps } from "../data/scene.ts";
 import { ActionButton } from "../parts/action-button.tsx";
 import { Problems } from "../parts/problems.tsx";
 import { Legend, PreviewStrip } from "../parts/strips.tsx";
+import type { Period } from "../../model/board/traffic.ts";
+import { PeriodPicker } from "../parts/period-picker.tsx";
+import { SiteCards } from "../overview/site-cards.tsx";
 import { AxisLabels, Chart, axisOf } from "./charts.tsx";
 import { Facts } from "./facts.tsx";
 import { LaneRow } from "./lanes.tsx";
@@ -110,9 +113,14 @@ function Actions({
 function Timeline({ scene, service, details }: ServiceProps & { details: ServiceDetails }): VNode {
   const { state } = scene;
   const { lanes, usage, omittedLanes } = details;
+  const [period, setPeriod] = useState<Period>("hour");
+  const sites = state.summary.sites?.filter(
+    (each) => each.isRoute && each.serviceIds[0] === service.id,
+  );
   const axis = axisOf(
     state.nowMs,
     [usage[0]?.atMs, ...lanes.map(({ spans }) => spans[0]?.fromMs)].flatMap((ms) => ms ?? []),
+    period,
   );
   const shared = { axis, samples: usage, limitName: "reserved" };
   const labels = new Map(
@@ -130,7 +138,9 @@ function Timeline({ scene, service, details }: ServiceProps & { details: Service
       <div class="bar">
         <h2>Its tasks over time</h2>
         <Legend tasks={state.byService.get(service.id) ?? NO_TASKS} />
+        <PeriodPicker period={period} setPeriod={setPeriod} />
       </div>
+      <SiteCards sites={sites ?? []} period={period} />
       <PreviewStrip scene={scene} />
       <ul class="lanes" tabIndex={0} aria-label="Replicas over time">
         {lanes.map((lane) => (

@@ -24,7 +24,7 @@ export function Header({
   return (
     <div class="top">
       <nav aria-label="Path" class="path">
-        <a href="#/nodes">{cluster}</a>
+        <a href="#/">{cluster}</a>
         {subject !== undefined && <span>{subject}</span>}
       </nav>
       <Find state={state} />

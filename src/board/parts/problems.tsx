@@ -16,20 +16,7 @@ export function Problems({ scene, problems }: ViewProps & { problems: readonly P
 }
 
 function Item({ scene, problem }: ViewProps & { problem: Problem }): VNode {
-  const {
-    key,
-    tone,
-    title,
-    detail,
-    output = [],
-    advice,
-    command,
-    action,
-    consequences,
-    procedures,
-    serviceId,
-    nodeIds: [nodeId] = [],
-  } = problem;
+  const { key, tone, title, detail, output = [], serviceId, nodeIds: [nodeId] = [] } = problem;
   const href = serviceId ? `#/services/${serviceId}` : nodeId && `#/nodes/${nodeId}`;
   const enter = (): void => scene.setHighlight(href && key);
   const leave = (): void => scene.setHighlight(undefined);
@@ -49,11 +36,29 @@ function Item({ scene, problem }: ViewProps & { problem: Problem }): VNode {
         {output.length > 0 && " Its last output:"}
       </p>
       {output.length > 0 && <pre>{output.join("\n")}</pre>}
+      {problem.canWait ? (
+        <details>
+          <summary>Details, and steps for later</summary>
+          <Remedy scene={scene} problem={problem} />
+        </details>
+      ) : (
+        <Remedy scene={scene} problem={problem} />
+      )}
+    </article>
+  );
+}
+
+function Remedy({ scene, problem }: ViewProps & { problem: Problem }): VNode {
+  const { advice, command, action, consequences, procedures } = problem;
+  // Without a leader, the manager sends only the steps that restore one.
+  const showsSteps = scene.isLive || !scene.state.summary.managers.some(({ isLeader }) => isLeader);
+  return (
+    <>
       {consequences && <Consequences items={consequences} />}
-      {scene.isLive && procedures?.map((each) => <Steps key={each.condition} {...each} />)}
+      {showsSteps && procedures?.map((each) => <Steps key={each.condition} {...each} />)}
       {scene.isLive && !procedures && <Advice text={advice} command={command} />}
       {action && <ActionButton scene={scene} action={action} label="Run" />}
-    </article>
+    </>
   );
 }
 

@@ -27,7 +27,7 @@ export function Legend({ tasks }: { tasks: Iterable<BoardTask> }): VNode {
       {healthCounts(tasks).map(([health, count]) => (
         <span key={health}>
           <i class={`square ${health}`} />
-          {figure(count)} {health === "lost" ? "lost with their node" : health}
+          {figure(count)} {health === "lost" ? "down with their node" : health}
         </span>
       ))}
     </p>

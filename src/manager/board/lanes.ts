@@ -3,6 +3,7 @@ import { capitalized, counted, figure } from "../../model/board/text.ts";
 import {
   UpdateStatus_UpdateState,
   TaskState,
+  type Incident,
   type Service,
   type Task,
 } from "../../model/generated/types.ts";
@@ -47,6 +48,29 @@ export function lanesOf(
   const progress = `${capitalized(service.updateStatus.message)}. The current spec runs in ${figure(done)} of ${counted(current.length, "task")}.`;
   const pulls = explainPulls(tx, service, tx.tasks.ofService(service.id), nowMs);
   return { rollout: [progress, ...pulls].join(" "), lanes, omittedLanes };
+}
+
+/** Ends each span at the outage that ended its task. A dead host reports that end only after its return. */
+export function withOutages<T extends Pick<ServiceDetails, "lanes">>(
+  details: T,
+  serviceId: string,
+  incidents: readonly Incident[],
+): T {
+  const outages = incidents
+    .flatMap((each) => each.outages)
+    .filter((each) => each.serviceId === serviceId);
+  const clip = (span: Span, next: Span | undefined): Span => {
+    const replacedMs = next?.fromMs ?? Infinity;
+    const outage = outages.find(
+      ({ startMs, endMs }) => span.fromMs < startMs && startMs <= replacedMs && replacedMs <= endMs,
+    );
+    return outage ? { ...span, toMs: Math.min(span.toMs ?? Infinity, outage.startMs) } : span;
+  };
+  const lanes = details.lanes.map((lane) => ({
+    ...lane,
+    spans: lane.spans.map((span, at) => clip(span, lane.spans[at + 1])),
+  }));
+  return { ...details, lanes };
 }
 
 function laneOf(tx: ReadTx, service: Service, newest: Task): Lane {

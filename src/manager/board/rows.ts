@@ -7,6 +7,7 @@ import {
   type TaskSpec,
 } from "../../model/generated/types.ts";
 import { conditionOf, isDown, isUp } from "../../model/node/condition.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import { timestampMs } from "../../model/time.ts";
 import { isHeld } from "../../model/node/hold.ts";
 import { nodeName } from "../orchestrator/explain/cluster-view.ts";
@@ -70,10 +71,12 @@ export function serviceRow(
   const service = tx.services.get(id);
   if (!service) return undefined;
   const { spec } = service;
+  const project = spec.annotations.labels[STACK_LABEL];
   const reserved = spec.task.resources?.reservations;
   return {
     id,
     name: serviceName(service),
+    ...(project && { project }),
     mode: isJob(service) ? "job" : isPerNode(service) ? "global" : "replicated",
     image: imageOf(spec.task),
     running: totals.running,

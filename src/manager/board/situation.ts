@@ -3,7 +3,6 @@ import type {
   Network,
   ProxyStatus,
   RebalanceState,
-  ReleaseDependency,
   ScalingRecord,
   BackupRecord,
   JobHistory,
@@ -13,6 +12,7 @@ import type {
 } from "../../model/generated/types.ts";
 import type { VolumeView } from "../volumes/core/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
+import type { SiteFacts } from "./outages/judge-sites.ts";
 import type { Projection } from "./projection.ts";
 import type { WriterPause } from "../../model/status/writer-pause.ts";
 import type { Symptom } from "../../model/node/symptoms.ts";
@@ -43,7 +43,7 @@ export interface Validity {
 }
 
 /** Facts from outside the store. Undefined means not known yet. */
-export interface Facts {
+export interface Facts extends SiteFacts {
   /** In the store, but encoded. */
   volumes(tx: ReadTx): VolumeView;
   backups(tx: ReadTx): readonly BackupRecord[];
@@ -59,7 +59,6 @@ export interface Facts {
   addresses(network: Network): Capacity;
   validity(certificate: Uint8Array | undefined): Validity | undefined;
   proxy(): ProxyStatus | undefined;
-  dependencies(tx: ReadTx, service: Service): readonly ReleaseDependency[];
   checkOutput(taskId: string): readonly string[] | undefined;
   lastOutput(taskId: string): readonly string[] | undefined;
   /** True if the scheduler would place every task after a rollback. */

@@ -1,5 +1,5 @@
 import type { BoardService, Problem, Summary } from "../../model/board/messages.ts";
-import { capitalized, counted, figure, spelled } from "../../model/board/text.ts";
+import { counted, figure, spelled } from "../../model/board/text.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { serves } from "../../model/node/condition.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
@@ -12,6 +12,8 @@ import {
   rootProblems,
   spareManagers,
 } from "./problems/cluster-problems.ts";
+import { leadOf } from "./outages/lead.ts";
+import { leaderlessLead } from "./outages/leaderless.ts";
 import { joinByCause } from "./problems/causes.ts";
 import { strandedProblems } from "./problems/down-node-problems.ts";
 import { serviceProblems } from "./problems/service-problems.ts";
@@ -58,10 +60,8 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
   ];
   const cluster = clusterTitle(tx);
   if (!managers.some(({ isLeader }) => isLeader)) {
-    const detail =
-      "Running tasks keep running, but nothing can be changed or replaced. This is the last known state.";
-    const problems = joinByCause(situation, [...quorum, ...services, ...others]).map(withoutRemedy);
-    return { cluster, headline: "There is no leader", detail, managers, problems };
+    const rest = joinByCause(situation, [...services, ...others]).map(withoutRemedy);
+    return { cluster, ...leaderlessLead(situation), managers, problems: [...quorum, ...rest] };
   }
   const problems = joinByCause(situation, [...services, ...quorum, ...others]);
   const running = nodes.reduce((sum, node) => sum + node.running, 0);
@@ -70,13 +70,9 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
   const tolerance = spare > 0 ? `can lose ${spelled(spare, "manager")}` : "has no spare manager";
   return {
     cluster,
-    headline:
-      problems.length === 0
-        ? "Nothing is wrong"
-        : `${capitalized(spelled(problems.length, "thing is", "things are"))} wrong`,
+    ...leadOf(situation, problems),
     detail: `${counted(running, "task runs", "tasks run")} on ${up < nodes.length ? `${figure(up)} of ` : ""}${counted(nodes.length, "node")}. The cluster ${tolerance}.`,
     managers,
-    problems,
   };
 }
 

@@ -72,7 +72,7 @@ const VOLUME = object(
     backup: text,
     warnings: list(oneOf("home", "standby", "history", "backup")),
   },
-  { bytes: number },
+  { homeId: text, bytes: number },
 );
 export type BoardVolume = TypeOf<typeof VOLUME>;
 

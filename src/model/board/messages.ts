@@ -41,17 +41,20 @@ const NODE = object({
 });
 export type BoardNode = TypeOf<typeof NODE>;
 
-const SERVICE = object({
-  id: text,
-  name: text,
-  mode: oneOf("replicated", "global", "job"),
-  image: text,
-  running: number,
-  desired: number,
-  memory: described(number, "Reservation of each task."),
-  cpus: described(number, "Reservation of each task."),
-  changedMs: number,
-});
+const SERVICE = object(
+  {
+    id: text,
+    name: text,
+    mode: oneOf("replicated", "global", "job"),
+    image: text,
+    running: number,
+    desired: number,
+    memory: described(number, "Reservation of each task."),
+    cpus: described(number, "Reservation of each task."),
+    changedMs: number,
+  },
+  { project: text },
+);
 export type BoardService = TypeOf<typeof SERVICE>;
 
 export const ACTION_KINDS = ["scale", "rollback", "restart", "drain", "promote"] as const;
@@ -89,6 +92,7 @@ const PROBLEM = object(
     advice: text,
     command: text,
     action: ACTION,
+    canWait: described(flag, "Skein is ending the outage without these steps."),
     consequences: described(list(CONSEQUENCE), "Other trouble that has this cause."),
     procedures: described(list(PROCEDURE), "If present, shown in place of advice and command."),
     serviceId: text,
@@ -101,17 +105,48 @@ export type Problem = TypeOf<typeof PROBLEM>;
 const MANAGER = object({ nodeId: text, address: text, isLeader: flag, isReachable: flag });
 export type BoardManager = TypeOf<typeof MANAGER>;
 
-const SUMMARY = object({
-  cluster: text,
-  headline: text,
-  detail: text,
-  isWritable: flag,
-  managers: list(MANAGER),
-  problems: described(list(PROBLEM), "Worst first."),
+const SITE = object({
+  name: described(text, "A route, or SERVICE:PORT for a service that only publishes a port."),
+  isRoute: flag,
+  serviceIds: described(list(text), "Its service, then those which that one needs."),
+  state: oneOf("working", "failing", "starting", "stopped", "unknown"),
+  detail: described(text, "Sentences on the cause and on what Skein does."),
 });
+export type BoardSite = TypeOf<typeof SITE>;
+
+const OUTAGE = object(
+  {
+    serviceId: text,
+    nodeId: described(text, "Empty unless a node is the cause."),
+    cause: text,
+    outlook: text,
+    isAutomatic: described(flag, "It ends without a command."),
+  },
+  { target: described(text, "Name of the standby that takes over.") },
+);
+export type BoardOutage = TypeOf<typeof OUTAGE>;
+
+const SUMMARY = object(
+  {
+    cluster: text,
+    headline: text,
+    detail: text,
+    isWritable: flag,
+    managers: list(MANAGER),
+    problems: described(list(PROBLEM), "Worst first."),
+  },
+  {
+    outlook: described(text, "Sentences on what Skein is doing. They follow the headline."),
+    sites: list(SITE),
+    outages: described(list(OUTAGE), "Services that make a site fail, or that lost their node."),
+  },
+);
 export type Summary = TypeOf<typeof SUMMARY>;
 
-export const OVERVIEW = object({ summary: SUMMARY, nodes: list(NODE) });
+export const OVERVIEW = object(
+  { summary: SUMMARY, nodes: list(NODE) },
+  { services: list(SERVICE) },
+);
 export type Overview = TypeOf<typeof OVERVIEW>;
 
 export const UPDATE = object(

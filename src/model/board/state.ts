@@ -54,6 +54,19 @@ export function compareNodes(left: BoardNode, right: BoardNode): number {
   return Number(right.isManager) - Number(left.isManager) || compareNames(left.name, right.name);
 }
 
+/** Only a leader marks nodes as down, so without one the stored state may be false. */
+export function nodeStateOf({ managers }: Summary, { id, state }: BoardNode): BoardNode["state"] {
+  if (state === "down" || managers.some(({ isLeader }) => isLeader)) return state;
+  const manager = managers.find(({ nodeId }) => nodeId === id);
+  if (!manager) return "unknown";
+  return manager.isReachable ? state : "down";
+}
+
+export function nodeRoleOf({ managers }: Summary, { id, isManager }: BoardNode): string {
+  if (managers.some(({ nodeId, isLeader }) => isLeader && nodeId === id)) return "leader";
+  return isManager ? "manager" : "worker";
+}
+
 function merge<T extends { readonly id: string }>(
   before: ReadonlyMap<string, T>,
   changed: readonly T[],

@@ -1,5 +1,4 @@
-import { isRecord } from "../../base/object/is-record.ts";
-import { described, list, number, object, text, type TypeOf } from "./shape.ts";
+import { described, list, number, object, type TypeOf } from "./shape.ts";
 
 /** Every field but `atMs` is a sum, so samples merge by addition. */
 const SAMPLE = object({
@@ -14,9 +13,7 @@ export const TRAFFIC = object({
   fromMs: number,
   toMs: number,
   stepMs: number,
-  sites: list(
-    object({ name: text, samples: described(list(SAMPLE), "Omits steps without a request.") }),
-  ),
+  samples: described(list(SAMPLE), "Oldest first. Omits steps without a request."),
 });
 export type BoardTraffic = TypeOf<typeof TRAFFIC>;
 
@@ -46,10 +43,4 @@ export function addTraffic<T extends TrafficSample>(sample: T, other = NO_TRAFFI
     errors: sample.errors + other.errors,
     waitMs: Math.round(sample.waitMs + other.waitMs),
   };
-}
-
-export function isTrafficSample(value: unknown): value is TrafficSample {
-  const isCount = (each: unknown): boolean =>
-    typeof each === "number" && each >= 0 && each < 2 ** 50;
-  return isRecord(value) && Object.keys(NO_TRAFFIC).every((key) => isCount(value[key]));
 }

@@ -943,7 +943,7 @@ export interface UsageReport {
   readonly tasks: readonly TaskUsage[];
   readonly disk?: DiskUsage | undefined;
   readonly disks?: DiskList | undefined;
-  readonly traffic: readonly SiteTraffic[];
+  readonly traffic?: TrafficList | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -952,7 +952,20 @@ export interface UsageReport {
 export function makeUsageReport(fields: Partial<UsageReport> = {}): UsageReport {
   return {
     tasks: NOTHING,
-    traffic: NOTHING,
+    ...fields,
+  };
+}
+
+export interface TrafficList {
+  readonly items: readonly SiteTraffic[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a TrafficList. Omitted fields are absent or zero. */
+export function makeTrafficList(fields: Partial<TrafficList> = {}): TrafficList {
+  return {
+    items: NOTHING,
     ...fields,
   };
 }

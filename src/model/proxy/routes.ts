@@ -35,6 +35,10 @@ export function routeName({ host, path }: Route): string {
   return host + path;
 }
 
+export function routeNames(services: readonly Service[]): readonly string[] {
+  return services.flatMap(({ spec }) => routesOf(spec).map(routeName));
+}
+
 /** Equal for routes that match the same requests. Caddy ignores the case of paths. */
 export function routeKey(route: Route): string {
   return routeName(route).toLowerCase();

@@ -12,7 +12,7 @@ export interface BoardHost {
   readonly usage: UsageHistory;
   /** Absent if the manager keeps no history. */
   readonly history?: { readonly samples: KeptSamples } | undefined;
-  status(): Pick<RaftStatus, "leading" | "members">;
+  status(): Pick<RaftStatus, "leading" | "members"> & Partial<Pick<RaftStatus, "raftId">>;
   control(): Channel;
 }
 

@@ -70,6 +70,7 @@ export class Feed {
     return {
       summary: this.#summary,
       nodes: [...this.#projection.nodes.values()].sort(compareNodes),
+      services: [...this.#projection.services.values()],
     };
   }
 

@@ -20,6 +20,7 @@ import { isReplicating } from "../../raft/status.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { ControlService, OverlaysService } from "../../wire/generated/services.ts";
 import { readProxyStatus } from "../proxy/lazy-proxy.ts";
+import { answers } from "../manager/silent-managers.ts";
 import { planAction } from "./actions.ts";
 import type { BoardDeps } from "./board-deps.ts";
 import {
@@ -96,6 +97,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
       total: sizeOf(network),
     }),
     dependencies: declaredDependencies,
+    traffic: (name) => manager.usage.traffic.latest(name),
     ...outputFacts(deps, signal),
     previousSpecFits: ({ id, specVersion }: Service) =>
       fits(`${id}/${specVersion?.index ?? 0}`, async (deadline) => {
@@ -166,15 +168,23 @@ export async function readManagers(
 }
 
 function managersOf(
-  { manager }: BoardDeps,
+  { manager, clock }: BoardDeps,
   unreachableIds: () => readonly string[] | undefined,
 ): readonly BoardManager[] {
-  const { members, leading } = manager.status();
+  const { members, leading, raftId } = manager.status();
+  const hasLeader = members.some(({ leader }) => leader);
   const isPresent = (id: string): boolean => manager.store.view((tx) => !isDown(tx.nodes.get(id)));
   return members
     .filter(({ learner }) => !learner)
     .map((member) => {
       const { nodeId, address, leader } = member;
+      if (!hasLeader)
+        return {
+          nodeId,
+          address,
+          isLeader: false,
+          isReachable: answers(member, raftId, clock.monotonicMs()),
+        };
       // Followers do not contact each other, so they rely on the node's state and on the leader.
       const isReachable = leading
         ? isReplicating(member)

@@ -87,7 +87,7 @@ export class Reports {
     if (!managers.some(({ isLeader }) => isLeader)) {
       throw new OperationalError(
         "unavailable",
-        'The cluster has no leader, so no failed task is replaced, and nothing can be predicted: see "skein top"',
+        'The cluster has no leader, so no failed task is replaced, and nothing can be predicted: see "skein status"',
       );
     }
     const entry = store.view((tx) => readEntryStatus(tx, clock.wallMs()));

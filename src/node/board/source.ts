@@ -2,7 +2,7 @@ import type { BoardSource } from "../../api/board/board-source.ts";
 import { controlOf } from "../../api/control-client.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { expiryText } from "../../manager/board/problems/cluster-problems.ts";
-import { lanesOf } from "../../manager/board/lanes.ts";
+import { lanesOf, withOutages } from "../../manager/board/lanes.ts";
 import { imageOf } from "../../manager/board/rows.ts";
 import { missing } from "../../manager/store/batch.ts";
 import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
@@ -29,6 +29,10 @@ import {
   withoutInternalLabels,
 } from "../../manager/board/service-facts.ts";
 import { sitesOf } from "../../manager/board/sites.ts";
+import { timelineOf } from "../../manager/board/timeline.ts";
+import { incidentsOf } from "../../manager/replicated-store/records/incident-records.ts";
+import { allProjects } from "../../manager/replicated-store/records/project-records.ts";
+import { readTraffic } from "./site-traffic.ts";
 import { readEntryStatus } from "../../manager/control-api/services/entry.ts";
 
 const USAGE_TIMEOUT_MS = 2000;
@@ -61,6 +65,8 @@ export function boardSource(deps: BoardDeps): BoardSource {
       const proxy = await readProxyStatus({ store, clock });
       return store.view((tx) => sitesOf(tx, proxy, readEntryStatus(tx, clock.wallMs())));
     },
+    traffic: (site, period) => readTraffic(deps.manager, site, period, deps.clock.wallMs()),
+    timeline: () => store.view((tx) => timelineOf(incidentsOf(tx), allProjects(tx))),
     routes: (id) => routeRows(deps, id),
     linkKey: () => {
       const root = store.view((tx) => tx.clusters.all()[0]?.rootCa);
@@ -89,7 +95,7 @@ function serviceDetails(
       previousSpec: service.previousSpec && withoutInternalLabels(service.previousSpec),
     };
     return {
-      ...lanesOf(tx, service, clock.wallMs()),
+      ...withOutages(lanesOf(tx, service, clock.wallMs()), id, incidentsOf(tx)),
       about: aboutRows(tx, service),
       mounts: mountRows(reports.dataView(tx), service),
       spec: readableRows(specRows(tx, shown)),

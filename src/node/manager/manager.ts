@@ -26,6 +26,7 @@ import { demoteOthers } from "./force-new-cluster.ts";
 import { healthCalls } from "./health.ts";
 import { writeInitialObjects } from "./initial-objects.ts";
 import { LeaderLink } from "./leader-link.ts";
+import { withQuorumAdvice } from "./silent-managers.ts";
 import type { ManagerContext, ManagerDeps, ManagerOptions } from "./manager-deps.ts";
 import { openRaft } from "./open-raft.ts";
 import { ManagerServices } from "./services.ts";
@@ -136,7 +137,12 @@ export class Manager {
     // A joining manager does not know the cluster's size yet.
     const isLarge = (): boolean =>
       !this.isInitialized() || this.store.view((tx) => tx.nodes.size > MAX_FORWARDED_NODES);
-    return this.#link.controlChannel(this.#services.local, isLarge);
+    try {
+      return this.#link.controlChannel(this.#services.local, isLarge);
+    } catch (error) {
+      const nowMs = this.#deps.clock.monotonicMs();
+      throw this.store.view((tx) => withQuorumAdvice(error, tx, this.status(), nowMs));
+    }
   }
 
   /** Returns the channel for this node's own agent. Followers forward its calls to the leader. */

@@ -20,6 +20,7 @@ import { HISTORY, PULLED_IMAGES, type StateDirectory } from "../state/state-dire
 import type { NodeState } from "../state/state-file.ts";
 import { reportUsage, type UsageDeps } from "../../worker/usage/report-usage.ts";
 import { ProxyTraffic } from "../proxy/proxy-traffic.ts";
+import { keepTraffic } from "../board/site-traffic.ts";
 import type { MemberDeps, MemberOptions } from "./member-deps.ts";
 import { Member } from "./member.ts";
 import { checkCanStart } from "./premature-credentials.ts";
@@ -283,7 +284,7 @@ function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Memb
     readTraffic: (running) => proxies.read(running),
     onTotals: (totals, traffic) => {
       member.manager?.usage.add(clock.wallMs(), totals);
-      member.manager?.usage.traffic.add(clock.wallMs(), traffic);
+      if (member.manager) keepTraffic(member.manager, clock.wallMs(), traffic);
     },
   };
 }

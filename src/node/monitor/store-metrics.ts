@@ -28,6 +28,7 @@ import { CANARY_PHASES } from "../../model/status/stored-texts.ts";
 import { projectMetrics } from "../../features/compose/manager/project-metrics.ts";
 import { entryMetrics } from "./entry-metrics.ts";
 import { volumeHistoryMetrics } from "./volume-history-metrics.ts";
+import { siteMetric } from "./site-metrics.ts";
 import { standbyMetrics } from "./standby-metrics.ts";
 import { writerMetric } from "./writer-metrics.ts";
 
@@ -144,6 +145,7 @@ export class StoreMetrics {
       ...jobMetrics(tx, MAX_SERIES),
       ...entryMetrics(tx, MAX_SERIES),
       writerMetric(tx),
+      siteMetric(tx, MAX_SERIES),
       projectMetrics(tx),
       ...standbyMetrics(tx, MAX_SERIES),
       ...volumeHistoryMetrics(tx, MAX_SERIES),

@@ -3186,9 +3186,9 @@ export function writeUsageReport(w: Writer, m: model.UsageReport): Writer {
     w.uint32(26);
     writeDiskList(w.fork(), m.disks).ldelim();
   }
-  for (const item of m.traffic) {
+  if (m.traffic !== undefined) {
     w.uint32(34);
-    writeSiteTraffic(w.fork(), item).ldelim();
+    writeTrafficList(w.fork(), m.traffic).ldelim();
   }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
@@ -3199,7 +3199,7 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
   let tasks: model.UsageReport["tasks"] = rt.NOTHING;
   let disk: model.UsageReport["disk"] = undefined;
   let disks: model.UsageReport["disks"] = undefined;
-  let traffic: model.UsageReport["traffic"] = rt.NOTHING;
+  let traffic: model.UsageReport["traffic"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3222,7 +3222,7 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
       }
       case 4: {
         rt.checkWire(tag, 2);
-        (traffic = rt.grown(traffic)).push(readSiteTraffic(r, rt.readEnd(r), depth + 1));
+        traffic = readTrafficList(r, rt.readEnd(r), depth + 1);
         break;
       }
       default:
@@ -3241,6 +3241,42 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
 }
 
 export const UsageReportCodec: Codec<model.UsageReport> = rt.codec("UsageReport", writeUsageReport, readUsageReport);
+
+export function writeTrafficList(w: Writer, m: model.TrafficList): Writer {
+  for (const item of m.items) {
+    w.uint32(10);
+    writeSiteTraffic(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTrafficList(r: Reader, end: number, depth: number): model.TrafficList {
+  rt.checkDepth(depth);
+  let items: model.TrafficList["items"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (items = rt.grown(items)).push(readSiteTraffic(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    items,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TrafficListCodec: Codec<model.TrafficList> = rt.codec("TrafficList", writeTrafficList, readTrafficList);
 
 export function writeSiteTraffic(w: Writer, m: model.SiteTraffic): Writer {
   if (m.name !== "") {

@@ -80,7 +80,8 @@ async function reportAllTasks(
       const [state] = await measureDisks([{ use: "state", path: deps.stateDirectory }]);
       const disk = state && { free: state.free, total: state.total };
       const disks = { items: await deps.disks() };
-      const traffic = (await deps.readTraffic?.(running))?.slice(-MAX_TRAFFIC_ROWS) ?? [];
+      const items = (await deps.readTraffic?.(running))?.slice(-MAX_TRAFFIC_ROWS) ?? [];
+      const traffic = items.length > 0 ? { items } : undefined;
       const response = await withDeadline(clock, TIMEOUT_MS, signal, (deadline) =>
         channel.unary(UsageService.Report, makeUsageReport({ tasks, disk, disks, traffic }), {
           signal: deadline,

@@ -28,7 +28,7 @@ rigTest(
     page.setDefaultTimeout(90_000);
     await page.goto(tunnel.url);
     // Keys work only once the page has its first state.
-    await see(page, "h1", "Nothing is wrong");
+    await see(page, ".headline", "Nothing is wrong");
     await showsHealthy(t, page);
 
     await failAsPredicted(t, cluster, cluster.daemon(3));
@@ -88,7 +88,8 @@ async function failAsPredicted(
 /** Returns the commands for a lost host. */
 async function showsIncident(t: ExecutionContext, page: Page): Promise<readonly string[]> {
   await page.keyboard.press("1");
-  await see(page, "h1", "One thing is wrong");
+  await see(page, ".headline", "shop_db was on h3, which is down");
+  await until("one problem is left", async () => (await page.locator(".problem").count()) === 1);
   await see(page, ".problem", /h3 is down.*shop_db runs 0 of 1.*If it will return.*If it is lost/);
   await audit({ t, page });
   await page.keyboard.press("5");

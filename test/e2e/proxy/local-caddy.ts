@@ -59,7 +59,9 @@ export class LocalCaddy {
       if (fixed === PORTS.http) this.plainTarget = { ...this.plainTarget, port };
       if (fixed === PORTS.https) this.target = { ...this.target, port, ca: chain };
     }
-    const child = spawn(program, ["run", "--config", "-"], { env: { HOME: directory } });
+    const child = spawn(program, ["run", "--config", "-"], {
+      env: { HOME: directory, GOGC: "200" },
+    });
     this.#process = child;
     child.stderr.on("data", (chunk) => (this.log += String(chunk)));
     child.stdin.end(config);
@@ -67,6 +69,10 @@ export class LocalCaddy {
       Promise.all([this.target, this.plainTarget].map(send)).then(Boolean, () => false);
     await until("Caddy answers", async () => child.exitCode !== null || answers());
     if (child.exitCode !== null) throw new Error(this.log);
+  }
+
+  get pid(): number {
+    return this.#process!.pid!;
   }
 
   async startReplicas(): Promise<void> {

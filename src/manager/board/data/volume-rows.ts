@@ -58,6 +58,7 @@ export function volumeRow(view: DataView, name: string, uses: readonly VolumeUse
       : "none",
     backup: backupText(view, name),
     warnings: (["home", "standby", "history", "backup"] as const).filter((each) => troubles[each]),
+    ...(home && { homeId: home.nodeId }),
     ...(bytes !== undefined && { bytes }),
   };
 }

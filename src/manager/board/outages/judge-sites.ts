@@ -6,14 +6,17 @@ import { findProxy } from "../../../model/proxy/proxy-service.ts";
 import { redirectOf, routeName, routesOf } from "../../../model/proxy/routes.ts";
 import { dependenciesOf } from "../../orchestrator/health/dependencies.ts";
 import { isJob } from "../../orchestrator/mode.ts";
+import { reachedAtMs } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { publishedPorts } from "../published-ports.ts";
 import { serviceName } from "../rows.ts";
-import { outageOf, type Outage, type OutageCause } from "./service-outage.ts";
+import { outageOf, works, type Outage, type OutageCause } from "./service-outage.ts";
 
 /** Fewer errors may all come from one visitor of one broken page. */
 const MIN_ERRORS = 5;
 const FAILING_SHARE = 0.5;
+/** A count waits for the report of its node, and then for that of the manager. */
+const COUNT_DELAY_MS = 45_000;
 /** A web server also exits, or fails its check, while its database's host is down. */
 const ROOT_FIRST: readonly OutageCause[] = [
   "hostDown",
@@ -29,8 +32,8 @@ const ROOT_FIRST: readonly OutageCause[] = [
 
 export interface SiteFacts {
   dependencies(tx: ReadTx, service: Service): readonly ReleaseDependency[];
-  /** Returns the proxy's latest counts for a route. */
-  traffic?(name: string): Pick<TrafficSample, "requests" | "errors"> | undefined;
+  /** Returns the proxy's latest counts for a route, with the time of their arrival. */
+  traffic?(name: string): TrafficSample | undefined;
 }
 
 /** A route, or the first published port of a service without one. */
@@ -40,6 +43,7 @@ export interface SiteVerdict {
   /** Empty for a port. */
   readonly host: string;
   readonly service: Service;
+  readonly needed: readonly Service[];
   readonly state: "working" | "failing" | "starting" | "stopped";
   /** Of its service, of those that it needs, and of the proxy. The likely root cause is first. */
   readonly outages: readonly Outage[];
@@ -57,8 +61,13 @@ export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[]
       const found = [...needed, service, ...(proxy && host ? [proxy] : [])]
         .flatMap((each) => outagesOf(each))
         .sort((left, right) => ROOT_FIRST.indexOf(left.cause) - ROOT_FIRST.indexOf(right.cause));
-      const outages = found.length > 0 ? found : countedErrors(facts, service, name);
-      return { name, host, service, state: stateOf(service, outages), outages };
+      const errors = countedErrors(tx, facts.traffic?.(name), service, needed);
+      // The operator may know that the site works without a service.
+      const isDoubtful = found.every(
+        (each) => each.cause === "stopped" && each.service !== service,
+      );
+      const outages = !isDoubtful ? found : errors.length > 0 ? [...found, ...errors] : [];
+      return { name, host, service, needed, state: stateOf(service, outages), outages };
     });
   });
   // Two services have the same route while it moves between them.
@@ -78,9 +87,20 @@ function namesOf(service: Service, hasProxy: boolean): readonly { name: string; 
     .map(({ port }) => ({ name: `${serviceName(service)}:${port.publishedPort}`, host: "" }));
 }
 
-function countedErrors(facts: SiteFacts, service: Service, name: string): readonly Outage[] {
-  const { requests = 0, errors = 0 } = facts.traffic?.(name) ?? {};
+function countedErrors(
+  tx: ReadTx,
+  counts: TrafficSample | undefined,
+  service: Service,
+  needed: readonly Service[],
+): readonly Outage[] {
+  const { requests = 0, errors = 0, atMs = 0 } = counts ?? {};
   if (errors < MIN_ERRORS || errors < requests * FAILING_SHARE) return [];
+  // The errors may be those of an outage that has ended.
+  const isJustBack = ({ id }: Service): boolean => {
+    const working = tx.tasks.ofService(id).filter((task) => works(tx, task));
+    return working.length > 0 && working.every((task) => atMs - reachedAtMs(task) < COUNT_DELAY_MS);
+  };
+  if ([service, ...needed].some(isJustBack)) return [];
   const text = `${serviceName(service)} runs, but ${figure(errors)} of the last ${figure(requests)} requests failed`;
   return [{ cause: "errors", service, nodeId: "", text }];
 }

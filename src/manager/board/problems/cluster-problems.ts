@@ -5,6 +5,7 @@ import { ageText, counted, figure } from "../../../model/board/text.ts";
 import { canonicalIp } from "../../../model/ip-address.ts";
 import { isDown, isShutDown, isUp } from "../../../model/node/condition.ts";
 import { findingOf } from "../../../model/node/findings.ts";
+import { quorumAdvice } from "../../../model/node/quorum-advice.ts";
 import { diagnosisOf, mainStep, repairableFault } from "../../../model/node/remedies.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
@@ -34,10 +35,7 @@ export function quorumProblems(
   situation: Situation,
   managers: readonly BoardManager[],
 ): readonly Finding[] {
-  if (!managers.some(({ isLeader }) => isLeader)) {
-    const detail = `An election needs ${Math.floor(managers.length / 2) + 1} of ${counted(managers.length, "manager")}. Start the others, or restore the network between them.`;
-    return [{ key: NO_LEADER_KEY, tone: "failed", title: "This manager has no quorum", detail }];
-  }
+  if (!managers.some(({ isLeader }) => isLeader)) return [noLeaderProblem(situation, managers)];
   const moved = managers.flatMap((manager) => addressProblem(situation, manager) ?? []);
   return [
     ...moved,
@@ -47,6 +45,21 @@ export function quorumProblems(
       moved.flatMap(({ nodeIds = [] }) => nodeIds),
     ),
   ];
+}
+
+function noLeaderProblem({ tx }: Situation, managers: readonly BoardManager[]): Problem {
+  const namesOf = (isReachable: boolean): readonly string[] =>
+    managers.flatMap((each) => (each.isReachable === isReachable ? nodeName(tx, each.nodeId) : []));
+  const advice = quorumAdvice(namesOf(true), namesOf(false));
+  const cause =
+    advice?.cause ?? "If none ends soon, check their disks and the network between them.";
+  return {
+    key: NO_LEADER_KEY,
+    tone: "failed",
+    title: "This manager has no quorum",
+    detail: `An election needs ${Math.floor(managers.length / 2) + 1} of ${counted(managers.length, "manager")}. ${cause}`,
+    ...(advice && { procedures: advice.procedures }),
+  };
 }
 
 /** Reports an unreachable manager whose agent connects from another address. */

@@ -24,6 +24,7 @@ import { leaseProblems, rollback, unmatchedProblems, waitingProblems } from "./w
 import { imageProblems } from "./image-problems.ts";
 import { scalingProblems, sharedNodeProblems } from "./balancing-problems.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
+import { isExcused } from "../../../model/task/health.ts";
 import { jobProblems } from "./job-problems.ts";
 import { canaryPhaseOf } from "../../orchestrator/update/canary-specs.ts";
 import {
@@ -119,7 +120,8 @@ function failingSlot({ tx, nowMs }: Situation, tile: BoardTask): FailingSlot | u
   const task = tile.failures === undefined ? undefined : tx.tasks.get(tile.id);
   if (!task) return undefined;
   const ended = failuresOf(task, tasksInSlotOf(tx, task));
-  const failures = isWanted(task) ? withoutInterruptions(ended) : ended;
+  const own = tile.health === "running" ? ended.filter((each) => !isExcused(each)) : ended;
+  const failures = isWanted(task) ? withoutInterruptions(own) : ended;
   const [first, previous, last] = [failures[0], failures.at(-2), failures.at(-1)];
   if (!first || !last) return undefined;
   const count = failures.length;

@@ -1,85 +1,66 @@
-import { isRecord } from "../../../base/object/is-record.ts";
 import {
+  NO_TRAFFIC,
   PERIODS,
-  PERIOD_NAMES,
   TRAFFIC_STEP_MS,
   addTraffic,
-  isTrafficSample,
   stepEndMs,
-  type BoardTraffic,
-  type Period,
   type TrafficSample,
 } from "../../../model/board/traffic.ts";
 import type { SiteTraffic } from "../../../model/generated/types.ts";
-import { MAX_ROUTES } from "../../../model/proxy/routes.ts";
 
-/** The samples of each period, by their end. */
-type Series = Record<Period, Map<number, TrafficSample>>;
+const MAX_SAMPLES = PERIODS.hour.lengthMs / TRAFFIC_STEP_MS + 1;
+/** Nodes report at most this often. */
+const MIN_ROUND_MS = 20_000;
 
-/** A week of each site's requests, in at most 250 samples. */
+/** The last hour of each route's requests, by the minute. */
 export class TrafficHistory {
-  /** The site that has been idle longest is first. */
-  readonly #sites = new Map<string, Series>();
+  #sites = new Map<string, Map<number, TrafficSample>>();
   readonly #latest = new Map<string, TrafficSample>();
+  #firstMs = Infinity;
+  #lastMs = Infinity;
 
-  /** Takes the requests since the previous call. */
-  add(nowMs: number, parts: readonly SiteTraffic[]): void {
+  /**
+   * Takes the requests since the previous call, and forgets the routes that are not in `names`.
+   * Returns each route's requests, errors and duration per minute.
+   */
+  add(
+    nowMs: number,
+    names: readonly string[],
+    parts: readonly SiteTraffic[],
+  ): readonly (readonly [string, readonly number[]])[] {
+    const minutes = Math.max(MIN_ROUND_MS, nowMs - this.#lastMs) / TRAFFIC_STEP_MS;
+    this.#firstMs = Math.min(this.#firstMs, nowMs);
+    this.#lastMs = nowMs;
+    this.#sites = new Map(names.map((name) => [name, this.#sites.get(name) ?? new Map()]));
     this.#latest.clear();
     for (const { name, ...counts } of parts) {
+      const samples = this.#sites.get(name);
+      if (!samples) continue;
       // A node's clock may be ahead.
-      const sample = { ...counts, atMs: Math.min(counts.atMs, nowMs) };
-      if (nowMs - sample.atMs < TRAFFIC_STEP_MS)
-        this.#latest.set(name, addTraffic(sample, this.#latest.get(name)));
-      for (const period of PERIOD_NAMES) this.#put(name, period, sample);
+      const atMs = stepEndMs(Math.min(counts.atMs, nowMs), TRAFFIC_STEP_MS);
+      samples.set(atMs, addTraffic({ ...counts, atMs }, samples.get(atMs)));
+      if (samples.size > MAX_SAMPLES) samples.delete(Math.min(...samples.keys()));
+      // A manager that was away also gets older counts.
+      if (nowMs - atMs < 2 * TRAFFIC_STEP_MS)
+        this.#latest.set(name, addTraffic({ ...counts, atMs: nowMs }, this.#latest.get(name)));
     }
+    return [...this.#sites.keys()].map((name) => {
+      const { requests, errors, waitMs } = this.latest(name) ?? NO_TRAFFIC;
+      return [name, [requests, errors, waitMs].map((sum) => sum / minutes)];
+    });
   }
 
-  /** Returns the site's requests in the last round of reports. */
+  /** The samples are complete from this time. */
+  get sinceMs(): number {
+    return Math.max(this.#firstMs, this.#lastMs - PERIODS.hour.lengthMs);
+  }
+
+  /** Returns the route's requests in the last round of reports. */
   latest(name: string): TrafficSample | undefined {
     return this.#latest.get(name);
   }
 
-  read(period: Period, toMs: number): BoardTraffic {
-    const { lengthMs, stepMs } = PERIODS[period];
-    const fromMs = toMs - lengthMs;
-    const sites = [...this.#sites].map(([name, series]) => ({
-      name,
-      samples: [...series[period].values()]
-        .filter(({ atMs }) => atMs > fromMs && atMs < toMs + stepMs)
-        .sort((left, right) => left.atMs - right.atMs),
-    }));
-    return { fromMs, toMs, stepMs, sites };
-  }
-
-  /** Returns a JSON value for `load`. */
-  dump(): unknown {
-    return [...this.#sites].flatMap(([name, series]) =>
-      PERIOD_NAMES.map((period) => ({ name, period, samples: [...series[period].values()] })),
-    );
-  }
-
-  /** Adds the valid samples of a dump. */
-  load(value: unknown): void {
-    for (const row of Array.isArray(value) ? value.filter(isRecord) : []) {
-      const { name, samples } = row;
-      const period = PERIOD_NAMES.find((each) => each === row["period"]);
-      if (typeof name !== "string" || !period || !Array.isArray(samples)) continue;
-      for (const sample of samples.filter(isTrafficSample)) this.#put(name, period, sample);
-    }
-  }
-
-  #put(name: string, period: Period, sample: TrafficSample): void {
-    const series: Series = this.#sites.get(name) ?? {
-      hour: new Map(),
-      day: new Map(),
-      week: new Map(),
-    };
-    this.#sites.delete(name);
-    const [idlest = ""] = this.#sites.set(name, series).keys();
-    if (this.#sites.size > MAX_ROUTES) this.#sites.delete(idlest);
-    const [samples, { lengthMs, stepMs }] = [series[period], PERIODS[period]];
-    const atMs = stepEndMs(sample.atMs, stepMs);
-    samples.set(atMs, addTraffic({ ...sample, atMs }, samples.get(atMs)));
-    if (samples.size > lengthMs / stepMs + 1) samples.delete(Math.min(...samples.keys()));
+  samples(name: string): readonly TrafficSample[] {
+    return [...(this.#sites.get(name)?.values() ?? [])];
   }
 }

@@ -1,7 +1,7 @@
-import { MAX_TRAFFIC_ROWS, addTraffic, isTrafficSample } from "../../../model/board/traffic.ts";
+import { MAX_TRAFFIC_ROWS, addTraffic } from "../../../model/board/traffic.ts";
 import { NodeRole, type SiteTraffic } from "../../../model/generated/types.ts";
 import { isProxy } from "../../../model/proxy/proxy-service.ts";
-import { routeName, routesOf } from "../../../model/proxy/routes.ts";
+import { routeNames } from "../../../model/proxy/routes.ts";
 import type { ReadTx } from "../../store/store.ts";
 
 /** Keeps the nodes' counts on the leader until each manager has fetched them. */
@@ -13,10 +13,10 @@ export class TrafficRelay {
   add(tx: ReadTx, nodeId: string, reported: readonly SiteTraffic[]): void {
     if (reported.length === 0) return;
     if (!tx.tasks.onNode(nodeId).some((task) => isProxy(task.serviceAnnotations))) return;
-    const names = new Set(tx.services.all().flatMap(({ spec }) => routesOf(spec).map(routeName)));
+    const names = new Set(routeNames(tx.services.all()));
     const parts = reported
       .slice(0, MAX_TRAFFIC_ROWS)
-      .filter((part) => names.has(part.name) && isTrafficSample(part));
+      .filter((part) => names.has(part.name) && isValid(part));
     const managers = tx.nodes.all().filter(({ role }) => role === NodeRole.MANAGER);
     this.#pending = new Map(managers.map(({ id }) => [id, this.#pending.get(id) ?? new Map()]));
     for (const sums of this.#pending.values()) {
@@ -32,4 +32,8 @@ export class TrafficRelay {
     this.#pending.delete(managerId);
     return parts;
   }
+}
+
+function isValid({ atMs, requests, errors, waitMs }: SiteTraffic): boolean {
+  return [atMs, requests - errors, errors, waitMs].every((value) => value >= 0 && value < 2 ** 50);
 }

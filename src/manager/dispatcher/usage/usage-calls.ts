@@ -51,7 +51,7 @@ export function usageCalls({
       const usage = store.view((tx) => accept(tx, nodeId, report));
       latest.set(nodeId, { ...usage, atMs: clock.monotonicMs() });
       await markFullDisk(store, nodeId, disksOf(usage.report));
-      store.view((tx) => relay.add(tx, nodeId, report.traffic));
+      store.view((tx) => relay.add(tx, nodeId, report.traffic?.items ?? []));
       const autoscaledServiceIds = store.view((tx) => autoscaledIds(tx.services.all()));
       if (context.caller?.role !== NodeRole.MANAGER)
         return makeUsageTotals({ autoscaledServiceIds });

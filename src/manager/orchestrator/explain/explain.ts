@@ -1,5 +1,6 @@
 import { createdBecause, stoppedBecause } from "../../../model/labels/task-cause.ts";
 import { durationText } from "../../../model/duration-text.ts";
+import { isDown, serves } from "../../../model/node/condition.ts";
 import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { taskStateName, isTerminal } from "../../../model/task/task-state.ts";
 import { timestampMs } from "../../../model/time.ts";
@@ -114,9 +115,12 @@ function stateText(view: ClusterView, task: Task, nowMs: number): string {
     const reason = err === "" ? ": the scheduler has not processed it yet" : detail;
     return `${name} has waited for a node for ${durationText(created)}${reason}.`;
   }
+  const node = view.nodes.get(task.nodeId);
   const location = task.nodeId === "" ? "" : ` on ${nodeName(view, task.nodeId)}`;
   if (state === TaskState.RUNNING && hasStopped(status))
     return `${name} has stopped${location}, but its engine has not reported the exit.`;
+  if (state === TaskState.RUNNING && isDown(node) && !serves(node))
+    return `${name} is down with its node ${nodeName(view, task.nodeId)}.`;
   const code = status.container?.exitCode ?? 0;
   const exit =
     isTerminal(state) && code !== 0 && !err.includes(String(code)) ? ` (exit ${code})` : "";

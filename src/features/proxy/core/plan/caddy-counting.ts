@@ -9,7 +9,7 @@ import type { SiteTraffic } from "../../../../model/generated/types.ts";
 export const TALLY_PATH = "/tmp/skein-tally.log";
 export const MAX_TALLY_MIB = 2;
 /** In each window, Caddy writes the first requests, and then every nth. Errors have windows of their own. */
-const SAMPLING = { windowMs: 10_000, first: 500, thereafter: 50 };
+const SAMPLING = { windowMs: 10_000, first: 200, thereafter: 50 };
 /** Keeps one download or stream from dominating the average. */
 const MAX_DURATION_MS = 10_000;
 const ACCESS_LOG = "http.log.access";
@@ -20,8 +20,13 @@ interface RenderedRoute {
   readonly handle: object[];
 }
 
+interface RenderedLog {
+  readonly encoder: { readonly fields: Record<string, object> };
+  exclude?: string[];
+}
+
 interface Rendered {
-  readonly logging: { readonly logs: { default: object; tally?: object } };
+  readonly logging: { readonly logs: { default: RenderedLog; tally?: object } };
   readonly apps: { http: { servers: { https: { routes: RenderedRoute[]; logs?: object } } } };
 }
 
@@ -38,8 +43,12 @@ export function countingConfig(config: string, filename: string): string {
         value: host.join() + (path?.[0] ?? ""),
       });
   }
-  if (!https.logs) logs.default = { ...logs.default, exclude: [ACCESS_LOG] };
-  https.logs ??= {};
+  if (!https.logs) {
+    https.logs = {};
+    logs.default.exclude = [ACCESS_LOG];
+    // Caddy encodes each request even for a log that excludes it, and this field is the slowest.
+    logs.default.encoder.fields["request>tls"] = { filter: "delete" };
+  }
   const { windowMs, ...counts } = SAMPLING;
   logs.tally = {
     include: [ACCESS_LOG],
@@ -88,11 +97,18 @@ export class Tally {
     const [timeMs, isError] = [ts * 1000, status >= 500];
     const window = isError ? this.#errors : this.#others;
     if (timeMs >= window.endMs) [window.endMs, window.lines] = [timeMs + SAMPLING.windowMs, 0];
-    const requests = ++window.lines > SAMPLING.first ? SAMPLING.thereafter : 1;
+    const requests = weightOf(++window.lines);
     if (typeof name !== "string" || timeMs < this.#sinceMs) return undefined;
     // The duration of a WebSocket is that of the visit.
     const durationMs = status === 101 ? 0 : Math.min(duration * 1000, MAX_DURATION_MS);
     const atMs = stepEndMs(timeMs, TRAFFIC_STEP_MS);
     return { name, atMs, requests, errors: isError ? requests : 0, waitMs: requests * durationMs };
   }
+}
+
+/** The last exact line also stands for the unwritten rest at the end of its window, at its average. */
+function weightOf(lineNumber: number): number {
+  const { first, thereafter } = SAMPLING;
+  if (lineNumber === first) return thereafter / 2;
+  return lineNumber > first ? thereafter : 1;
 }

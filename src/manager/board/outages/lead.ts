@@ -1,0 +1,140 @@
+// The first sentences of the board and of `status`: what visitors get, and what Skein does about it.
+
+import type { BoardOutage, BoardSite, Problem, Summary } from "../../../model/board/messages.ts";
+import { capitalized, counted, spelled } from "../../../model/board/text.ts";
+import { routeName } from "../../../model/proxy/routes.ts";
+import { brokenRouteKey } from "../../../model/proxy/status-text.ts";
+import { isFailoverKey } from "../problems/standby-problems.ts";
+import type { Situation } from "../situation.ts";
+import { judgeSites, type SiteVerdict } from "./judge-sites.ts";
+import { outlookOf } from "./outlook.ts";
+import { outageOf, type Outage } from "./service-outage.ts";
+
+const MAX_NAMED = 2;
+
+type Lead = Pick<Summary, "headline" | "outlook" | "sites" | "outages" | "problems">;
+
+export function leadOf(situation: Situation, problems: readonly Problem[]): Lead {
+  const verdicts = judgeSites(situation.tx, situation.facts);
+  const causes = [
+    ...verdicts.filter(({ state }) => state === "failing").flatMap(rootCauses),
+    ...hostOutages(situation),
+  ];
+  const outages = [...new Map(causes.map((each) => [each.service.id, each])).values()]
+    .map((each) => describe(situation, each))
+    .sort((left, right) => Number(left.isAutomatic) - Number(right.isAutomatic));
+  const broken = brokenRoutes(situation);
+  const sites = verdicts.map((each) => siteOf(situation, each, broken.get(each.name)));
+  const isAutomatic =
+    outages.length > 0 && broken.size === 0 && outages.every((each) => each.isAutomatic);
+  const canWait = ({ key, serviceId = "" }: Problem): boolean =>
+    causes.some(({ nodeId }) => key === `down/${nodeId}`) ||
+    sites.some(({ state, serviceIds }) => state === "failing" && serviceIds.includes(serviceId));
+  const marked = problems.map((each) =>
+    isAutomatic && canWait(each) ? { ...each, canWait: true } : each,
+  );
+  const headline = sitesHeadline(sites);
+  const only = problems.length === 1 ? problems[0] : undefined;
+  const sentences =
+    outages.length > 0
+      ? outageSentences(outages)
+      : [
+          ...(headline ? [`${only?.title ?? problemCount(problems)}.`] : []),
+          ...failovers(problems),
+        ];
+  const rest = marked.every((each) => each.canWait) ? "" : " about that";
+  return {
+    headline: headline ?? problemCount(problems),
+    outlook: [...sentences, ...(isAutomatic ? [`There is nothing to do${rest}.`] : [])].join(" "),
+    sites,
+    outages,
+    problems: marked,
+  };
+}
+
+/** Leaves out the services that may fail only because they need the first. */
+function rootCauses({ outages }: SiteVerdict): readonly Outage[] {
+  return outages.filter(
+    ({ cause, nodeId }, at) => at === 0 || nodeId !== "" || cause === "unplaced",
+  );
+}
+
+/** Includes the services that no site needs. */
+function hostOutages({ tx, projection }: Situation): readonly Outage[] {
+  return [...projection.services.values()]
+    .filter(({ mode, running }) => mode === "replicated" && running === 0)
+    .flatMap(({ id }) => tx.services.get(id) ?? [])
+    .flatMap((service) => outageOf(tx, service) ?? [])
+    .filter(({ nodeId }) => nodeId !== "");
+}
+
+function describe(situation: Situation, outage: Outage): BoardOutage {
+  return {
+    serviceId: outage.service.id,
+    nodeId: outage.nodeId,
+    cause: `${outage.text}.`,
+    ...outlookOf(situation, outage),
+  };
+}
+
+/** Returns the reason for each route that the proxy cannot serve. */
+function brokenRoutes({ facts }: Situation): ReadonlyMap<string, string> {
+  const { routes = [], problems = [] } = facts.proxy() ?? {};
+  const details = new Map(problems.map(({ key, detail }) => [key, detail]));
+  const broken = new Map<string, string>();
+  const served = new Set<string>();
+  for (const route of routes) {
+    const detail = details.get(brokenRouteKey(route.serviceId, route));
+    if (detail === undefined) served.add(routeName(route));
+    else broken.set(routeName(route), detail);
+  }
+  return new Map([...broken].filter(([name]) => !served.has(name)));
+}
+
+export function siteRow({ name, host, service, needed, state }: SiteVerdict): BoardSite {
+  const serviceIds = [service, ...needed].map(({ id }) => id);
+  return { name, isRoute: host !== "", serviceIds, state, detail: "" };
+}
+
+function siteOf(situation: Situation, verdict: SiteVerdict, fault: string | undefined): BoardSite {
+  const row = siteRow(verdict);
+  if (fault !== undefined && row.state === "working")
+    return { ...row, state: "failing", detail: fault };
+  const outages = rootCauses(verdict).map((each) => describe(situation, each));
+  return { ...row, detail: outageSentences(outages).join(" ") };
+}
+
+function outageSentences(outages: readonly BoardOutage[]): readonly string[] {
+  const rest = outages.length - MAX_NAMED;
+  return [
+    ...outages.slice(0, MAX_NAMED).flatMap(({ cause, outlook }) => [cause, outlook]),
+    ...(rest > 0 ? [`${counted(rest, "more service is", "more services are")} away.`] : []),
+  ];
+}
+
+function failovers(problems: readonly Problem[]): readonly string[] {
+  return problems
+    .flatMap(({ consequences = [] }) => consequences)
+    .filter(({ key }) => isFailoverKey(key))
+    .slice(0, MAX_NAMED)
+    .map(({ title }) => `${title}.`);
+}
+
+/** A published port need not have visitors, so it is named only if it fails. */
+function sitesHeadline(sites: readonly BoardSite[]): string | undefined {
+  for (const state of ["failing", "starting", "working"]) {
+    const names = sites.flatMap((site) =>
+      site.state === state && (site.isRoute || state === "failing") ? site.name : [],
+    );
+    if (names.length > MAX_NAMED)
+      return `${capitalized(spelled(names.length, "site"))} are ${state}`;
+    if (names.length > 0)
+      return `${names.join(" and ")} ${names.length > 1 ? "are" : "is"} ${state}`;
+  }
+  return undefined;
+}
+
+function problemCount({ length }: readonly Problem[]): string {
+  if (length === 0) return "Nothing is wrong";
+  return `${capitalized(spelled(length, "thing is", "things are"))} wrong`;
+}

@@ -1,0 +1,75 @@
+import test from "ava";
+import { withOutages } from "../../src/manager/board/lanes.ts";
+import { judgeSites } from "../../src/manager/board/outages/judge-sites.ts";
+import { TrafficRelay } from "../../src/manager/dispatcher/usage/traffic-relay.ts";
+import { UsageHistory } from "../../src/manager/dispatcher/usage/usage-history.ts";
+import { NodeRole, makeIncident, makeSiteTraffic } from "../../src/model/generated/types.ts";
+import type { Span } from "../../src/model/board/details.ts";
+import { keepTraffic, readTraffic } from "../../src/node/board/site-traffic.ts";
+import { RolloutScene } from "../features/proxy/rollout-scene.ts";
+import { node } from "../support/build.ts";
+
+const name = "shop.example.org";
+
+async function start(): Promise<RolloutScene> {
+  const managers = ["n1", "n2"].map((id) => ({ ...node(id), role: NodeRole.MANAGER }));
+  const scene = await RolloutScene.start(1, managers);
+  await scene.route("web", name);
+  await scene.settle();
+  return scene;
+}
+
+test.serial("traffic: each manager gets the valid counts of the proxies once", async (t) => {
+  const { store } = await start();
+  const relay = new TrafficRelay();
+  const part = makeSiteTraffic({ name, requests: 3, errors: 1 });
+  const invalid = [{ name: "other" }, { requests: NaN }, { errors: 4 }, { waitMs: -1 }];
+  for (const id of ["n1", "n2", "without-proxy"])
+    store.view((tx) => relay.add(tx, id, [part, ...invalid.map((each) => ({ ...part, ...each }))]));
+
+  for (const id of ["n1", "n2"]) t.deepEqual(relay.take(id), [{ ...part, requests: 6, errors: 2 }]);
+  t.deepEqual(relay.take("n1"), []);
+});
+
+test.serial("traffic: a site with running tasks fails while most of its requests do", async (t) => {
+  const { store, process } = await start();
+  const host = { store, usage: new UsageHistory() };
+  const facts = {
+    dependencies: () => [],
+    traffic: (site: string) => host.usage.traffic.latest(site),
+  };
+  let atMs = process.clock.wallMs() - 60_000;
+  const report = (requests: number, errors: number) => {
+    atMs += 60_000;
+    keepTraffic(host, atMs, [makeSiteTraffic({ name, atMs, requests, errors })]);
+    return host.store.view((tx) => judgeSites(tx, facts))[0]?.state;
+  };
+
+  t.is(report(9, 9), "working", "these errors may precede the start of its tasks");
+  t.deepEqual([report(2, 2), report(20, 15), report(20, 5)], ["working", "failing", "working"]);
+  const { samples } = await readTraffic(host, name, "hour", atMs);
+  t.deepEqual(
+    samples.map(({ errors }) => errors),
+    [9, 2, 15, 5],
+  );
+  for (let minute = 0; minute < 100; minute++) report(1, 0);
+  t.is(host.usage.traffic.samples(name).length, 61);
+});
+
+test("lanes: a task ends with its outage, not with the return of its host", (t) => {
+  const span = { taskId: "", node: "", health: "running", note: "" } as const;
+  const spans: Span[] = [
+    { ...span, fromMs: 0, toMs: 900 },
+    { ...span, fromMs: 125 },
+  ];
+  const incident = makeIncident({
+    outages: [{ serviceId: "s", name: "", startMs: 100, endMs: 130 }],
+  });
+
+  const { lanes } = withOutages({ lanes: [{ name: "", waitsFor: "", spans }] }, "s", [incident]);
+
+  t.deepEqual(
+    lanes[0]?.spans.map(({ toMs }) => toMs),
+    [100, undefined],
+  );
+});
