@@ -1,7 +1,14 @@
 import { errorCodeOf, messageOf } from "../base/errors.ts";
 
-/** Exit codes, the same as the docker command line's. Only `--plan` and `risks` use `changes`. */
-export const EXIT = { ok: 0, failed: 1, changes: 2, usage: 125, interrupted: 130 } as const;
+/** Exit codes, the same as the docker command line's. Only `--plan`, `risks` and `status` use 2 or 3. */
+export const EXIT = {
+  ok: 0,
+  failed: 1,
+  changes: 2,
+  outage: 3,
+  usage: 125,
+  interrupted: 130,
+} as const;
 
 /** Ends a command with a message on stderr (none when empty) and an exit code. */
 export class ExitError extends Error {

@@ -46,8 +46,14 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("../features/compose/cli/commands/exec.ts")).exec,
   },
   {
+    name: "status",
+    summary: "Show whether the sites work, and what Skein is doing",
+    heading: DAILY,
+    load: async () => (await import("./operations/status.ts")).status,
+  },
+  {
     name: "explain",
-    summary: "Explain the current state of a service or task",
+    summary: "Explain a service, task, node, volume, project or site",
     heading: DAILY,
     load: async () => (await import("./advice/explain.ts")).explain,
   },
@@ -154,12 +160,6 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./swarm/token.ts")).token,
   },
   {
-    name: "top",
-    summary: "Show the cluster's problems and nodes, live",
-    heading: CLUSTER,
-    load: async () => (await import("./operations/top.ts")).top,
-  },
-  {
     name: "risks",
     summary: "Show what would happen if a node failed, and what to change",
     heading: CLUSTER,
@@ -232,5 +232,6 @@ export const ALIASES: ReadonlyMap<string, string> = new Map([
   ["restore", "swarm restore"],
   ["scale", "service scale"],
   ["takeover", "swarm takeover"],
+  ["top", "node top"],
   ["upgrade", "node upgrade"],
 ]);

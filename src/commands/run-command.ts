@@ -31,23 +31,31 @@ export async function runCommand(
   }
   const { isForOneHost = false } = definition;
   const client = await connect(options, cli, { isForOneHost });
+  let serviceNames: readonly string[] = [];
   const context: CommandContext = {
     ...cli,
     program: PROGRAM,
     client,
     waitFlag: definition.flags.find(({ limitsWait }) => limitsWait)?.name,
-    fullNames: async (rule, operands) =>
-      (await import("./short-names/full-names.ts")).fullNames(context, rule, operands),
+    fullNames: async (rule, operands) => {
+      const names = await (
+        await import("./short-names/full-names.ts")
+      ).fullNames(context, rule, operands);
+      if (rule.of === "service") serviceNames = rule.in === "all" ? names : names.slice(0, 1);
+      return names;
+    },
   };
   try {
     await prepared.value(context);
     // A restore onto other hosts does not use the context's, which is lost.
     if (isForOneHost && client.wasUsed) await followHost(options, cli, client);
   } catch (cause) {
-    const { withSetupAdvice, withNextCommand } = await import("./advice/next-command.ts");
+    const { withSetupAdvice, withSimilarService, withNextCommand } =
+      await import("./advice/next-command.ts");
     const error = withSetupAdvice(cause, client.host, cli);
     if (!cli.stderr.isTerminal) throw error; // Scripts get one line per failure.
-    throw withNextCommand(error, path, client.host, definition.shortNames?.of);
+    const advised = await withSimilarService(error, client, serviceNames);
+    throw withNextCommand(advised, path, client.host, definition.shortNames?.of);
   } finally {
     client.close();
   }

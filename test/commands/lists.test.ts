@@ -50,20 +50,23 @@ test("node ls: prints the table that docker prints", async (t) => {
 
 test("service ps: marks a task that should run on a down node", async (t) => {
   const down = { ...nodes[0], Status: { State: "down" } };
-  const { stdout } = await skein(["service", "ps", "--format", "{{.Error}}", "min"], {
-    routes: {
-      ...ROUTES,
-      [`GET /nodes/${down.ID}`]: { json: down },
-      "GET /tasks": {
-        json: [
-          task(1, "running", { ServiceID: MIN.ID, NodeID: down.ID }),
-          task(2, "complete", { ServiceID: MIN.ID, NodeID: down.ID }),
-        ],
+  const { stdout } = await skein(
+    ["service", "ps", "--format", "{{.CurrentState}}: {{.Error}}", "min"],
+    {
+      routes: {
+        ...ROUTES,
+        [`GET /nodes/${down.ID}`]: { json: down },
+        "GET /tasks": {
+          json: [
+            task(1, "running", { ServiceID: MIN.ID, NodeID: down.ID }),
+            task(2, "complete", { ServiceID: MIN.ID, NodeID: down.ID }),
+          ],
+        },
       },
     },
-  });
+  );
 
-  t.is(stdout, '"node is down"\n\n');
+  t.regex(stdout, /^Down with its node: "node is down"\nComplete .*: \n$/);
 });
 
 test("node ls: prints docker's JSON fields, sorted", async (t) => {

@@ -181,7 +181,7 @@ test("help: each list repeats the names and summaries of its commands", async (t
 test("help: lists about 30 commands, the daily ones first, and no alias", async (t) => {
   const names = (await skein([])).stdout.match(/(?<=^ {2})(?!skein)[a-z-]+(?= {2})/gm) ?? [];
 
-  t.is(names.slice(0, 7).join(" "), "up down ps logs exec explain board");
+  t.is(names.slice(0, 8).join(" "), "up down ps logs exec status explain board");
   t.true(names.length <= 32, "put a rare command into a group");
   t.false(names.some((name) => ALIASES.has(name)));
 });

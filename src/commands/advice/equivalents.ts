@@ -1,8 +1,13 @@
 /** Words that users know from Docker, Compose or kubectl, with the commands to use instead. */
 const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...commands: string[]])[] = [
-  ["attach", "To enter a task on any node", "skein exec SERVICE sh"],
+  ["attach ssh shell", "To enter a task on any node", "skein exec SERVICE sh"],
   ["rm remove delete", "To remove a service", "skein service rm SERVICE"],
-  ["run create", "To run a service", "skein service create --name NAME IMAGE"],
+  [
+    "run create",
+    "To run a one-off command, or a service",
+    "skein compose run SERVICE COMMAND",
+    "skein service create --name NAME IMAGE",
+  ],
   ["stop kill", "To stop services", "skein compose stop", "skein service scale SERVICE=0"],
   ["start", "To start stopped services", "skein compose start", "skein service scale SERVICE=1"],
   [
@@ -17,11 +22,34 @@ const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...comman
   ["cp", "To copy files from or to a service", "skein compose cp SERVICE:PATH PATH"],
   ["history", "To list earlier versions", "skein compose history", "skein service history SERVICE"],
   ["update", "To change a service", "skein service update [OPTIONS] SERVICE"],
-  ["inspect describe", "To examine a service", "skein service inspect --pretty SERVICE"],
-  ["ls list get status", "To see the state of the swarm", "skein service ls", "skein node ls"],
+  [
+    "inspect describe",
+    "To examine a service",
+    "skein explain NAME",
+    "skein service inspect --pretty SERVICE",
+  ],
+  [
+    "ls list get status stats health",
+    "To see the state of the swarm",
+    "skein status",
+    "skein ps",
+    "skein service ls",
+    "skein node ls",
+  ],
   ["up deploy apply", "To deploy a Compose file", "skein up", "skein stack deploy -c FILE STACK"],
-  ["down", "To remove a stack", "skein stack rm STACK"],
+  ["down destroy", "To remove a stack", "skein down", "skein stack rm STACK"],
   ["drain", "To move all tasks off a node", "skein node update --availability drain NODE"],
+  ["failover", "To switch to a standby", "skein volume failover VOLUME"],
+  [
+    "standby",
+    'Add "x-skein: { standby: auto }" to the Compose file. To deploy and check it',
+    "skein up",
+    "skein volume ls",
+  ],
+  ["dns", "To list the addresses that DNS should have", "skein entry"],
+  ["host hosts", "Hosts are called nodes", "skein node ls", "skein node add root@HOST"],
+  ["login", "To use private images", "docker login", "skein up --with-registry-auth"],
+  ["docs man", "Each command has help with examples", "skein --help", "skein up --help"],
   ["context", "Skein uses Docker's contexts", "docker context ls", "skein --context NAME info"],
 ];
 

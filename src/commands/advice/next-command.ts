@@ -3,6 +3,9 @@ import type { CliEnvironment } from "../../cli/cli-environment.ts";
 import { isNode } from "../../cli/client/connect.ts";
 import { DEFAULT_HOST } from "../../cli/client/host.ts";
 import { EXIT, ExitError, exitCodeOf } from "../../cli/exit.ts";
+import { listNames } from "../../base/text.ts";
+import type { EngineClient } from "../../cli/client/client.ts";
+import { similarServices } from "./similar-service.ts";
 
 const LISTED_KINDS = ["service", "node", "stack", "network", "secret", "config", "volume"];
 const SUGGESTED_COMMAND = /(^ +|["'`])skein [a-z]/m;
@@ -41,6 +44,19 @@ export function withNextCommand(
   const next = nextCommand(operationalCause(error), path, host, kind);
   if (next === undefined) return error;
   return new ExitError(`${message}\n\n${next[0]}:\n  ${next[1]}`, exitCode, { cause: error });
+}
+
+/** Suggests a service for a name in `given` that was not found. */
+export async function withSimilarService(
+  error: unknown,
+  client: EngineClient,
+  given: readonly string[],
+): Promise<unknown> {
+  if (given.length === 0 || errorCodeOf(operationalCause(error)) !== "notFound") return error;
+  const names = await similarServices(client, given);
+  if (names.length === 0) return error;
+  const message = `${messageOf(error)}\nDid you mean ${listNames(names)}?`;
+  return new ExitError(message, exitCodeOf(error), { cause: error });
 }
 
 function operationalCause(error: unknown): OperationalError | undefined {

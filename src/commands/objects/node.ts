@@ -317,6 +317,11 @@ export const node: CommandGroup = {
       summary: "Move tasks to emptier nodes, after a node has joined or returned",
       load: async () => (await import("../operations/rebalance.ts")).rebalance,
     },
+    {
+      name: "top",
+      summary: "Show the cluster's problems and nodes, live",
+      load: async () => (await import("../operations/top.ts")).top,
+    },
   ],
 };
 

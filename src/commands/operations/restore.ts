@@ -111,6 +111,10 @@ export const restore = defineCommand({
     if (file === undefined || more.length > 0) refuse(ONE_SOURCE);
     if ((credentialsFile ?? at ?? noVolumes) !== undefined)
       refuse("--credentials-file, --at and --no-volumes need --from");
+    if (/^[\w-]+$/.test(file) && file !== "-" && !context.exists(resolve(folder, file)))
+      refuse(
+        `there is no file ${file}. This command restores a whole cluster. To restore a volume:\n  skein volume restore ${file}`,
+      );
     await confirm();
     const headers = passphraseHeaders(await readPassphrase(context, keyFile));
     const upload = readBackupFile(resolve(folder, file));

@@ -37,7 +37,7 @@ export const risks = defineCommand({
     ["skein risks --accept replicas", "Stop counting all risks of a kind"],
     ["skein risks --format json", "For a pipeline"],
   ],
-  seeAlso: ["skein top   show the problems that exist now"],
+  seeAlso: ["skein status   show the problems that exist now"],
   arity: { least: 0, most: Infinity },
   flags: {
     accept: listFlag("accept", "Accept a risk, or a kind of risks", parseKey),

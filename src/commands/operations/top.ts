@@ -3,6 +3,7 @@ import { errorCodeOf } from "../../base/errors.ts";
 import type { Overview, Problem } from "../../model/board/messages.ts";
 import { adviceLines } from "../../model/board/problem-text.ts";
 import { openRisks, type Risk } from "../../model/board/risks.ts";
+import { nodeRoleOf, nodeStateOf } from "../../model/board/state.ts";
 import { readRisks } from "./risks.ts";
 import { bytesText, capitalized, cpusText, spelled } from "../../model/board/text.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
@@ -15,7 +16,7 @@ import { escapeForTerminal, wrapForTerminal } from "../../cli/format/terminal-te
 import { watchOutput } from "../../cli/progress/watch-output.ts";
 
 /** After this long without a response, the output is marked as stale. */
-const TIMEOUT_MS = 10_000;
+export const OVERVIEW_TIMEOUT_MS = 10_000;
 
 /** A report of risks tries the failure of every node, so it is refreshed less often. */
 const RISKS_MS = 30_000;
@@ -33,15 +34,22 @@ export const top = defineCommand({
   summary: "Show the cluster's problems and nodes, live",
   details: "Refreshes until Ctrl-C. Prints once if the output is not a terminal.",
   examples: [["skein top", "Watch the cluster"]],
-  seeAlso: ["skein board   the same in the browser, with tasks, logs and charts"],
-  arity: { least: 0, most: 0 },
+  seeAlso: [
+    "skein status   print once, with an exit status",
+    "skein board    the same in the browser, with tasks, logs and charts",
+  ],
+  arity: { least: 0, most: 1 },
   flags: { noStream: switchFlag("no-stream", "Print once and exit") },
-  run: async (context, { noStream = false }) => {
+  run: async (context, { noStream = false }, [name]) => {
+    if (name !== undefined)
+      refuse(
+        `top shows the whole cluster. For one service:\n  skein explain ${name}\n  skein exec ${name} ps`,
+      );
     const { client, clock, interrupt, stdout } = context;
     const isLive = stdout.isTerminal && !noStream;
     const openRisksOf = riskReader(context);
     const print = async (output: TextOutput): Promise<void> => {
-      const found = await withDeadline(clock, TIMEOUT_MS, interrupt, (signal) =>
+      const found = await withDeadline(clock, OVERVIEW_TIMEOUT_MS, interrupt, (signal) =>
         readOverview(client, signal),
       );
       const overview = { ...found, risks: await openRisksOf() };
@@ -68,11 +76,11 @@ export async function readOverview(client: EngineClient, signal?: AbortSignal): 
 
 /** Fills at most `room` rows, plus one that points to the rest. Nodes may take half of a full screen. */
 export function topLines(output: TextOutput, overview: TopView, room: number): readonly string[] {
-  const { headline, detail, problems } = overview.summary;
+  const { headline, outlook, detail, problems } = overview.summary;
   const describe = (expanded: number): readonly string[] => {
     const titles = problems.slice(expanded).map(({ title }) => `! ${title}`);
     const paragraphs = [
-      `${headline}\n${detail}`,
+      [headline, outlook, detail].filter(Boolean).join("\n"),
       ...problems.slice(0, expanded).map(problemText),
       titles.join("\n"),
       risksText(overview.risks ?? []),
@@ -102,11 +110,10 @@ function clip(output: TextOutput, lines: readonly string[], room: number): reado
 }
 
 function nodeTable({ summary, nodes }: Overview): readonly string[] {
-  const leaderId = summary.managers.find(({ isLeader }) => isLeader)?.nodeId;
   const rows = nodes.map((node) => [
     node.name,
-    node.id === leaderId ? "leader" : node.isManager ? "manager" : "worker",
-    node.state,
+    nodeRoleOf(summary, node),
+    nodeStateOf(summary, node),
     node.running,
     `${bytesText(node.reservedMemory)} of ${bytesText(node.memory)}`,
     `${cpusText(node.reservedCpus)} of ${cpusText(node.cpus)}`,
@@ -116,7 +123,7 @@ function nodeTable({ summary, nodes }: Overview): readonly string[] {
   return aligned.trimEnd().split("\n");
 }
 
-function problemText(problem: Problem): string {
+export function problemText(problem: Problem): string {
   const { title, detail, output = [] } = problem;
   const lines = [
     `! ${title}`,

@@ -63,6 +63,7 @@ function taskRow(named: NamedTask, { nowMs, truncate }: TaskRowOptions): Row {
   const { task, name, node, isNodeDown = false } = named;
   // The state is the node's last report, which may say "running" for as long as the node is down.
   const isStale = isNodeDown && isCurrent(task);
+  const isLost = isNodeDown && task.Status.State === "running";
   const image = task.Spec.ContainerSpec?.Image ?? "";
   const { Status: status } = task;
   return {
@@ -71,7 +72,9 @@ function taskRow(named: NamedTask, { nowMs, truncate }: TaskRowOptions): Row {
     Image: truncate ? displayedImage(image) : image,
     Node: node,
     DesiredState: capitalized(task.DesiredState),
-    CurrentState: `${capitalized(status.State)} ${ago(status.Timestamp, nowMs)}`,
+    CurrentState: isLost
+      ? "Down with its node"
+      : `${capitalized(status.State)} ${ago(status.Timestamp, nowMs)}`,
     CreatedTime: task.CreatedAt,
     StateTime: status.Timestamp ?? "",
     Error: errorText(isStale ? "node is down" : (status.Err ?? ""), truncate),

@@ -11,6 +11,8 @@ import type { ProjectRecord, Release } from "../../../../model/generated/types.t
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { timestampMs } from "../../../../model/time.ts";
 import { authorOf, changesOf, resultOf } from "../../../../model/projects/releases.ts";
+import { listNames } from "../../../../base/text.ts";
+import { downServices } from "./down-services.ts";
 import { listProjects, readProjectRecord } from "./project-client.ts";
 
 const IGNORED = "Accepted for docker compose's command lines, and ignored";
@@ -39,10 +41,11 @@ export const list = defineCommand({
     const projects = (await listProjects(client)) ?? refuse(NO_RECORDS);
     const filters = filterQuery([["label", STACK_LABEL]]);
     const services = await client.get<Service[]>("/services", { filters, status: true });
+    const down = await downServices(client, services);
     const rows = projects
       .map((each) => ({
         Name: each.name,
-        Status: statusOf(each, services),
+        Status: statusOf(each, services, down),
         ...releaseRow(each.releases.at(-1), clock.wallMs()),
       }))
       .filter(({ Status: status }) => all || status !== "down");
@@ -138,10 +141,16 @@ function releaseRow(release: Release | undefined, nowMs: number): Row {
   };
 }
 
-function statusOf({ name, lock }: ProjectRecord, services: readonly Service[]): string {
+function statusOf(
+  { name, lock }: ProjectRecord,
+  services: readonly Service[],
+  down: readonly Service[],
+): string {
   if (lock) return `${lock.command} by ${authorOf(lock)}`;
   const own = services.filter(({ Spec: spec }) => spec.Labels?.[STACK_LABEL] === name);
   const count = own.reduce((sum, each) => sum + (each.ServiceStatus?.RunningTasks ?? 0), 0);
   if (own.length === 0) return "down";
+  const names = own.filter((each) => down.includes(each)).map(({ Spec: spec }) => spec.Name ?? "");
+  if (names.length > 0) return `degraded(${count}): ${listNames(names, 2)} down`;
   return count === 0 ? "stopped" : `running(${count})`;
 }

@@ -1,3 +1,4 @@
+import { ALL_LABELS } from "../../../../model/labels/table.ts";
 import { nearest } from "../../../../base/notation/nearest.ts";
 import { resemblesSkein } from "../../../../model/labels/schema/checks.ts";
 import { parseDecimal } from "../../../../cli/notation/numbers.ts";
@@ -271,8 +272,7 @@ export function record<const F extends Fields>(
           `is not supported: ${refused[key] ?? ""}`,
         );
       } else if (!key.startsWith("x-")) {
-        const closest = nearest(key, known);
-        const remedy = closest === undefined ? "remove it" : `did you mean ${closest}?`;
+        const remedy = remedyFor(key, known);
         context.report.error(keyAt, fieldContext.path, `is not a valid key: ${remedy}`);
       } else if (context.path !== "" && resemblesSkein(key.slice("x-".length))) {
         // At the top level, such a key can hold an anchor.
@@ -295,4 +295,11 @@ export function shortOrLong<T>(
     if (node.kind !== "scalar" || node.value === null) return long(node, context);
     return short(node.text, node.at, context);
   };
+}
+
+function remedyFor(key: string, known: readonly string[]): string {
+  const closest = nearest(key, known);
+  if (closest !== undefined) return `did you mean ${closest}?`;
+  const isSetting = ALL_LABELS.some(({ setting }) => setting?.option?.composeKey === key);
+  return isSetting ? "move it below a service's x-skein" : "remove it";
 }
