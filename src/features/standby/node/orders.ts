@@ -90,7 +90,8 @@ async function* repliesTo(call: PoolCall): Replies {
   const { host, pool, order, signal } = call;
   switch (order.action) {
     case "pool-measure": {
-      const { usedBytes, spaceWarning } = await existingHome(call);
+      const { usedBytes: allBytes, spaceWarning } = await existingHome(call);
+      const usedBytes = host.points.withoutHistory(pool.id, allBytes);
       return yield { pool: makePoolFacts({ usedBytes, spaceWarning }) };
     }
     case "pool-describe":

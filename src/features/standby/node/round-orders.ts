@@ -48,7 +48,8 @@ export async function* send(call: PoolCall): Replies {
     for (const name of pool.isFinal ? order.names : []) await volumes.checkUnused(name, signal);
   };
   const state = await existingHome(call);
-  const { mark, snapshots, usedBytes, spaceWarning, hasNewErrors } = state;
+  const { mark, snapshots, spaceWarning, hasNewErrors } = state;
+  const usedBytes = host.points.withoutHistory(pool.id, state.usedBytes);
   await checkVolumes(call, state);
   const before = historyOf(mark.history, snapshots);
   if (pool.base !== "" && !includes(before, pool.base))

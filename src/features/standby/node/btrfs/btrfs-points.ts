@@ -18,6 +18,7 @@ import { hostSpaceOf } from "./reservation.ts";
 import type { Subvolumes } from "./subvolumes.ts";
 import { DEFAULT_HISTORY_MS } from "../../../../model/task/history.ts";
 import type { BtrfsRewinds } from "./rewinds.ts";
+import { isUnchanged } from "./unchanged.ts";
 
 const INDEX_FILE = "points.json";
 /** Measuring visits every file, so it waits until the pool's usage has changed by this share. */
@@ -85,8 +86,8 @@ export class BtrfsPoints implements PointStore {
     await run("btrfs", ["filesystem", "sync", file.mountPoint], signal);
   }
 
-  hasChangedSince(poolId: string, id: string, signal: AbortSignal): Promise<boolean> {
-    return this.#poolOf(poolId).subvolumes.hasChangedSincePoint(id, signal);
+  async hasChangedSince(poolId: string, id: string, signal: AbortSignal): Promise<boolean> {
+    return !(await isUnchanged(this.#poolOf(poolId).file, id, signal, "points"));
   }
 
   async usage(poolId: string, isExact: boolean, signal: AbortSignal): Promise<PoolUsage> {

@@ -79,19 +79,6 @@ export class Subvolumes {
     return this.#deleteIn("points", (name) => ids.includes(name), signal);
   }
 
-  /** False if the point was taken of `live`, and no transaction has touched that since. */
-  async hasChangedSincePoint(id: string, signal: AbortSignal): Promise<boolean> {
-    await syncFileSystem(this.live, signal);
-    const live = await run("btrfs", ["subvolume", "show", this.live], signal);
-    const point = await run("btrfs", ["subvolume", "show", this.pointPath(id)], signal);
-    const differs = (own: RegExp, other: RegExp): boolean =>
-      (own.exec(live)?.[1] ?? "") !== other.exec(point)?.[1];
-    return (
-      differs(/^\s*UUID:\s*(\S+)/m, /Parent UUID:\s*(\S+)/) ||
-      differs(/Generation:\s*(\d+)/, /Gen at creation:\s*(\d+)/)
-    );
-  }
-
   /** Returns the path of a snapshot of `source`. None of its files is in the page cache. */
   takeForCheck(source: string, signal: AbortSignal): Promise<string> {
     return this.#snapshotInto("checks", "files", signal, source);

@@ -7,11 +7,12 @@ export async function isUnchanged(
   file: PoolFile,
   snapshot: string,
   signal: AbortSignal,
+  directory: "snapshots" | "points" = "snapshots",
 ): Promise<boolean> {
   // Writes in memory, and those in the log of `fsync`, count only after a commit.
   await run("btrfs", ["filesystem", "sync", file.mountPoint], signal);
   const live = await describe(join(file.mountPoint, "live"), signal);
-  const taken = await describe(join(file.mountPoint, "snapshots", snapshot), signal);
+  const taken = await describe(join(file.mountPoint, directory, snapshot), signal);
   return (
     live("UUID") !== undefined &&
     live("UUID") === taken("Parent UUID") &&
