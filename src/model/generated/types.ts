@@ -4796,6 +4796,9 @@ export interface ProjectState {
   readonly imageVolumes: Readonly<Record<string, string>>;
   readonly copies: readonly ProjectCopy[];
   readonly removed: readonly RemovedService[];
+  readonly dataFrom: string;
+  readonly isConnected: boolean;
+  readonly lacksData: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -4812,6 +4815,9 @@ export function makeProjectState(fields: Partial<ProjectState> = {}): ProjectSta
     imageVolumes: NO_ENTRIES,
     copies: NOTHING,
     removed: NOTHING,
+    dataFrom: "",
+    isConnected: false,
+    lacksData: false,
     ...fields,
   };
 }

@@ -16381,6 +16381,18 @@ export function writeProjectState(w: Writer, m: model.ProjectState): Writer {
     w.uint32(98);
     writeRemovedService(w.fork(), item).ldelim();
   }
+  if (m.dataFrom !== "") {
+    w.uint32(242);
+    w.string(m.dataFrom);
+  }
+  if (m.isConnected) {
+    w.uint32(248);
+    w.bool(m.isConnected);
+  }
+  if (m.lacksData) {
+    w.uint32(256);
+    w.bool(m.lacksData);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -16396,6 +16408,9 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
   let imageVolumes: model.ProjectState["imageVolumes"] = rt.NO_ENTRIES;
   let copies: model.ProjectState["copies"] = rt.NOTHING;
   let removed: model.ProjectState["removed"] = rt.NOTHING;
+  let dataFrom: model.ProjectState["dataFrom"] = "";
+  let isConnected: model.ProjectState["isConnected"] = false;
+  let lacksData: model.ProjectState["lacksData"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -16446,6 +16461,21 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
         (removed = rt.grown(removed)).push(readRemovedService(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 30: {
+        rt.checkWire(tag, 2);
+        dataFrom = r.string();
+        break;
+      }
+      case 31: {
+        rt.checkWire(tag, 0);
+        isConnected = r.bool();
+        break;
+      }
+      case 32: {
+        rt.checkWire(tag, 0);
+        lacksData = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -16462,6 +16492,9 @@ export function readProjectState(r: Reader, end: number, depth: number): model.P
     imageVolumes,
     copies,
     removed,
+    dataFrom,
+    isConnected,
+    lacksData,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

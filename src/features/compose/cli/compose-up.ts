@@ -54,6 +54,7 @@ const CONFLICTS = [
   [ABORTS, ["detach", "wait", "plan"]],
   [["abortOnExit"], ["abortOnFailure"]],
   [["copyData"], ["noCopyData"]],
+  [["dataFrom"], ["copyData", "noRecreate", "renewAnonVolumes"]],
   [["noRecreate"], ["forceRecreate", "renewAnonVolumes"]],
 ] as const;
 const NEED_ABORT = {
@@ -84,6 +85,15 @@ const FLAGS = {
     "Copy the data of each mount whose source has changed, or fail",
   ),
   noCopyData: switchFlag("no-copy-data", "Leave the data of such a mount in its former source"),
+  dataFrom: textFlag(
+    "data-from",
+    "Run as an isolated copy of this project, on a fresh copy of its data",
+    { takes: "project" },
+  ),
+  connected: switchFlag(
+    "connected",
+    "With --data-from: let the copy reach the outside, and have routes and ports of its own",
+  ),
   forceRecreate: switchFlag(
     "force-recreate",
     "Replace the tasks of the named services, or of all, and run such jobs again",
@@ -131,6 +141,7 @@ export const up = defineCommand({
     ["skein compose up -f compose.yaml -f production.yaml", "Override settings with a second file"],
     ["skein compose up --plan", "See what would change"],
     ["skein compose up --copy-data", "Keep the data of a volume that you have renamed"],
+    ["skein compose up -p staging --data-from shop", "Rehearse a migration on a copy of the data"],
     ["skein compose up --no-deps web", "Deploy one service"],
     [
       "skein compose up --remove-orphans --wait-timeout 300",
@@ -153,6 +164,8 @@ export const up = defineCommand({
       withRegistryAuth = false,
     } = flags;
     const isAttached = checkFlags(flags);
+    if (flags.dataFrom !== undefined && services.length > 0)
+      refuse("--data-from copies the whole project: name no services");
     refuseWindows(context); // Before its paths cause other errors.
     const project = await readProject(context, flags, services);
     const scaled = orRefuse(withScales(project.model.services, flags.scale ?? []));
@@ -167,7 +180,9 @@ export const up = defineCommand({
       removeOrphans,
       withRegistryAuth,
       renewAnonVolumes: flags.renewAnonVolumes === true,
-      copyData: flags.noCopyData === true ? false : flags.copyData,
+      dataFrom: flags.dataFrom,
+      connected: flags.connected,
+      copyData: flags.noCopyData === true || flags.dataFrom !== undefined ? false : flags.copyData,
       plan: flags.plan === true,
       yes: flags.yes === true,
       takeLock: flags.takeLock === true,
@@ -188,6 +203,8 @@ function checkFlags(values: FlagValues<FlagTable>): boolean {
     table[keys.find((key) => (values[key] ?? false) !== false) ?? ""]?.name;
   for (const [one, other] of CONFLICTS.map((row) => row.map(firstOf)))
     if (one && other) refuse(`--${one} and --${other} conflict: use only one`);
+  if (firstOf(["connected"]) && !firstOf(["dataFrom"]))
+    refuse("--connected applies to a copy: add --data-from PROJECT");
   const isAttached = firstOf(ABORTS) !== undefined;
   for (const [key, remedy] of isAttached ? [] : Object.entries(NEED_ABORT)) {
     const name = firstOf([key]);

@@ -24,6 +24,8 @@ export interface DownScope {
   /** If present, only these volumes are deleted. */
   readonly named?: ReadonlySet<string> | undefined;
   readonly recorded: readonly ProjectVolume[];
+  /** A copy owns exactly the volumes that it has created. Its files may name the original's. */
+  readonly isCopy?: boolean;
 }
 
 /** Returns what `down -v` deletes, and prints the project's other volumes. */
@@ -42,8 +44,9 @@ export async function chooseVolumes(
     const entries = scope.recorded.filter((each) => isEntryOf(each, volume));
     if (isAmong(external, name) || (entries.length === 0 && !isAmong(declared, name))) continue;
     const user = otherUserOf(volume, scope.removed);
-    const isWanted =
-      isAmong(declared, name) || entries.some((each) => isInScope(each, scope.stack, services));
+    const isWanted = scope.isCopy
+      ? entries.some(({ isAdopted }) => !isAdopted)
+      : isAmong(declared, name) || entries.some((each) => isInScope(each, scope.stack, services));
     if (user !== undefined || !isWanted) {
       const first = user === undefined ? "" : `remove service ${user} and `;
       stderr.write(`Keeping volume ${name}: to delete it, ${first}run 'skein volume rm ${name}'\n`);

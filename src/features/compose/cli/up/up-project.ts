@@ -46,14 +46,16 @@ import { confirmOwnImages } from "./privileged-services.ts";
 import { offerCopies } from "./offer-copies.ts";
 import { checkUnclaimedVolumes } from "./own-host.ts";
 import { reportProtection } from "./report-protection.ts";
+import type { DataFromOptions } from "./data-from-fill.ts";
+import { openCopy, type OpenedCopy } from "./data-from.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them to 0.3.0 or newer\n";
 
-export interface UpOptions extends Pick<
-  UpRequest,
-  "timeout" | "isRelease" | "noRecreate" | "noPoint" | "onPools"
-> {
+export interface UpOptions
+  extends
+    DataFromOptions,
+    Pick<UpRequest, "timeout" | "isRelease" | "noRecreate" | "noPoint" | "onPools"> {
   /** Overrides each service's `pull_policy`. */
   readonly pull: string | undefined;
   readonly withRegistryAuth: boolean;
@@ -89,8 +91,11 @@ export async function upProject(
   let endMs: number | undefined;
   const onPools = (): void =>
     void (endMs = context.clock.monotonicMs() + (options.timeout || Infinity) / 1e6);
-  await withProject(context, written.name, { ...options, command: "up" }, (held, locked) =>
-    deployProject(locked, held, written, { ...options, onPools }),
+  await withProject(context, written.name, { ...options, command: "up" }, async (held, locked) =>
+    deployProject(locked, held, await openCopy(locked, held, written, options), {
+      ...options,
+      onPools,
+    }),
   ).catch(async (error: unknown) => {
     throw options.withRegistryAuth ? error : await withLoginHint(context, written, error);
   });
@@ -100,7 +105,7 @@ export async function upProject(
 async function deployProject(
   context: CommandContext,
   held: HeldProject,
-  written: Project,
+  { project: written, offerFill }: OpenedCopy,
   options: UpOptions,
 ): Promise<void> {
   if (!held.record) context.stderr.write(NO_RECORD);
@@ -131,6 +136,7 @@ async function deployProject(
   await confirmNewLogs(context, checked, options);
   await offerCopies(context, withServices(project, deployed), options);
   const copyData = await offerDataMoves(context, { ...resolved, ...scope, ...request }, options);
+  const fill = await offerFill?.(project);
   if (options.plan === true) {
     return planStack(context, checked, {
       changesOf: async (inputs) => projectChanges(await planUp(context, inputs, request)),
@@ -143,6 +149,7 @@ async function deployProject(
   if (options.yes !== true)
     await confirmStackWriters(context, checked, options.runInstead && options.services);
   await held.confirm();
+  await fill?.begin();
   await recordData(context, held, withServices(project, deployed), { ...images, existing });
   await held.update({ paths: paths.pending });
   await held.update({ paths: await paths.apply(project) });
@@ -152,7 +159,7 @@ async function deployProject(
   if (options.runInstead) return options.runInstead(prepared, request);
   await options.beforeRollout?.();
   await executeUp(context, prepared, request, async () =>
-    removeVolumes(context, await existingVolumes(context, renewed)),
+    fill ? fill.run() : removeVolumes(context, await existingVolumes(context, renewed)),
   );
   await removeOldVersions(context, prepared, options.removeOrphans);
 }
@@ -166,6 +173,8 @@ function replacementRule(
 ): (service: Service) => boolean {
   const { selected, targets, named, deployed, renewed } = scope;
   return (service) => {
+    // The jobs must run again on the new data.
+    if (scope.dataFrom !== undefined) return true;
     const key = composeNameOf(stack, service);
     if (scope.noRecreate || (scope.runInstead && targets.has(ownerOf(key)))) return false;
     if (named.has(key) && mountsAny(service, renewed)) return true;
