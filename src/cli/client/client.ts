@@ -23,7 +23,7 @@ import { Semaphore } from "../../system/async/semaphore.ts";
 import { isReset, isTlsError, withUnknownOutcome } from "./connection-errors.ts";
 import type { DaemonAddress } from "./host.ts";
 import type { ClusterLogin } from "./remote/cluster-login.ts";
-import { https, socketAgent, tlsOptions } from "./socket-agent.ts";
+import { socketAgent, tlsOptions } from "./socket-agent.ts";
 import type { ClientTls } from "./tls.ts";
 
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;

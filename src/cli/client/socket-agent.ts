@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import type { ClientTls } from "./tls.ts";
 
 /** Loaded on demand, because most commands use a Unix socket. */
-export function https(): typeof Https {
+function https(): typeof Https {
   return createRequire(import.meta.url)("node:https") as typeof Https;
 }
 
