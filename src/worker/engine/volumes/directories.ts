@@ -4,8 +4,10 @@
 import { mkdir, readdir, readlink, realpath, rename, rm, rmdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { OperationalError, errnoOf } from "../../../base/errors.ts";
+import { isInside } from "../../../model/task/directories.ts";
 import { STAGING_PREFIX } from "../../../model/task/named-volumes.ts";
 import { MOVED_LINK, SINGLE_FILE } from "../../../model/task/origins.ts";
+import { POOL_MOUNTS } from "../../../model/task/pools.ts";
 import type { DirectoryTarget } from "../engine.ts";
 import { checkClean } from "./archives.ts";
 import { freeBytes, syncFileSystem } from "./disk.ts";
@@ -50,6 +52,8 @@ export async function removeStaging(path: string, signal: AbortSignal): Promise<
 
 /** Returns the unpacked file, if the archive was that of a single one. */
 export async function unpackedPath(staged: string): Promise<string> {
+  // A pool holds only volumes, and that of a converted file has the same single entry.
+  if (isInside(staged, POOL_MOUNTS)) return staged;
   const [first, ...others] = await readdir(staged, { withFileTypes: true });
   const isSingle = first?.name === SINGLE_FILE && first.isFile() && others.length === 0;
   return isSingle ? join(staged, SINGLE_FILE) : staged;

@@ -3,6 +3,7 @@ import { clusterName } from "../../../../src/features/compose/cli/up/host-paths.
 import { MOVED_LINK } from "../../../../src/model/task/origins.ts";
 import { VolumesService } from "../../../../src/wire/generated/services.ts";
 import { plain, type SharedCluster } from "../../../manager/access/shared-cluster.ts";
+import { featuresOf } from "../../../simulator/releases.ts";
 import { awayIn, LINE, openCluster, reportOf } from "./cover-scene.ts";
 
 const PATH = "/srv/data";
@@ -122,3 +123,30 @@ for (const name of [DIRECTORY, VOLUME]) {
     );
   }
 }
+
+test.serial("cover: a laptop's written file becomes a volume, which is filled once", async (t) => {
+  await using shop = await openCluster();
+  shop.writeFile("shop/acme.json", "first keys");
+  shop.write({ proxy: plain({ volumes: ["./acme.json:/acme.json"] }) }, LINE);
+  await shop.must("admin", "up");
+  shop.writeFile("shop/acme.json", "other keys");
+
+  t.notRegex(await shop.must("admin", "up"), /Updating/);
+
+  const { source, volumeOptions } = shop.container("shop_proxy")!.mounts[0]!;
+  t.is(volumeOptions?.subpath, "skein-single-file");
+  t.regex(shop.scene.volumesOn("m1").get(source)!.data, /^skein-single-file[^]*first keys/);
+  t.deepEqual(awayIn(await reportOf(shop)), []);
+});
+
+test.serial("cover: a directory stays while a manager is older", async (t) => {
+  await using shop = await withDirectory();
+  await shop.scene.lose("m3");
+  shop.cluster.machine("m3").features = featuresOf("0.4.0");
+  await shop.scene.recover("m3");
+
+  t.regex(await shop.must("admin", "up --yes"), /WARNING: db: no copy of .*skein upgrade/);
+  shop.write({ db: { ...db, ...LINE } });
+  t.regex((await shop.run("admin", "up --yes")).text, /skein upgrade"\nNothing was changed/);
+  t.is(shop.scene.volumesOn("m1").paths.get(PATH), "old");
+});
