@@ -9,6 +9,7 @@ import { standbyGroups, type StandbyGroup } from "./groups.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { isRewinding } from "../../../manager/volumes/core/rewinding.ts";
 
 /** Returns the volumes that must enter the group's pool, or leave theirs. */
 export function misplacedNames(
@@ -60,7 +61,7 @@ export function hostGroupOf(
         each.mode === group.mode &&
         each.poolId !== "" &&
         !each.record?.conflict &&
-        !each.names.some((name) => view.homes.get(name)?.hold?.rewind) &&
+        !each.names.flatMap((name) => view.homes.get(name) ?? []).some(isRewinding) &&
         !group.names.some((name) => poolOn(view, nodeId, name) === each.poolId),
     )
     .sort((left, right) => right.names.length - left.names.length);
