@@ -166,12 +166,6 @@ export const ENTRIES: readonly Entry[] = [
     load: async () => (await import("./operations/risks.ts")).risks,
   },
   {
-    name: "incidents",
-    summary: "Show past outages, their causes and what Skein did",
-    heading: CLUSTER,
-    load: async () => (await import("./operations/incidents.ts")).incidents,
-  },
-  {
     name: "events",
     summary: "Follow changes of tasks, services and nodes",
     heading: CLUSTER,
@@ -222,6 +216,7 @@ export const ALIASES: ReadonlyMap<string, string> = new Map([
   ["cert", "proxy cert"],
   ["connect", "swarm connect"],
   ["handback", "swarm handback"],
+  ["incidents", "swarm incidents"],
   ["init", "swarm init"],
   ["join", "swarm join"],
   ["join-token", "swarm join-token"],

@@ -34,7 +34,10 @@ export const events = defineCommand({
     ["skein events --filter service=web", "Follow a service and its tasks"],
     ["skein events --since 1h --until 0s -f event=failed", "Tasks that failed in the last hour"],
   ],
-  seeAlso: ["skein explain   explain the current state of a service"],
+  seeAlso: [
+    "skein incidents   show past outages and their causes",
+    "skein explain     explain the current state of a service",
+  ],
   arity: { least: 0, most: 0 },
   flags: {
     filter: filterFlag(FILTERS.split(" ")),

@@ -20,6 +20,11 @@ export const swarm: CommandGroup = {
       load: async () => (await import("./alerts.ts")).alerts,
     },
     {
+      name: "incidents",
+      summary: "Show past outages, their causes and what Skein did",
+      load: async () => (await import("../operations/incidents.ts")).incidents,
+    },
+    {
       name: "connect",
       summary: "Select an existing cluster on this machine",
       load: async () => (await import("../../features/hosts/cli/connect-cluster.ts")).connect,
