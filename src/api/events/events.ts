@@ -17,6 +17,7 @@ import type { EventRing } from "./event-ring.ts";
 import { eventLine, type SwarmEvent } from "./swarm-event.ts";
 import { stringParameter, sends } from "../description/operation.ts";
 import type { HistoryHolder } from "../history/cluster-history.ts";
+import type { NodeControl } from "../node-control.ts";
 
 /** Queue length at which reading from the engine pauses. */
 const MAX_QUEUED = 1024;
@@ -30,7 +31,10 @@ interface Deps {
 }
 
 /** Merges engine and cluster events into one stream. Source: moby daemon/events. */
-export function eventRoutes(deps: Deps, node: HistoryHolder = {}): readonly ApiRoute[] {
+export function eventRoutes(
+  deps: Deps,
+  node: Partial<Pick<NodeControl, "history" | "ready">> = {},
+): readonly ApiRoute[] {
   return [
     {
       method: "GET",
@@ -47,6 +51,8 @@ export function eventRoutes(deps: Deps, node: HistoryHolder = {}): readonly ApiR
       answers: sends("One JSON object per line."),
       handle: async (request) => {
         const query = readEventQuery(request, deps.clock);
+        // A manager that is still starting would omit its kept events.
+        if (query.sinceMs !== undefined) await node.ready?.(request.signal);
         // The engine would ignore this filter and send all its events.
         const tasksOnly = valuesOf(query.filters, "task").length > 0;
         const engine = tasksOnly ? undefined : await openEngine(deps.engine, request);
