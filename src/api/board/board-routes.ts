@@ -87,7 +87,9 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     answers: success("Service", SERVICE_DETAILS),
     handle: async (request: ApiRequest, { source }: RouteDeps): Promise<ApiResponse> => {
       const id = param(request, "id");
-      return json({ ...source().service(id), routes: await source().routes(id) });
+      const details = source().service(id);
+      const usage = (await source().usage?.(id)) ?? details.usage;
+      return json({ ...details, routes: await source().routes(id), usage });
     },
   },
   {

@@ -12,10 +12,14 @@ import type { BoardTraffic, Period } from "../../model/board/traffic.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
+import type { ClusterHistory } from "../history/cluster-history.ts";
 
 /** The board's view of this node's manager. Reads work without a leader. */
 export interface BoardSource {
+  readonly keptLogs?: ClusterHistory["logs"] | undefined;
   control(): Channel;
+  /** A week of a service's samples. `service` has only those in memory. */
+  usage?(id: string): Promise<ServiceDetails["usage"]>;
   overview(signal: AbortSignal): Promise<Overview>;
   /** Yields encoded server-sent events. */
   events(signal: AbortSignal): AsyncIterable<Uint8Array>;

@@ -8,7 +8,7 @@ import {
 } from "../../model/generated/types.ts";
 import { timestampMs } from "../../model/time.ts";
 import { readLogs } from "../objects/log-reader.ts";
-import type { HistoryHolder } from "../history/cluster-history.ts";
+import type { BoardSource } from "./board-source.ts";
 
 /** Longer lines are truncated. */
 const MAX_LINE_BYTES = 1000;
@@ -21,7 +21,9 @@ interface LogQuery {
 }
 
 export async function* logLines(
-  deps: Parameters<typeof readLogs>[0] & HistoryHolder,
+  deps: Parameters<typeof readLogs>[0] & {
+    readonly node: Pick<BoardSource, "control" | "keptLogs">;
+  },
   { selector, tail, follow }: LogQuery,
   signal: AbortSignal,
 ): AsyncGenerator<BoardLogLine> {
@@ -30,7 +32,7 @@ export async function* logLines(
   const decoder = new TextDecoder();
   const query = { selector: makeLogSelector(selector), options };
   const live = readLogs(deps, query.selector, options, signal);
-  const messages = deps.history?.logs.complete(live, query, signal) ?? live;
+  const messages = deps.node.keptLogs?.complete(live, query, signal) ?? live;
   for await (const { timestamp, context, stream, data } of messages) {
     yield {
       atMs: timestampMs(timestamp) || deps.clock.wallMs(),

@@ -34,12 +34,13 @@ import { incidentsOf } from "../../manager/replicated-store/records/incident-rec
 import { allProjects } from "../../manager/replicated-store/records/project-records.ts";
 import { readTraffic } from "./site-traffic.ts";
 import { readEntryStatus } from "../../manager/control-api/services/entry.ts";
+import { withKeptUsage } from "../../manager/history/kept-usage.ts";
 
 const USAGE_TIMEOUT_MS = 2000;
 
 /** Answers the board's requests from one running manager. */
 export function boardSource(deps: BoardDeps): BoardSource {
-  const { store } = deps.manager;
+  const { store, usage, history } = deps.manager;
   const reports = new Reports(deps);
   // A weak reference lets an ended feed's projection be collected.
   let latest: WeakRef<Feed> | undefined;
@@ -58,6 +59,8 @@ export function boardSource(deps: BoardDeps): BoardSource {
     run: (action, signal, control) => runAction(deps, action, signal, control),
     node: (id, signal) => nodeDetails(deps, id, signal),
     service: (id) => serviceDetails(deps, reports, id),
+    usage: (id) => withKeptUsage(history?.samples, id, usage.samples(id)),
+    keptLogs: history?.logs,
     volumes: (signal) => reports.volumes(signal),
     risks: (signal) => reports.risks(signal),
     sites: async () => {
@@ -158,6 +161,6 @@ async function nodeDetails(
     tasks: store
       .view((tx) => tx.tasks.onNode(nodeId))
       .map(({ id, spec }) => ({ id, image: imageOf(spec), ...used.get(id) })),
-    usage: usage.samples(nodeId),
+    usage: await withKeptUsage(manager.history?.samples, nodeId, usage.samples(nodeId)),
   };
 }

@@ -33,6 +33,8 @@ import type { ManagerDeps } from "../manager/manager-deps.ts";
 import { KeptEvents } from "./kept-events.ts";
 import { LeaderContact } from "./leader-contact.ts";
 import { keepUsage } from "../../manager/history/kept-usage.ts";
+import type { TrafficHistory } from "../../manager/dispatcher/usage/traffic-history.ts";
+import { routeNames } from "../../model/proxy/routes.ts";
 
 /** A hung disk delays the end of a term, or of the manager, by no more than this. */
 const LAST_WRITES_MS = 2000;
@@ -45,7 +47,7 @@ export class History implements ClusterHistory {
   readonly peerRoutes: readonly Route[];
   readonly leaderRoutes: readonly Route[];
   /** Set while this manager leads. */
-  recorder: IncidentRecorder | undefined;
+  #recorder: IncidentRecorder | undefined;
   readonly #deps: ManagerDeps & { readonly files: HistoryFiles; readonly archive: Archive };
   readonly #mirror: Mirror;
   readonly #keeper: LogKeeper;
@@ -73,8 +75,12 @@ export class History implements ClusterHistory {
   }
 
   /** Takes the cluster's usage, which arrives a few times a minute. */
-  onUsage(totals: readonly UsageTotal[]): void {
+  onUsage(totals: readonly UsageTotal[], traffic: TrafficHistory): void {
     keepUsage(this.samples, this.#deps.clock.wallMs(), totals);
+    if (!this.#recorder) return;
+    const names = this.#deps.store.view((tx) => [...routeNames(tx.services.all())]);
+    const hasErrors = names.some((name) => (traffic.latest(name)?.errors ?? 0) > 0);
+    this.#recorder.onTraffic(hasErrors ? (name) => traffic.latest(name) : undefined);
   }
 
   metrics(): readonly MetricFamily[] {
@@ -118,11 +124,11 @@ export class History implements ClusterHistory {
     const electedMs = clock.wallMs();
     const record: Loop = async (inner) => {
       const lostLeader = raft.tookOver ? undefined : await this.#contact.lastLoss();
-      this.recorder = new IncidentRecorder({ ...this.#deps, lostLeader, electedMs });
-      await this.recorder.run(inner);
+      this.#recorder = new IncidentRecorder({ ...this.#deps, lostLeader, electedMs });
+      await this.#recorder.run(inner);
     };
     await this.#runLoops(signal, [record, (inner) => this.#keeper.run(inner)]);
-    this.recorder = undefined;
+    this.#recorder = undefined;
   }
 
   async #runLoops(signal: AbortSignal, loops: readonly Loop[]): Promise<void> {

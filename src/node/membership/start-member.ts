@@ -285,6 +285,7 @@ function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Memb
     onTotals: (totals, traffic) => {
       member.manager?.usage.add(clock.wallMs(), totals);
       if (member.manager) keepTraffic(member.manager, clock.wallMs(), traffic);
+      member.manager?.history?.onUsage(totals, member.manager.usage.traffic);
     },
   };
 }

@@ -1,4 +1,10 @@
 import test from "ava";
+import { TrafficHistory } from "../../../src/manager/dispatcher/usage/traffic-history.ts";
+import { endIncidents } from "../../../src/manager/history/core/host-incidents.ts";
+import { IncidentBook } from "../../../src/manager/history/core/incident-book.ts";
+import { ServiceIncidents } from "../../../src/manager/history/core/service-incidents.ts";
+import { withKeptUsage } from "../../../src/manager/history/kept-usage.ts";
+import { makeUsageTotal } from "../../../src/model/generated/types.ts";
 import { HistoryScene } from "./scene.ts";
 
 test.serial(
@@ -38,5 +44,33 @@ test.serial(
       return count;
     };
     t.is(await cluster.sim.finish(downs()), 1);
+  },
+);
+
+test.serial("history: the charts' samples outlast a restart", async (t) => {
+  const scene = await HistoryScene.boot(1, 1);
+  const { sim } = scene.cluster;
+  scene.history().onUsage([makeUsageTotal({ id: "s", tasks: 1, memory: 5 })], new TrafficHistory());
+  await sim.finish(scene.history().samples.flush());
+  await scene.restartAll();
+  t.like(await sim.finish(withKeptUsage(scene.history().samples, "s", [])), [{ memory: 5 }]);
+});
+
+test.serial(
+  "history: a site's errors are an incident while they last, although its tasks run",
+  async (t) => {
+    const { cluster, nowMs: firstMs } = await HistoryScene.boot(1, 1);
+    const [book, services] = [new IncidentBook([]), new ServiceIncidents()];
+    for (const [round, isErring] of [false, true, true, false].entries())
+      cluster.view((tx) => {
+        const nowMs = Math.round(firstMs) + round * 20_000;
+        const review = { tx, book, nowMs, dependenciesOf: () => [], sitesOf: () => ["shop"] };
+        services.review(review, tx.services.byName("web")!.id, isErring);
+        endIncidents(review);
+      });
+    t.deepEqual(
+      book.filter(() => true).map(({ cause, startMs, endMs }) => [cause, endMs - startMs]),
+      [["web answered most requests with errors", 40_000]],
+    );
   },
 );
