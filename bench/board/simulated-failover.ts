@@ -4,7 +4,11 @@
 import { INCIDENTS } from "../../src/manager/replicated-store/records/incident-records.ts";
 import { PROJECTS } from "../../src/manager/replicated-store/records/project-records.ts";
 import type { WriteTx } from "../../src/manager/store/store.ts";
-import { STANDBYS, VOLUME_HOMES } from "../../src/manager/volumes/volume-records.ts";
+import {
+  STANDBYS,
+  VOLUME_HOMES,
+  VOLUME_INVENTORIES,
+} from "../../src/manager/volumes/volume-records.ts";
 import * as model from "../../src/model/generated/types.ts";
 import { STACK_LABEL } from "../../src/model/labels/stack-labels.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
@@ -75,8 +79,9 @@ export async function completeFailover(cluster: SimulatedCluster): Promise<void>
   const endMs = Date.now();
   const [startMs, atMs, lostSinceMs] = [endMs - 26_000, endMs - 3000, endMs - 29_000];
   await cluster.store.update((tx) => {
-    const old = tx.tasks.ofService("shop_db")[0]!;
+    const old = tx.tasks.ofService("shop_db").find(({ nodeId }) => nodeId === "m3")!;
     placeData(tx, 1, 2, model.makeFailover({ atMs, lostSinceMs, nodeId: "m3", hostname: "host3" }));
+    VOLUME_INVENTORIES.put(tx, "m3", model.makeVolumeInventory({ names: [VOLUME] }));
     tx.update("task", { ...old, desiredState: model.TaskState.SHUTDOWN });
     recordIncident(tx, {
       startMs,

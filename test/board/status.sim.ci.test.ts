@@ -62,9 +62,13 @@ test.serial(
     const { clock } = cluster.leader!.process!;
     const dueMs = clock.monotonicMs() + Number(seconds) * 1000;
     t.regex(await scene.explain("shop_db"), /shop_db\.1 \S+ is down with its node/);
+    let lastRest = Infinity;
     while (outcome.code === 3 && clock.monotonicMs() < dueMs + 10_000) {
       t.regex(outcome.stdout, /There is nothing to do\./);
       t.notRegex(outcome.stdout, /skein /);
+      const rest = Number(/in about (\d+) s/.exec(outcome.stdout)?.[1] ?? 0);
+      t.true(rest <= lastRest, "the countdown never rises");
+      lastRest = rest;
       await cluster.sim.advance(500);
       outcome = await run(cluster, "status");
     }

@@ -90,7 +90,8 @@ export function Tiles({
   const noteOf = (task: BoardTask, count: number): string => {
     const health = emphasis.healthOf(task);
     const outage = state.summary.outages?.find(({ serviceId }) => serviceId === task.serviceId);
-    if (health === "lost" && outage?.target && !task.movedTo) return `moves to ${outage.target}`;
+    if (health === "lost" && outage?.target && !task.movedTo)
+      return `${isJoined ? "→" : "moves to"} ${outage.target}`;
     if (task.movedTo !== undefined)
       return task.movedTo === "" ? "waits" : `→ ${nodeName(state, task.movedTo)}`;
     if (!isJoined && health !== task.health) return "restarted";

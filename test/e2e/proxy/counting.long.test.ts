@@ -19,7 +19,7 @@ rigTest(
     using caddy = new LocalCaddy();
     const path = (caddy.tallyPath = join(directory, "tally.log"));
     // A long name fills the file with few requests.
-    const long = `/${"x".repeat(20_000)}`;
+    const long = `/${"x".repeat(14_000)}`;
     const routes = [
       { host: "*.example.org" },
       { path: "/off", upstream: undefined },
@@ -49,9 +49,9 @@ rigTest(
     t.notRegex(await readFile(path, "utf8"), /SAMPLE|127\.0/i);
     await until("the access log has the request", () => caddy.log.includes('"uri":"/off"'));
 
-    for (let sent = 0; sent < 150; sent++) await send({ ...caddy.target, path: long, agent });
+    for (let sent = 0; sent < 170; sent++) await send({ ...caddy.target, path: long, agent });
     agent.destroy();
-    await untilCounted(`shop.example.org${long}`, 150);
+    await untilCounted(`shop.example.org${long}`, 170);
     t.deepEqual(await file.close(), []);
     await symlink(path, `${path}.link`);
     t.deepEqual(await new TallyFile(0).read(`${path}.link`), []);

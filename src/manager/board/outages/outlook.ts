@@ -79,7 +79,8 @@ function failoverOutlook(situation: Situation, task: Task, nodeId: string): Outl
   if (!names.some((name) => failsOverAutomatically(view, name)))
     return manual(`${target} has a copy of its data, but takes over only on your command.`);
   if (!isDown(tx.nodes.get(nodeId))) return { ...automatic(`It is moving to ${target}.`), target };
-  const { renewedMs = 0, holdMs = FAILOVER_SILENCE_MS } = view.leaseOf?.(task.id) ?? {};
+  const lease = tasksInSlotOf(tx, task).flatMap(({ id }) => view.leaseOf?.(id) ?? [])[0];
+  const { renewedMs = 0, holdMs = FAILOVER_SILENCE_MS } = lease ?? {};
   const dueMs = (renewedMs || downSinceMs(situation, nodeId)) + holdMs;
   return { ...countdown(situation, target, dueMs), target };
 }
