@@ -65,7 +65,7 @@ async function addLine(t: ExecutionContext, shop: Shop): Promise<void> {
   t.regex((await folder.attempt("skein up")).stderr, /Nothing was changed.*--yes/);
   t.is(await shop.atPaths(), "aaaa");
   await folder.run("skein up --yes");
-  t.regex(await folder.run("docker volume ls --filter label=skein.pool"), /\.file/);
+  t.regex(await folder.run("docker volume ls --filter label=io.skein.pool"), /\.file/);
   await shop.append("b");
   const original = (await readdir(folder.path)).find((each) => each.startsWith("data.original-"));
   t.is(await folder.read(`${original}/rows`), "a");

@@ -128,7 +128,7 @@ test.serial("cover: a laptop's written file becomes a volume, which is filled on
   await using shop = await openCluster();
   shop.writeFile("shop/acme.json", "first keys");
   shop.write({ proxy: plain({ volumes: ["./acme.json:/acme.json"] }) }, LINE);
-  await shop.must("admin", "up");
+  await shop.must("admin", "up --yes");
   shop.writeFile("shop/acme.json", "other keys");
 
   t.notRegex(await shop.must("admin", "up"), /Updating/);
