@@ -90,6 +90,7 @@ const VALUES: Readonly<Record<string, string>> = {
   "skein.network": "back",
   "skein.archives": "true",
   "skein.directories": '{"data":"/srv/data"}',
+  "skein.origins": '{"data":"/srv/data"}',
   "skein.volumes.group": '{"names":["data"]}',
   "skein.relabel": "/data:z",
   "skein.post-start": '[{"command":["a"]}]',
