@@ -99,6 +99,7 @@ test.serial("lost host: a backup that is newer than the standby is restored", as
     for (const host of ["w2", "w3"]) cluster.machine(host).engine.pools.refusal = reason;
   };
   refuse("its disk is full");
+  write("newer"); // The copy of an unchanged pool stays current.
   await cluster.sim.advance(90_000);
   write("newest");
   await skein("backup run");
