@@ -137,7 +137,7 @@ function isOpen(volume: VolumeSummary, modes: ReadonlyMap<string, string>): bool
 }
 
 function problemOf({ problem, standby }: VolumeSummary): string {
-  return standby?.problem || problem;
+  return (standby?.problem ?? "") || problem;
 }
 
 /** Prints each step once, and one bar for all copies. */

@@ -90,7 +90,7 @@ export async function upProject(
   refuseWindows(context);
   let endMs: number | undefined;
   const onPools = (): void =>
-    void (endMs = context.clock.monotonicMs() + (options.timeout || Infinity) / 1e6);
+    void (endMs = context.clock.monotonicMs() + ((options.timeout ?? 0) || Infinity) / 1e6);
   await withProject(context, written.name, { ...options, command: "up" }, async (held, locked) =>
     deployProject(locked, held, await openCopy(locked, held, written, options), {
       ...options,
