@@ -86,7 +86,9 @@ function postProblems(
 async function ping(deps: AlertsDeps, url: string, signal: AbortSignal): Promise<void> {
   const { clock, log } = deps;
   let [lastMs, hasFailed] = [-Infinity, false];
-  for (; !signal.aborted; await clock.sleep(POLL_MS, signal)) {
+  for (;;) {
+    await clock.sleep(POLL_MS, signal);
+    if (signal.aborted) return;
     const manager = deps.manager();
     if (manager?.status().leading !== true || manager.store.view(writerPause)) continue;
     const { pingUrl, pingSeconds } = manager.store.view(alertsOf);

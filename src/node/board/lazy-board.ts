@@ -15,10 +15,11 @@ export async function lazyBoard(
     (board ??= import("./open-board.ts").then(({ openBoard }) => openBoard(deps, lifetime.signal)));
   if ((deps.options.boardListen ?? deps.options.boardWebhook) !== undefined) await load();
   const loadForAlerts = async (): Promise<void> => {
-    for (const { signal } = lifetime; !signal.aborted; await deps.clock.sleep(POLL_MS, signal)) {
+    while (!lifetime.signal.aborted) {
       const { url, pingUrl } = deps.daemon.member?.manager?.store.view(alertsOf) ?? {};
       if (url || pingUrl) await load();
       if (board) return;
+      await deps.clock.sleep(POLL_MS, lifetime.signal);
     }
   };
   loadForAlerts().catch((error: unknown) => deps.log.error("alerts did not start", { error }));

@@ -123,19 +123,7 @@ export class ManagerServices {
     this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
     this.alerts = new AlertSender(deps);
     this.rebalancer = new Rebalancer(deps);
-    const members = (): RaftStatus["members"] =>
-      raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
-    const confined = { ...deps, members, store: confiningStore(fenced) };
-    const control = [
-      ...controlCalls(confined),
-      ...featureCalls(confined),
-      ...changeCalls({ ...deps, members }),
-      ...proxyCalls(deps, this.#overlays.findListeners),
-      ...tokenCalls(deps),
-      ...alertCalls(deps, this.alerts),
-      ...(this.history?.leaderRoutes ?? []),
-      ...rebalanceCalls(deps, this.rebalancer),
-    ];
+    const control = this.#controlRoutes(fenced);
     const volumeRoutes = [...this.#volumes.clientRoutes, ...this.#standbys.routes(this.#volumes)];
     control.push(...deployerCalls(fenced, [...control, ...volumeRoutes]));
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
@@ -218,6 +206,24 @@ export class ManagerServices {
         runLazyProxy({ ...deps, onCollector: (collect) => (this.proxyMetrics = collect) }, signal),
       ),
       loop("stalls", (signal) => this.stalls.run(signal)),
+    ];
+  }
+
+  #controlRoutes(fenced: ReturnType<typeof fencingStore>): Route[] {
+    const deps = this.#deps;
+    const { raft } = deps;
+    const members = (): RaftStatus["members"] =>
+      raft.status().members.map((member) => ({ ...member, reachable: isReplicating(member) }));
+    const confined = { ...deps, members, store: confiningStore(fenced) };
+    return [
+      ...controlCalls(confined),
+      ...featureCalls(confined),
+      ...changeCalls({ ...deps, members }),
+      ...proxyCalls(deps, this.#overlays.findListeners),
+      ...tokenCalls(deps),
+      ...alertCalls(deps, this.alerts),
+      ...(this.history?.leaderRoutes ?? []),
+      ...rebalanceCalls(deps, this.rebalancer),
     ];
   }
 
