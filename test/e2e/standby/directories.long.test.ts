@@ -133,6 +133,8 @@ rigTest("standby: one line takes every kind of mount through a power cut, and ba
     await shop.append("b");
     await scene.switchOn(home);
     t.notRegex(await shop.folder.run("skein up"), /Copying|Updating/);
+    for (const name of (await scene.skein("volume ls -q")).split("\n"))
+      await scene.skein(`volume rm --yes --superseded ${name}`);
 
     await shop.write();
     const { code, stdout, stderr } = await shop.folder.attempt("skein up");

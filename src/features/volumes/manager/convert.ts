@@ -47,7 +47,10 @@ export async function convert(
 ): Promise<void> {
   const { store, locks, signal } = call;
   const work = checkRequest(call, request);
-  if (request.check) return onProgress(await check(call, work));
+  if (request.check) {
+    onProgress(await check(call, work));
+    return;
+  }
   const { node, directory, isBack } = work;
   const names = [directory, ...convertedNames(directory)];
   const done = await locks.whileLocked(names, signal, async () => {

@@ -27,7 +27,7 @@ import { exists, isEmptyDirectory, putInPlace, refusal, roomAt } from "../volume
 import { diskUsage } from "../volumes/disk.ts";
 import { fingerprintOf } from "../volumes/fingerprint.ts";
 import { runToEnd } from "../volumes/programs.ts";
-import { checkNone, VolumeMounts } from "../volumes/volume-mounts.ts";
+import { checkNone, type VolumeMounts } from "../volumes/volume-mounts.ts";
 import { bindPart } from "./bind-part.ts";
 import type { ConversionCall, EngineOrigins } from "./engine-origins.ts";
 import { completeLink, locate, removeLink, replaceByLink } from "./moved-link.ts";

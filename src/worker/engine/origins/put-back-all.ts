@@ -3,7 +3,7 @@ import { NO_RELEASE, type Release } from "../../../model/task/local-copy.ts";
 import { STAGING_PREFIX } from "../../../model/task/named-volumes.ts";
 import type { Context } from "../../../system/context.ts";
 import { newId } from "../../../system/entropy.ts";
-import { DockerVolumes } from "../volumes/docker-volumes.ts";
+import type { DockerVolumes } from "../volumes/docker-volumes.ts";
 import { locate } from "./moved-link.ts";
 
 interface PutBackDeps extends Pick<Context, "entropy"> {

@@ -150,3 +150,22 @@ test.serial("cover: a directory stays while a manager is older", async (t) => {
   t.regex((await shop.run("admin", "up --yes")).text, /skein upgrade"\nNothing was changed/);
   t.is(shop.scene.volumesOn("m1").paths.get(PATH), "old");
 });
+
+test.serial(
+  "cover: data returns to its first host only without a superseded copy there",
+  async (t) => {
+    await using shop = await withDirectory();
+    const { scene } = shop;
+    await shop.must("admin", "up --yes");
+    await scene.lose("m1");
+    await scene.recover("m1");
+    scene.volumesOn(scene.hostOf("shop_db")).write(VOLUME, "new");
+    shop.write({ db });
+    t.regex((await shop.run("admin", "up --plan")).text, /WARNING: m1 .* stays a broken link/);
+
+    await shop.must("admin", `volume rm --yes --superseded ${VOLUME}`);
+    await shop.must("admin", "up");
+
+    t.is(scene.volumesOn("m1").paths.get(PATH), "new");
+  },
+);

@@ -20,7 +20,7 @@ import { convertVolume } from "../../../volumes/cli/volume-client.ts";
 import { convertedVolumeOf } from "../../core/cover/converted-data.ts";
 import type { PathCluster } from "../../core/up/host-path.ts";
 import { parseRecords } from "../../core/up/path-records.ts";
-import { HeldProject } from "../releases/held-project.ts";
+import type { HeldProject } from "../releases/held-project.ts";
 import { readPathCluster } from "../up/path-cluster.ts";
 
 interface Source extends Directory {
@@ -83,29 +83,46 @@ export async function planConversions(
       refuse(
         `the data of ${source.path} must move, but ${user} uses it too: include that service in "skein up", or remove it`,
       );
-    const originId = parseRecords(held.record?.paths ?? {}).find(
-      ({ name }) => name === source.name,
-    )?.nodeId;
-    const [node, origin] = [source.nodeId, originId].map((id) =>
-      cluster.nodes.find((each) => each.id === id),
-    );
-    const isUsable =
-      origin &&
-      origin !== node &&
-      takesTasks(origin) &&
-      origin.spec.availability === NodeSpec_Availability.ACTIVE;
-    planned.push({
-      ...source,
-      found,
-      isBack: source.name === found.volume,
-      host: node ? displayName(node) : source.nodeId,
-      ...(isUsable &&
-        found.step !== "done" && { origin: { id: origin.id, host: displayName(origin) } }),
-    });
+    planned.push(withHosts(context, { source, found }, cluster, held));
   }
   for (const each of planned)
     context.stderr.write(`${escapeForTerminal(context.stderr, describe(each))}\n`);
   return planned;
+}
+
+/** Warns if a volume cannot return to the host of its path. */
+function withHosts(
+  context: CommandContext,
+  { source, found }: { readonly source: Source; readonly found: Conversion },
+  cluster: PathCluster,
+  held: HeldProject,
+): PlannedConversion {
+  const originId = parseRecords(held.record?.paths ?? {}).find(
+    ({ name }) => name === source.name,
+  )?.nodeId;
+  const [node, origin] = [source.nodeId, originId].map((id) =>
+    cluster.nodes.find((each) => each.id === id),
+  );
+  const isUsable =
+    origin &&
+    origin !== node &&
+    // That copy has the writes that a failover lost, and a move would overwrite it.
+    cluster.data.get(source.name)?.supersededIds?.includes(origin.id) !== true &&
+    takesTasks(origin) &&
+    origin.spec.availability === NodeSpec_Availability.ACTIVE;
+  if (origin && origin !== node && !isUsable) {
+    const host = displayName(origin);
+    const text = `${host} is unavailable or has a superseded copy, so ${source.path} stays a broken link there. Later, run "skein volume move ${directoryNameOf(source.name) ?? source.name} ${host}"`;
+    context.stderr.write(`WARNING: ${escapeForTerminal(context.stderr, text)}\n`);
+  }
+  return {
+    ...source,
+    found,
+    isBack: source.name === found.volume,
+    host: node ? displayName(node) : source.nodeId,
+    ...(isUsable &&
+      found.step !== "done" && { origin: { id: origin.id, host: displayName(origin) } }),
+  };
 }
 
 function sourceFor(

@@ -1,7 +1,7 @@
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import { planProject, type ProjectPlan, type WantedService } from "../plan/plan-project.ts";
 import type { Deployment } from "../releases/deploy-release.ts";
-import { HeldProject } from "../releases/held-project.ts";
+import type { HeldProject } from "../releases/held-project.ts";
 import { storageSpecOf } from "../up/changed-sources.ts";
 import { makeConversions } from "./make-conversions.ts";
 import { confirmConversions, planConversions } from "./plan-conversions.ts";
