@@ -1,4 +1,3 @@
-import type { ExecutionContext } from "ava";
 import { ProjectFolder } from "../projects/project-folder.ts";
 import { rigTests } from "../rig/guard.ts";
 import { IMAGE } from "../rig/engine-image.ts";
@@ -70,38 +69,6 @@ rigTest(
       t.notRegex(await scene.skein("volume ls -q"), /staging/);
       t.is(await read("shop"), "real\nreal");
       t.is(await mail("shop"), "220 mail");
-      await checkCommonPoint(t, scene);
     });
   },
 );
-
-/** Numbered services get separate pools. */
-function twoPools(version: number): string {
-  const service = (name: string) => ({
-    image: IMAGE,
-    pull_policy: "never",
-    command: `sleep 999${version}`,
-    restart: "always",
-    stop_grace_period: "1s",
-    volumes: [`${name}:/data`],
-    "x-skein": { history: "1d" },
-  });
-  return JSON.stringify({
-    services: { db1: service("a"), db2: service("b") },
-    volumes: { a: {}, b: {} },
-  });
-}
-
-async function checkCommonPoint(t: ExecutionContext, scene: StandbyScene): Promise<void> {
-  const folder = await ProjectFolder.create(scene.manager, "pair");
-  for (const version of [1, 2]) {
-    await folder.write("compose.yaml", twoPools(version));
-    await folder.run("skein up");
-  }
-  const timeOf = async (name: string) =>
-    /^2=.+/m.exec(
-      await folder.run(`skein volume history ${name} --format {{.Release}}={{.Time}}`),
-    )![0];
-  t.is((await scene.poolsOn(scene.manager)).length, 3);
-  t.is(await timeOf("a"), await timeOf("b"));
-}
