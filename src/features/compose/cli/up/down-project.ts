@@ -83,14 +83,8 @@ export async function removeProject(
   const volumesOf = options.keepsNamedVolumes === true ? anonymousVolumesOf : volumesOfServices;
   const mounted = named && volumesOf(keys, named, recorded);
   const images = await chooseImages(context, { stack, project }, options);
-  const scope = {
-    stack,
-    project,
-    removed,
-    recorded,
-    named: mounted,
-    isCopy: !!held.record?.dataFrom,
-  };
+  const isCopy = !!held.record?.dataFrom;
+  const scope = { stack, project, removed, recorded, named: mounted, isCopy };
   if (options.plan === true) {
     const volumes = options.volumes ? await chooseVolumes(context, scope) : [];
     for (const { Reference: name } of images)
