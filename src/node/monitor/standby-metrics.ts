@@ -4,6 +4,7 @@ import { volumeView } from "../../manager/volumes/volume-records.ts";
 import { gauge, type MetricFamily, type Sample } from "../../system/metrics.ts";
 import { openFailoversOf } from "../../manager/volumes/core/failovers.ts";
 import { allSurvivors } from "../../manager/volumes/core/survivors.ts";
+import { isRewinding } from "../../manager/volumes/core/rewinding.ts";
 
 export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFamily[] {
   const view = volumeView(tx);
@@ -62,5 +63,16 @@ export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFa
       "Copies on former homes that have the writes which a failover lost.",
       open.slice(0, maxSeries),
     ),
+  ];
+}
+
+export function rewindMetrics(tx: ReadTx, maxSeries: number): readonly MetricFamily[] {
+  const homes = volumeView(tx)
+    .homes.all()
+    .filter(({ rewind }) => rewind)
+    .slice(0, maxSeries);
+  const samples = homes.map((home): Sample => [{ volume: home.name }, Number(isRewinding(home))]);
+  return [
+    gauge("skein_volume_rewinding", "1 while the volume's tasks wait for a rewind.", samples),
   ];
 }

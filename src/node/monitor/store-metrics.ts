@@ -29,7 +29,7 @@ import { projectMetrics } from "../../features/compose/manager/project-metrics.t
 import { entryMetrics } from "./entry-metrics.ts";
 import { volumeHistoryMetrics } from "./volume-history-metrics.ts";
 import { siteMetric } from "./site-metrics.ts";
-import { standbyMetrics } from "./standby-metrics.ts";
+import { rewindMetrics, standbyMetrics } from "./standby-metrics.ts";
 import { writerMetric } from "./writer-metrics.ts";
 
 /** Limit of series per metric with a service or network label. The most alarming are kept. */
@@ -149,6 +149,7 @@ export class StoreMetrics {
       projectMetrics(tx),
       ...standbyMetrics(tx, MAX_SERIES),
       ...volumeHistoryMetrics(tx, MAX_SERIES),
+      ...rewindMetrics(tx, MAX_SERIES),
       counter("skein_service_restarts_total", "Ended tasks that this manager replaced.", restarts),
       gauge("skein_network_free_addresses", "Free addresses in the fuller IP family.", free),
       gauge(

@@ -51,5 +51,7 @@ test.serial(
     t.is(scene.volumes.volumesOn(scene.home).get("copy")?.data, "saved");
     t.regex(await scene.restore(`data wal ${scene.at}`), /data: point of/);
     t.deepEqual(scene.starts, ["good,good"]);
+    await scene.restore(`data --at ${new Date(cluster.sim.wallMs).toISOString()} --as newest`);
+    t.is(scene.volumes.volumesOn(scene.home).get("newest")?.data, "good");
   },
 );

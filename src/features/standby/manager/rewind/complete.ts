@@ -5,7 +5,12 @@ import { dataProblem, unreachableProblem } from "../../../../manager/volumes/cor
 import { isRewinding } from "../../../../manager/volumes/core/rewinding.ts";
 import { poolOn, standbyRecordOf } from "../../../../manager/volumes/core/standby.ts";
 import { VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
-import type { Node, Rewind, VolumeHome } from "../../../../model/generated/types.ts";
+import {
+  makePoint,
+  type Node,
+  type Rewind,
+  type VolumeHome,
+} from "../../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 import { displayName } from "../../../../model/node/node-name.ts";
 import { replacedName } from "../../../../model/task/replaced-name.ts";
@@ -18,6 +23,10 @@ import { MAX_TEXT_CHARS, changeRecord } from "../records.ts";
 import { copyOnce } from "../round.ts";
 import { ignoreOperational, noFacts, poolOrder, type StandbyCall } from "../standby-call.ts";
 import type { Standbys } from "../standbys.ts";
+import { policyOf } from "../../core/history-policy.ts";
+import { pointId } from "../../core/points.ts";
+import { takenMsOf } from "../../core/snapshots.ts";
+import { holdersOf, orderPoints } from "../points.ts";
 
 /** Also limits how often all homes are read. */
 const POLL_MS = 250;
@@ -104,6 +113,8 @@ async function carryOut(call: StandbyCall, node: Node, part: Part): Promise<void
   if (!call.store.view((tx) => usableNode(tx, part))) return;
   const refusal = await orderRewind(call, node, part);
   const isStandbyStale = refusal === "" && !(await copyResult(call, part));
+  if (refusal === "") await keepResult(call, part, isStandbyStale).catch(ignoreOperational);
+  call.signal.throwIfAborted();
   // If the round has failed because the home is gone, the standby must remain usable.
   if (isStandbyStale) await orderRewind(call, node, part);
   const error = refusal && shortened(`${displayName(node)}: ${refusal}`, MAX_TEXT_CHARS);
@@ -138,6 +149,20 @@ async function copyResult(call: StandbyCall, { names: [name = ""] }: Part): Prom
     call.log.warn("a rewind did not reach the standby", { volume: name, reason: messageOf(error) });
     return false;
   }
+}
+
+/** Takes a point. Otherwise the replaced data would be the newest point for up to a minute. */
+async function keepResult(call: CommandCall, part: Part, isStandbyStale: boolean): Promise<void> {
+  const { store, clock } = call;
+  const group = store.view((tx) => groupWith(volumeView(tx), part.names[0] ?? ""));
+  if (!group) return;
+  const { home, standby } = store.view((tx) => holdersOf(tx, group));
+  const { keepMs } = store.view((tx) => policyOf(volumeView(tx), group));
+  const snapshot = isStandbyStale ? "" : (group.record?.snapshot ?? "");
+  const takenMs = snapshot === "" ? Math.floor(clock.wallMs()) : takenMsOf(snapshot);
+  const point = makePoint({ id: pointId(takenMs), takenMs, keepMs });
+  for (const holder of isStandbyStale ? [home] : [home, standby])
+    if (holder) await orderPoints(call, holder, { point, snapshot });
 }
 
 function finish(tx: WriteTx, part: Part, error: string, isStandbyStale: boolean): void {

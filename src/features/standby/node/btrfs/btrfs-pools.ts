@@ -262,6 +262,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   ): Promise<DirectoryTarget | undefined> {
     const volume = await this.volumes.find(name, signal);
     if (!volume || poolOf(volume) === id) throw refusal(`volume ${name} has changed there`);
+    if (poolOf(volume) !== "") await this.rewinds.settle(poolOf(volume));
     await this.volumes.mounts.checkOnlyTasks(name, signal);
     if (id === "") return undefined;
     await this.pool(id).subvolumes.createLive(undefined, signal);
