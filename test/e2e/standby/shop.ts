@@ -17,7 +17,7 @@ const IMBALANCE = `select ${["accounts", "tellers", "branches"]
   )
   .join(" + ")} from pgbench_history having count(*) > 0`;
 
-/** Switches off the database's host of a site under load, `count` times. Each returns before the next one. */
+/** Undoes a migration of a site under load, then switches off its database's host `count` times. Each returns before the next one. */
 export async function surviveHosts(t: ExecutionContext, count: number): Promise<void> {
   const proxy = await ProxyScene.up(3, 3);
   await using cluster = proxy.cluster;
@@ -25,9 +25,17 @@ export async function surviveHosts(t: ExecutionContext, count: number): Promise<
   const visitor = new Visitor(proxy, scene);
   await scene.explain(t, async () => {
     await importImages(proxy.hosts, ["postgres"]);
-    await (
-      await ProjectFolder.create(scene.manager, "shop", "test/fixtures/standby-shop")
-    ).run("skein up");
+    const folder = await ProjectFolder.create(scene.manager, "shop", "test/fixtures/standby-shop");
+    await folder.run("skein up");
+    await visitor.untilServed();
+    await folder.replace(
+      "compose.yaml",
+      "pgbench -h db -iq; psql -h db -c 'create table orders (id integer primary key)'",
+      "psql -h db -c 'alter table orders drop id'",
+    );
+    await folder.run("skein up");
+    await folder.run("skein rollback --data --yes");
+    t.deepEqual(await visitor.lostOrders(Infinity), []);
     for (let turn = 0; turn < count; turn++) {
       await visitor.untilServed();
       const standby = await visitor.whileOrdering(() => scene.untilCopied("shop_db"));

@@ -41,7 +41,7 @@ export const WRITERS: Readonly<Record<string, Writer>> = {
   },
 };
 
-const ENVIRONMENT = ["POSTGRES_PASSWORD", "MYSQL_DATABASE", "MYSQL_USER", "MYSQL_PASSWORD"];
+export const ENVIRONMENT = ["POSTGRES_PASSWORD", "MYSQL_DATABASE", "MYSQL_USER", "MYSQL_PASSWORD"];
 
 /** Returns the arguments of `service create`. */
 export function serviceOf(name: string, logs: string): readonly string[] {

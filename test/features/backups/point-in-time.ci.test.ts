@@ -10,6 +10,8 @@ test("--at: a day includes its end, and times are local", (t) => {
     "2026-06-09": endOfDay,
     "2026-06-09 14:30": new Date(2026, 5, 9, 14, 30),
     "2026-06-09T03:00:00.123Z": new Date("2026-06-09T03:00:00.123Z"),
+    "8:02": new Date(2026, 5, 10, 8, 2),
+    "14:02:30": new Date(2026, 5, 9, 14, 2, 30),
     "2h": new Date(2026, 5, 10, 7),
     "7d": new Date(2026, 5, 3, 9),
   };
@@ -19,6 +21,16 @@ test("--at: a day includes its end, and times are local", (t) => {
 });
 
 test("--at: an unclear time is refused instead of selecting the latest backup", (t) => {
-  for (const text of ["", "0", "2026", "-2h", "01/02/2026", "2026-02-30", "1969-01-01", "monday"])
+  for (const text of [
+    "",
+    "0",
+    "2026",
+    "-2h",
+    "01/02/2026",
+    "2026-02-30",
+    "1969-01-01",
+    "monday",
+    "24:00",
+  ])
     t.false(parsePointInTime(text, NOW_MS).ok, text);
 });

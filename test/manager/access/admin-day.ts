@@ -86,11 +86,16 @@ export async function adminDay(
     [`volume move bank_db ${scene.idOf("w2")}`],
     ["backups run bank_db"],
     ["volume restore --yes bank_db"],
+    ["up --scale db=0", "bank"],
+    ["rollback --data --yes", "bank"],
     ["down", "bank"],
     ["down --take-lock --remove-orphans -v"],
   ] as const) {
     if (line.endsWith("later"))
       writeShop("3", { later: privileged({ ...away, image: IMAGES.later }) });
+    // The ledger enters its pool.
+    if (line.includes("--scale")) await shop.cluster.sim.advance(60_000);
+    if (line.includes("--data")) scene.volumesOn("w1").write("bank_ledger", "damaged");
     await interfere(shop);
     const run = async (words: string): Promise<boolean> => {
       const result = await shop.run("admin", words, { project });
@@ -98,7 +103,8 @@ export async function adminDay(
       return result.code === 0;
     };
     // A refused rollback advises --to.
-    if (!(await run(line)) && !(line.includes("rollback") && (await run(`${line} --to 2`)))) break;
+    if (!(await run(line)) && !(line.includes("compose rollback") && (await run(`${line} --to 2`))))
+      break;
   }
   return steps;
 }

@@ -2,7 +2,7 @@ import { assert } from "../../../src/base/assert.ts";
 import { openFailoversOf } from "../../../src/manager/volumes/core/failovers.ts";
 import { standbyStatusOf } from "../../../src/manager/volumes/core/standby.ts";
 import { VOLUME_HOMES, volumeView } from "../../../src/manager/volumes/volume-records.ts";
-import type { Failover, Task } from "../../../src/model/generated/types.ts";
+import type { Failover, Rewind, Task } from "../../../src/model/generated/types.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
 
@@ -21,8 +21,8 @@ interface Write {
 
 /**
  * Has `db` write at each start and every second. Checks that the last copy of a write is never
- * deleted or overwritten, and that no loss is larger than reported. The operator gives no command
- * that discards data, so only a fault in `destroy` may.
+ * deleted or overwritten, and that no loss is larger than reported. Only a rewind, or a fault
+ * in `destroy`, may discard data.
  */
 export class ConfirmedWrites {
   /** Copies on disks that are not mounted. */
@@ -37,18 +37,25 @@ export class ConfirmedWrites {
   readonly #texts = new Set([""]);
   /** Every failover that was ever stored, by its time. */
   readonly #failovers = new Map<number, Failover>();
+  /** The text of the point of each rewind that has not succeeded yet, by its ID. Undefined afterwards. */
+  readonly #rewinds = new Map<string, string | undefined>();
+  /** What the first container after a rewind must find. */
+  #rewoundText: string | undefined;
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
     cluster.witness((_commit, tx) => {
       const failover = VOLUME_HOMES.get(tx, DB)?.failover;
       if (failover) this.#failovers.set(failover.atMs, failover);
+      const rewind = VOLUME_HOMES.get(tx, DB)?.rewind;
+      if (rewind) this.#seeRewind(rewind);
     });
     for (const machine of cluster.machines) {
       const { onStart } = machine.engine;
       machine.engine.onStart = (task) => {
         onStart(task);
         if (!isDatabase(task)) return;
+        this.#checkRewound(machine);
         this.#checkLoss(machine, [...this.#failovers.values()], "no failover has reported");
         this.#write(machine);
       };
@@ -77,6 +84,36 @@ export class ConfirmedWrites {
     const shown = this.#cluster.view((tx) => openFailoversOf(volumeView(tx), DB));
     for (const machine of this.writers) this.#checkLoss(machine, shown, "no notice shows any more");
     return shown.length;
+  }
+
+  #seeRewind({ id, pointId, keptAs }: Rewind): void {
+    if (!this.#rewinds.has(id)) {
+      const pools = this.#cluster.machines.flatMap(({ engine }) => [...engine.pools.byId.values()]);
+      this.#rewinds.set(
+        id,
+        pools.flatMap(({ points }) => points?.get(pointId)?.files[DB] ?? [])[0],
+      );
+    }
+    const text = this.#rewinds.get(id);
+    if (keptAs === "" || text === undefined) return;
+    this.#rewinds.set(id, undefined);
+    this.#rewoundText = text;
+    this.#giveUpAfter(text);
+  }
+
+  /** The replaced data must still exist at this moment. */
+  #giveUpAfter(text: string): void {
+    this.#checkCopies();
+    this.#writes = this.#writes.filter((write) => text.startsWith(write.text));
+    this.#tips = this.#writes.reduce(withTip, []);
+  }
+
+  #checkRewound({ name, engine }: SimMachine): void {
+    const found = engine.volumes.get(DB)?.data ?? "";
+    // A restored store may not know of a rewind that its node has carried out.
+    if ([...this.#rewinds.values()].includes(found)) this.#giveUpAfter(found);
+    else assert(found === (this.#rewoundText ?? found), `db starts on ${name} without its rewind`);
+    this.#rewoundText = undefined;
   }
 
   #checkLoss({ name, engine }: SimMachine, notices: readonly Failover[], problem: string): void {

@@ -14,6 +14,7 @@ import { ENTRY } from "./entry.ts";
 import { COPIED_DISK, OLD_CLUSTER } from "./second-clusters.ts";
 import { DISASTERS } from "./disasters.ts";
 import { SICK_HOSTS } from "./sick-hosts.ts";
+import { REWINDS } from "./rewinds.ts";
 
 /** Every feature has a row here. They are set up and repaired in this order. */
 export const FEATURES: readonly Feature[] = [
@@ -45,4 +46,5 @@ export const FEATURES: readonly Feature[] = [
   COPIED_DISK,
   OLD_CLUSTER,
   SICK_HOSTS,
+  REWINDS,
 ];

@@ -99,10 +99,11 @@ export const VOLUMES: Feature = {
   },
   async repair(scene) {
     if (!scene.isRestored) return;
-    const sizeOn = ({ engine }: SimMachine): number =>
-      (engine.volumes.get(VOLUME)?.data.length ?? 0) +
+    // Writes are numbered. After a rewind, the newest copy is not the longest.
+    const progressOn = ({ engine }: SimMachine): number =>
+      Number(engine.volumes.get(VOLUME)?.data.split(";").at(-2) ?? 0) +
       (engine.volumes.paths.get(DIRECTORY.path)?.length ?? 0);
-    const newest = scene.cluster.machines.reduce((a, b) => (sizeOn(b) > sizeOn(a) ? b : a));
+    const newest = scene.cluster.machines.reduce((a, b) => (progressOn(b) > progressOn(a) ? b : a));
     await scene.operator.call(VolumesService.SetHome, {
       name: VOLUME,
       nodeId: scene.cluster.nodeIdOf(newest),

@@ -2,6 +2,8 @@
 import test from "ava";
 import { OperationalError } from "../../../../../src/base/errors.ts";
 import { SharedCluster, plain, privileged } from "../../../../manager/access/shared-cluster.ts";
+import { makeRelease } from "../../../../../src/model/generated/types.ts";
+import { ProjectsService } from "../../../../../src/wire/generated/services.ts";
 
 const ROLLBACK = "rollback --data --yes --take-lock";
 
@@ -160,3 +162,21 @@ test.serial("rollback --data: killed before any of its changes, it can be repeat
     t.is(shop.scene.hostsOf("shop_web").length, 1);
   }
 });
+
+test.serial(
+  "rollback --data: a deployer can neither forge a point nor reach another project's",
+  async (t) => {
+    await using shop = await openShop();
+    const point = { id: "1", takenMs: 1, names: ["bank_db"] };
+    await shop.record({}, { release: makeRelease({ point }) });
+    const rewind = (name: string): Promise<unknown> =>
+      shop.call("deployer", ProjectsService.Rewind, { name, release: 2, dryRun: true });
+
+    await t.throwsAsync(rewind("shop"), { message: /no point was taken/ });
+    await t.throwsAsync(rewind("bank"), { code: "permissionDenied" });
+    await t.throwsAsync(
+      shop.call("deployer", ProjectsService.TakePoint, { name: "shop", isRollback: false }),
+      { message: /lost the lock/ },
+    );
+  },
+);
