@@ -46,7 +46,7 @@ export const PURE = {
   "manager/allocator": MODEL,
   "manager/dispatcher/core": MODEL,
   "manager/history/core": [...MODEL, ...manager("store", "orchestrator", "board")],
-  "manager/volumes/core": [...MODEL, "scheduler"],
+  "manager/volumes/core": [...MODEL, "scheduler", "manager/orchestrator"],
   "manager/assignment": [...MODEL, ...manager("store", "allocator")],
   "manager/validation": [...MODEL, "manager/store"],
   "manager/specs": [...MODEL, ...RULES],
@@ -109,7 +109,7 @@ export const EDGE = {
   "security/backup": ["base", "system/real"],
   rpc: [...WIRE, "security"],
   "rpc/engine-api": ["base"],
-  "worker/engine": [...SYSTEM, "rpc/engine-api", "worker/overlay"],
+  "worker/engine": [...SYSTEM, "system/real", "rpc/engine-api", "worker/overlay"],
   "worker/network": [...SYSTEM, ...worker("overlay", "diagnosis", "engine")],
   "worker/socket": ["base", "system/real", "rpc/engine-api", ...worker("engine", "socket/core")],
   "worker/doctor": [

@@ -6,6 +6,7 @@ import {
   type Node,
   type Service,
   type Task,
+  type TaskLease,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { needsLease } from "../../../model/node/leases.ts";
@@ -30,7 +31,6 @@ import { Dependents } from "./dependents.ts";
 import { FailedView } from "./failed-view.ts";
 import { replacementTimes } from "./replacement-times.ts";
 import type { RiskView } from "./risk-view.ts";
-import { TASK_LEASES } from "../../replicated-store/records/lease-records.ts";
 
 /** Why a task gets no replacement. "room" also covers ports, platforms and limits per node. */
 export type Obstacle = "global" | "restart" | "constraint" | "data" | "room";
@@ -76,12 +76,12 @@ export class Forecast {
   }
 
   /** Call it for every task first. One that already waits for a node has no more chance after a failure. */
-  add(tx: ReadTx, task: Task): void {
+  add(tx: ReadTx, task: Task, lease: TaskLease | undefined): void {
     if (!isLive(task)) return;
     this.#scheduler.putTask(task, this.#nowMs);
     if (!isServing(task) || isLost(tx, task)) return;
     this.running.add(task.serviceId);
-    if (needsLease(task) && !TASK_LEASES.get(tx, task.id)?.waiver) this.leased.push(task);
+    if (needsLease(task) && !lease?.waiver) this.leased.push(task);
   }
 
   /** Leaves the scheduler as it was, so that the next node can be tried. Returns no jobs. */
