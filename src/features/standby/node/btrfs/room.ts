@@ -59,6 +59,10 @@ export class Room {
     this.#clock = clock;
   }
 
+  get isLean(): boolean {
+    return this.#demand.isLean;
+  }
+
   async usedBytes(): Promise<number> {
     const usage = await this.#file.usage();
     return this.#shrinking?.usedBytes ?? (usage ? usedBytesOf(usage) : 0);
