@@ -223,8 +223,10 @@ export class SimPools {
     this.onSend(base);
     if (base === undefined && this.#pool(id).rot) refuse("btrfs: send ioctl failed");
     const { snapshots } = this.#pool(id);
-    if (base !== undefined && deepEqual(snapshots.get(base), this.#snapshot(id, snapshot)))
-      return yield Buffer.from(await step(signal, () => JSON.stringify({ base })));
+    if (base !== undefined && deepEqual(snapshots.get(base), this.#snapshot(id, snapshot))) {
+      yield Buffer.from(await step(signal, () => JSON.stringify({ base })));
+      return;
+    }
     for (let at = 0; at < CHUNKS; at++) {
       // The padding makes a round count as one with changes.
       const text = await step(signal, () =>

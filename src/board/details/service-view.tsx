@@ -110,6 +110,18 @@ function Actions({
   );
 }
 
+/** Returns each task's replica, such as ".2", by task ID. */
+function replicaLabels(
+  { lanes }: ServiceDetails,
+  serviceName: string,
+): ReadonlyMap<string, string> {
+  return new Map(
+    lanes.flatMap(({ name, spans }) =>
+      spans.map(({ taskId }) => [taskId, name.slice(serviceName.length)] as const),
+    ),
+  );
+}
+
 function Timeline({ scene, service, details }: ServiceProps & { details: ServiceDetails }): VNode {
   const { state } = scene;
   const { lanes, usage, omittedLanes } = details;
@@ -123,11 +135,7 @@ function Timeline({ scene, service, details }: ServiceProps & { details: Service
     period,
   );
   const shared = { axis, samples: usage, limitName: "reserved" };
-  const labels = new Map(
-    lanes.flatMap(({ name, spans }) =>
-      spans.map(({ taskId }) => [taskId, name.slice(service.name.length)] as const),
-    ),
-  );
+  const labels = replicaLabels(details, service.name);
   const gutter = Math.min(22, Math.max(9, ...lanes.map(({ name }) => name.length)));
   return (
     <section

@@ -98,12 +98,10 @@ export function startMember(
   const memberDeps: MemberDeps = {
     ...deps,
     ...listeners,
-    openManager,
     captureImage: images?.capture,
     engine,
     pools,
     checks,
-    transport: grpcTransport,
     timing: { ...FAST_TIMING, ...options.raft },
     deadManagerMs: options.deadManagerMinutes && options.deadManagerMinutes * 60_000,
     networks: hostNetworks?.networks,
@@ -184,6 +182,8 @@ function hostSeams(
   member: () => Member,
 ): Pick<
   MemberDeps,
+  | "openManager"
+  | "transport"
   | "gossip"
   | "loadIssuance"
   | "openBackups"
@@ -197,6 +197,8 @@ function hostSeams(
   const { clock } = deps;
   const path = resolve(deps.options.stateDirectory);
   return {
+    openManager,
+    transport: grpcTransport,
     openBackups: async () =>
       (await import("../backups/open-backups.ts")).openBackups(deps, path, () => member().manager),
     openStandby: () => import("../../features/standby/manager/commands.ts"),

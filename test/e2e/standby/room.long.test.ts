@@ -35,7 +35,7 @@ async function newPool(t: ExecutionContext, role: "home" | "standby") {
     subvolumes,
     sh: (script: string) => run(["sh", "-ec", script], { cwd: subvolumes.live }),
     onHost: (script: string) => run(["sh", "-ec", script], { cwd: join(cwd, "host") }),
-    async pass(minutes: number): Promise<void> {
+    pass: async (minutes: number): Promise<void> => {
       for (let left = minutes; left > 0; left--, nowMs += 60_000) {
         await room.followWrites();
         await room.giveBack(signal);

@@ -45,6 +45,7 @@ function usesOf(
     atMostOne: [create("--at-most-one"), REMOVE],
     standby: [create("--standby manual --mount src=shop_data,dst=/data"), REMOVE],
     history: [create("--history 1d --mount src=shop_data,dst=/data"), REMOVE],
+    origins: [create('--container-label skein.origins={"shop_files.dir":"/srv/files"}'), REMOVE],
     poolSize: [create("--pool-size 1g"), REMOVE],
     autoscaling: [create("--autoscale 1..2 --autoscale-cpu 0.5"), REMOVE],
     containerOptions: [create("--shm-size 8M"), REMOVE],

@@ -93,7 +93,9 @@ export class Histories {
     if (this.#running.has(key)) return;
     this.#running.set(key, nodeId);
     // Starts after the caller's view of the store has ended.
-    const done = Promise.resolve().then(async () => void (await work()));
+    const done = Promise.resolve()
+      .then(work)
+      .then(() => undefined);
     this.#background.start(done.finally(() => this.#running.delete(key)));
   }
 

@@ -93,7 +93,8 @@ async function reserveWhole(call: PoolCall, hasCopy: boolean): Promise<void> {
   for (;;) {
     const keptBytes = hasCopy ? (await existing(call)).usedBytes : 0;
     try {
-      return await host.reserve(pool.id, keptBytes + pool.bytes, signal);
+      await host.reserve(pool.id, keptBytes + pool.bytes, signal);
+      return;
     } catch (error) {
       if (!(error instanceof DiskFull) || !(await host.points.thin(pool.id, signal))) throw error;
     }

@@ -31,7 +31,9 @@ export class TrafficHistory {
     const minutes = Math.max(MIN_ROUND_MS, nowMs - this.#lastMs) / TRAFFIC_STEP_MS;
     this.#firstMs = Math.min(this.#firstMs, nowMs);
     this.#lastMs = nowMs;
-    this.#sites = new Map(names.map((name) => [name, this.#sites.get(name) ?? new Map()]));
+    this.#sites = new Map(
+      names.map((name) => [name, this.#sites.get(name) ?? new Map<number, TrafficSample>()]),
+    );
     this.#latest.clear();
     for (const { name, ...counts } of parts) {
       const samples = this.#sites.get(name);

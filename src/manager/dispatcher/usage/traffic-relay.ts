@@ -18,7 +18,9 @@ export class TrafficRelay {
       .slice(0, MAX_TRAFFIC_ROWS)
       .filter((part) => names.has(part.name) && isValid(part));
     const managers = tx.nodes.all().filter(({ role }) => role === NodeRole.MANAGER);
-    this.#pending = new Map(managers.map(({ id }) => [id, this.#pending.get(id) ?? new Map()]));
+    this.#pending = new Map(
+      managers.map(({ id }) => [id, this.#pending.get(id) ?? new Map<string, SiteTraffic>()]),
+    );
     for (const sums of this.#pending.values()) {
       for (const part of parts) {
         const key = `${part.atMs} ${part.name}`;

@@ -78,7 +78,7 @@ export function formatMarks(taskId: string, marks: Marks): string {
 
 /** Returns the position that any line of a file proves. */
 export function marksIn(line: string): { taskId: string; marks: Marks } | undefined {
-  if (line[0] === "{") return objectIn(line) as ReturnType<typeof marksIn>;
+  if (line.startsWith("{")) return objectIn(line) as ReturnType<typeof marksIn>;
   const kept = parseLine(line);
   return kept && { taskId: kept.taskId, marks: { [kept.message.stream]: kept.mark } };
 }

@@ -44,8 +44,8 @@ export async function offerFill(
   { connected = false, yes = false, plan = false }: DataFromOptions,
 ): Promise<Fill> {
   const { project, original, volumes } = facts;
-  const say = (line: string): void =>
-    void context.stderr.write(`${escapeForTerminal(context.stderr, line)}\n`);
+  const { stderr } = context;
+  const say = (line: string): void => stderr.write(`${escapeForTerminal(stderr, line)}\n`);
   const former = ownVolumes(held, ownVolumeNames(facts), volumes);
   const { fills, empty } = orRefuse(
     planFill({ ...facts, cluster: await readPathCluster(context.client) }),
@@ -94,16 +94,21 @@ export async function offerFill(
     );
   return {
     begin: () => held.update({ dataFrom: original, isConnected: connected, lacksData: true }),
-    async run() {
-      await removeVolumes(context, former);
-      for (const request of requests) {
-        await held.confirm();
-        context.stdout.write(`Copying the data of ${request.newName ?? ""}\n`);
-        await restore(context, request);
-      }
-      await held.update({ lacksData: false });
-    },
+    run: () => removeVolumes(context, former).then(() => copyData(context, held, requests)),
   };
+}
+
+async function copyData(
+  context: CommandContext,
+  held: HeldProject,
+  requests: readonly Request[],
+): Promise<void> {
+  for (const request of requests) {
+    await held.confirm();
+    context.stdout.write(`Copying the data of ${request.newName ?? ""}\n`);
+    await restore(context, request);
+  }
+  await held.update({ lacksData: false });
 }
 
 /** Returns the existing volumes of these names. Refuses one that the copy has not created. */

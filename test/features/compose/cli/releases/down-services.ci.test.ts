@@ -12,7 +12,7 @@ test.serial("compose ls: names a service that should run, and does not", async (
   );
 
   await until("db is down", async () =>
-    /degraded\(1\): shop_db down/.test(await scene.run("compose ls")),
+    (await scene.run("compose ls")).includes("degraded(1): shop_db down"),
   );
   t.regex(
     await scene.run("explain shop"),
