@@ -97,7 +97,7 @@ export class Reports {
       ({ tx, nowMs }) => [new Forecast(tx, nowMs), tx.tasks.all(), tx.nodes.all()] as const,
     );
     await forEachInTurns(clock, tasks, TASKS_PER_TURN, (task) =>
-      store.view((tx) => forecast.add(tx, task)),
+      store.view((tx) => forecast.add(tx, task, volumeView(tx).leaseOf?.(task.id))),
     );
     const fates: (readonly Fate[])[] = [];
     const failures: NodeFailure[] = [];
