@@ -4,7 +4,8 @@ import type { ReadTx, WriteTx } from "../../../../manager/store/store.ts";
 import { dataProblem, unreachableProblem } from "../../../../manager/volumes/core/problems.ts";
 import { isRewinding } from "../../../../manager/volumes/core/rewinding.ts";
 import { poolOn, standbyRecordOf } from "../../../../manager/volumes/core/standby.ts";
-import { VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
+import { historyKey } from "../../../../manager/volumes/core/history.ts";
+import { HISTORIES, VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
 import {
   makePoint,
   type Node,
@@ -163,6 +164,12 @@ async function keepResult(call: CommandCall, part: Part, isStandbyStale: boolean
   const point = makePoint({ id: pointId(takenMs), takenMs, keepMs });
   for (const holder of isStandbyStale ? [home] : [home, standby])
     if (holder) await orderPoints(call, holder, { point, snapshot });
+  // `up --data-from` chooses its instant from this record.
+  await call.update((tx) => {
+    const key = historyKey(group.homeId, group.poolId);
+    const status = HISTORIES.get(tx, key);
+    if (status) HISTORIES.put(tx, key, { ...status, newestMs: takenMs });
+  });
 }
 
 function finish(tx: WriteTx, part: Part, error: string, isStandbyStale: boolean): void {

@@ -180,3 +180,15 @@ test.serial(
     );
   },
 );
+
+test.serial("up --data-from: right after a rewind, it copies the rewound data", async (t) => {
+  await using shop = await openShop();
+  write(shop, "2");
+  await shop.must("admin", "up");
+  await shop.cluster.sim.advance(65_000);
+  await shop.must("admin", ROLLBACK);
+
+  await shop.must("admin", "up -p staging --data-from shop");
+
+  t.is(shop.scene.volumesOn(shop.scene.hostOf("staging_db")).get("staging_db")!.data, "V=1;order;");
+});
