@@ -9,9 +9,10 @@ import {
   type CurrentProject,
 } from "../../features/compose/cli/files/current-project.ts";
 import { clusterName } from "../../features/compose/cli/up/host-paths.ts";
+import { directoryNameOf } from "../../model/task/origins.ts";
 import { fullVolumeName } from "../../features/compose/core/short-names.ts";
 import { listCopies } from "../../features/standby/cli/follow-release.ts";
-import { listVolumes } from "../../features/volumes/cli/volume-client.ts";
+import { homeOf, listVolumes } from "../../features/volumes/cli/volume-client.ts";
 
 /** The path on its host by name, or "" for a volume. */
 type KnownVolumes = ReadonlyMap<string, string>;
@@ -44,14 +45,16 @@ export async function volumeNames(
   });
 }
 
-/** Includes deleted volumes that have backups. */
+/** Includes deleted volumes that have backups. Those with a home come first: of a converted directory, only one side has it. */
 async function knownVolumes({ client }: CommandContext): Promise<KnownVolumes> {
   const [volumes, overview] = await Promise.all([
     listVolumes(client),
     client.get(BACKUPS_PATH).catch(ignoreNotFound),
   ]);
   const { records } = backupOverview.read(overview ?? {}, "");
-  return new Map([...records, ...volumes].map(({ name, path }) => [name, path]));
+  return new Map(
+    [...volumes.filter(homeOf), ...records, ...volumes].map(({ name, path }) => [name, path]),
+  );
 }
 
 async function copiedVolumes(context: CommandContext): Promise<KnownVolumes> {
@@ -71,7 +74,8 @@ function nameOfPath(
     project &&
     [relative(project.folder, path), path]
       .map((each) => clusterName(project.name, each))
-      .find((name) => known.has(name));
+      .map((name) => [...known.keys()].find((each) => (directoryNameOf(each) ?? each) === name))
+      .find(Boolean);
   if (inProject !== undefined) return inProject;
   const names = [...known].flatMap(([name, each]) => (each === path ? name : []));
   if (names.length > 1) refuse(`${operand} is the path of ${listNames(names)}: name one of them`);
