@@ -25,6 +25,7 @@ import { imageProblems } from "./image-problems.ts";
 import { scalingProblems, sharedNodeProblems } from "./balancing-problems.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { isExcused } from "../../../model/task/health.ts";
+import { isUndoneJob, undoRemedy } from "./release-problems.ts";
 import { jobProblems } from "./job-problems.ts";
 import { canaryPhaseOf } from "../../orchestrator/update/canary-specs.ts";
 import {
@@ -88,12 +89,13 @@ function failureProblems(
     .filter(({ isRestarting }) => isRestarting || !isScheduledJob(service.spec));
   const paused = pausedUpdate(service, row);
   const [slot] = slots.sort((left, right) => reachedAtMs(right.last) - reachedAtMs(left.last));
-  if (!slot) return paused ? [paused] : [];
+  if (!slot || isUndoneJob(situation, service)) return paused ? [paused] : [];
   const { tile, first, last, count, isRestarting } = slot;
   const subject =
     slots.length === 1 ? taskLabel(tile) : `${counted(slots.length, "task")} of ${row.name}`;
   const age = (task: Task): string => ageText(situation.nowMs - reachedAtMs(task));
-  const { cause, ...remedy } = diagnose(last, row, isRestarting);
+  const { cause, ...usual } = diagnose(last, row, isRestarting);
+  const remedy = undoRemedy(situation, service) ?? usual;
   const detail = isRestarting
     ? `At least ${counted(count, "failure")} in ${age(first)}. The last task ${cause}${slot.mayBeOutages === true ? ", as it would after a power cut or a restart of the engine" : ""}.`
     : `${age(last)} ago the last task ${cause}. The restart policy allows no further attempt.`;

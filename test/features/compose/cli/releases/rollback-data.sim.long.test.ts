@@ -2,6 +2,7 @@
 import test from "ava";
 import { OperationalError } from "../../../../../src/base/errors.ts";
 import { SharedCluster, plain, privileged } from "../../../../manager/access/shared-cluster.ts";
+import { problemsOf } from "../../../../board/cluster-board.ts";
 import { makeRelease } from "../../../../../src/model/generated/types.ts";
 import { ProjectsService } from "../../../../../src/wire/generated/services.ts";
 
@@ -192,3 +193,26 @@ test.serial("up --data-from: right after a rewind, it copies the rewound data", 
 
   t.is(shop.scene.volumesOn(shop.scene.hostOf("staging_db")).get("staging_db")!.data, "V=1;order;");
 });
+
+test.serial(
+  "board: it advises rollback --data from a failed migration until that has finished",
+  async (t) => {
+    await using shop = await openShop();
+    const command = "compose rollback -p shop --data";
+    const titles = async (): Promise<readonly string[]> =>
+      (await problemsOf(shop.cluster)).map((each) => `${each.title}: ${each.command ?? ""}`);
+    write(shop, "2", { code: "1" });
+    await shop.run("admin", "up");
+    t.regex((await titles()).join(), new RegExp(`^shop_migrate.* failed: skein ${command}$`));
+
+    const onCall = async (path: string): Promise<void> => {
+      if (path.endsWith("/UpdateService"))
+        throw new OperationalError("failedPrecondition", "killed");
+    };
+    await shop.run("admin", ROLLBACK, { onCall });
+    t.deepEqual(await titles(), [`The rollback of shop has not finished: skein ${command}`]);
+
+    await shop.must("admin", `${command} --yes`);
+    t.deepEqual(await titles(), []);
+  },
+);
