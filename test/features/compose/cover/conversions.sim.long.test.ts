@@ -169,3 +169,22 @@ test.serial(
     t.is(scene.volumesOn("m1").paths.get(PATH), "new");
   },
 );
+
+test.serial(
+  "cover: a mount of a converted directory's parent is refused until the data is back",
+  async (t) => {
+    await using shop = await withDirectory();
+    await shop.must("admin", "up --yes");
+    const wider = { db: plain({ volumes: ["/srv:/all"] }) };
+
+    for (const top of [LINE, {}]) {
+      shop.write(wider, top);
+      t.regex((await shop.run("admin", "up --yes")).text, /\/srv would lack \/srv\/data/);
+    }
+
+    shop.write({ db });
+    await shop.must("admin", "up --yes");
+    shop.write(wider);
+    await shop.must("admin", "up --yes");
+  },
+);

@@ -14,7 +14,7 @@ import type { Directory } from "../../../../model/labels/schema/volume-types.ts"
 import { takesTasks } from "../../../../model/node/condition.ts";
 import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 import { displayName } from "../../../../model/node/node-name.ts";
-import { directoriesOf } from "../../../../model/task/directories.ts";
+import { isInside, directoriesOf } from "../../../../model/task/directories.ts";
 import { directoryNameOf, originsOf } from "../../../../model/task/origins.ts";
 import { convertVolume } from "../../../volumes/cli/volume-client.ts";
 import { convertedVolumeOf } from "../../core/cover/converted-data.ts";
@@ -73,6 +73,7 @@ export async function planConversions(
   );
   if (mounted.size === 0 || (await context.client.isDeployer())) return [];
   const cluster = await readPathCluster(context.client);
+  checkNotEnclosed(mounted, held, cluster);
   const planned: PlannedConversion[] = [];
   for (const source of [...mounted.values()].flatMap(
     (each) => sourceFor(each, cluster, scope.planned) ?? [],
@@ -88,6 +89,25 @@ export async function planConversions(
   for (const each of planned)
     context.stderr.write(`${escapeForTerminal(context.stderr, describe(each))}\n`);
   return planned;
+}
+
+/** A mount of a converted path's parent would show the broken link in place of the data. */
+function checkNotEnclosed(
+  mounted: ReadonlyMap<string, Directory>,
+  held: HeldProject,
+  { data }: PathCluster,
+): void {
+  for (const { name, source } of parseRecords(held.record?.paths ?? {})) {
+    const directory = directoryNameOf(name);
+    if (directory === undefined || data.get(name)?.hasHome !== true) continue;
+    const parent = [...mounted.values()].find(
+      ({ path }) => path !== source && isInside(source, path),
+    );
+    if (parent && !mounted.has(name) && !mounted.has(directory))
+      refuse(
+        `${parent.path} would lack ${source}, whose data is in volume ${name}. Nothing was changed. First run "skein up" with the former mount and without standby and history, which returns the data`,
+      );
+  }
 }
 
 /** Warns if a volume cannot return to the host of its path. */
