@@ -96,11 +96,13 @@ test("short names: every command that begins with a service, job or volume takes
 });
 
 const PAGES = clusterName("shop", "pages");
+const CONVERTED = `${clusterName("shop", "uploads")}.dir`;
 const VOLUMES = {
   "GET /skein/volumes": {
     json: [
       ...["shop_data", "shop_cache", "cache"].map((Name) => ({ Name })),
       { Name: PAGES },
+      { Name: CONVERTED },
       { Name: "blog_files-1", Path: "/srv/files" },
       ...["a", "b"].map((Name) => ({ Name, Path: "/srv/twice" })),
     ],
@@ -114,6 +116,7 @@ for (const [operand, name] of [
   ["deleted", "shop_deleted"],
   ["unknown", "unknown"],
   ["./pages/", PAGES],
+  ["./uploads", CONVERTED],
   ["/srv/files", "blog_files-1"],
 ] as const) {
   test(`short names: the volume ${operand} is ${name}`, async (t) => {
