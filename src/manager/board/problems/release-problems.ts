@@ -1,7 +1,9 @@
 import type { Problem } from "../../../model/board/messages.ts";
 import type { Release, Service } from "../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { hasSucceeded } from "../../../model/projects/releases.ts";
+import { timestampMs } from "../../../model/time.ts";
 import type { Remedy, Situation } from "../situation.ts";
 
 /** A killed `rollback --data` leaves its project stopped. */
@@ -34,13 +36,13 @@ export function undoRemedy(situation: Situation, service: Service): Remedy | und
 
 /** A rollback leaves the jobs as they are. With its data, it has also undone what a failed one did. */
 export function isUndoneJob(situation: Situation, service: Service): boolean {
-  if (!service.spec.replicatedJob) return false;
+  if (!service.spec.replicatedJob || isScheduledJob(service.spec)) return false;
   const newest = releasesOf(situation, projectOf(service)).at(-1);
   return (
     newest?.withData === true &&
     situation.tx.tasks
       .ofService(service.id)
-      .every(({ meta }) => (meta.createdAt?.seconds ?? 0) <= (newest.at?.seconds ?? 0))
+      .every(({ meta }) => timestampMs(meta.createdAt) <= timestampMs(newest.at))
   );
 }
 

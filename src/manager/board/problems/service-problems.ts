@@ -55,7 +55,7 @@ interface FailingSlot {
 
 export function serviceProblems(situation: Situation, row: BoardService): readonly Finding[] {
   const service = situation.tx.services.get(row.id);
-  if (!service) return [];
+  if (!service || isUndoneJob(situation, service)) return [];
   const problems = [
     ...unmatchedProblems(situation, service, row),
     ...waitingProblems(situation, service, row),
@@ -89,7 +89,7 @@ function failureProblems(
     .filter(({ isRestarting }) => isRestarting || !isScheduledJob(service.spec));
   const paused = pausedUpdate(service, row);
   const [slot] = slots.sort((left, right) => reachedAtMs(right.last) - reachedAtMs(left.last));
-  if (!slot || isUndoneJob(situation, service)) return paused ? [paused] : [];
+  if (!slot) return paused ? [paused] : [];
   const { tile, first, last, count, isRestarting } = slot;
   const subject =
     slots.length === 1 ? taskLabel(tile) : `${counted(slots.length, "task")} of ${row.name}`;
