@@ -11,11 +11,13 @@ const rigTest = await rigTests();
 
 /** The size of each database. A row has about 1 kB. */
 const ROWS = Number(process.env["UNDO_MB"] ?? 2000) * 1000;
-const SOURCES: Readonly<Record<string, string>> = {
-  postgres: `select n, n, repeat('x', 1000) from generate_series(1, ${ROWS}) n`,
-  mariadb: `select seq, seq, repeat('x', 1000) from seq_1_to_${ROWS}`,
-  sqlite: `with recursive s(n) as (select 1 union all select n + 1 from s limit ${ROWS}) select n, n, hex(zeroblob(500)) from s`,
-};
+/** One command must end within the rig's time limit. */
+const BATCH_ROWS = 100_000;
+const sourcesOf = (first: number, last: number): Readonly<Record<string, string>> => ({
+  postgres: `select n, n, repeat('x', 1000) from generate_series(${first}, ${last}) n`,
+  mariadb: `select seq, seq, repeat('x', 1000) from seq_${first}_to_${last}`,
+  sqlite: `with recursive s(n) as (select ${first} union all select n + 1 from s where n < ${last}) select n, n, hex(zeroblob(500)) from s`,
+});
 const CREATE = "create table ledger (id varchar(40) primary key, price bigint, note text)";
 
 /** The site is healthy once it can read `column`. */
@@ -75,9 +77,8 @@ async function undoMigration(
   const folder = await ProjectFolder.create(scene.manager, name);
   await folder.write("compose.yaml", projectOf(name, settings, CREATE, "price"));
   await folder.run("skein up");
-  await folder.write("fill.sql", `insert into ledger ${SOURCES[name]}`);
-  await folder.write("client.sh", client);
-  await folder.runShell('skein exec db sh -c "$(cat client.sh)" sh "$(cat fill.sql)"');
+  for (let done = 0; done < ROWS; done += BATCH_ROWS)
+    await sql(`insert into ledger ${sourcesOf(done + 1, Math.min(ROWS, done + BATCH_ROWS))[name]}`);
   if (failsOver) await scene.untilCopied(volume);
   await sql("insert into ledger values ('last', 1, '')");
   await folder.write(
