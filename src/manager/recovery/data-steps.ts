@@ -1,15 +1,17 @@
 import { listNames } from "../../base/text.ts";
 import type { Step } from "../../model/board/messages.ts";
 import { ageText } from "../../model/board/text.ts";
-import type { StandbyStatus, Task } from "../../model/generated/types.ts";
+import type { Node, StandbyStatus, Task } from "../../model/generated/types.ts";
 import { isUp } from "../../model/node/condition.ts";
 import { survivorText, useCommand } from "../../model/status/survivor-text.ts";
-import { isAnchor, namedVolumesOf } from "../../model/task/named-volumes.ts";
-import { backupWith, restoreOf } from "../volumes/core/backup-advice.ts";
+import { isAnchor, namedVolumesOf, plainVolumesOf } from "../../model/task/named-volumes.ts";
+import { backupWith, restoreCommandOf, restoreOf } from "../volumes/core/backup-advice.ts";
 import { standbyRecordOf, standbyStatusOf } from "../volumes/core/standby.ts";
 import { offeredCopy } from "../volumes/core/survivors.ts";
-import type { VolumeView } from "../volumes/core/volume-view.ts";
+import { isMarked, type VolumeView } from "../volumes/core/volume-view.ts";
 import { isAwaitedHome } from "../volumes/core/awaited-homes.ts";
+import { displayName, nodeArgument } from "../../model/node/node-name.ts";
+import { choosableNodes } from "../volumes/core/problems.ts";
 
 /** Further volumes without a backup are named once these have been dealt with. */
 const MAX_FORGOTTEN = 3;
@@ -22,7 +24,7 @@ export function dataSteps(
   nowMs: number,
 ): readonly Step[] {
   const all = volumesOn(view, nodeId);
-  const others = all.filter((name) => !offeredCopy(view, name));
+  const others = all.filter((name) => !offeredCopy(view, name) && !nodeToChoose(view, name));
   const names = others.filter((name) => !completeStandby(view, name) || hasNewerBackup(view, name));
   const restore = restoreOf(view, names, nowMs);
   const needed = new Set(tasks.flatMap((task) => namedVolumesOf(task).map(({ name }) => name)));
@@ -30,6 +32,7 @@ export function dataSteps(
   return [
     ...failoverSteps(view, others, nowMs),
     ...survivorSteps(view, all),
+    ...all.flatMap((name) => choiceStep(view, name) ?? []),
     ...(restore
       ? [
           {
@@ -43,6 +46,26 @@ export function dataSteps(
       command: `skein volume forget ${name}`,
     })),
   ];
+}
+
+/** Returns a node whose copy may be current, as after a restore of the cluster. A standby's copy comes first. */
+function nodeToChoose(view: VolumeView, name: string): Node | undefined {
+  const home = view.homes.get(name);
+  if (!home || completeStandby(view, name) || offeredCopy(view, name)) return undefined;
+  return choosableNodes(view, home).find(({ id }) => !isMarked(view, id, name));
+}
+
+function choiceStep(view: VolumeView, name: string): Step | undefined {
+  const node = nodeToChoose(view, name);
+  if (!node) return undefined;
+  const restore = restoreCommandOf(view, name);
+  const age = restore
+    ? `newer than the backup. If it is not, run ${restore}. Otherwise use it`
+    : "outdated. To use it";
+  return {
+    text: `${displayName(node)} has a copy of ${name} that may be ${age}:`,
+    command: `skein volume choose ${name} ${nodeArgument(view, node.id)}`,
+  };
 }
 
 function forgetText(view: VolumeView, name: string): string {
@@ -100,11 +123,22 @@ export function failoverSteps(
     const standby = completeStandby(view, name);
     if (!standby || names.find((each) => standby.volumes.includes(each)) !== name) return [];
     const copy = `The copy of ${listNames(standby.volumes)} on ${standby.hostname} is ${ageText(nowMs - standby.copiedMs)} old`;
-    const use = failsOverAutomatically(view, name)
-      ? ", and takes over without a command. To use it at once:"
-      : ". Use it, without the later writes:";
+    const use =
+      failsOverAutomatically(view, name) && hasReplicas(view, standby.volumes)
+        ? ", and takes over without a command. To use it at once:"
+        : ". Use it, without the later writes:";
     return { text: copy + use, command: `skein volume failover ${name}` };
   });
+}
+
+function hasReplicas(view: VolumeView, names: readonly string[]): boolean {
+  return view.services
+    .all()
+    .some(
+      ({ spec }) =>
+        (spec.replicated?.replicas ?? 0) > 0 &&
+        names.some((name) => plainVolumesOf(spec.task).has(name)),
+    );
 }
 
 /** True if the leader promotes the standby once the home's lease has run out. */

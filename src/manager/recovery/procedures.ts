@@ -7,7 +7,7 @@ import {
   diagnosisOf,
   fenceStep,
   mayBeLost,
-  repairableFault,
+  needsRepair,
   replaceCommand,
   returnStep,
   type Diagnosis,
@@ -15,6 +15,7 @@ import {
 import type { VolumeView } from "../volumes/core/volume-view.ts";
 import { constraintSteps } from "./constraint-steps.ts";
 import { dataSteps, failoverSteps, volumesOn } from "./data-steps.ts";
+import { choosableNodes } from "../volumes/core/problems.ts";
 
 /** Returns the procedures for a node that is unfit, is down or was removed. `tasks` are those that wait for it. */
 export function proceduresFor(
@@ -25,7 +26,7 @@ export function proceduresFor(
 ): readonly Procedure[] {
   const diagnosis = diagnose(view, nodeId);
   if (diagnosis.isHeld) return [];
-  const isBroken = (repairableFault(diagnosis) ?? diagnosis.symptom) !== undefined;
+  const isBroken = needsRepair(diagnosis);
   const comeback = {
     condition: isBroken ? "To bring it back" : "If it will return",
     steps: [returnStep(diagnosis)],
@@ -39,6 +40,11 @@ export function proceduresFor(
     ...constraintSteps(view, diagnosis.name, tasks),
     ...dataSteps(view, nodeId, tasks, nowMs),
   ];
+  const hasRejoined = volumesOn(view, nodeId)
+    .flatMap((name) => choosableNodes(view, { name, nodeId, hostname: diagnosis.name }))
+    .some((node) => displayName(node) === diagnosis.name);
+  if (hasRejoined && takeover.length > 0)
+    return [{ condition: "If that host has joined again", steps: takeover }];
   const steps = [
     ...(takeover.length > 0 ? [fenceStep(diagnosis), ...takeover] : []),
     ...(diagnosis.condition === "removed" ? [] : [replacementStep(diagnosis)]),

@@ -98,8 +98,7 @@ export function replaceCommand({ argument }: Diagnosis, login = "root@HOST"): st
 
 /** For views that have room for only one step. */
 export function mainStep(diagnosis: Diagnosis): Step {
-  if (!mayBeLost(diagnosis) || (repairableFault(diagnosis) ?? diagnosis.symptom) !== undefined)
-    return returnStep(diagnosis);
+  if (!mayBeLost(diagnosis) || needsRepair(diagnosis)) return returnStep(diagnosis);
   return { text: `If ${diagnosis.name} is lost, replace it:`, command: replaceCommand(diagnosis) };
 }
 
@@ -113,4 +112,8 @@ export function lossRefusal(diagnosis: Diagnosis): string | undefined {
   if (CONDITIONS[condition].presence === "down")
     return `${name} is connected, not lost: it reports "${lastFault}". ${step}. To give up its data instead, switch it off first`;
   return `${name} is not down. To replace a running host, add the new one with "skein node add", and drain this one (docs/operate/operations.md#replace-a-host)`;
+}
+
+export function needsRepair(diagnosis: Diagnosis): boolean {
+  return (repairableFault(diagnosis) ?? diagnosis.symptom) !== undefined;
 }

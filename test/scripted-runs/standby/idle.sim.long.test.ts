@@ -3,6 +3,8 @@ import { LABELS } from "../../../src/model/labels/table.ts";
 import { featuresOf } from "../../simulator/releases.ts";
 import { mounting } from "../../support/volumes.ts";
 import { Scene } from "./scene.ts";
+import { runLine } from "../../features/volumes/command-line.ts";
+import { problemsOf } from "../../board/cluster-board.ts";
 
 function quietSpec(labels = {}) {
   return mounting("quiet", ["data"], { labels: { [LABELS.standby.key]: "auto", ...labels } });
@@ -76,4 +78,14 @@ test("idle pool: a size reaches the home, and a lack of room on the standby is r
   await scene.advance(15_000);
 
   t.true((await scene.status()).problem.endsWith(`on ${standby.name}, it is full`));
+});
+
+test.serial("stopped service: the board promises no automatic failover", async (t) => {
+  const { volumes, home } = await Scene.up();
+  await runLine(volumes.cluster, "skein service scale db=0");
+  await volumes.lose(home);
+
+  const text = JSON.stringify(await problemsOf(volumes.cluster));
+  t.regex(text, /skein volume failover data/);
+  t.notRegex(text, /without a command/);
 });

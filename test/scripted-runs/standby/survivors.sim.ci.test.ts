@@ -279,3 +279,24 @@ test.serial(
     t.is(contents(), "new,new");
   },
 );
+
+test.serial(
+  "rejoined home: its copy is advised before the backup and a dead standby",
+  async (t) => {
+    const { scene, cluster, home, skein, remove, join, contents } = await copied();
+    for (const host of ["w1", "w2", "w3"]) if (host !== home) cluster.machine(host).losePower();
+    await remove(home);
+    for (const name of NAMES) scene.volumesOn(home).change(name, { identity: "" });
+    await join(home);
+
+    const problem = (await problemsOf(cluster)).find(({ key }) => key.startsWith("removed/"));
+    const commands = NAMES.map((name) => `volume choose ${name} ${home}`);
+    t.deepEqual(
+      problem?.procedures?.flatMap(({ steps }) => steps.map(({ command }) => command)),
+      commands.map((each) => `skein ${each}`),
+    );
+    t.regex((await scene.volume("data"))!.problem, /removed: run "skein volume choose data/);
+    for (const command of commands) await skein(command);
+    t.is(contents(), "new,new");
+  },
+);

@@ -9,7 +9,7 @@ import { conditionOf, isDown, isUp, lastFaultOf } from "../../../model/node/cond
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { isHeld } from "../../../model/node/hold.ts";
-import { diagnosisOf, repairableFault } from "../../../model/node/remedies.ts";
+import { diagnosisOf, needsRepair, repairableFault } from "../../../model/node/remedies.ts";
 import {
   hasCopy,
   isExternalOn,
@@ -140,7 +140,7 @@ export function unreachableProblem(view: VolumeView, node: Node): string | undef
   if (!isUp(node))
     return isHeld(node)
       ? `${host} is held: try again when its reboot, takeover or hand-back has finished`
-      : `${host} is down: start it, or remove the node`;
+      : `${host} is down: ${needsRepair(diagnosisOf(node)) ? "repair" : "start"} it, or remove the node`;
   if (!hasFeature(node, FEATURES.volumeHomes))
     return `${host} does not run ${FEATURES.volumeHomes.requirement}: upgrade it, or use "docker volume" there`;
   return view.inventoryOf(node.id)
@@ -190,11 +190,16 @@ export function owesInventory(view: VolumeView, node: Node): boolean {
 /** Never offers a superseded copy: the home may be only out of contact, with its tasks running. */
 function otherCopy(view: VolumeView, home: HomeName): string {
   const failover = offeredCopy(view, home.name) ? undefined : failoverAdviceOf(view, home.name);
-  if (failover !== undefined) return `${failover}, or `;
+  const next = failover === undefined ? "" : `${failover}, or `;
+  const others = choosableNodes(view, home);
+  if (others.length === 0) return next;
+  return `run ${chooseCommand(view, home.name, others)} to use that node's copy, which may be outdated, or ${next}`;
+}
+
+/** Returns the ready nodes with a copy that the cluster has not recorded as superseded. */
+export function choosableNodes(view: VolumeView, home: HomeName): readonly Node[] {
   const superseded = supersededIdsOf(view, home.name);
-  const others = otherNodesWithCopy(view, home).filter(({ id }) => !superseded.includes(id));
-  if (others.length === 0) return "";
-  return `run ${chooseCommand(view, home.name, others)} to use that node's copy, which may be outdated, or `;
+  return otherNodesWithCopy(view, home).filter(({ id }) => !superseded.includes(id));
 }
 
 /** The last resort, once the home's data is gone. */
