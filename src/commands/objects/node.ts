@@ -38,6 +38,7 @@ import { reportDrainedVolumes, untilGuarded } from "../../features/volumes/cli/d
 import { adviseDemotion } from "../advice/demotion.ts";
 import { confirmActivation } from "../advice/rehearsal.ts";
 import { SKIP_ENTRY_FLAG, afterWithdrawal } from "../../features/hosts/cli/withdraw.ts";
+import { confirmDrainedPoints } from "../../features/volumes/cli/lost-points.ts";
 
 const ANY_NUMBER = Infinity;
 const ROLES = ["worker", "manager"] as const;
@@ -168,6 +169,7 @@ const update = defineCommand({
     if (isDrain) {
       const current = await client.get<Node>(nodePath(name));
       change(current); // Refuses an unknown label before anything moves.
+      await confirmDrainedPoints(context, current.ID, flags);
       await afterWithdrawal(context, current, flags, apply);
     } else await apply();
     warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));

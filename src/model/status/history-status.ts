@@ -20,3 +20,12 @@ export function historySentence(name: string, status: HistoryStatus): string {
   const reach = `volume ${name} has points since ${instantText(status.oldestMs)}: see "skein volume history ${name}"`;
   return historyProblem(name, status) || (status.count === 0 ? "" : reach);
 }
+
+export function pointsText({
+  count,
+  oldestMs,
+  newestMs,
+}: Pick<HistoryStatus, "count" | "oldestMs" | "newestMs">): string {
+  const end = count > 1 ? ` to ${instantText(newestMs)}` : "";
+  return `${counted(count, "point")} from ${instantText(oldestMs)}${end}`;
+}

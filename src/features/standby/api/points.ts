@@ -2,7 +2,7 @@ import { arrayOf, returns } from "../../../api/description/operation.ts";
 import { list, param, type ApiRoute } from "../../../api/http/request.ts";
 import { adviseUpgrade } from "../../../api/swarm/old-leader.ts";
 import { VolumesService } from "../../../wire/generated/services.ts";
-import { volumePoint } from "../json/point-json.ts";
+import { volumePoint } from "../../volumes/json/point-json.ts";
 
 export const POINTS_ROUTE: ApiRoute = {
   method: "GET",

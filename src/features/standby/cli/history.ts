@@ -10,7 +10,7 @@ import { historyProblem, historyText } from "../../../model/status/history-statu
 import { instantText } from "../../../model/time.ts";
 import { volumePath } from "../../volumes/cli/volume-client.ts";
 import { volumeSummary } from "../../volumes/json/volume-json.ts";
-import { volumePoint } from "../json/point-json.ts";
+import { volumePoint } from "../../volumes/json/point-json.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Time}}\t{{.Age}}\t{{.Release}}\t{{.Nodes}}",

@@ -22,6 +22,7 @@ import { describePool, requireCurrentHome } from "./compare.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
 import { must } from "../../../base/assert.ts";
 import { failoverLoads, rankOffers, type Offer } from "../core/standby-ranking.ts";
+import { listPoints } from "./points.ts";
 
 /** Creating a large pool shows no progress until it ends. */
 const RESERVE_MS = 4 * STALL_MS;
@@ -70,6 +71,9 @@ export async function spreadStandby(call: StandbyCall, planned: StandbyGroup): P
   if (emptier.length === 0) return;
   const { usedBytes } = await measurePool(call, planned);
   if (usedBytes > MAX_SPREAD_BYTES) return;
+  // After a move, only the standby has the earlier points.
+  const [oldest] = await listPoints(call, planned.names[0] ?? "");
+  if (oldest && !oldest.nodeIds.includes(planned.homeId)) return;
   const offers = [
     ...(await offersOf(call, [present], 0)),
     ...(await offersOf(call, emptier, usedBytes)),

@@ -15,6 +15,7 @@ import { showPlan } from "../../../cli/plan/show-plan.ts";
 import { drainNode, moveVolume, volumesAt } from "./volume-client.ts";
 import type { VolumeProgress } from "../../../model/generated/types.ts";
 import { awaitProtection } from "./await-protection.ts";
+import { confirmMovedPoints } from "./lost-points.ts";
 
 const RETRY_MS = 500;
 /** A request that has lasted this long had reached the leader. */
@@ -54,6 +55,7 @@ export const move = defineCommand({
   run: async (context, { replace, join, detach = false, plan = false }, [name = "", node]) => {
     if (plan && join) refuse("--plan cannot show --join: omit one of them");
     if (plan) return showPlan(context, { Volumes: [{ Name: name, Node: node, Replace: replace }] });
+    await confirmMovedPoints(context, name, { node, join });
     const { services, volumes } = await moveAndShow(context, name, { node, replace, join });
     if (!detach) await waitForAll(context, services);
     if (!detach && join) await awaitProtection(context, volumes);
