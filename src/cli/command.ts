@@ -26,6 +26,8 @@ export interface ShortNames {
   readonly in: "first" | "all";
   /** The command deletes data, so it refuses a short name and suggests the full one. */
   readonly deletes?: boolean;
+  /** Without a leader, the operands count as full names. */
+  readonly worksWithoutLeader?: boolean;
 }
 
 /** Allowed number of operands. */

@@ -71,6 +71,15 @@ test("logs: prints the kept lines without a leader", async (t) => {
   t.regex((await skein(["logs", "-t", "db"], { routes })).stdout, /db\.1\.x@h2 +\| bye/);
 });
 
+test("logs: a full name needs no leader in a project's folder", async (t) => {
+  const refusal = { status: 503, message: "no leader", reason: "noLeader" } as const;
+  const routes = { ...ROUTES, "GET /services": refusal, "GET /services/db": refusal };
+  const files = { "/compose.yaml": "name: shop\nservices: { web: { image: web } }" };
+  const { stdout, daemon } = await skein(["logs", "-t", "db", "--tail", "1"], { routes, files });
+  t.true(daemon.requests.some(({ path }) => path === "/services"));
+  t.regex(stdout, /bye/);
+});
+
 test("logs --purge: refuses a range, because it deletes everything", async (t) => {
   const { stderr } = await skein(["logs", "--purge", "--since", "1h", "db"], { routes: ROUTES });
   t.regex(stderr, /--purge deletes all kept lines/);

@@ -57,7 +57,7 @@ export const logs = defineCommand({
     "skein explain      find out why a task has no output",
   ],
   arity: { least: 1, most: 1 },
-  shortNames: { of: "service", in: "first" },
+  shortNames: { of: "service", in: "first", worksWithoutLeader: true },
   flags: {
     ...LOG_FLAGS,
     events: EVENTS_FLAG,

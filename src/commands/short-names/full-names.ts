@@ -1,3 +1,4 @@
+import { reasonOf } from "../../base/errors.ts";
 import { listNames } from "../../base/text.ts";
 import { refuse, type CommandContext, type ShortNames } from "../../cli/command.ts";
 import type { Service } from "../../cli/engine-api/service.ts";
@@ -16,7 +17,10 @@ export async function fullNames(
   if (given.length === 0) return operands;
   const names =
     rule.of === "service"
-      ? await serviceNames(context, given)
+      ? await serviceNames(context, given).catch((error: unknown) => {
+          if (rule.worksWithoutLeader !== true || reasonOf(error) !== "noLeader") throw error;
+          return given;
+        })
       : await (await import("./volume-names.ts")).volumeNames(context, rule.of, given);
   const meant = names.filter((name, at) => name !== given[at]);
   if (rule.deletes === true && meant.length > 0) {
