@@ -13,6 +13,11 @@ import {
 } from "../../../model/generated/types.ts";
 import { resultLines } from "../../volumes/cli/volume-client.ts";
 import { BACKUPS_PATH } from "./follow.ts";
+import { OperationalError } from "../../../base/errors.ts";
+
+/** With an age in `--at`, a repeated command would choose a later point. */
+const MAY_CONTINUE =
+  'The rewind may continue in the background: see "skein volume ls". If you repeat the command, give the time printed above in --at';
 
 export interface RestoreOutcome {
   readonly planned: readonly string[];
@@ -25,7 +30,7 @@ export interface RestoreOutcome {
 
 /** Runs a restore of volumes, and prints its steps. */
 export async function followRestore(
-  { client, stdout, stderr, clock }: CommandContext,
+  { client, stdout, stderr, clock, interrupt }: CommandContext,
   request: Partial<RestoreVolumesRequest>,
 ): Promise<RestoreOutcome> {
   const body = restoreVolumes.write(makeRestoreVolumesRequest(request));
@@ -33,11 +38,13 @@ export async function followRestore(
   const newerCopies = new Map<string, string>();
   const outcome = { planned: [] as string[], failed: [] as string[], snapshots, newerCopies };
   let shown = { name: "", bar: new TransferBar(stdout, clock) };
+  let isRewinding = false;
   try {
     for await (const line of resultLines(client.download(`${BACKUPS_PATH}/restore`, { body }))) {
       const progress = escapeForTerminal(stdout, restoreProgress.read(line, ""));
       const { name, step, message } = progress;
       if (step === "done") return outcome;
+      isRewinding = step === "switching" && progress.isPoint;
       if (step !== "copying" || name !== shown.name) {
         shown.bar.erase();
         shown = { name, bar: new TransferBar(stdout, clock) };
@@ -50,10 +57,15 @@ export async function followRestore(
       if (message !== "")
         stderr.write(`${step === "failed" ? "" : "WARNING: "}${name}: ${message}\n`);
     }
+  } catch (error) {
+    if (!isRewinding || interrupt.aborted || !(error instanceof OperationalError)) throw error;
+    refuse(`${error.message}\n${MAY_CONTINUE}`);
   } finally {
     shown.bar.erase();
   }
-  return refuse("The daemon is stopping: repeat the command");
+  return refuse(
+    `The daemon is stopping${isRewinding ? `. ${MAY_CONTINUE}` : ": repeat the command"}`,
+  );
 }
 
 export function checkComplete({ failed }: RestoreOutcome): void {
