@@ -16,7 +16,7 @@ import { leadOf } from "./outages/lead.ts";
 import { leaderlessLead } from "./outages/leaderless.ts";
 import { joinByCause } from "./problems/causes.ts";
 import { strandedProblems } from "./problems/down-node-problems.ts";
-import { rollbackProblems } from "./problems/release-problems.ts";
+import { unfinishedProblems } from "./problems/release-problems.ts";
 import { serviceProblems } from "./problems/service-problems.ts";
 import type { ReadTx } from "../store/store.ts";
 import { sickHostProblems } from "./problems/sick-host-problems.ts";
@@ -43,7 +43,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
   const others = [
     ...nodes.flatMap(({ id }) => sickHostProblems(situation, id)),
     ...writerProblems(situation),
-    ...rollbackProblems(situation),
+    ...unfinishedProblems(situation),
     ...nodes
       .flatMap((node) => nodeProblems(situation, node))
       .sort((a, b) => Number(b.tone === "lost") - Number(a.tone === "lost")),

@@ -5,12 +5,14 @@ import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { hasSucceeded } from "../../../model/projects/releases.ts";
 import { timestampMs } from "../../../model/time.ts";
 import type { Remedy, Situation } from "../situation.ts";
+import { listNames } from "../../../base/text.ts";
+import { hasStop } from "../../../model/task/stopped.ts";
 
-/** A killed `rollback --data` leaves its project stopped. */
-export function rollbackProblems(situation: Situation): readonly Problem[] {
+/** A command that is killed while it moves or rewinds data leaves services stopped. */
+export function unfinishedProblems(situation: Situation): readonly Problem[] {
   return [...new Set(situation.tx.services.all().map(projectOf))].flatMap((project) => {
     const newest = releasesOf(situation, project).at(-1);
-    if (!newest?.withData || hasSucceeded(newest)) return [];
+    if (!newest?.withData || hasSucceeded(newest)) return stopProblem(situation, project) ?? [];
     return {
       key: `rollback/${project}`,
       tone: "waiting",
@@ -20,6 +22,24 @@ export function rollbackProblems(situation: Situation): readonly Problem[] {
       command: undoCommand(project),
     };
   });
+}
+
+function stopProblem({ tx, facts }: Situation, project: string): Problem | undefined {
+  const lock = facts.volumes(tx).projectOf?.(project)?.lock;
+  if (!lock || lock.isReleased || !["up", "rollback"].includes(lock.command)) return undefined;
+  const names = tx.services
+    .all()
+    .filter((each) => projectOf(each) === project && hasStop(each.spec))
+    .filter(({ meta }) => timestampMs(meta.updatedAt) >= timestampMs(lock.at))
+    .map(({ spec }) => spec.annotations.name);
+  if (names.length === 0) return undefined;
+  return {
+    key: `deployment/${project}`,
+    tone: "waiting",
+    title: `The deployment of ${project} has not finished`,
+    detail: `It has stopped ${listNames(names.sort())}.`,
+    advice: `If "skein ${lock.command}" has ended, repeat it with the same options.`,
+  };
 }
 
 /** For a job of a failed release. Running it again could damage the data further. */

@@ -5,6 +5,8 @@ import { VolumesService } from "../../../../src/wire/generated/services.ts";
 import { plain, type SharedCluster } from "../../../manager/access/shared-cluster.ts";
 import { featuresOf } from "../../../simulator/releases.ts";
 import { awayIn, LINE, openCluster, reportOf } from "./cover-scene.ts";
+import { OperationalError } from "../../../../src/base/errors.ts";
+import { problemsOf } from "../../../board/cluster-board.ts";
 
 const PATH = "/srv/data";
 const DIRECTORY = clusterName("shop", PATH);
@@ -188,3 +190,36 @@ test.serial(
     await shop.must("admin", "up --yes");
   },
 );
+
+test.serial("cover: the board names the services that a killed up has stopped", async (t) => {
+  await using shop = await withDirectory();
+  let isKilled = false;
+  const onCall = async (path: string): Promise<void> => {
+    if (isKilled) throw new OperationalError("failedPrecondition", "killed");
+    isKilled = path.endsWith("/UpdateService");
+  };
+
+  await shop.run("admin", "up --yes", { onCall });
+  await shop.cluster.sim.advance(40_000);
+  t.like(await problemsOf(shop.cluster), [{ detail: "It has stopped shop_db." }]);
+
+  await shop.must("admin", "up --yes --take-lock");
+  await shop.must("admin", "compose stop");
+  t.deepEqual(await problemsOf(shop.cluster), []);
+});
+
+test.serial("cover: a restore names the backups from before a conversion", async (t) => {
+  await using shop = await withDirectory();
+  for (const line of [
+    "up --yes",
+    "backups enable /store --schedule off",
+    "backups run",
+    "rollback",
+  ])
+    await shop.must("admin", line);
+
+  const command = `volume restore ${VOLUME} --as NAME`;
+  const { text } = await shop.run("admin", `volume restore ${DIRECTORY} --at 0s --as NAME`);
+  t.true(text.includes(command), text);
+  t.regex(await shop.must("admin", command), /Restored NAME/);
+});

@@ -5,6 +5,7 @@ import { chooseBackup, type ChosenBackup, shownBackup } from "../../core/instant
 import { accessOf, listBackups } from "../backup-call.ts";
 import type { RestoreCall } from "./plan-group.ts";
 import { ownValue } from "../../../../base/object/own-value.ts";
+import { convertedNames, directoryNameOf } from "../../../../model/task/origins.ts";
 
 /** Reports and omits the volumes without a usable backup. */
 export async function chooseBackups(
@@ -34,7 +35,14 @@ export async function chooseBackups(
     if (choice.ok) return { ...choice.value, source, name: request.newName || source };
     const isGone = request.lost && listings.get(source)?.length === 0;
     const message = isGone ? `it is not backed up: ${forgetAdvice(source)}` : choice.error;
-    report({ step: "failed", name: source, message });
+    const former = [directoryNameOf(source) ?? convertedNames(source)]
+      .flat()
+      .find((name) => recorded(name));
+    const advice =
+      former === undefined
+        ? ""
+        : `. Its path also has backups as ${former}: "skein volume restore ${former} --as NAME" fetches one`;
+    report({ step: "failed", name: source, message: message + advice });
     return [];
   });
 }

@@ -3,7 +3,7 @@ import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { formatBytes } from "../../../../cli/format/quantity.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
-import { confirm } from "../../../../cli/prompts/confirm.ts";
+import { askOnTerminal, confirm } from "../../../../cli/prompts/confirm.ts";
 import {
   NodeRole,
   NodeSpec_Availability,
@@ -189,6 +189,8 @@ export async function confirmConversions(
   context: CommandContext,
   planned: readonly PlannedConversion[],
 ): Promise<void> {
+  if (planned.some(({ isBack, found }) => isBack && found.step === "possible"))
+    await askOnTerminal(context, [], "Return the data, and delete its history?");
   if (!planned.some(({ isBack, found }) => !isBack && found.step === "possible")) return;
   context.stderr.write(
     "Programs on the host lose access to these files. If containers only read a path, add :ro to its mount instead.\n",
