@@ -26,6 +26,8 @@ const OTHER_USES = [
 ];
 /** After one of these words, "skein" is the program's name in a sentence. */
 const PROSE = ["and", "command", "does", "inside"];
+/** These also accept the line of their `compose` command. */
+const ALSO_FOR_PROJECTS = ["ps", "logs", "rollback"];
 const GLOBAL_OPTIONS = ["-H", "--host", "--context"];
 const PLACEHOLDER = /[A-Z]{2}|\b[A-Z]\b|…/;
 
@@ -37,7 +39,11 @@ async function problemOf({ words, isDelimited }: PrintedCommand): Promise<string
   const found = await findTarget(isDelimited ? words : words.map(withoutPunctuation));
   if (!found) return "no such command";
   const { target, line } = found;
-  if (!isGroup(target)) return lineProblem(target, line, isDelimited);
+  if (!isGroup(target)) {
+    const problem = lineProblem(target, line, isDelimited);
+    if (problem === undefined || !ALSO_FOR_PROJECTS.includes(first)) return problem;
+    return problemOf({ words: ["compose", ...words], isDelimited });
+  }
   const [next = VALUE] = line;
   return PLACEHOLDER.test(next) || next === "--help" ? undefined : "no such subcommand";
 }
