@@ -7,11 +7,19 @@ import test, { type ExecutionContext } from "ava";
 import { passphrase, temporaryFolder } from "../state-backup/support.ts";
 import { address, call, init, start, untilResponse, untilSwarm, type Skeind } from "../skeind.ts";
 import { useRestic } from "../../e2e/rig/backup-programs.ts";
+import { Chat } from "../../e2e/sick/chat.ts";
 
 const [HOST] = address.split(":");
 
-/** These need a second node, a stored image or a sick host. Simulations check their names. */
-const SIMULATED_METRIC = /^skein_(volume_standby_|volume_failover_|entry_|node_fault$)/;
+/** These need a second node, a pool, a stored image or a sick host. Simulations check their names. */
+const SIMULATED_METRIC =
+  /^skein_(volume_(standby_|failover_|history_|rewinding$)|entry_|node_fault$)/;
+
+async function enableAlerts(t: ExecutionContext, skeind: Skeind): Promise<void> {
+  const chat = new Chat();
+  t.teardown(() => chat.close());
+  await call(skeind, "POST", "/skein/alerts", { URL: await chat.listen("127.0.0.1") });
+}
 
 function startIn(t: ExecutionContext, config = ""): { skeind: Skeind; folder: string } {
   t.timeout(180_000);
@@ -134,6 +142,7 @@ test.serial("monitoring: metrics and events report failing and pending tasks", a
     Location: join(folder, "store"),
     Key: "0123456789abcdef",
   });
+  await enableAlerts(t, skeind);
   const allMetrics = await withCertificate(skeind);
   for (const file of [
     "deploy/monitoring/alerts.yaml",

@@ -1,5 +1,8 @@
+import { readFileSync } from "node:fs";
 import test from "ava";
 import { LABELS } from "../../../src/model/labels/table.ts";
+import { rewindMetrics } from "../../../src/node/monitor/standby-metrics.ts";
+import { volumeHistoryMetrics } from "../../../src/node/monitor/volume-history-metrics.ts";
 import { runLine } from "../../features/volumes/command-line.ts";
 import { RewindScene } from "./rewind-scene.ts";
 
@@ -55,3 +58,21 @@ test.serial(
     t.is(scene.volumes.volumesOn(scene.home).get("newest")?.data, "good");
   },
 );
+
+test.serial("history: each metric that the manual or an alert names has a series", async (t) => {
+  const scene = await RewindScene.up(1, { [LABELS.history.key]: "1d" });
+  await scene.restore(`data ${scene.at}`);
+
+  const metrics = JSON.stringify(
+    scene.cluster.view((tx) => [volumeHistoryMetrics(tx, 10), rewindMetrics(tx, 10)]),
+  );
+  const text = [
+    "deploy/monitoring/alerts.yaml",
+    "deploy/monitoring/dashboard.json",
+    "docs/operate/monitoring.md",
+  ]
+    .map((file) => readFileSync(file, "utf8"))
+    .join();
+  for (const name of text.match(/\bskein_volume_(history_\w+|rewinding)/g)!)
+    t.regex(metrics, new RegExp(`"${name}"[^\\]]*\\[\\[\\{`));
+});
