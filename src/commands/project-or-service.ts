@@ -33,6 +33,7 @@ export const rollback = eitherOf(refusingNumbers(serviceRollback), projectRollba
   examples: [
     ["skein rollback --plan", "See what a return to the project's previous release would change"],
     ["skein rollback", "Return to that release"],
+    ["skein rollback --data", "Also undo its migration, and every write since"],
     ["skein rollback web", "Undo the last update of one service"],
   ],
 });
