@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { RestoreReport, WorkerReport } from "../../api/json/backup-json.ts";
 import { readBackupFile } from "../../security/backup/backup-file.ts";
@@ -111,9 +112,9 @@ export const restore = defineCommand({
     if (file === undefined || more.length > 0) refuse(ONE_SOURCE);
     if ((credentialsFile ?? at ?? noVolumes) !== undefined)
       refuse("--credentials-file, --at and --no-volumes need --from");
-    if (/^[\w-]+$/.test(file) && file !== "-" && !context.exists(resolve(folder, file)))
+    if (/^[\w-]+$/.test(file) && file !== "-" && !existsSync(resolve(folder, file)))
       refuse(
-        `there is no file ${file}. This command restores a whole cluster. To restore a volume:\n  skein volume restore ${file}`,
+        `Cannot read the backup: there is no file ${file}. This command restores a whole cluster. To restore a volume:\n  skein volume restore ${file}`,
       );
     await confirm();
     const headers = passphraseHeaders(await readPassphrase(context, keyFile));
