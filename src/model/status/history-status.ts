@@ -11,7 +11,7 @@ export function historyText(status: HistoryStatus, nowMs: number): string {
   return `${durationText(nowMs - oldestMs)}${wanted}, ${counted(count, "point")}, ${bytesText(bytes)} of ${bytesText(budgetBytes)}`;
 }
 
-/** Returns "" if there is none. */
+/** Returns "" if the history has no error. */
 export function historyProblem(name: string, status: HistoryStatus | undefined): string {
   return status?.error ? `volume ${name} gets no new points: ${status.error}` : "";
 }

@@ -47,7 +47,7 @@ function missingUrl({ tx, managers }: RiskView): FoundRisk | undefined {
   if (silent.length === 0) return undefined;
   return {
     key: "alerts",
-    title: "Nobody would be told of a problem",
+    title: "Problems would send no alert",
     detail:
       silent.length === nodes.length
         ? "A failover or a failed backup would go unnoticed."
