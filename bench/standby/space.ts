@@ -34,11 +34,10 @@ export function benchSmallVolumes(): Promise<object> {
   });
 }
 
-/** The builds run at the same time, because these figures are counts. */
+/** The builds run in turn, because the base's ten projects alone reserve over 40 GiB. */
 async function besideBase(measure: (scene: StandbyScene) => Promise<Figures>): Promise<object> {
-  const [base, current] = await withScene(await baseCheckout(), (old) =>
-    withScene(".", (scene) => Promise.all([measure(old), measure(scene)])),
-  );
+  const current = await withScene(".", measure);
+  const base = await withScene(await baseCheckout(), measure);
   const ratios = Object.entries(current).map(
     ([key, each]) => [key, ratio(each, base[key]!)] as const,
   );
