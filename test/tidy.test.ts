@@ -114,6 +114,13 @@ test("tidy: the top-level folders of test mirror those of src", (t) => {
   );
 });
 
+test("tidy: each end-to-end test is in the folder of its subject", (t) => {
+  t.deepEqual(
+    sources.filter((path) => /^test\/e2e\/[^/]*\.test\.ts$/.test(path)),
+    [],
+  );
+});
+
 test("tidy: there are no skipped or exclusive tests, suppressed checks or to-do markers", (t) => {
   // Split so that this file does not match.
   const forbidden = [

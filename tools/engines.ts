@@ -7,12 +7,11 @@ import { Rig } from "../test/e2e/rig/rig.ts";
 import { isEndToEnd, nameOf, testFiles } from "./test/tiers.ts";
 
 const PREFIXES = [
-  ...["agent", "container-fields", "docker-cli", "docker-engine", "engine-"],
-  ...["logs", "network", "overlay", "reachability", "secrets", "services", "stacks"],
+  ...["cli/", "engine/", "networks/", "reachability/reachability"],
+  ...["logs", "secrets", "services", "stacks"].map((name) => `services/${name}`),
 ];
-/** Not those in folders: `reachability/` tests Docker itself, under emulation. */
 const FILES = testFiles("quick", "ci", "long")
-  .filter((file) => isEndToEnd(file) && !nameOf(file).includes("/"))
+  .filter(isEndToEnd)
   .filter((file) => PREFIXES.some((prefix) => nameOf(file).startsWith(prefix)));
 
 const reason = await prerequisites();

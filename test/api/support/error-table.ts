@@ -31,7 +31,7 @@ export function errorTable(sections: readonly Section[]): string {
   return HEAD + count + sections.map(section).join("") + "\n" + FOOT;
 }
 
-const FOOT = `\`test/e2e/api-errors.test.ts\` sends these requests to both and compares them with this table;
+const FOOT = `\`test/e2e/api/errors.test.ts\` sends these requests to both and compares them with this table;
 \`SKEIN_WRITE_TABLES=1\` regenerates it.
 `;
 

@@ -4,4 +4,4 @@ import { commitSeed } from "../../random-runs/first-seed.ts";
 
 const first = commitSeed();
 process.env["SEEDS"] ??= `${first}-${first + 31}`;
-await import("../compose-differential.test.ts");
+await import("./compose-differential.test.ts");

@@ -1,4 +1,4 @@
-// The specification of who reaches what. docs/network/reachability.md and reachability.test.ts are generated from it.
+// The specification of who reaches what. docs/network/reachability.md and reachability/reachability.test.ts are generated from it.
 
 /** The columns. Every source except `outside` exists on both nodes. */
 export const SOURCES = {

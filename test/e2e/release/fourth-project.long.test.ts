@@ -1,3 +1,3 @@
 // Load: busy
 process.env["UPGRADE_FROM"] = "eae472f5";
-await import("../upgrade.test.ts");
+await import("./upgrade-project.test.ts");

@@ -1,4 +1,4 @@
-// The backups in the fixture of `released-project.test.ts`.
+// The backups in the fixture of `release/released-project.test.ts`.
 
 import { rigTests } from "../rig/guard.ts";
 import { Rig } from "../rig/rig.ts";

@@ -1,4 +1,4 @@
-// Lets 25dc23c write the fixture of `released-state.test.ts`: node build/test/e2e/release/write-fixture.js
+// Lets 25dc23c write the fixture of `release/released-state.test.ts`: node build/test/e2e/release/write-fixture.js
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";

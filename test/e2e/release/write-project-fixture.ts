@@ -1,4 +1,4 @@
-// Lets eae472f5 write the fixture of `released-project.test.ts`: node build/test/e2e/release/write-project-fixture.js
+// Lets eae472f5 write the fixture of `release/released-project.test.ts`: node build/test/e2e/release/write-project-fixture.js
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Lets fc10e2b0 write the fixture of `released-standby.test.ts`: node build/test/e2e/release/write-standby-fixture.js
+// Lets fc10e2b0 write the fixture of `release/released-standby.test.ts`: node build/test/e2e/release/write-standby-fixture.js
 
 import { writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
