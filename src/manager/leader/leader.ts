@@ -1,3 +1,4 @@
+import { OperationalError } from "../../base/errors.ts";
 import { Condition } from "../../system/async/condition.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
@@ -54,7 +55,9 @@ export async function followLeadership(
   const leadership = new Condition();
   let currentRun: AbortController | undefined;
   const onChange = (): void => {
-    if (!source.leading()) currentRun?.abort(new Error("leadership lost"));
+    // Handlers pass the reason on to their callers. Unlike `notLeading`, it does not say that nothing changed.
+    if (!source.leading())
+      currentRun?.abort(new OperationalError("unavailable", "The leader has changed: try again"));
     leadership.changed();
   };
   const stopObserving = source.observe(onChange);
