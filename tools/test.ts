@@ -1,5 +1,5 @@
 /**
- * Runs a suite of checks and tests: `node build/tools/test.js [SUITE] [NAME...] [--no-skips]`.
+ * Runs a suite of checks and tests: `node build/tools/test.js [SUITE] [NAME...] [--no-skips] [--shard I/N]`.
  * The last line is `N passed, N failed, N skipped`. A static check counts as one test.
  * The suite `long` omits the files that have passed with the same source, unless `--again` is given.
  */
@@ -17,11 +17,12 @@ import { runStep } from "./test/run-step.ts";
 import { runSteps } from "./test/schedule.ts";
 import type { Step } from "./test/step.ts";
 import { stepsOf } from "./test/suites.ts";
+import { selectShard } from "./test/tiers.ts";
 
 const flag = { type: "boolean", default: false } as const;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { "no-skips": flag, again: flag, list: flag },
+  options: { "no-skips": flag, again: flag, list: flag, shard: { type: "string", default: "1/1" } },
 });
 const [suite = "default", ...names] = positionals;
 const cores = Math.max(2, availableParallelism());
@@ -61,7 +62,8 @@ process.exitCode = passed && !signal.aborted ? 0 : 1;
 
 function selectedSteps(): readonly Step[] {
   try {
-    return stepsOf(suite, { cores, names, groupDirectory: "build/test-groups" });
+    const all = stepsOf(suite, { cores, names, groupDirectory: "build/test-groups" });
+    return selectShard(all, values.shard);
   } catch (error) {
     console.error(messageOf(error));
     process.exit(2);

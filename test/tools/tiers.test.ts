@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import test from "ava";
 import { stepsOf } from "../../tools/test/suites.ts";
-import { selectFiles, tierOf } from "../../tools/test/tiers.ts";
+import { selectFiles, selectShard, tierOf } from "../../tools/test/tiers.ts";
 import { projectFiles } from "../support/project-files.ts";
 
 const NAMED_LIKE_A_TEST = /\.(test|spec|slow|sim|quick|ci|long)\.[^/]*[jt]sx?$/;
@@ -107,4 +107,20 @@ test("selectFiles: a name that selects nothing is refused with the subjects", (t
   t.throws(() => selectFiles(FILES, ["reboot", "boot"]), {
     message: '"boot" selects no test file of this run. Use: backups, hosts, reboot, takeover',
   });
+});
+
+test("selectShard: the shards together have every file once", (t) => {
+  for (const count of [1, 3, 6]) {
+    const shards = Array.from({ length: count }, (_, at) =>
+      selectShard(FILES, `${at + 1}/${count}`),
+    );
+
+    t.deepEqual(shards.flat().sort(), FILES);
+    t.true(shards.every(({ length }) => length <= Math.ceil(FILES.length / count)));
+  }
+});
+
+test("selectShard: anything but I/N within N is refused", (t) => {
+  for (const shard of ["", "2", "0/3", "4/3", "1/0", "-1/3", "1/2/3"])
+    t.throws(() => selectShard(FILES, shard), { message: /^Invalid --shard .* such as 2\/6$/ });
 });

@@ -53,3 +53,11 @@ function selects(name: string, file: string): boolean {
   const own = `/${nameOf(file)}`;
   return own.includes(`/${nameOf(name)}`) || own.includes(`-${name}`);
 }
+
+/** Returns every Nth item from the Ith on, for `I/N`. That spreads a subject's slow files over the shards. */
+export function selectShard<T>(items: readonly T[], shard: string): readonly T[] {
+  const [, index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(shard)?.map(Number) ?? [];
+  if (index < 1 || index > count)
+    throw new Error(`Invalid --shard "${shard}": use I/N with I from 1 to N, such as 2/6`);
+  return items.filter((_, at) => at % count === index - 1);
+}
