@@ -136,6 +136,6 @@ test.serial("entry: each metric that the manual names has a series", async (t) =
   await untilApplied();
 
   const metrics = JSON.stringify(cluster.view((tx) => entryMetrics(tx, 10)));
-  const names = readFileSync("docs/operate/monitoring.md", "utf8").match(/\bskein_entry_\w+/g)!;
+  const names = readFileSync("docs/reference/monitoring.md", "utf8").match(/\bskein_entry_\w+/g)!;
   for (const name of names) t.regex(metrics, new RegExp(`"${name}"[^\\]]*\\[\\[\\{`));
 });

@@ -60,7 +60,7 @@ function usageOf(row: SettingLabel): readonly string[] {
 
 function supportText(support: Support): string {
   if (support === "managers" || (support !== "skein" && support.onlyManagers)) return "managers";
-  return support === "skein" ? "Skein nodes" : "nodes with the [feature](../operate/upgrade.md)";
+  return support === "skein" ? "Skein nodes" : "nodes with the [feature](releases.md#features)";
 }
 
 function nameOf({ key, suffix }: Label): string {

@@ -1,6 +1,6 @@
 # Keeps the A and AAAA records of NAMES at Cloudflare equal to the entry list.
 # Put the variables into .env and a token that may edit the zone's DNS into token.txt, then run `skein up`.
-# It has run only against a mock of the API. See docs/deploy/host-loss.md.
+# It has run only against a mock of the API. See docs/deploy/dns.md.
 
 name: dns
 services:

@@ -1,7 +1,7 @@
 # Assigns a floating IP of Hetzner Cloud to the server with the first entry address.
 # Add the floating IP to every host's network settings. Put its ID into .env and a token that may write
 # into token.txt, then run `skein up`.
-# It has run only against a mock of the API. See docs/deploy/host-loss.md.
+# It has run only against a mock of the API. See docs/deploy/dns.md.
 
 name: floating-ip
 services:

@@ -1,5 +1,5 @@
 # Keeps one spare IPv4 address of a LAN on a host that serves the site. It needs no quorum.
-# Put the variables into .env, then run `skein up`. See docs/deploy/host-loss.md.
+# Put the variables into .env, then run `skein up`. See docs/deploy/dns.md.
 
 name: keepalived
 services:

@@ -1,6 +1,6 @@
 # Keeps the A and AAAA records of NAMES equal to the entry list, on a server that accepts RFC 2136.
 # Put the variables into .env and the TSIG key into key.conf, then run `skein up`.
-# See docs/deploy/host-loss.md.
+# See docs/deploy/dns.md.
 
 name: dns
 services:

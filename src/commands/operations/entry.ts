@@ -17,7 +17,7 @@ const STYLE: ListingStyle = {
 };
 
 const NO_JOB =
-  "No job applies these addresses. To keep DNS up to date, give one 'run_on: entry': see docs/deploy/host-loss.md.";
+  "No job applies these addresses. To keep DNS up to date, give one 'run_on: entry': see docs/deploy/dns.md.";
 
 export const entry = defineCommand({
   name: "entry",

@@ -186,7 +186,7 @@ async function printReport(
 function describeWorker(worker: WorkerReport, address: string, program: string): string {
   switch (worker.State) {
     case "docker":
-      return `Docker Engine. Redirect the old managers' addresses to ${address} there (docs/operate/state-files.md)`;
+      return `Docker Engine. Redirect the old managers' addresses to ${address} there (docs/reference/state-files.md)`;
     case "unreachable":
       return `no response. If it is up, run '${program} rejoin ${address}' there\n    ${worker.Error}`.trimEnd();
     case "adopted":

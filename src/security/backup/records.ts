@@ -1,4 +1,4 @@
-// The encrypted container of a backup. docs/internals/backup-format.md specifies it.
+// The encrypted container of a backup. docs/internals/state-file-format.md specifies it.
 import { createCipheriv, createDecipheriv, scrypt, timingSafeEqual } from "node:crypto";
 import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";

@@ -107,7 +107,7 @@ function engineVerdict({ engine, daemon }: HostFacts): Verdict {
   if (!engine.isInSwarm) return ok(name);
   return failed(
     `${name} is in swarm mode. To keep its services, run 'skein takeover --plan' on a manager ` +
-      "(docs/start/moving-from-swarm.md). To join another cluster, drain this node, then run 'docker swarm leave'",
+      "(docs/start/swarm.md). To join another cluster, drain this node, then run 'docker swarm leave'",
   );
 }
 

@@ -39,7 +39,7 @@ rigTest(`differential: skein compose and docker compose agree on seeds ${SEEDS}`
 });
 
 test("differential: the manual lists exactly the intended differences", async (t) => {
-  const page = await readFile("docs/deploy/compose.md", "utf8");
+  const page = await readFile("docs/reference/projects.md", "utf8");
   const section = page.split("\n## ").find((each) => each.startsWith("Differences")) ?? "";
   const cells = [...section.matchAll(/^\| (.+?) +\|/gm)].map(([, cell]) => cell);
 

@@ -23,7 +23,7 @@ export type Run = (command: Invocation) => Promise<Outcome>;
 type Adapter = (command: Invocation, run: Run, oracle: Oracle, skein: Outcome) => Promise<Outcome>;
 
 /**
- * The intended differences, by the first cell of their row in docs/deploy/compose.md. The generated
+ * The intended differences, by the first cell of their row in docs/reference/projects.md. The generated
  * projects have no jobs, conditions or network settings.
  */
 export const DIFFERENCES: Readonly<Record<string, Adapter | undefined>> = {

@@ -21,7 +21,7 @@ import { lookUp } from "./visitor.ts";
 
 const rigTest = await rigTests();
 
-const PAGE = readFileSync("docs/deploy/host-loss.md", "utf8");
+const PAGE = readFileSync("docs/start/tutorial.md", "utf8");
 const STEPS = PAGE.split(/^## /m).filter((section) => /^\d\. /.test(section));
 const BLOCK = /^```(\w*)\n([^]*?)^```/gm;
 const VOLUME = "skein volume ls --format '{{.Home}} {{.Standby}}'";

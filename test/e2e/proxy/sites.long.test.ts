@@ -77,7 +77,7 @@ rigTest("sites: the manual's Certbot command supplies a wildcard", async (t) => 
   if (!(await onPath("certbot"))) await installPackages(["certbot"]);
   scene = await ProxyScene.up(2, 1);
   const [recipe = ""] =
-    /^certbot [^`]+'/m.exec(await readFile("docs/deploy/certificates.md", "utf8")) ?? [];
+    /^certbot [^`]+'/m.exec(await readFile("docs/deploy/https.md", "utf8")) ?? [];
   const plugin =
     '--manual --manual-auth-hook "$DNS_HOOK" --agree-tos --register-unsafely-without-email';
 

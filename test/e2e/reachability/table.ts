@@ -129,7 +129,7 @@ export const EXCEPTIONS: readonly Exception[] = [
   {
     cells: [{ source: ["none"], family: [6], port: NODE }],
     are: "closed",
-    text: "A task without networks has no IPv6, unless you [enable it on the default bridge](ipv6.md#networks).",
+    text: "A task without networks has no IPv6, unless you [enable it on the default bridge](../reference/networks.md#networks).",
   },
   {
     cells: [{ target: ["loopback"], port: ["mesh"], protocol: ["udp"], family: [6] }],

@@ -11,8 +11,8 @@ interface Procedure {
 }
 
 const MANAGERS = "troubleshoot/managers.md";
-const OPERATIONS = "operate/operations.md";
-const STATE_FILES = "operate/state-files.md";
+const HOSTS_PAGE = "operate/hosts.md";
+const STATE_FILES = "reference/state-files.md";
 const DATABASES = "deploy/databases.md";
 
 export const PROCEDURES: Readonly<Record<string, Procedure>> = {
@@ -22,7 +22,7 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     run: (scene, [steps]) => follow(scene, steps),
   },
   "remove-node": {
-    page: OPERATIONS,
+    page: HOSTS_PAGE,
     heading: "Remove a node",
     async run(scene, [steps]) {
       await follow(scene, steps);
@@ -31,7 +31,7 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     },
   },
   "removed-node": {
-    page: MANAGERS,
+    page: "reference/failures.md",
     heading: "Removed node",
     async run(scene, [steps]) {
       await demote(scene, scene.hosts[1]);
@@ -76,7 +76,7 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     },
   },
   archive: {
-    page: DATABASES,
+    page: "reference/volumes.md",
     heading: "Return to an archive",
     async run(scene, [steps]) {
       await follow(scene, "skein volume export --stop -o db.tar shop_db");

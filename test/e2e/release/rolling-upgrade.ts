@@ -26,7 +26,7 @@ const FROZEN_ENGINES = [3, 5];
 /** Hosts whose tasks call the service. Lookups pass through the engine, so those are never frozen. */
 const CALLERS = { "virtual IP": [1, 3, 5], name: [2, 4] };
 
-/** Host numbers. h1 to h3 are managers, and the leader h1 is the last of them, as in docs/operate/upgrade.md. */
+/** Host numbers. h1 to h3 are managers, and the leader h1 is the last of them, as in docs/operate/hosts.md. */
 const ORDERS = { "managers first": [2, 3, 1, 4, 5], "workers first": [5, 4, 3, 2, 1] };
 
 const VERSION_0_1 = ["1659a7a", "9667c15"];
@@ -66,7 +66,7 @@ async function checkUpgrade(
       skeind: [join(prefix, "bin/skeind")],
       skein: [join(prefix, "bin/skein")],
     };
-    const preparation = manualCommands("Lookups during a restart", "docs/operate/old-releases.md");
+    const preparation = manualCommands("Lookups during a restart", "docs/reference/releases.md");
     if (isFirstVersion) await daemon.host.exec(["sh", "-ec", preparation]);
     t.log(await restart(daemon, FROZEN_ENGINES.includes(number)));
     t.deepEqual(commitsIn(await daemon.must("version")), [COMMIT, COMMIT]);

@@ -147,7 +147,7 @@ test.serial("monitoring: metrics and events report failing and pending tasks", a
   for (const file of [
     "deploy/monitoring/alerts.yaml",
     "deploy/monitoring/dashboard.json",
-    "docs/operate/monitoring.md",
+    "docs/reference/monitoring.md",
   ]) {
     const names = readFileSync(file, "utf8").match(/\b(skein|swarm|process)_\w+_\w+/g) ?? [];
     t.deepEqual(

@@ -13,7 +13,7 @@ import { Scene } from "./scene.ts";
 const DOCUMENTED_METRICS = [
   "deploy/monitoring/alerts.yaml",
   "deploy/monitoring/dashboard.json",
-  "docs/operate/monitoring.md",
+  "docs/reference/monitoring.md",
 ].flatMap(
   (file) => readFileSync(file, "utf8").match(/\bskein_volume_(standby|failover)_\w+/g) ?? [],
 );

@@ -69,7 +69,7 @@ test.serial("history: each metric that the manual or an alert names has a series
   const text = [
     "deploy/monitoring/alerts.yaml",
     "deploy/monitoring/dashboard.json",
-    "docs/operate/monitoring.md",
+    "docs/reference/monitoring.md",
   ]
     .map((file) => readFileSync(file, "utf8"))
     .join();

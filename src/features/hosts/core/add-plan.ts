@@ -164,7 +164,7 @@ function membershipRefusal(facts: HostFacts): string | undefined {
   if (swarm && swarm.LocalNodeState !== "inactive")
     return "it belongs to another cluster, or was removed. Select that cluster's context, or run 'skein leave' there";
   if (engineState === "" || engineState === "inactive") return undefined;
-  return "its Docker Engine is in a swarm. To keep the services, use 'skein takeover' (docs/start/moving-from-swarm.md). Otherwise, run 'docker swarm leave' there";
+  return "its Docker Engine is in a swarm. To keep the services, use 'skein takeover' (docs/start/swarm.md). Otherwise, run 'docker swarm leave' there";
 }
 
 /** The setting of an existing cluster affects its running services, so it has its own command. */

@@ -90,7 +90,9 @@ export function packageToUpgrade(
     const versions = ARCHITECTURES.flatMap((each) => newestPackage(source, each)?.version ?? []);
     return runsVersion(facts, versions.sort(compareNames).at(-1) ?? "")
       ? ok(undefined)
-      : err("Skein is not from the Debian package: upgrade it by hand (docs/operate/upgrade.md)");
+      : err(
+          "Skein is not from the Debian package: upgrade it by hand (docs/operate/hosts.md#upgrading)",
+        );
   }
   const found = packageFor(facts, source);
   if (!found.ok) return found;
@@ -101,7 +103,7 @@ export function packageToUpgrade(
   if (isComplete && runsVersion(facts, version)) return ok(undefined);
   if (compareNames(version, facts.packageVersion) < 0) {
     return err(
-      `${packageText(found.value)} is older than the installed ${facts.packageVersion}. To downgrade, see docs/operate/upgrade.md`,
+      `${packageText(found.value)} is older than the installed ${facts.packageVersion}. To downgrade, see docs/reference/releases.md#downgrading`,
     );
   }
   return found;

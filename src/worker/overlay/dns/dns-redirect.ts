@@ -25,7 +25,7 @@ const TRANSPORT = "meta l4proto { tcp, udp }";
 
 /**
  * Suppresses refusals during the upgrade from a release whose rules do not. The package or the
- * operator adds it (docs/operate/old-releases.md), and the daemon deletes it.
+ * operator adds it (docs/reference/releases.md), and the daemon deletes it.
  */
 export const UPGRADE_TABLE = "inet skein_upgrade";
 

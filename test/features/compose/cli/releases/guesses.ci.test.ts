@@ -36,7 +36,7 @@ test.serial(
 );
 
 test.serial(
-  "up: prints the lines of docs/deploy/up.md for a change and a failed step",
+  "up: prints the lines of docs/deploy/compose.md for a change and a failed step",
   async (t) => {
     const scene = await ProjectScene.open(t);
     const write = (version: string, step: string): void => {
@@ -49,7 +49,7 @@ test.serial(
       scene.write({ db: server("1"), web });
     };
     const [changed = [], failed = []] = [
-      ...readFileSync("docs/deploy/up.md", "utf8").matchAll(/^\$ skein up\n([^`]+)\n```/gm),
+      ...readFileSync("docs/deploy/compose.md", "utf8").matchAll(/^\$ skein up\n([^`]+)\n```/gm),
     ].map(([, sample]) => sample!.split("\n"));
     // The other lines show states that a poll may miss.
     const shown = (output: string, sample: readonly string[]): string[] =>
