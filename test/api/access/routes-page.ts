@@ -80,7 +80,7 @@ export async function routesPage(): Promise<string> {
   const page = `# Routes by role
 
 The requests that each [role](../operate/access.md) may send; \`npm run docs\` writes this page. "Own" means only for a
-[deployer's stacks](deployers.md). Responses to viewers, and to deployers about other stacks, omit the [hidden values](../operate/access.md#what-a-viewer-can-do).
+[deployer's stacks](deployers.md). Responses to viewers, and to deployers about other stacks, omit the [hidden values](access.md#what-a-viewer-can-do).
 
 ## Skein's routes
 
