@@ -93,3 +93,25 @@ test("planAdd: refuses a Docker that can be neither used nor installed", (t) => 
   t.is(probed(engine, "vendor=containerd.io", "engine.version=Docker version 20.10.5+dfsg1"), "");
   t.is(probed("unit.docker=masked"), "", "a removed package leaves the mask until it returns");
 });
+
+test("planAdd: records a public address that leads to one host with a private one", (t) => {
+  const recorded = (...hosts: ProbedHost[]): unknown => {
+    const plan = planAdd({
+      cluster: undefined,
+      nodes: [],
+      networks: [],
+      packages: PACKAGES,
+      hosts,
+    });
+    return plan.ok && plan.value.additions.flatMap(({ publicAddress }) => publicAddress ?? []);
+  };
+
+  t.deepEqual(recorded(TRANSLATED, host("lan", "172.31.0.2")), ["198.51.100.1"]);
+  t.deepEqual(recorded(PUBLIC), []);
+  t.deepEqual(recorded(TRANSLATED, host("same-gateway", "172.31.0.2", "198.51.100.1")), []);
+  for (const loginAddresses of [
+    ["172.31.0.1", "2001:db8::1"],
+    ["198.51.100.1", "198.51.100.2"],
+  ])
+    t.deepEqual(recorded({ ...TRANSLATED, loginAddresses }), []);
+});

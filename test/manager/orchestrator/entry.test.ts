@@ -103,3 +103,13 @@ test("entry list: an unfit node leaves it, unless no other node serves", (t) => 
   t.is(addressesAfter([first, second], [unfit, second]), "10.0.0.2");
   t.is(addressesAfter([unfit, second], [unfit, down]), "10.0.0.1");
 });
+
+test("entry list: recorded public addresses count once all managers have one, but not in a copy", (t) => {
+  const recorded = (id: string, last: number): Node =>
+    host(id, `10.0.0.${last}`, { labels: { "skein.public-address": `203.0.113.${last}` } });
+  const [first, second, older] = [recorded("m1", 1), recorded("w2", 2), host("m3", "10.0.0.3")];
+  t.is(addressesAfter([first, second]), "203.0.113.1 203.0.113.2");
+  t.is(addressesAfter([older], [older, second]), "10.0.0.3 10.0.0.2");
+  t.is(addressesAfter([first], [first, older]), "203.0.113.1");
+  t.is(candidatesOf([first], { nodes: [], isCopy: true })[0]?.obstacle, "copy");
+});

@@ -78,7 +78,7 @@ export async function addHost(
     nodeWait(await context.client.get<Node>(`/nodes/${id}`)),
   );
   await updateNode(context.client, id, ({ Spec }) =>
-    addedSpec(successorSpec(Spec, replaces), login, adding),
+    addedSpec(successorSpec(Spec, replaces), login, adding, addition.publicAddress),
   );
   shell.say("Ready");
   return id;

@@ -13,6 +13,7 @@ import type { ClusterPorts } from "./firewall.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
 import { addressOf, diagnose, nameOf, runsSkein } from "./nodes.ts";
 import { packageToAdd, packageText, type DebianPackage, type PackageSource } from "./packages.ts";
+import { publicAddressOf } from "./public-addresses.ts";
 import { reachabilityRefusals } from "./reachability.ts";
 import { choosePools, subnetRefusal, type NetworkSubnets } from "./subnets.ts";
 import { leavesSeat, staysWorker, successionText } from "./succession.ts";
@@ -53,6 +54,7 @@ export interface AddRequest extends AddOptions {
 export interface Addition extends ProbedHost {
   readonly name: string;
   readonly address: string;
+  readonly publicAddress?: string | undefined;
   readonly install: DebianPackage | undefined;
   readonly step: "init" | "join" | "none";
 }
@@ -83,7 +85,10 @@ export function planAdd(given: AddRequest): Result<AddPlan, readonly string[]> {
   if (refusals.length > 0) return err(refusals);
   const leader = nodes.find((node) => node.ManagerStatus?.Leader)?.ManagerStatus?.Addr;
   const plan = {
-    additions,
+    additions: additions.map((each) => ({
+      ...each,
+      publicAddress: publicAddressOf(each, additions, nodes),
+    })),
     promotions: request.worker === true ? [] : choosePromotions(nodes, additions),
     pools: request.defaultAddrPool ?? choosePools(hosts.map(({ facts }) => facts)),
     managerPort: leader ? portOf(leader) : "2377",
@@ -236,10 +241,16 @@ export function isNewNodeId(id: string, formerIds: readonly string[]): boolean {
   return /^[a-z0-9]{25}$/.test(id) && !formerIds.includes(id);
 }
 
-/** Records the node's login, and whether a later command may promote it. */
-export function addedSpec(spec: NodeSpec, login: string, { worker }: AddOptions): NodeSpec {
+/** Records the node's login and public address, and whether a later command may promote it. */
+export function addedSpec(
+  spec: NodeSpec,
+  login: string,
+  { worker }: AddOptions,
+  publicAddress?: string,
+): NodeSpec {
   const role = { [LABELS.mayManage.key]: String(worker !== true && !staysWorker(spec)) };
-  return { ...spec, Labels: { ...spec.Labels, ...role, [LABELS.login.key]: login } };
+  const address = publicAddress !== undefined && { [LABELS.publicAddress.key]: publicAddress };
+  return { ...spec, Labels: { ...spec.Labels, ...role, ...address, [LABELS.login.key]: login } };
 }
 
 /** Returns the reason why one of the added nodes cannot be in an encrypted cluster. */
@@ -266,13 +277,14 @@ export function addPlanLines(
   };
   return [
     ...new Set(additions.flatMap(({ facts }) => syntaxAdvice(plannedEngine(facts)) ?? [])),
-    ...additions.map(({ name, address, install, facts, step, replaces }) => {
+    ...additions.map(({ name, address, publicAddress, install, facts, step, replaces }) => {
       const work = [
         ...(install && !facts.hasDocker ? ["install Docker from apt"] : []),
         ...(install ? [`install ${packageText(install)}`] : []),
         ...(facts.sudoUser ? [`add ${facts.sudoUser} to the group docker`] : []),
         steps[step],
         ...(replaces ? [successionText(replaces)] : []),
+        ...(publicAddress ? [`record ${publicAddress} as its address for visitors`] : []),
       ];
       return `${name} (${address}): ${work.join(", ")}`;
     }),

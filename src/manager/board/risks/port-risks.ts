@@ -75,6 +75,7 @@ function publicAddressOf(
     .flatMap((node) => [
       node.status.addr,
       dataPathAddressOf(node),
+      LABELS.publicAddress.read(node.spec.annotations.labels) ?? "",
       ...(LABELS.entry.read(node.spec.annotations.labels) ?? []),
     ])
     .find((address) => isPublicAddress(address) && isPublishedAt(port, address));

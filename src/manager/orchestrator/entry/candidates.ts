@@ -58,7 +58,10 @@ export function entryCandidates(
   const proxyNodeIds = new Set(
     proxy ? tasks.ofService(proxy.id).flatMap((task) => (isServing(task) ? task.nodeId : [])) : [],
   );
-  const isPublic = nodes.all().some(provesPublicEntry) || hasLostPublicEntry(stored, nodes.all());
+  const isPublic =
+    nodes.all().some(provesPublicEntry) ||
+    hasLostPublicEntry(stored, nodes.all()) ||
+    usesRecordedAddresses(stored, nodes.all());
   const obstacleOf = (node: Node, addresses: readonly string[]): Obstacle | undefined => {
     const { labels } = node.spec.annotations;
     const labelled = LABELS.entry.read(labels);
@@ -77,15 +80,37 @@ export function entryCandidates(
   return nodes
     .all()
     .map((node): Candidate => {
-      const [addresses, hostname] = [addressesOf(node), displayName(node)];
+      const [addresses, hostname] = [addressesOf(node, isPublic), displayName(node)];
       return { nodeId: node.id, hostname, addresses, obstacle: obstacleOf(node, addresses) };
     })
     .sort((a, b) => compareNames(a.hostname, b.hostname) || compareNames(a.nodeId, b.nodeId));
 }
 
 /** The status has the address from which the node connects, which a node cannot choose freely. */
-function addressesOf({ spec, status }: Node): readonly string[] {
-  return LABELS.entry.read(spec.annotations.labels) ?? [entryAddress(status.addr) ?? []].flat();
+function addressesOf(node: Node, isPublic = false): readonly string[] {
+  const own = (isPublic ? recordedAddressOf(node) : undefined) ?? entryAddress(node.status.addr);
+  return LABELS.entry.read(node.spec.annotations.labels) ?? [own ?? []].flat();
+}
+
+function recordedAddressOf({ spec }: Node): string | undefined {
+  return entryAddress(LABELS.publicAddress.read(spec.annotations.labels) ?? "");
+}
+
+/**
+ * True once all managers have a recorded address, so that one new host does not take all visitors of an
+ * older cluster. It stays true if a manager without one follows.
+ */
+function usesRecordedAddresses(list: EntryList | undefined, nodes: readonly Node[]): boolean {
+  const recorded = new Set(nodes.flatMap((node) => recordedAddressOf(node) ?? []));
+  if (recorded.size === 0) return false;
+  if (list?.nodes.some(({ addresses }) => addresses.some((each) => recorded.has(each))))
+    return true;
+  return nodes.every(
+    (node) =>
+      node.role !== NodeRole.MANAGER ||
+      recordedAddressOf(node) !== undefined ||
+      LABELS.entry.read(node.spec.annotations.labels)?.length === 0,
+  );
 }
 
 /** A worker's own address does not count: by connecting from outside, it would exclude a whole LAN. */

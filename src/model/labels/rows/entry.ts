@@ -47,7 +47,7 @@ export const ENTRY_LABELS = {
     scopes: ["node"],
     type: ENTRY_ADDRESSES,
     description:
-      "Addresses at which visitors reach the node, or off to keep it off the entry list. Without it, the node's address in the cluster",
+      "Addresses at which visitors reach the node, or off to keep it off the entry list. Without it, the public address that `node add` has recorded, or the node's address in the cluster",
     readInvalid: () => [],
     setting: { ...SETTING, title: "Entry addresses" },
   }),

@@ -87,6 +87,11 @@ export const INTERNAL_LABELS = {
     "node",
     "Login from `node add`, for `upgrade` and `node reboot`",
   ),
+  publicAddress: internalLabel(
+    "skein.public-address",
+    "node",
+    "Public address at which `node add` reached a node that has a private one in the cluster",
+  ),
   mayManage: internalLabel(
     "skein.may-manage",
     "node",
