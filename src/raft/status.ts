@@ -32,6 +32,9 @@ export interface RaftStatus {
   readonly leading: boolean;
   readonly commitIndex: LogIndex;
   readonly appliedIndex: LogIndex;
+  /** Of the last entry in the log, which may not be committed. */
+  readonly lastIndex: LogIndex;
+  readonly lastTerm: Term;
   /** Ascending by raft id. A changed address appears here before it is committed. */
   readonly members: readonly MemberStatus[];
   readonly removed: boolean;

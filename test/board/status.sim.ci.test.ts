@@ -113,10 +113,7 @@ test.serial("status: without a quorum, it and the errors name the silent manager
   const error = messageOf(t.throws(() => cluster.managerOf(survivor)!.control()));
   const names = lost.map(({ name }) => name).join(" and ");
   for (const text of [stdout, error])
-    t.regex(
-      text,
-      new RegExp(`${names} do not answer.*on ${survivor.name}.*force-new-cluster`, "s"),
-    );
+    t.regex(text, new RegExp(`${names} do not answer.*skein swarm recover`, "s"));
   t.regex(error, /^The swarm does not have a leader/);
   t.regex(stdout, /shop_db stops answering/);
   t.is(stdout.match(/down +manager/g)?.length, 2);

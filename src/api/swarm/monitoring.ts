@@ -1,7 +1,8 @@
 import { Readable } from "node:stream";
 import { ApiError } from "../api-error.ts";
-import type { ApiResponse, ApiRoute } from "../http/request.ts";
-import { sends, stringParameter, type Operation } from "../description/operation.ts";
+import { json, type ApiResponse, type ApiRoute } from "../http/request.ts";
+import { returns, sends, stringParameter, type Operation } from "../description/operation.ts";
+import { MEMBERS, MEMBERS_PATH, type MembersJson } from "../json/members-json.ts";
 
 export interface ReadinessCheck {
   readonly name: string;
@@ -13,6 +14,7 @@ export interface NodeMonitor {
   /** Returns Prometheus' text format. */
   metrics(): Promise<string>;
   readiness(signal: AbortSignal): Promise<readonly ReadinessCheck[]>;
+  members(): MembersJson;
   /** Returns a gzipped tar archive. */
   supportDump(signal: AbortSignal): Promise<Uint8Array>;
 }
@@ -70,6 +72,14 @@ export function monitoringRoutes(monitor: NodeMonitor | undefined): readonly Api
       access: "read metrics",
       handle: async ({ query, signal }) => probe(required(), query, signal),
     })),
+    {
+      method: "GET",
+      path: MEMBERS_PATH,
+      access: "read diagnostics",
+      summary: "List the nodes as this manager last knew them, also without a leader.",
+      answers: returns("The nodes, and the end of this manager's log.", () => MEMBERS),
+      handle: async () => json(required().members()),
+    },
     {
       method: "GET",
       path: "/skein/support-dump",

@@ -40,6 +40,11 @@ export const swarm: CommandGroup = {
       load: async () => (await import("../operations/restore.ts")).restore,
     },
     {
+      name: "recover",
+      summary: "Continue without the managers that are lost, if no majority is left",
+      load: async () => (await import("./recover.ts")).recover,
+    },
+    {
       name: "rejoin",
       summary: "Give this node the new address of a manager",
       load: async () => (await import("../operations/restore.ts")).rejoin,

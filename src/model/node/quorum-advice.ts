@@ -16,10 +16,9 @@ export function quorumAdvice(
   const isOne = silent.length === 1;
   const [they, them, are] = isOne ? ["it", "it", "is"] : ["they", "them", "are"];
   const start = `Start ${isOne ? "it" : `at least ${missing} of them`}, or restore the network. Do not reboot the other hosts.`;
-  const survivor = answering.length === 1 ? answering.join() : "one of the other managers";
   const force = {
-    text: `Make sure that nothing can start ${them} again. Then, on ${survivor}:`,
-    command: "skein init --force-new-cluster",
+    text: `Make sure that nothing can start ${them} again. Then run:`,
+    command: "skein swarm recover",
   };
   return {
     cause: `${listNames(silent.toSorted(), Infinity).replace(/, (?=[^,]*$)/, " and ")} ${isOne ? "does" : "do"} not answer.`,

@@ -6,6 +6,8 @@ import { nodeMetrics } from "./node-metrics.ts";
 import { checkReadiness } from "./readiness.ts";
 import type { DumpDeps } from "./support-dump.ts";
 import { diskMetrics } from "../disks/node-disks.ts";
+import type { MembersJson } from "../../api/json/members-json.ts";
+import { lastKnownMembers } from "./members.ts";
 
 interface MonitorDeps extends DumpDeps {
   readonly metrics: PrometheusMetrics;
@@ -29,6 +31,10 @@ export class Monitor implements NodeMonitor {
 
   readiness(signal: AbortSignal): Promise<readonly ReadinessCheck[]> {
     return checkReadiness(this.#deps.daemon, this.#deps.clock, signal);
+  }
+
+  members(): MembersJson {
+    return lastKnownMembers(this.#deps.daemon.member?.manager, this.#deps.clock.monotonicMs());
   }
 
   async supportDump(signal: AbortSignal): Promise<Uint8Array> {

@@ -62,6 +62,7 @@ export class StatusTracker {
     const { role, term, leader, commitIndex, appliedIndex, configuration } =
       this.#driver.raft.view();
     const nowMs = this.#clock.monotonicMs();
+    const { last } = this.#driver.raft.log;
     return {
       raftId: this.#driver.raft.id,
       role,
@@ -70,6 +71,8 @@ export class StatusTracker {
       leading: this.leading,
       commitIndex,
       appliedIndex,
+      lastIndex: last.index,
+      lastTerm: last.term,
       members: this.#registry.membership().members.map(({ raftId, nodeId, address }) => ({
         raftId,
         nodeId,

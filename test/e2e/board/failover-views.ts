@@ -56,7 +56,7 @@ export async function visitFailover(
 
   cluster.loseQuorum();
   await see(page, ".headline", /no leader.*Expect shop\.example\.org to fail/);
-  await see(page, ".problem", /host2 and host3 do not answer.*force-new-cluster/);
+  await see(page, ".problem", /host2 and host3 do not answer.*swarm recover/);
   await see(page, ".node.down", "host2");
   await visit("no-quorum");
 }

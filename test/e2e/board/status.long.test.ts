@@ -63,7 +63,7 @@ rigTest(
       "explain h2",
       "status",
     ])
-      await untilPrinted(line, /h2 and h3 do not answer.*force-new-cluster/s);
+      await untilPrinted(line, /h2 and h3 do not answer.*swarm recover/s);
     t.pass();
   },
 );

@@ -27,6 +27,8 @@ async function startLoop(deadManagerMs: number | undefined, names: readonly stri
     removed: false,
     commitIndex: 1,
     appliedIndex: 1,
+    lastIndex: 1,
+    lastTerm: 1,
     members: names.map((nodeId, index) => ({
       raftId: BigInt(index + 1),
       nodeId,

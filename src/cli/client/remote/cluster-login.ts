@@ -70,6 +70,15 @@ export class ClusterLogin {
     return { host, nodeId: this.#known?.Managers.find(({ Host }) => Host === host)?.ID };
   }
 
+  get known(): KnownManagers | undefined {
+    return this.#known;
+  }
+
+  /** Replaces the known managers with the view of the one at `source`. */
+  adopt(source: string, view: ManagerView): Promise<void> {
+    return this.#remember(source, view, undefined);
+  }
+
   /** Destroying an agent ends the login. */
   agent(keepAlive: boolean): Agent {
     return loginAgent(keepAlive, {

@@ -11,7 +11,7 @@ const REMEMBER_FAILURE_MS = 5 * 60_000;
  * For a host that the cluster has named, not the user. Its key must be known already, and it gets no
  * password, agent, display, Kerberos ticket or forwarded port, whatever the user's configuration says.
  */
-const LEARNED_HOST = [
+export const LEARNED_HOST = [
   ...["-oStrictHostKeyChecking=yes", "-oBatchMode=yes", "-oClearAllForwardings=yes"],
   ...["-oPermitLocalCommand=no", "-a", "-x", "-k"],
 ];

@@ -165,7 +165,7 @@ export async function finishAdding(
 }
 
 /** Promotes all of the nodes, or none. */
-async function promote(
+export async function promote(
   context: CommandContext,
   names: readonly string[],
   advice: string,

@@ -15,6 +15,8 @@ import { sshArgsOf } from "./logins.ts";
 
 /** A dead connection ends after three unanswered probes. */
 const KEEP_ALIVE = ["-o", "ServerAliveInterval=20"];
+/** For a host that may be off. */
+export const SHORT_CONNECT = ["-oConnectTimeout=10"];
 export const SSH_FAILED = 255;
 const MAX_OUTPUT_LENGTH = 1 << 20;
 /** sudo removes SSH_CONNECTION from the environment. */
@@ -30,7 +32,11 @@ interface RunOptions {
 }
 
 /** Without `login`, the host is this machine. */
-export type OpenShell = (name: string, login: string | undefined) => HostShell;
+export type OpenShell = (
+  name: string,
+  login: string | undefined,
+  sshOptions?: readonly string[],
+) => HostShell;
 
 /**
  * Runs `work` with shells that share one connection per host: a key may ask for a touch at each
@@ -45,12 +51,12 @@ export async function withShells(
   const shells: HostShell[] = [];
   const paths = new Map<string | undefined, string>();
   try {
-    await work((name, login) => {
+    await work((name, login, sshOptions = []) => {
       const path = paths.get(login) ?? `${folder}/${paths.size}`;
       paths.set(login, path);
       const sharing = ["ControlMaster=auto", `ControlPath=${path}`, "ControlPersist=30"];
       const options = folder ? sharing.flatMap((option) => ["-o", option]) : [];
-      const shell = new HostShell(context, name, login, [...KEEP_ALIVE, ...options]);
+      const shell = new HostShell(context, name, login, [...sshOptions, ...KEEP_ALIVE, ...options]);
       shells.push(shell);
       return shell;
     });

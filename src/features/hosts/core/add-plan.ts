@@ -193,7 +193,7 @@ function encryptionRefusals(
 }
 
 /** Promotes only if that gives three managers, or replaces one: two tolerate no more failures than one. */
-function choosePromotions(
+export function choosePromotions(
   nodes: readonly Node[],
   additions: readonly Addition[],
 ): readonly string[] {

@@ -93,7 +93,7 @@ function chooseSurvivor(
   return undefined;
 }
 
-function outcomeText(volume: VolumeSummary, volumes: string): string {
+export function outcomeText(volume: VolumeSummary, volumes: string): string {
   const loss = lossText(volume.failover ?? makeFailover(), "the superseded copy");
   return `${homeOf(volume)?.hostname} is now the home of ${volumes}. Writes ${loss}.`;
 }
