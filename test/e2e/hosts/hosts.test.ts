@@ -18,7 +18,7 @@ rigTest(
 
     t.log(await scene.sh("skein node add root@h1"));
     await deployShop(scene);
-    const added = await scene.sh("skein node add root@h1 root@h2");
+    const added = await scene.sh("skein node add --detach root@h1 root@h2");
     t.log(added);
     t.regex(added, /h1 .*: already a node[^]*2 nodes and 1 manager/);
 

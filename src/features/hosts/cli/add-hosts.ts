@@ -19,11 +19,13 @@ import { checkEach, forEachHost } from "./host-loop.ts";
 import type { OpenShell } from "./host-shell.ts";
 import { loginAddresses } from "./login-addresses.ts";
 import { sshArgsOf } from "./logins.ts";
+import { OPEN_PORTS_FLAG, openPorts, withOpenings } from "./open-ports.ts";
 import { loadPackages, type PackageContents } from "./package/packages.ts";
 
 export const UNCHANGED = "Nothing was changed.";
 
 export const NETWORK_FLAGS = {
+  openPorts: OPEN_PORTS_FLAG,
   interface: textFlag("interface", "Network interface for the cluster's traffic, on each host"),
   encrypt: switchFlag(
     "encrypt",
@@ -52,10 +54,11 @@ interface PlanRequest extends AddOptions, Pick<AddRequest, "hosts" | "packages">
 }
 
 export async function planHosts(
-  { client }: CommandContext,
+  context: CommandContext,
   open: OpenShell,
   { hasCluster, advice = UNCHANGED, ...request }: PlanRequest,
 ): Promise<AddPlan> {
+  const { client } = context;
   const cluster = hasCluster ? await client.get<Swarm>("/swarm") : undefined;
   const nodes = cluster ? await client.get<Node[]>("/nodes") : [];
   const networks = cluster ? await client.get<NetworkResource[]>("/networks") : [];
@@ -65,7 +68,8 @@ export async function planHosts(
     sourceAddress: leader && (await open(host.login, host.login).sourceAddress(addressOf(leader))),
   }));
   const planned = planAdd({ ...request, hosts, cluster, nodes, networks });
-  return planned.ok ? planned.value : refuse([...planned.error, advice].join("\n"));
+  if (!planned.ok) refuse([...planned.error, advice].join("\n"));
+  return withOpenings(context, open, planned.value, nodes, request);
 }
 
 export function loadPackagesOf(
@@ -102,6 +106,7 @@ export async function addHosts(
   const adding = { ...work, firewall, context };
   const additions = plan.additions.map((each) => ({ ...each, shell: open(each.name, each.login) }));
   const ids: string[] = [];
+  await openPorts(open, plan);
   await forEachHost(context, additions, async (addition) => {
     ids.push(await addHost(adding, addition.shell, addition));
     await afterHost?.(addition.login);

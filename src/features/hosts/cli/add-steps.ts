@@ -15,6 +15,7 @@ import {
   type AddPlan,
   type Addition,
 } from "../core/add-plan.ts";
+import { needsLiveRestore } from "../core/live-restore.ts";
 import { addressOf, adviceFor, isVoting, nameOf } from "../core/nodes.ts";
 import { nodeWait } from "../core/rolling.ts";
 import { successorSpec } from "../core/succession.ts";
@@ -22,6 +23,7 @@ import { checkPaths, withPublishedPort } from "./check-paths.ts";
 import { waitFor } from "./host-loop.ts";
 import type { HostShell } from "./host-shell.ts";
 import { installPackage, sendPackage } from "./install.ts";
+import { setLiveRestore } from "./live-restore.ts";
 import type { PackageContents } from "./package/packages.ts";
 
 const JOIN_MS = 60_000;
@@ -52,6 +54,7 @@ export async function prepareHost(
     await installPackage(shell, install, { withDocker: !facts.hasDocker });
   }
   await shell.run("the start of Docker and skeind", START_SCRIPT);
+  if (needsLiveRestore(facts)) await setLiveRestore(context, shell);
 }
 
 /** Makes the host a ready node, and returns its ID. */
@@ -156,7 +159,10 @@ export async function finishAdding(
   );
   if (plan.promotions.length > 0) await promote(context, plan.promotions, advice);
   const managers = (await client.get<Node[]>("/nodes")).filter((node) => node.ManagerStatus);
-  if (nodes.length > 1) stdout.write(`${firewall(nodes)}\n\n`);
+  const isOpened = plan.additions.every(({ login }) =>
+    plan.openings.some((each) => each.login === login),
+  );
+  if (nodes.length > 1 && !isOpened) stdout.write(`${firewall(nodes)}\n\n`);
   for (const node of managers.filter((each) => !isVoting(each)))
     context.stderr.write(`WARNING: manager ${nameOf(node)} is unreachable. ${adviceFor(node)}\n`);
   stdout.write(

@@ -73,7 +73,7 @@ export async function withShells(
 export class HostShell {
   readonly name: string;
   readonly #context: CommandContext;
-  readonly #login: string | undefined;
+  readonly login: string | undefined;
   readonly #options: readonly string[];
   #client: EngineClient | undefined;
 
@@ -85,14 +85,14 @@ export class HostShell {
   ) {
     this.name = name;
     this.#context = context;
-    this.#login = login;
+    this.login = login;
     this.#options = options;
   }
 
   /** A client of the host's skeind. Unlike a command line, a request may contain a token. */
   get client(): EngineClient {
     if (this.#client) return this.#client;
-    const text = `ssh://${this.#login ?? this.name}`;
+    const text = `ssh://${this.login ?? this.name}`;
     const args = this.#args('exec docker --host "$SKEIN_HOST" system dial-stdio');
     const login = new SshLogin(text, args, this.#context);
     const address = { kind: "unix", path: DEFAULT_HOST, text } as const;
@@ -117,7 +117,7 @@ export class HostShell {
     );
     const advice =
       exitCode === SSH_FAILED
-        ? `Check the name, the port and your key, until 'ssh ssh://${this.#login ?? ""}' works.`
+        ? `Check the name, the port and your key, until 'ssh ssh://${this.login ?? ""}' works.`
         : "Log in to a Linux host as root, or allow sudo without a password: put 'USER ALL=(ALL) NOPASSWD: ALL' into /etc/sudoers.d/skein.";
     return refuse(`${this.name}: ${cause}\n  ${advice}`);
   }
@@ -129,7 +129,7 @@ export class HostShell {
   }
 
   attempt(script: string, options: RunOptions = {}): Promise<ProgramResult> {
-    return this.#spawn(this.#login === undefined ? "sh" : "ssh", this.#args(script), options);
+    return this.#spawn(this.login === undefined ? "sh" : "ssh", this.#args(script), options);
   }
 
   /** Shows the script's output. `what` names it in the error. */
@@ -172,8 +172,8 @@ export class HostShell {
   #args(script: string): readonly string[] {
     assert(!/['\\]/.test(script), "a script has no single quote or backslash");
     const line = `${OWN_DAEMONS} ${script.replace(/\n */g, " ")}`;
-    if (this.#login === undefined) return ["-c", AS_ROOT, line];
-    return [...this.#options, ...orRefuse(sshArgsOf(this.#login)), `sh -c '${AS_ROOT}' '${line}'`];
+    if (this.login === undefined) return ["-c", AS_ROOT, line];
+    return [...this.#options, ...orRefuse(sshArgsOf(this.login)), `sh -c '${AS_ROOT}' '${line}'`];
   }
 
   async #spawn(

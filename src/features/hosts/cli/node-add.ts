@@ -15,6 +15,7 @@ import {
   planHosts,
   probeHosts,
 } from "./add-hosts.ts";
+import { awaitSpread } from "./await-spread.ts";
 import {
   DEFAULT_CONTEXT,
   contextHost,
@@ -42,6 +43,7 @@ const FLAGS = {
     "Pool for a new cluster's networks, in CIDR form (default: in 10/8)",
     ok<string>,
   ),
+  detach: switchFlag("detach", "Do not wait for the replicas to spread", { short: "d" }),
   plan: switchFlag("plan", "Check the logins and show the plan, and change nothing"),
   yes: switchFlag("yes", "Do not ask for confirmation", { short: "y" }),
 };
@@ -58,6 +60,7 @@ export const add = defineCommand({
   examples: [
     ["skein node add root@a root@b root@c", "Create a cluster of three managers"],
     ["skein node add --worker ubuntu@d:2222", "Add a worker"],
+    ["skein node add --yes --open-ports root@d", "In a script, also change ufw or firewalld"],
     ["skein node add --new staging root@e", "Create another cluster"],
   ],
   seeAlso: ["skein upgrade       upgrade all nodes", "skein node reboot   reboot them in turn"],
@@ -101,4 +104,5 @@ async function run(
   };
   await addHosts({ ...context, client }, open, { ...flags, plan, contentsOf, afterHost });
   if (!isSelected) await learnManagers(client, contextPaths(name, context).managers, host);
+  if (hasCluster && flags.detach !== true) await awaitSpread({ ...context, client });
 }

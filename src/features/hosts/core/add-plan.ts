@@ -10,6 +10,8 @@ import { replaceCommand } from "../../../model/node/remedies.ts";
 import { reportsRemoval } from "../../../model/status/stored-texts.ts";
 import { engineRefusal } from "./engine-refusal.ts";
 import type { ClusterPorts } from "./firewall.ts";
+import { needsLiveRestore } from "./live-restore.ts";
+import { openingLines, type Opening } from "./openings.ts";
 import { clusterAddressOf, isLocked, type HostFacts } from "./host-facts.ts";
 import { addressOf, diagnose, nameOf, runsSkein } from "./nodes.ts";
 import { packageToAdd, packageText, type DebianPackage, type PackageSource } from "./packages.ts";
@@ -40,6 +42,8 @@ export interface AddOptions {
   readonly encrypt?: boolean | undefined;
   readonly interface?: string | undefined;
   readonly defaultAddrPool?: readonly string[];
+  readonly openPorts?: boolean | undefined;
+  readonly yes?: boolean | undefined;
 }
 
 export interface AddRequest extends AddOptions {
@@ -63,6 +67,7 @@ export interface AddPlan extends ClusterPorts {
   readonly additions: readonly Addition[];
   /** Host names of the workers that become managers once all hosts have joined. */
   readonly promotions: readonly string[];
+  readonly openings: readonly Opening[];
   /** Address pools of a new cluster. Undefined for the default. */
   readonly pools: readonly string[] | undefined;
 }
@@ -90,6 +95,7 @@ export function planAdd(given: AddRequest): Result<AddPlan, readonly string[]> {
       publicAddress: publicAddressOf(each, additions, nodes),
     })),
     promotions: request.worker === true ? [] : choosePromotions(nodes, additions),
+    openings: [],
     pools: request.defaultAddrPool ?? choosePools(hosts.map(({ facts }) => facts)),
     managerPort: leader ? portOf(leader) : "2377",
     dataPathPort: cluster?.DataPathPort ?? 4789,
@@ -267,7 +273,7 @@ function mayManage(node: Node): boolean {
 
 /** `init` describes the first host's step, if that is not the creation of an empty cluster. */
 export function addPlanLines(
-  { additions, promotions, isEncrypted, pools }: AddPlan,
+  { additions, promotions, isEncrypted, pools, openings }: AddPlan,
   init = `create a cluster with ${isEncrypted ? "encrypted" : "unencrypted"} networks${pools ? ` in ${pools.join(" and ")}` : ""}`,
 ): readonly string[] {
   const steps = {
@@ -282,12 +288,14 @@ export function addPlanLines(
         ...(install && !facts.hasDocker ? ["install Docker from apt"] : []),
         ...(install ? [`install ${packageText(install)}`] : []),
         ...(facts.sudoUser ? [`add ${facts.sudoUser} to the group docker`] : []),
+        ...(needsLiveRestore(facts) ? ["set Docker's live-restore"] : []),
         steps[step],
         ...(replaces ? [successionText(replaces)] : []),
         ...(publicAddress ? [`record ${publicAddress} as its address for visitors`] : []),
       ];
       return `${name} (${address}): ${work.join(", ")}`;
     }),
+    ...openingLines(openings),
     ...(promotions.length > 0 ? [`Promote to manager: ${promotions.join(", ")}`] : []),
   ];
 }

@@ -10,9 +10,14 @@ const TUNNEL_PREFIX = "fd73:6b65:696e::/64";
 export const FIREWALLS = ["ufw", "firewalld", "nftables", "iptables"] as const;
 export type Firewall = (typeof FIREWALLS)[number];
 
-interface Rule {
+/** Plain rules have no standard file in which to save them. */
+export function canOpen(firewall: Firewall): boolean {
+  return firewall === "ufw" || firewall === "firewalld";
+}
+
+export interface Rule {
   readonly protocol: "tcp" | "udp";
-  readonly port: number | string;
+  readonly port: number;
   readonly from: string;
   readonly isIpv6: boolean;
 }
@@ -22,11 +27,7 @@ const SYNTAX: Readonly<Record<Firewall, readonly [(rule: Rule) => string, ...str
   ufw: [
     ({ protocol, port, from }) => `ufw allow proto ${protocol} from ${from} to any port ${port}`,
   ],
-  firewalld: [
-    ({ protocol, port, from, isIpv6 }) =>
-      `firewall-cmd --permanent --add-rich-rule="rule family=${isIpv6 ? "ipv6" : "ipv4"} source address=${from} port port=${port} protocol=${protocol} accept"`,
-    "firewall-cmd --reload",
-  ],
+  firewalld: [(rule) => `firewall-cmd --permanent ${richRule(rule)}`, "firewall-cmd --reload"],
   nftables: [
     ({ protocol, port, from, isIpv6 }) =>
       `nft insert rule inet filter input ${isIpv6 ? "ip6" : "ip"} saddr ${from} ${protocol} dport ${port} accept`,
@@ -39,27 +40,68 @@ const SYNTAX: Readonly<Record<Firewall, readonly [(rule: Rule) => string, ...str
   ],
 };
 
+function richRule({ protocol, port, from, isIpv6 }: Rule): string {
+  return `--add-rich-rule="rule family=${isIpv6 ? "ipv6" : "ipv4"} source address=${from} port port=${port} protocol=${protocol} accept"`;
+}
+
+function udpPortsOf({ dataPathPort, isEncrypted }: ClusterPorts): readonly number[] {
+  return isEncrypted ? [dataPathPort + 1] : [dataPathPort, dataPathPort + 1];
+}
+
+export function peerRules(
+  ports: ClusterPorts,
+  from: string,
+  isIpv6 = from.includes(":"),
+): readonly Rule[] {
+  return [
+    { from, isIpv6, protocol: "tcp", port: Number(ports.managerPort) },
+    ...udpPortsOf(ports).map((port): Rule => ({ from, isIpv6, protocol: "udp", port })),
+  ];
+}
+
+export function tunnelRule({ dataPathPort }: ClusterPorts): Rule {
+  return { protocol: "udp", port: dataPathPort - 1, from: TUNNEL_PREFIX, isIpv6: true };
+}
+
+/**
+ * Returns a script that applies and saves the rules for one source. firewalld gets each twice, in the
+ * source's zone, because a reload would drop the rules that the admin has not saved.
+ */
+export function openingScript(firewall: Firewall, from: string, rules: readonly Rule[]): string {
+  if (firewall === "ufw") return `set -e; exec >/dev/null; ${rules.map(SYNTAX.ufw[0]).join("; ")}`;
+  const device = `$(ip -o route get ${from} | grep -o " dev [^ ]*" | cut -c 6-)`;
+  const zones = [
+    ...(from === TUNNEL_PREFIX
+      ? []
+      : [`--get-zone-of-source=${from}`, `--get-zone-of-interface="${device}"`]),
+    "--get-default-zone",
+  ];
+  return `set -e; ${zones.map((query) => `zone=$(firewall-cmd ${query} 2>/dev/null)`).join(" || ")};
+    for mode in --permanent ""; do
+      output=$(firewall-cmd $mode --zone="$zone" ${rules.map(richRule).join(" ")} 2>&1) || { echo "$output" >&2; exit 1; };
+    done`;
+}
+
 /** Returns the commands that open the cluster's ports to `addresses`, with an introduction. */
 export function firewallAdvice(
   firewalls: readonly Firewall[],
   addresses: readonly string[],
-  { managerPort, dataPathPort, isEncrypted }: ClusterPorts,
+  ports: ClusterPorts,
 ): string {
-  const udpPorts = isEncrypted ? [dataPathPort + 1] : [dataPathPort, dataPathPort + 1];
-  const node = { from: "$node", isIpv6: addresses[0]?.includes(":") === true };
+  const rules = peerRules(ports, "$node", addresses[0]?.includes(":") === true);
   const commands = [...new Set(firewalls)].flatMap((firewall) => {
     const [allow, ...last] = SYNTAX[firewall];
     return [
       `for node in ${[...new Set(addresses)].sort().join(" ")}; do`,
-      `  ${allow({ ...node, protocol: "tcp", port: managerPort })}`,
-      ...udpPorts.map((port) => `  ${allow({ ...node, protocol: "udp", port })}`),
+      ...rules.map((rule) => `  ${allow(rule)}`),
       "done",
-      allow({ protocol: "udp", port: dataPathPort - 1, from: TUNNEL_PREFIX, isIpv6: true }),
+      allow(tunnelRule(ports)),
       ...last,
     ];
   });
   return [
-    `Any firewall, also your provider's, must pass TCP ${managerPort} and UDP ${udpPorts.join(" and ")} between the nodes. On each node that has one, run:`,
+    `Any firewall, also your provider's, must pass TCP ${ports.managerPort} and UDP ${udpPortsOf(ports).join(" and ")} between the nodes. On each node that has one, run:`,
     ...commands.map((line) => `  ${line}`),
+    ...(firewalls.some(canOpen) ? ["For ufw and firewalld, --open-ports does that."] : []),
   ].join("\n");
 }

@@ -38,6 +38,8 @@ export interface HostFacts {
   readonly engineVersion: string;
   readonly engineState: string;
   readonly engineNodeId: string;
+  /** False if the engine has `live-restore`, or the admin has chosen a value or another file of settings. */
+  readonly lacksLiveRestore: boolean;
   /** Names of the running containers that mount an anonymous volume, such as an image's VOLUME. */
   readonly anonymousVolumeUsers: readonly string[];
   readonly hasSkein: boolean;
@@ -74,7 +76,9 @@ export const PROBE_SCRIPT = `exec 2>/dev/null;
   p client.version "$(timeout 20 docker --version)";
   p engine.version "$(timeout 20 dockerd --version)";
   for name in containerd.io docker-ce-cli; do dpkg -s $name | grep -q " ok installed" && p vendor $name; done;
-  p engine "$(timeout 20 docker info --format "{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}}")";
+  p engine "$(timeout 20 docker info --format "{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}} {{.LiveRestoreEnabled}}")";
+  p live.setting "$(tr -d "[:space:]" </etc/docker/daemon.json | grep -o "live-restore.:false")";
+  p live.flag "$({ systemctl show -p ExecStart docker; cat /proc/$(systemctl show -p MainPID --value docker)/cmdline; } | grep -aoE -e "--(live-restore|config-file)")";
   timeout 20 docker ps --no-trunc --format "{{.Names}} {{.Mounts}}" | while read -r line; do p container "$line"; done;
   p skein "$(command -v skein)";
   p package "$(dpkg -l skein | tail -n 1)";
@@ -91,7 +95,7 @@ export function parseFacts(output: string): HostFacts {
       line.startsWith(`skein.${key}=`) ? line.slice(line.indexOf("=") + 1).trim() : [],
     );
   const text = (key: string): string => all(key)[0] ?? "";
-  const [engineState = "", engineNodeId = ""] = text("engine").split(" ");
+  const [engineState = "", engineNodeId = "", liveRestore] = text("engine").split(" ");
   // The second letter is the package's state. With "n" or "c", it has no programs on disk.
   const [, state, packageVersion = ""] = /^.([^nc])\S* +skein +(\S+)/.exec(text("package")) ?? [];
   return {
@@ -121,6 +125,10 @@ export function parseFacts(output: string): HostFacts {
     hasDocker: text("docker") !== "",
     engineState,
     engineNodeId,
+    lacksLiveRestore:
+      all("live.flag").length > 0 &&
+      liveRestore !== "true" &&
+      text("live.setting") + text("live.flag") === "",
     anonymousVolumeUsers: all("container").flatMap((line) => {
       const [name = "", ...mounts] = line.split(/[ ,]/);
       return mounts.some(isAnonymousVolume) ? name : [];
