@@ -60,10 +60,7 @@ export const RISK_REPORT = object(
     nodes: described(list(NODE_FAILURE), "One for each node that is not down."),
   },
   {
-    advice: described(
-      list(RISK),
-      "Risks that are newer than the cluster, and do not count as open.",
-    ),
+    advice: described(list(RISK), "Findings that do not count as open."),
   },
 );
 export type RiskReport = TypeOf<typeof RISK_REPORT>;
@@ -82,6 +79,8 @@ export const NAMED_KINDS = [
   "replicas",
   "restart",
   "entry",
+  "grace",
+  "health",
 ];
 
 /** True if the list has the key, or only its kind. */

@@ -242,6 +242,16 @@ export const INTERNAL_LABELS = {
     "engine",
     "Why the node does not support encrypted networks",
   ),
+  liveRestore: internalLabel(
+    "io.skein.live-restore",
+    "engine",
+    "`false` if a restart of the engine stops its containers",
+  ),
+  rebootTime: internalLabel(
+    "io.skein.reboot-time",
+    "engine",
+    "Time in UTC at which unattended upgrades reboot the host, or `now`",
+  ),
   localWebhook: internalLabel(
     "io.skein.board-webhook",
     "engine",

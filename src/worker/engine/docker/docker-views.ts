@@ -21,6 +21,7 @@ import type { RunStatus } from "../engine.ts";
 import { healthCheckIn, type HealthCheck } from "../health/early-checks.ts";
 import type { JsonView } from "../json-view.ts";
 import { OUT_OF_MEMORY, UNHEALTHY } from "../../../model/status/stored-texts.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 const NANOS_PER_CPU = 1_000_000_000;
 /** Number of failed checks after which a container is unhealthy. Source: moby daemon/health.go. */
@@ -144,6 +145,7 @@ function portsOf(ports: JsonView): PortConfig[] {
 
 /** Builds the description from the engine's `/info` and `/plugins`. */
 export function nodeDescription(info: JsonView, managedPlugins?: JsonView): NodeDescription {
+  const liveRestore = info.at("LiveRestoreEnabled");
   return makeNodeDescription({
     hostname: info.at("Name").text(),
     platform: makePlatform({
@@ -157,7 +159,10 @@ export function nodeDescription(info: JsonView, managedPlugins?: JsonView): Node
     }),
     engine: makeEngineDescription({
       engineVersion: info.at("ServerVersion").text(),
-      labels: Object.fromEntries(info.at("Labels").items().map(labelOf)),
+      labels: {
+        ...Object.fromEntries(info.at("Labels").items().map(labelOf)),
+        ...(liveRestore.exists && !liveRestore.isTrue() && { [LABELS.liveRestore.key]: "false" }),
+      },
       plugins: [...pluginsOf(info.at("Plugins")), ...managedPluginsOf(managedPlugins)].sort(
         (a, b) => compareTexts(a.type, b.type) || compareTexts(a.name, b.name),
       ),

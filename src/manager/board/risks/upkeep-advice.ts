@@ -1,0 +1,133 @@
+// Settings that make planned work harmless. They never count as open: an upgrade must not fail a
+// pipeline, and the managers cannot see an image's health check or how fast a database stops.
+
+import { groupBy } from "../../../base/object/group-by.ts";
+import { listNames } from "../../../base/text.ts";
+import { isAccepted, type RiskReport } from "../../../model/board/risks.ts";
+import { compareNames } from "../../../model/board/text.ts";
+import type { Node, Service } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { isUp } from "../../../model/node/condition.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { isProxy } from "../../../model/proxy/proxy-service.ts";
+import { durationMs } from "../../../model/time.ts";
+import type { ReadTx } from "../../store/store.ts";
+import { publishedPorts } from "../published-ports.ts";
+import { serviceName } from "../rows.ts";
+import { changeOf, type FoundRisk } from "./risk-view.ts";
+
+type Findings = Pick<RiskReport, "risks" | "advice">;
+
+const DEFAULT_GRACE_MS = 10_000;
+/** Enough for a host to stop its tasks, boot and start them. */
+const REBOOT_GAP_MINUTES = 15;
+const DAY_MINUTES = 24 * 60;
+const DATABASE_IMAGE =
+  /(^|\/)(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?|mysql(-server)?|mariadb|percona(-server)?|mongo(db)?|redis|valkey|clickhouse(-server)?|elasticsearch|opensearch|cassandra|influxdb|couchdb)([:@][^/]*)?$/;
+
+export function withUpkeepAdvice(tx: ReadTx, { risks, advice = [] }: Findings): Findings {
+  const accepted = LABELS.acceptedRisks.read(tx.clusters.all()[0]?.spec.annotations.labels) ?? [];
+  const nodes = tx.nodes
+    .all()
+    .filter(isUp)
+    .sort((a, b) => compareNames(displayName(a), displayName(b)));
+  const services = tx.services
+    .all()
+    .filter(({ spec }) => (spec.global ?? spec.replicated?.replicas) && !isProxy(spec.annotations))
+    .sort((a, b) => compareNames(serviceName(a), serviceName(b)));
+  const found = [
+    ...services.flatMap(graceAdvice),
+    ...rebootAdvice(nodes),
+    ...liveRestoreAdvice(nodes),
+    ...services.flatMap(healthAdvice),
+  ].map((each) => ({ ...each, isAccepted: isAccepted(accepted, each.key) }));
+  const shown = [...advice, ...found.filter((each) => !each.isAccepted)];
+  return {
+    risks: [...risks, ...found.filter((each) => each.isAccepted)],
+    ...(shown.length > 0 && { advice: shown }),
+  };
+}
+
+function liveRestoreAdvice(all: readonly Node[]): readonly FoundRisk[] {
+  const nodes = all.filter((node) => LABELS.liveRestore.isSet(node.description?.engine?.labels));
+  if (nodes.length === 0) return [];
+  return [
+    {
+      key: "live-restore",
+      title: `An upgrade of Docker stops all containers on ${listNames(nodes.map(displayName))}`,
+      detail: "The engine runs without live-restore.",
+      advice:
+        'Repeat "skein node add" for each host. Or set "live-restore": true in /etc/docker/daemon.json there, and run:',
+      command: "systemctl reload docker",
+    },
+  ];
+}
+
+function rebootAdvice(all: readonly Node[]): readonly FoundRisk[] {
+  const byTime = groupBy(
+    all,
+    (node) => LABELS.rebootTime.read(node.description?.engine?.labels) ?? "",
+  );
+  const times = [...byTime.keys()].filter((time) => /^(now|[0-2]\d:[0-5]\d)$/.test(time));
+  const nodes = times.flatMap((time) => {
+    const own = byTime.get(time) ?? [];
+    return own.length > 1 || times.some((other) => other !== time && areClose(time, other))
+      ? own
+      : [];
+  });
+  if (nodes.length === 0) return [];
+  return [
+    {
+      key: "reboots",
+      title: `${listNames(nodes.map(displayName))} may reboot at the same time`,
+      detail: "Unattended upgrades reboot them, which can stop all replicas and the quorum.",
+      advice: `Give each its own Unattended-Upgrade::Automatic-Reboot-Time in /etc/apt/apt.conf.d, at least ${REBOOT_GAP_MINUTES} minutes apart.`,
+    },
+  ];
+}
+
+/** False if one is "now". */
+function areClose(left: string, right: string): boolean {
+  const minutesOf = (time: string): number => Number(time.slice(0, 2)) * 60 + Number(time.slice(3));
+  const gap = Math.abs(minutesOf(left) - minutesOf(right));
+  return Math.min(gap, DAY_MINUTES - gap) < REBOOT_GAP_MINUTES;
+}
+
+function graceAdvice(service: Service): readonly FoundRisk[] {
+  const { container } = service.spec.task;
+  if (!container?.mounts.some(({ readonly, source }) => !readonly && source !== "")) return [];
+  const graceMs = durationMs(container.stopGracePeriod, DEFAULT_GRACE_MS);
+  if (graceMs !== DEFAULT_GRACE_MS || !DATABASE_IMAGE.test(container.image)) return [];
+  return [
+    {
+      key: `grace:${serviceName(service)}`,
+      title: `${serviceName(service)} has only 10 s to shut down`,
+      detail: "A database that is killed must recover at its next start.",
+      ...changeOf(service, {
+        purpose: "To give it time",
+        compose: (key) => `add "stop_grace_period: 2m" to ${key}`,
+        flags: "--stop-grace-period 2m",
+      }),
+    },
+  ];
+}
+
+function healthAdvice(service: Service): readonly FoundRisk[] {
+  const { task, annotations } = service.spec;
+  const takesRequests =
+    LABELS.route.isSet(annotations.labels) || publishedPorts(service).length > 0;
+  if (!takesRequests || task.container?.healthcheck) return [];
+  return [
+    {
+      key: `health:${serviceName(service)}`,
+      title: `${serviceName(service)} sets no health check`,
+      detail:
+        "Unless its image has one, an update can send requests to a container that is not ready.",
+      ...changeOf(service, {
+        purpose: "To check it",
+        compose: (key) => `add a healthcheck to ${key}`,
+        flags: "--health-cmd COMMAND",
+      }),
+    },
+  ];
+}
