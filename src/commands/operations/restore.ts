@@ -67,6 +67,7 @@ export const restore = defineCommand({
     listenAddr: ADDRESS_FLAGS.listenAddr,
     availability: ADDRESS_FLAGS.availability,
     interface: NETWORK_FLAGS.interface,
+    openPorts: NETWORK_FLAGS.openPorts,
     encrypt: switchFlag(
       "encrypt",
       "With hosts: false accepts public addresses in a cluster without encryption",
@@ -83,6 +84,7 @@ export const restore = defineCommand({
       yes,
       interface: name,
       encrypt,
+      openPorts,
       ...query
     } = flags;
     const { client, folder, stdout } = context;
@@ -93,10 +95,18 @@ export const restore = defineCommand({
     if (from !== undefined && file !== undefined) {
       if (!file.includes("@") && context.exists(resolve(folder, file))) refuse(ONE_SOURCE);
       checkHostFlags(query);
-      const options = { ...source, from, interface: name, encrypt, printReport: printer([]) };
+      const options = {
+        ...source,
+        from,
+        interface: name,
+        encrypt,
+        openPorts,
+        printReport: printer([]),
+      };
       return withShells(context, (open) => restoreOnHosts(context, open, options, operands));
     }
     if ((name ?? encrypt) !== undefined) refuse("--interface and --encrypt need --from and hosts");
+    if (openPorts !== undefined) refuse("--open-ports needs --from and hosts");
     const isIdle = query.dryRun === true || (query.availability ?? "active") !== "active";
     const confirm = async (): Promise<void> => {
       if (query.adopt !== true && !isIdle && yes !== true) await confirmCopy(context);

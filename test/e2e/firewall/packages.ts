@@ -55,7 +55,7 @@ export async function startFirewalld(host: Host): Promise<void> {
  * Returns a tree with the packages and the dependencies that this machine lacks. Only unpacks them,
  * because installing would start a firewall on this machine.
  */
-function unpackedPackages(): Promise<string> {
+export function unpackedPackages(): Promise<string> {
   return cached("firewalls", async (cwd) => {
     await mkdir(join(cwd, "partial"));
     const download = ["--download-only", "--reinstall", "-o", `Dir::Cache::archives=${cwd}`];

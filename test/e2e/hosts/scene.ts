@@ -5,7 +5,7 @@ import { RESET_NETWORK } from "../reboot/scene.ts";
 import { currentPackage } from "../release/current-package.ts";
 import type { Host } from "../rig/host.ts";
 import { Rig } from "../rig/rig.ts";
-import { run, type Outcome } from "../rig/shell.ts";
+import { run, until, type Outcome } from "../rig/shell.ts";
 import { SystemdHost } from "../rig/systemd-host.ts";
 import { SSH_PACKAGE, installSsh } from "../takeover/ssh-server.ts";
 
@@ -89,6 +89,18 @@ export class HostsScene {
 
   attempt(script: string): Promise<Outcome> {
     return this.laptop.attempt(this.#command(script), { cwd: this.folder, timeoutMs: 600_000 });
+  }
+
+  async untilPrinted(script: string, pattern: RegExp): Promise<void> {
+    let last: Outcome | undefined;
+    const matches = async (): Promise<boolean> =>
+      pattern.test((last = await this.attempt(script)).stdout);
+    await until(`${script} prints ${pattern.source}`, matches, {
+      withinMs: 120_000,
+      everyMs: 2000,
+    }).catch((cause: unknown) => {
+      throw new Error(`${String(cause)}\n${JSON.stringify(last)}`);
+    });
   }
 
   /** Sends `signal` to a command and its children once it has printed `text`. Returns its output. */

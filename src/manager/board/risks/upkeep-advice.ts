@@ -16,6 +16,7 @@ import { publishedPorts } from "../published-ports.ts";
 import { serviceName } from "../rows.ts";
 import { changeOf, type FoundRisk } from "./risk-view.ts";
 
+type Tables = { readonly [Name in "clusters" | "nodes" | "services"]: Pick<ReadTx[Name], "all"> };
 type Findings = Pick<RiskReport, "risks" | "advice">;
 
 const DEFAULT_GRACE_MS = 10_000;
@@ -25,7 +26,7 @@ const DAY_MINUTES = 24 * 60;
 const DATABASE_IMAGE =
   /(^|\/)(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?|mysql(-server)?|mariadb|percona(-server)?|mongo(db)?|redis|valkey|clickhouse(-server)?|elasticsearch|opensearch|cassandra|influxdb|couchdb)([:@][^/]*)?$/;
 
-export function withUpkeepAdvice(tx: ReadTx, { risks, advice = [] }: Findings): Findings {
+export function withUpkeepAdvice(tx: Tables, { risks, advice = [] }: Findings): Findings {
   const accepted = LABELS.acceptedRisks.read(tx.clusters.all()[0]?.spec.annotations.labels) ?? [];
   const nodes = tx.nodes
     .all()
