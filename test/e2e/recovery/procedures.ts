@@ -10,7 +10,7 @@ interface Procedure {
   readonly run: (scene: RecoveryScene, blocks: readonly string[]) => Promise<void>;
 }
 
-const MANAGERS = "troubleshoot/managers.md";
+const MANAGERS = "reference/hosts.md";
 const HOSTS_PAGE = "operate/hosts.md";
 const STATE_FILES = "reference/state-files.md";
 const DATABASES = "deploy/databases.md";
@@ -54,7 +54,7 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
   },
   "lost-quorum": {
     page: MANAGERS,
-    heading: "Lost quorum",
+    heading: "Recover without SSH",
     async run(scene, [steps]) {
       await replaceOthers(scene);
       await follow(scene, steps);

@@ -91,7 +91,7 @@ export function packageToUpgrade(
     return runsVersion(facts, versions.sort(compareNames).at(-1) ?? "")
       ? ok(undefined)
       : err(
-          "Skein is not from the Debian package: upgrade it by hand (docs/operate/hosts.md#upgrading)",
+          "Skein is not from the Debian package: upgrade it by hand (docs/reference/hosts.md#upgrade-by-hand)",
         );
   }
   const found = packageFor(facts, source);
