@@ -1,6 +1,6 @@
 import { listNames } from "../../../base/text.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
-import { formatIp, parseIpAddress } from "../../../model/ip-address.ts";
+import { entryAddress } from "../../../model/labels/schema/entry-types.ts";
 import { isDown } from "../../../model/node/condition.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
 import {
@@ -45,10 +45,9 @@ export function planOpenings(
       (each) => (isPublicAddress(address) ? each.publicAddress : undefined) ?? each.address,
     );
     // Hosts report these, and they become parts of a script.
-    const peers = [...new Set([...ofAdded, ...(added.includes(host) ? ofNodes : [])])]
-      .flatMap((each) => (each === address ? [] : (parseIpAddress(each) ?? [])))
-      .map(formatIp)
-      .filter((each) => !["0.0.0.0", "::"].includes(each));
+    const peers = [...new Set([...ofAdded, ...(added.includes(host) ? ofNodes : [])])].flatMap(
+      (each) => (each === address ? [] : (entryAddress(each) ?? [])),
+    );
     if (!canOpen(facts.firewall) || peers.length === 0) return [];
     const rules = [
       ...peers.flatMap((peer) => peerRules(ports, peer)),
