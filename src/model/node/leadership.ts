@@ -4,6 +4,7 @@ import { mayLead } from "./condition.ts";
 import { FEATURES, hasFeature } from "./features.ts";
 import { isAvoided, isUnfit } from "./findings.ts";
 import { isHeld } from "./hold.ts";
+import { isWitness } from "./witness.ts";
 
 /** A member of the Raft group, as one of the members sees it. */
 export interface Contender {
@@ -30,14 +31,15 @@ export function yieldsToDocker(node: Node | undefined): boolean {
   return LABELS.yieldToDocker.read(node?.spec.annotations.labels) !== undefined;
 }
 
-/** True during a takeover or hand-back. In any other group, every healthy member is an equally good leader. */
+/** True during a takeover or hand-back. */
 export function isMixed(members: readonly Contender[]): boolean {
   return members.some(({ isDocker, node }) => isDocker || isPilot(node));
 }
 
 /** True while `nextLeadershipMove` may have something to do. */
 export function mayNeedMove(members: readonly Contender[]): boolean {
-  return isMixed(members) || members.some(({ isLeader, node }) => isLeader && isUnfit(node));
+  const leader = members.find(({ isLeader }) => isLeader)?.node;
+  return isMixed(members) || isUnfit(leader) || isWitness(leader);
 }
 
 /** Returns what the Skein member `self` must do so that the right member leads. */
@@ -71,6 +73,7 @@ function rankIn(members: readonly Contender[]): (member: Contender) => number {
     if (isDocker) return isEnding ? Infinity : 0;
     if (isPilot(node)) return 2;
     if (isHealing && !hasFeature(node, FEATURES.symptoms)) return 1;
-    return isHeld(node) || !mayLead(node) || isAvoided(node) ? 1 : 3;
+    if (isHeld(node) || !mayLead(node) || isAvoided(node)) return 1;
+    return isWitness(node) ? 3 : 4;
   };
 }

@@ -3,6 +3,7 @@ import { OperationalError, errorCodeOf } from "../../base/errors.ts";
 import { makeStoredImage } from "../../model/generated/types.ts";
 import { storeReference } from "../../model/images/reference.ts";
 import { PUSH_TAG_PREFIX } from "../../model/images/retention.ts";
+import { withReserves } from "../../model/node/witness.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
 import type { Dialer } from "../../system/rpc.ts";
@@ -41,7 +42,10 @@ export async function pushImage(
       {
         ...deps,
         control,
-        members: () => manager.status().members,
+        members: () =>
+          manager.store.view((tx) =>
+            withReserves(manager.status().members, (id) => tx.nodes.get(id)),
+          ),
         dial: ({ raftId, address }) =>
           raftId === manager.status().raftId ? manager.agentChannel() : dialer.certified(address),
         onProgress: (bytes) => onProgress(() => ({ step: "replicate", bytes, totalBytes })),

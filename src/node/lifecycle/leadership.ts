@@ -10,6 +10,7 @@ import {
   type Contender,
   type LeadershipMove,
 } from "../../model/node/leadership.ts";
+import { isWitness } from "../../model/node/witness.ts";
 import type { RaftNode } from "../../raft/node.ts";
 import { isReplicating, type MemberStatus, type RaftStatus } from "../../raft/status.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
@@ -33,7 +34,7 @@ const RESIGN_MS = 2000;
 /** A follower that lacks more entries than this would block writes while it catches up. */
 const MAX_LAG_ENTRIES = 256;
 
-/** Moves the leadership to the right member while the group has Docker's managers, a pilot or an unfit leader. */
+/** Moves the leadership to the right member while the group has Docker's managers or a pilot, or its leader is unfit or a witness. */
 export class Leadership {
   readonly #deps: LeadershipDeps;
   #hasResigned = false;
@@ -81,7 +82,8 @@ export class Leadership {
   handOver(signal: AbortSignal): Promise<void> {
     const members = this.#contenders();
     const isRanked =
-      isMixed(members) || members.some(({ node, isLeader }) => !isLeader && !mayLead(node));
+      isMixed(members) ||
+      members.some(({ node, isLeader }) => !isLeader && (!mayLead(node) || isWitness(node)));
     const successor = isRanked ? successorsOf(members)[0] : undefined;
     return this.#deps.raft.transferLeadership(signal, successor?.raftId);
   }
@@ -121,7 +123,10 @@ export class Leadership {
 }
 
 function concernsLeadership(change: Change): boolean {
-  return change.kind === "node" && (isPilot(change.object) || isUnfit(change.object));
+  return (
+    change.kind === "node" &&
+    (isPilot(change.object) || isUnfit(change.object) || isWitness(change.object))
+  );
 }
 
 function delayMs(move: LeadershipMove): number {

@@ -97,3 +97,15 @@ for (const [states, chosen, started] of [
     t.deepEqual([result?.index, count], [chosen, started]);
   });
 }
+
+test("loginOrder: a witness follows the other managers, even if it was the last substitute", (t) => {
+  const Labels = { "skein.ssh": "b", "skein.witness": "true" };
+  const nodes = [manager("a"), node("b", { Spec: { Role: "manager", Labels } }), manager("c", "c")];
+  const known = withView(undefined, "ssh://a", "ssh://a", { clusterId: "c", nodeId: "a", nodes });
+  const Substitute = { Host: "ssh://b", SinceMs: 0 };
+
+  t.is(
+    loginOrder({ ...known, Substitute }, "ssh://a", undefined).join(),
+    "ssh://a,ssh://c,ssh://b",
+  );
+});

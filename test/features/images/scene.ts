@@ -10,6 +10,7 @@ import {
 import { imageKey, storeReference } from "../../../src/model/images/reference.ts";
 import { BlobClient } from "../../../src/features/images/node/store/blob-client.ts";
 import { publishImage } from "../../../src/features/images/node/store/publish.ts";
+import { withReserves } from "../../../src/model/node/witness.ts";
 import { withDeadline } from "../../../src/system/async/deadline.ts";
 import { writeBlob } from "../../../src/system/storage/blob-files.ts";
 import { ExplanationsService, ImagesService } from "../../../src/wire/generated/services.ts";
@@ -71,7 +72,10 @@ export class ImageScene {
           withDeadline(clock, CALL_MS, parent, (signal) =>
             manager.control().unary(method, request, { signal }),
           ),
-        members: () => manager.status().members,
+        members: () =>
+          manager.store.view((tx) =>
+            withReserves(manager.status().members, (id) => tx.nodes.get(id)),
+          ),
         dial: ({ address }) => member.dialer.certified(address),
         onProgress: () => undefined,
       };

@@ -29,8 +29,13 @@ export function loginOrder(
 ): readonly string[] {
   const others = othersOf(known);
   const isListed = others.length === 0 || known?.Managers.some(({ Host }) => Host === host);
-  const rank = (each: string): number =>
-    each === lostHost ? 3 : each === host ? 0 : each === known?.Substitute?.Host ? 1 : 2;
+  const rank = (each: string): number => {
+    if (each === lostHost) return 4;
+    if (each === host) return 0;
+    // A build runs on the manager that answers.
+    if (known?.Managers.some(({ Host, IsWitness }) => Host === each && IsWitness)) return 3;
+    return each === known?.Substitute?.Host ? 1 : 2;
+  };
   return [...(isListed ? [host] : []), ...others].sort((a, b) => rank(a) - rank(b));
 }
 

@@ -13,6 +13,7 @@ export interface KnownManager {
   readonly ID: string;
   /** An `ssh://` address. */
   readonly Host: string;
+  readonly IsWitness?: boolean;
 }
 
 /** The cluster of a context, as stored beside Docker's file. */
@@ -44,7 +45,8 @@ export function withView(
     .filter((node) => node.Spec.Role === "manager")
     .flatMap((node) => {
       const Host = node.ID === ownId ? host : addressFor(node, host);
-      return Host === undefined ? [] : { ID: node.ID, Host };
+      const mark = LABELS.witness.read(node.Spec.Labels) === "true" && { IsWitness: true };
+      return Host === undefined ? [] : { ID: node.ID, Host, ...mark };
     })
     .sort((a, b) => Number(b.Host === host) - Number(a.Host === host));
   return { Host: host, Cluster: clusterId, Managers: managers.slice(0, MAX_MANAGERS) };

@@ -58,7 +58,10 @@ export function findPredecessor(
 /** Skein's own labels describe the lost machine, such as its login, its directories and its entry address. */
 function inheritedLabels({ Spec: { Labels: labels } }: Node): readonly [string, string][] {
   return Object.entries(labels ?? {}).filter(
-    ([key, value]) => !key.startsWith("skein.") || (key === LABELS.entry.key && value === "off"),
+    ([key, value]) =>
+      !key.startsWith("skein.") ||
+      key === LABELS.witness.key ||
+      (key === LABELS.entry.key && value === "off"),
   );
 }
 

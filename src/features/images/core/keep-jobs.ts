@@ -15,6 +15,7 @@ import { splitReference } from "../../../model/images/reference.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { takesTasks } from "../../../model/node/condition.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
+import { isWitness } from "../../../model/node/witness.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { imageUses, isRunning, wantedCopies, type ImageUse } from "./uses.ts";
 
@@ -69,7 +70,10 @@ export function keepJobs(view: VolumeView, kept: KeptView, nodeId: string): read
 
 function isKeeper(node: Node): boolean {
   return (
-    node.role === NodeRole.MANAGER && takesTasks(node) && hasFeature(node, FEATURES.keptImages)
+    node.role === NodeRole.MANAGER &&
+    takesTasks(node) &&
+    !isWitness(node) &&
+    hasFeature(node, FEATURES.keptImages)
   );
 }
 

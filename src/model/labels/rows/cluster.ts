@@ -42,6 +42,14 @@ export const CLUSTER_LABELS = {
       },
     },
   }),
+  witness: label({
+    key: "skein.witness",
+    scopes: ["node"],
+    type: choice("true", "false"),
+    default: "false",
+    description: "The manager votes, but leads and stores images only if the others cannot",
+    setting: { title: "Witness", onInvalid: "reject", replacesTasks: false, support: "managers" },
+  }),
   cleanup: label({
     key: "skein.cleanup",
     scopes: ["cluster"],

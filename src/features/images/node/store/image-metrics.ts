@@ -1,5 +1,6 @@
 import { imagePushes, storedImages } from "../../../../manager/images/image-records.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
+import { isWitness } from "../../../../model/node/witness.ts";
 import { gauge, type MetricFamily } from "../../../../system/metrics.ts";
 import { keptImages, keptView } from "../../../../manager/replicated-store/records/kept-images.ts";
 import { copyProblem, keptBytes } from "../../../../model/images/kept.ts";
@@ -10,7 +11,8 @@ export function imageMetrics(tx: ReadTx, nodeId: string): readonly MetricFamily[
     images.flatMap(({ blobs }) => blobs.map((b) => [b.digest, b.size] as const)),
   );
   const bytes = [...sizes.values()].reduce((sum, size) => sum + size, 0);
-  const missing = images.filter(({ holderIds }) => !holderIds.includes(nodeId));
+  const owed = isWitness(tx.nodes.get(nodeId)) ? [] : images;
+  const missing = owed.filter(({ holderIds }) => !holderIds.includes(nodeId));
   return [
     gauge("skein_images", "Images in the cluster's store.", images.length),
     gauge("skein_images_bytes", "Size of the stored images. Shared layers count once.", bytes),

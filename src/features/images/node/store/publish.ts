@@ -20,7 +20,8 @@ export interface PublishDeps extends Pick<Context, "clock" | "entropy"> {
     request: Request,
     signal: AbortSignal,
   ) => Promise<Response>;
-  readonly members: () => readonly MemberStatus[];
+  /** A reserve gets the image only once the others can no longer form a majority. */
+  readonly members: () => readonly (MemberStatus & { readonly isReserve?: boolean })[];
   /** Opens a new channel to a manager, which may be this one. */
   readonly dial: (member: MemberStatus) => Channel;
   /** Receives the number of bytes that a majority has. */
@@ -73,13 +74,14 @@ async function replicate(
   const progress = voters.map(() => 0);
   const holderIds: string[] = [];
   const failures: Failure[] = [];
-  const copyTo = async (member: MemberStatus, index: number): Promise<void> => {
+  const reserves = voters.filter(({ isReserve }) => isReserve);
+  const copyTo = async (member: MemberStatus): Promise<void> => {
     const channel = dial(member);
     const open = (inner: AbortSignal) =>
       channel.serverStream(BlobsService.Replicate, { id }, { signal: inner });
     try {
       for await (const { bytes } of untilSilent(clock, open, controller.signal)) {
-        progress[index] = bytes;
+        progress[voters.indexOf(member)] = bytes;
         onProgress(progress.toSorted((left, right) => right - left)[majority - 1] ?? 0);
       }
       holderIds.push(member.nodeId);
@@ -90,8 +92,10 @@ async function replicate(
     }
     const isDecided = holderIds.length >= majority || failures.length > voters.length - majority;
     if (isDecided) controller.abort();
+    if (!controller.signal.aborted && voters.length - reserves.length - failures.length < majority)
+      await Promise.all(reserves.splice(0).map(copyTo));
   };
-  await Promise.all(voters.map(copyTo)).finally(release);
+  await Promise.all(voters.filter(({ isReserve }) => !isReserve).map(copyTo)).finally(release);
   signal.throwIfAborted();
   if (holderIds.length < majority) throw noMajority(majority, voters.length, failures);
   return holderIds;

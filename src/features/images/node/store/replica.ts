@@ -15,6 +15,7 @@ import type {
   StoredImage,
 } from "../../../../model/generated/types.ts";
 import { imageKey } from "../../../../model/images/reference.ts";
+import { isWitness } from "../../../../model/node/witness.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import { WaitGroup } from "../../../../system/async/wait-group.ts";
 import { Wake } from "../../../../system/async/wake.ts";
@@ -158,7 +159,8 @@ export class ImageReplica {
 
   /** The image may have been deleted during the pass. A kept copy leaves the last space to pushes. */
   async #shouldFetch(image: StoredImage, present: ReadonlySet<string>): Promise<boolean> {
-    const { store, files } = this.#deps;
+    const { store, files, nodeId } = this.#deps;
+    if (store.view((tx) => isWitness(tx.nodes.get(nodeId)))) return false;
     if (store.view((tx) => IMAGES.get(tx, imageKey(image)))) return true;
     if (!store.view(keptCopies).some(({ digest }) => digest === image.digest)) return false;
     const missing = image.blobs.filter(({ digest }) => !present.has(digest));
