@@ -151,6 +151,12 @@ rigTest(
     await folder.run("skein up");
     await check(cluster.rig.host(3), SHOP);
 
+    // Kept copies go into the same directory, in the background.
+    await until(
+      "the images are kept",
+      async () => !/copying|[12]\/3/.test(await builder.must("image", "ls", "--kept")),
+      { withinMs: 180_000, everyMs: 1000 },
+    );
     const bytes = await storedBytes(builder);
     await folder.replace("app/server.py", '"Welcome"', '"Hello"');
     const responses = await responsesDuring(cluster.rig.hosts, SHOP.port, folder.run("skein up"));

@@ -41,7 +41,12 @@ async function resourceKindsInBackup(daemon: Daemon): Promise<readonly string[]>
   writeFileSync(key, PASSPHRASE);
   await daemon.must("backup", "--key-file", key, file);
   const { store } = await readBackup(createReadStream(file), Buffer.from(PASSPHRASE));
-  return [...store.extensions.map(({ id }) => id), ...store.resources.map(({ kind }) => kind)];
+  const kinds = [
+    ...store.extensions.map(({ id }) => id),
+    ...store.resources.map(({ kind }) => kind),
+  ];
+  // A restart of a daemon leaves an incident only if it is slow.
+  return kinds.filter((kind) => kind !== "skein.v1.Incident");
 }
 
 rigTest(

@@ -177,12 +177,8 @@ sceneTest(
 
     t.log(await scene.skein("volume restore --yes shop_data shop_more"));
     t.is(await inCounter(scene, "cat /more/state"), "saved");
-    t.not(
-      (await scene.volume("shop_more")).standby?.state,
-      "current",
-      "the copy from before the restore is not offered",
-    );
-    await scene.untilCopied("shop_more");
+    // The restore waits for a new copy. The failover shows that it is not the one from before.
+    t.is((await scene.volume("shop_more")).standby?.state, "current");
     await scene.switchOff(home);
     await scene.cluster.untilDown(home.name, scene.manager);
     await scene.skein("volume failover --yes shop_more");
