@@ -97,7 +97,7 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     },
   },
   ingress: {
-    page: "network/networks.md",
+    page: "reference/networks.md",
     heading: "Replace the ingress network",
     run: (scene, [steps]) => follow(scene, steps?.replaceAll(/\bweb\b/g, "shop_web")),
   },
