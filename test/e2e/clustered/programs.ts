@@ -2,11 +2,14 @@ import { readFileSync } from "node:fs";
 import type { ImageName } from "../projects/debian-images.ts";
 import { blocksOf } from "../recovery/page.ts";
 
-/** Software that forms its own cluster. The scripts run in a member's container. */
-export interface Program {
+export interface Program extends Members {
   /** Compose files. They name each image by a variable such as ETCD_IMAGE. */
   readonly files: readonly string[];
   readonly images: readonly ImageName[];
+}
+
+/** Software that forms its own cluster. The scripts run in a member's container. */
+export interface Members {
   /** Each role has the services ROLE1 to ROLE3. Those of the first run the scripts. */
   readonly roles: readonly [string, ...string[]];
   /** Succeeds if this member sees a cluster of three that can lose any one. */
@@ -17,6 +20,8 @@ export interface Program {
   readonly write: string;
   /** Prints all keys, from this member's own copy where the program allows that. */
   readonly read: string;
+  /** Also writes through a member that has just lost its network, which exposes asynchronous replication. */
+  readonly writesWhileCut?: boolean;
 }
 
 const [ETCD = ""] = blocksOf("deploy/databases.md", "Replicated databases", "yaml");
@@ -87,23 +92,4 @@ export const PROGRAMS = {
       printf 'set %s 1\\nwait 1 2000\\n' $1 | timeout 4 redis-cli -h $master | xargs | grep -x 'OK [12]'`,
     read: "redis-cli keys '*'",
   },
-  patroni: {
-    files: [ETCD, fixture("patroni")],
-    images: ["etcd", "patroni"],
-    roles: ["pg", "etcd"],
-    isWhole: `wget -qO- http://127.0.0.1:8008/cluster >/tmp/cluster
-      grep sync_standby /tmp/cluster
-      [ $(grep -oE '"lag": [0-9]' /tmp/cluster | wc -l) = 2 ]
-      for n in 1 2 3; do wget -qO- http://etcd$n:2379/health | grep true; done
-      [ $(${psql("select count(*) from pg_stat_replication where state = 'streaming'")}) = 2 ]`,
-    prepare: psql("create table item (name text)"),
-    write: psql("insert into item values ('$1')"),
-    read: `psql -h /var/run/postgresql -Atc "select name from item"`,
-  },
 } satisfies Record<string, Program>;
-
-/** Runs a statement on the primary, which the client finds among the members. */
-function psql(statement: string): string {
-  const primary = "host=pg1,pg2,pg3 target_session_attrs=read-write connect_timeout=2";
-  return `psql '${primary} password=example' -Atc "${statement}"`;
-}

@@ -6,7 +6,7 @@ import { IMAGE } from "../rig/engine-image.ts";
 import { until, type Outcome } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
 import type { Daemon } from "../skein/daemon.ts";
-import type { Program } from "./programs.ts";
+import type { Members, Program } from "./programs.ts";
 
 const PATIENCE = { withinMs: 240_000, everyMs: 1000 };
 /** Ends a script that waits for a host that is off. */
@@ -17,44 +17,58 @@ const WRITE_PAUSE_MS = 1000;
 export async function surviveEachHost(t: ExecutionContext, program: Program): Promise<void> {
   await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });
   const scene = new Scene(cluster, program);
-  try {
-    t.notRegex(await scene.deploy(), /same image/);
-    const before = await scene.placement();
-    for (const hosts of before) t.deepEqual(hosts.toSorted(), ["h1", "h2", "h3"]);
-    await scene.untilWhole();
-    await scene.prepare();
-    for (const daemon of cluster.daemons) {
-      await scene.interrupt(daemon);
-      await scene.untilWhole();
-      await scene.untilAllKeysAreRead();
-    }
-    t.deepEqual(await scene.placement(), before);
-  } catch (error) {
-    t.log(await scene.describe());
-    throw error;
-  }
+  await scene.explain(t, async () => {
+    await scene.loadFirstHost();
+    t.notRegex(await scene.deploy(program), /same image/);
+    await scene.interruptEach(t);
+  });
 }
 
-class Scene {
+export class Scene {
   readonly #cluster: Cluster;
-  readonly #program: Program;
+  readonly #program: Members;
   readonly #acknowledged: string[] = [];
   #attempts = 0;
   #lastFailure = "";
 
-  constructor(cluster: Cluster, program: Program) {
+  constructor(cluster: Cluster, program: Members) {
     this.#cluster = cluster;
     this.#program = program;
   }
 
+  /** Adds the containers' logs to a failure. */
+  async explain(t: ExecutionContext, work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      t.log(await this.describe());
+      throw error;
+    }
+  }
+
+  async interruptEach(t: ExecutionContext): Promise<void> {
+    const before = await this.placement();
+    for (const hosts of before) t.deepEqual(hosts.toSorted(), ["h1", "h2", "h3"]);
+    await this.untilWhole();
+    await this.prepare();
+    for (const daemon of this.#cluster.daemons) {
+      await this.interrupt(daemon);
+      await this.untilWhole();
+      await this.untilAllKeysAreRead();
+    }
+    t.deepEqual(await this.placement(), before);
+  }
+
+  /** By load alone, no member would then go to this host. */
+  async loadFirstHost(): Promise<void> {
+    const load = ["--name", "load", "--replicas", "2", "--constraint", "node.hostname==h1"];
+    await this.#cluster.daemon(1).must("service", "create", "--detach", ...load, IMAGE);
+  }
+
   /** Returns the warnings of `up`. */
-  async deploy(): Promise<string> {
-    const { files, images } = this.#program;
+  async deploy({ files, images }: Program): Promise<string> {
     const manager = this.#cluster.daemon(1);
     await importImages(this.#cluster.rig.hosts, images);
-    // By load alone, no member would go to this host.
-    const load = ["--name", "load", "--replicas", "2", "--constraint", "node.hostname==h1"];
-    await manager.must("service", "create", "--detach", ...load, IMAGE);
     const folder = await ProjectFolder.create(manager, "shop");
     const names = ["compose.yaml", "compose.override.yaml"];
     for (const [index, text] of files.entries()) await folder.write(names[index]!, text);
@@ -112,15 +126,16 @@ class Scene {
     const { rig, daemons } = this.#cluster;
     const others = daemons.filter((each) => each !== victim);
     await this.#untilWritten(victim);
-    await this.#whileWriting(others, async () => {
+    await this.whileWriting(others, async () => {
       // Without the cut, the kernel would close the connections of the killed processes.
       await rig.network.cut(victim.name);
+      if (this.#program.writesWhileCut) await this.#write(victim);
       await victim.host.crash();
       await victim.kill();
       await this.#cluster.untilDown(victim.name, others[0]!);
     });
     for (const daemon of others) await this.#untilWritten(daemon);
-    await this.#whileWriting(others, async () => {
+    await this.whileWriting(others, async () => {
       await rig.network.heal(victim.name);
       await victim.host.startEngine();
       await victim.start();
@@ -149,7 +164,7 @@ class Scene {
     return parts.join("\n");
   }
 
-  async #whileWriting(daemons: readonly Daemon[], work: () => Promise<void>): Promise<void> {
+  async whileWriting(daemons: readonly Daemon[], work: () => Promise<void>): Promise<void> {
     const done = new AbortController();
     const write = async (): Promise<void> => {
       while (!done.signal.aborted) {

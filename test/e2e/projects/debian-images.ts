@@ -3,6 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { aptGet } from "../rig/apt.ts";
 import { cached } from "../rig/cache.ts";
+import { createPrefix } from "../rig/conda.ts";
 import { imageArchive } from "../rig/engine-image.ts";
 import type { Host } from "../rig/host.ts";
 import { run } from "../rig/shell.ts";
@@ -13,6 +14,10 @@ interface Recipe {
   readonly files: string;
   /** Fields of the image's configuration. */
   readonly config: object;
+  /** The packages are conda-forge's, and their files are below usr. */
+  readonly isConda?: boolean;
+  /** The folder in `EXTRAS`. Default: the image's name. */
+  readonly extras?: string;
 }
 
 const POSTGRES_FILES =
@@ -23,6 +28,24 @@ const MARIADB_FILES =
 const PHP_FILES =
   "usr/sbin/php-fpm* usr/lib/php/*/mysqlnd.so usr/lib/php/*/mysqli.so usr/share/zoneinfo/Etc usr/share/zoneinfo/UTC";
 const PYTHON_FILES = "usr/bin/python3* usr/lib/python3*";
+
+/** A Debian release has only one major version. `volume` and `data` are the official image's paths. */
+function postgresOf(version: string, volume: string, data: string): Recipe {
+  return {
+    packages: [`postgresql=${version}`],
+    isConda: true,
+    extras: "postgres-major",
+    files:
+      "usr/bin/postgres usr/bin/initdb usr/bin/psql usr/bin/pg_* usr/bin/vacuumdb usr/lib/plpgsql.so usr/lib/dict_snowball.so " +
+      "usr/share/*.* usr/share/extension/plpgsql* usr/share/tsearch_data usr/share/timezonesets usr/share/zoneinfo/UTC",
+    config: {
+      Cmd: ["sh", "/entrypoint.sh"],
+      Env: ["PATH=/usr/bin:/bin", `PGDATA=${data}`],
+      Volumes: { [volume]: {} },
+      StopSignal: "SIGINT",
+    },
+  };
+}
 
 /** Small images that behave like the official ones. Each has more files in `EXTRAS`. */
 const RECIPES = {
@@ -49,6 +72,8 @@ const RECIPES = {
       StopSignal: "SIGINT",
     },
   },
+  postgres17: postgresOf("17.10", "/var/lib/postgresql/data", "/var/lib/postgresql/data"),
+  postgres18: postgresOf("18.6", "/var/lib/postgresql", "/var/lib/postgresql/18/docker"),
   mariadb: {
     packages: ["mariadb-server"],
     files: MARIADB_FILES,
@@ -86,9 +111,9 @@ const RECIPES = {
     config: { Cmd: ["mariadbd"], User: "mysql", Volumes: { "/var/lib/mysql": {} } },
   },
   patroni: {
-    packages: ["postgresql", "python3-etcd", "patroni"],
-    files: `${POSTGRES_FILES} usr/lib/postgresql/*/lib/libpqwalreceiver.so ${PYTHON_FILES} usr/bin/patroni`,
-    config: { Cmd: ["patroni", "/etc/patroni.yml"], User: "postgres" },
+    packages: ["postgresql", "python3-etcd", "patroni", "etcd-server", "etcd-client"],
+    files: `${POSTGRES_FILES} usr/lib/postgresql/*/lib/libpqwalreceiver.so ${PYTHON_FILES} usr/bin/patroni* usr/bin/etcd usr/bin/etcdctl`,
+    config: { Cmd: ["postgres"], Volumes: { "/var/lib/postgresql": {} } },
   },
   bind: {
     packages: ["bind9", "bind9-dnsutils"],
@@ -109,12 +134,20 @@ const EXTRAS = resolve("test/fixtures/project-images");
 /** Large dependencies that the copied programs do not load. */
 const UNUSED = /llvm|libz3|perl|galera|locales|systemd$/;
 
-/** Turns busybox.tar, the packages in the working directory and the extras in $1 into image.tar. */
-const BUILD_SCRIPT = `umask 022
+const UNPACK_DEBIAN = `umask 022
 mkdir packages root
 for each in *.deb; do dpkg --extract "$each" packages; done
 [ ! -d packages/bin ] || cp -a --remove-destination packages/bin packages/usr
-tar -xf busybox.tar -C root
+`;
+/** The link puts the libraries where Debian has them. */
+const UNPACK_CONDA = `umask 022
+mkdir packages root
+mv prefix packages/usr
+ln -s . packages/usr/lib/conda-linux-gnu
+`;
+
+/** Turns busybox.tar, the unpacked packages in the working directory and the extras in $1 into image.tar. */
+const BUILD_SCRIPT = `tar -xf busybox.tar -C root
 (cd packages && cp -a --parents $2 ../root)
 cp -r "$1"/. root
 mkdir -p root/lib root/dev
@@ -129,7 +162,7 @@ tar -cf layer.tar -C root .
 sed -i "s/LAYER/$(sha256sum layer.tar | cut -c-64)/; s/ARCH/$(dpkg --print-architecture)/" config.json
 tar -cf image.tar manifest.json config.json layer.tar`;
 
-/** Loads the images into the engines. Each is built once from Debian's packages, and cached. */
+/** Loads the images into the engines. Each is built once from packages, and cached. */
 export async function importImages(
   hosts: readonly Host[],
   names: readonly ImageName[],
@@ -152,17 +185,28 @@ export function tagOf(name: ImageName): string {
 /** Returns the path of an archive for `docker load`. */
 export async function archiveOf(name: ImageName): Promise<string> {
   const extras = await run(["sh", "-c", "find . -type f | sort | xargs tail -v -n +1"], {
-    cwd: join(EXTRAS, name),
+    cwd: extrasOf(name),
   });
-  const inputs = JSON.stringify([tagOf(name), RECIPES[name], BUILD_SCRIPT, extras]);
+  const inputs = JSON.stringify([tagOf(name), RECIPES[name], scriptOf(name), extras]);
   const digest = createHash("sha256").update(inputs).digest("hex").slice(0, 12);
   return cached(`project-${name}-${digest}.tar`, (cwd) => build(name, cwd));
 }
 
+function extrasOf(name: ImageName): string {
+  const { extras = name }: Recipe = RECIPES[name];
+  return join(EXTRAS, extras);
+}
+
+function scriptOf(name: ImageName): string {
+  const { isConda }: Recipe = RECIPES[name];
+  return (isConda ? UNPACK_CONDA : UNPACK_DEBIAN) + BUILD_SCRIPT;
+}
+
 /** Unpacks the packages instead of installing them, which would start their servers. */
 async function build(name: ImageName, cwd: string): Promise<string> {
-  const { packages, files, config } = RECIPES[name];
-  await aptGet(["download", ...(await withDependencies(packages))], cwd);
+  const { packages, files, config, isConda }: Recipe = RECIPES[name];
+  if (isConda) await createPrefix(cwd, ["--relocate-prefix", "/usr", ...packages]);
+  else await aptGet(["download", ...(await withDependencies(packages))], cwd);
   await writeFile(join(cwd, "busybox.tar"), await imageArchive());
   const manifest = [{ Config: "config.json", RepoTags: [tagOf(name)], Layers: ["layer.tar"] }];
   await writeFile(join(cwd, "manifest.json"), JSON.stringify(manifest));
@@ -174,7 +218,7 @@ async function build(name: ImageName, cwd: string): Promise<string> {
     history: [{ created_by: "Debian's packages" }],
   };
   await writeFile(join(cwd, "config.json"), JSON.stringify(image));
-  const script = ["sh", "-ec", BUILD_SCRIPT, "image", join(EXTRAS, name), files];
+  const script = ["sh", "-ec", scriptOf(name), "image", extrasOf(name), files];
   await run(script, { cwd, timeoutMs: 600_000 });
   return "image.tar";
 }

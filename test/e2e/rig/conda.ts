@@ -32,11 +32,16 @@ export async function dockerPlugin(name: DockerPlugin): Promise<string> {
 export async function condaProgram(name: keyof typeof VERSIONS): Promise<string | undefined> {
   const entry = `conda-${name}-${VERSIONS[name]}`;
   if (!existsSync(join(CACHE, entry)) && !(await onPath("micromamba"))) return undefined;
-  const prefix = await cached(entry, async (cwd) => {
-    const options = ["--yes", "--quiet", "--override-channels", "--channel", "conda-forge"];
-    const target = ["--prefix", join(cwd, "prefix"), `${name}=${VERSIONS[name]}`];
-    await run(["micromamba", "create", ...options, ...target], { timeoutMs: 600_000 });
-    return "prefix";
-  });
+  const prefix = await cached(entry, (cwd) => createPrefix(cwd, [`${name}=${VERSIONS[name]}`]));
   return join(prefix, "bin", name);
+}
+
+/** Installs packages into the folder `prefix` of `cwd`, and returns its path. */
+export async function createPrefix(cwd: string, args: readonly string[]): Promise<string> {
+  const options = ["--yes", "--quiet", "--override-channels", "--channel", "conda-forge"];
+  const prefix = join(cwd, "prefix");
+  await run(["micromamba", "create", ...options, "--prefix", prefix, ...args], {
+    timeoutMs: 600_000,
+  });
+  return prefix;
 }
