@@ -9,7 +9,7 @@ const rigTest = await rigTests();
 
 const SERVERS = [
   { name: "SFTP", serve: sftpStorage, count: 2 },
-  { name: "S3", serve: s3Storage, count: Number(process.env["BACKUPS"] ?? 20) },
+  { name: "S3", serve: s3Storage, count: Number(process.env["BACKUPS"] ?? 5) },
 ];
 
 for (const { name, serve, count } of SERVERS) {

@@ -17,8 +17,8 @@ const IMBALANCE = `select ${["accounts", "tellers", "branches"]
   )
   .join(" + ")} from pgbench_history having count(*) > 0`;
 
-/** Undoes a migration of a site under load, then switches off its database's host `count` times. Each returns before the next one. */
-export async function surviveHosts(t: ExecutionContext, count: number): Promise<void> {
+/** Undoes a migration of a site under load, then switches its database's host off and on again. */
+export async function surviveHost(t: ExecutionContext): Promise<void> {
   const proxy = await ProxyScene.up(3, 3);
   await using cluster = proxy.cluster;
   const scene = new StandbyScene(cluster);
@@ -36,30 +36,28 @@ export async function surviveHosts(t: ExecutionContext, count: number): Promise<
     await folder.run("skein up");
     await folder.run("skein rollback --data --yes");
     t.deepEqual(await visitor.lostOrders(Infinity), []);
-    for (let turn = 0; turn < count; turn++) {
-      await visitor.untilServed();
-      const standby = await visitor.whileOrdering(() => scene.untilCopied("shop_db"));
-      const home = await scene.home("shop_db");
-      await visitor.whileOrdering(() => setTimeout(3_000).then(() => scene.cut(home)));
-      const offMs = Date.now();
-      await scene.switchOff(home);
-      await visitor.untilServed();
+    await visitor.untilServed();
+    const standby = await visitor.whileOrdering(() => scene.untilCopied("shop_db"));
+    const home = await scene.home("shop_db");
+    await visitor.whileOrdering(() => setTimeout(3_000).then(() => scene.cut(home)));
+    const offMs = Date.now();
+    await scene.switchOff(home);
+    await visitor.untilServed();
 
-      const { failover, copies } = await scene.volume("shop_db");
-      const lostSinceMs = failover!.lostSinceMs;
-      t.log(
-        `without ${home.name}: away for ${(Date.now() - offMs) / 1000} s, with a copy from ${(offMs - lostSinceMs) / 1000} s before`,
-      );
-      t.is(copies[0]?.hostname, standby.name);
-      t.is(await visitor.read(IMBALANCE), "0");
-      t.deepEqual(await visitor.lostOrders(lostSinceMs), []);
-      await scene.switchOn(home);
-      await scene.untilCopied("shop_db");
-      t.like(
-        (await scene.volume("shop_db")).copies.find(({ hostname }) => hostname === home.name),
-        { role: "superseded" },
-      );
-    }
+    const { failover, copies } = await scene.volume("shop_db");
+    const lostSinceMs = failover!.lostSinceMs;
+    t.log(
+      `without ${home.name}: away for ${(Date.now() - offMs) / 1000} s, with a copy from ${(offMs - lostSinceMs) / 1000} s before`,
+    );
+    t.is(copies[0]?.hostname, standby.name);
+    t.is(await visitor.read(IMBALANCE), "0");
+    t.deepEqual(await visitor.lostOrders(lostSinceMs), []);
+    await scene.switchOn(home);
+    await scene.untilCopied("shop_db");
+    t.like(
+      (await scene.volume("shop_db")).copies.find(({ hostname }) => hostname === home.name),
+      { role: "superseded" },
+    );
   });
 }
 
