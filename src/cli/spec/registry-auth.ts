@@ -111,7 +111,7 @@ function isNonEmptyString(value: unknown): value is string {
 }
 
 /** Source: distribution/reference, splitDockerDomain. */
-function registryOf(image: string): string {
+export function registryOf(image: string): string {
   const [first = "", ...rest] = image.split("/");
   const isHost = rest.length > 0 && (/[.:]/.test(first) || first === "localhost");
   return isHost && !DOCKER_HUB_HOSTS.includes(first) ? first : DOCKER_HUB;

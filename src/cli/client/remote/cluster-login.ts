@@ -60,6 +60,10 @@ export class ClusterLogin {
     this.#known = context.known;
   }
 
+  get name(): string {
+    return this.#context.name;
+  }
+
   get usesSubstitute(): boolean {
     return this.host !== this.#context.host;
   }

@@ -16,6 +16,7 @@ import {
 } from "./project-flags.ts";
 import { parseReplicas, withScales } from "../core/up/scale.ts";
 import { refuseWindows } from "./up/laptop-hints.ts";
+import type { ProxyChoice } from "./up/offer-proxy.ts";
 
 const ATTACHED = { heading: "For tests" };
 
@@ -94,6 +95,10 @@ const FLAGS = {
     "connected",
     "With --data-from: let the copy reach the outside, and have routes and ports of its own",
   ),
+  enableProxy: switchFlag(
+    "enable-proxy",
+    "Start the HTTPS proxy for routes without asking, as 'skein proxy enable' does",
+  ),
   forceRecreate: switchFlag(
     "force-recreate",
     "Replace the tasks of the named services, or of all, and run such jobs again",
@@ -139,6 +144,7 @@ export const up = defineCommand({
   examples: [
     ["skein compose up", "Deploy the project, or update it"],
     ["skein compose up -f compose.yaml -f production.yaml", "Override settings with a second file"],
+    ["skein compose up --enable-proxy", "In a script: also serve the routes with HTTPS"],
     ["skein compose up --plan", "See what would change"],
     ["skein compose up --copy-data", "Keep the data of a volume that you have renamed"],
     ["skein compose up -p staging --data-from shop", "Rehearse a migration on a copy of the data"],
@@ -187,6 +193,7 @@ export const up = defineCommand({
       yes: flags.yes === true,
       takeLock: flags.takeLock === true,
       pull: flags.pull,
+      proxy: proxyChoice(flags),
       timeout: timeoutOf(flags),
     };
     const wanted = withServices(project, scaled);
@@ -195,6 +202,12 @@ export const up = defineCommand({
     return attachedUp(context, wanted, options, flags);
   },
 });
+
+/** `--yes` consents to no change outside the project. */
+function proxyChoice({ enableProxy, yes, plan }: FlagValues<typeof FLAGS>): ProxyChoice | undefined {
+  if (enableProxy === true) return "enable";
+  return yes === true || plan === true ? undefined : "offer";
+}
 
 /** Refuses flags that do not go together. Returns true if the command waits for a container's exit. */
 function checkFlags(values: FlagValues<FlagTable>): boolean {

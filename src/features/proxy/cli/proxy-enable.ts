@@ -1,21 +1,21 @@
 import { ok } from "../../../base/result.ts";
 import { labelValue } from "../../../model/labels/schema/value-types.ts";
 import { LABELS, settingsOf } from "../../../model/labels/table.ts";
-import { clusterGatesFor } from "../../../model/node/feature-gate.ts";
-import { hasRefusedContact } from "../../../model/proxy/settings.ts";
 import { defineCommand, refuse, PLAN_FLAG, type CommandContext } from "../../../cli/command.ts";
 import type { Swarm } from "../../../cli/engine-api/swarm.ts";
-import { ExitError } from "../../../cli/exit.ts";
 import { durationFlag, switchFlag, valueFlag } from "../../../cli/flags/flag.ts";
 import { labelFlag } from "../../../cli/flags/label-flags.ts";
 import type { FlagTable } from "../../../cli/flags/parse-flags.ts";
 import { showPlan } from "../../../cli/plan/show-plan.ts";
-import { checkGateSupport } from "../../../cli/spec/feature-support.ts";
-import { updateSwarm } from "../../../cli/client/update-swarm.ts";
 import { readProxyStatus } from "./proxy-status.ts";
-
-const POLL_MS = 250;
-const DEFAULT_TIMEOUT_NS = 600e9;
+import {
+  PROXY_ON,
+  PROXY_TIMEOUT_NS,
+  changeLabels,
+  labelsAfter,
+  pause,
+  untilRunning,
+} from "./proxy-switch.ts";
 
 /** Keyed by label. The value `null` removes the label. */
 const SETTING_FLAGS: FlagTable = Object.fromEntries(
@@ -64,18 +64,12 @@ export const enable = defineCommand({
   arity: { least: 0, most: 0 },
   flags: FLAGS,
   run: async (context, flags) => {
-    const {
-      acmeCa,
-      detach = false,
-      timeout = DEFAULT_TIMEOUT_NS,
-      plan = false,
-      ...settings
-    } = flags;
+    const { acmeCa, detach = false, timeout = PROXY_TIMEOUT_NS, plan = false, ...settings } = flags;
     await readProxyStatus(context); // An older manager would store the labels and ignore them.
     const changes = {
       ...settings,
       ...(acmeCa !== undefined && { [LABELS.acmeCa.key]: await readRoots(context, acmeCa) }),
-      [LABELS.proxy.key]: "on",
+      ...PROXY_ON,
     };
     if (plan) return planLabels(context, changes);
     await changeLabels(context, changes);
@@ -110,50 +104,7 @@ async function readRoots(context: CommandContext, path: string): Promise<string 
   return roots.ok ? roots.value : refuse(`--acme-ca ${path}: ${roots.error}`);
 }
 
-async function changeLabels(context: CommandContext, changes: object): Promise<void> {
-  const swarm = await context.client.get<Swarm>("/swarm");
-  const labels = labelsAfter(swarm, changes);
-  await checkGateSupport(context.client, clusterGatesFor(labels, swarm.Spec.Labels ?? {}));
-  await updateSwarm(context, swarm.Version, { ...swarm.Spec, Labels: labels });
-  if (LABELS.acmeEmail.key in changes && hasRefusedContact(labels))
-    context.stderr.write(
-      "WARNING: --email is ignored, because Let's Encrypt refuses example domains. Use your own address, or none\n",
-    );
-}
-
 async function planLabels(context: CommandContext, changes: object): Promise<void> {
   const swarm = await context.client.get<Swarm>("/swarm");
   await showPlan(context, { Cluster: { Labels: labelsAfter(swarm, changes) } });
-}
-
-/** A value other than a string removes the label. */
-function labelsAfter({ Spec: spec }: Swarm, changes: object): Record<string, string> {
-  const labels = Object.entries<unknown>({ ...spec.Labels, ...changes }).flatMap(([key, value]) =>
-    typeof value === "string" ? [[key, value] as const] : [],
-  );
-  return Object.fromEntries(labels);
-}
-
-/** Prints the progress, and returns the final summary. */
-async function untilRunning(context: CommandContext, timeoutMs: number): Promise<string> {
-  const endMs = context.clock.monotonicMs() + timeoutMs;
-  let shown = "";
-  for (;;) {
-    const { State, Summary, Problems } = await readProxyStatus(context);
-    if (State === "running") return Summary;
-    if (State !== "updating") {
-      throw new ExitError(Problems[0] ?? Summary);
-    }
-    if (context.clock.monotonicMs() > endMs) {
-      throw new ExitError(`${Summary} It continues: run 'skein explain skein-proxy'.`);
-    }
-    if (Summary !== shown) context.stderr.write(`${Summary}\n`);
-    shown = Summary;
-    await pause(context);
-  }
-}
-
-async function pause({ clock, interrupt }: CommandContext): Promise<void> {
-  await clock.sleep(POLL_MS, interrupt);
-  interrupt.throwIfAborted();
 }

@@ -18,13 +18,13 @@ import { pullAndInspect } from "../../../images/cli/inspect-image.ts";
 import { storeNameOf } from "../../../images/cli/own-engine.ts";
 import { withTaggedIds } from "./image-ids.ts";
 import { ProjectPins } from "./project-pins.ts";
+import type { LoginOptions } from "./registry-logins.ts";
 import { listImages } from "../../../images/cli/push-image.ts";
 
-export interface ImageOptions extends BuildOptions {
+export interface ImageOptions extends BuildOptions, LoginOptions {
   readonly forceRecreate?: boolean;
   /** Overrides each service's `pull_policy`. */
   readonly pull: string | undefined;
-  readonly withRegistryAuth: boolean;
   /** The project before its paths were replaced. */
   readonly written: Project;
   readonly recorded: readonly ProjectImage[];
@@ -49,7 +49,7 @@ export async function prepareImages(
   options: ImageOptions,
 ): Promise<PreparedImages> {
   const project = await withTaggedIds(context, given, options);
-  const { selected, written, recorded, withRegistryAuth, trust } = options;
+  const { selected, written, recorded, trust } = options;
   const pins = new ProjectPins(context, recorded, options.existing, options);
   const existing = options.existing.filter((each) => trust?.keeps(each) !== false);
   const local = await servicesWithLocalImage(context, project, pins, options);
@@ -66,7 +66,7 @@ export async function prepareImages(
     const paths = declared.get(reference)?.split("\n").filter(Boolean);
     const found = paths
       ? { Config: { Volumes: Object.fromEntries(paths.map((path) => [path, {}])) } }
-      : await pullAndInspect(context, reference, withRegistryAuth);
+      : await pullAndInspect(context, reference, pins.logins.isUsed(reference));
     if (found && hasDigest(reference))
       declared.set(reference, Object.keys(found.Config?.Volumes ?? {}).join("\n"));
     for (const [key] of pulled.filter(([, pin]) => pin.reference === reference)) {

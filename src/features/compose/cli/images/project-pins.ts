@@ -1,6 +1,5 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { registryAuthHeader } from "../../../../cli/spec/registry-auth.ts";
 import { isJobService } from "../up/project-services.ts";
 import { pinOfSpec, taggedPinOf } from "../../core/spec-image.ts";
 import type { StackTrust } from "../../core/up/stack-trust.ts";
@@ -19,18 +18,17 @@ import {
   isStoredImage,
   splitReference,
 } from "../../../../model/images/reference.ts";
-import { lookUpImage } from "../../../images/cli/image-digest.ts";
 import { ignoreFailure, inspectOnManager } from "../../../images/cli/inspect-image.ts";
+import { RegistryLogins, type LoginOptions } from "./registry-logins.ts";
 
-interface PinOptions {
-  readonly withRegistryAuth?: boolean;
+interface PinOptions extends LoginOptions {
   readonly trust?: StackTrust | undefined;
 }
 
 /** The digest of each tag of a project, during one command. Tags are canonical. */
 export class ProjectPins {
+  readonly logins: RegistryLogins;
   readonly #context: CommandContext;
-  readonly #withRegistryAuth: boolean;
   readonly #trust: StackTrust | undefined;
   readonly #deployed: readonly Pin[];
   readonly #pins: Map<string, ProjectImage>;
@@ -40,7 +38,7 @@ export class ProjectPins {
     context: CommandContext,
     recorded: readonly ProjectImage[],
     services: readonly Service[],
-    { withRegistryAuth = false, trust }: PinOptions = {},
+    { trust, ...options }: PinOptions = {},
   ) {
     // If the services of a tag differ, the oldest one with data decides.
     // Jobs come last, because a rollback leaves them at the newer image.
@@ -53,7 +51,7 @@ export class ProjectPins {
         isPrivate: trust?.sharesImage(each) === false,
       }));
     this.#context = context;
-    this.#withRegistryAuth = withRegistryAuth;
+    this.logins = new RegistryLogins(context, options);
     this.#trust = trust;
     this.#deployed = deployed.map(({ pin }) => pin);
     this.#pins = new Map(currentPins(recorded, deployed));
@@ -133,8 +131,7 @@ export class ProjectPins {
 
   #lookUp(image: string): Promise<Pin | undefined> {
     const ask = async (): Promise<Pin | undefined> => {
-      const headers = this.#withRegistryAuth ? await registryAuthHeader(image, this.#context) : {};
-      const pin = await lookUpImage(this.#context, image, headers);
+      const pin = await this.logins.lookUp(image);
       if (pin) this.#trust?.addLookup(pin);
       return pin && hasDigest(pin.reference) ? pin : undefined;
     };

@@ -2,6 +2,8 @@ import { deepEqual } from "../../../../base/object/deep-equal.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { PlannedNode, PlannedService } from "../../../../cli/plan/plan-types.ts";
 import type { Config, Secret } from "../../../../cli/engine-api/stored-data.ts";
+import type { Swarm } from "../../../../cli/engine-api/swarm.ts";
+import { PROXY_ON, labelsAfter } from "../../../proxy/cli/proxy-switch.ts";
 import { plannedObjects } from "../stack/dry-run.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import type { ServiceChange, SpecInputs } from "../stack/service-change.ts";
@@ -23,6 +25,7 @@ export interface StackPlanOptions {
   readonly prune: boolean;
   /** True if a change displaces the oldest release of a project. */
   readonly isRelease?: boolean;
+  readonly enablesProxy?: boolean;
   readonly nodes?: readonly PlannedNode[];
   readonly objects?: readonly ObjectChange[];
 }
@@ -31,7 +34,7 @@ export interface StackPlanOptions {
 export async function planStack(
   context: CommandContext,
   checked: CheckedStack,
-  { changesOf, prune, isRelease = false, nodes = [], objects = [] }: StackPlanOptions,
+  { changesOf, prune, isRelease = false, enablesProxy, nodes = [], objects = [] }: StackPlanOptions,
 ): Promise<void> {
   const { client } = context;
   const { created, stackContext } = await plannedObjects(client, checked.planned, checked.data);
@@ -56,9 +59,12 @@ export async function planStack(
     }
   }
   const stack = { RemovedServiceIDs: checked.removed.map(({ ID: id }) => id), ...created };
+  const cluster = enablesProxy && {
+    Cluster: { Labels: labelsAfter(await client.get<Swarm>("/swarm"), PROXY_ON) },
+  };
   await showPlan(
     context,
-    { Nodes: nodes, Stack: stack, Services: changes.map(plannedService) },
+    { ...cluster, Nodes: nodes, Stack: stack, Services: changes.map(plannedService) },
     { objects: [...objects, ...removed] },
   );
 }

@@ -22,7 +22,7 @@ import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 export interface CheckOptions {
   /** Selects the stack's existing services that the deployment removes first. */
   readonly isRemoved: (service: Service) => boolean;
-  readonly withRegistryAuth: boolean;
+  readonly sendsLogin: (image: string) => boolean;
   /** Set if the command has already read them for the same services. */
   readonly inputs?: StackInputs | undefined;
 }
@@ -65,8 +65,8 @@ export async function checkStack(
   throwErrors(await dryRun(context, { context: planned, merged, data, removedServiceIds }));
   // Credential helpers can fail, so they also run before the first write.
   const logins = new Map<string, Readonly<Record<string, string>>>();
-  for (const [name, { image = "" }] of options.withRegistryAuth ? model.services : []) {
-    logins.set(name, await registryAuthHeader(image, context));
+  for (const [name, { image = "" }] of model.services) {
+    if (options.sendsLogin(image)) logins.set(name, await registryAuthHeader(image, context));
   }
   return { planned, data, existing, removed, logins };
 }

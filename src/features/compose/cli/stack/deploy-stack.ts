@@ -40,7 +40,7 @@ export async function deployStack(
   const names = new Set(keys.map((key) => `${stack}_${key}`));
   const checked = await checkStack(context, stack, files, {
     isRemoved: ({ Spec: spec }) => prune && !names.has(spec.Name ?? ""),
-    withRegistryAuth,
+    sendsLogin: () => withRegistryAuth,
   });
   const trust = resolveImage === "always" ? undefined : await stackTrust(context.client, checked);
   const changeOf = (inputs: SpecInputs, key: string): Promise<ServiceChange> => {

@@ -15,6 +15,7 @@ import type { Project } from "../files/read-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { planService, type SpecInputs } from "../stack/service-change.ts";
 import { keepDeployed } from "./keep-deployed.ts";
+import { reportRunningScripts } from "./report-scripts.ts";
 import { StackObserver } from "./stack-observer.ts";
 import { reportUnsavedWrites } from "./redis-logs.ts";
 import { reportFailedHooks } from "./report-hooks.ts";
@@ -87,6 +88,7 @@ export async function executeUp(
   await reportFailedHooks(context, project.name, replaced);
   await reportRoutes(context, plan.steps);
   reportUnsavedWrites(context, plan.steps);
+  await reportRunningScripts(context, plan.steps, observer);
   await reportSharedNodes(context, observer);
 }
 

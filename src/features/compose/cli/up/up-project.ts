@@ -1,5 +1,6 @@
 import { nearest } from "../../../../base/notation/nearest.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { PROXY_ON, PROXY_TIMEOUT_NS, changeLabels, untilRunning } from "../../../proxy/cli/proxy-switch.ts";
 import { withoutCover } from "../../core/cover/settings.ts";
 import { isJob, withLifecycles } from "../../core/up/lifecycle.ts";
 import { withDependencies, type Services } from "../../core/up/order.ts";
@@ -8,11 +9,12 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
 import { offerDataMoves } from "../cover/offer-data-moves.ts";
 import { planCover, type CoverPlan } from "../cover/plan-cover.ts";
-import { checkStack, readInputs, type StackInputs } from "../stack/check-stack.ts";
+import { checkStack, readInputs, type CheckedStack, type StackInputs } from "../stack/check-stack.ts";
 import { confirmStackWriters } from "../stack/confirm-writers.ts";
 import { reviewFiles } from "../stack/review-stack.ts";
 import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
 import { prepareImages, type PreparedImages } from "../images/project-images.ts";
+import { nameCluster } from "./name-cluster.ts";
 import { planPaths, type PathPlan } from "./plan-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
@@ -48,6 +50,7 @@ import { checkUnclaimedVolumes } from "./own-host.ts";
 import { reportProtection } from "./report-protection.ts";
 import type { DataFromOptions } from "./data-from-fill.ts";
 import { openCopy, type OpenedCopy } from "./data-from.ts";
+import { mustEnableProxy, type ProxyChoice } from "./offer-proxy.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them to 0.3.0 or newer\n";
@@ -71,6 +74,7 @@ export interface UpOptions
   readonly copyData?: boolean | undefined;
   readonly yes?: boolean;
   readonly takeLock?: boolean;
+  readonly proxy?: ProxyChoice | undefined;
   /** Prints the changes instead of making them. */
   readonly plan?: boolean;
   /** Jobs that run again even if they are unchanged. */
@@ -91,14 +95,21 @@ export async function upProject(
   let endMs: number | undefined;
   const onPools = (): void =>
     void (endMs = context.clock.monotonicMs() + ((options.timeout ?? 0) || Infinity) / 1e6);
-  await withProject(context, written.name, { ...options, command: "up" }, async (held, locked) =>
-    deployProject(locked, held, await openCopy(locked, held, written, options), {
-      ...options,
-      onPools,
-    }),
-  ).catch(async (error: unknown) => {
+  const awaitsProxy = await withProject(context, written.name, { ...options, command: "up" }, async (held, locked) => {
+    if (!options.runInstead) await nameCluster(context, written.name, options.plan === true);
+    if (!held.record) context.stderr.write(NO_RECORD);
+    const opened = await openCopy(locked, held, written, options);
+    const services = withSteps(opened.project, selectServices(opened.project, options));
+    const enablesProxy = await mustEnableProxy(locked, services, options.proxy);
+    await deployProject(locked, held, opened, { ...options, onPools, enablesProxy });
+    return options.plan !== true && (enablesProxy || options.proxy === "enable");
+  }).catch(async (error: unknown) => {
     throw options.withRegistryAuth ? error : await withLoginHint(context, written, error);
   });
+  if (awaitsProxy) {
+    const timeoutMs = ((options.timeout ?? 0) || PROXY_TIMEOUT_NS) / 1e6;
+    context.stdout.write(`${await untilRunning(context, timeoutMs)}\n`);
+  }
   if (endMs !== undefined) await reportProtection(context, written.name, endMs);
 }
 
@@ -106,9 +117,8 @@ async function deployProject(
   context: CommandContext,
   held: HeldProject,
   { project: written, offerFill }: OpenedCopy,
-  options: UpOptions,
+  options: UpOptions & { readonly enablesProxy: boolean },
 ): Promise<void> {
-  if (!held.record) context.stderr.write(NO_RECORD);
   const selected = selectServices(written, options);
   // Destructive flags do not reach the dependencies.
   const targets = options.services.length > 0 ? new Set(options.services) : selected;
@@ -122,12 +132,11 @@ async function deployProject(
   const isReplaced = replacementRule(written.name, scope);
   const checked = await checkStack(context, written.name, withServices(project, deployed), {
     isRemoved: (each) => isReplaced(each) || (options.removeOrphans && isOrphan(written, each)),
-    withRegistryAuth: options.withRegistryAuth,
+    sendsLogin: (image) => images.pins.logins.isUsed(image),
     inputs: read,
   });
-  if (options.renewAnonVolumes) checkUnpulled(images.unpulled, checked, "-V");
-  if (options.removeOrphans) checkUnpulled(images.unpulled, checked, "--remove-orphans");
-  else warnOfOrphans(context, written, checked.existing);
+  checkRemovals(images, checked, options);
+  if (!options.removeOrphans) warnOfOrphans(context, written, checked.existing);
   const volumes = await existingVolumes(context, renewed);
   checkRenewable(volumes, checked.removed);
   const isForced = options.forceRecreate || options.renewAnonVolumes;
@@ -141,6 +150,7 @@ async function deployProject(
     return planStack(context, checked, {
       changesOf: async (inputs) => projectChanges(await planUp(context, inputs, request)),
       isRelease: true,
+      enablesProxy: options.enablesProxy,
       prune: options.removeOrphans,
       nodes: await paths.nodeChanges(project),
       objects: volumes.map(({ name }) => removalOf("volume", name)),
@@ -149,6 +159,7 @@ async function deployProject(
   if (options.yes !== true)
     await confirmStackWriters(context, checked, options.runInstead && options.services);
   await held.confirm();
+  if (options.enablesProxy) await changeLabels(context, PROXY_ON);
   await fill?.begin();
   await recordData(context, held, withServices(project, deployed), { ...images, existing });
   await held.update({ paths: paths.pending });
@@ -182,6 +193,11 @@ function replacementRule(
     // A service cannot become a job, or the reverse. A step can have left the files.
     return next ? isJob(next) !== isJobService(service) : selected.has(ownerOf(key));
   };
+}
+
+function checkRemovals({ unpulled }: PreparedImages, checked: CheckedStack, options: UpOptions): void {
+  if (options.renewAnonVolumes) checkUnpulled(unpulled, checked, "-V");
+  if (options.removeOrphans) checkUnpulled(unpulled, checked, "--remove-orphans");
 }
 
 function checkRenewable(volumes: readonly VolumeSummary[], removed: readonly Service[]): void {
@@ -246,6 +262,7 @@ async function resolveProject(
     ...held.record,
     ...options,
     ...known,
+    asks,
   });
   if (asks) await confirmOwnImages(context, held, images, { existing, selected });
   const kept = new Set([...deployed].filter((key) => !options.renewing.has(key)));
