@@ -28,7 +28,8 @@ export async function connect(
   const name = await contextName(flags, cli);
   const context =
     name === "default" ? undefined : await (await import("./context.ts")).readContext(name, cli);
-  const host = context?.host ?? chooseHost(flags.host, cli.env);
+  const host =
+    (isForOneHost ? context?.namedHost : context?.host) ?? chooseHost(flags.host, cli.env);
   const token = cli.env["SKEIN_TOKEN"]?.trim();
   if (token) return (await import("./token-agent.ts")).tokenClient(host, token, cli);
   if (host.startsWith("ssh://")) {
@@ -41,7 +42,7 @@ export async function connect(
       const { readKnownManagers } = await import("./remote/known-managers.ts");
       const file = context.managersPath;
       const known = await readKnownManagers(file, host);
-      const cluster = new ClusterLogin({ name, host, path: file, known, mayPrompt }, cli);
+      const cluster = new ClusterLogin({ ...context, name, path: file, known, mayPrompt }, cli);
       const newAgent = (keepAlive: boolean): Agent => cluster.agent(keepAlive);
       const client = new EngineClient(address, cli.interrupt, undefined, newAgent);
       return Object.assign(client, { cluster });
@@ -63,7 +64,9 @@ export async function followHost(
 ): Promise<void> {
   const name = await contextName(flags, cli);
   if (name === "default") return;
-  const { host, managersPath } = await (await import("./context.ts")).readContext(name, cli);
+  const { namedHost: host, managersPath } = await (
+    await import("./context.ts")
+  ).readContext(name, cli);
   if (managersPath === undefined) return;
   await (await import("./remote/learn-managers.ts")).learnManagers(client, managersPath, host);
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { CliEnvironment } from "../cli-environment.ts";
 import { refuse } from "../command.ts";
 import { configFolder } from "./docker-config.ts";
+import type { ContextFile } from "./remote/context-files.ts";
 import type { TlsFlags } from "./tls.ts";
 
 /** Marks the contexts of `node add`. Any other context stands for its one host. */
@@ -12,16 +13,13 @@ export type ContextEnvironment = Pick<CliEnvironment, "env" | "exists" | "readTe
 
 export interface DockerContext {
   readonly host: string;
+  /** Differs from `host` while `docker` is pointed at another manager. */
+  readonly dockerHost: string;
+  /** The host that the user named. Differs from `host` once it is both lost and no manager. */
+  readonly namedHost: string;
   readonly tls: TlsFlags;
   /** Set for a context of `node add`: the file that lists its managers. */
   readonly managersPath?: string;
-}
-
-interface ContextFile {
-  readonly Metadata?: { readonly Description?: unknown } | null;
-  readonly Endpoints?: {
-    readonly docker?: { readonly Host?: unknown; readonly SkipTLSVerify?: unknown };
-  };
 }
 
 /** Returns the name that `docker context use` has stored. */
@@ -65,11 +63,19 @@ export async function readContext(name: string, cli: ContextEnvironment): Promis
   const pem = (base: string): string => join(tlsFolder, `${base}.pem`);
   const tls = { tlscacert: pem("ca"), tlscert: pem("cert"), tlskey: pem("key") };
   const isCluster = file?.Metadata?.Description === CLUSTER_DESCRIPTION || cli.exists(managers);
+  const namedHost = typeof file?.SkeinHost === "string" ? file.SkeinHost : host;
   return {
-    host,
+    host: namedHost !== host && (await isKnownManager(managers, namedHost)) ? namedHost : host,
+    dockerHost: host,
+    namedHost,
     tls: Object.values(tls).some((each) => cli.exists(each)) ? tls : {},
     ...(isCluster && host.startsWith("ssh://") && { managersPath: managers }),
   };
+}
+
+async function isKnownManager(path: string, host: string): Promise<boolean> {
+  const known = await (await import("./remote/known-managers.ts")).readKnownManagers(path, host);
+  return known?.Managers.some(({ Host }) => Host === host) === true;
 }
 
 /** Returns undefined for a missing or empty file. */

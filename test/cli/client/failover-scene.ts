@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { ExecutionContext } from "ava";
@@ -89,12 +89,26 @@ export class FailoverScene {
     rmSync(join(this.#folder, `h${number}`));
   }
 
-  cli(clock: Clock = PATIENT): InProcessCli {
-    const meta = JSON.stringify({
+  /** Until this call, commands cannot change the context. */
+  storeContext(): void {
+    writeFileSync(this.paths.meta, this.#context());
+  }
+
+  dockerHost(): string | undefined {
+    return /"Host": ?"(.*?)"/.exec(this.#context())?.[1];
+  }
+
+  #context(): string {
+    if (existsSync(this.paths.meta)) return readFileSync(this.paths.meta, "utf8");
+    return JSON.stringify({
       Name: "prod",
       Metadata: { Description: this.description },
       Endpoints: { docker: { Host: "ssh://root@h1" } },
     });
+  }
+
+  cli(clock: Clock = PATIENT): InProcessCli {
+    const meta = this.#context();
     return {
       ...inProcessCli({ env: this.#env, files: { ...this.files, [this.paths.meta]: meta } }),
       clock,

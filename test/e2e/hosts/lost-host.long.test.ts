@@ -47,7 +47,6 @@ rigTest("context: commands continue on another manager when its host loses power
   t.regex(unknown.stderr, /Host key verification failed[^]*skein -H ssh:..root@h[23]/);
   t.is(unknown.stdout, "");
 
-  await scene.sh(/docker context update .*/.exec(top.stderr)![0]);
   t.like(await scene.attempt("skein service ls -q"), { code: 0, stderr: "" });
   t.regex(await scene.sh("docker info -f {{.Name}}"), /^h[23]$/);
 });

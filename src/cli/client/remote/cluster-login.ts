@@ -3,7 +3,9 @@ import { OperationalError } from "../../../base/errors.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
+import { contextPaths } from "../context.ts";
 import { chooseManager } from "./choose-manager.ts";
+import { moveDocker } from "./context-files.ts";
 import {
   hasFailedRecently,
   headStartMs,
@@ -28,6 +30,7 @@ const REFRESH_TIMEOUT_MS = 2_000;
 export interface ClusterContext {
   readonly name: string;
   readonly host: string;
+  readonly dockerHost: string;
   /** The file of `known`. */
   readonly path: string;
   readonly known: KnownManagers | undefined;
@@ -129,7 +132,7 @@ export class ClusterLogin {
       start: (host, onChange) => this.#start(host, onChange),
     });
     const failure = chosen ? "" : this.#failureText();
-    if (chosen) this.#announce(chosen);
+    const announced = chosen && this.#announce(chosen);
     for (const each of this.#attempts) if (each !== chosen) each.close();
     if (!chosen) {
       this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
@@ -139,6 +142,7 @@ export class ClusterLogin {
     this.host = chosen.host;
     this.#scheduleRefresh();
     if (chosen.view) await this.#remember(chosen.host, chosen.view, this.#substitute());
+    await announced;
     return chosen;
   }
 
@@ -203,17 +207,27 @@ export class ClusterLogin {
     await writeKnownManagers(path, known);
   }
 
-  #announce({ host }: ManagerAttempt): void {
-    const { name, host: ownHost, mayPrompt } = this.#context;
-    if (!mayPrompt || host === this.host) return;
+  /** Also points `docker`, which knows only one host, at a manager that answers. */
+  async #announce({ host, view }: ManagerAttempt): Promise<void> {
+    const { name, host: ownHost, dockerHost, mayPrompt } = this.#context;
+    const { stderr } = this.#cli;
+    if (!mayPrompt) return;
     if (this.#lostHost !== undefined) {
-      this.#cli.stderr.write(`Lost ${this.#lostHost}. Continuing with ${host}\n`);
+      if (host !== this.host) stderr.write(`Lost ${this.#lostHost}. Continuing with ${host}\n`);
       return;
     }
+    if (host === dockerHost) return;
     const own = this.#attempts.find((each) => each.host === ownHost);
-    this.#cli.stderr.write(
-      `${own ? problemOf(own) : `${ownHost} is no longer a manager`}\n` +
-        `Using ${host}. To move docker there too: docker context update ${name} --docker host=${host}\n`,
+    if (host !== ownHost)
+      stderr.write(`${own ? problemOf(own) : `${ownHost} is no longer a manager`}\n`);
+    // While the context's host answers, `docker swarm leave` must reach no other.
+    const isSilent = own !== undefined && !own.identity && !own.isRefused;
+    const mayMove =
+      host === ownHost || (view !== undefined && (isSilent || dockerHost !== ownHost));
+    stderr.write(
+      mayMove && (await moveDocker(contextPaths(name, this.#cli).meta, dockerHost, host))
+        ? `Using ${host}${host === ownHost ? " again" : ""}, also for docker\n`
+        : `Using ${host}. To move docker there too: docker context update ${name} --docker host=${host}\n`,
     );
   }
 

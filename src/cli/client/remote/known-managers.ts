@@ -1,9 +1,9 @@
-import { randomUUID } from "node:crypto";
-import { readFile, rename, rm, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { objectIn } from "../../../base/json.ts";
 import { hostOf } from "../../../base/notation/host-port.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { Node } from "../../engine-api/node.ts";
+import { tryReplace } from "./context-files.ts";
 import { parseSshLogin } from "./ssh.ts";
 
 /** Limits the logins of one command. */
@@ -91,13 +91,6 @@ function isSubstitute(value: unknown): value is KnownManagers["Substitute"] {
   return typeof Host === "string" && typeof SinceMs === "number";
 }
 
-/** Atomic, because commands run concurrently. A read-only or deleted context must not fail a command. */
 export async function writeKnownManagers(path: string, known: KnownManagers): Promise<void> {
-  const temporary = `${path}.${randomUUID()}`;
-  try {
-    await writeFile(temporary, JSON.stringify(known, undefined, "\t"), { mode: 0o600 });
-    await rename(temporary, path);
-  } catch {
-    await rm(temporary, { force: true }).catch(() => undefined);
-  }
+  await tryReplace(path, known);
 }
