@@ -1,3 +1,4 @@
+import { rename } from "node:fs/promises";
 import { Side } from "../differential/side.ts";
 import { ProjectFolder } from "./project-folder.ts";
 import { rigTests } from "../rig/guard.ts";
@@ -110,7 +111,7 @@ rigTest("compose pull and build: change no service, and the next up deploys them
   t.is(await after("skein up --no-build"), "17,2");
 });
 
-rigTest("up: keeps the image of build --build-arg until it is told to build", async (t) => {
+rigTest("up: keeps the values of build --build-arg until it is told to build", async (t) => {
   const { folder, image, after } = await project("args", { web: "build: ." });
   await folder.write("Dockerfile", `FROM ${image}\nARG V=dev\nLABEL version=$V`);
   await folder.write(".env", "V=1.4");
@@ -120,7 +121,16 @@ rigTest("up: keeps the image of build --build-arg until it is told to build", as
   t.regex(await folder.run("skein up"), /ready, unchanged/);
   await after("skein down -v");
   t.is(await after("skein up"), "1.4");
+  await folder.replace("Dockerfile", "=$V", "=v$V");
+  await rename(folder.state, `${folder.state}.away`);
+  const elsewhere = await folder.attempt("skein up");
+  await rename(`${folder.state}.away`, folder.state);
+  t.regex(elsewhere.stderr, /as it was built with --build-arg[^]*lacks any edit/);
+  t.is(await after("skein up"), "v1.4");
+  await folder.replace("Dockerfile", "=v$V", "=$V");
+  t.is(await after("skein up"), "1.4");
   t.is(await after("skein up --build"), "dev");
+  t.is(await after("skein up"), "dev");
 
   await after("skein compose build --build-arg V=2");
   await after("skein compose build");

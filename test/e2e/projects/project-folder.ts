@@ -40,6 +40,11 @@ export class ProjectFolder {
     return folder;
   }
 
+  /** Has what `skein` records on the user's machine. */
+  get state(): string {
+    return join(this.#dockerConfig, "state");
+  }
+
   async write(file: string, text: string): Promise<void> {
     await mkdir(dirname(join(this.path, file)), { recursive: true });
     await writeFile(join(this.path, file), text);
@@ -60,6 +65,7 @@ export class ProjectFolder {
     const { host, installation, socket } = this.#daemon;
     const env = {
       DOCKER_CONFIG: join(this.#dockerConfig, program),
+      XDG_STATE_HOME: this.state,
       ...(program === "skein"
         ? { SKEIN_HOST: `unix://${socket}` }
         : { DOCKER_HOST: `unix://${host.socketPath}` }),

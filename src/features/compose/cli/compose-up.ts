@@ -66,7 +66,7 @@ const NEED_ABORT = {
 
 /** Flags of `up` and `run`. */
 export const IMAGE_FLAGS = {
-  build: switchFlag("build", "Also build images that have --build-arg values or a pull_policy"),
+  build: switchFlag("build", "Build without earlier --build-arg values, and despite a pull_policy"),
   noBuild: switchFlag(
     "no-build",
     "Deploy the images that were built last, or else the published ones",
@@ -204,7 +204,11 @@ export const up = defineCommand({
 });
 
 /** `--yes` consents to no change outside the project. */
-function proxyChoice({ enableProxy, yes, plan }: FlagValues<typeof FLAGS>): ProxyChoice | undefined {
+function proxyChoice({
+  enableProxy,
+  yes,
+  plan,
+}: FlagValues<typeof FLAGS>): ProxyChoice | undefined {
   if (enableProxy === true) return "enable";
   return yes === true || plan === true ? undefined : "offer";
 }

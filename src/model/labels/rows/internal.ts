@@ -170,7 +170,7 @@ export const INTERNAL_LABELS = {
   builtWithArgs: internalLabel(
     "app.skein-compose.built-with-args",
     "image",
-    "Tag under which `compose build --build-arg` built it; `skein up` builds that tag again only with `--build`",
+    "Tag under which `compose build --build-arg` built it; `skein up` keeps it if it lacks those arguments",
   ),
   composeOomZero: internalLabel(
     "app.skein-compose.oom-score-zero",

@@ -9,7 +9,6 @@ import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
 import { withProgress, type OutputFlags } from "./output.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { selectServices, withServices } from "../up/up-project.ts";
-import { withBuildArgs } from "../images/build-args.ts";
 import { buildProject, findStored, localImages } from "../images/build-project.ts";
 import { withProject } from "../releases/project-lock.ts";
 import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
@@ -31,7 +30,7 @@ export const build = defineCommand({
   name: "build",
   summary: "Build the project's images into the cluster's store",
   details:
-    "Changes no service. After --build-arg, up deploys these images until the next build or up --build.",
+    "Changes no service. In this folder, up repeats each --build-arg until the next build or up --build.",
   examples: [["skein compose build --pull web", "Build one image on the latest base image"]],
   seeAlso: ["skein compose up --no-build   deploy the images that were built last"],
   flags: {
@@ -60,11 +59,8 @@ export const build = defineCommand({
       ...(flags.pull && { pull: true }),
     };
     const services = new Map(project.model.services);
-    const { images } = planBuild(project);
     for (const [key, { build: old, ...service }] of services) {
-      if (!old) continue;
-      const settings = withBuildArgs({ ...old, ...overrides }, images.get(key) ?? "", args);
-      services.set(key, { ...service, build: settings });
+      if (old) services.set(key, { ...service, build: { ...old, ...overrides } });
     }
     const selected = new Set([...named].filter((key) => services.get(key)?.build));
     if (selected.size === 0) context.stderr.write("No services to build\n");
@@ -77,6 +73,7 @@ export const build = defineCommand({
           selected,
           noBuild: false,
           build: true,
+          args,
         }),
     );
   },

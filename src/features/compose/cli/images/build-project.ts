@@ -9,7 +9,8 @@ import type { Image, PushedImage } from "../../../../model/images/image-types.ts
 import type { Project } from "../files/read-project.ts";
 import { planBuild, type BuildPlan } from "./bake-file.ts";
 import { withBuiltImages } from "./bake.ts";
-import { builtWithArgs } from "./build-args.ts";
+import { builtWithArgs, repeatedArgs, withBuildArgs } from "./build-args.ts";
+import { RecordedArgs, type BuildArgs } from "./recorded-args.ts";
 import { inspectOnBuilder, inspectOnManager } from "../../../images/cli/inspect-image.ts";
 import {
   uploadImage,
@@ -34,8 +35,10 @@ export interface BuildOptions {
   readonly selected: ReadonlySet<string>;
   /** Uses the images that were pushed last. */
   readonly noBuild: boolean;
-  /** Builds also the images of `--build-arg`, and those that `pull_policy` takes from a registry. */
+  /** Drops earlier `--build-arg` values, and builds also the images that `pull_policy` takes from a registry. */
   readonly build?: boolean | undefined;
+  /** The values of `--build-arg`. Needs `build`. */
+  readonly args?: BuildArgs;
   /** Builds, but pushes nothing. */
   readonly plan?: boolean;
 }
@@ -62,8 +65,9 @@ interface LocalImage {
 export async function buildProject(
   context: CommandContext,
   project: Project,
-  { selected, noBuild, build = false, plan: isPlan = false }: BuildOptions,
+  options: BuildOptions,
 ): Promise<BuiltProject> {
+  const { selected, noBuild, plan: isPlan = false } = options;
   const plan = planBuild(project);
   const sources = [...localImages(project, plan)].filter(([key]) => selected.has(key));
   const inspections = new Map<string, ImageInspection | undefined>();
@@ -71,28 +75,37 @@ export async function buildProject(
   const stored = await listImages(context);
   const images = [...new Set(sources.map(([, image]) => image))];
   const buildable = images.filter((image) => !noBuild && plan.targets.has(image));
-  const kept = await builtWithArgs(context, project, plan, build ? [] : buildable);
-  const fresh = buildable.filter((image) => !kept.has(image));
+  const recorded = new RecordedArgs(context, project.folder);
+  const { fresh, args } = await chooseBuilds(
+    context,
+    project,
+    { ...options, plan, images: buildable },
+    async (image) =>
+      recorded.read(findStored(stored, await storeNameOf(context, project.name, image))?.Digest),
+  );
   const foreign = await builtElsewhere(context, stored, fresh);
   const services = new Map(project.model.services);
   const pushed: PushedImage[] = [];
-  const referenceOf = async (local: LocalImage): Promise<string> => {
+  const referenceOf = async (local: LocalImage, used?: BuildArgs): Promise<string> => {
     const { name, isBuilt } = local;
     if (noBuild && isBuilt) return lastPushed(stored, name);
     // An image has no digest before its push, so a changed one appears under its tag.
     if (isPlan)
       return (await isUnchanged(context, stored, local)) ? lastPushed(stored, name) : withTag(name);
     const image = await push(context, local);
-    if (foreign.has(name) && findStored(stored, name)?.Digest !== image.Digest)
+    const former = findStored(stored, name)?.Digest;
+    await recorded.replace(former, image.Digest, used);
+    if (foreign.has(name) && former !== image.Digest)
       context.stderr.write(`${name} ${BUILT_ELSEWHERE}\n`);
     pushed.push(image);
     return image.Reference;
   };
-  await withBuiltImages(context, project, fresh, async (privateTags) => {
+  await withBuiltImages(context, withBuildArgs(project, plan, args), fresh, async (privateTags) => {
     for (const image of images) {
       const source = privateTags.get(image) ?? image;
       const name = await storeNameOf(context, project.name, image);
-      const reference = await referenceOf({ source, name, isBuilt: plan.targets.has(image) });
+      const isBuilt = plan.targets.has(image);
+      const reference = await referenceOf({ source, name, isBuilt }, args.get(image));
       const inspection = await inspectOnBuilder(context, source);
       for (const [key] of sources.filter(([, each]) => each === image)) {
         const service = must(services.get(key), "the project has this service");
@@ -101,13 +114,33 @@ export async function buildProject(
       }
     }
   });
-  await warnOfOtherPlatforms(
-    context,
-    pushed,
-    (platforms) =>
-      `To include them, set build.platforms to [${platforms.join(", ")}]. The engine that builds then needs the containerd image store and QEMU`,
-  );
+  await warnOfOtherPlatforms(context, pushed, platformAdvice);
   return { project: { ...project, model: { ...project.model, services } }, inspections };
+}
+
+function platformAdvice(platforms: readonly string[]): string {
+  return `To include them, set build.platforms to [${platforms.join(", ")}]. The engine that builds then needs the containerd image store and QEMU`;
+}
+
+/** Returns those of `images` to build, and the arguments by image. */
+async function chooseBuilds(
+  context: CommandContext,
+  project: Project,
+  wanted: Pick<BuildOptions, "build" | "args"> & {
+    readonly plan: BuildPlan;
+    readonly images: readonly string[];
+  },
+  read: (image: string) => Promise<BuildArgs | undefined>,
+): Promise<{ fresh: readonly string[]; args: ReadonlyMap<string, BuildArgs> }> {
+  const { plan, images, build, args: given } = wanted;
+  if (build === true) {
+    const all = [...plan.targets.keys()];
+    return { fresh: images, args: new Map(given?.size ? all.map((each) => [each, given]) : []) };
+  }
+  const args = await repeatedArgs(context, project, wanted, read);
+  const unknown = images.filter((image) => !args.has(image));
+  const kept = await builtWithArgs(context, project, plan, unknown);
+  return { fresh: images.filter((image) => !kept.has(image)), args };
 }
 
 function isUploaded(context: CommandContext, { isBuilt }: LocalImage): Promise<boolean> {
