@@ -72,6 +72,7 @@ const environment: CliEnvironment = {
   env: process.env,
   clock: realClock,
   isWindows: process.platform === "win32",
+  isMac: process.platform === "darwin",
   folder: process.cwd(),
   interrupt: interrupt.signal,
   readTextFile: async (path) => decodeText(await readFile(path), path),

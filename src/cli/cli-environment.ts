@@ -32,6 +32,7 @@ export interface CliEnvironment {
   readonly clock: Clock;
   /** False inside WSL. */
   readonly isWindows?: boolean;
+  readonly isMac?: boolean;
   /** Working directory. */
   readonly folder: string;
   /** Aborted when the user interrupts the command. */

@@ -18,7 +18,7 @@ async function project(
 ): Promise<string> {
   const folder = join((await sharedCluster()).rig.host(1).directory, name);
   const deploy = { update_config: { monitor: "100ms" }, ...(app as { deploy?: object }).deploy };
-  const services = { app: { image: IMAGE, init: true, ...app, deploy } };
+  const services = { app: { image: IMAGE, init: true, restart: "on-failure", ...app, deploy } };
   for (const [path, data] of Object.entries({
     ...files,
     "compose.yaml": JSON.stringify({ services }),

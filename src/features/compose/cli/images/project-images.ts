@@ -12,7 +12,13 @@ import type { ProjectImage, ProjectState } from "../../../../model/generated/typ
 import { canonicalImage, hasDigest, pullsAlways, type Pin } from "../../../../model/images/pins.ts";
 import { isStoredImage } from "../../../../model/images/reference.ts";
 import { planBuild } from "./bake-file.ts";
-import { buildProject, findStored, localImages, type BuildOptions } from "./build-project.ts";
+import {
+  buildProject,
+  findStored,
+  localImages,
+  type BuildOptions,
+  type BuiltProject,
+} from "./build-project.ts";
 import { digestWarning } from "../../../images/cli/image-digest.ts";
 import { pullAndInspect } from "../../../images/cli/inspect-image.ts";
 import { storeNameOf } from "../../../images/cli/own-engine.ts";
@@ -33,7 +39,7 @@ export interface ImageOptions extends BuildOptions, LoginOptions {
   readonly trust?: StackTrust | undefined;
 }
 
-export interface PreparedImages {
+export interface PreparedImages extends Pick<BuiltProject, "inspections"> {
   /** With a pin and the image's volumes for each selected service. */
   readonly project: Project;
   readonly pins: ProjectPins;
@@ -83,6 +89,7 @@ export async function prepareImages(
     project: withImageVolumes(read.project, written, inspections, existing),
     pins,
     unpulled,
+    inspections,
     imageVolumes: Object.fromEntries(declared),
   };
 }

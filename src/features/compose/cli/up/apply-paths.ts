@@ -9,6 +9,7 @@ import { convertedNames } from "../../../../model/task/origins.ts";
 import type { ProjectModel } from "../../core/project/project-service.ts";
 import { rootsOf, type Comparisons, type PathDecision } from "../../core/up/decide-paths.ts";
 import { describePath } from "../../core/up/describe-path.ts";
+import type { Owner } from "../../core/up/file-access.ts";
 import { isWritten, localRootOf, locationOf } from "../../core/up/host-path.ts";
 import { fillVolume } from "./fill-volume.ts";
 
@@ -17,6 +18,7 @@ export async function applyPaths(
   decision: PathDecision,
   { volumes }: Comparisons,
   deployed: ProjectModel,
+  owners?: ReadonlyMap<string, Owner>,
 ): Promise<void> {
   const { paths, storage, actions, cluster } = decision;
   for (const path of paths) {
@@ -35,9 +37,10 @@ export async function applyPaths(
   for (const [path, root] of rootsOf(decision)) {
     const { name, nodeId: node } = root;
     const [action, source] = [actions.get(name), localRootOf(path, root)];
-    if (action === "fill") await fillVolume(context, source, name, { node });
+    const owner = owners?.get(name);
+    if (action === "fill") await fillVolume(context, source, name, { node, owner });
     const listed = volumes.get(name)?.listed ?? [];
-    if (action === "update") await fillVolume(context, source, name, { listed });
+    if (action === "update") await fillVolume(context, source, name, { listed, owner });
   }
   for (const [id, labels] of newLabels(decision))
     await updateNode(context.client, id, (node) => withLabels(node, labels));

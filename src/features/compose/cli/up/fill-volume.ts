@@ -9,13 +9,21 @@ import { importVolume } from "../../../volumes/cli/volume-client.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import { TransferBar } from "../../../../cli/progress/transfer-bar.ts";
 import { EMPTY_ARCHIVE, UPDATE_LIST } from "../../../../model/task/sent-files.ts";
+import type { Owner } from "../../core/up/file-access.ts";
+
+interface FillOptions {
+  readonly node?: string | undefined;
+  readonly listed?: readonly string[];
+  /** Replaces the owners of all files. */
+  readonly owner?: Owner | undefined;
+}
 
 /** Creates or updates a volume with the contents of a directory. A failed upload changes nothing. */
 export async function fillVolume(
   context: CommandContext,
   source: string,
   name: string,
-  { node, listed }: { readonly node?: string | undefined; readonly listed?: readonly string[] },
+  { node, listed, owner }: FillOptions,
 ): Promise<void> {
   const bar = new TransferBar(context.stderr, context.clock);
   // A failed upload reaches the caller only as a lost connection.
@@ -23,7 +31,9 @@ export async function fillVolume(
   async function* upload(): AsyncGenerator<Uint8Array> {
     try {
       if (listed) yield await listEntry(listed);
-      yield* bar.follow(holdsSingleFile(name) ? archiveOfFile(source) : archiveOf(context, source));
+      yield* bar.follow(
+        holdsSingleFile(name) ? archiveOfFile(source, owner) : archiveOf(context, source, owner),
+      );
     } catch (error) {
       readError = error;
       throw error;
@@ -47,10 +57,10 @@ async function listEntry(lines: readonly string[]): Promise<Uint8Array> {
   return (await buffer(archive as AsyncIterable<Uint8Array>)).subarray(0, -EMPTY_ARCHIVE.length);
 }
 
-async function* archiveOfFile(source: string): AsyncGenerator<Uint8Array> {
+async function* archiveOfFile(source: string, owner?: Owner): AsyncGenerator<Uint8Array> {
   const archive = (await import("tar-stream")).pack();
   const { size, mode, uid, gid, mtime } = await stat(source);
-  const entry = archive.entry({ name: SINGLE_FILE, size, mode, uid, gid, mtime });
+  const entry = archive.entry({ name: SINGLE_FILE, size, mode, uid, gid, mtime, ...owner });
   pipeline(createReadStream(source), entry).then(
     () => archive.finalize(),
     (cause: unknown) => archive.destroy(new Error(messageOf(cause), { cause })),
@@ -58,17 +68,35 @@ async function* archiveOfFile(source: string): AsyncGenerator<Uint8Array> {
   yield* archive as AsyncIterable<Uint8Array>;
 }
 
+async function emptyDirectory(owner: Owner): Promise<Uint8Array> {
+  const archive = (await import("tar-stream")).pack();
+  archive.entry({ name: "./", type: "directory", mode: 0o755, ...owner });
+  archive.finalize();
+  return buffer(archive as AsyncIterable<Uint8Array>);
+}
+
+async function ownerFlags(
+  context: CommandContext,
+  { uid, gid }: Owner,
+): Promise<readonly string[]> {
+  const isGnu = (await context.runProgram("tar", ["--version"], "")).stdout.startsWith("tar (GNU");
+  return isGnu ? [`--owner=${uid}`, `--group=${gid}`] : [`--uid=${uid}`, `--gid=${gid}`];
+}
+
 export async function* archiveOf(
-  { env, interrupt: signal }: CommandContext,
+  context: CommandContext,
   source: string,
+  owner?: Owner,
 ): AsyncGenerator<Uint8Array> {
+  const { env, interrupt: signal } = context;
   if (!existsSync(source)) {
-    yield EMPTY_ARCHIVE;
+    yield owner ? await emptyDirectory(owner) : EMPTY_ARCHIVE;
     return;
   }
   // Without the variable, the tar of macOS adds a `._` file beside each file.
   const options = { env: { ...env, COPYFILE_DISABLE: "1" }, signal };
-  const tar = startProgram("tar", ["--numeric-owner", "-C", source, "-cf", "-", "."], options);
+  const flags = ["--numeric-owner", ...(owner ? await ownerFlags(context, owner) : [])];
+  const tar = startProgram("tar", [...flags, "-C", source, "-cf", "-", "."], options);
   const problem = Promise.all([tar.ended, text(tar.stderr)]).then(
     ([{ exitCode }, message]) => (exitCode === 0 ? undefined : message.trim()),
     messageOf,

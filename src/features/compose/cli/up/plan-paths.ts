@@ -18,6 +18,7 @@ import {
   pendingRecords,
   rootsOf,
   type Comparisons,
+  type PathDecision,
   type PathLayout,
 } from "../../core/up/decide-paths.ts";
 import {
@@ -27,7 +28,7 @@ import {
   type PathCluster,
 } from "../../core/up/host-path.ts";
 import type { FolderState, VolumeState } from "../../core/up/path-changes.ts";
-import { rewritePaths, type Copy } from "../../core/up/rewrite-paths.ts";
+import { rewritePaths, withCopiesOf, type Copy } from "../../core/up/rewrite-paths.ts";
 import { withSharedData } from "../../core/up/shared-data.ts";
 import type { Project } from "../files/read-project.ts";
 import { throwErrors } from "../stack/check-stack.ts";
@@ -37,6 +38,8 @@ import { historyOf, writersOf, type Traces } from "../../core/up/path-history.ts
 import { pathsNeedingHost } from "../../core/up/substitutes.ts";
 import { hostPathsOf } from "./host-paths.ts";
 import { readPathCluster, readTraces } from "./path-cluster.ts";
+import type { UserOf } from "../images/service-users.ts";
+import { chooseOwners, type PathOwners } from "./path-owners.ts";
 import { readCopy } from "./read-copy.ts";
 import { confirmPaths } from "./confirm-paths.ts";
 import { requireOwnHost } from "./own-host.ts";
@@ -50,6 +53,8 @@ export interface PathPlan {
   readonly filled?: ReadonlySet<string>;
   /** Returns this machine's counterpart of a directory. */
   readonly localPathOf?: (name: string) => string | undefined;
+  /** Chooses the owners of the files, also for `apply`, once the images are known. */
+  readonly withOwners?: (project: Project, userOf: UserOf) => Promise<Project>;
   /** Labels the services that share data, once the project has all its services. */
   readonly withSharing: (project: Project) => Project;
   /** Asks before a path starts without data that may exist. */
@@ -133,11 +138,30 @@ async function planBindMounts(
       const root = rootsOf(decision).find(([, each]) => each.name === key);
       return root && localRootOf(...root);
     },
-    apply: (deployed = project) =>
-      applyPaths(context, decision, compared, deployed.model).then(() =>
-        formatRecords(decision.records),
-      ),
+    ...sendingSteps(context, project, decision, compared),
     nodeChanges: (deployed = project) => labelledNodes(context, decision, deployed.model),
+  };
+}
+
+function sendingSteps(
+  context: CommandContext,
+  project: Project,
+  decision: PathDecision,
+  compared: Comparisons,
+): Pick<PathPlan, "withOwners" | "apply"> {
+  let owners: PathOwners | undefined;
+  return {
+    withOwners: async (whole, userOf) => {
+      owners = await chooseOwners(context, decision, userOf);
+      const { copies } = owners;
+      if ([...copies].every(([path, copy]) => copy === decision.copies.get(path))) return whole;
+      const rewritten = rewritePaths(project.model, { ...decision, copies });
+      return { ...whole, model: withCopiesOf(whole.model, rewritten) };
+    },
+    apply: async (deployed = project) => {
+      await applyPaths(context, decision, compared, deployed.model, owners?.volumes);
+      return formatRecords(decision.records);
+    },
   };
 }
 

@@ -4,6 +4,7 @@ import { gzipSync } from "node:zlib";
 import { errnoOf } from "../../../../base/errors.ts";
 import { err, ok, type Result } from "../../../../base/result.ts";
 import { ARCHIVE_LIMITS, type ArchiveEntry } from "../../../../model/task/task-file.ts";
+import { hasAccess, type Owner } from "../../core/up/file-access.ts";
 import type { HostPath } from "../../core/up/host-path.ts";
 import type { Copy } from "../../core/up/rewrite-paths.ts";
 import { formatBytes } from "../../../../cli/format/quantity.ts";
@@ -17,7 +18,7 @@ const PRIVATE_NAME = /\.(?:env|key|pem|p12|pfx|jks)$|^\.env|^id_|secret|passw|cr
 const GZIP_SYSTEM_OFFSET = 9;
 
 /** The engine creates a missing source like this. */
-const EMPTY_DIRECTORY: ArchiveEntry = {
+export const EMPTY_DIRECTORY: ArchiveEntry = {
   path: "",
   type: "directory",
   mode: 0o755,
@@ -27,17 +28,18 @@ const EMPTY_DIRECTORY: ArchiveEntry = {
 };
 
 /** Reads a file or a directory. The error completes a sentence about why it cannot travel. */
-export function readCopy({ source, kind }: HostPath): Result<Copy, string> {
+export function readCopy({ source, kind }: HostPath, owner?: Owner): Result<Copy, string> {
   const tree = kind === "missing" ? ok([EMPTY_DIRECTORY]) : readTree(source);
   if (!tree.ok) return tree;
-  const entries = tree.value;
+  const entries = tree.value.map((entry) => ({ ...entry, ...owner }));
+  const restricted = entries.filter((entry) => !hasAccess(entry, "read"));
   // The API returns the data of a config, but never that of a secret.
   const objects = entries.some((entry) => isPrivate(entry, source)) ? "secrets" : "configs";
   const [root] = entries;
   const data = Buffer.from(root?.content ?? "", "base64");
   // Every node can mount a plain secret or config, but it cannot be empty.
   if (data.length > 0 && data.length <= CHUNK_BYTES) {
-    return ok({ kind: objects, chunks: [data], file: root });
+    return ok({ kind: objects, chunks: [data], file: root, restricted });
   }
   const archive = gzipSync(JSON.stringify(entries));
   archive[GZIP_SYSTEM_OFFSET] = 0xff;
@@ -47,7 +49,7 @@ export function readCopy({ source, kind }: HostPath): Result<Copy, string> {
   const chunks = Array.from({ length: Math.ceil(archive.length / CHUNK_BYTES) }, (_, index) =>
     archive.subarray(index * CHUNK_BYTES, (index + 1) * CHUNK_BYTES),
   );
-  return ok({ kind: objects, chunks, file: undefined });
+  return ok({ kind: objects, chunks, file: undefined, restricted });
 }
 
 /**

@@ -1,6 +1,11 @@
 import { nearest } from "../../../../base/notation/nearest.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
-import { PROXY_ON, PROXY_TIMEOUT_NS, changeLabels, untilRunning } from "../../../proxy/cli/proxy-switch.ts";
+import {
+  PROXY_ON,
+  PROXY_TIMEOUT_NS,
+  changeLabels,
+  untilRunning,
+} from "../../../proxy/cli/proxy-switch.ts";
 import { withoutCover } from "../../core/cover/settings.ts";
 import { isJob, withLifecycles } from "../../core/up/lifecycle.ts";
 import { withDependencies, type Services } from "../../core/up/order.ts";
@@ -9,12 +14,18 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
 import { offerDataMoves } from "../cover/offer-data-moves.ts";
 import { planCover, type CoverPlan } from "../cover/plan-cover.ts";
-import { checkStack, readInputs, type CheckedStack, type StackInputs } from "../stack/check-stack.ts";
+import {
+  checkStack,
+  readInputs,
+  type CheckedStack,
+  type StackInputs,
+} from "../stack/check-stack.ts";
 import { confirmStackWriters } from "../stack/confirm-writers.ts";
 import { reviewFiles } from "../stack/review-stack.ts";
 import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
 import { prepareImages, type PreparedImages } from "../images/project-images.ts";
 import { nameCluster } from "./name-cluster.ts";
+import { serviceUsers } from "../images/service-users.ts";
 import { planPaths, type PathPlan } from "./plan-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
@@ -95,15 +106,20 @@ export async function upProject(
   let endMs: number | undefined;
   const onPools = (): void =>
     void (endMs = context.clock.monotonicMs() + ((options.timeout ?? 0) || Infinity) / 1e6);
-  const awaitsProxy = await withProject(context, written.name, { ...options, command: "up" }, async (held, locked) => {
-    if (!options.runInstead) await nameCluster(context, written.name, options.plan === true);
-    if (!held.record) context.stderr.write(NO_RECORD);
-    const opened = await openCopy(locked, held, written, options);
-    const services = withSteps(opened.project, selectServices(opened.project, options));
-    const enablesProxy = await mustEnableProxy(locked, services, options.proxy);
-    await deployProject(locked, held, opened, { ...options, onPools, enablesProxy });
-    return options.plan !== true && (enablesProxy || options.proxy === "enable");
-  }).catch(async (error: unknown) => {
+  const awaitsProxy = await withProject(
+    context,
+    written.name,
+    { ...options, command: "up" },
+    async (held, locked) => {
+      if (!options.runInstead) await nameCluster(context, written.name, options.plan === true);
+      if (!held.record) context.stderr.write(NO_RECORD);
+      const opened = await openCopy(locked, held, written, options);
+      const services = withSteps(opened.project, selectServices(opened.project, options));
+      const enablesProxy = await mustEnableProxy(locked, services, options.proxy);
+      await deployProject(locked, held, opened, { ...options, onPools, enablesProxy });
+      return options.plan !== true && (enablesProxy || options.proxy === "enable");
+    },
+  ).catch(async (error: unknown) => {
     throw options.withRegistryAuth ? error : await withLoginHint(context, written, error);
   });
   if (awaitsProxy) {
@@ -195,7 +211,11 @@ function replacementRule(
   };
 }
 
-function checkRemovals({ unpulled }: PreparedImages, checked: CheckedStack, options: UpOptions): void {
+function checkRemovals(
+  { unpulled }: PreparedImages,
+  checked: CheckedStack,
+  options: UpOptions,
+): void {
   if (options.renewAnonVolumes) checkUnpulled(unpulled, checked, "-V");
   if (options.removeOrphans) checkUnpulled(unpulled, checked, "--remove-orphans");
 }
@@ -268,8 +288,12 @@ async function resolveProject(
   const kept = new Set([...deployed].filter((key) => !options.renewing.has(key)));
   const next = withServices(images.project, withSteps(images.project, kept));
   await confirmNewMounts(context, next, existing, asks);
-  const completed = await completeServices(context, images.project, { paths, existing, trust });
-  return { ...completed, paths, images, existing, inputs };
+  const owned =
+    (await paths.withOwners?.(images.project, serviceUsers(context, images))) ?? images.project;
+  const completed = await completeServices(context, owned, { paths, existing, trust });
+  // Copies with other owners have other data.
+  const read = owned === images.project ? inputs : undefined;
+  return { ...completed, paths, images, existing, inputs: read };
 }
 
 /** Adds the steps, and the settings that depend on other services. */

@@ -14,6 +14,7 @@ import {
   type PathCluster,
   type Storage,
 } from "./host-path.ts";
+import type { OwnedFile } from "./file-access.ts";
 import { isGlobal, runsAnywhere, withServiceLabels } from "./service-labels.ts";
 import { withConstraint } from "./volume-groups.ts";
 
@@ -24,6 +25,8 @@ export interface Copy {
   readonly chunks: readonly Uint8Array[];
   /** Owner and mode of a plain file. Undefined if the chunks form an archive. */
   readonly file: { readonly uid: number; readonly gid: number; readonly mode: number } | undefined;
+  /** The entries that some users cannot read. */
+  readonly restricted: readonly OwnedFile[];
 }
 
 export interface PathChoices {
@@ -60,6 +63,19 @@ export function rewritePaths(model: ProjectModel, choices: PathChoices): Project
     return [name, paths.length === 0 ? service : rewriteService(service, paths, choices)] as const;
   });
   return { ...model, ...stored, volumes, services: new Map(services) };
+}
+
+/** Returns `model` with the secrets and configs of another result of `rewritePaths`. */
+export function withCopiesOf(model: ProjectModel, rewritten: ProjectModel): ProjectModel {
+  const services = [...model.services].map(([name, service]) => {
+    const { secrets, configs } = rewritten.services.get(name) ?? {};
+    return [
+      name,
+      { ...service, ...(secrets && { secrets }), ...(configs && { configs }) },
+    ] as const;
+  });
+  const { secrets, configs } = rewritten;
+  return { ...model, secrets, configs, services: new Map(services) };
 }
 
 function chunkName({ kind, ancestry: [{ name }] }: HostPath, index: number): string {
