@@ -4,10 +4,13 @@
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { Command, Option } from "commander";
+import { reservePort } from "../test/support/addresses.ts";
+import { killProcessesIn } from "../test/support/leftovers.ts";
+import { MEMORY_ROOT } from "../test/support/platform.ts";
 import { leaderOf, countRunning, tryScale, until } from "./quickstart/cluster.ts";
-import { killMarked, startDaemon, stopDaemon, type Daemon } from "./quickstart/daemons.ts";
+import { startDaemon, stopDaemon, type Daemon } from "./quickstart/daemons.ts";
 import { chooseEngine, type ChosenEngine } from "./quickstart/engine.ts";
 import { skeinOutput, report, print, skein } from "./quickstart/show.ts";
 
@@ -28,7 +31,7 @@ const options = new Command("quickstart")
 
 const home = mkdtempSync(join(tmpdir(), "skein-quickstart-"));
 const mark = home.slice(home.lastIndexOf("-") + 1);
-const environmentMark = `SKEIN_QUICKSTART=${mark}`;
+const memory = join(MEMORY_ROOT, `${basename(home)}.memory`);
 const daemons: Daemon[] = [];
 let engine: ChosenEngine | undefined;
 for (const signal of ["SIGINT", "SIGTERM"] as const) {
@@ -59,11 +62,13 @@ function daemon(name: string): Daemon {
 async function formCluster({ options: engineOptions }: ChosenEngine): Promise<void> {
   const from = performance.now();
   const names = ["manager1", "manager2", "manager3", "worker1", "worker2"];
-  daemons.push(
-    ...(await Promise.all(
-      names.map((name, index) => startDaemon(home, name, `127.77.0.${index + 1}`, engineOptions)),
-    )),
+  const flags = [...engineOptions, "--memory-dir", memory];
+  const starts = await Promise.allSettled(
+    // macOS has no other loopback address.
+    names.map(async (name) => startDaemon(home, name, `127.0.0.1:${await reservePort()}`, flags)),
   );
+  daemons.push(...starts.flatMap((each) => (each.status === "fulfilled" ? each.value : [])));
+  for (const each of starts) if (each.status === "rejected") throw each.reason;
   report("five daemons started", performance.now() - from);
 
   const first = daemon("manager1");
@@ -73,13 +78,13 @@ async function formCluster({ options: engineOptions }: ChosenEngine): Promise<vo
     "--advertise-addr",
     first.address,
     "--listen-addr",
-    `${first.address}:2377`,
+    first.address,
   ]);
   for (const one of daemons.slice(1)) {
     const role = one.name.startsWith("manager") ? "manager" : "worker";
     const token = (await skeinOutput(first.socket, ["join-token", "-q", role]))?.trim() ?? "";
-    const addresses = ["--advertise-addr", one.address, "--listen-addr", `${one.address}:2377`];
-    await skein(one.socket, ["join", ...addresses, "--token", token, `${first.address}:2377`]);
+    const addresses = ["--advertise-addr", one.address, "--listen-addr", one.address];
+    await skein(one.socket, ["join", ...addresses, "--token", token, first.address]);
   }
   await until("every node is ready", async () => {
     const table = await skeinOutput(first.socket, ["node", "ls", "--format", "{{.Status}}"]);
@@ -96,7 +101,7 @@ async function formCluster({ options: engineOptions }: ChosenEngine): Promise<vo
 
 async function deploy({ image }: ChosenEngine): Promise<void> {
   const { socket } = daemon("manager1");
-  const marks = ["--env", environmentMark, "--container-label", `io.skein.quickstart=${mark}`];
+  const marks = ["--container-label", `io.skein.quickstart=${mark}`];
   const create = performance.now();
   await skein(socket, [
     ...[
@@ -181,7 +186,7 @@ function printUsage({ keep }: ChosenEngine): void {
     skein service scale ${SERVICE}=3
 
   Logs: ${home}/*/skeind.log
-  To stop it: skein service rm ${SERVICE}; sleep 3; kill ${pids.join(" ")}; sleep 2; rm -r ${home}
+  To stop it: skein service rm ${SERVICE}; sleep 3; kill ${pids.join(" ")}; sleep 2; rm -rf ${home} ${memory}
 `);
   for (const one of daemons) one.process.unref();
 }
@@ -196,7 +201,8 @@ async function cleanUp({ keepLogs = false } = {}): Promise<void> {
   );
   if (alive) await skeinOutput(alive.socket, ["service", "rm", SERVICE]);
   await Promise.all(daemons.map(stopDaemon));
-  killMarked(environmentMark);
+  for (const { directory } of daemons) killProcessesIn(join(directory, "state"));
   await engine?.release(mark);
+  rmSync(memory, { recursive: true, force: true });
   if (!keepLogs) rmSync(home, { recursive: true, force: true });
 }

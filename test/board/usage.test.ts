@@ -7,6 +7,7 @@ import { UsageService } from "../../src/wire/generated/services.ts";
 import { processCounters } from "../../src/worker/usage/counters.ts";
 import { FROZEN_CLOCK, testStore } from "../manager/support/test-store.ts";
 import { node, task } from "../support/build.ts";
+import { testNeeding } from "../support/requirements.ts";
 import { never } from "./scene.ts";
 
 test("usage: sums by service, and ignores foreign, repeated, invalid and old figures", async (t) => {
@@ -48,7 +49,7 @@ test("UsageHistory: keeps two hours while services come and go", (t) => {
   );
 });
 
-test("processCounters: reads the memory and CPU time of a process", async (t) => {
+testNeeding("Linux")("processCounters: reads the memory and CPU time of a process", async (t) => {
   const { user } = process.cpuUsage();
   const counters = await processCounters(process.pid);
 

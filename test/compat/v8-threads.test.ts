@@ -2,8 +2,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { getPriority } from "node:os";
-import test, { type ExecutionContext } from "ava";
+import type { ExecutionContext } from "ava";
 import { testNeeding } from "../support/requirements.ts";
+
+const test = testNeeding("Linux");
 
 const TUNING = new URL("../../compat/system/v8-tuning.js", import.meta.url).href;
 
@@ -38,7 +40,7 @@ async function startManager(t: ExecutionContext, ...options: string[]) {
 }
 
 /** No thread can get a lower priority than 19. */
-const withHeadroom = testNeeding("a nice value below 19");
+const withHeadroom = testNeeding("Linux", "a nice value below 19");
 
 withHeadroom(
   "compat: tuneV8: a manager lowers the priority of four threads once its heap is large",

@@ -24,14 +24,13 @@ import { realClock } from "../../src/system/real/clock.ts";
 import { realEntropy } from "../../src/system/real/entropy.ts";
 import { realLog } from "../../src/system/real/log.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
-import { reserveLoopbackNetwork } from "../support/addresses.ts";
+import { reserveHosts } from "../support/addresses.ts";
 import { removeWithProcesses } from "../support/leftovers.ts";
 
 // Runs in-process daemons with real disks, TLS and task processes, on loopback addresses unique to
 // this test run.
 const never = new AbortController().signal;
-const network = await reserveLoopbackNetwork();
-const addressOf = (number: number): string => `${network}.${number}:4377`;
+const addressOf = await reserveHosts([1, 2, 3, 4, 5], 4377);
 
 interface Machine {
   readonly daemon: Daemon;

@@ -32,8 +32,9 @@ import { realEntropy } from "../../src/system/real/entropy.ts";
 import { realLog } from "../../src/system/real/log.ts";
 import type { UnaryMethod } from "../../src/system/rpc.ts";
 import { ControlService } from "../../src/wire/generated/services.ts";
-import { reserveLoopbackNetwork } from "../support/addresses.ts";
+import { reserveHosts } from "../support/addresses.ts";
 import { removeWithProcesses } from "../support/leftovers.ts";
+import { MEMORY_ROOT } from "../support/platform.ts";
 
 // As in skeind: many loops share one abort signal.
 setMaxListeners(0);
@@ -43,7 +44,7 @@ export const never = new AbortController().signal;
 /** Set TEST_LOG=info to see the daemons' logs. */
 const LOG_LEVEL = process.env["TEST_LOG"] ?? "silent";
 
-const network = await reserveLoopbackNetwork();
+const addressOf = await reserveHosts([1, 2, 3, 4, 5], 4378);
 
 /** Polls until `done` returns true. The 60 s timeout allows for a busy machine. */
 export async function until(what: string, done: () => Promise<boolean> | boolean): Promise<void> {
@@ -77,7 +78,7 @@ export class Machine {
   private constructor(number: number, path: string, clock: Clock) {
     this.#clock = clock;
     this.name = `m${number}`;
-    this.address = `${network}.${number}:4378`;
+    this.address = addressOf(number);
     this.path = path;
   }
 
@@ -102,7 +103,7 @@ export class Machine {
 
   /** Secrets and configs need a tmpfs. */
   get #memoryPath(): string {
-    return join("/dev/shm", basename(this.path));
+    return join(MEMORY_ROOT, `${basename(this.path)}.memory`);
   }
 
   get daemon(): Daemon {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { makeDirectories } from "../../src/system/real/files.ts";
+import { testNeeding } from "../support/requirements.ts";
 import { until } from "./machines.ts";
 import { start } from "./skeind.ts";
 
@@ -34,7 +35,7 @@ test("service: invalid options exit with status 64", async (t) => {
   t.is(await exitCode, 64);
 });
 
-test("service: fails immediately if a directory cannot be created", async (t) => {
+testNeeding("Linux")("service: fails immediately if a directory cannot be created", async (t) => {
   await t.throwsAsync(makeDirectories("/proc/skein/state", 0o700), { message: /ENOENT/ });
 });
 

@@ -4,9 +4,11 @@ import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { ExecutionContext } from "ava";
-import { reserveLoopbackNetwork } from "../support/addresses.ts";
+import { reserveHosts } from "../support/addresses.ts";
+import { MEMORY_ROOT } from "../support/platform.ts";
+import { isRoot } from "../support/requirements.ts";
 
-export const address = `${await reserveLoopbackNetwork()}.99:4377`;
+export const address = (await reserveHosts([99], 4377))(99);
 
 /** A daemon running as a child process. */
 export interface Skeind {
@@ -26,6 +28,8 @@ export function start(
 ): Skeind {
   const sockets = mkdtempSync(join(tmpdir(), "skein-socket-"));
   const socket = join(sockets, "api.sock");
+  // The default directory would stay, and exists only on Linux.
+  const memory = join(MEMORY_ROOT, `skein-test-${address}`);
   const child = spawn(
     "sh",
     [
@@ -33,7 +37,14 @@ export function start(
       `${shellPrefix}exec "$@"`,
       "sh",
       ...[process.execPath, daemon, "--state-dir", state, "--host", `unix://${socket}`],
-      ...["--engine", "process", "--hostname", "small", ...flags],
+      ...[
+        "--engine",
+        "process",
+        "--hostname",
+        "small",
+        ...(isRoot ? [] : ["--memory-dir", memory]),
+        ...flags,
+      ],
     ],
     { stdio: ["ignore", "ignore", "pipe"] },
   );
@@ -42,7 +53,7 @@ export function start(
   child.stderr.on("data", (text: Buffer) => (skeind.stderr += text.toString()));
   t.teardown(() => {
     child.kill("SIGKILL");
-    rmSync(sockets, { recursive: true, force: true });
+    for (const path of [sockets, memory]) rmSync(path, { recursive: true, force: true });
   });
   return skeind;
 }

@@ -4,14 +4,14 @@ import { createServer } from "node:net";
 import { promisify } from "node:util";
 import { threadId } from "node:worker_threads";
 import test from "ava";
-import { reserveLoopbackNetwork, reservePort } from "./addresses.ts";
+import { reserveHosts, reservePort } from "./addresses.ts";
 
 test("test addresses: concurrent reservations differ, and a server can listen on them", async (t) => {
   const ports = await Promise.all(Array.from({ length: 5 }, reservePort));
-  const networks = await Promise.all(Array.from({ length: 5 }, reserveLoopbackNetwork));
+  const hosts = await Promise.all(ports.map(async () => (await reserveHosts([1], 4377))(1)));
 
-  t.is(new Set([...ports, ...networks]).size, 10);
-  const server = createServer().listen(ports[0], `${networks[0]}.1`);
+  t.is(new Set([...ports, ...hosts]).size, 10);
+  const server = createServer().listen(ports[0], hosts[0]!.split(":")[0]);
   await once(server, "listening");
   server.close();
 });

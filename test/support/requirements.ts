@@ -1,8 +1,9 @@
-import { accessSync, constants, readFileSync } from "node:fs";
+import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { getPriority, networkInterfaces } from "node:os";
 import { delimiter, join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { MIN_DOCKER_CLI, hasRecentDocker } from "./docker-version.ts";
+import { HAS_LOOPBACK_NETWORK } from "./platform.ts";
 
 type Program =
   | "bash"
@@ -14,11 +15,17 @@ type Program =
   | "openssl"
   | "prlimit"
   | "python3";
-export type Requirement = "root" | "CAP_SYS_ADMIN" | "IPv6" | "a nice value below 19" | Program;
+export type Requirement =
+  "root" | "Linux" | "127.0.0.2" | "CAP_SYS_ADMIN" | "IPv6" | "a nice value below 19" | Program;
 
 type Register = (title: string, body: (t: ExecutionContext) => void | Promise<void>) => void;
 
 const CAP_SYS_ADMIN = 1n << 21n;
+const DESCRIPTIONS: Partial<Record<Requirement, string>> = {
+  docker: `docker ${MIN_DOCKER_CLI} or newer`,
+  Linux: "Linux with /proc and /dev/shm",
+  "127.0.0.2": "loopback addresses besides 127.0.0.1",
+};
 
 export const isRoot = process.getuid?.() === 0;
 
@@ -31,14 +38,16 @@ export function testNeeding(
 ): Register & { readonly serial: Register } {
   const missing = requirements.find((each) => !isMet(each));
   if (missing === undefined) return test;
-  const what = missing === "docker" ? `docker ${MIN_DOCKER_CLI} or newer` : missing;
+  const what = DESCRIPTIONS[missing] ?? missing;
   const skip: Register = (title, body) => test.skip(`${title} (skipped: needs ${what})`, body);
   return Object.assign(skip, { serial: skip });
 }
 
 function isMet(requirement: Requirement): boolean {
   if (requirement === "root") return isRoot;
-  if (requirement === "CAP_SYS_ADMIN") return mayMount();
+  if (requirement === "CAP_SYS_ADMIN") return isMet("Linux") && mayMount();
+  if (requirement === "Linux") return ["/proc/self/stat", "/dev/shm"].every(existsSync);
+  if (requirement === "127.0.0.2") return HAS_LOOPBACK_NETWORK;
   if (requirement === "IPv6") return hasIpv6Loopback();
   if (requirement === "docker") return hasRecentDocker();
   if (requirement === "a nice value below 19") return getPriority() < 19;

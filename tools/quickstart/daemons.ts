@@ -6,7 +6,7 @@ import { get } from "./api.ts";
 /** One skeind of the quickstart's cluster. */
 export interface Daemon {
   readonly name: string;
-  /** Each daemon has its own loopback address, so that all can use port 2377. */
+  /** For `--listen-addr`: a loopback address, with or without a port. */
   readonly address: string;
   readonly directory: string;
   readonly socket: string;

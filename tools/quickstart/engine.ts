@@ -1,4 +1,4 @@
-import { execFileSync, spawn, type ChildProcess } from "node:child_process";
+import { execFileSync, spawn, spawnSync, type ChildProcess } from "node:child_process";
 import {
   copyFileSync,
   existsSync,
@@ -11,6 +11,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { HAS_PROC } from "../../src/worker/engine/processes/process-pipes.ts";
+import { onPath, staticBusybox } from "../../test/e2e/rig/prerequisites.ts";
 import { get } from "./api.ts";
 import { print } from "./show.ts";
 
@@ -30,21 +32,18 @@ const SOCKET = "/var/run/docker.sock";
 const PACKAGES = ["docker.io", "iptables", "busybox-static"];
 const IMAGE = "skein/quickstart:1";
 
-/**
- * Uses the requested engine. The default is Docker if its socket responds, else plain processes.
- */
+/** Uses the requested engine. The default is Docker if that needs no download, else plain processes. */
 export async function chooseEngine(
   requestedKind: string | undefined,
   home: string,
 ): Promise<ChosenEngine> {
   const hasDocker = (await get(SOCKET, "/_ping")) !== undefined;
-  if (requestedKind === "process" || (requestedKind === undefined && !hasDocker)) {
-    if (!hasDocker) {
-      print("No Docker Engine is running, so tasks run as plain local processes: no image, no");
-      print(
-        "isolation. For real containers: npm run quickstart -- --engine docker (as root, on Debian)",
-      );
-    }
+  const obstacle = requestedKind === undefined ? await dockerObstacle(hasDocker) : undefined;
+  if (obstacle !== undefined) {
+    print("Tasks run as plain local processes, without an image or isolation.");
+    print(obstacle);
+  }
+  if (requestedKind === "process" || obstacle !== undefined) {
     return {
       kind: "process",
       options: ["--engine", "process"],
@@ -56,7 +55,7 @@ export async function chooseEngine(
   const privateEngine = hasDocker ? undefined : await startPrivateEngine(home);
   const socket = privateEngine?.socket ?? SOCKET;
   try {
-    importImage(socket);
+    importImage(socket, await staticBusybox());
   } catch (error) {
     // The caller cannot stop the engine yet, and it would keep this process from exiting.
     await privateEngine?.stop();
@@ -68,10 +67,21 @@ export async function chooseEngine(
     image: IMAGE,
     release: async (mark) => {
       removeContainers(socket, mark);
+      // Fails while the cluster of an earlier --keep uses it.
+      spawnSync("docker", ["-H", `unix://${socket}`, "rmi", IMAGE]);
       await privateEngine?.stop();
     },
     keep: () => (privateEngine ? privateEngine.keep() : []),
   };
+}
+
+async function dockerObstacle(hasDocker: boolean): Promise<string | undefined> {
+  const command = "For real containers: npm run quickstart -- --engine docker";
+  if (!HAS_PROC) return "Real containers need the daemons on Linux, beside their Docker Engine";
+  if (!hasDocker) return `No Docker Engine answers. ${command} (as root, on Debian)`;
+  if (!(await onPath("docker"))) return "Real containers need Docker's CLI";
+  if ((await staticBusybox()) !== undefined) return undefined;
+  return `There is no static busybox to make an image of. ${command} (pulls one)`;
 }
 
 interface PrivateEngine {
@@ -82,9 +92,9 @@ interface PrivateEngine {
 
 /** Starts a dedicated Docker Engine, first installing Debian's packages if necessary. */
 async function startPrivateEngine(home: string): Promise<PrivateEngine> {
-  const missing = ["/usr/sbin/dockerd", "/usr/sbin/iptables", "/bin/busybox"].some(
-    (path) => !existsSync(path),
-  );
+  const missing =
+    !["/usr/sbin/dockerd", "/usr/sbin/iptables"].every(existsSync) ||
+    (await staticBusybox()) === undefined;
   if (missing) {
     if (process.getuid?.() !== 0 || !existsSync("/usr/bin/apt-get")) {
       throw new Error(
@@ -142,11 +152,10 @@ const docker = (socket: string, args: readonly string[]): string =>
     stdio: ["ignore", "pipe", "pipe"],
   });
 
-/** Builds a tiny image from the local busybox, or pulls one if busybox is not installed. */
-function importImage(socket: string): void {
-  const busybox = ["/bin/busybox", "/usr/bin/busybox"].find((path) => existsSync(path));
+/** Builds a tiny image from a static busybox, or pulls one. */
+function importImage(socket: string, busybox: string | undefined): void {
   if (busybox === undefined) {
-    print("busybox is not installed; pulling its image");
+    print("Pulling the image busybox");
     docker(socket, ["pull", "-q", "busybox:latest"]);
     docker(socket, ["tag", "busybox:latest", IMAGE]);
     return;

@@ -22,6 +22,8 @@ export class Report {
   readonly #startMs = performance.now();
   readonly #files: FileResult[] = [];
   readonly #failures = new Failures();
+  /** Those that failed outside their tests. */
+  readonly #failedSteps: string[] = [];
   #counts = NONE;
 
   constructor(print: (line: string) => void) {
@@ -44,6 +46,7 @@ export class Report {
     const lines = output.filter((line) => !AVA_NOISE.test(line));
     if (!passed) {
       if (!hasFailedTests) this.#counts = add(this.#counts, { ...NONE, failed: 1 });
+      if (!hasFailedTests) this.#failedSteps.push(name);
       const details = lines.filter((line) => !PASSED_TEST.test(line));
       this.#fail(name, details);
     } else if (kind === "static") {
@@ -62,6 +65,8 @@ export class Report {
     for (const line of this.#failures.summary()) this.#print(line);
     this.#print("");
     const { failed, skipped } = this.#counts;
+    const files = this.#files.flatMap(({ file, counts }) => (counts.failed > 0 ? file : []));
+    if (failed > 0) this.#print(`Failed: ${[...files, ...this.#failedSteps].join(", ")}`);
     if (skipped > 0) this.#print(`${allowSkips ? "" : "✘ --no-skips: "}${this.#skipLine()}`);
     this.#print(closingLine(this.#counts));
     return failed === 0 && (allowSkips || skipped === 0);

@@ -1,11 +1,14 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { canShareWorker, writeGroups } from "./groups.ts";
 import type { Step } from "./step.ts";
 import { isEndToEnd, selectFiles, testFiles } from "./tiers.ts";
 
 /** Several times as fast as the package `typescript`, which the checks that parse source need. Both provide `tsc`. */
-const TSC = "../typescript-native/bin/tsc";
+const NATIVE_TSC = "../typescript-native/bin/tsc";
+/** On Linux, the native program does not start without /proc. */
+const TSC =
+  process.platform === "linux" && !existsSync("/proc/self") ? "../typescript/bin/tsc" : NATIVE_TSC;
 const STATIC = [
   check("types", `${TSC} -p tsconfig.json --noEmit`),
   check("layers", "depcruise --config .dependency-cruiser.mjs src bin"),

@@ -21,7 +21,9 @@ export interface CachedScript {
 export function loadScript(path: string): CachedScript {
   const source = readFileSync(path, "utf8");
   // V8 compares only the source's length, and does not tell two builds of one version apart.
-  const key = [source.slice(-HASH_LENGTH), process.version, statSync(process.execPath).size];
+  // On Linux without /proc, the path is only the command's name.
+  const program = statSync(process.execPath, { throwIfNoEntry: false });
+  const key = [source.slice(-HASH_LENGTH), process.version, program?.size];
   const cachePath = `${path}.${key.join("-")}.cache`;
   const script = new Script(source, { filename: basename(path), cachedData: tryRead(cachePath) });
   const main = script.runInThisContext() as Main;

@@ -1,3 +1,4 @@
+import { getHeapStatistics } from "node:v8";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import { TIMINGS, counter, gauge, type MetricFamily, type Metrics } from "../metrics.ts";
 
@@ -67,11 +68,23 @@ export class PrometheusMetrics implements Metrics {
 /** Replaces the library's default metrics, which wake the process every 10 ms. */
 function processMetrics(): readonly MetricFamily[] {
   const { user, system } = process.cpuUsage();
-  const { rss, heapUsed } = process.memoryUsage();
+  const { rss, heapUsed } = memoryUsage();
   return [
     counter("process_cpu_seconds_total", "User and system CPU time.", (user + system) / 1e6),
     gauge("process_resident_memory_bytes", "Resident memory.", rss),
     gauge("process_start_time_seconds", "Unix time of the start.", performance.timeOrigin / 1000),
     gauge("nodejs_heap_size_used_bytes", "Used JavaScript heap.", heapUsed),
   ];
+}
+
+function memoryUsage(): Pick<NodeJS.MemoryUsage, "rss" | "heapUsed"> {
+  try {
+    return process.memoryUsage();
+  } catch {
+    // Linux needs /proc and a free descriptor for that. The peak is the nearest value.
+    return {
+      rss: process.resourceUsage().maxRSS * 1024,
+      heapUsed: getHeapStatistics().used_heap_size,
+    };
+  }
 }

@@ -1,7 +1,9 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
-import test from "ava";
 import { AnonymousLimit } from "../../../src/rpc/server/anonymous-limit.ts";
+import { testNeeding } from "../../support/requirements.ts";
+
+const test = testNeeding("127.0.0.2");
 
 test("AnonymousLimit: at the total limit, closes the oldest anonymous connection", async (t) => {
   const limit = new AnonymousLimit(1, 2);

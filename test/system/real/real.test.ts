@@ -166,9 +166,11 @@ test("log: redacts secrets in known fields and inside strings", (t) => {
   t.regex(text, /cannot parse \[private key redacted\]/);
 });
 
-testNeeding("bash")("log: write failures neither crash the process nor leak memory", async (t) => {
-  const module = new URL("../../../src/system/real/log.js", import.meta.url).href;
-  const script = `import { realLog } from ${JSON.stringify(module)};
+testNeeding("Linux", "bash")(
+  "log: write failures neither crash the process nor leak memory",
+  async (t) => {
+    const module = new URL("../../../src/system/real/log.js", import.meta.url).href;
+    const script = `import { realLog } from ${JSON.stringify(module)};
     const log = realLog({ level: "info" });
     // The resident size would also count garbage, which can be as large as all lines together.
     const retained = () => {
@@ -184,14 +186,15 @@ testNeeding("bash")("log: write failures neither crash the process nor leak memo
     }
     process.stdout.write(String((retained() - before) / 2 ** 20));
     log.info("keeps the log reachable");`;
-  // Covers a full disk and a broken pipe.
-  for (const redirect of ["exec 2> /dev/full", "exec 2> >(exec true); sleep 0.2"]) {
-    const { stdout } = await promisify(execFile)("bash", [
-      "-c",
-      `${redirect}; exec "$0" --expose-gc --input-type=module -e "$1"`,
-      process.execPath,
-      script,
-    ]);
-    t.true(Number(stdout) < 10, `${redirect}: ${stdout} MB more`);
-  }
-});
+    // Covers a full disk and a broken pipe.
+    for (const redirect of ["exec 2> /dev/full", "exec 2> >(exec true); sleep 0.2"]) {
+      const { stdout } = await promisify(execFile)("bash", [
+        "-c",
+        `${redirect}; exec "$0" --expose-gc --input-type=module -e "$1"`,
+        process.execPath,
+        script,
+      ]);
+      t.true(Number(stdout) < 10, `${redirect}: ${stdout} MB more`);
+    }
+  },
+);

@@ -1,9 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import test, { type ExecutionContext } from "ava";
+import type { ExecutionContext } from "ava";
 import { runToEnd } from "../../../src/worker/engine/volumes/programs.ts";
 import { backgroundPrefix } from "../../../src/worker/engine/background.ts";
 import { temporaryFolder } from "../../node/state-backup/support.ts";
+import { testNeeding } from "../../support/requirements.ts";
+
+const test = testNeeding("Linux");
 
 const { PATH } = process.env;
 const WEIGHTS = "--scope --quiet --collect -pCPUWeight=10 -pIOWeight=10";

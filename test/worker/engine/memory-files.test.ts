@@ -11,8 +11,10 @@ import {
 } from "node:fs/promises";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import test from "ava";
 import { MemoryFiles } from "../../../src/worker/engine/memory-files.ts";
+import { testNeeding } from "../../support/requirements.ts";
+
+const test = testNeeding("Linux");
 
 const { uid, gid } = userInfo();
 const FILE = { path: "0", uid, gid, mode: 0o440, data: new TextEncoder().encode("sesame") };

@@ -1,7 +1,7 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { lstat, mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { tmpdir, userInfo } from "node:os";
+import { constants, tmpdir, userInfo } from "node:os";
 import { basename, join } from "node:path";
 import test from "ava";
 import {
@@ -18,6 +18,7 @@ import { realClock } from "../../../src/system/real/clock.ts";
 import { isTemporary } from "../../../src/worker/engine/engine.ts";
 import { ProcessEngine } from "../../../src/worker/engine/process.ts";
 import { signalOf } from "../../../src/worker/engine/processes/process-launch.ts";
+import { HAS_PROC } from "../../../src/worker/engine/processes/process-pipes.ts";
 import { SHELL_PROGRAMS, engineTask } from "../../conformance/engine-fixture.ts";
 import { engineConformance } from "../../conformance/engine.ts";
 import { testNeeding } from "../../support/requirements.ts";
@@ -104,27 +105,30 @@ test("process engine: rejects secret and config targets outside the task's direc
   });
 });
 
-test("process engine: secrets are readable on tmpfs until they are removed", async (t) => {
-  await withEngine(async (engine, directory) => {
-    const { uid, gid } = userInfo();
-    const file = makeFileTarget({ name: "db/key", uid: `${uid}`, gid: `${gid}`, mode: 0o400 });
-    const secrets = [makeSecretReference({ secretId: "x", secretName: "key", file })];
-    const task = engineTask(shell('cat "$SKEIN_SECRETS/db/key"', { secrets }));
-    const [mount] = fileMounts(task.spec.container!);
-    const memory = join("/dev/shm", basename(directory));
-    await engine.provide(task, [{ ...mount!, data: new TextEncoder().encode("sesame") }]);
-    t.deepEqual(await engine.provided(), [task.id]);
-    t.is((await lstat(join(memory, task.id))).mode & 0o777, 0o700);
-    await engine.prepare(task);
-    await engine.start(task, NEVER);
-    t.is((await engine.wait(task, NEVER)).exitCode, 0);
-    t.is(await readFile(join(directory, task.id, "stdout.log"), "utf8"), "sesame");
-    await engine.withdraw(task.id);
+testNeeding("Linux")(
+  "process engine: secrets are readable on tmpfs until they are removed",
+  async (t) => {
+    await withEngine(async (engine, directory) => {
+      const { uid, gid } = userInfo();
+      const file = makeFileTarget({ name: "db/key", uid: `${uid}`, gid: `${gid}`, mode: 0o400 });
+      const secrets = [makeSecretReference({ secretId: "x", secretName: "key", file })];
+      const task = engineTask(shell('cat "$SKEIN_SECRETS/db/key"', { secrets }));
+      const [mount] = fileMounts(task.spec.container!);
+      const memory = join("/dev/shm", basename(directory));
+      await engine.provide(task, [{ ...mount!, data: new TextEncoder().encode("sesame") }]);
+      t.deepEqual(await engine.provided(), [task.id]);
+      t.is((await lstat(join(memory, task.id))).mode & 0o777, 0o700);
+      await engine.prepare(task);
+      await engine.start(task, NEVER);
+      t.is((await engine.wait(task, NEVER)).exitCode, 0);
+      t.is(await readFile(join(directory, task.id, "stdout.log"), "utf8"), "sesame");
+      await engine.withdraw(task.id);
 
-    t.deepEqual(await engine.provided(), []);
-    await t.throwsAsync(lstat(memory), { code: "ENOENT" });
-  });
-});
+      t.deepEqual(await engine.provided(), []);
+      await t.throwsAsync(lstat(memory), { code: "ENOENT" });
+    });
+  },
+);
 
 test("process engine: output goes to files beside the task's working directory", async (t) => {
   await withEngine(async (engine, directory) => {
@@ -179,7 +183,7 @@ test("process engine: a task does not inherit the daemon's environment", async (
   });
 });
 
-const asRoot = testNeeding("root");
+const asRoot = testNeeding("root", "Linux");
 
 asRoot(
   "process engine: a task of another user cannot pass off a foreign process as its own",
@@ -358,7 +362,7 @@ test("process engine: tasks outlive a killed daemon, and the next daemon can rem
 });
 
 test("signalOf: accepts full names, short names and numbers", (t) => {
-  t.deepEqual(["", "SIGTERM", "int", "10"].map(signalOf), [
+  t.deepEqual(["", "SIGTERM", "int", String(constants.signals.SIGUSR1)].map(signalOf), [
     "SIGTERM",
     "SIGTERM",
     "SIGINT",
@@ -367,6 +371,7 @@ test("signalOf: accepts full names, short names and numbers", (t) => {
 });
 
 async function isRunning(pid: string): Promise<boolean> {
+  if (!HAS_PROC) return spawnSync("sh", ["-c", `kill -0 ${pid}`]).status === 0;
   const stat = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
   return stat !== "" && !stat.includes(") Z ");
 }

@@ -83,7 +83,7 @@ testNeeding("IPv6").serial(
   },
 );
 
-test.serial(
+testNeeding("127.0.0.2").serial(
   "proxy protocol: new connections rotate over the current backends, and open ones survive updates",
   async (t) => {
     const target = await reservePort();
@@ -114,7 +114,7 @@ test.serial(
   },
 );
 
-test.serial(
+testNeeding("127.0.0.2").serial(
   "proxy protocol: tries another backend on failure, and resets the client if all fail",
   async (t) => {
     const task = await newTask("127.0.0.2", await reservePort());
@@ -131,27 +131,30 @@ test.serial(
   },
 );
 
-test.serial("proxy protocol: resets only the clients of a dead backend", async (t) => {
-  const target = await reservePort();
-  const backends = ["127.0.0.1", "127.0.0.2"];
-  const tasks = await Promise.all(backends.map((host) => newTask(host, target)));
-  const published = await reservePort();
-  const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
-  await mesh.open([portOf(published, target, { backends })]);
-  const callers = [];
-  for (const { server } of tasks) {
-    callers.push(connect({ host: "127.0.0.1", port: published, allowHalfOpen: true }));
-    const [accepted] = (await once(server, "connection")) as [Socket];
-    await once(accepted, "data"); // The header.
-  }
+testNeeding("127.0.0.2").serial(
+  "proxy protocol: resets only the clients of a dead backend",
+  async (t) => {
+    const target = await reservePort();
+    const backends = ["127.0.0.1", "127.0.0.2"];
+    const tasks = await Promise.all(backends.map((host) => newTask(host, target)));
+    const published = await reservePort();
+    const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });
+    await mesh.open([portOf(published, target, { backends })]);
+    const callers = [];
+    for (const { server } of tasks) {
+      callers.push(connect({ host: "127.0.0.1", port: published, allowHalfOpen: true }));
+      const [accepted] = (await once(server, "connection")) as [Socket];
+      await once(accepted, "data"); // The header.
+    }
 
-  mesh.reset(["127.0.0.1"]);
+    mesh.reset(["127.0.0.1"]);
 
-  await t.throwsAsync(text(callers[0]!), { code: "ECONNRESET" });
-  t.regex(await text(callers[1]!.end("still open")), /^127\.0\.0\.2 .*still open$/s);
-  mesh.close();
-  for (const { server } of tasks) server.close();
-});
+    await t.throwsAsync(text(callers[0]!), { code: "ECONNRESET" });
+    t.regex(await text(callers[1]!.end("still open")), /^127\.0\.0\.2 .*still open$/s);
+    mesh.close();
+    for (const { server } of tasks) server.close();
+  },
+);
 
 test.serial("proxy protocol: reports a port that is already in use", async (t) => {
   const task = await newTask("0.0.0.0");
@@ -162,7 +165,7 @@ test.serial("proxy protocol: reports a port that is already in use", async (t) =
   task.server.close();
 });
 
-test.serial(
+testNeeding("127.0.0.2").serial(
   "proxy protocol: services that share a port get the clients of their own address",
   async (t) => {
     const mesh = new ProxyProtocolMesh({ clock: realClock, log: silent });

@@ -1,5 +1,5 @@
 import { mkdtempSync, rmSync } from "node:fs";
-import test, { type ExecutionContext } from "ava";
+import type { ExecutionContext } from "ava";
 import { must } from "../../../src/base/assert.ts";
 import { makeAnnotations } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
@@ -11,7 +11,10 @@ import { HostWatchdog } from "../../../src/worker/watchdog/host-watchdog.ts";
 import { StandInEngine } from "../../api/support/stand-in-engine.ts";
 import { until } from "../../e2e/rig/shell.ts";
 import { SILENT_LOG as log } from "../../manager/support/test-store.ts";
+import { testNeeding } from "../../support/requirements.ts";
 import { LABELS as TASK_LABELS, task } from "../engine/docker/fixtures.ts";
+
+const test = testNeeding("Linux");
 
 const NEVER = new AbortController().signal;
 const HOUR_MS = 3_600_000;

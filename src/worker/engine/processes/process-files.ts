@@ -11,6 +11,7 @@ import {
 } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { unlessExhausted } from "../exhaustion.ts";
+import { HAS_PROC, isHeld } from "./process-pipes.ts";
 
 /** Stored on disk, so that a task can be stopped after its spec is gone. */
 export interface StopPlan {
@@ -50,6 +51,7 @@ const KILLED = 137;
  *            claim/      lock: only the wrapper that creates it runs the program
  *            wrapper     boot id and /proc/PID/stat of the wrapper
  *            program     the same for the program
+ *            *.pipe      without /proc, where those have only a pid: held open by the wrapper, and by its group
  *            exit        the program's exit code
  *            terminated  exists if the wrapper received SIGTERM
  *     work/              default working directory of the program
@@ -94,7 +96,7 @@ export class ProcessFiles {
     const wrapper = identityOf(await this.#read("wrapper"));
     if (wrapper === undefined) return { phase: "starting" };
     // Check the process first, so that an exit between the two reads is not mistaken for a kill.
-    const holder = await holderOf(wrapper, plan.uid);
+    const holder = HAS_PROC ? await holderOf(wrapper, plan.uid) : this.#pipeHolder();
     const exit = await this.#read("exit");
     if (exit === "" && holder === "same") {
       const program = identityOf(await this.#read("program"));
@@ -112,10 +114,17 @@ export class ProcessFiles {
     await rm(this.directory, { recursive: true, force: true, maxRetries: 3 });
   }
 
+  #pipeHolder(): Holder {
+    if (isHeld(join(this.status, "wrapper.pipe"))) return "same";
+    return isHeld(join(this.status, "group.pipe")) ? "none" : "other";
+  }
+
   #read(name: string): Promise<string> {
     return readText(join(this.status, name));
   }
 }
+
+type Holder = "same" | "other" | "none";
 
 /** Identifies a process across pid reuse and reboots. */
 interface ProcessIdentity {
@@ -126,6 +135,8 @@ interface ProcessIdentity {
 
 /** Parses a boot id followed by a line of /proc/PID/stat. Source: proc(5), fields 1, 3 and 22. */
 function identityOf(text: string): (ProcessIdentity & { readonly isDead: boolean }) | undefined {
+  if (!HAS_PROC && Number(text) > 1)
+    return { pid: Number(text), startTime: "", bootId: "", isDead: false };
   const [bootId = "", line = ""] = text.split("\n");
   const fields = line.slice(line.lastIndexOf(")") + 2).split(" ");
   const startTime = fields[19];
@@ -134,10 +145,7 @@ function identityOf(text: string): (ProcessIdentity & { readonly isDead: boolean
 }
 
 /** Checks if the pid now belongs to the same process, to another process or to no live process. */
-async function holderOf(
-  process: ProcessIdentity,
-  uid: number | undefined,
-): Promise<"same" | "other" | "none"> {
+async function holderOf(process: ProcessIdentity, uid: number | undefined): Promise<Holder> {
   const bootId = await readBootId();
   const line = await readText(`/proc/${process.pid}/stat`);
   const now = identityOf(`${bootId}\n${line}`);

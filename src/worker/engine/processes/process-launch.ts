@@ -7,6 +7,10 @@ import type { ContainerSpec } from "../../../model/generated/types.ts";
 import { failureCode, unlessExhausted } from "../exhaustion.ts";
 import type { ProcessFiles } from "./process-files.ts";
 import { startProgram } from "../start-program.ts";
+import { HAS_PROC } from "./process-pipes.ts";
+
+const HOLD_PIPES = "mkfifo wrapper.pipe group.pipe && exec 8<>group.pipe 9<>wrapper.pipe";
+const IDENTIFY = HAS_PROC ? "cat /proc/sys/kernel/random/boot_id /proc/$$/stat" : "echo $$";
 
 /**
  * Runs the program ("$@", in directory $1) and records its exit code. The wrapper leads its own
@@ -23,11 +27,11 @@ s=1
 while [ $s -le 64 ]; do
   case $s in 9|1[7-9]|2[0-2]|3[23]) ;; *) trap : $s ;; esac
   s=$((s + 1))
-done
+done 2>/dev/null
 trap 'true > terminated' TERM
-boot=/proc/sys/kernel/random/boot_id
-cat $boot /proc/$$/stat > wrapper.tmp && mv wrapper.tmp wrapper
-/bin/sh -c 'cat $0 /proc/$$/stat > program.tmp && mv program.tmp program && cd -P "$1" && shift && exec "$@"' $boot "$@"
+${HAS_PROC ? "" : HOLD_PIPES}
+${IDENTIFY} > wrapper.tmp && mv wrapper.tmp wrapper
+/bin/sh -c 'exec 9>&-; ${IDENTIFY} > program.tmp && mv program.tmp program && cd -P "$1" && shift && exec "$@"' sh "$@"
 echo $? > exit.tmp && mv exit.tmp exit
 kill -9 0`;
 
@@ -152,6 +156,9 @@ function variablesOf(env: readonly string[]): Record<string, string> {
 
 /** Resolves `user` or `user:group`, as names or numeric ids. Source: docker run --user. */
 async function lookUpUser(text: string): Promise<{ uid: number; gid: number }> {
+  // Such a task could pass off any process as its own.
+  if (!HAS_PROC)
+    throw new OperationalError("invalidArgument", `Cannot run as user "${text}" without /proc`);
   const [user = "", group] = text.split(":");
   const users = await readFile("/etc/passwd", "utf8").catch(unlessExhausted(""));
   const found = entryOf(users, user);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { PermitFiles } from "../../../../src/worker/engine/docker/permit-files.ts";
 import { SILENT_LOG } from "../../../manager/support/test-store.ts";
+import { testNeeding } from "../../../support/requirements.ts";
 
 const PERMIT = { count: 3, timesMs: [1000, 2000] };
 
@@ -13,19 +14,22 @@ async function directoryIn(t: ExecutionContext, parent: string): Promise<string>
   return join(root, "node.restarts");
 }
 
-test("PermitFiles: the next daemon finds the permits, and the last one leaves nothing", async (t) => {
-  const directory = await directoryIn(t, "/dev/shm");
-  const first = new PermitFiles(directory, SILENT_LOG);
-  for (const taskId of ["kept", "cleared"]) first.set(taskId, PERMIT);
-  first.clear("cleared");
+testNeeding("Linux")(
+  "PermitFiles: the next daemon finds the permits, and the last one leaves nothing",
+  async (t) => {
+    const directory = await directoryIn(t, "/dev/shm");
+    const first = new PermitFiles(directory, SILENT_LOG);
+    for (const taskId of ["kept", "cleared"]) first.set(taskId, PERMIT);
+    first.clear("cleared");
 
-  const next = new PermitFiles(directory, SILENT_LOG);
-  t.deepEqual([next.get("kept"), next.get("cleared")], [PERMIT, undefined]);
-  next.clearAll();
-  t.false(existsSync(directory));
-});
+    const next = new PermitFiles(directory, SILENT_LOG);
+    t.deepEqual([next.get("kept"), next.get("cleared")], [PERMIT, undefined]);
+    next.clearAll();
+    t.false(existsSync(directory));
+  },
+);
 
-test("PermitFiles: ignores a directory that other users can write", async (t) => {
+testNeeding("Linux")("PermitFiles: ignores a directory that other users can write", async (t) => {
   const directory = await directoryIn(t, "/dev/shm");
   new PermitFiles(directory, SILENT_LOG).set("t1", PERMIT);
   await chmod(directory, 0o777);

@@ -17,6 +17,8 @@ import { SimEntropy } from "../../../simulator/entropy.ts";
 import { reservePort } from "../../../support/addresses.ts";
 import { addressRecord, parseAnswer, queryFor, responseTo } from "../../../support/dns.ts";
 import { temporaryFolder } from "../../../node/state-backup/support.ts";
+import { HAS_LOOPBACK_NETWORK } from "../../../support/platform.ts";
+import { testNeeding } from "../../../support/requirements.ts";
 
 const silent = { debug() {}, info() {}, warn() {}, error() {}, child: () => silent };
 const clientOf = (containerId: string): DnsClient => ({
@@ -36,7 +38,7 @@ async function bind(t: ExecutionContext, port: number, address: string): Promise
 async function start(t: ExecutionContext) {
   const state = { nowMs: 0, client: clientOf("c1"), hasRules: true, waits: 0, forwarded: 0 };
   const [port, upstreamPort] = [await reservePort(), await reservePort()];
-  for (const address of ["127.0.0.1", "127.0.0.2"]) {
+  for (const address of ["127.0.0.1", ...(HAS_LOOPBACK_NETWORK ? ["127.0.0.2"] : [])]) {
     const upstream = await bind(t, upstreamPort, address);
     upstream.on("message", (query, from) => {
       const answers = [addressRecord(++state.forwarded, 20)];
@@ -113,15 +115,18 @@ test("NameServer: a cached answer serves no other container, and no internal or 
   t.like(await ask("abc.test"), { addresses: ["192.0.2.1"] });
 });
 
-test("NameServer: new nameservers of the host and new services override cached answers", async (t) => {
-  const { state, resolvConf, ask, addService } = await start(t);
-  await ask("web");
-  await writeFile(resolvConf, "nameserver 127.0.0.2\n");
-  state.nowMs = 5_000;
-  t.like(await ask("web"), { addresses: ["192.0.2.2"] });
-  addService("web");
-  t.like(await ask("web"), { addresses: ["10.0.1.1"] });
-});
+testNeeding("127.0.0.2")(
+  "NameServer: new nameservers of the host and new services override cached answers",
+  async (t) => {
+    const { state, resolvConf, ask, addService } = await start(t);
+    await ask("web");
+    await writeFile(resolvConf, "nameserver 127.0.0.2\n");
+    state.nowMs = 5_000;
+    t.like(await ask("web"), { addresses: ["192.0.2.2"] });
+    addService("web");
+    t.like(await ask("web"), { addresses: ["10.0.1.1"] });
+  },
+);
 
 test("NameServer: forwards no reverse lookup of an address on the client's overlays", async (t) => {
   const { state, ask } = await start(t);

@@ -13,6 +13,7 @@ import { planNetwork } from "../../../../src/worker/overlay/network-plan.ts";
 import { SimEntropy } from "../../../simulator/entropy.ts";
 import { reservePort } from "../../../support/addresses.ts";
 import { parseAnswer, queryFor } from "../../../support/dns.ts";
+import { testNeeding } from "../../../support/requirements.ts";
 
 const NEVER = new AbortController().signal;
 const [NXDOMAIN, SERVFAIL, REFUSED] = [3, 2, 5];
@@ -46,24 +47,27 @@ async function bind(t: ExecutionContext, port: number, address = "127.0.0.1"): P
 const withCode = (query: Uint8Array, code: number): Uint8Array =>
   Uint8Array.from([...query.subarray(0, 2), 0x80, code, ...query.subarray(4)]);
 
-test("DnsForwarder: asks the next nameserver after SERVFAIL or REFUSED, but not after NXDOMAIN", async (t) => {
-  const port = await reservePort();
-  const addressOf = (code: number): string => `127.0.0.${code + 1}`;
-  for (const code of [0, SERVFAIL, NXDOMAIN, REFUSED]) {
-    const socket = await bind(t, port, addressOf(code));
-    socket.on("message", (query, from) =>
-      socket.send(withCode(query, code), from.port, from.address),
-    );
-  }
-  const ask = async (...codes: readonly number[]): Promise<number> =>
-    parseAnswer(
-      await forwarderTo(port).ask(queryFor("a.test", 1), codes.map(addressOf), "udp", NEVER),
-    ).code;
-  const closedPort = 9;
-  t.is(await ask(SERVFAIL, REFUSED, closedPort, 0), 0);
-  t.is(await ask(NXDOMAIN, 0), NXDOMAIN);
-  t.is(await ask(SERVFAIL, REFUSED, closedPort), REFUSED, "the last response is passed on");
-});
+testNeeding("127.0.0.2")(
+  "DnsForwarder: asks the next nameserver after SERVFAIL or REFUSED, but not after NXDOMAIN",
+  async (t) => {
+    const port = await reservePort();
+    const addressOf = (code: number): string => `127.0.0.${code + 1}`;
+    for (const code of [0, SERVFAIL, NXDOMAIN, REFUSED]) {
+      const socket = await bind(t, port, addressOf(code));
+      socket.on("message", (query, from) =>
+        socket.send(withCode(query, code), from.port, from.address),
+      );
+    }
+    const ask = async (...codes: readonly number[]): Promise<number> =>
+      parseAnswer(
+        await forwarderTo(port).ask(queryFor("a.test", 1), codes.map(addressOf), "udp", NEVER),
+      ).code;
+    const closedPort = 9;
+    t.is(await ask(SERVFAIL, REFUSED, closedPort, 0), 0);
+    t.is(await ask(NXDOMAIN, 0), NXDOMAIN);
+    t.is(await ask(SERVFAIL, REFUSED, closedPort), REFUSED, "the last response is passed on");
+  },
+);
 
 async function serve(
   t: ExecutionContext,
@@ -125,23 +129,26 @@ test("NameServer: queries that differ only in id, case and cookie share one upst
   t.deepEqual(Object.fromEntries(answers), { 1: "abc", 2: "aBC", 3: "abc" });
 });
 
-test("DnsForwarder: a third nameserver is asked before the engine gives up after 4 s", async (t) => {
-  const port = await reservePort();
-  const servers = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];
-  let timer = { ms: 0, fire: (): void => undefined };
-  let waitedMs = 0;
-  for (const address of servers) {
-    const socket = await bind(t, port, address);
-    socket.on("message", (query, from) => {
-      if (address === servers[2]) return socket.send(withCode(query, 0), from.port, from.address);
-      waitedMs += timer.ms;
-      timer.fire();
-    });
-  }
-  const after = (ms: number, fire: () => void) => ((timer = { ms, fire }), () => undefined);
+testNeeding("127.0.0.2")(
+  "DnsForwarder: a third nameserver is asked before the engine gives up after 4 s",
+  async (t) => {
+    const port = await reservePort();
+    const servers = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];
+    let timer = { ms: 0, fire: (): void => undefined };
+    let waitedMs = 0;
+    for (const address of servers) {
+      const socket = await bind(t, port, address);
+      socket.on("message", (query, from) => {
+        if (address === servers[2]) return socket.send(withCode(query, 0), from.port, from.address);
+        waitedMs += timer.ms;
+        timer.fire();
+      });
+    }
+    const after = (ms: number, fire: () => void) => ((timer = { ms, fire }), () => undefined);
 
-  const answer = await forwarderTo(port, after).ask(queryFor("a.test", 1), servers, "udp", NEVER);
+    const answer = await forwarderTo(port, after).ask(queryFor("a.test", 1), servers, "udp", NEVER);
 
-  t.is(parseAnswer(answer).code, 0);
-  t.is(waitedMs, 3_000);
-});
+    t.is(parseAnswer(answer).code, 0);
+    t.is(waitedMs, 3_000);
+  },
+);

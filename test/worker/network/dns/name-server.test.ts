@@ -16,6 +16,7 @@ import { OverlayPlan } from "../../../../src/worker/overlay/overlay-plan.ts";
 import { SimEntropy } from "../../../simulator/entropy.ts";
 import { reservePort } from "../../../support/addresses.ts";
 import { parseAnswer, queryFor, type ParsedAnswer } from "../../../support/dns.ts";
+import { testNeeding } from "../../../support/requirements.ts";
 
 /** No query times out. */
 const clockWithoutTimers = { ...realClock, after: () => () => undefined };
@@ -143,56 +144,59 @@ test("NameServer: handles UDP queries concurrently", async (t) => {
   await server.close();
 });
 
-test("NameServer: a flood of external queries from one container does not block other containers", async (t) => {
-  // The upstream server answers only the neighbour's query.
-  const upstream = createSocket("udp4");
-  upstream.bind(0, "127.0.0.1");
-  await once(upstream, "listening");
-  let flooding = 0;
-  upstream.on("message", (message, from) => {
-    if (Buffer.from(message).includes("neighbour")) upstream.send(asAnswer(message), from.port);
-    else flooding++;
-  });
-  const port = await reservePort();
-  const server = new NameServer({
-    names: () => plan.names,
-    knownClient: () => undefined,
-    canAnswer: () => false,
-    asker: () => Promise.resolve({ networkIds: ["back"], nameservers: ["127.0.0.1"] }),
-    mayTell: () => Promise.resolve(),
-    forwarder: new DnsForwarder({
-      clock: clockWithoutTimers,
-      entropy: new SimEntropy(new Prng(1)),
-      resolvConf: "/dev/null",
-      port: upstream.address().port,
-    }),
-    clock: realClock,
-    log: silent,
-    port,
-  });
-  await server.serve([...plan.networks.values()]);
-  const flood = await clientAt("127.0.0.2", port);
-  const neighbour = await clientAt("127.0.0.3", port);
+testNeeding("127.0.0.2")(
+  "NameServer: a flood of external queries from one container does not block other containers",
+  async (t) => {
+    // The upstream server answers only the neighbour's query.
+    const upstream = createSocket("udp4");
+    upstream.bind(0, "127.0.0.1");
+    await once(upstream, "listening");
+    let flooding = 0;
+    upstream.on("message", (message, from) => {
+      if (Buffer.from(message).includes("neighbour")) upstream.send(asAnswer(message), from.port);
+      else flooding++;
+    });
+    const port = await reservePort();
+    const server = new NameServer({
+      names: () => plan.names,
+      knownClient: () => undefined,
+      canAnswer: () => false,
+      asker: () => Promise.resolve({ networkIds: ["back"], nameservers: ["127.0.0.1"] }),
+      mayTell: () => Promise.resolve(),
+      forwarder: new DnsForwarder({
+        clock: clockWithoutTimers,
+        entropy: new SimEntropy(new Prng(1)),
+        resolvConf: "/dev/null",
+        port: upstream.address().port,
+      }),
+      clock: realClock,
+      log: silent,
+      port,
+    });
+    await server.serve([...plan.networks.values()]);
+    const flood = await clientAt("127.0.0.2", port);
+    const neighbour = await clientAt("127.0.0.3", port);
 
-  // Send one at a time, so that no socket buffer overflows. Each query is either forwarded or
-  // refused.
-  for (let id = 0; id < 1_100; id++) {
-    const before = flooding + flood.answers.length;
-    flood.ask(`x${id}.example.com`, id);
-    await until(() => flooding + flood.answers.length > before);
-  }
-  neighbour.ask("neighbour.example.com", 1);
-  await until(() => neighbour.answers.length === 1);
-  flood.ask("one", 2_000);
-  await until(() => flood.answers.at(-1)?.id === 2_000);
+    // Send one at a time, so that no socket buffer overflows. Each query is either forwarded or
+    // refused.
+    for (let id = 0; id < 1_100; id++) {
+      const before = flooding + flood.answers.length;
+      flood.ask(`x${id}.example.com`, id);
+      await until(() => flooding + flood.answers.length > before);
+    }
+    neighbour.ask("neighbour.example.com", 1);
+    await until(() => neighbour.answers.length === 1);
+    flood.ask("one", 2_000);
+    await until(() => flood.answers.at(-1)?.id === 2_000);
 
-  t.is(flooding, 512);
-  t.like(neighbour.answers[0], { id: 1, code: 0 });
-  t.like(flood.answers[0], { id: 512, code: 2 });
-  t.like(flood.answers.at(-1), { code: 0, addresses: ["10.0.1.1"] }, "the swarm's own names");
-  for (const socket of [upstream, flood.socket, neighbour.socket]) socket.close();
-  await server.close();
-});
+    t.is(flooding, 512);
+    t.like(neighbour.answers[0], { id: 1, code: 0 });
+    t.like(flood.answers[0], { id: 512, code: 2 });
+    t.like(flood.answers.at(-1), { code: 0, addresses: ["10.0.1.1"] }, "the swarm's own names");
+    for (const socket of [upstream, flood.socket, neighbour.socket]) socket.close();
+    await server.close();
+  },
+);
 
 function answersIn(responses: Buffer): { id: number; addresses: readonly string[] }[] {
   const found: { id: number; addresses: readonly string[] }[] = [];

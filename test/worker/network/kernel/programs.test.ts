@@ -78,22 +78,26 @@ test("ShellPool: reuses a shell, and replaces one that was killed", async (t) =>
   t.true(second > 0 && second !== first);
 });
 
-test("ShellPool: an abort kills the running program, and the next result is clean", async (t) => {
-  const pool = new ShellPool(process.env);
-  const shellPid = (await pool.run(PRINT_PARENT, "", NEVER))?.stdout.trim();
-  const controller = new AbortController();
-  const ended = pool.run(["sh", "-c", "echo stale; exec sleep 1000"], "", controller.signal);
+testNeeding("Linux")(
+  "ShellPool: an abort kills the running program, and the next result is clean",
+  async (t) => {
+    const pool = new ShellPool(process.env);
+    const shellPid = (await pool.run(PRINT_PARENT, "", NEVER))?.stdout.trim();
+    const controller = new AbortController();
+    const ended = pool.run(["sh", "-c", "echo stale; exec sleep 1000"], "", controller.signal);
 
-  controller.abort();
+    controller.abort();
 
-  t.is(await ended, undefined);
-  await until("the shell has ended", () => !existsSync(`/proc/${shellPid}`));
-  t.like(await pool.run(["echo", "next"], "", NEVER), { stdout: "next\n" });
-});
+    t.is(await ended, undefined);
+    await until("the shell has ended", () => !existsSync(`/proc/${shellPid}`));
+    t.like(await pool.run(["echo", "next"], "", NEVER), { stdout: "next\n" });
+  },
+);
 
 /** Uses up the file descriptors, runs a program, and runs it again with descriptors to spare. */
 const WITHOUT_DESCRIPTORS = (module: (path: string) => string): string => `
 import { closeSync, openSync } from "node:fs";
+import { testNeeding } from "../../../support/requirements.ts";
 import { realClock } from ${module("system/real/clock.js")};
 import { realPrograms } from ${module("worker/network/kernel/programs.js")};
 const run = realPrograms(realClock);
