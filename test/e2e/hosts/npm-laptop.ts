@@ -54,6 +54,18 @@ export async function installWithNpm(source: Source, step: number): Promise<stri
   });
 }
 
+/** Links the command from an archive of the tested commit, whose `step` changes one source file. Returns the prefix. */
+export async function installFromArchive(step: number): Promise<string> {
+  const commit = await testedCommit();
+  return cached(`laptop-${commit}-archive-${step}`, async (cwd) => {
+    const script = `git -C "$CHECKOUT" archive --prefix=skein/ ${commit} | tar -xf -; cd skein
+      echo // ${step} >> bin/cli.ts; cp -al "$CHECKOUT/node_modules" .; unset SKEIN_COMMIT; npm run link`;
+    const env = { CHECKOUT: process.cwd(), npm_config_prefix: join(cwd, "prefix") };
+    await run(["sh", "-ec", script], { cwd, env, ...BUILD_TIMEOUT });
+    return "prefix";
+  });
+}
+
 /**
  * Gives the laptop npm's cache with Node.js, and a mirror of Debian with restic. Returns a function
  * that runs a script with the `skein` of a prefix.

@@ -7,7 +7,7 @@ import type { Daemon } from "./daemon.ts";
 
 /** Reaches the manager over TCP, as from another machine, with the programs in the folder's `bin`. */
 export async function composeOverTcp(
-  { socket, installation }: Daemon,
+  { socket, installation }: Pick<Daemon, "socket" | "installation">,
   folder: string,
   ...args: readonly string[]
 ): Promise<Outcome> {
