@@ -1,4 +1,4 @@
-/** `npm run release [-- TARGET…]`: builds the packages of docs/start/install.md into `dist/`. */
+/** `npm run release [-- TARGET…]`: builds the packages of docs/reference/install.md into `dist/`. */
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { messageOf } from "../src/base/errors.ts";

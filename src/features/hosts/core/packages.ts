@@ -22,7 +22,7 @@ export interface DebianPackage {
 }
 
 export const PACKAGE_NAME = /^skein_([\d.]+\+\d{14}\.[\w.]+)_(\w+)\.deb$/;
-const BY_HAND = "by hand (docs/start/install.md), then repeat this command";
+const BY_HAND = "by hand (docs/reference/install.md), then repeat this command";
 
 /** The time makes apt treat a later commit as an upgrade. */
 export function packageVersionOf(release: string, isoTime: string, commit: string): string {
@@ -50,7 +50,7 @@ export function packageFor(facts: HostFacts, source: PackageSource): Result<Debi
   const newest = newestPackage(source, architecture);
   if (newest) return ok(newest);
   return err(
-    `${source.path} has no skein_*_${architecture}.deb. Name the packages' directory with --from. Without that flag and SKEIN_PACKAGES, the command from npm writes the package itself (docs/start/install.md)`,
+    `${source.path} has no skein_*_${architecture}.deb. Name the packages' directory with --from. Without that flag and SKEIN_PACKAGES, the command from npm writes the package itself (docs/reference/install.md)`,
   );
 }
 
