@@ -20,7 +20,6 @@ import {
   type BuiltProject,
 } from "./build-project.ts";
 import { digestWarning } from "../../../images/cli/image-digest.ts";
-import { pullAndInspect } from "../../../images/cli/inspect-image.ts";
 import { storeNameOf } from "../../../images/cli/own-engine.ts";
 import { withTaggedIds } from "./image-ids.ts";
 import { ProjectPins } from "./project-pins.ts";
@@ -72,7 +71,7 @@ export async function prepareImages(
     const paths = declared.get(reference)?.split("\n").filter(Boolean);
     const found = paths
       ? { Config: { Volumes: Object.fromEntries(paths.map((path) => [path, {}])) } }
-      : await pullAndInspect(context, reference, pins.logins.isUsed(reference));
+      : await pins.logins.pull(reference);
     if (found && hasDigest(reference))
       declared.set(reference, Object.keys(found.Config?.Volumes ?? {}).join("\n"));
     for (const [key] of pulled.filter(([, pin]) => pin.reference === reference)) {

@@ -4,6 +4,8 @@ import { registryAuthHeader, registryOf } from "../../../../cli/spec/registry-au
 import { canonicalImage, type Pin } from "../../../../model/images/pins.ts";
 import { SerialQueue } from "../../../../system/async/serial-queue.ts";
 import { lookUpImage } from "../../../images/cli/image-digest.ts";
+import { pullAndInspect } from "../../../images/cli/inspect-image.ts";
+import type { ImageInspection } from "../../../images/cli/own-engine.ts";
 
 export interface LoginOptions {
   /** Sends the user's login with every image. */
@@ -48,13 +50,25 @@ export class RegistryLogins {
     return pin;
   }
 
+  /** Also offers the login for an image that needs no lookup, as after a failed deployment. */
+  async pull(image: string): Promise<ImageInspection | undefined> {
+    const wasUsed = this.isUsed(image);
+    const found = await pullAndInspect(this.#context, image, wasUsed);
+    if (found || wasUsed || !(await this.#mayOffer(image))) return found;
+    await this.lookUp(image);
+    return this.isUsed(image) ? pullAndInspect(this.#context, image, true) : undefined;
+  }
+
+  async #mayOffer(image: string): Promise<boolean> {
+    if (this.#options.asks !== true || !this.#context.ask) return false;
+    return Object.keys(await registryAuthHeader(image, this.#context).catch(() => ({}))).length > 0;
+  }
+
   async #offer(image: string): Promise<boolean> {
     const [context, registry] = [this.#context, registryOf(image)];
-    if (this.#options.asks !== true || !context.ask) return false;
     const earlier = this.#answers.get(registry);
     if (earlier !== undefined) return earlier;
-    const header = await registryAuthHeader(image, context).catch(() => ({}));
-    if (Object.keys(header).length === 0) return false;
+    if (!(await this.#mayOffer(image))) return false;
     context.stderr.write(`The cluster cannot find ${image}. A private image needs your login.\n`);
     const agrees =
       (await confirm(context, `Store your login for ${registry} in the cluster?`)) === true;

@@ -2,11 +2,7 @@ import { pipeline, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { CommandContext } from "../../../../cli/command.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
-import {
-  ignoreFailure,
-  inspectOnBuilder,
-  pullAndInspect,
-} from "../../../images/cli/inspect-image.ts";
+import { ignoreFailure, inspectOnBuilder } from "../../../images/cli/inspect-image.ts";
 import type { ImageInspection } from "../../../images/cli/own-engine.ts";
 import { ownerOfUser, type Owner } from "../../core/up/file-access.ts";
 import type { PreparedImages } from "./project-images.ts";
@@ -29,9 +25,7 @@ export function serviceUsers(
     const [known, reference] = [inspections.get(key), model.pins?.get(key)?.reference ?? image];
     // The image of a service that is not deployed now may not be built yet, and must not be pulled by its name.
     const inspect = (): Promise<ImageInspection | undefined> =>
-      known
-        ? pullAndInspect(context, reference, pins.logins.isUsed(reference))
-        : inspectOnBuilder(context, reference);
+      known ? pins.logins.pull(reference) : inspectOnBuilder(context, reference);
     const found = known?.Id ? known : await inspect();
     if (!found?.Id) return undefined;
     const name = [user, found.Config?.User].find(Boolean) ?? "";

@@ -54,7 +54,8 @@ test("up: offers the login once per registry, and stores it only with private im
   const engine = createServer(({ url = "", headers }, response) => {
     const hasLogin = headers["x-registry-auth"] !== undefined;
     if (hasLogin) withLogin.push(url);
-    const isFound = url.includes("/distribution/") && (hasLogin || url.includes("public"));
+    const isPulled = url.includes("/images/") && withLogin.some((each) => each.includes("/create"));
+    const isFound = hasLogin || url.includes("public") || isPulled;
     const image = isFound ? { Descriptor: { digest: `sha256:${"a".repeat(64)}` } } : undefined;
     const body = /containers.json|networks(\?|$)/.test(url) ? [] : image;
     response.writeHead(body ? 200 : 404).end(JSON.stringify(body ?? { message: `no ${url}` }));
@@ -72,7 +73,7 @@ test("up: offers the login once per registry, and stores it only with private im
     return stderr.split("Store your login for localhost:1").length - 1;
   };
 
-  t.deepEqual([await questions(), await questions("n"), withLogin], [0, 1, []]);
+  t.deepEqual([await questions("n"), await questions(), withLogin], [1, 0, []]);
   t.deepEqual([await questions("y"), await questions("y")], [1, 0]);
   await swarm.scene.node.write((tx) => {
     const stored = tx.services.all().filter(({ spec }) => spec.task?.container?.pullOptions);
