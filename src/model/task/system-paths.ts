@@ -15,6 +15,9 @@ const SYSTEM_PATHS = {
     /^\/(?:(?:etc|usr|var|var\/log)$|(?:boot|s?bin|lib(?:64)?|usr\/(?:s?bin|lib(?:64)?|share\/(?:zoneinfo|fonts|ca-certificates))|var\/(?:lib\/docker|log\/journal)|etc\/(?:passwd|group|hosts|hostname|machine-id|os-release|resolv\.conf|pki|ssl\/certs))(?:\/|$))/,
 } as const;
 const KINDS = Object.keys(SYSTEM_PATHS) as readonly SystemPathKind[];
+/** The host's own programs need these, whatever a container does with them. */
+const SHARED_WITH_HOST =
+  /^\/(?:root|opt|srv|mnt|media|home(?:\/[^/]+)?|usr\/local|var\/(?:lib|tmp|cache|spool)|(?:etc\/(?:ssh|ssl|systemd|docker|skein)|var\/lib\/skein|.*\/\.ssh)(?:\/.*)?)$/;
 
 export function systemPathKindOf(path: string): SystemPathKind | undefined {
   return KINDS.find((kind) => SYSTEM_PATHS[kind].test(path));
@@ -30,4 +33,9 @@ export function isSystemPath(path: string): boolean {
 export function isOnEveryNode(path: string, access: "read" | "write"): boolean {
   const kind = systemPathKindOf(path);
   return kind === "installed" ? access === "read" : kind !== undefined;
+}
+
+/** True if the path must not be replaced by a volume. */
+export function isNeededByHost(path: string): boolean {
+  return systemPathKindOf(path) !== undefined || SHARED_WITH_HOST.test(path);
 }

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { OperationalError, ignoreNotFound, messageOf } from "../../base/errors.ts";
+import { parseMountInfo } from "../../base/notation/mount-info.ts";
 import { realClock as clock } from "../../system/real/clock.ts";
 import { DockerHttp } from "../engine/docker/docker-http.ts";
 import type { JsonView } from "../engine/json-view.ts";
@@ -62,12 +63,11 @@ async function findStaleUsers(socketPath: string, signal: AbortSignal): Promise<
 
 /**
  * Takes the mount point from the kernel: the configured one may pass a link such as /var/run, which
- * would resolve on the host. Source: proc_pid_mountinfo(5).
+ * would resolve on the host.
  */
 async function hasOtherSocket(pid: number): Promise<boolean> {
   const mounts = await readFile(`/proc/${pid}/mountinfo`, "utf8").catch(() => "");
-  for (const line of mounts.split("\n")) {
-    const [, , , root = "", point = ""] = line.split(" ");
+  for (const { root, point } of parseMountInfo(mounts)) {
     if (!/\/docker\.sock(\/\/deleted)?$/.test(root)) continue;
     if (!(await isSameFile(`/proc/${pid}/root${point}`, DOCKER_SOCKET))) return true;
   }
