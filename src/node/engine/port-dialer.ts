@@ -2,26 +2,34 @@ import type { Socket } from "node:net";
 import type { ContainerPort, PortDialer } from "../../api/engine/remote/port-tunnel.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { childController } from "../../system/async/deadline.ts";
-import { SerialQueue } from "../../system/async/serial-queue.ts";
+import { Semaphore } from "../../system/async/semaphore.ts";
 import { SocketHelper } from "../../worker/network/dns/socket-helper.ts";
 import { readKernelFile } from "../checks/kernel-files.ts";
 
 const CONNECT_MS = 2_000;
+/** Each takes about 0.1 s, so further ones would outlast their clients' timeouts. */
+export const MAX_WAITING_DIALS = 100;
 
 /** Connects to containers' loopback addresses, one at a time, because each helper is a process of Node.js. */
 export function portDialer(): PortDialer {
-  const queue = new SerialQueue();
-  return (target, signal) =>
-    queue.run(async () => {
-      signal.throwIfAborted();
-      const { controller, release } = childController(signal);
-      try {
-        return await dial(target, controller.signal);
-      } finally {
-        release();
-        controller.abort();
-      }
-    });
+  const permit = new Semaphore(1);
+  let count = 0;
+  return async (target, signal) => {
+    if (count >= MAX_WAITING_DIALS)
+      throw new OperationalError(
+        "resourceExhausted",
+        `This node is already opening ${count} forwarded connections: open fewer at once`,
+      );
+    count++;
+    const { controller, release } = childController(signal);
+    try {
+      return await permit.run(signal, () => dial(target, controller.signal));
+    } finally {
+      count--;
+      release();
+      controller.abort();
+    }
+  };
 }
 
 async function dial(
