@@ -14,10 +14,10 @@ import type { Directory } from "../../../../model/labels/schema/volume-types.ts"
 import { takesTasks } from "../../../../model/node/condition.ts";
 import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 import { displayName } from "../../../../model/node/node-name.ts";
-import { isInside, directoriesOf } from "../../../../model/task/directories.ts";
+import { directoriesOf } from "../../../../model/task/directories.ts";
 import { directoryNameOf, originsOf } from "../../../../model/task/origins.ts";
 import { convertVolume } from "../../../volumes/cli/volume-client.ts";
-import { convertedVolumeOf } from "../../core/cover/converted-data.ts";
+import { convertedVolumeOf, enclosureProblem } from "../../core/cover/converted-data.ts";
 import type { PathCluster } from "../../core/up/host-path.ts";
 import { parseRecords } from "../../core/up/path-records.ts";
 import type { HeldProject } from "../releases/held-project.ts";
@@ -73,7 +73,8 @@ export async function planConversions(
   );
   if (mounted.size === 0 || (await context.client.isDeployer())) return [];
   const cluster = await readPathCluster(context.client);
-  checkNotEnclosed(mounted, held, cluster);
+  const problem = enclosureProblem(mounted, parseRecords(held.record?.paths ?? {}), cluster);
+  if (problem !== undefined) refuse(problem);
   const planned: PlannedConversion[] = [];
   for (const source of [...mounted.values()].flatMap(
     (each) => sourceFor(each, cluster, scope.planned) ?? [],
@@ -89,25 +90,6 @@ export async function planConversions(
   for (const each of planned)
     context.stderr.write(`${escapeForTerminal(context.stderr, describe(each))}\n`);
   return planned;
-}
-
-/** A mount of a converted path's parent would show the broken link in place of the data. */
-function checkNotEnclosed(
-  mounted: ReadonlyMap<string, Directory>,
-  held: HeldProject,
-  { data }: PathCluster,
-): void {
-  for (const { name, source } of parseRecords(held.record?.paths ?? {})) {
-    const directory = directoryNameOf(name);
-    if (directory === undefined || data.get(name)?.hasHome !== true) continue;
-    const parent = [...mounted.values()].find(
-      ({ path }) => path !== source && isInside(source, path),
-    );
-    if (parent && !mounted.has(name) && !mounted.has(directory))
-      refuse(
-        `${parent.path} would lack ${source}, whose data is in volume ${name}. Nothing was changed. First run "skein up" with the former mount and without standby and history, which returns the data`,
-      );
-  }
 }
 
 /** Warns if a volume cannot return to the host of its path. */

@@ -1,4 +1,6 @@
-import { convertedNames } from "../../../../model/task/origins.ts";
+import type { Directory } from "../../../../model/labels/schema/volume-types.ts";
+import { isInside } from "../../../../model/task/directories.ts";
+import { convertedNames, directoryNameOf } from "../../../../model/task/origins.ts";
 import { localRootOf, type ClusterData, type HostPath, type PathCluster } from "../up/host-path.ts";
 import type { PathRecord } from "../up/path-records.ts";
 
@@ -33,4 +35,22 @@ export function withConvertedData(
     }
   }
   return { ...cluster, data };
+}
+
+/** A mount of a converted path's parent would show the broken link in place of the data. */
+export function enclosureProblem(
+  mounted: ReadonlyMap<string, Directory>,
+  recorded: readonly PathRecord[],
+  { data }: PathCluster,
+): string | undefined {
+  for (const { name, source } of recorded) {
+    const directory = directoryNameOf(name);
+    if (directory === undefined || data.get(name)?.hasHome !== true) continue;
+    const parent = [...mounted.values()].find(
+      ({ path }) => path !== source && isInside(source, path),
+    );
+    if (parent && !mounted.has(name) && !mounted.has(directory))
+      return `${parent.path} would lack ${source}, whose data is in volume ${name}. Nothing was changed. First run "skein up" with the former mount and without standby and history, which returns the data`;
+  }
+  return undefined;
 }

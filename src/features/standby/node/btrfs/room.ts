@@ -1,35 +1,32 @@
-import { dirname } from "node:path";
-import { backoffMs } from "../../../../base/backoff.ts";
 import { messageOf } from "../../../../base/errors.ts";
-import { bytesText } from "../../../../model/board/text.ts";
-import { LABELS } from "../../../../model/labels/table.ts";
 import { childController } from "../../../../system/async/deadline.ts";
 import type { Clock } from "../../../../system/clock.ts";
 import { exists } from "../../../../worker/engine/volumes/directories.ts";
 import {
   LEAN,
   hasSurplus,
-  isCritical,
   isLow,
-  isTight,
   shouldGrow,
-  spareBytesOf,
   wantedSize,
   type Demand,
   type Space,
 } from "../../core/space.ts";
+import {
+  afterShrinkStep,
+  growthWarning,
+  homeDemand,
+  homeWarning,
+  isShrinkDue,
+  NO_SURPLUS,
+  standbyWarning,
+  type ShrinkTimer,
+} from "../../core/room-rules.ts";
 import { burstBytesOf, nextTrend, usedBytesOf, type WriteTrend } from "../../core/write-trend.ts";
 import type { PoolFile } from "./pool-file.ts";
 import { readCopyMark } from "./read-copy.ts";
 import { hostSpaceOf } from "./reservation.ts";
 import { entriesOf } from "./subvolumes.ts";
 
-/** A surplus must last this long before the pool shrinks. Each attempt that gains nothing doubles it. */
-const SURPLUS = { firstMs: 300_000, maxMs: 86_400_000 };
-const SURPLUS_ON_TIGHT_DISK = { ...SURPLUS, firstMs: 20_000 };
-/** Linux before 5.16 sends no snapshot during a step, so each is followed by a pause of this many times its length. */
-const PAUSE_FACTOR = 3;
-const OVERFLOW_NOTICE_MS = 600_000;
 const STREAM_STEP_BYTES = 16 << 20;
 
 interface Shrinking {
@@ -47,10 +44,8 @@ export class Room {
   #demand = LEAN;
   #trend: WriteTrend | undefined;
   #overflowMs = -Infinity;
-  #surplusSinceMs: number | undefined;
+  #timer: ShrinkTimer = { ...NO_SURPLUS, nextStepMs: 0 };
   #isReceiving = false;
-  #nextStepMs = 0;
-  #futileSteps = 0;
   #shrinking: Shrinking | undefined;
 
   constructor(file: PoolFile, live: string, clock: Pick<Clock, "monotonicMs">) {
@@ -86,10 +81,8 @@ export class Room {
     await this.#readDemand();
     const failure = await this.#grow(0).then(() => undefined, messageOf);
     const usage = await this.#file.usage();
-    if (!usage || this.#shrinking || !(this.#demand.isLean ? isCritical : isLow)(usage)) return "";
-    const { path } = this.#file;
-    const cause = failure ?? `its disk is nearly full: free some space in ${dirname(path)}`;
-    return `its pool has ${bytesText(usage.freeBytes)} left and cannot grow, because ${cause}`;
+    if (!usage || this.#shrinking) return "";
+    return growthWarning({ path: this.#file.path, usage, demand: this.#demand }, failure);
   }
 
   /** Like `ensure`, but also reports a failed write, a missed size, and too little room for a promotion. */
@@ -98,19 +91,10 @@ export class Room {
     const [{ path }, usage] = [this.#file, await this.#file.usage()];
     if (lack !== "") return `${lack}. The pool is ${path}`;
     if (!usage || this.#shrinking) return "";
-    const [{ sizeBytes }, { isLean, minBytes }] = [usage, this.#demand];
-    const advice = `free some space in ${dirname(path)}`;
-    if (isLean) {
-      const freeBytes = usage.freeBytes + Math.max(0, spareBytesOf(await hostSpaceOf(path)));
-      return isLow({ sizeBytes, freeBytes })
-        ? `its pool would have only ${bytesText(freeBytes)} left after a failover: ${advice}`
-        : "";
-    }
-    if (sizeBytes < minBytes)
-      return `its pool ${path} has ${bytesText(sizeBytes)} instead of ${bytesText(minBytes)}: ${advice}, or lower ${LABELS.poolSize.key}`;
-    return this.#clock.monotonicMs() - this.#overflowMs < OVERFLOW_NOTICE_MS
-      ? `a write did not fit its pool ${path}, which now has ${bytesText(usage.freeBytes)} left: repeat the write, or reserve more with "skein service update --pool-size SIZE SERVICE"`
-      : "";
+    const room = { path, usage, demand: this.#demand };
+    return this.isLean
+      ? standbyWarning(room, await hostSpaceOf(path))
+      : homeWarning(room, this.#clock.monotonicMs() - this.#overflowMs);
   }
 
   /** Samples a home's usage, and grows it by the speed of its writers. Calls must not overlap. */
@@ -149,25 +133,23 @@ export class Room {
     const [sizeBytes, usedBytes] = [await this.#file.bytes(), usedBytesOf(usage)];
     const space = { sizeBytes, freeBytes: sizeBytes - usedBytes };
     if (!hasSurplus(space, { ...this.#demand, burstBytes })) {
-      [this.#surplusSinceMs, this.#futileSteps] = [undefined, 0];
+      this.#timer = { ...this.#timer, ...NO_SURPLUS };
       return;
     }
-    const wait = isTight(await hostSpaceOf(this.#file.path)) ? SURPLUS_ON_TIGHT_DISK : SURPLUS;
-    const dueMs = (this.#surplusSinceMs ??= startMs) + backoffMs(wait, this.#futileSteps + 1);
-    if (this.#isReceiving || startMs < Math.max(dueMs, this.#nextStepMs)) return;
+    const host = await hostSpaceOf(this.#file.path);
+    this.#timer = { ...this.#timer, surplusSinceMs: this.#timer.surplusSinceMs ?? startMs };
+    if (this.#isReceiving || !isShrinkDue(this.#timer, host, startMs)) return;
     const { controller, release } = childController(signal);
     const step = this.#shrink(wantedSize(usedBytes, this.#demand), controller.signal);
     const ended = step.catch(() => false).finally(() => (this.#shrinking = undefined));
     this.#shrinking = { controller, ended, usedBytes };
-    if (!(await ended.finally(release)))
-      [this.#surplusSinceMs, this.#futileSteps] = [undefined, this.#futileSteps + 1];
-    const endMs = this.#clock.monotonicMs();
-    this.#nextStepMs = endMs + PAUSE_FACTOR * (endMs - startMs);
+    const hasGained = await ended.finally(release);
+    this.#timer = afterShrinkStep(this.#timer, hasGained, startMs, this.#clock.monotonicMs());
     if (!controller.signal.aborted) await step;
   }
 
   async stopShrinking(): Promise<void> {
-    this.#surplusSinceMs = undefined;
+    this.#timer = { ...this.#timer, surplusSinceMs: undefined };
     this.#shrinking?.controller.abort();
     await this.#shrinking?.ended;
   }
@@ -198,8 +180,6 @@ export class Room {
 
 async function demandOf(mountPoint: string, live: string): Promise<Demand> {
   if (!(await exists(live))) return LEAN;
-  const { supersededNames, minBytes } = await readCopyMark(mountPoint);
-  const names = supersededNames.length === 0 ? [] : await entriesOf(live);
-  const isSuperseded = names.length > 0 && names.every((name) => supersededNames.includes(name));
-  return isSuperseded ? LEAN : { isLean: false, minBytes, burstBytes: 0 };
+  const mark = await readCopyMark(mountPoint);
+  return homeDemand(mark, mark.supersededNames.length === 0 ? [] : await entriesOf(live));
 }
