@@ -30,8 +30,16 @@ export function simOrigins(volumes: SimVolumes, request: Request): EngineOrigins
       });
       return kept;
     },
-    checkPutBack: ({ name: volume }, signal) =>
-      request(signal, () => makeConversion({ step: "possible", volume })),
+    checkPutBack: ({ name: volume, path }, signal) =>
+      request(signal, () => {
+        const data = paths.get(path) ?? MOVED_LINK;
+        if (data.startsWith(MOVED_LINK)) return makeConversion({ step: "possible", volume });
+        return makeConversion({
+          step: "done",
+          volume,
+          hasDiverged: data !== volumes.get(volume)?.data,
+        });
+      }),
     putBack: ({ name, path, signal }) =>
       request(signal, () => volumes.setPath(path, volumes.get(name)!.data), COPY_MS),
     prepare: (task) => Promise.resolve(task),

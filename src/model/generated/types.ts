@@ -2045,6 +2045,7 @@ export interface StandbyStatus {
   readonly checkedMs: number;
   readonly progress?: StandbyProgress | undefined;
   readonly failoverMs: number;
+  readonly awaitsGate: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2065,6 +2066,7 @@ export function makeStandbyStatus(fields: Partial<StandbyStatus> = {}): StandbyS
     homeDamage: "",
     checkedMs: 0,
     failoverMs: 0,
+    awaitsGate: false,
     ...fields,
   };
 }
@@ -2345,6 +2347,7 @@ export interface Conversion {
   readonly totalBytes: number;
   readonly services: readonly string[];
   readonly keptAs: string;
+  readonly hasDiverged: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2358,6 +2361,7 @@ export function makeConversion(fields: Partial<Conversion> = {}): Conversion {
     totalBytes: 0,
     services: NOTHING,
     keptAs: "",
+    hasDiverged: false,
     ...fields,
   };
 }
@@ -2922,6 +2926,8 @@ export interface Standby {
   readonly awaitsLeases: boolean;
   readonly progress?: StandbyProgress | undefined;
   readonly failoverMs: number;
+  readonly awaitsGate: boolean;
+  readonly ungatedSinceMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2947,6 +2953,8 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     isFrozen: false,
     awaitsLeases: false,
     failoverMs: 0,
+    awaitsGate: false,
+    ungatedSinceMs: 0,
     ...fields,
   };
 }

@@ -6751,6 +6751,10 @@ export function writeStandbyStatus(w: Writer, m: model.StandbyStatus): Writer {
     w.uint32(648);
     rt.writeInt64(w, m.failoverMs);
   }
+  if (m.awaitsGate) {
+    w.uint32(880);
+    w.bool(m.awaitsGate);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6771,6 +6775,7 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
   let checkedMs: model.StandbyStatus["checkedMs"] = 0;
   let progress: model.StandbyStatus["progress"] = undefined;
   let failoverMs: model.StandbyStatus["failoverMs"] = 0;
+  let awaitsGate: model.StandbyStatus["awaitsGate"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6846,6 +6851,11 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
         failoverMs = rt.readUint64(r);
         break;
       }
+      case 110: {
+        rt.checkWire(tag, 0);
+        awaitsGate = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6867,6 +6877,7 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
     checkedMs,
     progress,
     failoverMs,
+    awaitsGate,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -7812,6 +7823,10 @@ export function writeConversion(w: Writer, m: model.Conversion): Writer {
     w.uint32(50);
     w.string(m.keptAs);
   }
+  if (m.hasDiverged) {
+    w.uint32(56);
+    w.bool(m.hasDiverged);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7824,6 +7839,7 @@ export function readConversion(r: Reader, end: number, depth: number): model.Con
   let totalBytes: model.Conversion["totalBytes"] = 0;
   let services: model.Conversion["services"] = rt.NOTHING;
   let keptAs: model.Conversion["keptAs"] = "";
+  let hasDiverged: model.Conversion["hasDiverged"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7859,6 +7875,11 @@ export function readConversion(r: Reader, end: number, depth: number): model.Con
         keptAs = r.string();
         break;
       }
+      case 7: {
+        rt.checkWire(tag, 0);
+        hasDiverged = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7872,6 +7893,7 @@ export function readConversion(r: Reader, end: number, depth: number): model.Con
     totalBytes,
     services,
     keptAs,
+    hasDiverged,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -10077,6 +10099,14 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(656);
     rt.writeInt64(w, m.failoverMs);
   }
+  if (m.awaitsGate) {
+    w.uint32(880);
+    w.bool(m.awaitsGate);
+  }
+  if (m.ungatedSinceMs !== 0) {
+    w.uint32(888);
+    rt.writeInt64(w, m.ungatedSinceMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10104,6 +10134,8 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let awaitsLeases: model.Standby["awaitsLeases"] = false;
   let progress: model.Standby["progress"] = undefined;
   let failoverMs: model.Standby["failoverMs"] = 0;
+  let awaitsGate: model.Standby["awaitsGate"] = false;
+  let ungatedSinceMs: model.Standby["ungatedSinceMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10214,6 +10246,16 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
         failoverMs = rt.readUint64(r);
         break;
       }
+      case 110: {
+        rt.checkWire(tag, 0);
+        awaitsGate = r.bool();
+        break;
+      }
+      case 111: {
+        rt.checkWire(tag, 0);
+        ungatedSinceMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10242,6 +10284,8 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     awaitsLeases,
     progress,
     failoverMs,
+    awaitsGate,
+    ungatedSinceMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -6,14 +6,17 @@ import {
   rename,
   rm,
   symlink,
+  utimes,
   writeFile,
 } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeMount, makeMount_VolumeOptions } from "../../../src/model/generated/types.ts";
 import { bindPart } from "../../../src/worker/engine/origins/bind-part.ts";
+import { checkReturned } from "../../../src/worker/engine/origins/check-returned.ts";
 import { locate, replaceByLink } from "../../../src/worker/engine/origins/moved-link.ts";
 import { pathObstacle } from "../../../src/worker/engine/origins/path-obstacle.ts";
+import { fingerprintOf } from "../../../src/worker/engine/volumes/fingerprint.ts";
 import test, { type ExecutionContext } from "ava";
 
 const VOLUME = "shop_data-0123abcd.dir";
@@ -66,4 +69,20 @@ test("origins: a part of a volume cannot lead out of it", async (t) => {
   t.is((await bind("new/part")).source, join(root, "new/part"));
   for (const subpath of ["out", "out/new", ".."])
     await t.throwsAsync(bind(subpath), { message: /leaves it/ });
+});
+
+test("origins: a change of either side after a put-back is noticed", async (t) => {
+  const { signal } = new AbortController();
+  const [files, real] = [
+    join(await folderFor(t), "data/rows"),
+    join(await folderFor(t), "data/rows"),
+  ];
+  for (const path of [files, real]) await utimes(path, 1, 1);
+  const returned = { volume: VOLUME, files, real, fingerprint: await fingerprintOf(files, signal) };
+  t.false(await checkReturned(returned, signal));
+
+  await writeFile(real, "");
+  t.true(await checkReturned(returned, signal));
+  await writeFile(files, "two");
+  await t.throwsAsync(checkReturned(returned, signal), { message: /has changed since/ });
 });

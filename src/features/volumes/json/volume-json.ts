@@ -50,6 +50,7 @@ const standbyStatus = record(makeStandbyStatus, {
   checkedMs: omitEmpty("CheckedAt", epochTime),
   progress: omitEmpty("Progress", standbyProgress),
   failoverMs: omitEmpty("FailoverMs", count),
+  awaitsGate: omitEmpty("AwaitsGate", flag),
 });
 
 const historyPolicy = record(makeHistoryPolicy, {
@@ -114,6 +115,7 @@ export const conversion = record(makeConversion, {
   totalBytes: always("Total", count),
   services: always("Services", listOf(text)),
   keptAs: omitEmpty("KeptAs", text),
+  hasDiverged: omitEmpty("Diverged", flag),
 });
 
 export const volumeProgress = record(makeVolumeProgress, {

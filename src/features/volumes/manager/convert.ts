@@ -54,7 +54,7 @@ export async function convert(
   const { node, directory, isBack } = work;
   const names = [directory, ...convertedNames(directory)];
   const done = await locks.whileLocked(names, signal, async () => {
-    const found = await check(call, work);
+    let found = await check(call, work);
     const lock = { id: newId(call.entropy), activity: "converted" };
     // A directory without a record has no task yet.
     const isRecorded = store.view((tx) => isBack || VOLUME_HOMES.get(tx, directory) !== undefined);
@@ -66,6 +66,8 @@ export async function convert(
       if (isRecorded) putLock(tx, work.name, lock);
     });
     await untilStopped(call, node, names);
+    // A task may have written between the first check and the lock.
+    if (isBack && found.step === "done") found = await check(call, work);
     const keptAs = found.step === "done" ? "" : await copy(call, work, found, onProgress);
     const update: CommandCall["update"] = (change) =>
       call.update((tx) => {
@@ -75,6 +77,7 @@ export async function convert(
     await (isBack
       ? recordDirectory(call, update, work)
       : recordVolume(call, update, work, found.volume));
+    if (isBack && !found.hasDiverged) await removeConverted(call, work);
     return { ...found, step: "done", keptAs };
   });
   call.log.info("converted a directory", { volume: done.volume, nodeId: node.id });
@@ -112,6 +115,19 @@ async function check({ store, relay, signal }: CommandCall, work: Convert): Prom
       ? orPrecondition(sourceOf(view, name, usesOf(tx, name))).id
       : (currentHome(view, name)?.nodeId ?? node.id);
     if (holderId !== node.id) precondition(`${name} has moved: run "skein up" again`);
+    // Without a home, any node could claim the data by listing a volume of that name.
+    const tied = currentHome(view, name)
+      ? undefined
+      : tx.nodes
+          .all()
+          .find(
+            ({ id, spec }) =>
+              id !== node.id && LABELS.tiedPath.key + directory in spec.annotations.labels,
+          );
+    if (tied)
+      precondition(
+        `${path} is on ${displayName(tied)}, not on ${displayName(node)}: see "skein volume ls"`,
+      );
     return currentHome(view, name);
   });
   // The label precedes the home. Data that the user has given up must not return either.
@@ -207,7 +223,7 @@ async function recordDirectory(
   update: CommandCall["update"],
   { node, name, directory, path }: Convert,
 ): Promise<void> {
-  const { relay, log, signal } = call;
+  const { relay, signal } = call;
   await relay.call(node, { action: "link", names: [directory], path }, signal);
   await relay.call(node, { action: "unmark", names: [directory] }, signal);
   await untilListed(call, node, [directory], "usable");
@@ -216,6 +232,10 @@ async function recordDirectory(
     changeHome(tx, call, directory, node);
     changeHome(tx, call, name, undefined);
   });
+}
+
+async function removeConverted(call: CommandCall, { node, name }: Convert): Promise<void> {
+  const { relay, log, signal } = call;
   try {
     await relay.call(node, { action: "remove", names: [name] }, signal);
     await untilListed(call, node, [name], "gone");

@@ -24,11 +24,12 @@ import { SerialQueue } from "../../../system/async/serial-queue.ts";
 import type { EngineVolumes } from "../engine.ts";
 import { checkClean, pack } from "../volumes/archives.ts";
 import { exists, isEmptyDirectory, putInPlace, refusal, roomAt } from "../volumes/directories.ts";
-import { diskUsage } from "../volumes/disk.ts";
+import { diskUsage, syncFileSystem } from "../volumes/disk.ts";
 import { fingerprintOf } from "../volumes/fingerprint.ts";
 import { runToEnd } from "../volumes/programs.ts";
 import { checkNone, type VolumeMounts } from "../volumes/volume-mounts.ts";
 import { bindPart } from "./bind-part.ts";
+import { checkReturned } from "./check-returned.ts";
 import type { ConversionCall, EngineOrigins } from "./engine-origins.ts";
 import { completeLink, locate, removeLink, replaceByLink } from "./moved-link.ts";
 import { OriginRecords } from "./origin-records.ts";
@@ -111,9 +112,14 @@ export class DockerOrigins implements EngineOrigins {
   async checkPutBack({ name: volume, path }: Directory, signal: AbortSignal): Promise<Conversion> {
     const { real, volume: linked } = await locate(path);
     // The caller may delete the volume, so these must be the very files that were copied.
-    const { returned } = (await (await this.records(signal)).get(volume)) ?? {};
-    if (returned === (await this.#pairOf(volume, real, signal)))
-      return makeConversion({ step: "done", volume });
+    const { returned, fingerprint } = (await (await this.records(signal)).get(volume)) ?? {};
+    if (returned === (await this.#pairOf(volume, real, signal))) {
+      const files = await dataIn(await this.#volumes.realPath(volume, signal), volume);
+      const hasDiverged = await checkReturned({ volume, files, real, fingerprint }, signal);
+      // The daemon may have died between the rename and its sync.
+      await syncFileSystem(real, signal);
+      return makeConversion({ step: "done", volume, hasDiverged });
+    }
     await checkVacant(real, linked === volume);
     const { bytes: totalBytes } = await this.#volumes.measure(volume, signal);
     checkRoom(totalBytes, await roomAt({ path: real, replace: true }), dirname(real));
@@ -129,10 +135,15 @@ export class DockerOrigins implements EngineOrigins {
       await volumes.checkUnused(name, signal);
       checkNone(await mounts.binding(files, signal), `volume ${name}`);
     };
-    const copy = await this.#copy(call, await dataIn(files, name), checkUnused, real);
+    const { copy, fingerprint } = await this.#copy(
+      call,
+      await dataIn(files, name),
+      checkUnused,
+      real,
+    );
     const isLinked = (await locate(path)).volume === name;
     await checkVacant(real, isLinked);
-    const record = { path, returned: await this.#pairOf(name, copy, signal) };
+    const record = { path, fingerprint, returned: await this.#pairOf(name, copy, signal) };
     await records.put(name, record);
     const unlink = (): Promise<void> => (isLinked ? removeLink(real) : Promise.resolve());
     await putInPlace(
@@ -192,7 +203,7 @@ export class DockerOrigins implements EngineOrigins {
     from: string,
     checkUnused: () => Promise<void>,
     beside?: string,
-  ): Promise<string> {
+  ): Promise<{ readonly copy: string; readonly fingerprint: string }> {
     async function* archive(): AsyncGenerator<Uint8Array> {
       let bytes = 0;
       for await (const chunk of pack(from, false, signal)) {
@@ -204,13 +215,14 @@ export class DockerOrigins implements EngineOrigins {
     const target = beside === undefined ? undefined : { path: beside, replace: true };
     await this.#volumes.stage(staging, archive(), signal, target);
     const copy = await dataIn(await this.#volumes.realPath(staging, signal), name);
-    if ((await fingerprintOf(copy, signal)) !== (await fingerprintOf(from, signal)))
+    const fingerprint = await fingerprintOf(copy, signal);
+    if (fingerprint !== (await fingerprintOf(from, signal)))
       throw new OperationalError(
         "dataLoss",
         "the copy differs from the source: stop whatever writes there, and check the disk",
       );
     await checkUnused();
-    return copy;
+    return { copy, fingerprint };
   }
 
   /** True if the volume was copied to the path, and no task has started on it since. */

@@ -12,6 +12,8 @@ export interface OriginRecord {
   readonly path: string;
   /** Set once the volume was copied back: identifies the volume and the copy. */
   readonly returned?: string;
+  /** The fingerprint that both had then. */
+  readonly fingerprint?: string;
 }
 
 /** One file for each converted volume, beside the engine's volumes. */

@@ -1,5 +1,6 @@
 import test from "ava";
 import { clusterName } from "../../../../src/features/compose/cli/up/host-paths.ts";
+import { LABELS } from "../../../../src/model/labels/table.ts";
 import { MOVED_LINK } from "../../../../src/model/task/origins.ts";
 import { VolumesService } from "../../../../src/wire/generated/services.ts";
 import { plain, type SharedCluster } from "../../../manager/access/shared-cluster.ts";
@@ -222,4 +223,33 @@ test.serial("cover: a restore names the backups from before a conversion", async
   const { text } = await shop.run("admin", `volume restore ${DIRECTORY} --at 0s --as NAME`);
   t.true(text.includes(command), text);
   t.regex(await shop.must("admin", command), /Restored NAME/);
+});
+
+test.serial(
+  "cover: a node that only lists the volume's name can neither convert nor return it",
+  async (t) => {
+    await using shop = await openCluster();
+    const { scene, cluster } = shop;
+    await scene.labelNode("m1", { [LABELS.tiedPath.key + DIRECTORY]: PATH });
+    await scene.addCopy(VOLUME, "w1");
+
+    for (const name of [DIRECTORY, VOLUME]) {
+      const request = { name, nodeId: scene.idOf("w1"), path: PATH, check: false };
+      const call = cluster.operator.read(VolumesService.Convert, request, 20_000, () => undefined);
+      await t.throwsAsync(cluster.sim.finish(call), { message: /is on m1, not on w1/ });
+    }
+  },
+);
+
+test.serial("cover: a volume stays if its path has changed since it was put back", async (t) => {
+  await using shop = await withDirectory();
+  await shop.must("admin", "up --yes");
+  const volumes = shop.scene.volumesOn("m1");
+  volumes.setPath(PATH, "a part");
+  shop.write({ db });
+
+  t.regex((await shop.run("admin", "up --yes")).text, /so the volume stays/);
+
+  t.is(volumes.get(VOLUME)?.data, "old");
+  await shop.must("admin", `volume rm --yes ${VOLUME}`);
 });

@@ -100,9 +100,17 @@ async function convert(
   if (found.step === "possible")
     say(context, `Copying ${isBack ? `${volume} to ${directory}` : `${directory} to ${volume}`}`);
   const bar = new TransferBar(context.stderr, context.clock);
-  const { keptAs } = await convertVolume(context.client, name, { node, path }, (each) =>
-    bar.show(each.copiedBytes, each.totalBytes),
+  const { keptAs, hasDiverged } = await convertVolume(
+    context.client,
+    name,
+    { node, path },
+    (each) => bar.show(each.copiedBytes, each.totalBytes),
   ).finally(() => bar.erase());
+  if (hasDiverged)
+    say(
+      context,
+      `${path} has changed since the copy, so the volume stays. To delete it: skein volume rm ${name}`,
+    );
   if (keptAs !== "")
     say(context, `The original is now ${keptAs}. Delete it once you no longer need it`);
 }
