@@ -48,3 +48,6 @@ export function lossText({ lostSinceMs, hostname, wasOutdated }: Failover, copy:
 export function wholeSeconds(ms: number): string {
   return durationText(Math.max(1, Math.ceil(ms / 1000)) * 1000);
 }
+
+/** A running task gets its gate within three renewals of its lease. One without a gate after this time gets none. */
+export const GATE_SETUP_MS = 8_000;

@@ -1,10 +1,10 @@
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { Standby } from "../../../model/generated/types.ts";
 import { autoObstacle } from "./failover-rule.ts";
+import { failoverWait } from "./failover-wait.ts";
 import type { StandbyGroup } from "./groups.ts";
 import { writeTimes, type HomeContact } from "./write-times.ts";
 import { dataProblem } from "../../../manager/volumes/core/problems.ts";
-import { gatedLifetimeMs } from "../../../model/node/leases.ts";
 
 /** Returns `record` as the group's present state makes it, apart from the results of rounds. */
 export function currentRecord(
@@ -28,12 +28,7 @@ export function currentRecord(
       pauseOf(view, group.strays.length > 0 ? group : record) ??
       (isComplete ? "" : record.error),
     progress: contact.progress,
-    failoverMs: Math.max(
-      0,
-      ...contact.leases.map(({ isGated, leaseMs, holdMs }) =>
-        isGated ? gatedLifetimeMs(leaseMs) : holdMs,
-      ),
-    ),
+    ...failoverWait(view, record, contact),
   };
   const obstacle = mode === "auto" ? autoObstacle(view, { ...group, record: next }) : undefined;
   return { ...next, failoverObstacle: obstacle ?? "" };

@@ -81,6 +81,7 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     volumes,
     progress: record.progress,
     failoverMs: record.failoverMs,
+    awaitsGate: record.awaitsGate,
     ...faultsOf(record),
     isAhead: standbyAheadOf(view, name) !== undefined,
   });

@@ -2,6 +2,7 @@ import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { escapeControls } from "../../../../cli/format/terminal-text.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
+import { GATE_SETUP_MS } from "../../../../model/status/standby-status.ts";
 import { isAnchor } from "../../../../model/task/named-volumes.ts";
 import { isStandbyMode } from "../../../../model/task/pool-mode.ts";
 import {
@@ -13,8 +14,8 @@ import { homeOf, listVolumes } from "../../../volumes/cli/volume-client.ts";
 import { lossSummary, splitNote } from "../../core/up/loss-summary.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 
-/** The gates follow the first copy, and shorten the wait of a failover. */
-const GATES_MS = 1_500;
+/** The leader refreshes its records every second. */
+const REFRESH_MS = 1_000;
 
 /**
  * Waits until the project's volumes have their pool and first copy, or until the monotonic `endMs`. Call it
@@ -40,10 +41,18 @@ async function report(context: CommandContext, stack: string, endMs: number): Pr
     homeOf(each)?.role === "home" &&
     !isAnchor(each.name) &&
     specs.some(({ Name: name = "" }) => each.services.includes(name));
-  const isFresh =
-    awaited.length > 0 && volumes.some((each) => isOwn(each) && each.standby?.copiedMs);
-  if (isFresh) await clock.sleep(GATES_MS, interrupt);
-  const own = (isFresh ? await listVolumes(client) : volumes).filter(isOwn);
+  const limitMs = Math.min(endMs, clock.monotonicMs() + GATE_SETUP_MS);
+  let own = volumes.filter(isOwn);
+  // The gates follow a start and the first copy, and shorten the wait of a failover.
+  for (
+    let isFresh = awaited.length > 0;
+    own.some(({ standby }) => standby?.copiedMs && (isFresh || standby.awaitsGate)) &&
+    clock.monotonicMs() < limitMs;
+    isFresh = false
+  ) {
+    await clock.sleep(REFRESH_MS, interrupt);
+    own = (await listVolumes(client)).filter(isOwn);
+  }
   const problems = new Map(
     own.flatMap(({ standby }) =>
       standby?.copiedMs && standby.problem ? [[standby.volumes[0], standby.problem] as const] : [],
