@@ -2,7 +2,7 @@ import test from "ava";
 import { runSkein } from "../../../src/commands/program.ts";
 import { SerialQueue } from "../../../src/system/async/serial-queue.ts";
 import { ApiScene } from "../../api/support/api-scene.ts";
-import { inProcessCli } from "../../cli/run-in-process.ts";
+import { InstantClock, inProcessCli } from "../../cli/run-in-process.ts";
 import { steppingChannel } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { copiedWith, watchStarts } from "./projects.ts";
@@ -27,6 +27,10 @@ async function skein({ cluster }: VolumeScene, line: string, services = {}): Pro
     "/compose.yaml": JSON.stringify({ name: "shop", services, volumes: { db: {}, files: {} } }),
   };
   const cli = inProcessCli({ host: `unix://${api.socket}`, files, isTerminal: false });
+  cli.clock.sleep = async (ms) => {
+    await queue.run(() => cluster.sim.advance(ms));
+    await InstantClock.prototype.sleep.call(cli.clock, ms);
+  };
   const code = await runSkein(line.split(" "), cli);
   await queue.idle();
   return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
@@ -68,3 +72,41 @@ test.serial(
     t.deepEqual(await copiedWith(scene, "shop_db"), ["shop_db", "shop_files"]);
   },
 );
+
+const PROTECTED = { db: service("db", "auto"), files: service("files", "auto") };
+const PLAIN = { db: service("db"), files: service("files") };
+
+test.serial("up: names the wait of a gated lease, also right after a restart", async (t) => {
+  const scene = await VolumeScene.up(1, { networkDrivers: ["host"] });
+  const deploy = { update_config: { monitor: "10ms" } };
+  for (const version of ["1", "2", "3"]) {
+    const db = { ...PROTECTED.db, deploy, environment: { version } };
+    t.regex(await skein(scene, "up", { db }), /after 23 s/);
+  }
+});
+
+for (const kept of [{}, { files: PROTECTED.files }]) {
+  const subject = "files" in kept ? "one service" : "a project";
+  test.serial(`up: ${subject} leaves its pool with one restart`, async (t) => {
+    const scene = await VolumeScene.up(1, { networkDrivers: ["host"] });
+    await skein(scene, "up", PROTECTED);
+    const starts = watchStarts(scene);
+
+    t.regex(await skein(scene, "up", { ...PLAIN, ...kept }), /^0:/);
+    await scene.cluster.sim.advance(90_000);
+
+    t.deepEqual(starts.toSorted(), "files" in kept ? ["shop_db"] : ["shop_db", "shop_files"]);
+    t.falsy(scene.volumesOn(scene.hostOf("shop_db")).get("shop_db")?.poolId);
+    t.is((await scene.volume("shop_db"))?.standby, undefined);
+  });
+
+  test.serial(`up: ${subject} is updated even without room outside its pool`, async (t) => {
+    const scene = await VolumeScene.up(1, { networkDrivers: ["host"] });
+    await skein(scene, "up", PROTECTED);
+    scene.volumesOn(scene.hostOf("shop_db")).freeBytes = 0;
+
+    t.regex(await skein(scene, "up", { ...PLAIN, ...kept }), /^0:/);
+
+    t.truthy(scene.volumesOn(scene.hostOf("shop_db")).get("shop_db")?.poolId);
+  });
+}

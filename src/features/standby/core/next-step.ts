@@ -30,7 +30,7 @@ import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";
 import { startObstacle } from "./start-obstacle.ts";
 import { isStandbyMode } from "../../../model/task/pool-mode.ts";
 import { isDeploying } from "../../../manager/volumes/core/pool-waits.ts";
-import { isRelocationAwaited, misplacedNames } from "./relocation.ts";
+import { isRelocationAwaited, misplacedNames, needsRecord } from "./relocation.ts";
 
 /** A move into or out of a pool restarts the services, so it waits for the end of a deployment. */
 const SETTLE_MS = 20_000;
@@ -115,7 +115,7 @@ export function neededSteps(
       !!formerHomeOf(view, group),
     // The record stays until the volumes have left their pool, and shows why they cannot.
     drop:
-      (mode === undefined && record !== undefined && !isPooled) ||
+      (mode === undefined && record !== undefined && !isPooled && !needsRecord(view, group)) ||
       (mode === "history" && !!record?.nodeId),
     switch: isWanted && mustLeave(view, group, home, node),
     relocate: isReady(home) && isRelocationDue(view, group, history),

@@ -5,7 +5,9 @@ import { awaitsPool } from "../../../manager/volumes/core/pool-waits.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { earlyPullOf } from "../../../model/labels/early-pull.ts";
-import { standbyGroups, type StandbyGroup } from "./groups.ts";
+import { isAvoided } from "../../../model/node/findings.ts";
+import { isReplacedName } from "../../../model/task/replaced-name.ts";
+import { hasService, standbyGroups, type StandbyGroup } from "./groups.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
@@ -19,7 +21,24 @@ export function misplacedNames(
   return mode === undefined ? names.filter((name) => poolOn(view, homeId, name) !== "") : strays;
 }
 
-/** True if an update or a start waits for the move into the pool. An update first pulls its image. */
+/** Volumes that leave a shared pool need a record too: its error ends the wait of an update. */
+export function needsRecord(view: VolumeView, group: StandbyGroup): boolean {
+  return group.mode !== undefined || (hasService(group) && misplacedNames(view, group).length > 0);
+}
+
+/** Returns the replaced data that leaves the group's pool before a switch. A sick home has no time for that. */
+export function evictedNames(
+  view: VolumeView,
+  { homeId, poolId, names }: StandbyGroup,
+): readonly string[] {
+  if (isAvoided(view.nodes.get(homeId))) return [];
+  return (view.inventoryOf(homeId)?.names ?? []).filter(
+    (name) =>
+      isReplacedName(name) && !names.includes(name) && poolOn(view, homeId, name) === poolId,
+  );
+}
+
+/** True if an update or a start waits for the move. An update first pulls its image. */
 export function isRelocationAwaited(view: VolumeView, group: StandbyGroup): boolean {
   const wanted = group.uses.filter(({ task }) => isWanted(task));
   if (

@@ -8,6 +8,7 @@ import { makeStandby, type Standby, type TaskLease } from "../../../model/genera
 import { newId } from "../../../system/entropy.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { currentRecord } from "../core/record.ts";
+import { needsRecord } from "../core/relocation.ts";
 import type { HomeContact } from "../core/write-times.ts";
 import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
 import type { StandbyCall } from "./standby-call.ts";
@@ -51,9 +52,12 @@ export function sameGroup(tx: ReadTx, planned: StandbyGroup): StandbyGroup {
 }
 
 export function isRecordCurrent(tx: ReadTx, deps: Deps, group: StandbyGroup): boolean {
-  const { record, mode, names } = group;
+  const { record, names } = group;
   if (!record)
-    return mode === undefined && !names.some((name) => VOLUME_HOMES.get(tx, name)?.standbyId);
+    return (
+      !needsRecord(volumeView(tx), group) &&
+      !names.some((name) => VOLUME_HOMES.get(tx, name)?.standbyId)
+    );
   return (
     names.every((name) => VOLUME_HOMES.get(tx, name)?.standbyId === record.id) &&
     deepEqual(record, currentRecord(volumeView(tx), group, record, contactOf(tx, deps, group)))
@@ -65,8 +69,8 @@ export function refreshRecord(tx: WriteTx, deps: Deps, name: string): void {
   const group = groupWith(volumeView(tx), name);
   if (!group) return;
   // Volumes that leave a shared pool still name its record.
-  if (!group.record && group.mode === undefined) return linkRecord(tx, group, undefined);
-  const record = group.record ?? makeStandby({ id: newId(deps.entropy) });
+  if (!group.record && !needsRecord(volumeView(tx), group)) return linkRecord(tx, group, undefined);
+  const record = group.record ?? makeStandby({ id: newId(deps.entropy), mode: "history" });
   linkRecord(tx, group, currentRecord(volumeView(tx), group, record, contactOf(tx, deps, group)));
 }
 

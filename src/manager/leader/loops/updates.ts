@@ -8,6 +8,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { specVersionOf, withEarlyPull } from "../../../model/labels/early-pull.ts";
 import { troubleOf } from "../../../model/task/health.ts";
+import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { isHeld } from "../../../model/node/hold.ts";
@@ -37,7 +38,6 @@ import { recordRevision } from "../../replicated-store/records/revision-records.
 import { changeSpec } from "../../specs/change-spec.ts";
 import { OperationalError } from "../../../base/errors.ts";
 import { pullFailureIn } from "../../../model/status/stored-texts.ts";
-import { wantsPool } from "../../../model/task/history.ts";
 import { defersUpdate } from "../../volumes/core/pool-waits.ts";
 import { volumeView } from "../../volumes/volume-records.ts";
 
@@ -136,7 +136,7 @@ function viewOf(
     allNodes: () => tx.nodes.all(),
     runningSinceMs: (taskId) => startTimesMs.get(taskId),
     ageMs,
-    ...(wantsPool(service.spec.annotations.labels) && {
+    ...(mountsNamedVolume(service.spec.task) && {
       isDeferred: (task: Task) => defersUpdate(volumeView(tx), service, task),
     }),
   };

@@ -74,7 +74,7 @@ export interface UpdateView extends PullsView {
 
 const EMPTY_PLAN: UpdatePlan = { verdict: { kind: "goOn" }, steps: [] };
 
-function isRollback({ updateStatus }: Service): boolean {
+export function isRollback({ updateStatus }: Service): boolean {
   return updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_STARTED;
 }
 

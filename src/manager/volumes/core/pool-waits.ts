@@ -1,6 +1,7 @@
-// A move into a pool stops the volume's users. A start or an update that is due anyway waits for it, which saves a
+// A move into or out of a pool stops the volume's users. A start or an update that is due anyway waits for it, which saves a
 // restart. Any failure of the move ends the wait.
 
+import { deepEqual } from "../../../base/object/deep-equal.ts";
 import type { Service, Task } from "../../../model/generated/types.ts";
 import { wantsPool } from "../../../model/task/history.ts";
 import { isAnchor, namedVolumesOf } from "../../../model/task/named-volumes.ts";
@@ -8,18 +9,22 @@ import { isReady } from "../../../scheduler/filters.ts";
 import { updatesStartFirst } from "../../orchestrator/moves/replacement.ts";
 import { isServing, isWanted } from "../../orchestrator/task-order.ts";
 import { hasCanary } from "../../orchestrator/update/canary-specs.ts";
+import { mountsBeside } from "./move-plan.ts";
 import { projectOf } from "./pool-sharing.ts";
 import { dataProblem, unreachableProblem, POOL_ACTIVITIES } from "./problems.ts";
 import { poolOn, standbyRecordOf } from "./standby.ts";
+import { usesByName } from "./summaries.ts";
 import { currentHome, type VolumeView } from "./volume-view.ts";
 import { usesBy } from "./copies.ts";
-import { isUpdating } from "../../orchestrator/update/update.ts";
+import { isRollback, isUpdating } from "../../orchestrator/update/update.ts";
 
-/** True if the update that gives the service a pool must leave this task running until its files are copied. */
+/** True if the update that gives the service a pool, or ends it, must leave this task running until its files are copied. */
 export function defersUpdate(view: VolumeView, service: Service, task: Task): boolean {
-  if (wantsPool(task.serviceAnnotations.labels) || !isServing(task)) return false;
+  const hadPool = wantsPool(task.serviceAnnotations.labels);
+  if (hadPool === wantsPool(service.spec.annotations.labels) || !isServing(task)) return false;
   if (hasCanary(service) || updatesStartFirst(service)) return false;
-  return currentHome(view, dueVolumeOf(view, service, task) ?? "")?.nodeId === task.nodeId;
+  const name = (hadPool ? leavingVolumeOf : dueVolumeOf)(view, service, task);
+  return currentHome(view, name ?? "")?.nodeId === task.nodeId;
 }
 
 /** Returns the volume for whose move a task of a deployment waits, because no task of its service runs on it. */
@@ -43,11 +48,11 @@ export function enteringVolumeOf(
     .find(
       ({ name, service, task }) =>
         view.homes.get(name)?.hold?.activity === POOL_ACTIVITIES.into ||
-        awaitsPool(view, service, task),
+        (wantsPool(service.spec.annotations.labels) && awaitsPool(view, service, task)),
     )?.name;
 }
 
-/** True if the task's start or update is due, and waits for a move into a pool. */
+/** True if the task's start or update is due, and waits for a move into or out of a pool. */
 export function awaitsPool(view: VolumeView, service: Service, task: Task): boolean {
   return (
     (isUpdating(service) && defersUpdate(view, service, task)) ||
@@ -64,11 +69,41 @@ export function isDeploying(view: VolumeView, service: Service): boolean {
 
 function dueVolumeOf(view: VolumeView, { spec }: Service, task: Task): string | undefined {
   if (!spec.replicated || !wantsPool(spec.annotations.labels)) return undefined;
+  return movableVolumeOf(view, task, "plain");
+}
+
+/** The points end with the pool. So an update that changes more, and might fail, comes first. */
+function leavingVolumeOf(view: VolumeView, service: Service, task: Task): string | undefined {
+  if (
+    !service.spec.replicated ||
+    isRollback(service) ||
+    !deepEqual(task.spec.container, service.spec.task.container)
+  )
+    return undefined;
+  const name = movableVolumeOf(view, task, "pooled");
+  if (name === undefined) return undefined;
+  const [uses, names, users] = [usesByName(view), new Set([name]), new Set<string>()];
+  for (const each of names) {
+    for (const [user, mounted] of mountsBeside(view, each, uses.get(each) ?? [])) {
+      if (wantsPool(user.spec.annotations.labels)) return undefined;
+      users.add(user.id);
+      for (const other of mounted) names.add(other);
+    }
+  }
+  return users.has(service.id) ? name : undefined;
+}
+
+function movableVolumeOf(
+  view: VolumeView,
+  task: Task,
+  kind: "plain" | "pooled",
+): string | undefined {
   return namedVolumesOf(task).find(({ name, path }) => {
     const home = path === undefined && !isAnchor(name) ? currentHome(view, name) : undefined;
     const node = view.nodes.get(home?.nodeId ?? "");
-    if (!home?.isCreated || home.hold || !node || poolOn(view, node.id, name) !== "") return false;
+    if (!home?.isCreated || home.hold || !node) return false;
     return (
+      (poolOn(view, node.id, name) === "" ? "plain" : "pooled") === kind &&
       isReady(node) &&
       !unreachableProblem(view, node) &&
       !dataProblem(view, home) &&
