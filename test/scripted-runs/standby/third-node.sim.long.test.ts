@@ -1,4 +1,5 @@
 import test from "ava";
+import { RewindScene } from "./rewind-scene.ts";
 import { Scene } from "./scene.ts";
 
 async function sceneWithThird() {
@@ -38,4 +39,17 @@ test("move to a third node: if the home dies during the copy, the old standby ta
   await scene.advance(30_000);
 
   t.is(scene.home, standby);
+});
+
+test.serial("move after a rewind: the replaced data stays, and no superseded copy", async (t) => {
+  const scene = await RewindScene.up();
+  await scene.restore(`data wal ${scene.at}`);
+  await scene.cluster.sim.advance(30_000);
+  const [{ home, volumes }, standby] = [scene, await scene.standby()];
+  const replaced = volumes.volumesOn(home).names.filter((name) => name.includes("replaced"));
+
+  t.is(await volumes.move("data", standby), "");
+
+  t.is(replaced.length, 2);
+  t.deepEqual([volumes.volumesOn(home).names, await scene.standby()], [replaced, home]);
 });

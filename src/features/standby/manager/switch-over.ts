@@ -19,6 +19,7 @@ import { imagesOf, measure, movePlanOf } from "../../volumes/manager/move.ts";
 import { promotionProblem } from "../core/failover-rule.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { startObstacle } from "../core/start-obstacle.ts";
+import { evictReplaced } from "./evict-replaced.ts";
 import { watchedRound } from "./last-round.ts";
 import { changeHomes, makeWay, markFormerCopies, openCopy } from "./promote.ts";
 import { linkRecord, sameGroup } from "./records.ts";
@@ -65,6 +66,7 @@ export async function switchOver(
   report("pulling");
   await relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
   if (!urgency) await verifyCopy(call, group, () => report("checking"));
+  await evictReplaced(call, group, () => report("evicting"));
   await makeWay(call, group);
   await catchUp(call, group, urgency ? 1 : MAX_LIVE_ROUNDS, onBytes);
   const lock = { id: newId(entropy), activity: `moved to ${displayName(node)}` };

@@ -12,7 +12,8 @@ import { SERVICE_STALL_MS } from "../../../cli/progress/stall-detector.ts";
 import { TransferBar } from "../../../cli/progress/transfer-bar.ts";
 import { observe, waitForService } from "../../../cli/progress/wait.ts";
 import { showPlan } from "../../../cli/plan/show-plan.ts";
-import { drainNode, moveVolume, volumesAt } from "./volume-client.ts";
+import { deleteOldCopies } from "./old-copies.ts";
+import { drainNode, getVolumes, moveVolume, volumesAt } from "./volume-client.ts";
 import type { VolumeProgress } from "../../../model/generated/types.ts";
 import { awaitProtection } from "./await-protection.ts";
 import { confirmMovedPoints } from "./lost-points.ts";
@@ -49,15 +50,33 @@ export const move = defineCommand({
       "join",
       "Also move it into its project's pool on NODE, or on its home. It loses its history",
     ),
+    deleteOld: switchFlag("delete-old", "Delete the old copy once the services run on NODE"),
     detach: switchFlag("detach", "Do not wait for the services to start", { short: "d" }),
     plan: PLAN_FLAG,
   },
-  run: async (context, { replace, join, detach = false, plan = false }, [name = "", node]) => {
+  run: async (
+    context,
+    { replace, join, deleteOld, detach = false, plan = false },
+    [name = "", node],
+  ) => {
     if (plan && join) refuse("--plan cannot show --join: omit one of them");
+    if (deleteOld && (detach || plan))
+      refuse("--delete-old cannot be used with --detach or --plan: omit one of them");
     if (plan) return showPlan(context, { Volumes: [{ Name: name, Node: node, Replace: replace }] });
     await confirmMovedPoints(context, name, { node, join });
-    const { services, volumes } = await moveAndShow(context, name, { node, replace, join });
+    const before = deleteOld && (await getVolumes(context.client));
+    const { services, volumes } = await moveAndShow(
+      context,
+      name,
+      { node, replace, join },
+      !deleteOld,
+    );
     if (!detach) await waitForAll(context, services);
+    if (before)
+      await deleteOldCopies(
+        context,
+        before.filter((each) => volumes.includes(each.name)),
+      );
     if (!detach && join) await awaitProtection(context, volumes);
   },
 });
@@ -123,13 +142,17 @@ export async function moveAndShow(
   context: CommandContext,
   name: string,
   query: Parameters<typeof moveVolume>[2],
+  advises = true,
 ): Promise<VolumeProgress> {
-  const last = await showSteps(context, moveVolume(context.client, name, query), "moved").catch(
-    (error: unknown) => {
-      if (errorCodeOf(error) !== "cancelled") throw error;
-      throw new ExitError(`Interrupted. ${whereNow(name)}`, EXIT.interrupted, { cause: error });
-    },
-  );
+  const last = await showSteps(
+    context,
+    moveVolume(context.client, name, query),
+    "moved",
+    advises,
+  ).catch((error: unknown) => {
+    if (errorCodeOf(error) !== "cancelled") throw error;
+    throw new ExitError(`Interrupted. ${whereNow(name)}`, EXIT.interrupted, { cause: error });
+  });
   if (last) return last;
   throw new OperationalError("unavailable", `The daemon is stopping. ${whereNow(name)}`);
 }
@@ -139,6 +162,7 @@ async function showSteps(
   { stdout, clock }: CommandContext,
   steps: AsyncIterable<VolumeProgress>,
   lastStep: string,
+  advises = true,
 ): Promise<VolumeProgress | undefined> {
   let bar: TransferBar | undefined;
   let step = "";
@@ -147,7 +171,7 @@ async function showSteps(
     for await (const progress of steps) {
       if (progress.step !== step || step === "waiting") {
         bar?.erase();
-        stdout.write(stepText(escapeForTerminal(stdout, progress), step, hasFirstPass));
+        stdout.write(stepText(escapeForTerminal(stdout, progress), step, hasFirstPass, advises));
       }
       step = progress.step;
       if (step === lastStep) return progress;
@@ -168,7 +192,12 @@ function whereNow(name: string): string {
   return `No data is lost: "skein volume ls" shows where ${name} is now.`;
 }
 
-function stepText(progress: VolumeProgress, previous: string, hasFirstPass: boolean): string {
+function stepText(
+  progress: VolumeProgress,
+  previous: string,
+  hasFirstPass: boolean,
+  advises: boolean,
+): string {
   const { services, source, target, totalBytes: total } = progress;
   const volumes = progress.volumes.join(", ");
   const heading = hasFirstPass
@@ -187,6 +216,8 @@ function stepText(progress: VolumeProgress, previous: string, hasFirstPass: bool
       return hasFirstPass ? "Copying the changes\n" : "Copying\n";
     case "checking":
       return `Checking the copy on ${target}\n`;
+    case "evicting":
+      return `Copying replaced data out of the pool. It stays on ${source}\n`;
     case "verifying":
       return "Verifying\n";
     case "waiting":
@@ -195,6 +226,7 @@ function stepText(progress: VolumeProgress, previous: string, hasFirstPass: bool
       return `Copying ${volumes} into the project's pool, then restarting ${services.join(", ")}\n`;
     case "moved":
       if (source === target) return `Moved ${volumes} into the project's pool on ${target}.\n`;
+      if (!advises) return `Moved ${volumes} to ${target}.\n`;
       if (progress.isSwapped)
         return `Moved ${volumes} to ${target}. ${source} is now the standby.\n`;
       return (
