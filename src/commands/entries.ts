@@ -215,6 +215,7 @@ export const ALIASES: ReadonlyMap<string, string> = new Map([
   ["backups", "backup"],
   ["cert", "proxy cert"],
   ["connect", "swarm connect"],
+  ["drain", "node drain"],
   ["handback", "swarm handback"],
   ["incidents", "swarm incidents"],
   ["init", "swarm init"],

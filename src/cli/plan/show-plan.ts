@@ -11,16 +11,20 @@ export async function showPlan(
   changes: Changes,
   { objects = [], notes = [] }: Partial<ChangePlan> = {},
 ): Promise<void> {
+  const plan = await readPlan(context, changes);
+  printPlan(context, {
+    objects: [...plan.objects, ...objects],
+    tasks: plan.tasks,
+    notes: [...plan.notes, ...notes],
+  });
+}
+
+export async function readPlan(context: CommandContext, changes: Changes): Promise<ChangePlan> {
   const json = await context.client
     .post<unknown>("/swarm/plan", changes)
     .catch((error: unknown) => {
       if (reasonOf(error) !== "unknownRoute") throw error;
       return refuse("--plan needs skeind 0.2.0 or newer on the managers. Nothing was changed");
     });
-  const plan = changePlan.read(json, "");
-  printPlan(context, {
-    objects: [...plan.objects, ...objects],
-    tasks: plan.tasks,
-    notes: [...plan.notes, ...notes],
-  });
+  return changePlan.read(json, "");
 }

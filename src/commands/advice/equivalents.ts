@@ -38,7 +38,6 @@ const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...comman
   ],
   ["up deploy apply", "To deploy a Compose file", "skein up", "skein stack deploy -c FILE STACK"],
   ["down destroy", "To remove a stack", "skein down", "skein stack rm STACK"],
-  ["drain", "To move all tasks off a node", "skein node update --availability drain NODE"],
   ["failover", "To switch to a standby", "skein volume failover VOLUME"],
   [
     "standby",

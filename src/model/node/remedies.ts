@@ -111,7 +111,7 @@ export function lossRefusal(diagnosis: Diagnosis): string | undefined {
   if (condition === "rebooting") return `${name} is rebooting, not lost. ${step}`;
   if (CONDITIONS[condition].presence === "down")
     return `${name} is connected, not lost: it reports "${lastFault}". ${step}. To give up its data instead, switch it off first`;
-  return `${name} is not down. To replace a running host, add the new one with "skein node add", and drain this one (docs/operate/hosts.md#replace-a-host)`;
+  return `${name} is not down. To replace a running host, run "skein node replace --move-volumes ${diagnosis.argument} root@HOST"`;
 }
 
 export function needsRepair(diagnosis: Diagnosis): boolean {

@@ -16,19 +16,20 @@ export const ARCHIVE = "archived rows";
 
 /**
  * Runs a command through the real client and HTTP API on a simulated cluster, and returns its output.
- * Its input is `ARCHIVE`, and it gets "y" for any question.
+ * Its input is `ARCHIVE`, and it gets "y" for any question, or `answer`. A script has an undefined one.
  */
 export async function runLine(
   cluster: Pick<SimCluster, "sim" | "managers">,
   line: string,
-  { onQuestion }: { readonly onQuestion?: () => void } = {},
+  options: { readonly onQuestion?: () => void; readonly answer?: string | undefined } = {},
 ): Promise<string> {
+  const { onQuestion, answer } = { answer: "y", ...options };
   await using api = await ApiScene.managing();
   const queue = new SerialQueue();
   api.node.control = () => steppingChannel(cluster, queue);
   const cli = inProcessCli({
     host: `unix://${api.socket}`,
-    input: "y",
+    ...(answer !== undefined && { input: answer }),
     columns: 500,
     isTerminal: false,
   });
@@ -37,7 +38,11 @@ export async function runLine(
     onQuestion?.();
     return cli.ask!(prompt);
   };
-  const code = await runSkein(line.split(" ").slice(1), { ...cli, streamInput, ask });
+  const code = await runSkein(line.split(" ").slice(1), {
+    ...cli,
+    streamInput,
+    ...(answer !== undefined && { ask }),
+  });
   await queue.idle();
   if (code !== 0) throw new Error(`${line}: ${cli.stderr.text}`);
   return cli.stdout.text + cli.stderr.text;

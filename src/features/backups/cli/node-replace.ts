@@ -1,6 +1,12 @@
 import { listNames } from "../../../base/text.ts";
 import { nodePath } from "../../../cli/client/nodes.ts";
-import { defineCommand, orRefuse, refuse, type CommandContext } from "../../../cli/command.ts";
+import {
+  defineCommand,
+  orRefuse,
+  refuse,
+  type CommandContext,
+  type CommandDefinition,
+} from "../../../cli/command.ts";
 import type { Node } from "../../../cli/engine-api/node.ts";
 import { switchFlag } from "../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../cli/flags/parse-flags.ts";
@@ -21,6 +27,7 @@ import { waitFor } from "../../hosts/cli/host-loop.ts";
 import { withShells, type OpenShell } from "../../hosts/cli/host-shell.ts";
 import { demoteNode, removeLostNode } from "../../hosts/cli/lost-nodes.ts";
 import { FROM_FLAG, findPackages } from "../../hosts/cli/package/packages.ts";
+import { RETIRE_FLAGS, checkRetireFlags } from "../../hosts/cli/retire-flags.ts";
 import { addPlanLines, type AddPlan } from "../../hosts/core/add-plan.ts";
 import { diagnose, nameOf } from "../../hosts/core/nodes.ts";
 import { findLostNode, joinOptionsOf } from "../../hosts/core/succession.ts";
@@ -35,28 +42,43 @@ const FAILOVER_LIMIT_MS = 240_000;
 const FLAGS = {
   from: FROM_FLAG,
   ...NETWORK_FLAGS,
+  ...RETIRE_FLAGS,
+  force: switchFlag("force", "With --move-volumes: even if data or tasks cannot move"),
   plan: switchFlag("plan", "Check the login and show the plan, and change nothing"),
   yes: switchFlag("yes", "Accept the plan without a question", { short: "y" }),
 };
 
-export const replace = defineCommand({
-  name: "replace",
-  usage: "[OPTIONS] NODE [USER@]HOST[:PORT]",
-  summary: "Replace a lost node with a new host, and restore its volumes",
-  details:
-    "Installs Skein on the host over SSH, and gives it the role, availability and labels of NODE, which must be " +
-    "silent or switched off. It waits for an automatic failover, restores the node's other volumes from their " +
-    "backups, and removes the node. After an interruption, run the command again.",
-  examples: [
-    ["skein node replace --plan host3 root@host4", "Show the steps and the age of the backups"],
-    ["skein node replace host3 root@host3", "Replace a host that was installed again"],
-  ],
-  seeAlso: ["skein node add   add hosts", "skein restore    recover from the loss of all hosts"],
-  arity: { least: 2, most: 2 },
-  flags: FLAGS,
-  run: (context, flags, [name = "", login = ""]) =>
-    withShells(context, (open) => run(context, open, flags, name, login)),
-});
+export type Replacement = typeof run;
+
+/** `replaceRunning` uses several features, so it belongs to src/commands. */
+export const replaceCommand = (replaceRunning: Replacement): CommandDefinition =>
+  defineCommand({
+    name: "replace",
+    usage: "[OPTIONS] NODE [USER@]HOST[:PORT]",
+    summary: "Replace a node with a new host, and restore or move its volumes",
+    details:
+      "Installs Skein on the host over SSH, and gives it the role, availability and labels of NODE, which must be " +
+      "silent or switched off. It waits for an automatic failover, restores the node's other volumes from their " +
+      "backups, and removes the node. With --move-volumes, NODE must be running instead, and no write is lost. " +
+      "After an interruption, run the command again.",
+    examples: [
+      ["skein node replace --plan host3 root@host4", "Show the steps and the age of the backups"],
+      ["skein node replace host3 root@host3", "Replace a host that was installed again"],
+      [
+        "skein node replace --move-volumes host3 root@host4",
+        "Move from a running host to a new one",
+      ],
+    ],
+    seeAlso: ["skein node add   add hosts", "skein restore    recover from the loss of all hosts"],
+    arity: { least: 2, most: 2 },
+    flags: FLAGS,
+    run: (context, flags, [name = "", login = ""]) => {
+      checkRetireFlags(flags);
+      if (flags.force && !flags.moveVolumes) refuse("--force needs --move-volumes");
+      const replace = flags.moveVolumes ? replaceRunning : run;
+      return withShells(context, (open) => replace(context, open, flags, name, login));
+    },
+  });
 
 async function run(
   context: CommandContext,

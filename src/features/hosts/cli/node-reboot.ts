@@ -25,9 +25,9 @@ import {
   withHold,
   withoutHold,
   withoutRebootLabel,
-  jobsOn,
 } from "../core/reboot.ts";
 import type { Workload } from "../core/rolling.ts";
+import { findJobs, waitForJobs } from "./await-jobs.ts";
 import { checkEach, waitFor } from "./host-loop.ts";
 import { SSH_FAILED, withShells } from "./host-shell.ts";
 import {
@@ -41,7 +41,6 @@ import {
   type Step,
   type Target,
 } from "./rolling.ts";
-import type { Service } from "../../../cli/engine-api/service.ts";
 import { changePlan } from "../../../api/json/plan-json.ts";
 import type { ChangePlan } from "../../../model/generated/types.ts";
 import { SKIP_ENTRY_FLAG, afterWithdrawal, readEntry } from "./withdraw.ts";
@@ -146,19 +145,6 @@ async function planStep(
   const plan = planReboot({ ...flags, node, facts, ownBootId, workload, changes, jobs, switched });
   const { summary, down } = plan.ok ? plan.value : refuse(`${shell.name}: ${plan.error}`);
   return { ...target, release, summary, restart: () => rebootHost(context, flags, target, down) };
-}
-
-async function findJobs({ client }: CommandContext, { ID }: Node): Promise<readonly string[]> {
-  const tasks = await client.get<Task[]>("/tasks", { filters: filterQuery([["node", ID]]) });
-  return jobsOn({ services: await client.get<Service[]>("/services"), tasks }, ID);
-}
-
-function waitForJobs(context: CommandContext, node: Node, limitMs: number): Promise<void> {
-  const advice = "Try again later, raise --timeout, or interrupt the job with --force.";
-  return waitFor(context, { limitMs, advice, what: "its jobs" }, async () => {
-    const jobs = await findJobs(context, node);
-    return jobs.length > 0 ? `${jobs.join(", ")} still running` : undefined;
-  });
 }
 
 async function planHold(
