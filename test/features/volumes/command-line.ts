@@ -29,17 +29,18 @@ export async function runLine(
   api.node.control = () => steppingChannel(cluster, queue);
   const cli = inProcessCli({
     host: `unix://${api.socket}`,
-    ...(answer !== undefined && { input: answer }),
+    input: answer ?? "",
     columns: 500,
     isTerminal: false,
   });
+  const { ask: _, ...unattended } = cli;
   const streamInput = () => Readable.from([Buffer.from(ARCHIVE)]);
   const ask = (prompt: string): Promise<string> => {
     onQuestion?.();
     return cli.ask!(prompt);
   };
   const code = await runSkein(line.split(" ").slice(1), {
-    ...cli,
+    ...unattended,
     streamInput,
     ...(answer !== undefined && { ask }),
   });

@@ -106,8 +106,9 @@ test.serial("retirement: keeps the node that has the writes which a failover los
   await volumes.recover(home);
   const retire = `node rm --move-volumes ${home}`;
 
-  const [advice = ""] = /volume rm .*/.exec(await skein(volumes, retire)) ?? [];
-  t.notRegex(await skein(volumes, advice), /^failed/);
+  const advice = (await skein(volumes, retire)).match(/volume rm .*/g) ?? [];
+t.is(advice.length, 2);
+for (const line of advice) await skein(volumes, line);
 
   t.regex(await skein(volumes, retire), /Removed w/);
 });

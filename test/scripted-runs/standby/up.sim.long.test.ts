@@ -2,10 +2,11 @@ import test from "ava";
 import { runSkein } from "../../../src/commands/program.ts";
 import { SerialQueue } from "../../../src/system/async/serial-queue.ts";
 import { ApiScene } from "../../api/support/api-scene.ts";
-import { InstantClock, inProcessCli } from "../../cli/run-in-process.ts";
+import { inProcessCli } from "../../cli/run-in-process.ts";
 import { steppingChannel } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { copiedWith, watchStarts } from "./projects.ts";
+import { Scene, withoutGates } from "./scene.ts";
 
 function service(volume: string, standby?: string, constraint?: string): object {
   return {
@@ -27,10 +28,6 @@ async function skein({ cluster }: VolumeScene, line: string, services = {}): Pro
     "/compose.yaml": JSON.stringify({ name: "shop", services, volumes: { db: {}, files: {} } }),
   };
   const cli = inProcessCli({ host: `unix://${api.socket}`, files, isTerminal: false });
-  cli.clock.sleep = async (ms) => {
-    await queue.run(() => cluster.sim.advance(ms));
-    await InstantClock.prototype.sleep.call(cli.clock, ms);
-  };
   const code = await runSkein(line.split(" "), cli);
   await queue.idle();
   return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
@@ -76,12 +73,18 @@ test.serial(
 const PROTECTED = { db: service("db", "auto"), files: service("files", "auto") };
 const PLAIN = { db: service("db"), files: service("files") };
 
-test.serial("up: names the wait of a gated lease, also right after a restart", async (t) => {
-  const scene = await VolumeScene.up(1, { networkDrivers: ["host"] });
-  const deploy = { update_config: { monitor: "10ms" } };
-  for (const version of ["1", "2", "3"]) {
-    const db = { ...PROTECTED.db, deploy, environment: { version } };
-    t.regex(await skein(scene, "up", { db }), /after 23 s/);
+test.serial("up: a failover's wait is provisional only while a gate can follow", async (t) => {
+  for (const prepare of [undefined, withoutGates]) {
+    const scene = await Scene.up(undefined, prepare);
+    const { sim, operator } = scene.volumes.cluster;
+    await sim.finish(operator.renew("db"));
+    const waitsMs = new Set<number>();
+    for (let step = 0; step < 40; step++) {
+      await sim.advance(500);
+      const { awaitsGate, failoverMs } = await scene.status();
+      if (!awaitsGate && failoverMs > 0) waitsMs.add(failoverMs);
+    }
+    t.deepEqual([...waitsMs], [prepare ? 38_000 : 23_000]);
   }
 });
 
