@@ -11,7 +11,6 @@ interface Procedure {
 }
 
 const MANAGERS = "reference/hosts.md";
-const HOSTS_PAGE = "operate/hosts.md";
 const STATE_FILES = "reference/state-files.md";
 const DATABASES = "deploy/databases.md";
 
@@ -22,8 +21,8 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
     run: (scene, [steps]) => follow(scene, steps),
   },
   "remove-node": {
-    page: HOSTS_PAGE,
-    heading: "Remove a node",
+    page: MANAGERS,
+    heading: "Remove a node by hand",
     async run(scene, [steps]) {
       await follow(scene, steps);
       await scene.replace(scene.hosts[1]);

@@ -107,8 +107,8 @@ test.serial("retirement: keeps the node that has the writes which a failover los
   const retire = `node rm --move-volumes ${home}`;
 
   const advice = (await skein(volumes, retire)).match(/volume rm .*/g) ?? [];
-t.is(advice.length, 2);
-for (const line of advice) await skein(volumes, line);
+  t.is(advice.length, 2);
+  for (const line of advice) await skein(volumes, line);
 
   t.regex(await skein(volumes, retire), /Removed w/);
 });
