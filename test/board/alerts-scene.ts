@@ -29,8 +29,13 @@ export class AlertsScene {
   }
 
   static async up(localUrl?: string): Promise<AlertsScene> {
-    const scene = new AlertsScene(await SimCluster.boot(1, { managers: 3, workers: 2 }));
-    for (const name of ["m1", "m2", "m3"]) scene.#connect(name, localUrl);
+    return AlertsScene.on(await SimCluster.boot(1, { managers: 3, workers: 2 }), localUrl);
+  }
+
+  static on(cluster: SimCluster, localUrl?: string): AlertsScene {
+    const scene = new AlertsScene(cluster);
+    for (const each of cluster.machines)
+      if (cluster.managerOf(each)) scene.#connect(each.name, localUrl);
     return scene;
   }
 

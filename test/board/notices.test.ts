@@ -43,3 +43,20 @@ test("notices: a problem has not ended while it is the consequence of another", 
   t.deepEqual(hold([down], 100), ["down open"]);
   t.deepEqual(hold([], 100), ["quorum ended", "down ended"]);
 });
+
+test("notices: planned work is posted only if it lasts, or leaves the problem behind", (t) => {
+  const hold = watch();
+  const planned = (key: string): Problem[] => [{ ...problem(key), isPlanned: true }];
+  t.deepEqual([...hold(planned("a"), 100), ...hold([problem("a")], 3), ...hold([], 60)], []);
+  t.deepEqual(hold(planned("a"), 121), ["a open"]);
+  t.deepEqual(hold(planned("b"), 60), ["a ended"]);
+  t.deepEqual(hold([problem("b")], 6), ["b open"]);
+});
+
+test("notices: planned work neither repeats an open problem nor hides its end", (t) => {
+  const hold = watch();
+  const planned = [{ ...problem("a"), isPlanned: true }];
+  hold([problem("a")], 10);
+  t.deepEqual([...hold(planned, 60), ...hold([problem("a")], 10), ...hold(planned, 10)], []);
+  t.deepEqual(hold([], 40), ["a ended"]);
+});

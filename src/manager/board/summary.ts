@@ -16,6 +16,7 @@ import { leadOf } from "./outages/lead.ts";
 import { leaderlessLead } from "./outages/leaderless.ts";
 import { joinByCause } from "./problems/causes.ts";
 import { strandedProblems } from "./problems/down-node-problems.ts";
+import { markPlanned } from "./problems/planned.ts";
 import { unfinishedProblems } from "./problems/release-problems.ts";
 import { serviceProblems } from "./problems/service-problems.ts";
 import type { ReadTx } from "../store/store.ts";
@@ -65,7 +66,9 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     const rest = joinByCause(situation, [...services, ...others]).map(withoutRemedy);
     return { cluster, ...leaderlessLead(situation), managers, problems: [...quorum, ...rest] };
   }
-  const problems = joinByCause(situation, [...services, ...quorum, ...others]);
+  const problems = joinByCause(situation, [...services, ...quorum, ...others]).map((each) =>
+    markPlanned(situation, each),
+  );
   const running = nodes.reduce((sum, node) => sum + node.running, 0);
   const up = nodes.filter(({ id }) => serves(tx.nodes.get(id))).length;
   const spare = spareManagers(managers);

@@ -4,13 +4,15 @@ import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Clock } from "../../system/clock.ts";
 import { judgeSites, type SiteFacts, type SiteVerdict } from "../board/outages/judge-sites.ts";
+import { maintenanceOf } from "../board/outages/maintenance.ts";
 import { dependenciesOf } from "../orchestrator/health/dependencies.ts";
 import { INCIDENTS, incidentsOf } from "../replicated-store/records/incident-records.ts";
 import { declaredDependencies } from "../replicated-store/records/project-records.ts";
 import type { Change, ReadTx, Store } from "../store/store.ts";
-import { VOLUME_HOMES } from "../volumes/volume-records.ts";
+import { VOLUME_HOMES, volumeView } from "../volumes/volume-records.ts";
 import { endIncidents, reviewHome, reviewHost } from "./core/host-incidents.ts";
 import { IncidentBook } from "./core/incident-book.ts";
+import { reviewRewind } from "./core/maintenance-incidents.ts";
 import type { Review } from "./core/review.ts";
 import { ServiceIncidents } from "./core/service-incidents.ts";
 
@@ -117,6 +119,7 @@ export class IncidentRecorder {
     for (const name of homes) {
       const home = VOLUME_HOMES.get(tx, name);
       if (home) reviewHome(review, home, this.#homes.get(name));
+      if (home) reviewRewind(review, home, this.#homes.get(name));
       if (home) this.#homes.set(name, home);
       else this.#homes.delete(name);
     }
@@ -145,10 +148,14 @@ export class IncidentRecorder {
       nowMs,
       book: this.#book,
       dependenciesOf: needsOf,
+      maintenanceOf: (service) => maintenanceOf(volumeView(tx), service),
       lostLeader: nowMs - electedMs < EARLY_TERM_MS ? lostLeader : undefined,
       sitesOf: (ids) =>
         (sites ??= judgeSites(tx, { dependencies: declaredDependencies }))
-          .filter((site) => site.state !== "stopped" && isAffected(site, ids))
+          .filter(
+            (site) =>
+              ids.has(site.service.id) || (site.state !== "stopped" && isAffected(site, ids)),
+          )
           .map(({ name }) => name),
     };
   }

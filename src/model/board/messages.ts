@@ -93,6 +93,7 @@ const PROBLEM = object(
     command: text,
     action: ACTION,
     canWait: described(flag, "Skein is ending the outage without these steps."),
+    isPlanned: described(flag, "Planned work causes it, so it is posted only if it lasts."),
     consequences: described(list(CONSEQUENCE), "Other trouble that has this cause."),
     procedures: described(list(PROCEDURE), "If present, shown in place of advice and command."),
     serviceId: text,

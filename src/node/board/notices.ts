@@ -5,6 +5,8 @@ import type { AnnouncedProblem } from "../../model/generated/types.ts";
 
 /** Shorter problems, such as an election, are not sent. */
 const SETTLE_MS = 5000;
+/** Planned work that takes longer may be stuck, or its command may have been killed. */
+const PLANNED_MS = 120_000;
 /** A problem has ended once it has been absent for this long. */
 const END_MS = 30_000;
 /** A problem that returns within this time must then be absent for as long, so it cannot flood the receiver. */
@@ -68,6 +70,8 @@ export class Notices {
     for (const problem of problems) {
       const entry = this.#entries.get(problem.key) ?? this.#add(problem, nowMs);
       Object.assign(entry, { problem, seenMs: nowMs, openMs: nowMs });
+      if (problem.isPlanned && nowMs + SETTLE_MS <= entry.sinceMs + PLANNED_MS)
+        entry.dueMs = Math.max(entry.dueMs, nowMs + SETTLE_MS);
       // A problem that was announced on its own lasts while it is the consequence of another.
       for (const { key } of problem.consequences ?? []) {
         const announced = this.#entries.get(key);

@@ -64,7 +64,14 @@ test.serial(
     for (const [round, isErring] of [false, true, true, false].entries())
       cluster.view((tx) => {
         const nowMs = Math.round(firstMs) + round * 20_000;
-        const review = { tx, book, nowMs, dependenciesOf: () => [], sitesOf: () => ["shop"] };
+        const review = {
+          tx,
+          book,
+          nowMs,
+          dependenciesOf: () => [],
+          maintenanceOf: () => undefined,
+          sitesOf: () => ["shop"],
+        };
         services.review(review, tx.services.byName("web")!.id, isErring);
         endIncidents(review);
       });

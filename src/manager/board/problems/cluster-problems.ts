@@ -191,6 +191,7 @@ export function expiryText(remainingMs: number): string {
 function heldProblem({ id, name, state }: BoardNode): Problem {
   return {
     key: `held/${id}`,
+    isPlanned: true,
     tone: "waiting",
     nodeIds: [id],
     title: `${name} is held${state === "down" ? " and down" : ""}`,

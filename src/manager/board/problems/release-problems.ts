@@ -1,20 +1,20 @@
 import type { Problem } from "../../../model/board/messages.ts";
 import type { Release, Service } from "../../../model/generated/types.ts";
-import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
-import { hasSucceeded } from "../../../model/projects/releases.ts";
+import { RESULTS, hasSucceeded } from "../../../model/projects/releases.ts";
 import { timestampMs } from "../../../model/time.ts";
+import { isStoppedByDeployment, projectOf, unfinishedRewind } from "../outages/maintenance.ts";
 import type { Remedy, Situation } from "../situation.ts";
 import { listNames } from "../../../base/text.ts";
-import { hasStop } from "../../../model/task/stopped.ts";
 
 /** A command that is killed while it moves or rewinds data leaves services stopped. */
 export function unfinishedProblems(situation: Situation): readonly Problem[] {
   return [...new Set(situation.tx.services.all().map(projectOf))].flatMap((project) => {
-    const newest = releasesOf(situation, project).at(-1);
-    if (!newest?.withData || hasSucceeded(newest)) return stopProblem(situation, project) ?? [];
+    const newest = unfinishedRewind(situation.facts.volumes(situation.tx), project);
+    if (!newest) return stopProblem(situation, project) ?? [];
     return {
       key: `rollback/${project}`,
+      isPlanned: newest.result === RESULTS.running,
       tone: "waiting",
       title: `The rollback of ${project} has not finished`,
       detail: `Its services stop until release ${newest.restored} has its data back.`,
@@ -25,16 +25,17 @@ export function unfinishedProblems(situation: Situation): readonly Problem[] {
 }
 
 function stopProblem({ tx, facts }: Situation, project: string): Problem | undefined {
-  const lock = facts.volumes(tx).projectOf?.(project)?.lock;
-  if (!lock || lock.isReleased || !["up", "rollback"].includes(lock.command)) return undefined;
+  const view = facts.volumes(tx);
+  const lock = view.projectOf?.(project)?.lock;
+  if (!lock || lock.isReleased) return undefined;
   const names = tx.services
     .all()
-    .filter((each) => projectOf(each) === project && hasStop(each.spec))
-    .filter(({ meta }) => timestampMs(meta.updatedAt) >= timestampMs(lock.at))
+    .filter((each) => projectOf(each) === project && isStoppedByDeployment(view, each))
     .map(({ spec }) => spec.annotations.name);
   if (names.length === 0) return undefined;
   return {
     key: `deployment/${project}`,
+    isPlanned: true,
     tone: "waiting",
     title: `The deployment of ${project} has not finished`,
     detail: `It has stopped ${listNames(names.sort())}.`,
@@ -64,10 +65,6 @@ export function isUndoneJob(situation: Situation, service: Service): boolean {
       .ofService(service.id)
       .every(({ meta }) => timestampMs(meta.createdAt) <= timestampMs(newest.at))
   );
-}
-
-function projectOf({ spec }: Service): string {
-  return spec.annotations.labels[STACK_LABEL] ?? "";
 }
 
 function releasesOf({ tx, facts }: Situation, project: string): readonly Release[] {

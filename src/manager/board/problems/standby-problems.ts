@@ -14,6 +14,7 @@ import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import type { Finding, Situation } from "../situation.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
 import { openFailoversOf } from "../../volumes/core/failovers.ts";
+import { isBeingRearranged } from "./planned.ts";
 
 /** After this, only `volume ls` and `explain` mention a failover. */
 const FAILOVER_SHOWN_MS = 24 * 3_600_000;
@@ -24,6 +25,7 @@ export function standbyProblems({ tx, facts }: Situation): readonly Finding[] {
     if (status.problem === "") return [];
     return {
       key: `standby/${name}`,
+      isPlanned: isBeingRearranged(facts.volumes(tx), name, status),
       tone: "waiting",
       title: titleOf(name, status),
       detail: `${capitalized(status.problem)}.`,

@@ -94,6 +94,7 @@ export function volumeDrainProblems({ tx }: Situation): readonly Problem[] {
     if (failure === undefined && !isMovingVolumes(node)) return [];
     return {
       key: `volume-drain/${node.id}`,
+      isPlanned: failure === undefined,
       tone: "waiting",
       title: `The volumes of ${displayName(node)} ${failure ? "were not all moved" : "are being moved"}`,
       detail: failure ? `The drain has stopped: ${failure}.` : "The node is drained afterwards.",

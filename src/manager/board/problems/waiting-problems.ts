@@ -96,6 +96,8 @@ export function leaseProblems(
     return [
       {
         key: `lease/${row.id}`,
+        // The holder is stopping. If its node has failed, that problem is posted.
+        isPlanned: true,
         tone: "waiting",
         title: serviceHeadline(row),
         detail: `${taskLabel(tile)} has not started, because ${task.status.err}.`,

@@ -3,7 +3,7 @@ import { isUp } from "../../../model/node/condition.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { isLive, reachedAtMs } from "../../orchestrator/task-order.ts";
 import { faultOf, type HostFault } from "./host-faults.ts";
-import { RELATED_MS, reaches, type Review } from "./review.ts";
+import { isAboutHost, reaches, RELATED_MS, type Review } from "./review.ts";
 
 /** The error of a host's estimated start. A service that failed earlier has its own cause. */
 const START_ERROR_MS = 10_000;
@@ -17,7 +17,9 @@ export function reviewHost(
   const { tx, book, nowMs } = review;
   const node = tx.nodes.get(nodeId);
   const fault = node && faultOf(tx, node);
-  let incident = book.latest(({ subjectId, isClosed }) => subjectId === nodeId && !isClosed);
+  let incident = book.latest(
+    (each) => each.subjectId === nodeId && isAboutHost(each) && !each.isClosed,
+  );
   if (fault) {
     const isNews = !fault.isPlanned && nowMs - fault.noticedMs < RELATED_MS;
     if (isNews || hasOutage) incident ??= openForHost(review, nodeId, fault);
@@ -35,7 +37,7 @@ export function endIncidents({ tx, book, nowMs }: Review): void {
   for (const incident of book.filter(({ endMs }) => endMs === 0)) {
     const { id, subjectId, outages, startMs } = incident;
     const node = tx.nodes.get(subjectId);
-    if (node && faultOf(tx, node)?.isUnhandled) continue;
+    if (node && isAboutHost(incident) && faultOf(tx, node)?.isUnhandled) continue;
     if (outages.every(({ endMs }) => endMs > 0))
       book.change(id, () => ({ endMs: Math.max(startMs, nowMs) }));
   }
@@ -48,7 +50,10 @@ export function reviewHome(review: Review, home: VolumeHome, before: VolumeHome 
   const host = nodeName(tx, nodeId);
   const incidentOf = (id: string): Incident | undefined =>
     book.latest(
-      (each) => each.subjectId === id && (!each.isClosed || reaches(each, nowMs - RELATED_MS)),
+      (each) =>
+        each.subjectId === id &&
+        isAboutHost(each) &&
+        (!each.isClosed || reaches(each, nowMs - RELATED_MS)),
     );
   if (failover && failover.atMs !== before?.failover?.atMs && nowMs - failover.atMs < RELATED_MS) {
     const { lostSinceMs: fromMs, atMs: toMs, nodeId: formerId, hostname } = failover;

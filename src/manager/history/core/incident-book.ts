@@ -4,7 +4,8 @@ import { shortened } from "../../../base/text.ts";
 import { makeIncident, type Incident } from "../../../model/generated/types.ts";
 import { EVENTS_KEPT_MS } from "./retention.ts";
 
-export type IncidentKind = "host" | "sick-host" | "release" | "service" | "managers";
+export type IncidentKind =
+  "host" | "sick-host" | "release" | "service" | "managers" | "maintenance";
 
 /** These two apply to each kind, so that failing services cannot displace the hosts' incidents. */
 const MAX_INCIDENTS = 100;

@@ -1,4 +1,5 @@
 import type { Incident, Service } from "../../../model/generated/types.ts";
+import type { Maintenance } from "../../board/outages/maintenance.ts";
 import type { ReadTx } from "../../store/store.ts";
 import type { IncidentBook } from "./incident-book.ts";
 
@@ -10,6 +11,7 @@ export interface Review {
   readonly tx: ReadTx;
   readonly book: IncidentBook;
   readonly nowMs: number;
+  readonly maintenanceOf: (service: Service) => Maintenance | undefined;
   readonly dependenciesOf: (service: Service) => readonly Service[];
   /** Returns the sites that need any of these services. */
   readonly sitesOf: (serviceIds: ReadonlySet<string>) => readonly string[];

@@ -8,6 +8,7 @@ import {
 import { isEvacuated } from "../../../model/node/findings.ts";
 import { exitCodeIn } from "../../../model/status/stored-texts.ts";
 import { timestampMs } from "../../../model/time.ts";
+import type { Maintenance } from "../../board/outages/maintenance.ts";
 import { outageOf, type Outage, type OutageCause } from "../../board/outages/service-outage.ts";
 import { serviceName } from "../../board/rows.ts";
 import { hasFailed } from "../../board/tiles.ts";
@@ -17,6 +18,7 @@ import { isJob } from "../../orchestrator/mode.ts";
 import { createdAtMs, isServing, newestOf, reachedAtMs } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { reviewHost } from "./host-incidents.ts";
+import { maintenanceIncident } from "./maintenance-incidents.ts";
 import { RELATED_MS, isAboutHost, reaches, type Review } from "./review.ts";
 
 /** An update or a move may stop a service for this long without an incident. */
@@ -40,11 +42,18 @@ const FAILURES: Partial<Record<OutageCause, string>> = {
   errors: "answered most requests with errors",
 };
 
+interface Gap {
+  readonly startMs: number;
+  endMs: number;
+  /** Kept from the gap's beginning, because the work ends before the service answers again. */
+  readonly maintenance?: Maintenance | undefined;
+}
+
 interface Seen {
   /** A service that has never worked has no outage. */
   hasWorked: boolean;
   /** The latest time without an answering task. A bad release may run for a moment after it. */
-  gap?: { readonly startMs: number; endMs: number };
+  gap?: Gap;
   reaction: string | undefined;
 }
 
@@ -67,21 +76,41 @@ export class ServiceIncidents {
     }
     const outage = findOutage(tx, service) ?? (isErring ? errorsOf(review, service) : undefined);
     const seen = this.#seenOf(review, service);
-    let isPending = false;
-    if (!outage || outage.cause === "stopped") {
+    const isStopped = outage?.cause === "stopped";
+    const work = outage && !FAILURES[outage.cause] ? review.maintenanceOf(service) : undefined;
+    // A command can end without starting the service, and so without changing it.
+    let isPending = isStopped && work !== undefined && current !== undefined;
+    if (!outage || (isStopped && !work)) {
       seen.hasWorked = !outage;
       if (seen.gap?.endMs === 0) seen.gap.endMs = nowMs;
       if (current) endOutage(review, current, id, outage ? "was stopped" : runsOn(tx, id));
+    } else if (isStopped && current && current.kind !== "maintenance") {
+      Object.assign(seen, { hasWorked: true, gap: { startMs: nowMs, endMs: 0 } });
+      endOutage(review, current, id, "was stopped");
     } else if (!current && seen.hasWorked) {
-      const { gap } = seen;
-      const startMs = gap && reaches(gap, nowMs - BRIEF_RUN_MS) ? gap.startMs : nowMs;
-      seen.gap = { startMs, endMs: 0 };
-      isPending = !beginOutage(review, outage, startMs) && nowMs - startMs <= PLANNED_MS;
+      const gap = seen.gap && reaches(seen.gap, nowMs - BRIEF_RUN_MS) ? seen.gap : undefined;
+      const startMs = gap?.startMs ?? nowMs;
+      const maintenance = FAILURES[outage.cause]
+        ? this.#inheritedMaintenance(review, outage)
+        : work?.losesWrites
+          ? work
+          : (gap?.maintenance ?? work);
+      seen.gap = { startMs, endMs: 0, maintenance };
+      isPending = beginOutage(review, outage, seen.gap) ? isStopped : nowMs - startMs <= PLANNED_MS;
     }
     if (!current) noteReplacements(review, service);
     if (seen.reaction !== reactionOf(service)) noteReaction(review, service);
     seen.reaction = reactionOf(service);
     return isPending;
+  }
+
+  /** A web server may exit, or fail its check, while its database moves. */
+  #inheritedMaintenance(review: Review, { cause, service }: Outage): Maintenance | undefined {
+    if (cause === "release") return undefined;
+    return review
+      .dependenciesOf(service)
+      .flatMap(({ id }) => this.#seen.get(id)?.gap ?? [])
+      .find((gap) => gap.maintenance && reaches(gap, review.nowMs - BRIEF_RUN_MS))?.maintenance;
   }
 
   #seenOf({ tx, nowMs }: Review, service: Service): Seen {
@@ -124,19 +153,28 @@ function errorsOf(review: Review, service: Service): Outage | undefined {
 }
 
 /** Returns false if it is no incident yet. */
-function beginOutage(review: Review, outage: Outage, noticedMs: number): boolean {
+function beginOutage(
+  review: Review,
+  outage: Outage,
+  { startMs: noticedMs, maintenance }: Gap,
+): boolean {
   const { service, nodeId } = outage;
   const blamed = nodeId === "" ? undefined : reviewHost(review, nodeId, true);
   // A host that has been down for long explains no new outage.
   const ofHost = blamed && reaches(blamed, review.nowMs - RELAPSE_MS) ? blamed : undefined;
-  const incident = ofHost ?? relatedIncident(review, service) ?? openOwn(review, outage, noticedMs);
+  const incident =
+    ofHost ??
+    (maintenance
+      ? openPlanned(review, outage, maintenance, noticedMs)
+      : (relatedIncident(review, service) ?? openOwn(review, outage, noticedMs)));
   if (!incident) return false;
   const hasBegunWithIt = ofHost?.endMs === 0 || incident.kind === "managers";
-  review.book.change(incident.id, ({ outages, sites }) => {
+  review.book.change(incident.id, ({ outages, sites, startMs: firstMs }) => {
     const earlier = outages.find(({ serviceId }) => serviceId === service.id);
     const startMs = earlier?.startMs ?? (hasBegunWithIt ? incident.startMs : noticedMs);
     const own = { serviceId: service.id, name: serviceName(service), startMs, endMs: 0 };
     return {
+      startMs: incident.kind === "maintenance" ? Math.min(firstMs, startMs) : firstMs,
       endMs: 0,
       isCounted: outage.cause === "errors",
       outages: [...outages.filter((each) => each !== earlier), own],
@@ -177,6 +215,22 @@ function relatedIncident(review: Review, service: Service): Incident | undefined
     const isThere = ({ nodeId }: Task): boolean => nodeId === each.subjectId;
     return each.endMs > 0 && isJustOver(each) && tx.tasks.ofService(service.id).some(isThere);
   });
+}
+
+function openPlanned(
+  review: Review,
+  { cause }: Outage,
+  work: Maintenance,
+  startMs: number,
+): Incident | undefined {
+  const isNoteworthy =
+    work.losesWrites === true || cause in FAILURES || review.nowMs - startMs > PLANNED_MS;
+  return (
+    maintenanceIncident(review, work, startMs) ??
+    (isNoteworthy
+      ? review.book.open("maintenance", work.subjectId, startMs, work.cause)
+      : undefined)
+  );
 }
 
 function openOwn(

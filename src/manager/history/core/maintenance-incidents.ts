@@ -1,0 +1,48 @@
+import type { Incident, VolumeHome } from "../../../model/generated/types.ts";
+import { mountsOf } from "../../../model/task/named-volumes.ts";
+import { instantText } from "../../../model/time.ts";
+import { subjectOf, type Maintenance } from "../../board/outages/maintenance.ts";
+import { RELATED_MS, reaches, type Review } from "./review.ts";
+
+/** Returns the incident that this work already has. A drain interrupts one service after the other. */
+export function maintenanceIncident(
+  { book }: Review,
+  { subjectId, cause }: Maintenance,
+  startMs: number,
+): Incident | undefined {
+  return book.latest(
+    (each) =>
+      each.kind === "maintenance" &&
+      each.subjectId === subjectId &&
+      reaches(each, startMs - (each.cause === cause ? RELATED_MS : 0)),
+  );
+}
+
+/** Records a completed rewind, with the writes that it gave up. */
+export function reviewRewind(
+  review: Review,
+  { name: volume, rewind }: VolumeHome,
+  before: VolumeHome | undefined,
+): void {
+  const { tx, book, nowMs } = review;
+  if (!rewind?.keptAs || rewind.keptAs === before?.rewind?.keptAs) return;
+  // A point's id begins with its time.
+  const [fromMs, toMs] = [Number.parseInt(rewind.pointId, 10) || 0, rewind.atMs];
+  const hasIt = ({ lostWrites }: Incident): boolean =>
+    lostWrites.some((each) => each.volume === volume && each.toMs === toMs);
+  if ((!before && nowMs - toMs > RELATED_MS) || book.latest(hasIt)) return;
+  const subjectIds = tx.services
+    .all()
+    .filter(({ spec }) => mountsOf(spec.task).some(({ source }) => source === volume))
+    .map(subjectOf);
+  const cause = `Volume ${volume} was rewound to ${instantText(fromMs)}`;
+  const incident =
+    subjectIds.flatMap(
+      (subjectId) => maintenanceIncident(review, { subjectId, cause }, toMs) ?? [],
+    )[0] ?? book.open("maintenance", subjectIds[0] ?? volume, toMs, cause);
+  if (!incident) return;
+  book.note(incident.id, nowMs, `Rewound ${volume}, and kept its former data as ${rewind.keptAs}`);
+  book.change(incident.id, ({ lostWrites }) => ({
+    lostWrites: [...lostWrites, { volume, fromMs, toMs }],
+  }));
+}
