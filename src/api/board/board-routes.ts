@@ -60,7 +60,8 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     access: "read board",
     summary: "List the cluster's problems and nodes",
     answers: success("Overview", OVERVIEW),
-    handle: async ({ signal }, { source }) => json(await source().overview(signal)),
+    handle: async ({ signal, caller }, { source }) =>
+      json(await source().overview(signal, caller.stacks)),
   },
   {
     method: "GET",
@@ -118,7 +119,8 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     access: "read volume",
     summary: "List volumes with their homes, standbys and backups",
     answers: success("Volumes", VOLUME_LIST),
-    handle: async ({ signal }, { source }) => json(await source().volumes(signal)),
+    handle: async ({ signal, caller }, { source }) =>
+      json(await source().volumes(signal, caller.stacks)),
   },
   {
     method: "GET",
@@ -147,7 +149,7 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     access: "read board",
     summary: "List the last 300 incidents and releases",
     answers: success("Timeline", TIMELINE),
-    handle: async (_, { source }) => json(source().timeline()),
+    handle: async ({ caller }, { source }) => json(source().timeline(caller.stacks)),
   },
   {
     method: "GET",

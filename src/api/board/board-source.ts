@@ -20,16 +20,17 @@ export interface BoardSource {
   control(): Channel;
   /** A week of a service's samples. `service` has only those in memory. */
   usage?(id: string): Promise<ServiceDetails["usage"]>;
-  overview(signal: AbortSignal): Promise<Overview>;
+  /** `stacks` are those of a deployer. They also limit `volumes` and `timeline`. */
+  overview(signal: AbortSignal, stacks?: readonly string[]): Promise<Overview>;
   /** Yields encoded server-sent events. */
   events(signal: AbortSignal): AsyncIterable<Uint8Array>;
   service(id: string): Omit<ServiceDetails, "routes">;
   routes(serviceId: string): Promise<ServiceDetails["routes"]>;
   node(id: string, signal: AbortSignal): Promise<NodeDetails>;
-  volumes(signal: AbortSignal): Promise<BoardVolumes>;
+  volumes(signal: AbortSignal, stacks?: readonly string[]): Promise<BoardVolumes>;
   sites(): Promise<BoardSites>;
   traffic(site: string, period: Period): Promise<BoardTraffic>;
-  timeline(): readonly TimelineEntry[];
+  timeline(stacks?: readonly string[]): readonly TimelineEntry[];
   risks(signal: AbortSignal): Promise<RiskReport>;
   plan(action: BoardAction, signal: AbortSignal): Promise<BoardPlan>;
   /** Returns the equivalent command, for the audit log. */

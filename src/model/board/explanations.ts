@@ -4,7 +4,7 @@ import { listNames } from "../../base/text.ts";
 import { instantText } from "../time.ts";
 import type { BoardVolume } from "./details.ts";
 import type { BoardNode, BoardService, BoardSite, Overview, Problem } from "./messages.ts";
-import { adviceLines, affects } from "./problem-text.ts";
+import { adviceLines, affects, isAboutProject } from "./problem-text.ts";
 import { nodeRoleOf, nodeStateOf } from "./state.ts";
 import { ageText, bytesText, counted, serviceHeadline } from "./text.ts";
 import type { TimelineEntry } from "./timeline.ts";
@@ -153,7 +153,11 @@ function problemsOf(
   { summary }: BoardFacts,
   services: readonly BoardService[],
 ): readonly Problem[] {
-  return summary.problems.filter((problem) => services.some(({ id }) => affects(problem, id)));
+  return summary.problems.filter((problem) =>
+    services.some(
+      ({ id, project = "" }) => affects(problem, id) || isAboutProject(problem, project),
+    ),
+  );
 }
 
 function linesOf(problem: Problem): readonly string[] {

@@ -8,6 +8,11 @@ export function affects(problem: Problem, serviceId: string): boolean {
   return [problem, ...(problem.consequences ?? [])].some((each) => each.serviceId === serviceId);
 }
 
+/** True for an unfinished command of the project. */
+export function isAboutProject({ key }: Pick<Problem, "key">, project: string): boolean {
+  return key === `rollback/${project}` || key === `deployment/${project}`;
+}
+
 /** Returns the lines below a problem's detail, for a terminal or a chat. Commands follow `indent`. */
 export function adviceLines(problem: Problem, indent: string): readonly string[] {
   const { consequences = [], procedures, advice, command } = problem;

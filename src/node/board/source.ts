@@ -2,6 +2,13 @@ import type { BoardSource } from "../../api/board/board-source.ts";
 import { controlOf } from "../../api/control-client.ts";
 import { OperationalError } from "../../base/errors.ts";
 import { expiryText } from "../../manager/board/problems/cluster-problems.ts";
+import {
+  overviewIn,
+  scopeOf,
+  timelineIn,
+  volumesIn,
+  type DeployerScope,
+} from "../../manager/board/deployer-views.ts";
 import { lanesOf, withOutages } from "../../manager/board/lanes.ts";
 import { imageOf } from "../../manager/board/rows.ts";
 import { missing } from "../../manager/store/batch.ts";
@@ -51,9 +58,15 @@ export function boardSource(deps: BoardDeps): BoardSource {
     latest = new WeakRef(started);
     return started;
   };
+  const limited = <T>(
+    all: T,
+    stacks: readonly string[] | undefined,
+    limit: (scope: DeployerScope, all: T) => T,
+  ): T => (stacks ? store.view((tx) => limit(scopeOf(tx, stacks), all)) : all);
+  const timeline = () => store.view((tx) => timelineOf(incidentsOf(tx), allProjects(tx)));
   return {
     control: () => deps.manager.control(),
-    overview: (signal) => feed().overview(signal),
+    overview: async (signal, stacks) => limited(await feed().overview(signal), stacks, overviewIn),
     events: (signal) => feed().events(signal),
     plan: (action, signal) => planAction(deps, action, signal),
     run: (action, signal, control) => runAction(deps, action, signal, control),
@@ -61,7 +74,7 @@ export function boardSource(deps: BoardDeps): BoardSource {
     service: (id) => serviceDetails(deps, reports, id),
     usage: (id) => withKeptUsage(history?.samples, id, usage.samples(id)),
     keptLogs: history?.logs,
-    volumes: (signal) => reports.volumes(signal),
+    volumes: async (signal, stacks) => limited(await reports.volumes(signal), stacks, volumesIn),
     risks: (signal) => reports.risks(signal),
     sites: async () => {
       const { clock } = deps;
@@ -69,7 +82,7 @@ export function boardSource(deps: BoardDeps): BoardSource {
       return store.view((tx) => sitesOf(tx, proxy, readEntryStatus(tx, clock.wallMs())));
     },
     traffic: (site, period) => readTraffic(deps.manager, site, period, deps.clock.wallMs()),
-    timeline: () => store.view((tx) => timelineOf(incidentsOf(tx), allProjects(tx))),
+    timeline: (stacks) => limited(timeline(), stacks, timelineIn),
     routes: (id) => routeRows(deps, id),
     linkKey: () => {
       const root = store.view((tx) => tx.clusters.all()[0]?.rootCa);

@@ -35,8 +35,14 @@ export class VolumeScene {
     this.cluster = cluster;
   }
 
-  static async up(managers = 1, engine: Partial<EngineOptions> = {}): Promise<VolumeScene> {
-    const scene = new VolumeScene(await SimCluster.boot(1, { managers, workers: 3, engine }));
+  static async up(
+    managers = 1,
+    engine: Partial<EngineOptions> = {},
+    keepsHistory = false,
+  ): Promise<VolumeScene> {
+    const scene = new VolumeScene(
+      await SimCluster.boot(1, { managers, workers: 3, engine, keepsHistory }),
+    );
     for (let at = 1; at <= managers; at++)
       await scene.setAvailability(`m${at}`, NodeSpec_Availability.PAUSE);
     return scene;

@@ -69,7 +69,7 @@ export class SharedCluster implements AsyncDisposable {
     this.#engine = engine;
   }
 
-  static async up(managers = 1): Promise<SharedCluster> {
+  static async up(managers = 1, { keepsHistory = false } = {}): Promise<SharedCluster> {
     const lookups = Object.values(IMAGES).map(
       (image) =>
         [
@@ -84,7 +84,7 @@ export class SharedCluster implements AsyncDisposable {
       "GET /info": { json: {} },
     };
     return new SharedCluster(
-      await VolumeScene.up(managers, { networkDrivers: ["overlay"] }),
+      await VolumeScene.up(managers, { networkDrivers: ["overlay"] }, keepsHistory),
       await new RecordedDaemon(routes).listen(),
     );
   }

@@ -33,6 +33,15 @@ export function leadOf(situation: Situation, problems: readonly Problem[]): Lead
   const marked = problems.map((each) =>
     isAutomatic && canWait(each) ? { ...each, canWait: true } : each,
   );
+  return { ...leadText(sites, outages, marked, isAutomatic), sites, outages, problems: marked };
+}
+
+export function leadText(
+  sites: readonly BoardSite[],
+  outages: readonly BoardOutage[],
+  problems: readonly Problem[],
+  isAutomatic: boolean,
+): Pick<Lead, "headline" | "outlook"> {
   const headline = sitesHeadline(sites);
   const only = problems.length === 1 ? problems[0] : undefined;
   const sentences =
@@ -42,13 +51,10 @@ export function leadOf(situation: Situation, problems: readonly Problem[]): Lead
           ...(headline ? [`${only?.title ?? problemCount(problems)}.`] : []),
           ...failovers(problems),
         ];
-  const rest = marked.every((each) => each.canWait) ? "" : " about that";
+  const rest = problems.every((each) => each.canWait) ? "" : " about that";
   return {
     headline: headline ?? problemCount(problems),
     outlook: [...sentences, ...(isAutomatic ? [`There is nothing to do${rest}.`] : [])].join(" "),
-    sites,
-    outages,
-    problems: marked,
   };
 }
 

@@ -36,6 +36,9 @@ const DEPLOYER_ENGINE = [
   /^POST \/(containers\/\w[\w.-]*\/(exec|port|attach|resize)|exec\/\w[\w.]*\/(start|resize))$/,
 ];
 
+/** For `status` and `explain`. Each answer is limited to the deployer's stacks. */
+const DEPLOYER_BOARD = /^\/board\/api\/(overview|volumes|timeline)$/;
+
 /** Clients pin a tag with this. It asks only the registry, with the client's own login. */
 const TAG_LOOKUP = /^\/distribution(\/\w[\w.:@-]*)+\/json$/;
 
@@ -53,7 +56,8 @@ function deployerRefusal({ method, path, access, isUpgrade }: Attempt): string |
   const isAmong = (patterns: readonly RegExp[]): boolean =>
     patterns.some((pattern) => pattern.test(`${method} ${path}`));
   if (isTagLookup(method, path) && !isUpgrade) return undefined;
-  if (path.startsWith("/board")) return "a deployer cannot use the board, which shows all logs";
+  if (path.startsWith("/board") && !DEPLOYER_BOARD.test(path))
+    return "a deployer cannot use the board, which shows all logs";
   if (access.endsWith(" container") || access.endsWith(" engine")) {
     // The body of an upgraded request is passed on unchecked.
     if (isAmong(DEPLOYER_ENGINE) && (!isUpgrade || /\/(start|port|attach)$/.test(path)))
