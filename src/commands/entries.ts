@@ -209,24 +209,39 @@ export const ENTRIES: readonly Entry[] = [
   },
 ];
 
-/** Top-level names that the help omits, with the command that each stands for. */
+/** Like `ALIASES`, but each chooses between two commands. */
+export const UNLISTED: readonly CommandEntry[] = [
+  {
+    name: "history",
+    summary: "List the earlier versions of the project or a service",
+    load: async () => (await import("./project-or-service.ts")).history,
+  },
+];
+
+/** Top-level names that the help only mentions, with the command that each stands for. */
 export const ALIASES: ReadonlyMap<string, string> = new Map([
   ["alerts", "swarm alerts"],
   ["backups", "backup"],
+  ["build", "compose build"],
   ["cert", "proxy cert"],
   ["connect", "swarm connect"],
   ["drain", "node drain"],
   ["handback", "swarm handback"],
   ["incidents", "swarm incidents"],
   ["init", "swarm init"],
+  ["inspect", "service inspect"],
   ["join", "swarm join"],
   ["join-token", "swarm join-token"],
   ["leave", "swarm leave"],
   ["port-forward", "service port-forward"],
+  ["pull", "compose pull"],
   ["rebalance", "node rebalance"],
   ["rejoin", "swarm rejoin"],
+  ["restart", "compose restart"],
   ["restore", "swarm restore"],
   ["scale", "service scale"],
+  ["start", "compose start"],
+  ["stop", "compose stop"],
   ["takeover", "swarm takeover"],
   ["top", "node top"],
   ["upgrade", "node upgrade"],

@@ -1,6 +1,6 @@
 import type { CommandDefinition, CommandEntry, CommandGroup } from "../cli/command.ts";
 import { parseFlags } from "../cli/flags/parse-flags.ts";
-import { ALIASES, ENTRIES } from "./entries.ts";
+import { ALIASES, ENTRIES, UNLISTED } from "./entries.ts";
 
 /** A command or group, and the rest of its command line. */
 export interface Found<Target = CommandDefinition | CommandGroup> {
@@ -27,7 +27,7 @@ export async function findCommand(
 export async function findTarget(args: readonly string[]): Promise<Found | undefined> {
   const [first = "", ...line] = args;
   const [name = "", ...below] = ALIASES.get(first)?.split(" ") ?? [first];
-  const top = await entryNamed(ENTRIES, name)?.load();
+  const top = await entryNamed([...ENTRIES, ...UNLISTED], name)?.load();
   if (top === undefined) return undefined;
   const { target } = await descend({ path: name, target: top, line: below });
   return descend({ path: first, target, line });

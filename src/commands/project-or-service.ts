@@ -5,8 +5,12 @@ import { filterQuery } from "../cli/flags/filter-flag.ts";
 import { logs as serviceLogs } from "../cli/logs/service-logs.ts";
 import * as compose from "../features/compose/cli/compose-inspect.ts";
 import { NoProjectError } from "../features/compose/cli/files/read-project.ts";
-import { rollback as projectRollback } from "../features/compose/cli/releases/project-commands.ts";
+import {
+  history as projectHistory,
+  rollback as projectRollback,
+} from "../features/compose/cli/releases/project-commands.ts";
 import { ps as servicePs } from "./service/service-list.ts";
+import { history as serviceHistory } from "./service/service-rollout.ts";
 import { rollback as serviceRollback } from "./service/service-update.ts";
 
 export const ps = eitherOf(servicePs, compose.ps, {
@@ -35,6 +39,15 @@ export const rollback = eitherOf(refusingNumbers(serviceRollback), projectRollba
     ["skein rollback", "Return to that release"],
     ["skein rollback --data", "Also undo its migration, and every write since"],
     ["skein rollback web", "Undo the last update of one service"],
+  ],
+});
+
+export const history = eitherOf(serviceHistory, projectHistory, {
+  usage: "[OPTIONS] [SERVICE]",
+  summary: "List the earlier versions of the project or a service",
+  examples: [
+    ["skein history", "The releases of the project in this directory"],
+    ["skein history web", "The revisions of one service"],
   ],
 });
 

@@ -14,7 +14,7 @@ import {
   type GlobalOptions,
   type ParentCommand,
 } from "./command-tree.ts";
-import { ALIASES, ENTRIES } from "./entries.ts";
+import { ALIASES, ENTRIES, UNLISTED } from "./entries.ts";
 import { findTarget, isGroup, withNameFirst } from "./find-command.ts";
 
 const HOST_HELP =
@@ -23,7 +23,13 @@ const HOST_HELP =
 
 const TLS_FOLDER = "(default: in DOCKER_CERT_PATH, then ~/.docker)";
 
-const FOOTER = `Start here:
+const SHORTCUTS = [...ALIASES.keys(), ...UNLISTED.map(({ name }) => name)];
+
+const FOOTER = `These also work without their group, as in 'skein upgrade':
+${SHORTCUTS.toSorted()
+  .join(", ")
+  .replace(/(.{1,74})(?: |$)/g, "  $1\n")}
+Start here:
   skein node add root@HOST...   install Skein over SSH, and create a cluster
   skein up                      run the Compose project in this directory
   skein ps                      see where its tasks run
@@ -57,7 +63,7 @@ export function rootCommand(cli: CliEnvironment): ParentCommand {
     ],
     branches: [
       ...ENTRIES.map((entry) => ({ ...entry, enter: enter(entry.name) })),
-      ...[...ALIASES.keys()].map((name) => ({ ...HIDDEN, name, enter: enter(name) })),
+      ...SHORTCUTS.map((name) => ({ ...HIDDEN, name, enter: enter(name) })),
       { ...HIDDEN, name: "help", enter: help },
     ],
     footer: FOOTER,

@@ -50,9 +50,15 @@ export async function runCommand(
     // A restore onto other hosts does not use the context's, which is lost.
     if (isForOneHost && client.wasUsed) await followHost(options, cli, client);
   } catch (cause) {
-    const { withSetupAdvice, withSimilarService, withNextCommand } =
-      await import("./advice/next-command.ts");
-    const error = withSetupAdvice(cause, client.host, cli);
+    const {
+      withSetupAdvice,
+      withServiceCommand,
+      withUpgradeAdvice,
+      withSimilarService,
+      withNextCommand,
+    } = await import("./advice/next-command.ts");
+    const explained = withUpgradeAdvice(await withServiceCommand(cause, path));
+    const error = withSetupAdvice(explained, client.host, cli);
     if (!cli.stderr.isTerminal) throw error; // Scripts get one line per failure.
     const advised = await withSimilarService(error, client, serviceNames);
     throw withNextCommand(advised, path, client.host, definition.shortNames?.of);

@@ -40,7 +40,7 @@ export async function cliReference(): Promise<string> {
   );
   const sections = commands.map(([path, definition]) => section(path, definition));
   const aliases = [...ALIASES].map(([name, path]) => `- \`skein ${name}\` is \`skein ${path}\`\n`);
-  const others = `## Other spellings\n\n${aliases.join("")}- \`skein backup FILE\` is \`skein swarm export FILE\`\n`;
+  const others = `## Other spellings\n\n${aliases.join("")}- \`skein history\` is \`skein compose history\`, or with a service \`skein service history\`\n- \`skein backup FILE\` is \`skein swarm export FILE\`\n`;
   return `${INTRODUCTION}${list.join("")}\n${[others, ...sections].join("\n")}`;
 }
 

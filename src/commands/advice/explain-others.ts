@@ -7,6 +7,7 @@ import type { BoardVolumes } from "../../model/board/details.ts";
 import { explainNamed, type Subject } from "../../model/board/explanations.ts";
 import type { Overview } from "../../model/board/messages.ts";
 import type { TimelineEntry } from "../../model/board/timeline.ts";
+import { NO_SITES } from "../operations/status.ts";
 
 /** Explains the sites, projects, nodes and volumes with this name, as far as the daemon knows such kinds. */
 export async function explainOthers(
@@ -28,5 +29,7 @@ export async function explainOthers(
   const facts = { ...overview, volumes: data?.volumes ?? [], timeline };
   const exists = (full: string): boolean => facts.volumes.some((each) => each.name === full);
   const volume = project && fullVolumeName(project.name, name, exists);
-  return [...new Set([name, volume ?? name])].flatMap((each) => explainNamed(facts, each));
+  const found = [...new Set([name, volume ?? name])].flatMap((each) => explainNamed(facts, each));
+  if (found.length === 0 && !overview.services) context.stderr.write(`${NO_SITES}\n`);
+  return found;
 }

@@ -5,6 +5,8 @@ import { DEFAULT_HOST } from "../../cli/client/host.ts";
 import { EXIT, ExitError, exitCodeOf } from "../../cli/exit.ts";
 import { listNames } from "../../base/text.ts";
 import type { EngineClient } from "../../cli/client/client.ts";
+import { ALIASES } from "../entries.ts";
+import { equivalentsBelow } from "./equivalents.ts";
 import { similarServices } from "./similar-service.ts";
 
 const LISTED_KINDS = ["service", "node", "stack", "network", "secret", "config", "volume"];
@@ -44,6 +46,24 @@ export function withNextCommand(
   const next = nextCommand(operationalCause(error), path, host, kind);
   if (next === undefined) return error;
   return new ExitError(`${message}\n\n${next[0]}:\n  ${next[1]}`, exitCode, { cause: error });
+}
+
+/** An older daemon answers a newer command only with "page not found". */
+export function withUpgradeAdvice(error: unknown): unknown {
+  if (!(error instanceof OperationalError) || error.code !== "notFound") return error;
+  if (reasonOf(error) !== "unknownRoute") return error;
+  const advice = `The daemon may be too old for this command: compare with "skein version", and run "skein upgrade"`;
+  return new ExitError(`${error.message}. ${advice}`, exitCodeOf(error), { cause: error });
+}
+
+/** `skein restart web` needs a project. Without one, this names the command for a single service. */
+export async function withServiceCommand(error: unknown, path: string): Promise<unknown> {
+  const word = path.replace("skein ", "");
+  const advice = ALIASES.has(word) ? equivalentsBelow("skein service").get(word) : undefined;
+  if (advice === undefined) return error;
+  const { NoProjectError } = await import("../../features/compose/cli/files/read-project.ts");
+  if (!(error instanceof NoProjectError)) return error;
+  return new ExitError(`${error.message}\n\n${advice}`, exitCodeOf(error), { cause: error });
 }
 
 /** Suggests a service for a name in `given` that was not found. */

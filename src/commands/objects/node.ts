@@ -17,7 +17,7 @@ import { faultsOf } from "../../cli/format/objects/node-finding.ts";
 import { printListing } from "../../cli/format/listing.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { nodePretty } from "../../cli/format/objects/node-pretty.ts";
-import { nodeRow, NODE_STYLE, sortNodes } from "../../cli/format/objects/node-rows.ts";
+import { nodeRow, nodeStyle, sortNodes } from "../../cli/format/objects/node-rows.ts";
 import { demoteNode } from "../../cli/progress/wait-successor.ts";
 import { volumesAt } from "../../features/volumes/cli/volume-client.ts";
 import { nameTasks } from "../../cli/client/task-names.ts";
@@ -60,7 +60,7 @@ const list = defineCommand({
     }
     const info = await client.get<Info>("/info");
     const rows = nodes.map((each) => nodeRow(each, info));
-    printListing(stdout, rows, NODE_STYLE, format);
+    printListing(stdout, rows, nodeStyle(rows, stdout.isTerminal), format);
     if (format !== undefined) return;
     for (const text of Object.values(await faultsOf(context, nodes)))
       stderr.write(`WARNING: ${escapeForTerminal(stderr, text)}\n`);

@@ -14,6 +14,9 @@ const EXIT_CODES = { ok: EXIT.ok, problems: EXIT.changes, failing: EXIT.outage }
 /** A longer table omits its rows that are in order. */
 const MAX_ROWS = 12;
 
+export const NO_SITES =
+  "This manager reports neither sites nor projects: upgrade it to skeind 0.5.0 or newer";
+
 export const status = defineCommand({
   name: "status",
   usage: "[OPTIONS]",
@@ -21,7 +24,8 @@ export const status = defineCommand({
   details:
     "Shows what visitors get, then the sites, projects and nodes, and last any steps for you. " +
     "Exits with 0 if nothing is wrong, with 2 if there are problems, and with 3 if a site is " +
-    "failing or the cluster has no leader. 1 means that the command itself has failed.",
+    "failing or the cluster has no leader. 1 means that the command itself has failed. " +
+    "A deployer sees only its own projects.",
   examples: [
     ["skein status", "Check the cluster"],
     ["skein status --format json", "For a script"],
@@ -37,7 +41,7 @@ export const status = defineCommand({
 });
 
 export async function printStatus(
-  { client, clock, interrupt, stdout }: CommandContext,
+  { client, clock, interrupt, stdout, stderr }: CommandContext,
   format: string | undefined,
 ): Promise<void> {
   await client.cluster?.search();
@@ -45,6 +49,7 @@ export async function printStatus(
     readOverview(client, signal),
   );
   const { summary, nodes, services = [] } = overview;
+  if (!overview.services) stderr.write(`${NO_SITES}\n`);
   const state = stateOf(summary);
   if (format !== undefined && format !== "table") {
     const shown = nodes.map((node) => ({ ...node, state: nodeStateOf(summary, node) }));

@@ -113,6 +113,16 @@ type ChangeFlags = FlagValues<typeof CHANGE_FLAGS>;
 
 async function rollBack(context: CommandContext, name: string, flags: ChangeFlags): Promise<void> {
   const current = await context.client.get<Service>(servicePath(name));
+  const { stderr } = context;
+  if (
+    stderr.isTerminal &&
+    current.PreviousSpec &&
+    current.UpdateStatus?.State?.startsWith("rollback_")
+  )
+    stderr.write(
+      `The last change of ${name} was a rollback, so this returns to the version that it just left.\n` +
+        `To go further back:\n  skein history ${name}\n  skein rollback --to REVISION ${name}\n`,
+    );
   await apply(context, name, current, { spec: current.Spec, flags, rollBack: true });
 }
 

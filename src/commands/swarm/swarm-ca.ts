@@ -46,7 +46,7 @@ export const ca = defineCommand({
     ["skein swarm ca --rotate --ca-cert ca.pem --ca-key ca.key", "Use your own CA"],
   ],
   seeAlso: [
-    "skein node ls        TLS STATUS shows the progress of a rotation",
+    "skein node ls        on a terminal, TLS STATUS shows the progress of a rotation",
     "skein swarm update   --cert-expiry changes only the validity",
     "skein join-token     print the new tokens",
   ],

@@ -5,6 +5,8 @@ import type { ListingStyle, Row } from "../listing.ts";
 import { naturalOrder } from "../natural-order.ts";
 import { capitalized } from "../../../model/board/text.ts";
 
+const NEEDS_ROTATION = "Needs Rotation";
+
 /** Source: docker, cli/command/node/formatter.go. */
 export const NODE_STYLE: ListingStyle = {
   table:
@@ -21,6 +23,12 @@ export const NODE_STYLE: ListingStyle = {
     EngineVersion: "ENGINE VERSION",
   },
 };
+
+/** Adds the column TLS STATUS during a rotation of the root. Scripts always get Docker's columns. */
+export function nodeStyle(rows: readonly Row[], isTerminal: boolean): ListingStyle {
+  if (!isTerminal || rows.every((row) => row["TLSStatus"] !== NEEDS_ROTATION)) return NODE_STYLE;
+  return { ...NODE_STYLE, table: `${NODE_STYLE.table}\t{{.TLSStatus}}` };
+}
 
 export function sortNodes(nodes: readonly Node[]): readonly Node[] {
   return [...nodes].sort((a, b) =>
@@ -48,5 +56,5 @@ function tlsStatus(node: TlsInfo | undefined, cluster: TlsInfo | undefined): str
     node.TrustRoot === cluster.TrustRoot &&
     node.CertIssuerPublicKey === cluster.CertIssuerPublicKey &&
     node.CertIssuerSubject === cluster.CertIssuerSubject;
-  return same ? "Ready" : "Needs Rotation";
+  return same ? "Ready" : NEEDS_ROTATION;
 }

@@ -14,6 +14,7 @@ import {
 import { isJob } from "../mode.ts";
 import { explainHosts } from "./explain-hosts.ts";
 import { explainHealth } from "./explain-health.ts";
+import { explainSupport } from "./explain-support.ts";
 import {
   explainBlockedStart,
   explainHold,
@@ -52,6 +53,7 @@ export function explainTask(view: ClusterView, taskId: string, nowMs: number): r
     ...stopText(task, slotTasks),
     ...explainHealth(view, [task]),
     ...nextStep(view, task, slotTasks, nowMs),
+    ...explainSupport(view, [task]),
     ...explainHosts(view, [task], nowMs),
     ...explainDisks(view, [task]),
   ];
@@ -79,6 +81,7 @@ export function explainService(
         ...nextStep(view, task, slotTasks, nowMs),
       ];
     }),
+    ...explainSupport(view, tasks),
     ...explainHosts(view, tasks, nowMs),
     ...explainDisks(view, tasks),
   ];

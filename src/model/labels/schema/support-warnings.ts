@@ -1,5 +1,7 @@
+import { ownValue } from "../../../base/object/own-value.ts";
 import { listNames, shortened } from "../../../base/text.ts";
 import { type GatedNode } from "../../node/feature-gate.ts";
+import { FEATURES, announces, type Feature } from "../../node/features.ts";
 import { LABELS, settingsOf, type SettingLabel } from "../table.ts";
 import type { Labels, Scope } from "./label.ts";
 
@@ -16,7 +18,7 @@ export function supportChecks(scope: Scope, labels: Labels): readonly SupportChe
   const checks: SupportCheck[] = [];
   for (const row of settingsOf(scope)) {
     const text = labels[row.key];
-    if (text !== undefined && row.type.parse(text).ok) checks.push(...checksOf(row, text));
+    if (text !== undefined && row.type.parse(text).ok) checks.push(...checksOf(scope, row, text));
   }
   return checks;
 }
@@ -31,7 +33,7 @@ export function supportWarnings(
   });
 }
 
-function checksOf(row: SettingLabel, text: string): readonly SupportCheck[] {
+function checksOf(scope: Scope, row: SettingLabel, text: string): readonly SupportCheck[] {
   const { key, type, setting } = row;
   const checks: SupportCheck[] = [];
   if (setting.support === "skein" && row.read({ [key]: text }) !== row.read({})) {
@@ -39,6 +41,22 @@ function checksOf(row: SettingLabel, text: string): readonly SupportCheck[] {
       affects: ({ labels }) => labels !== undefined && LABELS.version.read(labels) === undefined,
       warning: (names) =>
         `Docker Engine on ${names} ignores ${key} on the connections that it balances`,
+    });
+  }
+  const feature =
+    typeof setting.support === "object"
+      ? ownValue<Feature>(FEATURES, setting.support.feature)
+      : undefined;
+  if (
+    feature?.level !== undefined &&
+    scope === "cluster" &&
+    row.read({ [key]: text }) !== row.read({})
+  ) {
+    checks.push({
+      affects: ({ isManager, labels }) =>
+        isManager && labels !== undefined && !announces(labels, feature),
+      warning: (names) =>
+        `${names} ignores ${key} while it leads: run ${feature.requirement} there`,
     });
   }
   const normalized = type.normalize?.(text) ?? text;
