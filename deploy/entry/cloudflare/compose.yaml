@@ -10,8 +10,12 @@ services:
     environment:
       API: https://api.cloudflare.com/client/v4
       TOKEN_FILE: /run/secrets/token
-      ZONE_ID: ${ZONE_ID:?the ID on the zone's overview page}
-      NAMES: ${NAMES:?full names, separated by spaces}
+      # Either a name such as example.org, or the ID on the zone's overview page.
+      ZONE: ${ZONE:-}
+      ZONE_ID: ${ZONE_ID:-}
+      NAMES: ${NAMES?full names, separated by spaces}
+      # With true, private addresses may replace a name's public ones.
+      ALLOW_PRIVATE: ${ALLOW_PRIVATE:-}
       TTL: ${TTL:-60}
       # With true, visitors connect to Cloudflare, which connects to the hosts. By default, a name keeps its setting.
       PROXIED: ${PROXIED:-}

@@ -10,7 +10,9 @@ services:
     environment:
       SERVER: ${SERVER:?the zone's primary name server}
       ZONE: ${ZONE:?such as example.org}
-      NAMES: ${NAMES:?full names, separated by spaces}
+      NAMES: ${NAMES?full names, separated by spaces}
+      # With true, private addresses may replace a name's public ones.
+      ALLOW_PRIVATE: ${ALLOW_PRIVATE:-}
       TTL: ${TTL:-30}
     secrets: [key]
     x-skein:

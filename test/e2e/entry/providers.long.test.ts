@@ -37,7 +37,7 @@ async function runRecipe(
   t.teardown(() => void server.close());
   await once(server, "listening");
   const TOKEN_FILE = join(temporaryFolder(t), "token");
-  writeFileSync(TOKEN_FILE, "s3cret\n");
+  writeFileSync(TOKEN_FILE, "\ufeffs3cret\r\n");
   const API = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const env = { PATH: process.env["PATH"], API, TOKEN_FILE, ...variables };
   return new Promise((resolve) => {
@@ -51,19 +51,26 @@ function cloudflare(
   t: ExecutionContext,
   SKEIN_ENTRY: string,
   isFull = false,
-  settings = { ttl: 60, proxied: false },
+  settings: object = { ttl: 60, proxied: false },
+  more: Readonly<Record<string, string>> = {},
 ) {
-  const result = [
+  let result: Record<string, unknown>[] = [
     { id: "r1", type: "A", content: "192.0.2.1", ...settings },
     { id: "r2", type: "A", content: "192.0.2.11", ...settings },
     { id: "r3", type: "TXT", content: "v=spf1 -all" },
   ];
   const changes: string[] = [];
   const api: Api = (method, url, body) => {
+    if (url.pathname === "/zones")
+      return [200, { result: url.searchParams.get("name") === "shop.test" ? [{ id: "z" }] : [] }];
     if (method === "GET")
       return [200, { result: url.searchParams.get("name") === "*.shop.test" ? result : [] }];
     if (isFull) return [400, { errors: [{ message: "Record quota exceeded" }] }];
     changes.push([method, url.pathname, ...Object.values(body)].join(" "));
+    if (method === "POST" && body["name"] === "*.shop.test")
+      result.push({ id: `n${changes.length}`, ...body });
+    if (method === "DELETE")
+      result = result.filter(({ id }) => id !== url.pathname.split("/").at(-1));
     return [200, { result: {} }];
   };
   const variables = {
@@ -72,6 +79,7 @@ function cloudflare(
     NAMES: "*.shop.test",
     TTL: "60",
     PROXIED: "",
+    ...more,
   };
   return runRecipe(t, "cloudflare/update.sh", api, variables).then((error) => ({ error, changes }));
 }
@@ -105,8 +113,47 @@ rigTest("cloudflare recipe: fails with the API's error, or without addresses", a
   t.deepEqual([error.includes("SKEIN_ENTRY"), changes], [true, []]);
 });
 
+rigTest("cloudflare recipe: names a bad setting before any change", async (t) => {
+  for (const [more, message] of [
+    [{ NAMES: "www" }, /NAMES must have full names/],
+    [{ PROXIED: "False" }, /PROXIED must be/],
+    [{ TTL: "1m" }, /TTL must be/],
+    [{ ZONE_ID: "", ZONE: "other.test" }, /exactly one zone other.test/],
+    [{ NAMES: "", SKEIN_NAMES: "*.shop.test" }, /No name leads to this cluster/],
+    [{ PLAN: "true", ZONE_ID: "", ZONE: "shop.test" }, /^$/],
+  ] as const) {
+    const { error, changes } = await cloudflare(t, "192.0.2.2", false, undefined, more);
+    t.regex(error, message);
+    t.deepEqual(changes, []);
+  }
+});
+
+rigTest(
+  "cloudflare recipe: a name that does not read back fails, and the next is still set",
+  async (t) => {
+    const { error, changes } = await cloudflare(t, "192.0.2.1", false, undefined, {
+      NAMES: "www.eu *.Shop.test.",
+    });
+    t.regex(error, /^www.eu reads back as ""[^\n]*\n$/);
+    t.is(changes.at(-1), "DELETE /zones/z/dns_records/r2");
+  },
+);
+
+rigTest("cloudflare recipe: private addresses replace public ones only on request", async (t) => {
+  const record = { content: "203.0.113.1" };
+  const { error, changes } = await cloudflare(t, "172.31.0.5 100.64.0.1 fd00::1", false, record);
+  t.regex(error, /only private addresses/);
+  t.deepEqual(changes, []);
+  t.is((await cloudflare(t, "172.31.0.5", false, record, { ALLOW_PRIVATE: "true" })).error, "");
+  t.is((await cloudflare(t, "172.32.0.5", false, record)).error, "");
+});
+
+rigTest("hetzner recipe: a plan assigns nothing", async (t) => {
+  t.deepEqual(await hetzner(t, "10.0.0.2", "success", "true"), { error: "", assigned: [] });
+});
+
 /** The floating IP is on server 1, and server 2 is on the second page. */
-function hetzner(t: ExecutionContext, SKEIN_ENTRY: string, status = "success") {
+function hetzner(t: ExecutionContext, SKEIN_ENTRY: string, status = "success", PLAN = "") {
   const servers = [
     { id: 1, public_net: { ipv4: { ip: "192.0.2.1" } }, private_net: [] },
     { id: 2, public_net: { ipv4: null }, private_net: [{ ip: "10.0.0.2" }] },
@@ -116,13 +163,14 @@ function hetzner(t: ExecutionContext, SKEIN_ENTRY: string, status = "success") {
     const page = Number(searchParams.get("page"));
     const meta = { pagination: { next_page: page === 1 ? 2 : null } };
     if (pathname === "/servers") return [200, { servers: [servers[page - 1]], meta }];
-    if (pathname === "/floating_ips/7") return [200, { floating_ip: { server: 1 } }];
+    if (pathname === "/floating_ips/7")
+      return [200, { floating_ip: { server: assigned.at(-1) ?? 1 } }];
     if (pathname === "/actions/9") return [200, { action: { id: 9, status } }];
     if (pathname !== "/floating_ips/7/actions/assign") return [404, {}];
     assigned.push(body["server"]);
     return [201, { action: { id: 9, status: "running" } }];
   };
-  const variables = { SKEIN_ENTRY, FLOATING_IP_ID: "7" };
+  const variables = { SKEIN_ENTRY, PLAN, FLOATING_IP_ID: "7" };
   return runRecipe(t, "hetzner/assign.sh", api, variables).then((error) => ({ error, assigned }));
 }
 
