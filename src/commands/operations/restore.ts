@@ -15,6 +15,7 @@ import {
   readPassphrase,
 } from "../../cli/prompts/backup-passphrase.ts";
 import { AT_FLAG } from "../../features/backups/cli/point-in-time.ts";
+import { rehearse, type RehearsalOptions } from "../../features/backups/cli/rehearse.ts";
 import { restoreFrom } from "../../features/backups/cli/restore-from.ts";
 import { restoreOnHosts } from "../../features/backups/cli/restore-hosts.ts";
 import { NETWORK_FLAGS } from "../../features/hosts/cli/add-hosts.ts";
@@ -40,6 +41,10 @@ export const restore = defineCommand({
       "skein restore --adopt --from /mnt/backups --key-file backup.key root@a root@b root@c",
       "Recover from the loss of all hosts",
     ],
+    [
+      "skein restore --rehearse root@spare --from /mnt/backups --key-file backup.key",
+      "Prove that the backups work",
+    ],
     ["skein restore --adopt --dry-run swarm.backup", "List the workers that can be adopted"],
     ["skein restore --adopt swarm.backup", "Recover from the loss of all managers"],
     ["skein restore --availability drain swarm.backup", "Test a backup without starting tasks"],
@@ -61,6 +66,11 @@ export const restore = defineCommand({
     at: AT_FLAG,
     noVolumes: switchFlag("no-volumes", "Restore the volumes later, when more hosts have joined"),
     adopt: switchFlag("adopt", "Take over the workers that still run, and keep their containers"),
+    rehearse: switchFlag(
+      "rehearse",
+      "Prove the backups on a spare host, without starting a service",
+    ),
+    keep: switchFlag("keep", "With --rehearse: keep the copy's state on that host"),
     dryRun: switchFlag("dry-run", "Print the outcome without changing anything"),
     advertiseAddr: ADDRESS_FLAGS.advertiseAddr,
     dataPathAddr: ADDRESS_FLAGS.dataPathAddr,
@@ -75,34 +85,21 @@ export const restore = defineCommand({
     yes: switchFlag("yes", "Do not ask for confirmation", { short: "y" }),
   },
   run: async (context, flags, operands) => {
-    const {
-      from,
-      keyFile,
-      credentialsFile,
-      at,
-      noVolumes,
-      yes,
-      interface: name,
-      encrypt,
-      openPorts,
-      ...query
-    } = flags;
+    const { from, keyFile, credentialsFile, at, noVolumes, yes, ...others } = flags;
+    const { interface: name, encrypt, openPorts, rehearse: isRehearsal, keep, ...query } = others;
     const { client, folder, stdout } = context;
     const [file, ...more] = operands;
     const printer = (nextSteps: readonly string[]) => (on: CommandContext, report: RestoreReport) =>
       printReport(on, report, query, nextSteps);
     const source = { keyFile, credentialsFile, at, noVolumes, yes, query };
+    const onHosts = { ...source, interface: name, encrypt, openPorts };
+    if (isRehearsal === true)
+      return rehearseOn(context, { ...onHosts, keep: keep === true }, from, operands);
+    if (keep) refuse("--keep needs --rehearse");
     if (from !== undefined && file !== undefined) {
       if (!file.includes("@") && context.exists(resolve(folder, file))) refuse(ONE_SOURCE);
       checkHostFlags(query);
-      const options = {
-        ...source,
-        from,
-        interface: name,
-        encrypt,
-        openPorts,
-        printReport: printer([]),
-      };
+      const options = { ...onHosts, from, printReport: printer([]) };
       return withShells(context, (open) => restoreOnHosts(context, open, options, operands));
     }
     if ((name ?? encrypt) !== undefined) refuse("--interface and --encrypt need --from and hosts");
@@ -122,10 +119,7 @@ export const restore = defineCommand({
     if (file === undefined || more.length > 0) refuse(ONE_SOURCE);
     if ((credentialsFile ?? at ?? noVolumes) !== undefined)
       refuse("--credentials-file, --at and --no-volumes need --from");
-    if (/^[\w-]+$/.test(file) && file !== "-" && !existsSync(resolve(folder, file)))
-      refuse(
-        `Cannot read the backup: there is no file ${file}. This command restores a whole cluster. To restore a volume:\n  skein volume restore ${file}`,
-      );
+    refuseVolumeName(folder, file);
     await confirm();
     const headers = passphraseHeaders(await readPassphrase(context, keyFile));
     const upload = readBackupFile(resolve(folder, file));
@@ -137,11 +131,37 @@ export const restore = defineCommand({
   },
 });
 
+function refuseVolumeName(folder: string, file: string): void {
+  if (/^[\w-]+$/.test(file) && file !== "-" && !existsSync(resolve(folder, file)))
+    refuse(
+      `Cannot read the backup: there is no file ${file}. This command restores a whole cluster. To restore a volume:\n  skein volume restore ${file}`,
+    );
+}
+
+function rehearseOn(
+  context: CommandContext,
+  options: Omit<RehearsalOptions, "from">,
+  from: string | undefined,
+  [login, ...more]: readonly string[],
+): Promise<void> {
+  if (from === undefined || login === undefined || more.length > 0)
+    refuse("--rehearse needs one spare host and the backups: --rehearse root@HOST --from LOCATION");
+  if (options.query["adopt"] === true || options.noVolumes === true)
+    refuse("--rehearse restores a complete copy: omit --adopt and --no-volumes");
+  if (options.openPorts === true) refuse("--rehearse needs no open port: omit --open-ports");
+  checkNoAddresses(options.query);
+  return withShells(context, (open) => rehearse(context, open, { ...options, from }, login));
+}
+
 function checkHostFlags(query: Readonly<Record<string, string | boolean | undefined>>): void {
   if (query["adopt"] !== true)
     refuse(
-      `${ONE_SOURCE}. With --from, the operands are new hosts for the lost cluster, which needs --adopt`,
+      `${ONE_SOURCE}. With --from, the operands are new hosts for the lost cluster, which needs --adopt. For a test, add --rehearse`,
     );
+  checkNoAddresses(query);
+}
+
+function checkNoAddresses(query: RehearsalOptions["query"]): void {
   if (Object.keys(ADDRESS_FLAGS).some((key) => query[key] !== undefined))
     refuse("with hosts, omit --availability and the addresses. --interface selects a network");
 }

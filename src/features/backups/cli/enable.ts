@@ -6,7 +6,7 @@ import { defineCommand, refuse, type CommandContext } from "../../../cli/command
 import { switchFlag, textFlag } from "../../../cli/flags/flag.ts";
 import { readKeyFile } from "../../../security/backup/passphrase.ts";
 import { DEFAULT_KEEP } from "../../../model/backups/retention.ts";
-import { BACKUPS_PATH, fetchOverview } from "./follow.ts";
+import { BACKUPS_PATH, fetchOverview, followBackup } from "./follow.ts";
 import { printNotes } from "./list.ts";
 
 const KEY_BYTES = 32;
@@ -28,7 +28,7 @@ export const enable = defineCommand({
     ["skein backup enable --schedule @hourly --keep hourly=24,daily=30", "Back up more often"],
     ["skein backup enable --adopt", "Resume after the only manager has moved to another machine"],
   ],
-  seeAlso: ["skein backup run   take the first backup now"],
+  seeAlso: ["skein restore --rehearse   restore the backups on a spare host"],
   arity: { least: 0, most: 1 },
   flags: {
     credentials: textFlag("credentials", "Copy the storage's credentials from this secret"),
@@ -37,6 +37,10 @@ export const enable = defineCommand({
     schedule: textFlag("schedule", 'Cron expression, or "off" (default "0 3 * * *")'),
     timezone: textFlag("timezone", "Time zone of the schedule (default UTC)"),
     keep: textFlag("keep", `Backups to keep (default ${DEFAULT_KEEP})`),
+    now: switchFlag(
+      "now",
+      "Take a backup and verify it (default: on a terminal, if there is none yet)",
+    ),
     adopt: switchFlag(
       "adopt",
       "Continue and prune the backups of another cluster, which then pauses",
@@ -74,10 +78,28 @@ export const enable = defineCommand({
     printKey("Save this key outside the cluster. It is not shown again, and a restore needs it:");
     const overview = backupOverview.read(response, "");
     printNotes(context, overview);
-    if (!overview.records.some(({ last }) => last))
-      stderr.write('To back up now, run "skein backup run".\n');
+    const isFirst = !overview.records.some(({ last }) => last);
+    const isAttended = context.ask !== undefined && stdout.isTerminal;
+    // After --adopt, a backup would become the latest one of the other cluster's data.
+    if (flags.now ?? (isAttended && isFirst && flags.adopt !== true)) await saveAndVerify(context);
+    else if (isFirst) stderr.write('To back up now, run "skein backup run".\n');
   },
 });
+
+/** Prints to stderr, because stdout has only the key. */
+async function saveAndVerify(context: CommandContext): Promise<void> {
+  const { stderr } = context;
+  try {
+    for (const action of ["run", "verify"] as const)
+      await followBackup({ ...context, stdout: stderr }, action, []);
+  } catch (error) {
+    stderr.write(
+      'Backups are on, so keep the key. To try again, run "skein backup enable --now".\n',
+    );
+    throw error;
+  }
+  stderr.write("The backup is saved and verified.\n");
+}
 
 async function readKey({ folder }: CommandContext, path: string): Promise<string> {
   return (
