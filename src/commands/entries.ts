@@ -149,9 +149,9 @@ export const ENTRIES: readonly Entry[] = [
   },
   {
     name: "entry",
-    summary: "List the addresses to which visitors should be sent",
+    summary: "Send visitors to the hosts that work",
     heading: CLUSTER,
-    load: async () => (await import("./operations/entry.ts")).entry,
+    load: async () => (await import("./entry/entry.ts")).entry,
   },
   {
     name: "token",

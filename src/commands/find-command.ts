@@ -20,7 +20,11 @@ export async function findCommand(
   args: readonly string[],
 ): Promise<Found<CommandDefinition> | undefined> {
   const found = await findTarget(args);
-  return found && !isGroup(found.target) ? { ...found, target: found.target } : undefined;
+  if (!found) return undefined;
+  const { target, line } = found;
+  if (!isGroup(target)) return { ...found, target };
+  const isComplete = line.length === 0 && target.fallback?.arity.least === 0;
+  return isComplete ? { ...found, target: target.fallback } : undefined;
 }
 
 /** Like `findCommand`, but returns the group if `args` names none of its commands. */

@@ -52,6 +52,8 @@ function statusJson({ addresses, nodes, jobs, pause }: EntryStatus): EntryStatus
       Applied: job.isApplied,
       Detail: job.detail,
       WaitSeconds: job.waitSeconds,
+      Names: job.names,
+      RefusedNames: job.refusedNames,
     })),
     Pause: pause,
   };

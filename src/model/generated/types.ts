@@ -3292,6 +3292,8 @@ export interface EntryJobStatus {
   readonly isApplied: boolean;
   readonly detail: string;
   readonly waitSeconds: number;
+  readonly names: readonly string[];
+  readonly refusedNames: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3303,6 +3305,8 @@ export function makeEntryJobStatus(fields: Partial<EntryJobStatus> = {}): EntryJ
     isApplied: false,
     detail: "",
     waitSeconds: 0,
+    names: NOTHING,
+    refusedNames: NOTHING,
     ...fields,
   };
 }
@@ -3992,6 +3996,7 @@ export interface EntryInput {
   readonly unconfirmedTasks: number;
   readonly failures: number;
   readonly appliedMs: number;
+  readonly zone?: EntryNames | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -4004,6 +4009,24 @@ export function makeEntryInput(fields: Partial<EntryInput> = {}): EntryInput {
     unconfirmedTasks: 0,
     failures: 0,
     appliedMs: 0,
+    ...fields,
+  };
+}
+
+export interface EntryNames {
+  readonly names: readonly string[];
+  readonly allowed: readonly string[];
+  readonly formerAddresses: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a EntryNames. Omitted fields are absent or zero. */
+export function makeEntryNames(fields: Partial<EntryNames> = {}): EntryNames {
+  return {
+    names: NOTHING,
+    allowed: NOTHING,
+    formerAddresses: NOTHING,
     ...fields,
   };
 }

@@ -152,6 +152,15 @@ export const GATES = {
         (row) => row.isSet(spec?.annotations.labels) && !row.isSet(before?.annotations.labels),
       ),
   },
+  entryNames: {
+    // An older leader would run the job without names.
+    feature: FEATURES.entryNames,
+    includesWorkers: false,
+    isAddedBy: (spec, before) =>
+      [LABELS.entryZone, LABELS.entryNames].some(
+        (row) => row.isSet(spec?.annotations.labels) && !row.isSet(before?.annotations.labels),
+      ),
+  },
   oneOffJobs: {
     // An older leader would start the job before its client reads the output, and never remove it.
     feature: FEATURES.oneOffJobs,

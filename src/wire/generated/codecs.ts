@@ -11420,6 +11420,14 @@ export function writeEntryJobStatus(w: Writer, m: model.EntryJobStatus): Writer 
     w.uint32(32);
     w.uint32(m.waitSeconds);
   }
+  for (const item of m.names) {
+    w.uint32(42);
+    w.string(item);
+  }
+  for (const item of m.refusedNames) {
+    w.uint32(50);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11430,6 +11438,8 @@ export function readEntryJobStatus(r: Reader, end: number, depth: number): model
   let isApplied: model.EntryJobStatus["isApplied"] = false;
   let detail: model.EntryJobStatus["detail"] = "";
   let waitSeconds: model.EntryJobStatus["waitSeconds"] = 0;
+  let names: model.EntryJobStatus["names"] = rt.NOTHING;
+  let refusedNames: model.EntryJobStatus["refusedNames"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11455,6 +11465,16 @@ export function readEntryJobStatus(r: Reader, end: number, depth: number): model
         waitSeconds = r.uint32();
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        (refusedNames = rt.grown(refusedNames)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11466,6 +11486,8 @@ export function readEntryJobStatus(r: Reader, end: number, depth: number): model
     isApplied,
     detail,
     waitSeconds,
+    names,
+    refusedNames,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -13605,6 +13627,10 @@ export function writeEntryInput(w: Writer, m: model.EntryInput): Writer {
     w.uint32(40);
     rt.writeInt64(w, m.appliedMs);
   }
+  if (m.zone !== undefined) {
+    w.uint32(50);
+    writeEntryNames(w.fork(), m.zone).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -13616,6 +13642,7 @@ export function readEntryInput(r: Reader, end: number, depth: number): model.Ent
   let unconfirmedTasks: model.EntryInput["unconfirmedTasks"] = 0;
   let failures: model.EntryInput["failures"] = 0;
   let appliedMs: model.EntryInput["appliedMs"] = 0;
+  let zone: model.EntryInput["zone"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -13646,6 +13673,11 @@ export function readEntryInput(r: Reader, end: number, depth: number): model.Ent
         appliedMs = rt.readUint64(r);
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 2);
+        zone = readEntryNames(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -13658,11 +13690,70 @@ export function readEntryInput(r: Reader, end: number, depth: number): model.Ent
     unconfirmedTasks,
     failures,
     appliedMs,
+    zone,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const EntryInputCodec: Codec<model.EntryInput> = rt.codec("EntryInput", writeEntryInput, readEntryInput);
+
+export function writeEntryNames(w: Writer, m: model.EntryNames): Writer {
+  for (const item of m.names) {
+    w.uint32(10);
+    w.string(item);
+  }
+  for (const item of m.allowed) {
+    w.uint32(18);
+    w.string(item);
+  }
+  for (const item of m.formerAddresses) {
+    w.uint32(26);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readEntryNames(r: Reader, end: number, depth: number): model.EntryNames {
+  rt.checkDepth(depth);
+  let names: model.EntryNames["names"] = rt.NOTHING;
+  let allowed: model.EntryNames["allowed"] = rt.NOTHING;
+  let formerAddresses: model.EntryNames["formerAddresses"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (allowed = rt.grown(allowed)).push(r.string());
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (formerAddresses = rt.grown(formerAddresses)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    names,
+    allowed,
+    formerAddresses,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const EntryNamesCodec: Codec<model.EntryNames> = rt.codec("EntryNames", writeEntryNames, readEntryNames);
 
 export function writeListJobsRequest(w: Writer, m: model.ListJobsRequest): Writer {
   if (m.serviceId !== "") {

@@ -20,14 +20,14 @@ options { directory "/var/cache/bind"; pid-file none; session-keyfile none; list
 zone "${ZONE}" { type primary; file "zone"; allow-update { key entry; }; };`;
 
 /** Starts Debian's BIND on the host, until the rig goes down. Returns the key that may update the zone. */
-export async function startBind(host: Host): Promise<string> {
+export async function startBind(host: Host, records = ""): Promise<string> {
   const root = join(host.directory, "bind");
   await mkdir(root);
   const key = await run(["sh", "-ec", UNPACK, "unpack", await archiveOf("bind")], { cwd: root });
   await writeFile(join(root, "etc/named.conf"), CONFIG);
   await writeFile(
     join(root, "var/cache/bind/zone"),
-    `$TTL 5\n@ SOA ns admin 1 60 60 600 1\n@ NS ns\nns A ${host.address}\n`,
+    `$TTL 5\n@ SOA ns admin 1 60 60 600 1\n@ NS ns\nns A ${host.address}\n${records}\n`,
   );
   const named = "exec chroot . /usr/sbin/named -g -n 1 -c /etc/named.conf > named.log 2>&1";
   await host.spawn(["sh", "-c", named], { cwd: root, stdio: "ignore" });

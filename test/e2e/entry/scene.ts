@@ -1,15 +1,15 @@
-import { cp, readFile, symlink, writeFile } from "node:fs/promises";
+import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { ExecutionContext } from "ava";
 import { HostsScene } from "../hosts/scene.ts";
-import { installBuildx } from "../images/support.ts";
-import { archiveOf, tagOf, type ImageName } from "../projects/debian-images.ts";
+import { tagOf, type ImageName } from "../projects/debian-images.ts";
 import { CADDY_IMAGES, importCaddy } from "../proxy/caddy-image.ts";
 import { RESET_NETWORK } from "../reboot/scene.ts";
 import { IMAGE } from "../rig/engine-image.ts";
-import { run, until } from "../rig/shell.ts";
+import { until } from "../rig/shell.ts";
 import type { SystemdHost } from "../rig/systemd-host.ts";
 import { ZONE } from "./bind.ts";
+import { prepareBuilds } from "./cloud.ts";
 import { Visitor, type Address } from "./visitor.ts";
 
 export const SITE = `www.${ZONE}`;
@@ -33,17 +33,15 @@ const DROP_SPARE_ADDRESSES = `for address in $(ip -o -4 address show dev eth0 | 
 done`;
 
 /** Starts three hosts that have Caddy, and a laptop that can build. host1 also has `images`. */
-export async function startHosts(images: readonly ImageName[]): Promise<HostsScene> {
-  const archives: string[] = [];
-  for (const name of images) archives.push(await archiveOf(name));
-  const scene = await HostsScene.up({ count: NAMES.length, names: NAMES });
+export async function startHosts(
+  images: readonly ImageName[],
+  isFresh = false,
+): Promise<HostsScene> {
+  const scene = await HostsScene.up({ count: NAMES.length, names: NAMES, isFresh });
   try {
     const engines = scene.systems.map((each) => ({ socketPath: each.path("/run/docker.sock") }));
-    await installBuildx(scene.laptop);
-    await symlink("docker-config", join(scene.laptop.directory, ".docker"));
+    await prepareBuilds(scene, images);
     await importCaddy(engines, "current");
-    for (const archive of archives)
-      await run(["docker", "--host", `unix://${engines[0]!.socketPath}`, "load", "-i", archive]);
     return scene;
   } catch (error) {
     await scene.rig.down();
@@ -78,8 +76,9 @@ export async function copyRecipe(
 export async function startVisitor(
   scene: HostsScene,
   resolve: () => Promise<readonly Address[]>,
+  root?: string,
 ): Promise<Visitor> {
-  const visitor = new Visitor(SITE, await scene.sh("skein cert root"), resolve);
+  const visitor = new Visitor(SITE, root ?? (await scene.sh("skein cert root")), resolve);
   await visitor
     .during(() => Promise.resolve())
     .catch((error: unknown) => {

@@ -117,7 +117,7 @@ const RECIPES = {
   },
   bind: {
     packages: ["bind9", "bind9-dnsutils"],
-    files: "usr/sbin/named usr/sbin/tsig-keygen usr/bin/nsupdate",
+    files: "usr/sbin/named usr/sbin/tsig-keygen usr/bin/nsupdate usr/bin/dig",
     config: { Cmd: ["sh"] },
   },
   keepalived: {

@@ -27,8 +27,8 @@ export class Pebble {
     this.#logFile = join(host.directory, "pebble.log");
   }
 
-  /** All names resolve to `target`. */
-  static async start(host: Host, target: string): Promise<Pebble> {
+  /** All names resolve to `target`, unless it asks another `nameServer`. */
+  static async start(host: Host, target: string, nameServer = DNS): Promise<Pebble> {
     for (const name of ["pebble", "openssl"])
       if (!(await onPath(name))) await installPackages([name]);
     const pebble = new Pebble(host);
@@ -50,7 +50,7 @@ export class Pebble {
     const unused = ["-http01", "", "-https01", "", "-tlsalpn01", "", "-defaultIPv6", ""];
     await pebble.#spawn(["pebble-challtestsrv", "-dns01", DNS, "-defaultIPv4", target, ...unused]);
     pebble.#server = await pebble.#spawn([
-      ...["env", "PEBBLE_VA_NOSLEEP=1", "pebble", "-config", config, "-dnsserver", DNS],
+      ...["env", "PEBBLE_VA_NOSLEEP=1", "pebble", "-config", config, "-dnsserver", nameServer],
     ]);
     await until("pebble answers", async () => (await pebble.root().catch(() => "")) !== "");
     return pebble;

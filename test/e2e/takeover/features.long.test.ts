@@ -52,6 +52,7 @@ function usesOf(
     schedules: [create("--mode replicated-job --schedule @yearly"), REMOVE, "schedules"],
     runTimeouts: [create("--mode replicated-job --schedule @yearly --schedule-timeout 1h"), REMOVE],
     entry: [create("--run-on entry", stored), REMOVE],
+    entryNames: [create("--run-on entry --label skein.entry.zone=shop.test", stored), REMOVE],
     hooks: [create("--container-label skein.pre-stop=[]"), REMOVE],
     oneOffJobs: [create("--mode replicated-job --label skein.one-off=detached"), REMOVE],
     imageStore: [create("", stored), REMOVE, "image store"],

@@ -7,7 +7,7 @@ import { LISTING_FLAGS } from "../../../cli/format/listing-flags.ts";
 import { readData } from "../../../cli/objects/stored-data.ts";
 import type { CertificateJson } from "../json/proxy-json.ts";
 
-const PATH = "/skein/certificates";
+export const CERTIFICATES_PATH = "/skein/certificates";
 
 const STYLE: ListingStyle = {
   table: "{{.ID}}\t{{.Names}}\t{{.Issuer}}\t{{.State}}",
@@ -36,7 +36,7 @@ const list = defineCommand({
   arity: { least: 0, most: 0 },
   flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only IDs", { short: "q" }) },
   run: async ({ client, stdout, stderr }, { quiet = false, format }) => {
-    const all = await client.get<readonly CertificateJson[]>(PATH);
+    const all = await client.get<readonly CertificateJson[]>(CERTIFICATES_PATH);
     const rows = all.filter(({ ID }) => !quiet || ID !== "").map(rowOf);
     printListing(stdout, rows, STYLE, quiet ? "{{.ID}}" : format);
     if (quiet || format !== undefined) return;
@@ -66,7 +66,10 @@ const add = defineCommand({
       new TextDecoder().decode(await readData(context, file));
     const Chain = await read(chainFile);
     const Key = keyFile === chainFile ? Chain : await read(keyFile);
-    const { ID, Names, State } = await context.client.post<CertificateJson>(PATH, { Chain, Key });
+    const { ID, Names, State } = await context.client.post<CertificateJson>(CERTIFICATES_PATH, {
+      Chain,
+      Key,
+    });
     context.stdout.write(`${ID}\n`);
     if (State === "unused")
       context.stderr.write(`No route uses it yet. It covers ${Names.join(", ")}.\n`);
@@ -84,7 +87,7 @@ const remove = defineCommand({
   arity: { least: 1, most: 1 },
   flags: {},
   run: async ({ client, stdout }, _, [reference = ""]) => {
-    await client.delete(`${PATH}/${encodeURIComponent(asciiName(reference))}`);
+    await client.delete(`${CERTIFICATES_PATH}/${encodeURIComponent(asciiName(reference))}`);
     stdout.write(`${reference}\n`);
   },
 });
@@ -101,7 +104,7 @@ const renew = defineCommand({
   arity: { least: 1, most: 1 },
   flags: {},
   run: async ({ client, stdout }, _, [reference = ""]) => {
-    await client.post(`${PATH}/${encodeURIComponent(asciiName(reference))}/renew`, {});
+    await client.post(`${CERTIFICATES_PATH}/${encodeURIComponent(asciiName(reference))}/renew`, {});
     stdout.write(
       `Requested a certificate for ${reference}. Follow it with 'skein proxy cert ls --watch'.\n`,
     );
@@ -118,7 +121,9 @@ const root = defineCommand({
   arity: { least: 0, most: 0 },
   flags: {},
   run: async ({ client, stdout }) => {
-    stdout.write((await client.post<{ Certificate: string }>(`${PATH}/root`, {})).Certificate);
+    stdout.write(
+      (await client.post<{ Certificate: string }>(`${CERTIFICATES_PATH}/root`, {})).Certificate,
+    );
   },
 });
 

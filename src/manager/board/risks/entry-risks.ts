@@ -57,9 +57,24 @@ export function entryRisks(view: RiskView, stuckJobs: readonly Fate[] = []): rea
       title: "Visitors would still be sent to a failed node",
       detail: "Its address stays in DNS, and clients that pick it get no answer.",
       advice:
-        'Add a job with "x-skein: { run_on: entry }" that updates DNS. Accept this risk if a load balancer or keepalived checks the nodes.',
+        "Accept this risk if a load balancer or keepalived checks the nodes. To let Skein update DNS:",
+      command: "skein entry enable PROVIDER",
     },
   ];
+}
+
+export function refusedNameRisks({ entry }: RiskView): readonly FoundRisk[] {
+  const followed = new Set(entry.jobs.flatMap(({ names }) => names));
+  const refused = new Set(entry.jobs.flatMap(({ refusedNames }) => refusedNames));
+  return [...refused]
+    .filter((name) => !followed.has(name))
+    .map((name) => ({
+      key: `entry-name:${name.replace("*", "_")}`,
+      title: `Skein does not update the DNS records of ${name}`,
+      detail: "A deployer has routed this name, and only an admin can add one.",
+      advice: "If it should lead to this cluster:",
+      command: `skein entry add '${name}'`,
+    }));
 }
 
 /** `fates` are those of one job. With one listed node, the job would have no address to apply. */

@@ -12,7 +12,7 @@ import { serviceName } from "../rows.ts";
 import { backupRisks } from "./backup-risks.ts";
 import { constraintRisks } from "./constraint-risks.ts";
 import { homelessRisks, standbyRisks } from "./data-risks.ts";
-import { entryRisks } from "./entry-risks.ts";
+import { entryRisks, refusedNameRisks } from "./entry-risks.ts";
 import type { Fate } from "./forecast.ts";
 import { peerRisks, roomRisks, serviceRisks } from "./placement-risks.ts";
 import { portRisks } from "./port-risks.ts";
@@ -43,6 +43,7 @@ export function findRisks(
     ...unreachableManagerRisks(view),
     // With one node, the only cure for any outage is another.
     ...(tx.nodes.size > 1 ? [...outageRisks(view, fates), ...entryRisks(view, stuckJobs)] : []),
+    ...refusedNameRisks(view),
     ...settingRisks(view),
   ].map((risk) => ({ ...risk, isAccepted: isAccepted(accepted, risk.key) }));
 }

@@ -4,6 +4,7 @@ import { isEntryJob } from "../../../model/task/service-mode.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
 import { EntryService } from "../../../wire/generated/services.ts";
 import { entryCandidates } from "../../orchestrator/entry/candidates.ts";
+import { unwrittenNames, zoneOf, type EntryJob } from "../../orchestrator/entry/names.ts";
 import { entryStatus } from "../../orchestrator/entry/status.ts";
 import { isInvalidNode } from "../../orchestrator/node-fitness.ts";
 import { storedEntryList } from "../../replicated-store/records/entry-records.ts";
@@ -30,13 +31,26 @@ export function entryCalls({ store, clock, entropy }: ControlDeps): readonly Rou
 }
 
 export function readEntryStatus(tx: ReadTx, nowMs: number): EntryStatus {
-  const jobs = tx.services
-    .all()
-    .filter(({ spec }) => isEntryJob(spec))
-    .map((service) => ({ service, history: JOB_HISTORIES.get(tx, service.id) }));
+  const jobs = entryJobs(tx);
   const stored = storedEntryList(tx);
   const candidates = entryCandidates(tx, stored);
   return entryStatus({ stored, candidates, jobs, pause: writerPause(tx), nowMs });
+}
+
+function entryJobs(tx: ReadTx): readonly EntryJob[] {
+  const services = tx.services.all();
+  return services
+    .filter(({ spec }) => isEntryJob(spec))
+    .map((service) => {
+      const history = JOB_HISTORIES.get(tx, service.id);
+      return { service, history, zone: zoneOf(service, history, services) };
+    });
+}
+
+/** Returns the names that an entry job is about to write to DNS. */
+export function namesAwaitingDns(tx: ReadTx): readonly string[] {
+  const mayRun = (storedEntryList(tx)?.nodes.length ?? 0) > 0 && !writerPause(tx);
+  return mayRun ? entryJobs(tx).flatMap(unwrittenNames) : [];
 }
 
 /** True if the node's proxy has visitors whom an entry job can send elsewhere. */

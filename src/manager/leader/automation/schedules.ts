@@ -18,6 +18,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { isEntryJob, isScheduledJob } from "../../../model/task/service-mode.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampOf } from "../../../model/time.ts";
+import { zoneOf } from "../../orchestrator/entry/names.ts";
 import { nextScheduleStep, nextStepMs } from "../../orchestrator/schedules/next-step.ts";
 import { runText } from "../../orchestrator/schedules/run-text.ts";
 import { iterationOf } from "../../orchestrator/schedules/runs.ts";
@@ -69,6 +70,7 @@ export function schedules({ clock, entryGate }: LoopDeps): Reconciler {
         tasks: tx.tasks.ofService(serviceId),
         nodes: tx.nodes.all(),
         addresses: isEntry ? addressesIn(list) : undefined,
+        zone: isEntry ? zoneOf(service, stored, tx.services.all()) : undefined,
         nowMs,
       };
       const { history, run } = nextScheduleStep(view);
@@ -99,7 +101,13 @@ function affectedJobs(change: Change, tx: ReadTx): readonly string[] {
   if (change.kind === "service") {
     const before = change.action === "update" ? change.previous : change.object;
     const isAffected = isScheduledJob(change.object.spec) || isScheduledJob(before.spec);
-    return isAffected ? [change.object.id] : [];
+    const mayChangeNames =
+      (change.action !== "update" || before.spec !== change.object.spec) &&
+      [before, change.object].some(({ spec }) => LABELS.route.isSet(spec.annotations.labels));
+    return [
+      ...(isAffected ? [change.object.id] : []),
+      ...(mayChangeNames && storedEntryList(tx) ? entryJobIds(tx.services.all()) : []),
+    ];
   }
   if (change.kind === "task") {
     const { object: task } = change;

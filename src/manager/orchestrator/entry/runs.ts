@@ -20,12 +20,11 @@ import { hasStop } from "../../../model/task/stopped.ts";
 import { hasStarted, lastRun, type RunResult } from "../schedules/runs.ts";
 import { isLive, isWanted } from "../task-order.ts";
 import { withSpan } from "../schedules/handled-times.ts";
+import { namesInput, type EntryJob } from "./names.ts";
 
-const VARIABLE = "SKEIN_ENTRY";
 const RETRY: Backoff = { firstMs: 2_000, maxMs: 60_000 };
 
-export interface EntryRunView {
-  readonly service: Service;
+export interface EntryRunView extends EntryJob {
   readonly history: JobHistory;
   readonly tasks: readonly Task[];
   readonly nodes: readonly Node[];
@@ -42,6 +41,7 @@ export function entryInput(view: EntryRunView, addresses: readonly string[]): En
     unconfirmedTasks: view.tasks.filter(isLive).length,
     failures: isRetry ? (last.entry?.failures ?? 0) + 1 : 0,
     appliedMs: appliedSinceMs(view.history, (each) => deepEqual(each, addresses)) ?? 0,
+    zone: namesInput(view),
   };
 }
 
@@ -51,7 +51,7 @@ export function entryDueMs(view: EntryRunView, addresses: readonly string[]): nu
   if (addresses.length === 0 || hasStop(service.spec)) return Infinity;
   const [last, input] = [lastRun(history), entryInput(view, addresses)];
   if (!last?.entry || !hasAddresses(last, addresses)) return nowMs;
-  if (last.entry.specVersion !== input.specVersion) return nowMs;
+  if (last.entry.specVersion !== input.specVersion || !hasNames(last, view)) return nowMs;
   if (last.state === JobRun_State.FAILED) {
     // An end in the future means that the clock was set back.
     return last.endedMs > nowMs ? nowMs : last.endedMs + backoffMs(RETRY, input.failures);
@@ -98,27 +98,35 @@ export function appliedSinceMs(
 }
 
 /** True if the job has succeeded with its present spec and these addresses, and has not failed since. */
-export function hasApplied(
-  service: Service,
-  history: JobHistory | undefined,
-  addresses: readonly string[],
-): boolean {
+export function hasApplied(job: EntryJob, addresses: readonly string[]): boolean {
+  const { service, history } = job;
   const { SUCCEEDED, FAILED } = JobRun_State;
   for (const run of history?.runs.filter(hasStarted).toReversed() ?? []) {
-    const isCurrent = run.entry?.specVersion === specVersionOf(service);
+    const isCurrent = run.entry?.specVersion === specVersionOf(service) && hasNames(run, job);
     if (!isCurrent || !hasAddresses(run, addresses) || run.state === FAILED) return false;
     if (run.state === SUCCEEDED) return true;
   }
   return false;
 }
 
-/** Gives a new task the addresses of its run. They are not in the service's spec, so they add no revision. */
+/** Gives a new task the addresses and names of its run. They are not in the service's spec, so they add no revision. */
 export function withEntryVariable(task: Task, run: JobRun | undefined): Task {
   const { container } = task.spec;
   if (!container || !run?.entry) return task;
-  const others = container.env.filter((each) => each.split("=")[0] !== VARIABLE);
-  const env = [...others, `${VARIABLE}=${run.entry.addresses.join(" ")}`];
+  const { addresses, zone } = run.entry;
+  const variables = {
+    SKEIN_ENTRY: addresses,
+    ...(zone && { SKEIN_NAMES: zone.names, SKEIN_FORMER_ENTRY: zone.formerAddresses }),
+  };
+  const env = [
+    ...container.env.filter((each) => !Object.hasOwn(variables, each.split("=")[0] ?? "")),
+    ...Object.entries(variables).map(([name, words]) => `${name}=${words.join(" ")}`),
+  ];
   return { ...task, spec: { ...task.spec, container: { ...container, env } } };
+}
+
+function hasNames({ entry }: JobRun, { zone }: EntryJob): boolean {
+  return deepEqual(entry?.zone?.names, zone?.names);
 }
 
 function hasAddresses({ entry }: JobRun, addresses: readonly string[]): boolean {

@@ -1,11 +1,10 @@
+import { listNames } from "../../../base/text.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import type {
   EntryJobStatus,
   EntryList,
   EntryNodeStatus,
   EntryStatus,
-  JobHistory,
-  Service,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { ENTRY_RETURN_MS } from "../../../model/node/timers.ts";
@@ -13,16 +12,12 @@ import { hasStop } from "../../../model/task/stopped.ts";
 import { runText } from "../schedules/run-text.ts";
 import { lastRun } from "../schedules/runs.ts";
 import { OBSTACLES, type Candidate } from "./candidates.ts";
+import type { EntryJob } from "./names.ts";
 import { EMPTY_LIST, MAX_ENTRY_NODES, addressesIn, nextEntryList } from "./next-list.ts";
 import { appliedSinceMs, hasApplied } from "./runs.ts";
 import { pauseText, type WriterPause } from "../../../model/status/writer-pause.ts";
 
 const PAUSED = { isApplied: false, detail: "it is paused" };
-
-export interface EntryJob {
-  readonly service: Service;
-  readonly history: JobHistory | undefined;
-}
 
 export interface EntryView {
   /** Undefined while no job uses the list. */
@@ -77,8 +72,11 @@ export function explainEntry(
   if (pause !== "") return [`It is paused: ${pause}.`];
   if (addresses.length === 0)
     return ['No node has qualified for the entry list yet. "skein entry" names the reasons.'];
-  const isApplied = jobs.some((job) => job.name === name && job.isApplied);
-  return [`It has ${isApplied ? "" : "not yet "}applied the addresses ${addresses.join(", ")}.`];
+  const { isApplied = false, names = [] } = jobs.find((job) => job.name === name) ?? {};
+  return [
+    `It has ${isApplied ? "" : "not yet "}applied the addresses ${addresses.join(", ")}.`,
+    ...(names.length > 0 ? [`It follows ${listNames(names)}.`] : []),
+  ];
 }
 
 /** Returns the reason why the job's clients may still use one of the `removed` addresses. */
@@ -95,10 +93,17 @@ function waitFor(job: EntryJob, removed: readonly string[], nowMs: number): stri
 }
 
 function jobStatus(job: EntryJob, addresses: readonly string[]): EntryJobStatus {
-  const isApplied = hasApplied(job.service, job.history, addresses);
+  const isApplied = hasApplied(job, addresses);
   const detail = addresses.length > 0 ? detailOf(job) : "it does not run while no node is listed";
   const { name, labels } = job.service.spec.annotations;
-  return { name, isApplied, detail, waitSeconds: Math.ceil(LABELS.entryWait.read(labels) / 1000) };
+  return {
+    name,
+    isApplied,
+    detail,
+    waitSeconds: Math.ceil(LABELS.entryWait.read(labels) / 1000),
+    names: job.zone?.names ?? [],
+    refusedNames: job.zone?.refused ?? [],
+  };
 }
 
 function detailOf({ service, history }: EntryJob): string {

@@ -11,6 +11,7 @@ import {
 import type { Timetable } from "../../../model/labels/schema/schedule-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isDown } from "../../../model/node/condition.ts";
+import type { ZoneNames } from "../../../model/proxy/zone-names.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { isLive, isOfIteration, isUnassigned, isWanted } from "../task-order.ts";
 import { firstUnhandledMs, handledUntilMs, latestTimeMs, withSpan } from "./handled-times.ts";
@@ -32,6 +33,7 @@ export interface ScheduleView {
   readonly nodes: readonly Node[];
   /** The entry addresses, if the job runs when they change. */
   readonly addresses?: readonly string[] | undefined;
+  readonly zone?: ZoneNames | undefined;
   /** A whole number. */
   readonly nowMs: number;
 }

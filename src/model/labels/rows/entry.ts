@@ -1,11 +1,17 @@
 import { ENTRY_ADDRESSES } from "../schema/entry-types.ts";
 import { internalLabel, label, type Setting } from "../schema/label.ts";
+import { DOMAINS, HOST_NAMES } from "../schema/proxy-types.ts";
 import { choice, durationMs } from "../schema/value-types.ts";
 
 const SETTING: Omit<Setting, "title"> = {
   onInvalid: "reject",
   replacesTasks: false,
   support: { feature: "entry", onlyManagers: true },
+};
+
+const NAMES_SETTING: Omit<Setting, "title"> = {
+  ...SETTING,
+  support: { feature: "entryNames", onlyManagers: true },
 };
 
 /** The rows of `LABELS` for the entry list and its jobs. */
@@ -41,6 +47,21 @@ export const ENTRY_LABELS = {
         example: ["5m", "Let reboots wait for a DNS record with a TTL of 300"],
       },
     },
+  }),
+  entryZone: label({
+    key: "skein.entry.zone",
+    scopes: ["service"],
+    type: DOMAINS,
+    description:
+      "Gives an entry job the names that admins route in these domains, in `SKEIN_NAMES`",
+    setting: { ...NAMES_SETTING, title: "Entry zone" },
+  }),
+  entryNames: label({
+    key: "skein.entry.names",
+    scopes: ["service"],
+    type: HOST_NAMES,
+    description: "Further names for `SKEIN_NAMES`, which need no route. `skein entry add` sets it",
+    setting: { ...NAMES_SETTING, title: "Entry names" },
   }),
   entry: label({
     key: "skein.entry",

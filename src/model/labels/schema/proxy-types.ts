@@ -76,6 +76,14 @@ export const ROUTES = hostList<Route>("routes", {
   format: ({ host, port, path }) => `${host}:${port}${path}`,
 });
 
+export const HOST_NAMES = hostList<string>("names", {
+  parse: (text) => {
+    const problem = hostError(text);
+    return problem === undefined ? ok(text) : err(`the name "${text}" ${problem}`);
+  },
+  format: (text) => text,
+});
+
 export interface Redirect {
   /** Undefined for all other names of the service. */
   readonly from: string | undefined;

@@ -90,7 +90,9 @@ async function untilState(
       refuse(error || "The command was stopped: its node has failed or was drained");
     if (isBlocked(task) && clock.monotonicMs() - startMs > SERVICE_STALL_MS)
       refuse(`The command cannot start: ${error}`);
-    if (error !== "" && error !== printed) stderr.write(`Waiting: ${(printed = error)}\n`);
+    // A running task has an error only between the end of its container and its exit code.
+    if (state !== "running" && error !== "" && error !== printed)
+      stderr.write(`Waiting: ${(printed = error)}\n`);
     return false;
   });
   return must(found, "the wait ends with a task");

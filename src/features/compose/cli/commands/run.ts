@@ -107,7 +107,12 @@ interface CheckedRequest {
   readonly pathNodeId: string | undefined;
 }
 
-async function runJob(context: CommandContext, id: string, request: RunRequest): Promise<void> {
+/** Follows a one-off job, and removes it unless it is detached. */
+export async function runJob(
+  context: CommandContext,
+  id: string,
+  request: Streams & Pick<RunRequest, "detach">,
+): Promise<void> {
   let isKept = false;
   try {
     if (request.detach === true) {

@@ -30,6 +30,10 @@ export function readBuildRecord(): BuildRecord | undefined {
   return existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as BuildRecord) : undefined;
 }
 
+export function recipeFile(recipe: string): string {
+  return join(ROOT, "deploy/entry", recipe, "compose.yaml");
+}
+
 /** Returns the bundles and the files that they load, in the layout of a checkout. */
 export function runtimeFiles({ licenses }: BuildRecord, nodeArchitecture: string): Files {
   return new Map([
@@ -37,6 +41,7 @@ export function runtimeFiles({ licenses }: BuildRecord, nodeArchitecture: string
       "build/bin",
       "build/board",
       "deploy/example/compose.yaml",
+      ...RECIPE_FILES,
       `node_modules/${ADDON_LOADER}`,
       `node_modules/classic-level/prebuilds/linux-${nodeArchitecture}`,
       "node_modules/node-gyp-build/index.js",

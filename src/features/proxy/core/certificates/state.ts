@@ -29,6 +29,8 @@ export interface CertificateState extends StoredCertificates {
   readonly hosts: readonly string[];
   /** True if every running proxy answers the account's challenges. */
   readonly answersChallenges: boolean;
+  /** The names that an entry job is about to write. */
+  readonly awaitingDns: readonly string[];
 }
 
 export function certificateFor(

@@ -2,9 +2,10 @@
 
 import { OperationalError } from "../../../../base/errors.ts";
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
-import type { ReadTx } from "../../../../manager/store/store.ts";
+import type { Change, ReadTx } from "../../../../manager/store/store.ts";
 import type { ManagedName } from "../../../../model/generated/types.ts";
 import { proxySettings } from "../../../../model/proxy/settings.ts";
+import { isEntryJob } from "../../../../model/task/service-mode.ts";
 import { WaitGroup } from "../../../../system/async/wait-group.ts";
 import { Wake } from "../../../../system/async/wake.ts";
 import { planJobs, type Job, type JobPlan } from "../../core/certificates/jobs.ts";
@@ -44,7 +45,7 @@ export async function runIssuance(deps: IssuanceDeps, signal: AbortSignal): Prom
   const busy = new Set<string>();
   const work = new WaitGroup();
   const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some((each) => changesProxy(each) || changesServedCertificates(each))) wake.set();
+    if (changes.some(changesPlan)) wake.set();
   });
   const run = async ({ kind, name }: Job): Promise<void> => {
     busy.add(name);
@@ -69,6 +70,12 @@ export async function runIssuance(deps: IssuanceDeps, signal: AbortSignal): Prom
   }
   unsubscribe();
   await work.settled();
+}
+
+/** The end of an entry job's run releases the orders of its new names. */
+function changesPlan(change: Change): boolean {
+  const isOfEntryJob = change.kind === "service" && isEntryJob(change.object.spec);
+  return isOfEntryJob || changesProxy(change) || changesServedCertificates(change);
 }
 
 function readEnabled(tx: ReadTx): CertificateState | undefined {

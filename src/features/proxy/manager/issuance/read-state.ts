@@ -1,3 +1,4 @@
+import { namesAwaitingDns } from "../../../../manager/control-api/services/entry.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
 import { isDown } from "../../../../model/node/condition.ts";
 import { routedHosts } from "../../../../model/proxy/routes.ts";
@@ -14,6 +15,7 @@ export function readState(tx: ReadTx, settings: ProxySettings): CertificateState
     settings,
     hosts: routedHosts(tx.services.all()),
     answersChallenges: !!stored.account && answersChallenges(tx, stored.account.thumbprint),
+    awaitingDns: namesAwaitingDns(tx),
   };
 }
 

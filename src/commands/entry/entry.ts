@@ -1,9 +1,12 @@
 import { ENTRY_PATH, type EntryStatusJson } from "../../api/json/entry-json.ts";
-import { defineCommand } from "../../cli/command.ts";
+import { defineCommand, entryOf, type CommandGroup } from "../../cli/command.ts";
 import { switchFlag } from "../../cli/flags/flag.ts";
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { printListing, type ListingStyle } from "../../cli/format/listing.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
+import { disable, enable } from "./enable.ts";
+import { add, remove } from "./names.ts";
+import { PRIVATE_LIST, isPrivate, refusedText } from "./record-plan.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Hostname}}\t{{.Addresses}}\t{{.Listed}}\t{{.Reason}}",
@@ -17,19 +20,23 @@ const STYLE: ListingStyle = {
 };
 
 const NO_JOB =
-  "No job applies these addresses. To keep DNS up to date, give one 'run_on: entry': see docs/deploy/dns.md.";
+  "No job applies these addresses. To keep DNS up to date, run 'skein entry enable PROVIDER'.";
 
-export const entry = defineCommand({
-  name: "entry",
+const list = defineCommand({
+  name: "ls",
+  aliases: ["list"],
   usage: "[OPTIONS]",
   summary: "List the addresses to which visitors should be sent",
   details:
     "A node is listed while it is up, not unfit, drained or held, and runs the proxy if that is enabled. " +
-    "A job with --run-on entry runs at each change, for example to update DNS.",
+    "A job with --run-on entry runs at each change, for example to update DNS. 'skein entry' is short for this command.",
   examples: [
-    ["skein entry", "The nodes, and whether the jobs have applied the list"],
-    ["skein entry -q", "Only the addresses"],
-    ["skein entry --adopt", "Resume the jobs after the only manager has moved to another machine"],
+    ["skein entry ls", "The nodes, and whether the jobs have applied the list"],
+    ["skein entry ls -q", "Only the addresses"],
+    [
+      "skein entry ls --adopt",
+      "Resume the jobs after the only manager has moved to another machine",
+    ],
   ],
   seeAlso: [
     "skein node update   set a node's public address: --label-add skein.entry=203.0.113.7",
@@ -64,9 +71,21 @@ export const entry = defineCommand({
     printListing(stdout, rows, STYLE, format);
     if (format !== undefined) return;
     const lines = escapeForTerminal(stdout, Jobs).map(
-      ({ Name, Applied, Detail }) =>
-        `${Name} has ${Applied ? "" : "not "}applied the list: ${Detail}`,
+      ({ Name, Applied, Detail, Names = [], RefusedNames = [] }) =>
+        [
+          `${Name} has ${Applied ? "" : "not "}applied the list: ${Detail}`,
+          ...(Names.length > 0 ? [`It follows ${Names.join(", ")}`] : []),
+          ...RefusedNames.map(refusedText),
+        ].join("\n"),
     );
     stdout.write(`\n${lines.join("\n") || NO_JOB}\n`);
+    if (isPrivate(Addresses)) stderr.write(`${PRIVATE_LIST}\n`);
   },
 });
+
+export const entry: CommandGroup = {
+  name: "entry",
+  summary: "Send visitors to the hosts that work",
+  commands: [list, enable, disable, add, remove].map(entryOf),
+  fallback: list,
+};

@@ -1,0 +1,97 @@
+import { resolve } from "node:path";
+import { refuse, type CommandContext } from "../../cli/command.ts";
+import type { ServiceSpec } from "../../cli/engine-api/service.ts";
+import { withProgress } from "../../features/compose/cli/commands/output.ts";
+import { readProject, type Project } from "../../features/compose/cli/files/read-project.ts";
+import { planService } from "../../features/compose/cli/stack/service-change.ts";
+import { downProject } from "../../features/compose/cli/up/down-project.ts";
+import { upProject } from "../../features/compose/cli/up/up-project.ts";
+import { recipeFile } from "../../features/hosts/cli/package/installation.ts";
+import type { Labels } from "../../model/labels/schema/label.ts";
+import type { Recipe } from "./providers.ts";
+
+const MAX_CREDENTIALS_LENGTH = 16_384;
+
+const UP = {
+  services: [],
+  pull: undefined,
+  timeout: undefined,
+  noBuild: false,
+  noDeps: false,
+  withRegistryAuth: false,
+  forceRecreate: false,
+  removeOrphans: false,
+  renewAnonVolumes: false,
+};
+
+export async function readCredentials(context: CommandContext, path: string): Promise<string> {
+  const bytes = await (
+    path === "-" ? context.readInput() : context.readFile(resolve(context.folder, path))
+  ).catch(() =>
+    refuse("--credentials-file: cannot read the file: check that it exists and is readable"),
+  );
+  // Windows PowerShell redirects into UTF-16.
+  const text = new TextDecoder(bytes[0] === 0xff ? "utf-16le" : "utf-8")
+    .decode(bytes)
+    .replaceAll("\r", "")
+    .trim();
+  if (text === "" || text.length > MAX_CREDENTIALS_LENGTH)
+    refuse(`--credentials-file: the file must have 1 to ${MAX_CREDENTIALS_LENGTH} characters`);
+  return `${text}\n`;
+}
+
+/** Reads the shipped files. The user's variables, and a `.env` beside those files, do not apply. */
+export function readRecipe(
+  context: CommandContext,
+  recipe: Recipe,
+  labels: Labels,
+  credentials: string,
+): Promise<Project> {
+  const override = [
+    `services: ${JSON.stringify({ [recipe.service]: { deploy: { labels } } })}`,
+    ...(recipe.secret
+      ? [`secrets: !override { ${recipe.secret}: { environment: CREDENTIALS } }`]
+      : []),
+  ];
+  return readProject(
+    {
+      ...context,
+      env: { ...recipe.variables, CREDENTIALS: credentials },
+      readInput: async () => Buffer.from(override.join("\n")),
+    },
+    { file: [recipeFile(recipe.provider), "-"], projectName: recipe.project, envFile: [] },
+  );
+}
+
+/** Builds the image and stores the secret. `use` gets the service's spec, which is not deployed. */
+export function withRecipeSpec(
+  context: CommandContext,
+  project: Project,
+  key: string,
+  use: (spec: ServiceSpec) => Promise<void>,
+): Promise<void> {
+  return upProject(quietly(context), project, {
+    ...UP,
+    services: [key],
+    runInstead: async (prepared, { held: { trust } }) => {
+      const options = { current: undefined, resolveImage: "never", trust } as const;
+      await use((await planService(context, prepared, key, options)).spec);
+    },
+  });
+}
+
+export function deployRecipe(
+  context: CommandContext,
+  project: Project,
+  isBuilt: boolean,
+): Promise<void> {
+  return upProject(quietly(context), project, { ...UP, noBuild: isBuilt });
+}
+
+export function removeRecipe(context: CommandContext, project: string): Promise<void> {
+  return downProject(quietly(context), project, undefined, { removeOrphans: true, volumes: false });
+}
+
+function quietly(context: CommandContext): CommandContext {
+  return withProgress(context, { progress: "quiet" });
+}

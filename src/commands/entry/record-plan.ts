@@ -1,0 +1,68 @@
+import { isPublicAddress } from "../../model/node/public-address.ts";
+
+export const PRIVATE_LIST =
+  "All listed addresses are private. If visitors use public ones, set each node's: skein node update --label-add skein.entry=ADDRESS NODE";
+
+export interface RecordPlan {
+  readonly lines: readonly string[];
+  /** The names to write. An alias keeps its CNAME record. */
+  readonly names: readonly string[];
+  /** Those names, and their aliases. */
+  readonly served: readonly string[];
+  readonly deletes: boolean;
+  /** The names that would lose their last public address. */
+  readonly hidden: readonly string[];
+}
+
+export function isPrivate(addresses: readonly string[]): boolean {
+  return addresses.length > 0 && !addresses.some(isPublicAddress);
+}
+
+export function refusedText(name: string): string {
+  return `${name} is left out, because a deployer has routed it. To allow it: skein entry add '${name}'`;
+}
+
+/** `printed` has a recipe's lines of NAME TYPE VALUE. A floating IP has the type `server`. */
+export function planRecords(
+  printed: string,
+  wanted: readonly string[],
+  addresses: readonly string[],
+): RecordPlan {
+  const records = Array.from(
+    printed.matchAll(/^(\S+) (A|AAAA|CNAME|server) (\S+)$/gm),
+    ([, name = "", type = "", value = ""]) => ({ name, type, value }),
+  );
+  const aliases = records.filter(({ type }) => type === "CNAME");
+  const names = wanted.filter((name) => !aliases.some((each) => each.name === name));
+  const deleted = records.filter(
+    ({ type, value }) => type !== "CNAME" && !addresses.includes(value),
+  );
+  const written = names.flatMap((name) =>
+    addresses.map((address) => {
+      const exists = records.some((each) => each.name === name && each.value === address);
+      return `${exists ? "keep  " : "add   "} ${name} ${address.includes(":") ? "AAAA" : "A"} ${address}`;
+    }),
+  );
+  const wasPublic = (name: string): boolean =>
+    deleted.some((each) => each.name === name && isPublicAddress(each.value));
+  return {
+    lines: [
+      ...deleted.map(({ name, type, value }) =>
+        type === "server"
+          ? `take   ${name} from server ${value}`
+          : `delete ${name} ${type} ${value}`,
+      ),
+      ...written,
+      ...aliases.map(({ name, value }) => `keep   ${name} CNAME ${value}`),
+    ],
+    names,
+    served: [
+      ...names,
+      ...aliases.flatMap(({ name, value }) =>
+        names.includes(value.toLowerCase().replace(/\.$/, "")) ? name : [],
+      ),
+    ],
+    deletes: deleted.length > 0,
+    hidden: isPrivate(addresses) ? names.filter(wasPublic) : [],
+  };
+}

@@ -1,0 +1,46 @@
+import type { Labels } from "../labels/schema/label.ts";
+import { LABELS } from "../labels/table.ts";
+import { MAX_ROUTES } from "./routes.ts";
+
+/** Leaves room for names whose routes are gone for a while. */
+const MAX_ALLOWED = MAX_ROUTES + 50;
+
+export interface ZoneNames {
+  /** The names that the job keeps up to date, sorted. */
+  readonly names: readonly string[];
+  /** The names that an admin has routed, now or earlier. */
+  readonly allowed: readonly string[];
+  /** The names that only a deployer has routed. */
+  readonly refused: readonly string[];
+}
+
+export function isInZone(name: string, job: Labels | undefined): boolean {
+  return (LABELS.entryZone.read(job) ?? []).some((zone) => `.${name}`.endsWith(`.${zone}`));
+}
+
+export function routedNames(services: readonly (Labels | undefined)[]): readonly string[] {
+  const routes = services.flatMap((labels) => LABELS.route.read(labels) ?? []);
+  return [...new Set(routes.map(({ host }) => host))].sort();
+}
+
+/**
+ * Selects an entry job's names. A deployer may route any name that no other stack has, such as the
+ * mail server's, so its specs add none.
+ */
+export function zoneNames(
+  job: Labels | undefined,
+  services: readonly (Labels | undefined)[],
+  allowedBefore: readonly string[],
+): ZoneNames {
+  const inZone = (name: string): boolean => isInZone(name, job);
+  const routed = routedNames(services).filter(inZone);
+  const ofAdmins = routedNames(services.filter((labels) => !LABELS.confined.isSet(labels)));
+  const trusted = new Set([...ofAdmins, ...allowedBefore]);
+  const followed = routed.filter((name) => trusted.has(name));
+  const names = new Set([...followed, ...(LABELS.entryNames.read(job) ?? []).filter(inZone)]);
+  return {
+    names: [...names].sort(),
+    allowed: [...new Set([...followed, ...allowedBefore])].slice(0, MAX_ALLOWED),
+    refused: routed.filter((name) => !names.has(name)),
+  };
+}

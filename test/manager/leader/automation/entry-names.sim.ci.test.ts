@@ -1,0 +1,53 @@
+import test from "ava";
+import { confinedTx } from "../../../../src/manager/access/confined-tx.ts";
+import { namesAwaitingDns } from "../../../../src/manager/control-api/services/entry.ts";
+import { makeAnnotations } from "../../../../src/model/generated/types.ts";
+import { STACK_LABEL } from "../../../../src/model/labels/stack-labels.ts";
+import { LABELS } from "../../../../src/model/labels/table.ts";
+import { labelled } from "../../../random-runs/mixed/scene.ts";
+import { ENTRY_JOB } from "../../../support/entry.ts";
+import { webService } from "../../support/cluster.ts";
+import { A, EntryScene } from "./entry-scene.ts";
+
+test.serial(
+  "entry names: the job follows an admin's routes, and a deployer adds no name",
+  async (t) => {
+    const scene = await EntryScene.up();
+    await scene.deploy(labelled({ [LABELS.entryZone.key]: "shop.test" })(ENTRY_JOB));
+    /** Returns the names whose certificates wait right after the change. */
+    const route = async (by: "admin" | "deployer", routes: string): Promise<readonly string[]> => {
+      const labels = { [STACK_LABEL]: "shop", [LABELS.route.key]: routes };
+      const web = webService(0, {
+        id: "web",
+        spec: { annotations: makeAnnotations({ name: "shop_web", labels }) },
+      });
+      const awaiting = await scene.sim.finish(
+        scene.store.update((tx) => {
+          const [writer, stored] = [
+            by === "admin" ? tx : confinedTx(tx, ["shop"], "token:ci"),
+            tx.services.get("web"),
+          ];
+          if (stored) writer.update("service", { ...stored, spec: web.spec });
+          else writer.create("service", web);
+          return namesAwaitingDns(tx);
+        }),
+      );
+      await scene.sim.advance(3000);
+      return awaiting;
+    };
+    const inputs = () => scene.starts.map(({ entry }) => entry?.zone?.names.join());
+
+    t.deepEqual(await route("admin", "shop.test,myshop.test"), ["shop.test"]);
+    t.deepEqual(await route("deployer", "shop.test,mail.shop.test"), []);
+    t.like(scene.status().jobs[0], { isApplied: true, refusedNames: ["mail.shop.test"] });
+    t.regex(await scene.explain(), /It follows shop.test\./);
+    await route("deployer", "mail.shop.test");
+    await scene.change("n1", labelled({ [LABELS.entry.key]: "off" }));
+    await route("deployer", "shop.test,mail.shop.test");
+    t.true(scene.starts.at(-1)?.entry?.zone?.formerAddresses.includes(A));
+    await scene.edit(labelled({ [LABELS.entryNames.key]: "mail.shop.test" }));
+    await scene.sim.advance(3000);
+
+    t.deepEqual(inputs(), ["", "shop.test", "", "", "shop.test", "mail.shop.test,shop.test"]);
+  },
+);
