@@ -2,16 +2,20 @@
 import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { s3Storage, sftpStorage } from "../backups/storage.ts";
+import type { HostsScene } from "../hosts/scene.ts";
 import { tagOf } from "../projects/debian-images.ts";
+import { CADDY_IMAGES } from "../proxy/caddy-image.ts";
+import { Pebble } from "../proxy/pebble.ts";
 import { rigTests } from "../rig/guard.ts";
+import { onPath } from "../rig/prerequisites.ts";
 import { until } from "../rig/shell.ts";
 import { ZONE, startBind } from "./bind.ts";
+import { addRestic, hostAt, replaceBaseImage, translateAddresses } from "./cloud.ts";
 import {
   NAMES,
-  PROXY_FLAGS,
   SITE,
   SLOW,
-  copyRecipe,
   startHosts,
   startVisitor,
   switchOffInTurn,
@@ -21,58 +25,105 @@ import { lookUp } from "./visitor.ts";
 
 const rigTest = await rigTests();
 
+const HAS_CONDA = await onPath("micromamba");
+/** Debian's is older, and keeps its data one level deeper. */
+const POSTGRES = HAS_CONDA ? "postgres18" : "postgres";
 const PAGE = readFileSync("docs/start/tutorial.md", "utf8");
 const STEPS = PAGE.split(/^## /m).filter((section) => /^\d\. /.test(section));
 const BLOCK = /^```(\w*)\n([^]*?)^```/gm;
 const VOLUME = "skein volume ls --format '{{.Home}} {{.Standby}}'";
 /** The home, then a standby whose copy is less than 20 s old. */
 const PROTECTED = /^(host\d) host\d \(1?\d s\w* old\)$/m;
+const CHAT = `require("http").createServer((request, response) => request
+  .on("data", (data) => require("fs").appendFileSync("posts", data)).on("end", () => response.end())).listen(8099)`;
 
-/** Replaces the page's public names and images with the rig's. */
-function adapt(text: string, server: string): string {
-  return text
-    .replace("FROM python:3-alpine", `FROM ${tagOf("python")}`)
-    .replace(/^RUN pip .*/m, "")
-    .replace("image: postgres:17", `image: ${tagOf("postgres")}\n    pull_policy: never`)
-    .replace("skein proxy enable", `$& ${PROXY_FLAGS}`)
-    .replace("ns1.example.org", server)
-    .replace("ZONE=example.org", `ZONE=${ZONE}`)
-    .replace("shop.example.org", SITE);
+/** Serves DNS, ACME, storage and a chat on the laptop. `adapt` puts them into the page's text. */
+async function replaceInternet(scene: HostsScene) {
+  const { laptop } = scene;
+  await writeFile(join(laptop.directory, "key.conf"), await startBind(laptop));
+  const pebble = await Pebble.start(laptop, laptop.address, `${laptop.address}:53`);
+  const root = await pebble.root();
+  await writeFile(join(laptop.directory, "root.pem"), root);
+  const storage = await (HAS_CONDA ? s3Storage : sftpStorage)(laptop);
+  await laptop.spawn([process.execPath, "-e", CHAT], { cwd: laptop.directory, stdio: "ignore" });
+  await replaceBaseImage(scene, "bind");
+  // These replace Docker Hub and Let's Encrypt. The proxy stays off.
+  const defaults = [
+    `image=${CADDY_IMAGES.current}`,
+    `acme-directory=${pebble.directoryUrl}`,
+    `acme-ca=$(cat ${pebble.serverCa})`,
+  ].map((each) => `--label-add "skein.proxy.${each}"`);
+  const address = `$(chroot ../bind /usr/bin/dig +short @${laptop.address} ${SITE} | head -n 1)`;
+  const adapt = (text: string): string =>
+    text
+      .replace("FROM python:3-alpine", `FROM ${tagOf("python")}`)
+      .replace(/^RUN pip .*/m, "")
+      .replace("image: postgres:18", `image: ${tagOf(POSTGRES)}\n    pull_policy: never`)
+      .replace(/^skein node add .*/m, (line) => `${line}\nskein swarm update ${defaults.join(" ")}`)
+      .replace(/s3:\S+ --credentials-file \S+/, storage.args.join(" "))
+      .replace("https://chat.example.org", `http://${laptop.address}:8099`)
+      .replace(
+        /^curl/m,
+        `curl -sS --noproxy '*' --cacert ../root.pem --resolve ${SITE}:443:${address}`,
+      )
+      .replace("/var/lib/postgresql", HAS_CONDA ? "$&" : "$&/data")
+      .replace("ns1.example.org", laptop.address)
+      .replaceAll("shop.example.org", SITE)
+      .replaceAll("example.org", ZONE)
+      .replaceAll("example-org", ZONE.replace(".", "-"));
+  return { adapt, root };
 }
 
-rigTest("host loss: the manual's site is served within 90 s after any host is off", async (t) => {
-  t.timeout(1_800_000);
-  await using scene = await startHosts(["python", "postgres", "bind"]);
-  await scene.addLoopDevices();
-  const server = scene.laptop.address;
-  await copyRecipe(scene, "nsupdate", "bind", { "key.conf": await startBind(scene.laptop) });
-  for (const [, language, block = ""] of STEPS.flatMap((step) => [...step.matchAll(BLOCK)])) {
-    const text = adapt(block, server);
-    if (language === "sh") t.log(await scene.sh(text));
-    else if (language !== "console")
-      await writeFile(join(scene.folder, /^# (.+)/.exec(text)![1]!), text);
-  }
-  await untilPrinted(scene, VOLUME, PROTECTED);
-  await untilPrinted(scene, "skein entry", /has applied the list/);
-  using visitor = await startVisitor(scene, () => lookUp(server, SITE));
+rigTest(
+  "tutorial: after five commands, the site is served within 90 s after any host is off",
+  async (t) => {
+    t.timeout(1_800_000);
+    t.deepEqual(
+      STEPS.slice(0, 5)
+        .join("")
+        .match(/(?<=^skein )\w+/gm),
+      ["node", "up", "entry", "backup", "swarm"],
+    );
+    await using scene = await startHosts(["python", POSTGRES, "bind"], true);
+    await scene.addLoopDevices();
+    await addRestic(scene);
+    await translateAddresses(scene);
+    const { adapt, root } = await replaceInternet(scene);
+    let output = "";
+    for (const [, language, block = ""] of STEPS.flatMap((step) => [...step.matchAll(BLOCK)])) {
+      const text = adapt(block);
+      if (language === "sh") t.log((output = await scene.sh(`exec 2>&1\n${text}`)));
+      else if (language === "text")
+        for (const line of text.trimEnd().split("\n")) t.true(output.includes(line), line);
+      else if (language !== "console")
+        await writeFile(join(scene.folder, /^# (.+)/.exec(text)![1]!), text);
+    }
+    const resolve = async () =>
+      (await lookUp(scene.laptop.address, SITE)).map(({ address, ttl }) => ({
+        address: hostAt(scene, address) ?? "",
+        ttl,
+      }));
+    using visitor = await startVisitor(scene, resolve, root);
 
-  const remaining = new Set(scene.systems);
-  await switchOffInTurn(t, scene, visitor, {
-    limitMs: 90_000,
-    // The worst case: the database's host, unless that has had its turn.
-    async choose() {
-      const [, home] = PROTECTED.exec(await untilPrinted(scene, VOLUME, PROTECTED))!;
-      const atHome = scene.systems[NAMES.indexOf(home!)]!;
-      const system = remaining.has(atHome) ? atHome : [...remaining][0]!;
-      remaining.delete(system);
-      t.log(`the database is on ${home}`);
-      return system;
-    },
-    untilInUse: ({ host }) =>
-      until(
-        `DNS has ${host.name}`,
-        async () => (await lookUp(server, SITE)).some(({ address }) => address === host.address),
-        SLOW,
-      ),
-  });
-});
+    const remaining = new Set(scene.systems);
+    await switchOffInTurn(t, scene, visitor, {
+      limitMs: 90_000,
+      // The worst case: the database's host, unless that has had its turn.
+      async choose() {
+        const [, home] = PROTECTED.exec(await untilPrinted(scene, VOLUME, PROTECTED))!;
+        const atHome = scene.systems[NAMES.indexOf(home!)]!;
+        const system = remaining.has(atHome) ? atHome : [...remaining][0]!;
+        remaining.delete(system);
+        t.log(`the database is on ${home}`);
+        return system;
+      },
+      untilInUse: ({ host }) =>
+        until(
+          `DNS has ${host.name}`,
+          async () => (await resolve()).some(({ address }) => address === host.address),
+          SLOW,
+        ),
+    });
+    t.regex(await scene.sh("cat ../posts"), /host\d is down/);
+  },
+);

@@ -17,9 +17,8 @@ import type { SystemdHost } from "../rig/systemd-host.ts";
 
 const rigTest = await rigTests();
 
-const PAGE = readFileSync("docs/start/tutorial.md", "utf8");
-/** Step 1 installs the command, which `hosts/laptop.long.test.ts` covers. */
-const STEPS = PAGE.split(/^## /m).slice(2);
+const PAGE = readFileSync("test/fixtures/first-steps.md", "utf8");
+const STEPS = PAGE.split(/^## /m).slice(1);
 const BLOCK = /^```(\w*)\n([^]*?)^```/gm;
 const NAMES = ["host1", "host2", "host3"];
 /**

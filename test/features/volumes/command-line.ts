@@ -21,7 +21,11 @@ export const ARCHIVE = "archived rows";
 export async function runLine(
   cluster: Pick<SimCluster, "sim" | "managers">,
   line: string,
-  options: { readonly onQuestion?: () => void; readonly answer?: string | undefined } = {},
+  options: {
+    readonly onQuestion?: () => void;
+    readonly answer?: string | undefined;
+    readonly isTerminal?: boolean;
+  } = {},
 ): Promise<string> {
   const { onQuestion, answer } = { answer: "y", ...options };
   await using api = await ApiScene.managing();
@@ -31,7 +35,7 @@ export async function runLine(
     host: `unix://${api.socket}`,
     input: answer ?? "",
     columns: 500,
-    isTerminal: false,
+    isTerminal: options.isTerminal ?? false,
   });
   const { ask: _, ...unattended } = cli;
   const streamInput = () => Readable.from([Buffer.from(ARCHIVE)]);
