@@ -30,7 +30,7 @@ export async function moveDocker(path: string, from: string, to: string): Promis
 export async function tryReplace(path: string, json: object): Promise<boolean> {
   const temporary = `${path}.${randomUUID()}`;
   try {
-    await writeFile(temporary, JSON.stringify(json, undefined, "\t"), { mode: 0o600 });
+    await writeFile(temporary, JSON.stringify(json, undefined, "\t"), { mode: 0o600, flush: true });
     await rename(temporary, path);
     return true;
   } catch {
