@@ -37,7 +37,7 @@ for (const [line, expected] of [
   });
 }
 
-testNeeding("bash")(
+testNeeding("bash", "/dev/fd")(
   "completion: the bash script asks the daemon named on the command line",
   async (t) => {
     await using daemon = await new RecordedDaemon(routes).listen();

@@ -49,10 +49,13 @@ test("service: refuses its own socket as the engine's", async (t) => {
   t.regex(daemon.stderr, /--docker-socket .* is this daemon's own socket/);
 });
 
-test("service: refuses an inherited descriptor that is no Unix listener", async (t) => {
-  const prefix = "exec 3</dev/null; export LISTEN_PID=$$ LISTEN_FDS=1; ";
-  const daemon = start(t, join(tempDirectory(t), "state"), prefix);
+testNeeding("Linux")(
+  "service: refuses an inherited descriptor that is no Unix listener",
+  async (t) => {
+    const prefix = "exec 3</dev/null; export LISTEN_PID=$$ LISTEN_FDS=1; ";
+    const daemon = start(t, join(tempDirectory(t), "state"), prefix);
 
-  t.is(await daemon.exitCode, 64);
-  t.regex(daemon.stderr, /descriptor 3 is not a listening Unix socket/);
-});
+    t.is(await daemon.exitCode, 64);
+    t.regex(daemon.stderr, /descriptor 3 is not a listening Unix socket/);
+  },
+);

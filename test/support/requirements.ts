@@ -16,7 +16,14 @@ type Program =
   | "prlimit"
   | "python3";
 export type Requirement =
-  "root" | "Linux" | "127.0.0.2" | "CAP_SYS_ADMIN" | "IPv6" | "a nice value below 19" | Program;
+  | "root"
+  | "Linux"
+  | "127.0.0.2"
+  | "/dev/fd"
+  | "CAP_SYS_ADMIN"
+  | "IPv6"
+  | "a nice value below 19"
+  | Program;
 
 type Register = (title: string, body: (t: ExecutionContext) => void | Promise<void>) => void;
 
@@ -48,6 +55,7 @@ function isMet(requirement: Requirement): boolean {
   if (requirement === "CAP_SYS_ADMIN") return isMet("Linux") && mayMount();
   if (requirement === "Linux") return ["/proc/self/stat", "/dev/shm"].every(existsSync);
   if (requirement === "127.0.0.2") return HAS_LOOPBACK_NETWORK;
+  if (requirement === "/dev/fd") return existsSync(requirement);
   if (requirement === "IPv6") return hasIpv6Loopback();
   if (requirement === "docker") return hasRecentDocker();
   if (requirement === "a nice value below 19") return getPriority() < 19;

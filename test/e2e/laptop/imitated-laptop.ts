@@ -21,7 +21,7 @@ mount -t tmpfs -o mode=755 tmpfs /mnt
 mkdir /mnt/skein /mnt/bin /mnt/dev /mnt/run /mnt/hidden /mnt/root /mnt/root/proc; chmod 700 /mnt/root
 mount --bind "$directory/skein" /mnt/skein
 mount --bind -o ro node_modules /mnt/skein/node_modules
-mount -t tmpfs tmpfs /mnt/skein/node_modules/.cache
+mount --bind "$directory/skein/node_modules" /mnt/skein/node_modules/.cache
 cp -a "$directory/home" /mnt/home; cp "$node" /mnt/bin/node
 cp -a "$(dirname "$(realpath "$(command -v npm)")")/.." /mnt/npm; ln -s ../npm/bin/npm-cli.js /mnt/bin/npm
 { cat /etc/passwd; echo anna:x:501:20::/mnt/home:/bin/sh; } > /mnt/passwd; mount --bind /mnt/passwd /etc/passwd
@@ -37,13 +37,13 @@ mount --bind /proc /mnt/root/proc
 [ $system = linux ] || for path in /sys /proc; do mount -t tmpfs -o mode=555 tmpfs $path; done
 snapshot() {
   find /mnt/home /tmp /var/tmp /dev \\( -name .npm -o -name node-compile-cache \\) -prune -o -type f -printf '%p %T@\\n' -o -print | sort
-  for each in $(find /mnt/root/proc -maxdepth 1 -user anna); do xargs -0r < $each/cmdline || true; done
+  for each in $(find /mnt/root/proc -maxdepth 1 -user anna); do xargs -0r 2>/dev/null < $each/cmdline || true; done
 }
 snapshot > /mnt/root/before
 code=0
-setpriv --reuid 501 --regid 20 --clear-groups env -i HOME=/mnt/home USER=anna \\
+setsid --wait setpriv --reuid 501 --regid 20 --clear-groups env -i HOME=/mnt/home USER=anna \\
   PATH=/mnt/bin:/usr/local/bin:/usr/bin:/bin npm_config_update_notifier=false sh -c "$command" 2>&1 || code=$?
-for wait in 1 2 3 4 5; do snapshot 2>/dev/null | cmp -s /mnt/root/before - || sleep 1; done
+for wait in 1 2 3 4 5; do snapshot | cmp -s /mnt/root/before - || sleep 1; done
 snapshot | diff /mnt/root/before - >&2 || true
 exit $code`;
 

@@ -1,13 +1,17 @@
 import test from "ava";
 import { runWithFewDescriptors } from "../../support/exhausted-process.ts";
+import { testNeeding } from "../../support/requirements.ts";
 
-test("planLaunch: without file descriptors, looking up a user fails with a temporary error", async (t) => {
-  const printed = await runWithFewDescriptors(`
+testNeeding("Linux")(
+  "planLaunch: without file descriptors, looking up a user fails with a temporary error",
+  async (t) => {
+    const printed = await runWithFewDescriptors(`
     const { planLaunch } = await load("worker/engine/processes/process-launch");
     const spec = { command: ["true"], args: [], dir: "", env: [], user: "root:root" };
     exhaust();
     const { code } = await planLaunch(spec, {}).catch((error) => error);
     recover();
     console.log(code, JSON.stringify((await planLaunch(spec, {})).user));`);
-  t.is(printed, 'unavailable {"uid":0,"gid":0}\n');
-});
+    t.is(printed, 'unavailable {"uid":0,"gid":0}\n');
+  },
+);

@@ -268,11 +268,8 @@ test("process engine: killing the wrapper reports exit code 137 and ends the pro
     await engine.prepare(task);
     await engine.start(task, NEVER);
     const program = (await engine.inspect(task))?.container.pid ?? 0;
-    const wrapper = Number(
-      (await readFile(join(directory, task.id, "status/wrapper"), "utf8"))
-        .split("\n")[1]
-        ?.split(" ")[0],
-    );
+    const identity = await readFile(join(directory, task.id, "status/wrapper"), "utf8");
+    const wrapper = Number.parseInt(identity.trim().split("\n").at(-1)!, 10);
 
     process.kill(wrapper, "SIGKILL");
 
@@ -284,41 +281,49 @@ test("process engine: killing the wrapper reports exit code 137 and ends the pro
   });
 });
 
-test("process engine: a process with the same pid but another boot id is left alone", async (t) => {
-  await withEngine(async (engine, directory) => {
-    const task = engineTask(shell("sleep 1000"));
-    await engine.prepare(task);
-    await engine.start(task, NEVER);
-    const file = join(directory, task.id, "status/wrapper");
-    const pid = (await engine.inspect(task))?.container.pid ?? 0;
-    const ours = await readFile(file, "utf8");
+testNeeding("Linux")(
+  "process engine: a process with the same pid but another boot id is left alone",
+  async (t) => {
+    await withEngine(async (engine, directory) => {
+      const task = engineTask(shell("sleep 1000"));
+      await engine.prepare(task);
+      await engine.start(task, NEVER);
+      const file = join(directory, task.id, "status/wrapper");
+      const pid = (await engine.inspect(task))?.container.pid ?? 0;
+      const ours = await readFile(file, "utf8");
 
-    await writeFile(file, ours.replace(/^[^\n]*/, "another-boot"));
+      await writeFile(file, ours.replace(/^[^\n]*/, "another-boot"));
 
-    t.is((await engine.wait(task, NEVER)).exitCode, 137);
-    t.true(await isRunning(String(pid)));
-    await writeFile(file, ours);
-  });
-});
+      t.is((await engine.wait(task, NEVER)).exitCode, 137);
+      t.true(await isRunning(String(pid)));
+      await writeFile(file, ours);
+    });
+  },
+);
 
 for (const [ending, isTerminated, isRebooted, error] of [
   ["SIGTERM and a reboot", true, true, "task: interrupted by a shutdown of the engine or host"],
   ["SIGTERM alone", true, false, undefined],
   ["a reboot alone", false, true, undefined],
 ] as const) {
-  test(`process engine: an exit with 0 and ${ending} ${error ? "fails" : "completes"}`, async (t) => {
-    await withEngine(async (engine, directory) => {
-      const task = engineTask(shell(isTerminated ? 'trap "exit 0" TERM; kill 0; sleep 9' : "true"));
-      await engine.prepare(task);
-      await engine.start(task, NEVER);
-      await engine.wait(task, NEVER);
-      const file = join(directory, task.id, "status/wrapper");
-      const ours = await readFile(file, "utf8");
-      if (isRebooted) await writeFile(file, ours.replace(/^[^\n]*/, "another-boot"));
+  testNeeding("Linux")(
+    `process engine: an exit with 0 and ${ending} ${error ? "fails" : "completes"}`,
+    async (t) => {
+      await withEngine(async (engine, directory) => {
+        const task = engineTask(
+          shell(isTerminated ? 'trap "exit 0" TERM; kill 0; sleep 9' : "true"),
+        );
+        await engine.prepare(task);
+        await engine.start(task, NEVER);
+        await engine.wait(task, NEVER);
+        const file = join(directory, task.id, "status/wrapper");
+        const ours = await readFile(file, "utf8");
+        if (isRebooted) await writeFile(file, ours.replace(/^[^\n]*/, "another-boot"));
 
-      t.like(await engine.wait(task, NEVER), { exitCode: 0, error });
-    });
-  });
+        t.like(await engine.wait(task, NEVER), { exitCode: 0, error });
+      });
+    },
+  );
 }
 
 test("process engine: two concurrent starts run the program once", async (t) => {

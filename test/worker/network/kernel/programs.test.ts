@@ -9,6 +9,7 @@ import { realClock } from "../../../../src/system/real/clock.ts";
 import { realPrograms } from "../../../../src/worker/network/kernel/programs.ts";
 import { ShellPool } from "../../../../src/worker/network/kernel/shell-pool.ts";
 import { until } from "../../../e2e/rig/shell.ts";
+import { testNeeding } from "../../../support/requirements.ts";
 
 const NEVER = new AbortController().signal;
 
@@ -97,7 +98,6 @@ testNeeding("Linux")(
 /** Uses up the file descriptors, runs a program, and runs it again with descriptors to spare. */
 const WITHOUT_DESCRIPTORS = (module: (path: string) => string): string => `
 import { closeSync, openSync } from "node:fs";
-import { testNeeding } from "../../../support/requirements.ts";
 import { realClock } from ${module("system/real/clock.js")};
 import { realPrograms } from ${module("worker/network/kernel/programs.js")};
 const run = realPrograms(realClock);
