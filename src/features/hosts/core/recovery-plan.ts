@@ -152,6 +152,9 @@ function describe(
     offIds: lostIds.filter((id) => !isOn(id)),
     lines: [
       ...members.map((member) => `${member.Hostname} ${lineOf(member)}`),
+      ...all
+        .filter(({ expectedId, reach }) => expectedId === undefined && reach !== "daemon")
+        .map((each) => `${loginOf(each)} cannot be checked (${each.problem})`),
       "Changes that only the lost managers have are given up. Their volumes fail over to the newest copies.",
       "If those hosts are only cut off, every service runs twice, and their writes are set aside when they return.",
     ],
