@@ -11,12 +11,12 @@ const rigTest = await rigTests();
 const SETTINGS = "/etc/docker/daemon.json";
 const UFW = `cp /usr/share/ufw/iptables/*.rules /usr/share/ufw/ufw.conf /etc/ufw
   ufw logging off; ufw allow 22/tcp; ufw --force enable`;
-/** The interface is not in the default zone, and one rule is not saved. */
+/** The interface is not in the default zone, and one rule is not saved. Docker's first start reloads firewalld. */
 const FIREWALLD = `getent passwd messagebus || useradd --system --no-log-init messagebus
   policy=/usr/share/polkit-1/actions/org.fedoraproject.FirewallD1; ln -sf $policy.server.policy.choice $policy.policy
   sed -i s/^IPv6_rpfilter=.*/IPv6_rpfilter=no/ /etc/firewalld/firewalld.conf
   systemctl daemon-reload; systemctl start dbus firewalld || { journalctl -n 30 >&2; exit 1; }
-  firewall-cmd --zone=work --add-interface=eth0; firewall-cmd --zone=work --add-port=99/tcp; systemctl restart docker`;
+  systemctl restart docker; firewall-cmd --zone=work --add-interface=eth0; firewall-cmd --zone=work --add-port=99/tcp`;
 /** Holds the lock of apt's downloads until apt has failed once more than the script's own fallbacks allow. */
 const HOLD_LOCK = `import fcntl, os, time
 lock, log = open("/var/cache/apt/archives/lock", "w"), "/var/log/skein-install.log"

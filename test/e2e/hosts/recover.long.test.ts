@@ -63,6 +63,7 @@ async function loseHome(t: ExecutionContext, scene: HostsScene): Promise<void> {
     output,
     /h3 continues an interrupted[^]*h3 is now the home of shop_db[^]*node replace h1/,
   );
+  t.regex(await scene.sh("cat ~/.docker/contexts/meta/*/meta.json"), /root@h3/);
   await scene.sh(sql("insert into orders values (3)"));
   t.is(await scene.sh(ORDERS), "1 3");
   await rig.network.partition([]);

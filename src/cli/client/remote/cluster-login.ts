@@ -81,9 +81,17 @@ export class ClusterLogin {
     return this.#known;
   }
 
-  /** Replaces the known managers with the view of the one at `source`. */
-  adopt(source: string, view: ManagerView): Promise<void> {
-    return this.#remember(source, view, undefined);
+  /** Replaces the known managers with the view of the one at `source`. `docker` leaves a host that is lost. */
+  async adopt(source: string, view: ManagerView, lostIds: readonly string[]): Promise<void> {
+    const { name, dockerHost } = this.#context;
+    const isLost = this.#known?.Managers.some(
+      ({ ID, Host }) => Host === dockerHost && lostIds.includes(ID),
+    );
+    await this.#remember(source, view, undefined);
+    const host = this.#known?.Managers.find(({ ID }) => ID === view.nodeId)?.Host;
+    if (isLost && host && (await moveDocker(contextPaths(name, this.#cli).meta, dockerHost, host)))
+      this.#cli.stderr.write(`Using ${host}, also for docker
+`);
   }
 
   /** Destroying an agent ends the login. */

@@ -80,14 +80,11 @@ export async function restoreManagers(
 export async function followRecovery(
   { client: { cluster } }: CommandContext,
   { client }: CommandContext,
-  { chosen: { clusterId, nodeId } }: RecoveryPlan,
+  { chosen: { clusterId, nodeId }, mark }: RecoveryPlan,
 ): Promise<void> {
   if (cluster?.known?.Cluster !== clusterId) return;
-  await cluster.adopt(client.host, {
-    clusterId,
-    nodeId,
-    nodes: await client.get<Node[]>("/nodes"),
-  });
+  const nodes = await client.get<Node[]>("/nodes");
+  await cluster.adopt(client.host, { clusterId, nodeId, nodes }, mark.lostIds);
 }
 
 /** Removes the mark, and names the remaining steps. */
