@@ -3,6 +3,7 @@ import { OperationalError } from "../../base/errors.ts";
 import { hostOf } from "../../base/notation/host-port.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { displayName } from "../../model/node/node-name.ts";
+import { isWitness } from "../../model/node/witness.ts";
 import type { Manager } from "../manager/manager.ts";
 import { answers } from "../manager/silent-managers.ts";
 
@@ -23,7 +24,7 @@ export function lastKnownMembers(manager: Manager | undefined, nowMs: number): M
         Login: LABELS.login.read(node.spec.annotations.labels) ?? "",
         Manager: member !== undefined,
         Voter: member?.learner === false,
-        Witness: false,
+        Witness: isWitness(node),
         Answers: member !== undefined && answers(member, raftId, nowMs),
       };
     }),
