@@ -25,6 +25,7 @@ export class PointPool {
   readonly file: PoolFile;
   readonly subvolumes: Subvolumes;
   readonly points: PoolPoints;
+  readonly rewinds: BtrfsPools["rewinds"];
   #base = "";
 
   private constructor(root: string) {
@@ -33,6 +34,7 @@ export class PointPool {
     const pools = new BtrfsPools(root, volumes, realClock);
     ({ file: this.file, subvolumes: this.subvolumes } = pools.pool(this.id));
     this.points = pools.points;
+    this.rewinds = pools.rewinds;
   }
 
   static async create(t: ExecutionContext, root?: string): Promise<PointPool> {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { scratchDirectory, shellIn } from "../../worker/engine/volumes/changing-tree.ts";
 import { rigTests } from "../rig/guard.ts";
 import { PointPool, signal } from "./point-pool.ts";
+import { untilAborted } from "../../../src/system/async/deadline.ts";
 
 const rigTest = await rigTests();
 const MIB = 2 ** 20;
@@ -61,5 +62,25 @@ rigTest(
     t.like(await pool.list(), { length: 1, 0: { id: large.id } });
     await pool.trim();
     t.deepEqual(await pool.list(), []);
+  },
+);
+
+rigTest(
+  "rewinds: calls behind one that hangs are limited, and end with their signal",
+  async (t) => {
+    const { id, rewinds } = await PointPool.create(t);
+    const [hang, callers] = [
+      new AbortController(),
+      Array.from({ length: 64 }, () => new AbortController()),
+    ];
+    const first = rewinds.whileSettled(id, () => untilAborted(hang.signal), hang.signal);
+    const waiting = callers.map((each) => rewinds.settle(id, each.signal));
+
+    await t.throwsAsync(rewinds.settle(id, signal), { code: "resourceExhausted" });
+    for (const each of callers) each.abort(new Error("given up"));
+    await Promise.all(waiting.map((each) => t.throwsAsync(each, { message: "given up" })));
+
+    hang.abort();
+    await t.notThrowsAsync(first);
   },
 );

@@ -15,7 +15,7 @@ export interface PoolRewinds {
   /** Streams a volume of the point as a tar archive. */
   read(source: PointSource, name: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
   /** Completes or discards an interrupted rewind. */
-  settle(poolId: string): Promise<void>;
+  settle(poolId: string, signal: AbortSignal): Promise<void>;
   /**
    * Gives all volumes the point's files and returns "", or changes none and returns the reason. They keep
    * their identities. After an exception, only `settle` decides which of the two has happened.

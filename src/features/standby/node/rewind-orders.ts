@@ -28,7 +28,7 @@ export async function* rewind(call: PoolCall): Replies {
     }
     return host.rewinds.rewind(source, exchanges, signal);
   };
-  await host.rewinds.settle(pool.id);
+  await host.rewinds.settle(pool.id, signal);
   yield { pool: makePoolFacts({ refusal: await attempt() }) };
 }
 

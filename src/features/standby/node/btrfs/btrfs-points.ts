@@ -70,8 +70,10 @@ export class BtrfsPoints implements PointStore {
       if (points.some(({ id }) => id === point.id)) return;
       const index = JSON.stringify([...points, { ...point, names, dataBytes }]);
       await writeFileAtomically(join(file.mountPoint, INDEX_FILE), index, "open");
-      await this.#rewinds.whileSettled(poolId, () =>
-        subvolumes.takePoint(point.id, snapshot, signal),
+      await this.#rewinds.whileSettled(
+        poolId,
+        () => subvolumes.takePoint(point.id, snapshot, signal),
+        signal,
       );
     }, signal);
   }

@@ -168,7 +168,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     if (space && isCritical(space)) throw noRoom();
     // A snapshot that has to write the dirty pages itself stalls the services' `fsync` for longer.
     await syncFileSystem(file.mountPoint, signal);
-    await this.rewinds.whileSettled(id, () => subvolumes.take(snapshot, signal));
+    await this.rewinds.whileSettled(id, () => subvolumes.take(snapshot, signal), signal);
   }
 
   isUnchanged(id: string, snapshot: string, signal: AbortSignal): Promise<boolean> {
@@ -262,7 +262,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   ): Promise<DirectoryTarget | undefined> {
     const volume = await this.volumes.find(name, signal);
     if (!volume || poolOf(volume) === id) throw refusal(`volume ${name} has changed there`);
-    if (poolOf(volume) !== "") await this.rewinds.settle(poolOf(volume));
+    if (poolOf(volume) !== "") await this.rewinds.settle(poolOf(volume), signal);
     await this.volumes.mounts.checkOnlyTasks(name, signal);
     if (id === "") return undefined;
     await this.pool(id).subvolumes.createLive(undefined, signal);

@@ -146,7 +146,7 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
         if (journal) await completeAdoption(this.#pools, id, journal);
         await subvolumes.deleteChecks(signal);
         // It may need the engine. Snapshots and starts try again, and fail if it does.
-        await this.#pools.rewinds.settle(id).catch(() => undefined);
+        await this.#pools.rewinds.settle(id, signal).catch(() => undefined);
         if (await exists(subvolumes.live)) await this.#pools.dropIfEmpty(id, signal);
         unrecovered.delete(id);
         this.#pools.unfinishedIds.delete(id);
@@ -182,7 +182,7 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
         "failedPrecondition",
         `this node cannot open volume ${name}, because ${problem}`,
       );
-    await this.#pools.rewinds.settleVolume(poolOf(volume), name);
+    await this.#pools.rewinds.settleVolume(poolOf(volume), name, signal);
   }
 
   /** A program may allocate its files as it starts, before the leader's next order sets the size. */

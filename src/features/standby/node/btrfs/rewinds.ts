@@ -16,8 +16,11 @@ import type { PooledVolumes } from "./pooled-volumes.ts";
 import { run } from "./programs.ts";
 import { ownPath } from "./subvolumes.ts";
 import type { PoolPoints } from "../pool-points.ts";
+import { childController, unlessAborted } from "../../../../system/async/deadline.ts";
 
 const UNCANCELLED = new AbortController().signal;
+/** Twice the orders that a node can have. Only a pool that hangs reaches it. */
+const MAX_WAITING = 64;
 
 interface Journal {
   /** After a crash, "clone" is undone, and the others are completed. */
@@ -70,24 +73,28 @@ export class BtrfsRewinds implements PoolRewinds {
     }
   }
 
-  settle(poolId: string): Promise<void> {
-    return this.whileSettled(poolId, () => Promise.resolve());
+  settle(poolId: string, signal: AbortSignal): Promise<void> {
+    return this.whileSettled(poolId, () => Promise.resolve(), signal);
   }
 
   /** Does not wait for a rewind of other volumes. */
-  async settleVolume(poolId: string, name: string): Promise<void> {
+  async settleVolume(poolId: string, name: string, signal: AbortSignal): Promise<void> {
     const journal = await readJournal(poolId);
-    if (journal?.exchanges.some((each) => each.name === name) === true) await this.settle(poolId);
+    if (journal?.exchanges.some((each) => each.name === name) === true)
+      await this.settle(poolId, signal);
   }
 
-  /** Runs work that must not see a half-done rewind, such as a snapshot. */
-  whileSettled<T>(poolId: string, work: () => Promise<T>): Promise<T> {
-    const queue = this.#queues.get(poolId) ?? new SerialQueue();
+  /** Runs work that must not see a half-done rewind, such as a snapshot. `signal` ends only the wait for its turn. */
+  whileSettled<T>(poolId: string, work: () => Promise<T>, signal: AbortSignal): Promise<T> {
+    const queue = this.#queues.get(poolId) ?? new SerialQueue(MAX_WAITING);
     this.#queues.set(poolId, queue);
-    return queue.run(async () => {
+    const { controller, release } = childController(signal);
+    const start = async (): Promise<T> => {
+      release();
       await this.#complete(poolId);
       return work();
-    });
+    };
+    return unlessAborted(queue.run(start, signal), controller.signal).finally(release);
   }
 
   async rewind(
@@ -95,17 +102,21 @@ export class BtrfsRewinds implements PoolRewinds {
     exchanges: readonly Exchange[],
     signal: AbortSignal,
   ): Promise<string> {
-    const exchange = (directory: string): Promise<string> =>
-      this.whileSettled(poolId, async () => {
+    const exchange = async (directory: string): Promise<string> => {
+      try {
         await this.#clone(poolId, directory, exchanges, signal);
         await writeJournal(poolId, { phase: "empty", exchanges });
+      } finally {
         await this.#complete(poolId);
-        return "";
-      });
+      }
+      return "";
+    };
+    const inTurn = (directory: string): Promise<string> =>
+      this.whileSettled(poolId, () => exchange(directory), signal);
     try {
-      return await this.#deps.points.use(poolId, pointId, exchange, signal);
+      return await this.#deps.points.use(poolId, pointId, inTurn, signal);
     } catch (error) {
-      await this.settle(poolId);
+      await this.settle(poolId, signal);
       for (const { kept } of exchanges) if (await exists(pooledPath(poolId, kept))) return "";
       if (signal.aborted || isTemporary(error)) throw error;
       return messageOf(error);
