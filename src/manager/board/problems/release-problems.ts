@@ -1,8 +1,6 @@
 import type { Problem } from "../../../model/board/messages.ts";
 import type { Release, Service } from "../../../model/generated/types.ts";
-import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { RESULTS, hasSucceeded } from "../../../model/projects/releases.ts";
-import { timestampMs } from "../../../model/time.ts";
 import { isStoppedByDeployment, projectOf, unfinishedRewind } from "../outages/maintenance.ts";
 import type { Remedy, Situation } from "../situation.ts";
 import { listNames } from "../../../base/text.ts";
@@ -53,18 +51,6 @@ export function undoRemedy(situation: Situation, service: Service): Remedy | und
     advice: `Correct the job and run "skein up". If it has damaged the data, return to release ${good.number}:`,
     command: undoCommand(projectOf(service)),
   };
-}
-
-/** A rollback leaves the jobs as they are. With its data, it has also undone what a failed one did. */
-export function isUndoneJob(situation: Situation, service: Service): boolean {
-  if (!service.spec.replicatedJob || isScheduledJob(service.spec)) return false;
-  const newest = releasesOf(situation, projectOf(service)).at(-1);
-  return (
-    newest?.withData === true &&
-    situation.tx.tasks
-      .ofService(service.id)
-      .every(({ meta }) => timestampMs(meta.createdAt) <= timestampMs(newest.at))
-  );
 }
 
 function releasesOf({ tx, facts }: Situation, project: string): readonly Release[] {

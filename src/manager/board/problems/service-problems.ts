@@ -25,7 +25,7 @@ import { imageProblems } from "./image-problems.ts";
 import { scalingProblems, sharedNodeProblems } from "./balancing-problems.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { isExcused } from "../../../model/task/health.ts";
-import { isUndoneJob, undoRemedy } from "./release-problems.ts";
+import { undoRemedy } from "./release-problems.ts";
 import { jobProblems } from "./job-problems.ts";
 import { canaryPhaseOf } from "../../orchestrator/update/canary-specs.ts";
 import {
@@ -55,7 +55,7 @@ interface FailingSlot {
 
 export function serviceProblems(situation: Situation, row: BoardService): readonly Finding[] {
   const service = situation.tx.services.get(row.id);
-  if (!service || isUndoneJob(situation, service)) return [];
+  if (!service) return [];
   const problems = [
     ...unmatchedProblems(situation, service, row),
     ...waitingProblems(situation, service, row),

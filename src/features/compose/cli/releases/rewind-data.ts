@@ -29,6 +29,7 @@ import type { Deployment } from "./deploy-release.ts";
 import type { HeldProject } from "./held-project.ts";
 import { projectPath } from "./project-client.ts";
 import { takePoint } from "./release-point.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
 
 /** Throws unless the release's data can be brought back. */
 export function checkRewind(
@@ -43,10 +44,11 @@ export function checkRewind(
 }
 
 export function rewindNotes(
-  { point, untouched, users, privileged }: ProjectData,
+  data: ProjectData,
   { restored, plan }: Deployment,
   nowMs: number,
 ): readonly string[] {
+  const { point, untouched, users, privileged } = data;
   const { takenMs = 0, names = [] } = point ?? {};
   const span = humanDuration(nowMs - takenMs).toLowerCase();
   const line = (text: string, list: readonly string[]): readonly string[] =>
@@ -59,17 +61,21 @@ export function rewindNotes(
       "Also restarts, because it mounts that data",
       users.filter((name) => !plan.observed.has(name)),
     ),
+    ...line(
+      "Removed until the next up, because it has not succeeded",
+      failedJobs(plan, data).map(({ Spec }) => Spec.Name ?? ""),
+    ),
     ...line("Keeps running, because only an admin can stop it", privileged),
   ];
 }
 
-/** Stops the project and rewinds its data. Returns the plan that starts the release. */
+/** Stops the project and rewinds its data. Returns the changes that start the release. */
 export async function rewindData(
   context: CommandContext,
   held: HeldProject,
   deployment: Deployment,
   data: ProjectData,
-): Promise<ProjectPlan> {
+): Promise<Pick<Deployment, "plan" | "removed">> {
   const { observer, plan, commit, restored, inherited, dependencies } = deployment;
   const { stack } = observer;
   const release = makeRelease({
@@ -101,11 +107,12 @@ export async function rewindData(
     throw new ExitError(`${messageOf(cause)}\n${advice}`, EXIT.failed, { cause });
   }
   const observed = await observer.all();
-  return planProject(
-    plan.steps.map((step) => afterStop(step, observed)),
-    held.record,
-    observed,
-  );
+  const wanted = plan.steps.map((step) => afterStop(step, observed));
+  const removed = [...deployment.removed, ...failedJobs(plan, data)];
+  return {
+    plan: planProject(wanted, held.record, observed),
+    removed: [...new Map(removed.map((each) => [each.ID, each])).values()],
+  };
 }
 
 /** A service without a volume can write through one that has it, or cache its data. It stops first. */
@@ -132,16 +139,29 @@ function withUndoneJobs(
   { record }: HeldProject,
   stack: string,
   observed: ProjectPlan["observed"],
-  { point }: ProjectData,
+  data: ProjectData,
 ): readonly PendingChange[] {
   const pending = new Map(record?.pending.map((each) => [each.service, each]));
   for (const { service } of observed.values()) {
     const key = composeNameOf(stack, service);
-    const isUndone = Date.parse(service.UpdatedAt) >= (point?.takenMs ?? 0);
-    if (isUndone && isJobService(service) && !isScheduled(service))
-      pending.set(key, dueChange(key, service));
+    if (isUndone(service, data)) pending.set(key, dueChange(key, service));
   }
   return [...pending.values()];
+}
+
+/** Returns the jobs whose failure the rewind undoes. The rollback removes them, because any update would run them again. */
+function failedJobs({ observed, steps }: ProjectPlan, data: ProjectData): readonly Service[] {
+  const spared = [...data.privileged, ...steps.map(({ name }) => name)];
+  return [...observed].flatMap(([name, each]) =>
+    isUndone(each.service, data) && !each.assessment.converged && !spared.includes(name)
+      ? each.service
+      : [],
+  );
+}
+
+function isUndone(service: Service, { point }: ProjectData): boolean {
+  const isLater = Date.parse(service.UpdatedAt) >= (point?.takenMs ?? 0);
+  return isLater && isJobService(service) && !isScheduled(service);
 }
 
 function afterStop(

@@ -117,7 +117,7 @@ export async function rollBack(
   if (!data) return deployRelease(context, held, deployment);
   if (options.yes !== true) await requireConsent(context, "Give up these writes?");
   const start = await rewindData(context, held, deployment, data);
-  await deployRelease(context, held, { ...deployment, plan: start, withData: true, noPoint: true });
+  await deployRelease(context, held, { ...deployment, ...start, withData: true, noPoint: true });
 }
 
 async function compare(

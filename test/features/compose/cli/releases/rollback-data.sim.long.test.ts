@@ -210,9 +210,17 @@ test.serial(
         throw new OperationalError("failedPrecondition", "killed");
     };
     await shop.run("admin", ROLLBACK, { onCall });
-    t.deepEqual(await titles(), [`The rollback of shop has not finished: skein ${command}`]);
+    t.true((await titles()).includes(`The rollback of shop has not finished: skein ${command}`));
+    t.true((await titles()).every((each) => each.endsWith(command)));
 
     await shop.must("admin", `${command} --yes`);
     t.deepEqual(await titles(), []);
+    t.notRegex(await shop.must("admin", "service ls"), /migrate/);
+    await shop.must("admin", "compose stop");
+    await shop.must("admin", "compose start");
+
+    write(shop, "3");
+    await shop.must("admin", "up");
+    t.is(dataOf(shop), "V=1;order;V=3;");
   },
 );
