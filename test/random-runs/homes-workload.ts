@@ -37,7 +37,11 @@ async function move(operator: Operator, prng: Prng): Promise<void> {
   const name = prng.pick(["db", "files", "shard-1", "shard-2"]);
   const limitMs = prng.pick([prng.below(4000), 20_000]);
   const nodeId = prng.pick(["", ...(await operator.nodeIds())]);
-  await operator.read(VolumesService.Move, { name, nodeId, replace: true, join: false }, limitMs);
+  await operator.read(
+    VolumesService.Move,
+    { name, nodeId, replace: true, join: false, stopAtWarning: false },
+    limitMs,
+  );
 }
 
 async function removeSuperseded(operator: Operator, prng: Prng): Promise<void> {

@@ -1,6 +1,6 @@
 import { OperationalError } from "../../src/base/errors.ts";
 import { sortedPoints } from "../../src/features/standby/core/points.ts";
-import type { PointStore } from "../../src/features/standby/node/pool-points.ts";
+import type { PointStore, PointTransfer } from "../../src/features/standby/node/pool-points.ts";
 import type { Point } from "../../src/model/generated/types.ts";
 import type { Request } from "./volumes.ts";
 import { deepEqual } from "../../src/base/object/deep-equal.ts";
@@ -15,6 +15,8 @@ interface PointDisk {
   filesOf(id: string, snapshot: string): Files;
   /** The space that each point takes. */
   pointBytes(): number;
+  sendMs(): number;
+  readonly received: PointTransfer[];
 }
 
 const HOST = { sizeBytes: 2 ** 40, freeBytes: 2 ** 39 };
@@ -27,6 +29,10 @@ export function simPointStore(disk: PointDisk, read: Request, write: Request): P
     if (!found) throw new OperationalError("failedPrecondition", `cannot find point ${id}`);
     return found.files;
   };
+  const partAt = (poolId: string, id: string, names: readonly string[]): Files =>
+    Object.fromEntries(
+      Object.entries(id === "" ? {} : filesAt(poolId, id)).filter(([name]) => names.includes(name)),
+    );
   return {
     list: (id, signal) =>
       read(signal, () => sortedPoints([...pointsOf(id).values()].map(({ point }) => point))),
@@ -50,6 +56,23 @@ export function simPointStore(disk: PointDisk, read: Request, write: Request): P
       })),
     toSnapshot: (poolId, id, snapshot, signal) =>
       write(signal, () => void disk.poolOf(poolId).snapshots.set(snapshot, filesAt(poolId, id))),
+    async *send(poolId, { point, baseId, names }, signal) {
+      const text = await write(signal, () =>
+        JSON.stringify([baseId, point.id].map((id) => partAt(poolId, id, names))),
+      );
+      for (const part of [text.slice(0, 1), text.slice(1)])
+        yield await read(signal, () => Buffer.from(part), disk.sendMs() / 2);
+    },
+    async receive(poolId, { point, baseId, names }, stream, signal) {
+      const own = await write(signal, () => partAt(poolId, baseId, names));
+      let text = "";
+      for await (const chunk of stream) text += Buffer.from(chunk).toString();
+      const [base, files] = JSON.parse(text) as [Files, Files];
+      if (!deepEqual(base, own))
+        throw new OperationalError("failedPrecondition", "the bases differ");
+      await write(signal, () => pointsOf(poolId).set(point.id, { point, files }));
+      disk.received.push({ point, baseId, names });
+    },
     directoryOf: (poolId, id) => `${poolId}/${id}`,
   };
 }

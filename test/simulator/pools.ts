@@ -14,7 +14,7 @@ import type { Clock } from "../../src/system/clock.ts";
 import { newestOf, takenMsOf } from "../../src/features/standby/core/snapshots.ts";
 import type { PoolCopy } from "../../src/model/generated/types.ts";
 import { Wake } from "../../src/system/async/wake.ts";
-import { PoolPoints } from "../../src/features/standby/node/pool-points.ts";
+import { PoolPoints, type PointTransfer } from "../../src/features/standby/node/pool-points.ts";
 import { simPointStore, type SimPoints } from "./points.ts";
 import { simRewinds } from "./rewinds.ts";
 
@@ -48,6 +48,9 @@ export class SimPools {
   checkMs = 1_000;
   /** The space that each point takes. */
   pointBytes = 0;
+  /** The time to send a point to another pool. */
+  pointSendMs = STEP_MS;
+  readonly receivedPoints: PointTransfer[] = [];
   /** Called with the base of each stream that this host sends. */
   onSend: (base: string | undefined) => void = () => undefined;
   readonly #volumes: SimVolumes;
@@ -160,6 +163,8 @@ export class SimPools {
       poolOf: (id: string) => this.#pool(id),
       filesOf: (id: string, name: string) => (name ? this.#snapshot(id, name) : this.#filesIn(id)),
       pointBytes: () => this.pointBytes,
+      sendMs: () => this.pointSendMs,
+      received: this.receivedPoints,
     };
     return new PoolPoints(simPointStore(disk, read, write));
   }

@@ -18,7 +18,6 @@ import { LABELS } from "../../model/labels/table.ts";
 import { reportDrainedVolumes, untilGuarded } from "../../features/volumes/cli/drained-homes.ts";
 import { confirmActivation } from "../advice/rehearsal.ts";
 import { SKIP_ENTRY_FLAG, afterWithdrawal } from "../../features/hosts/cli/withdraw.ts";
-import { confirmDrainedPoints } from "../../features/volumes/cli/lost-points.ts";
 import type { FlagValues } from "../../cli/flags/parse-flags.ts";
 
 export const ROLES = ["worker", "manager"] as const;
@@ -103,7 +102,6 @@ export async function runUpdate(
   if (isDrain) {
     const current = await client.get<Node>(nodePath(name));
     change(current); // Refuses an unknown label before anything moves.
-    await confirmDrainedPoints(context, current.ID, flags);
     await afterWithdrawal(context, current, flags, apply);
   } else await apply();
   warnAboutLabels(context, "node", Object.fromEntries(flags.labelAdd ?? []));

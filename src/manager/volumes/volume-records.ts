@@ -45,6 +45,7 @@ export function volumeView(tx: ReadTx): VolumeView {
     inventoryOf: (nodeId) => VOLUME_INVENTORIES.get(tx, nodeId),
     backupOf: (name) => BACKUP_RECORDS.get(tx, name),
     standbys: () => STANDBYS.keys(tx).flatMap((id) => STANDBYS.get(tx, id) ?? []),
+    histories: () => HISTORIES.keys(tx).flatMap((key) => HISTORIES.get(tx, key) ?? []),
     historyOf: (key) => HISTORIES.get(tx, key),
     standbyOf: (id) => STANDBYS.get(tx, id),
     missingImagesOn: (nodeId) => MISSING_IMAGES.get(tx, nodeId),

@@ -2231,6 +2231,7 @@ export interface MoveVolumeRequest {
   readonly nodeId: string;
   readonly replace: boolean;
   readonly join: boolean;
+  readonly stopAtWarning: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2242,6 +2243,7 @@ export function makeMoveVolumeRequest(fields: Partial<MoveVolumeRequest> = {}): 
     nodeId: "",
     replace: false,
     join: false,
+    stopAtWarning: false,
     ...fields,
   };
 }
@@ -2271,6 +2273,8 @@ export interface VolumeProgress {
   readonly isLive: boolean;
   readonly isSwapped: boolean;
   readonly fingerprint: string;
+  readonly warning: string;
+  readonly dropsSource: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2288,6 +2292,8 @@ export function makeVolumeProgress(fields: Partial<VolumeProgress> = {}): Volume
     isLive: false,
     isSwapped: false,
     fingerprint: "",
+    warning: "",
+    dropsSource: false,
     ...fields,
   };
 }
@@ -2499,6 +2505,8 @@ export interface PoolOrder {
   readonly isUrgent: boolean;
   readonly sourcePointId: string;
   readonly newNames: readonly string[];
+  readonly basePointId: string;
+  readonly isSpared: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2521,6 +2529,8 @@ export function makePoolOrder(fields: Partial<PoolOrder> = {}): PoolOrder {
     isUrgent: false,
     sourcePointId: "",
     newNames: NOTHING,
+    basePointId: "",
+    isSpared: false,
     ...fields,
   };
 }
@@ -2564,6 +2574,7 @@ export interface Point {
   readonly keepMs: number;
   readonly dataBytes: number;
   readonly continuesSeries: boolean;
+  readonly formerNodeIds: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2581,6 +2592,7 @@ export function makePoint(fields: Partial<Point> = {}): Point {
     keepMs: 0,
     dataBytes: 0,
     continuesSeries: false,
+    formerNodeIds: NOTHING,
     ...fields,
   };
 }
@@ -2985,6 +2997,11 @@ export interface HistoryStatus {
   readonly bytes: number;
   readonly budgetBytes: number;
   readonly error: string;
+  readonly names: readonly string[];
+  readonly homeSinceMs: number;
+  readonly formerSinceMs: number;
+  readonly awaited: number;
+  readonly copyError: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2998,6 +3015,11 @@ export function makeHistoryStatus(fields: Partial<HistoryStatus> = {}): HistoryS
     bytes: 0,
     budgetBytes: 0,
     error: "",
+    names: NOTHING,
+    homeSinceMs: 0,
+    formerSinceMs: 0,
+    awaited: 0,
+    copyError: "",
     ...fields,
   };
 }

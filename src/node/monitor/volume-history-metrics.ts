@@ -35,6 +35,11 @@ export function volumeHistoryMetrics(tx: ReadTx, maxSeries: number): readonly Me
       samples(({ budgetBytes }) => budgetBytes),
     ),
     gauge(
+      "skein_volume_history_points_to_copy",
+      "Earlier points that the home or the standby has yet to receive.",
+      samples(({ awaited }) => awaited),
+    ),
+    gauge(
       "skein_volume_history_problem",
       "1 if the latest point could not be taken.",
       samples(({ error }) => Number(error !== "")),

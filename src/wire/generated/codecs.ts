@@ -7390,6 +7390,10 @@ export function writeMoveVolumeRequest(w: Writer, m: model.MoveVolumeRequest): W
     w.uint32(640);
     w.bool(m.join);
   }
+  if (m.stopAtWarning) {
+    w.uint32(720);
+    w.bool(m.stopAtWarning);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7400,6 +7404,7 @@ export function readMoveVolumeRequest(r: Reader, end: number, depth: number): mo
   let nodeId: model.MoveVolumeRequest["nodeId"] = "";
   let replace: model.MoveVolumeRequest["replace"] = false;
   let join: model.MoveVolumeRequest["join"] = false;
+  let stopAtWarning: model.MoveVolumeRequest["stopAtWarning"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7425,6 +7430,11 @@ export function readMoveVolumeRequest(r: Reader, end: number, depth: number): mo
         join = r.bool();
         break;
       }
+      case 90: {
+        rt.checkWire(tag, 0);
+        stopAtWarning = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7436,6 +7446,7 @@ export function readMoveVolumeRequest(r: Reader, end: number, depth: number): mo
     nodeId,
     replace,
     join,
+    stopAtWarning,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -7519,6 +7530,14 @@ export function writeVolumeProgress(w: Writer, m: model.VolumeProgress): Writer 
     w.uint32(82);
     w.string(m.fingerprint);
   }
+  if (m.warning !== "") {
+    w.uint32(722);
+    w.string(m.warning);
+  }
+  if (m.dropsSource) {
+    w.uint32(728);
+    w.bool(m.dropsSource);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7535,6 +7554,8 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
   let isLive: model.VolumeProgress["isLive"] = false;
   let isSwapped: model.VolumeProgress["isSwapped"] = false;
   let fingerprint: model.VolumeProgress["fingerprint"] = "";
+  let warning: model.VolumeProgress["warning"] = "";
+  let dropsSource: model.VolumeProgress["dropsSource"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7590,6 +7611,16 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
         fingerprint = r.string();
         break;
       }
+      case 90: {
+        rt.checkWire(tag, 2);
+        warning = r.string();
+        break;
+      }
+      case 91: {
+        rt.checkWire(tag, 0);
+        dropsSource = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7607,6 +7638,8 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
     isLive,
     isSwapped,
     fingerprint,
+    warning,
+    dropsSource,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -8426,6 +8459,14 @@ export function writePoolOrder(w: Writer, m: model.PoolOrder): Writer {
     w.uint32(730);
     w.string(item);
   }
+  if (m.basePointId !== "") {
+    w.uint32(738);
+    w.string(m.basePointId);
+  }
+  if (m.isSpared) {
+    w.uint32(744);
+    w.bool(m.isSpared);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8449,6 +8490,8 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
   let isUrgent: model.PoolOrder["isUrgent"] = false;
   let sourcePointId: model.PoolOrder["sourcePointId"] = "";
   let newNames: model.PoolOrder["newNames"] = rt.NOTHING;
+  let basePointId: model.PoolOrder["basePointId"] = "";
+  let isSpared: model.PoolOrder["isSpared"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8539,6 +8582,16 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
         (newNames = rt.grown(newNames)).push(r.string());
         break;
       }
+      case 92: {
+        rt.checkWire(tag, 2);
+        basePointId = r.string();
+        break;
+      }
+      case 93: {
+        rt.checkWire(tag, 0);
+        isSpared = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8563,6 +8616,8 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
     isUrgent,
     sourcePointId,
     newNames,
+    basePointId,
+    isSpared,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -8682,6 +8737,10 @@ export function writePoint(w: Writer, m: model.Point): Writer {
     w.uint32(80);
     w.bool(m.continuesSeries);
   }
+  for (const item of m.formerNodeIds) {
+    w.uint32(90);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8698,6 +8757,7 @@ export function readPoint(r: Reader, end: number, depth: number): model.Point {
   let keepMs: model.Point["keepMs"] = 0;
   let dataBytes: model.Point["dataBytes"] = 0;
   let continuesSeries: model.Point["continuesSeries"] = false;
+  let formerNodeIds: model.Point["formerNodeIds"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8753,6 +8813,11 @@ export function readPoint(r: Reader, end: number, depth: number): model.Point {
         continuesSeries = r.bool();
         break;
       }
+      case 11: {
+        rt.checkWire(tag, 2);
+        (formerNodeIds = rt.grown(formerNodeIds)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8770,6 +8835,7 @@ export function readPoint(r: Reader, end: number, depth: number): model.Point {
     keepMs,
     dataBytes,
     continuesSeries,
+    formerNodeIds,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -10379,6 +10445,26 @@ export function writeHistoryStatus(w: Writer, m: model.HistoryStatus): Writer {
     w.uint32(58);
     w.string(m.error);
   }
+  for (const item of m.names) {
+    w.uint32(66);
+    w.string(item);
+  }
+  if (m.homeSinceMs !== 0) {
+    w.uint32(72);
+    rt.writeInt64(w, m.homeSinceMs);
+  }
+  if (m.formerSinceMs !== 0) {
+    w.uint32(80);
+    rt.writeInt64(w, m.formerSinceMs);
+  }
+  if (m.awaited !== 0) {
+    w.uint32(88);
+    w.uint32(m.awaited);
+  }
+  if (m.copyError !== "") {
+    w.uint32(98);
+    w.string(m.copyError);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10392,6 +10478,11 @@ export function readHistoryStatus(r: Reader, end: number, depth: number): model.
   let bytes: model.HistoryStatus["bytes"] = 0;
   let budgetBytes: model.HistoryStatus["budgetBytes"] = 0;
   let error: model.HistoryStatus["error"] = "";
+  let names: model.HistoryStatus["names"] = rt.NOTHING;
+  let homeSinceMs: model.HistoryStatus["homeSinceMs"] = 0;
+  let formerSinceMs: model.HistoryStatus["formerSinceMs"] = 0;
+  let awaited: model.HistoryStatus["awaited"] = 0;
+  let copyError: model.HistoryStatus["copyError"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10432,6 +10523,31 @@ export function readHistoryStatus(r: Reader, end: number, depth: number): model.
         error = r.string();
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 2);
+        (names = rt.grown(names)).push(r.string());
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 0);
+        homeSinceMs = rt.readUint64(r);
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 0);
+        formerSinceMs = rt.readUint64(r);
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 0);
+        awaited = r.uint32();
+        break;
+      }
+      case 12: {
+        rt.checkWire(tag, 2);
+        copyError = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10446,6 +10562,11 @@ export function readHistoryStatus(r: Reader, end: number, depth: number): model.
     bytes,
     budgetBytes,
     error,
+    names,
+    homeSinceMs,
+    formerSinceMs,
+    awaited,
+    copyError,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -73,11 +73,15 @@ export function steppingChannel(
   return {
     unary: (...call) => step(() => channel.unary(...call)),
     async *serverStream(...call) {
-      yield* await step(async () => {
-        const messages = [];
-        for await (const message of channel.serverStream(...call)) messages.push(message);
-        return messages;
-      });
+      const messages: never[] = [];
+      try {
+        await step(async () => {
+          for await (const message of channel.serverStream(...call))
+            messages.push(message as never);
+        });
+      } finally {
+        yield* messages;
+      }
     },
     clientStream(...call) {
       const stream = channel.clientStream(...call);

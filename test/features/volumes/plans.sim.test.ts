@@ -61,7 +61,11 @@ test.serial("plan: a move back needs --replace, and starts a task that waits", a
   await scene.move("data", "w2");
   await scene.setAvailability("w2", DRAIN);
   const back = (replace: boolean) =>
-    plan(scene, { volumes: [{ name: "data", nodeId: scene.idOf("w1"), join: false, replace }] });
+    plan(scene, {
+      volumes: [
+        { name: "data", nodeId: scene.idOf("w1"), join: false, stopAtWarning: false, replace },
+      ],
+    });
 
   await t.throwsAsync(back(false), { message: /superseded copy of volume data: add --replace/ });
   t.deepEqual(await back(true), { "db.1": "w1" });

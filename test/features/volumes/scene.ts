@@ -111,7 +111,13 @@ export class VolumeScene {
       onStep = (_step: string): void => undefined,
     } = {},
   ): Promise<string> {
-    const request = { name, nodeId: host === undefined ? "" : this.idOf(host), replace, join };
+    const request = {
+      name,
+      nodeId: host === undefined ? "" : this.idOf(host),
+      replace,
+      join,
+      stopAtWarning: false,
+    };
     const seen = new Set<string>();
     const read = this.cluster.operator.read(VolumesService.Move, request, limitMs, (each) => {
       const step = each.isLive ? `${each.step} live` : each.step;

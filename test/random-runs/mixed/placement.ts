@@ -61,7 +61,7 @@ export const VOLUMES: Feature = {
         const nodeId = prng.pick(["", ...(await operator.nodeIds())]);
         await operator.read(
           VolumesService.Move,
-          { name: VOLUME, nodeId, replace: true, join: false },
+          { name: VOLUME, nodeId, replace: true, join: false, stopAtWarning: false },
           drawLimitMs(prng),
         );
       },

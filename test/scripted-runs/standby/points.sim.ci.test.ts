@@ -19,10 +19,11 @@ test("points: a volume with a standby has them on both nodes, and they survive a
   await scene.advance(20_000);
 
   t.is(scene.home, hostname);
+  const { nodeId: successorId } = await scene.status();
   const after = await pointsOf(scene);
   t.deepEqual(
     after.slice(0, 3),
-    before.map((each) => ({ ...each, nodeIds: [nodeId] })),
+    before.map((each) => ({ ...each, nodeIds: [nodeId, successorId] })),
   );
   t.like((await scene.volumes.volume("data"))?.history, { count: 4, oldestMs: before[0]!.takenMs });
 });

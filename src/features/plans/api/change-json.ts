@@ -21,6 +21,7 @@ const clusterChange = record(makeClusterChange, {
 
 const volumeMove = record(makeMoveVolumeRequest, {
   join: HIDDEN,
+  stopAtWarning: HIDDEN,
   name: always("Name", text),
   nodeId: omitEmpty("Node", text),
   replace: omitEmpty("Replace", flag),

@@ -47,9 +47,9 @@ function rowOf({ takenMs, release, nodeIds }: Point, volume: VolumeSummary, nowM
     Time: instantText(takenMs + 999),
     Age: humanDuration(nowMs - takenMs),
     Release: release === 0 ? "" : String(release),
-    Nodes: nodeIds
-      .map((id) => holders.find((each) => each?.nodeId === id)?.hostname ?? id)
-      .join(", "),
+    Nodes:
+      nodeIds.map((id) => holders.find((each) => each?.nodeId === id)?.hostname ?? id).join(", ") ||
+      "(to copy)",
   };
 }
 

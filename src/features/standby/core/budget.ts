@@ -41,3 +41,17 @@ export function needsThinning({ bytes, budgetBytes }: HistorySpace, growthBytes:
 export function crowdsHost({ usedBytes, dataBytes, host }: PoolUsage): boolean {
   return spareBytesOf(host) <= 0 && usedBytes - dataBytes > MIN_RETURNED_BYTES;
 }
+
+/** Returns the space that a point from another pool may take. Like the pool's own, a spared point can exceed the budget. */
+export function roomForPoint(
+  points: readonly Point[],
+  usage: PoolUsage,
+  chosenBytes: number,
+  { point, isSpared }: { readonly point: Point; readonly isSpared: boolean },
+): number {
+  const affordable = historySpace(points, usage, Infinity);
+  const hostBytes = affordable.budgetBytes - affordable.bytes;
+  const { bytes, budgetBytes } = historySpace([...points, point], usage, chosenBytes);
+  const droppedBytes = Math.max(0, point.dataBytes - usage.usedBytes);
+  return isSpared ? hostBytes : Math.min(hostBytes, budgetBytes - bytes + droppedBytes);
+}

@@ -16,6 +16,7 @@ import { POOL_MODES, isStandbyMode, poolModeOf } from "../../../model/task/pool-
 import { commonProjectOf } from "../../../manager/volumes/core/pool-sharing.ts";
 import { isDownOrRemoved } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
+import { hasPoints } from "../../../manager/volumes/core/history.ts";
 
 /** Volumes with one pool and one standby: those that tasks mount together, and their project's others in that pool. */
 export interface StandbyGroup {
@@ -92,7 +93,7 @@ export function standbyGroups(view: VolumeView): readonly StandbyGroup[] {
 
 function seedOf(view: VolumeView, uses: UsesByName, name: string, nodeId: string): Seed {
   const members = membersOf(view, uses, name, nodeId);
-  const [mode, node] = [modeOf(members.services), view.nodes.get(nodeId)];
+  const [mode, node] = [keptModeOf(view, members), view.nodes.get(nodeId)];
   const project =
     refusalOf(view, members) === undefined ? commonProjectOf(members.services) : undefined;
   // A service that has just joined the pool must not keep the others from failing over.
@@ -140,7 +141,7 @@ function describe(
   // Only a volume that a service mounts moves into a pool, so this record would never get a copy.
   const isFutile = poolId === "" && record?.nodeId === "";
   const idleMode = isFutile ? undefined : record?.mode;
-  const mode = hasService({ services }) ? modeOf(services) : idleMode;
+  const mode = hasService({ services }) ? keptModeOf(view, { names, services }) : idleMode;
   const refusal = refusalOf(view, { names: all, services });
   const groupUses = names.flatMap((name) => uses.get(name) ?? []);
   return { names, homeId, services, uses: groupUses, mode, poolId, strays, record, refusal };
@@ -167,6 +168,19 @@ function membersOf(view: VolumeView, uses: UsesByName, seed: string, homeId: str
 function holdsData(view: VolumeView, nodeId: string, name: string): boolean {
   const isCreated = currentHome(view, name)?.isCreated ?? hasCopy(view, nodeId, name);
   return isCreated === true && !isAnchor(name);
+}
+
+/** True if a deployer may have chosen the services' settings, which then must not end their points. */
+export function guardsPoints(view: VolumeView, { names, services }: Members): boolean {
+  return (
+    services.some(
+      ({ spec }) => spec.replicated && LABELS.confined.isSet(spec.annotations.labels),
+    ) && names.some((name) => hasPoints(view, name))
+  );
+}
+
+function keptModeOf(view: VolumeView, members: Members): string | undefined {
+  return modeOf(members.services) ?? (guardsPoints(view, members) ? "history" : undefined);
 }
 
 function modeOf(services: readonly Service[]): string | undefined {

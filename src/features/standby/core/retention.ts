@@ -63,7 +63,7 @@ export function withSeries(points: readonly Point[], added: Point): Point {
 }
 
 /** The points that the budget spares, the most needed last. */
-function lastResorts(points: readonly Point[]): readonly Point[] {
+export function lastResorts(points: readonly Point[]): readonly Point[] {
   const releases = points.filter(isRelease).toReversed();
   const needed = [
     releases[0],

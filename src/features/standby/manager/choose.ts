@@ -1,4 +1,4 @@
-import { orPrecondition } from "../../../manager/validation/refuse.ts";
+import { orPrecondition, precondition } from "../../../manager/validation/refuse.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
 import { makeStandby, type Node, type Standby } from "../../../model/generated/types.ts";
@@ -22,7 +22,8 @@ import { describePool, requireCurrentHome } from "./compare.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
 import { must } from "../../../base/assert.ts";
 import { failoverLoads, rankOffers, type Offer } from "../core/standby-ranking.ts";
-import { listPoints } from "./points.ts";
+import { keepCommonPoint } from "./points.ts";
+import { hasAwaitedPoints } from "./history/former-pools.ts";
 
 /** Creating a large pool shows no progress until it ends. */
 const RESERVE_MS = 4 * STALL_MS;
@@ -71,9 +72,6 @@ export async function spreadStandby(call: StandbyCall, planned: StandbyGroup): P
   if (emptier.length === 0) return;
   const { usedBytes } = await measurePool(call, planned);
   if (usedBytes > MAX_SPREAD_BYTES) return;
-  // After a move, only the standby has the earlier points.
-  const [oldest] = await listPoints(call, planned.names[0] ?? "");
-  if (oldest && !oldest.nodeIds.includes(planned.homeId)) return;
   const offers = [
     ...(await offersOf(call, [present], 0)),
     ...(await offersOf(call, emptier, usedBytes)),
@@ -140,10 +138,16 @@ export async function appoint(
       throw error;
     });
     const former = group.record;
-    if (former?.names.length && call.store.view((tx) => tx.nodes.get(former.nodeId))) {
+    const hasCopy =
+      !!former?.names.length && !!call.store.view((tx) => tx.nodes.get(former.nodeId));
+    if (hasCopy) {
       const error = `${displayName(node)} is receiving a copy to replace it`;
       await call.update((tx) => changeRecord(tx, former.id, { error }));
+    }
+    // With "history", the standby serves only for a move.
+    if (hasCopy || group.mode === "history") {
       await copyToSuccessor(call, group, { record, node }, { onStandbyFault, onBytes });
+      await keepCommonPoint(call, group.names[0] ?? "");
     } else {
       await call.update((tx) => linkRecord(tx, sameGroup(tx, group), record));
     }
@@ -153,11 +157,12 @@ export async function appoint(
   }
 }
 
-/** Deletes a copy that no home names. The record stays while its node is away. */
+/** Deletes a copy that no home names. The record stays while its node is away, or has points to hand over. */
 export async function discardCopy(call: CommandCall, record: Standby): Promise<void> {
   const { id, nodeId, poolId } = record;
   const node = call.store.view((tx) => tx.nodes.get(nodeId));
   if (node && call.store.view((tx) => unreachableProblem(volumeView(tx), node))) return;
+  if (await hasAwaitedPoints(call, record)) precondition("its points are not copied yet");
   if (node && (await mayBeLastCopy(call, node, record)))
     call.log.warn("kept a former standby's copy, which has writes that the cluster does not know", {
       volume: record.names.join(", "),

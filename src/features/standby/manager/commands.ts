@@ -68,11 +68,14 @@ export async function moveToStandby(
   onProgress: (progress: VolumeProgress) => void,
 ): Promise<boolean> {
   const { name, nodeId } = request;
-  const group = call.store.view((tx) => {
-    const found = groupWith(volumeView(tx), name);
-    return found && promotionProblem(volumeView(tx), found) === undefined ? found : undefined;
-  });
-  if (!group || (nodeId === "" && !canSwitch(call, group))) return false;
+  const group = call.store.view((tx) => groupWith(volumeView(tx), name));
+  // Points share their space with the data only if that arrives as a snapshot.
+  if (group?.mode === "history" && group.strays.length === 0)
+    return moveByNewStandby(standbys, call, group, request, (each) =>
+      onProgress({ ...each, dropsSource: true }),
+    );
+  if (!group || call.store.view((tx) => promotionProblem(volumeView(tx), group))) return false;
+  if (nodeId === "" && !canSwitch(call, group)) return false;
   if (nodeId !== "" && nodeId !== group.record?.nodeId)
     return moveByNewStandby(standbys, call, group, request, onProgress);
   await standbys.command(call, group.names, (inner) => switchOver(inner, group, onProgress), {

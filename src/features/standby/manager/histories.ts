@@ -1,26 +1,37 @@
 import { messageOf } from "../../../base/errors.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { shortened } from "../../../base/text.ts";
-import type { ReadTx } from "../../../manager/store/store.ts";
+import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { historyKey } from "../../../manager/volumes/core/history.ts";
-import { dataProblem } from "../../../manager/volumes/core/problems.ts";
-import { HISTORIES, VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
+import { HISTORIES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import {
   makeHistoryStatus,
   makePoint,
   type HistoryStatus,
+  type Point,
   type PoolFacts,
+  type PoolOrder,
 } from "../../../model/generated/types.ts";
 import { FEATURES } from "../../../model/node/features.ts";
 import type { WaitGroup } from "../../../system/async/wait-group.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import { policyOf } from "../core/history-policy.ts";
-import { takesRounds } from "../core/next-step.ts";
+import { policyOf, pooledNames } from "../core/history-policy.ts";
 import { pointId } from "../core/points.ts";
 import { takenMsOf } from "../core/snapshots.ts";
-import { holdersOf, isCopyCurrent, orderPoints } from "./points.ts";
+import {
+  formerHolders,
+  holdersOf,
+  isCopyCurrent,
+  isSettled,
+  keyOf,
+  keysOf,
+  orderPoints,
+  type PointHolder,
+} from "./points.ts";
 import { MAX_TEXT_CHARS } from "./records.ts";
 import { ignoreOperational, type StandbyCall } from "./standby-call.ts";
+import { Backfill } from "./history/backfill.ts";
+import { sweepHistories } from "./history/former-pools.ts";
 
 export const POINT_MS = 60_000;
 /** Usually enough for a new pool's first round, so that the standby gets the first point too. */
@@ -30,14 +41,21 @@ const TRIM_MS = 600_000;
 /** Leaves a node's other orders their places. */
 const MAX_PER_NODE = 2;
 
+interface Pair {
+  /** Monotonic time of the next point. */
+  readonly dueMs: number;
+  readonly backfill: Backfill;
+}
+
 /** Has each group's pools keep a point every minute, beside its rounds, and records how far they reach. */
 export class Histories {
   readonly #term: StandbyCall;
   readonly #background: WaitGroup;
   /** The ID of each running order's node, by the key of its pool. */
   readonly #running = new Map<string, string>();
-  /** Monotonic times, by the key of the home's pool. */
-  #dueMs = new Map<string, number>();
+  /** By the keys of a group's pools, so that a new standby soon has a point in common with its home. */
+  #pairs = new Map<string, Pair>();
+  readonly #copyingNodeIds = new Set<string>();
   #sweepMs = 0;
 
   constructor(term: StandbyCall, background: WaitGroup) {
@@ -46,19 +64,25 @@ export class Histories {
   }
 
   startDue(tx: ReadTx, groups: readonly StandbyGroup[]): void {
-    const [nowMs, earlier] = [this.#term.clock.monotonicMs(), this.#dueMs];
-    this.#dueMs = new Map();
+    const [{ clock }, earlier] = [this.#term, this.#pairs];
+    const nowMs = clock.monotonicMs();
+    this.#pairs = new Map();
     for (const group of groups.filter(({ poolId }) => poolId !== "")) {
       const key = historyKey(group.homeId, group.poolId);
-      const dueMs = earlier.get(key) ?? nowMs + FIRST_POINT_MS;
-      const isDue = dueMs <= nowMs && this.#isFree(key, group.homeId) && isSettled(tx, group);
-      this.#dueMs.set(key, isDue ? nowMs + POINT_MS : dueMs);
-      if (isDue) this.#start(tx, key, group);
+      const id = group.record?.snapshot ? keysOf(group).join() : key;
+      const pair = earlier.get(id) ?? {
+        dueMs: Math.min(nowMs + FIRST_POINT_MS, earlier.get(key)?.dueMs ?? Infinity),
+        backfill: new Backfill(this.#term, this.#copyingNodeIds),
+      };
+      const isDue = pair.dueMs <= nowMs && this.#isFree(key, group.homeId) && isSettled(tx, group);
+      this.#pairs.set(id, isDue ? { ...pair, dueMs: nowMs + POINT_MS } : pair);
+      if (isDue) this.#start(tx, key, group, pair.backfill);
     }
-    if (nowMs < this.#sweepMs) return;
+    if (nowMs < this.#sweepMs || HISTORIES.keys(tx).length === 0) return;
     this.#sweepMs = nowMs + POINT_MS;
-    for (const key of HISTORIES.keys(tx).filter((each) => !this.#dueMs.has(each)))
-      this.#background.start(Promise.resolve().then(() => this.#write(key, undefined)));
+    void this.#run("sweep", "", () =>
+      this.#term.update((inner) => sweepHistories(inner, Math.floor(clock.wallMs()))),
+    );
   }
 
   #isFree(key: string, nodeId: string): boolean {
@@ -66,53 +90,75 @@ export class Histories {
     return !this.#running.has(key) && count < MAX_PER_NODE;
   }
 
-  #start(tx: ReadTx, key: string, group: StandbyGroup): void {
+  #start(tx: ReadTx, key: string, group: StandbyGroup, backfill: Backfill): void {
     const [call, nowMs] = [this.#term, Math.floor(this.#term.clock.wallMs())];
     const [{ home, standby }, policy] = [holdersOf(tx, group), policyOf(volumeView(tx), group)];
-    const before = { ...makeHistoryStatus(), ...HISTORIES.get(tx, key), policy };
     const snapshot = isCopyCurrent(group, nowMs) ? (group.record?.snapshot ?? "") : "";
     const takenMs = snapshot === "" ? nowMs : takenMsOf(snapshot);
     const { keepMs } = policy;
     const point = keepMs > 0 ? makePoint({ id: pointId(takenMs), takenMs, keepMs }) : undefined;
     const order = { point, snapshot, policy, nowMs };
-    this.#run(key, group.homeId, async () => {
-      const change = home
-        ? await orderPoints(call, home, order, TRIM_MS).then(statusOf, failureOf)
+    const listings = new Map<string, readonly Point[]>();
+    const keep = async (
+      poolKey: string,
+      holder: PointHolder | undefined,
+      own: Partial<PoolOrder>,
+    ): Promise<void> => {
+      const note = (facts: PoolFacts): Partial<HistoryStatus> => {
+        listings.set(poolKey, facts.points);
+        return statusOf(facts);
+      };
+      const change = holder
+        ? await orderPoints(call, holder, own, TRIM_MS).then(note, failureOf)
         : { error: `its home needs ${FEATURES.history.requirement}: upgrade it` };
-      const status = { ...before, ...change };
-      if (call.signal.aborted) return;
-      await this.#write(key, keepMs === 0 && status.count === 0 ? undefined : status);
+      if (!call.signal.aborted)
+        await call.update((inner) =>
+          writeStatus(inner, poolKey, group, { ...change, policy }, nowMs),
+        );
+    };
+    const atHome = this.#run(key, group.homeId, () => keep(key, home, order));
+    const onStandby =
+      standby &&
+      this.#run(keyOf(standby), "", () =>
+        keep(keyOf(standby), standby, snapshot === "" ? { policy, nowMs } : order),
+      );
+    void this.#run(`backfill ${keysOf(group).join()}`, "", async () => {
+      await Promise.all([atHome, onStandby]);
+      await backfill.run(group, listings);
     });
-    if (!standby) return;
-    this.#run(historyKey(standby.node.id, standby.poolId), "", () =>
-      orderPoints(call, standby, snapshot === "" ? { policy, nowMs } : order, TRIM_MS),
-    );
   }
 
-  #run(key: string, nodeId: string, work: () => Promise<unknown>): void {
-    if (this.#running.has(key)) return;
+  /** Does nothing while earlier work with this key runs. */
+  #run(key: string, nodeId: string, work: () => Promise<void>): Promise<void> {
+    if (this.#running.has(key)) return Promise.resolve();
     this.#running.set(key, nodeId);
     // Starts after the caller's view of the store has ended.
     const done = Promise.resolve()
       .then(work)
-      .then(() => undefined);
-    this.#background.start(done.finally(() => this.#running.delete(key)));
-  }
-
-  #write(key: string, status: HistoryStatus | undefined): Promise<void> {
-    return this.#term.update((tx) => {
-      if (!status) HISTORIES.remove(tx, key);
-      else if (!deepEqual(HISTORIES.get(tx, key), status)) HISTORIES.put(tx, key, status);
-    });
+      .finally(() => this.#running.delete(key));
+    this.#background.start(done);
+    return done;
   }
 }
 
-/** False while a command replaces the data, or the home may have the wrong data. */
-function isSettled(tx: ReadTx, { names, homeId, record }: StandbyGroup): boolean {
-  if (!takesRounds(tx.nodes.get(homeId)) || record?.conflict) return false;
-  return names
-    .flatMap((name) => VOLUME_HOMES.get(tx, name) ?? [])
-    .every((home) => (home.hold ?? dataProblem(volumeView(tx), home)) === undefined);
+function writeStatus(
+  tx: WriteTx,
+  key: string,
+  group: StandbyGroup,
+  change: Partial<HistoryStatus>,
+  nowMs: number,
+): void {
+  const stored = HISTORIES.get(tx, key);
+  const status = makeHistoryStatus({
+    ...stored,
+    ...change,
+    names: [...new Set([...(stored?.names ?? []), ...pooledNames(group)])].sort(),
+    homeSinceMs: key === keysOf(group)[0] ? (stored?.homeSinceMs ?? 0) || nowMs : 0,
+  });
+  const isOver =
+    status.policy?.keepMs === 0 && status.count === 0 && formerHolders(tx, group).length === 0;
+  if (isOver) HISTORIES.remove(tx, key);
+  else if (!deepEqual(stored, status)) HISTORIES.put(tx, key, status);
 }
 
 function statusOf(facts: PoolFacts): Partial<HistoryStatus> {

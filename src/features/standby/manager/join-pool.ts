@@ -2,13 +2,15 @@ import { precondition } from "../../../manager/validation/refuse.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { MoveVolumeRequest, VolumeProgress } from "../../../model/generated/types.ts";
 import { untilInventory, type CommandCall } from "../../volumes/manager/command-call.ts";
-import { moveReporter } from "../../volumes/manager/move-progress.ts";
+import { moveReporter, warnOfLoss } from "../../volumes/manager/move-progress.ts";
 import { moveVolume } from "../../volumes/manager/move.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { hostGroupOf } from "../core/relocation.ts";
 import { relocate } from "./relocate.ts";
 import { homeNodeOf } from "./standby-call.ts";
 import type { Standbys } from "./standbys.ts";
+import { historyRecordOf } from "../../../manager/volumes/core/history.ts";
+import { pointsText } from "../../../model/status/history-status.ts";
 
 /** Runs `skein volume move --join`. After an interruption between its two steps, a repetition takes the second. */
 export async function joinPool(
@@ -19,12 +21,16 @@ export async function joinPool(
 ): Promise<void> {
   const before = planJoin(call, request);
   const home = homeNodeOf(call, before.host);
+  const history = call.store.view((tx) => historyRecordOf(volumeView(tx), request.name));
+  if (history?.count)
+    warnOfLoss(request, `this gives up its history, ${pointsText(history)}`, onProgress);
   let moved: VolumeProgress | undefined;
   if (before.group.homeId !== home.id) {
     // The client ends the call at the step "moved".
-    await moveVolume(call, { ...request, join: false }, (each) =>
-      each.step === "moved" ? void (moved = each) : onProgress(each),
-    );
+    await moveVolume(call, { ...request, join: false }, (each) => {
+      if (each.step === "moved") moved = each;
+      else if (each.step !== "warning") onProgress(each);
+    });
     await untilInventory(call, home, (view) => !!groupWith(view, request.name)?.record);
   }
   const { group, host } = planJoin(call, request);

@@ -66,7 +66,7 @@ function canBeStandby(tx: ReadTx, group: StandbyGroup, node: Node): boolean {
   return (
     group.mode !== undefined &&
     group.refusal === undefined &&
-    hasFeature(node, FEATURES.standby) &&
+    hasFeature(node, group.mode === "history" ? FEATURES.history : FEATURES.standby) &&
     startObstacle(volumeView(tx), group, node) === undefined &&
     group.names.every((name) => hasCopy(volumeView(tx), node.id, name) === false)
   );

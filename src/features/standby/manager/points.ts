@@ -1,14 +1,31 @@
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { MAX_LAG_MS } from "../../../manager/volumes/core/standby.ts";
-import { dataSinceMs, volumeView } from "../../../manager/volumes/volume-records.ts";
-import type { Node, Point, PoolFacts, PoolOrder } from "../../../model/generated/types.ts";
+import {
+  HISTORIES,
+  VOLUME_HOMES,
+  dataSinceMs,
+  volumeView,
+} from "../../../manager/volumes/volume-records.ts";
+import {
+  makePoint,
+  type Node,
+  type Point,
+  type PoolFacts,
+  type PoolOrder,
+} from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { takesRounds } from "../core/next-step.ts";
-import { MAX_POINTS, isPointId, sortedPoints } from "../core/points.ts";
+import { MAX_POINTS, isPointId, pointId, sortedPoints } from "../core/points.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
 import { ignoreOperational, noFacts, poolOrder } from "./standby-call.ts";
+import { precondition } from "../../../manager/validation/refuse.ts";
+import { historyKey } from "../../../manager/volumes/core/history.ts";
+import { instantText } from "../../../model/time.ts";
+import { policyOf } from "../core/history-policy.ts";
+import { takenMsOf } from "../core/snapshots.ts";
+import { dataProblem } from "../../../manager/volumes/core/problems.ts";
 
 /** A pool that can keep points, on a node that takes orders. */
 export interface PointHolder {
@@ -21,14 +38,63 @@ export interface PointHolders {
   readonly standby: PointHolder | undefined;
 }
 
+/** A former pool that hangs must not delay a restore, nor a common point a round. */
+const BRIEF_MS = 5_000;
+
+export function holderOf(tx: ReadTx, nodeId: string, poolId: string): PointHolder | undefined {
+  const node = tx.nodes.get(nodeId);
+  const isAble = poolId !== "" && takesRounds(node) && hasFeature(node, FEATURES.history);
+  return node && isAble ? { node, poolId } : undefined;
+}
+
 export function holdersOf(tx: ReadTx, { homeId, poolId, record }: StandbyGroup): PointHolders {
-  const holder = (nodeId: string, id: string): PointHolder | undefined => {
-    const node = tx.nodes.get(nodeId);
-    const isAble = id !== "" && takesRounds(node) && hasFeature(node, FEATURES.history);
-    return node && isAble ? { node, poolId: id } : undefined;
-  };
-  const standby = record?.snapshot ? holder(record.nodeId, record.poolId) : undefined;
-  return { home: holder(homeId, poolId), standby };
+  const standby = record?.snapshot ? holderOf(tx, record.nodeId, record.poolId) : undefined;
+  return { home: holderOf(tx, homeId, poolId), standby };
+}
+
+export function keyOf({ node, poolId }: PointHolder): string {
+  return historyKey(node.id, poolId);
+}
+
+/** Returns the keys of the home's pool and the standby's. */
+export function keysOf({ homeId, poolId, record }: StandbyGroup): readonly string[] {
+  return [historyKey(homeId, poolId), historyKey(record?.nodeId ?? "", record?.poolId ?? "")];
+}
+
+/** Returns the pools within reach that the group's volumes have left, and whose points are not copied yet. */
+export function formerHolders(tx: ReadTx, group: StandbyGroup): readonly PointHolder[] {
+  return HISTORIES.keys(tx).flatMap((key) => {
+    const isFormer =
+      !keysOf(group).includes(key) &&
+      HISTORIES.get(tx, key)?.names.some((name) => group.names.includes(name)) === true;
+    const [nodeId = "", poolId = ""] = key.split(".");
+    return isFormer ? (holderOf(tx, nodeId, poolId) ?? []) : [];
+  });
+}
+
+/** False for a point of a removed volume with this name, or with writes that a failover has given up. */
+export function isAncestor(tx: ReadTx, name: string, { names, takenMs }: Point): boolean {
+  const { failover, earlierFailovers = [] } = VOLUME_HOMES.get(tx, name) ?? {};
+  const isGivenUp = [failover ?? [], earlierFailovers]
+    .flat()
+    .some(({ lostSinceMs, atMs }) => lostSinceMs < takenMs && takenMs < atMs);
+  return names.includes(name) && takenMs >= dataSinceMs(tx, name) && !isGivenUp;
+}
+
+/** Keeps the recorded snapshot on both nodes. Earlier points are sent as differences from it, even if a move follows at once. */
+export async function keepCommonPoint(call: CommandCall, name: string): Promise<void> {
+  const group = call.store.view((tx) => groupWith(volumeView(tx), name));
+  if (!group?.record) return;
+  const { home, standby } = call.store.view((tx) => holdersOf(tx, group));
+  const { keepMs } = call.store.view((tx) => policyOf(volumeView(tx), group));
+  if (!home || !standby || keepMs === 0) return;
+  const [{ snapshot }, takenMs] = [group.record, takenMsOf(group.record.snapshot)];
+  const order = { snapshot, point: makePoint({ id: pointId(takenMs), takenMs, keepMs }) };
+  await Promise.all(
+    [home, standby].map((each) =>
+      orderPoints(call, each, order, BRIEF_MS).catch(ignoreOperational),
+    ),
+  );
 }
 
 /** True if the standby's snapshot is recent enough to serve as a point. */
@@ -53,26 +119,56 @@ export async function orderPoints(
   return { ...facts, points: sortedPoints(valid.slice(-MAX_POINTS)) };
 }
 
-/** Returns the volume's points on its home and its standby. `nodeIds` has the home first. */
+/** Returns the volume's points on its home, its standby and its former pools. `nodeIds` has the home first. */
 export async function listPoints(call: CommandCall, name: string): Promise<readonly Point[]> {
-  const group = call.store.view((tx) => groupWith(volumeView(tx), name));
+  const { store } = call;
+  const group = store.view((tx) => groupWith(volumeView(tx), name));
   if (!group) return [];
-  const { home, standby } = call.store.view((tx) => holdersOf(tx, group));
+  const { home, standby } = store.view((tx) => holdersOf(tx, group));
   const pointsOf = async (holder: PointHolder | undefined): Promise<readonly Point[]> =>
     holder
       ? (await orderPoints(call, holder)).points.map((each) => ({
           ...each,
           nodeIds: [holder.node.id],
+          formerNodeIds: [],
         }))
       : [];
-  const found = await Promise.all([pointsOf(home), pointsOf(standby).catch(ignoreOperational)]);
+  const leftIn = async (holder: PointHolder): Promise<readonly Point[]> =>
+    (await orderPoints(call, holder, {}, BRIEF_MS)).points
+      .filter((each) => store.view((tx) => isAncestor(tx, name, each)))
+      .map((each) => ({ ...each, nodeIds: [], formerNodeIds: [holder.node.id] }));
+  const others = [pointsOf(standby), ...store.view((tx) => formerHolders(tx, group)).map(leftIn)];
+  const found = await Promise.all([
+    pointsOf(home),
+    ...others.map((each) => each.catch(ignoreOperational)),
+  ]);
   // A shared pool's earlier points may have a removed volume of this name.
-  const sinceMs = call.store.view((tx) => dataSinceMs(tx, name));
+  const sinceMs = store.view((tx) => dataSinceMs(tx, name));
   const byId = new Map<string, Point>();
   for (const point of found.flatMap((each) => each ?? [])) {
     if (!point.names.includes(name) || point.takenMs < sinceMs) continue;
-    const known = byId.get(point.id);
-    byId.set(point.id, known ? { ...known, nodeIds: [...known.nodeIds, ...point.nodeIds] } : point);
+    const known = byId.get(point.id) ?? { ...point, nodeIds: [], formerNodeIds: [] };
+    byId.set(point.id, {
+      ...known,
+      nodeIds: [...known.nodeIds, ...point.nodeIds],
+      formerNodeIds: [...known.formerNodeIds, ...point.formerNodeIds],
+    });
   }
   return sortedPoints([...byId.values()]);
+}
+
+/** Throws if only a former pool has the point. */
+export function checkArrived(name: string, { nodeIds, takenMs }: Point): void {
+  if (nodeIds.length === 0)
+    precondition(
+      `the point of ${instantText(takenMs)} is not copied to the new pool yet: repeat the command once "skein volume history ${name}" shows its node`,
+    );
+}
+
+/** False while a command replaces the data, or the home may have the wrong data. */
+export function isSettled(tx: ReadTx, { names, homeId, record }: StandbyGroup): boolean {
+  if (!takesRounds(tx.nodes.get(homeId)) || record?.conflict) return false;
+  return names
+    .flatMap((name) => VOLUME_HOMES.get(tx, name) ?? [])
+    .every((home) => (home.hold ?? dataProblem(volumeView(tx), home)) === undefined);
 }

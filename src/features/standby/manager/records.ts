@@ -16,14 +16,16 @@ import type { StandbyCall } from "./standby-call.ts";
 /** Nodes write these texts. */
 export const MAX_TEXT_CHARS = 400;
 
+/** A long wait for one of these does not show that the pool hangs. */
+const SLOW_ACTIONS = ["pool-check", "pool-points", "pool-send-point", "pool-receive-point"];
+
 type Deps = Pick<StandbyCall, "clock" | "entropy" | "relay" | "progress">;
 
 function contactOf(tx: ReadTx, { clock, relay, progress }: Deps, group: StandbyGroup): HomeContact {
   const isConnected = relay.calls.isListening(group.homeId);
   const poolWaitMs = relay.waitedMs(
     group.homeId,
-    ({ action, pool }) =>
-      pool?.id === group.poolId && !["pool-check", "pool-points"].includes(action),
+    ({ action, pool }) => pool?.id === group.poolId && !SLOW_ACTIONS.includes(action),
   );
   const [step] = group.names.flatMap((name) => progress.get(name) ?? []);
   return {

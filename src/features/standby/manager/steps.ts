@@ -2,7 +2,7 @@ import { errorCodeOf } from "../../../base/errors.ts";
 import type { VolumeProgress } from "../../../model/generated/types.ts";
 import { isShutDown } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
-import type { StandbyGroup } from "../core/groups.ts";
+import { guardsPoints, type StandbyGroup } from "../core/groups.ts";
 import type { Step } from "../core/next-step.ts";
 import { chooseStandby, spreadStandby } from "./choose.ts";
 import { confirmCopy } from "./idle-round.ts";
@@ -76,8 +76,9 @@ export function turnsOf(step: Step, { homeId, services }: StandbyGroup): readonl
 function changePool(call: StepCall, group: StandbyGroup): Promise<void> {
   const { move, others } = call.store.view((tx) => {
     const view = volumeView(tx);
-    const found =
-      group.poolId === "" && group.mode !== undefined ? hostGroupOf(view, group) : undefined;
+    // A pool in use accepts no points from its own lifetime.
+    const mayJoin = group.poolId === "" && group.mode !== undefined && !guardsPoints(view, group);
+    const found = mayJoin ? hostGroupOf(view, group) : undefined;
     const host = found?.ok ? found.value : undefined;
     const id = group.mode === undefined ? "" : (host ?? group).poolId || newId(call.entropy);
     return {

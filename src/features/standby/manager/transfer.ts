@@ -27,7 +27,7 @@ import {
 import { bytesOf, planLink, type LinkPlan } from "../../volumes/manager/plan-link.ts";
 
 /** A smaller round is not worth a TLS handshake. */
-const RELAYED_BYTES = 64 << 10;
+export const RELAYED_BYTES = 64 << 10;
 
 export interface RoundOptions {
   /** Sends all data, for a standby that cannot apply a difference. */

@@ -15,6 +15,7 @@ import { confirm, describe, receive, send } from "./round-orders.ts";
 import { isPointId } from "../core/points.ts";
 import { capturePoints, keepPoints } from "./point-orders.ts";
 import { readPoint, rewind } from "./rewind-orders.ts";
+import { receivePoint, sendPoint } from "./point-copy-orders.ts";
 
 const CONCURRENT_ACTIONS = ["describe", "points", "size", "read", "extract"].map(
   (each) => `pool-${each}`,
@@ -58,6 +59,7 @@ export class PoolOrders {
       host: this.#host,
       clock: this.#clock,
       pool,
+      untilIdle: (inner) => unlessAborted(Promise.resolve(this.#latest.get(pool.id)?.ended), inner),
     });
     let end = (): void => undefined;
     const ended = Promise.all([earlier?.ended, new Promise<void>((resolve) => (end = resolve))]);
@@ -83,6 +85,7 @@ export class PoolOrders {
 
 function queueOf({ order, staging }: OrderCall, { id }: PoolOrder): string {
   if (id === "" || CONCURRENT_ACTIONS.includes(order.action)) return staging;
+  if (["pool-send-point", "pool-receive-point"].includes(order.action)) return `points of ${id}`;
   return order.action === "pool-check" ? `check of ${id}` : id;
 }
 
@@ -103,6 +106,10 @@ async function* repliesTo(call: PoolCall): Replies {
       };
     case "pool-points":
       return yield* keepPoints(call);
+    case "pool-send-point":
+      return yield* sendPoint(call);
+    case "pool-receive-point":
+      return yield* receivePoint(call);
     case "pool-capture":
       return yield* capturePoints(call);
     case "pool-rewind":
@@ -171,6 +178,7 @@ function checked(pool: PoolOrder): PoolOrder {
     (pool.id === "" || isPoolId(pool.id)) &&
     pool.poolIds.every(isPoolId) &&
     (!pool.point || isPointId(pool.point.id)) &&
+    (pool.basePointId === "" || isPointId(pool.basePointId)) &&
     [pool.snapshot, pool.base].every((each) => each === "" || isSnapshotName(each));
   return isValid ? pool : refuse("the order names an invalid pool or snapshot");
 }

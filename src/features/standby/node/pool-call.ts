@@ -10,6 +10,8 @@ export interface PoolCall extends OrderCall {
   readonly clock: Clock;
   readonly host: Pools;
   readonly pool: PoolOrder;
+  /** Waits for the round in progress, or another order that has the pool to itself. */
+  readonly untilIdle: (signal: AbortSignal) => Promise<unknown>;
 }
 
 export const LOST = { pool: makePoolFacts({ isLost: true }) };

@@ -10,6 +10,16 @@ import {
 } from "../core/budget.ts";
 import { MAX_POINTS } from "../core/points.ts";
 import { expiredPoints, leastNeededPoint, sparePoint, withSeries } from "../core/retention.ts";
+import { childController } from "../../../system/async/deadline.ts";
+
+/** The copy of a point to another pool. */
+export interface PointTransfer {
+  readonly point: Point;
+  /** A point that both pools have, or "". */
+  readonly baseId: string;
+  /** The point's other volumes stay behind. */
+  readonly names: readonly string[];
+}
 
 /** The points on one host's disks. Implemented with Btrfs, and in the simulator. */
 export interface PointStore {
@@ -24,6 +34,15 @@ export interface PointStore {
   usage(poolId: string, isExact: boolean, signal: AbortSignal): Promise<PoolUsage>;
   /** Gives a round a snapshot with the point's files. */
   toSnapshot(poolId: string, id: string, snapshot: string, signal: AbortSignal): Promise<void>;
+  /** A pool sends or receives one point at a time. */
+  send(poolId: string, transfer: PointTransfer, signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /** The point appears only once it is complete. */
+  receive(
+    poolId: string,
+    transfer: PointTransfer,
+    stream: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<void>;
   /** Has `NAME/data` for each volume. */
   directoryOf(poolId: string, id: string): string;
 }
@@ -36,6 +55,8 @@ export class PoolPoints {
   readonly #deletions = new Map<string, SerialQueue>();
   /** The size of each pool's history after its latest trim. */
   readonly #bytes = new Map<string, number>();
+  /** By pool. A transfer keeps the space of its points in use. */
+  readonly #transfers = new Map<string, AbortController>();
 
   constructor(store: PointStore) {
     this.store = store;
@@ -72,6 +93,16 @@ export class PoolPoints {
     if (mayRepeat && !(await this.store.hasChangedSince(poolId, last.id, signal))) return;
     if (points.length >= MAX_POINTS) await this.thin(poolId, signal);
     await this.store.add(poolId, withSeries(points, point), snapshot, signal);
+  }
+
+  /** Returns the signal for a transfer, which ends if the pool needs its space. */
+  beginTransfer(
+    poolId: string,
+    parent: AbortSignal,
+  ): { readonly signal: AbortSignal; readonly release: () => void } {
+    const { controller, release } = childController(parent);
+    this.#transfers.set(poolId, controller);
+    return { signal: controller.signal, release };
   }
 
   /** Deletes the points that have expired, and then those that exceed the budget. */
@@ -112,6 +143,7 @@ export class PoolPoints {
 
   /** Gives the space of one point to the live data or the host. Returns false if none is left. */
   thin(poolId: string, signal: AbortSignal): Promise<boolean> {
+    this.#endTransfer(poolId);
     this.#bytes.delete(poolId);
     return this.#removeOne(poolId, leastNeededPoint, signal);
   }
@@ -119,6 +151,12 @@ export class PoolPoints {
   forget(poolId: string): void {
     this.#bytes.delete(poolId);
     this.#deletions.delete(poolId);
+    this.#endTransfer(poolId);
+  }
+
+  #endTransfer(poolId: string): void {
+    this.#transfers.get(poolId)?.abort(new OperationalError("aborted", "its pool needs the space"));
+    this.#transfers.delete(poolId);
   }
 
   #removeOne(

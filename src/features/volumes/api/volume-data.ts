@@ -71,6 +71,9 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
         node: TARGET_NODE,
         replace: booleanParameter("Overwrite a superseded copy on the node."),
         join: booleanParameter("Also move the volume into its project's pool on the node."),
+        stopAtWarning: booleanParameter(
+          'Change nothing after the `Step` "warning", which names the points that the move can lose.',
+        ),
       },
       answers: sends('JSON lines of progress. The last one has the `Step` "moved", or an `Error`.'),
       handle: async (request) => {
@@ -78,6 +81,7 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
           ...(await targetOf(request)),
           replace: strictFlag(request, "replace"),
           join: strictFlag(request, "join"),
+          stopAtWarning: strictFlag(request, "stopAtWarning"),
         };
         const call = node.control().serverStream(VolumesService.Move, move, optionsOf(request));
         return { kind: "lines", objects: progressLines(await started(call), move.name) };

@@ -66,6 +66,7 @@ export function moveVolume(
   query: {
     readonly node?: string | undefined;
     readonly replace?: boolean | undefined;
+    readonly stopAtWarning?: boolean | undefined;
     readonly join?: boolean | undefined;
   },
 ): AsyncGenerator<VolumeProgress> {

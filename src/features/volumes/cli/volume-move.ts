@@ -16,7 +16,7 @@ import { deleteOldCopies } from "./old-copies.ts";
 import { drainNode, getVolumes, moveVolume, volumesAt } from "./volume-client.ts";
 import type { VolumeProgress } from "../../../model/generated/types.ts";
 import { awaitProtection } from "./await-protection.ts";
-import { confirmMovedPoints } from "./lost-points.ts";
+import { requireConsent } from "../../../cli/prompts/confirm.ts";
 
 const RETRY_MS = 500;
 /** A request that has lasted this long had reached the leader. */
@@ -63,7 +63,6 @@ export const move = defineCommand({
     if (deleteOld && (detach || plan))
       refuse("--delete-old cannot be used with --detach or --plan: omit one of them");
     if (plan) return showPlan(context, { Volumes: [{ Name: name, Node: node, Replace: replace }] });
-    await confirmMovedPoints(context, name, { node, join });
     const before = deleteOld && (await getVolumes(context.client));
     const { services, volumes } = await moveAndShow(
       context,
@@ -146,7 +145,7 @@ export async function moveAndShow(
 ): Promise<VolumeProgress> {
   const last = await showSteps(
     context,
-    moveVolume(context.client, name, query),
+    confirmedMove(context, name, query),
     "moved",
     advises,
   ).catch((error: unknown) => {
@@ -155,6 +154,25 @@ export async function moveAndShow(
   });
   if (last) return last;
   throw new OperationalError("unavailable", `The daemon is stopping. ${whereNow(name)}`);
+}
+
+/** On a terminal, the leader stops at a warning. The move begins again with the user's consent. */
+async function* confirmedMove(
+  context: CommandContext,
+  name: string,
+  query: Parameters<typeof moveVolume>[2],
+): AsyncGenerator<VolumeProgress> {
+  const stopAtWarning = context.ask && true;
+  let isStopped = false;
+  for await (const progress of moveVolume(context.client, name, { ...query, stopAtWarning })) {
+    yield progress;
+    isStopped = stopAtWarning === true && progress.step === "warning";
+    if (isStopped) break;
+  }
+  if (!isStopped) return;
+  await requireConsent(context, "Move it anyway?");
+  for await (const progress of moveVolume(context.client, name, query))
+    if (progress.step !== "warning") yield progress;
 }
 
 /** Returns undefined if the steps end before `lastStep`. */
@@ -214,6 +232,8 @@ function stepText(
       if (previous === "verifying") return "Copying the next volume\n";
       if (progress.isLive) return `${heading}Copying while the services run\n`;
       return hasFirstPass ? "Copying the changes\n" : "Copying\n";
+    case "warning":
+      return `WARNING: ${progress.warning}\n`;
     case "checking":
       return `Checking the copy on ${target}\n`;
     case "evicting":
@@ -227,6 +247,8 @@ function stepText(
     case "moved":
       if (source === target) return `Moved ${volumes} into the project's pool on ${target}.\n`;
       if (!advises) return `Moved ${volumes} to ${target}.\n`;
+      if (progress.isSwapped && progress.dropsSource)
+        return `Moved ${volumes} to ${target}. ${source} deletes its copy once the earlier points have followed.\n`;
       if (progress.isSwapped)
         return `Moved ${volumes} to ${target}. ${source} is now the standby.\n`;
       return (

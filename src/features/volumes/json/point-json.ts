@@ -10,6 +10,7 @@ export const volumePoint = named(
     takenMs: always("TakenAt", epochTime),
     release: omitEmpty("BeforeRelease", count),
     nodeIds: always("NodeIDs", listOf(text)),
+    formerNodeIds: omitEmpty("FormerNodeIDs", listOf(text)),
     isGood: HIDDEN,
     isDelegated: HIDDEN,
     continuesSeries: HIDDEN,

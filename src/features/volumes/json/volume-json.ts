@@ -67,6 +67,11 @@ const historyStatus = record(makeHistoryStatus, {
   bytes: always("Size", count),
   budgetBytes: always("Budget", count),
   error: omitEmpty("Error", text),
+  awaited: omitEmpty("PointsToCopy", count),
+  copyError: omitEmpty("CopyError", text),
+  names: HIDDEN,
+  homeSinceMs: HIDDEN,
+  formerSinceMs: HIDDEN,
 });
 
 const failover = record(makeFailover, {
@@ -127,6 +132,8 @@ export const volumeProgress = record(makeVolumeProgress, {
   copiedBytes: always("Copied", count),
   totalBytes: always("Total", count),
   isLive: always("Live", flag),
+  warning: omitEmpty("Warning", text),
+  dropsSource: omitEmpty("DropsSource", flag),
   isSwapped: omitEmpty("Swapped", flag),
   fingerprint: omitEmpty("Fingerprint", text),
 });

@@ -1,12 +1,14 @@
 import type { MovePlan } from "../../../manager/volumes/core/move-plan.ts";
 import {
   makeVolumeProgress,
+  type MoveVolumeRequest,
   type Node,
   type VolumeProgress,
 } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import type { CommandCall } from "./command-call.ts";
 import type { Report } from "./transfers.ts";
+import { precondition } from "../../../manager/validation/refuse.ts";
 
 const PROGRESS_MS = 250;
 
@@ -37,4 +39,16 @@ export function moveReporter(
       makeVolumeProgress({ ...fixed, step, copiedBytes, isLive: isLive && step !== "pulling" }),
     );
   };
+}
+
+/** Reports what a move will lose, before it changes anything. Throws if the client wants to ask first. */
+export function warnOfLoss(
+  { name, stopAtWarning }: MoveVolumeRequest,
+  loss: string,
+  onProgress: (progress: VolumeProgress) => void,
+): void {
+  if (loss === "") return;
+  const warning = `volume ${name}: ${loss}`;
+  onProgress(makeVolumeProgress({ step: "warning", warning }));
+  if (stopAtWarning) precondition(warning);
 }

@@ -23,7 +23,7 @@ import {
   recordHome,
   interruptUses,
 } from "../../../manager/volumes/locks.ts";
-import { moveReporter } from "./move-progress.ts";
+import { moveReporter, warnOfLoss } from "./move-progress.ts";
 import { markCopies, linkDirectory } from "./tidy.ts";
 import { inheritedService } from "../../../manager/specs/successor.ts";
 import { hasCopy } from "../../../manager/volumes/core/volume-view.ts";
@@ -39,6 +39,7 @@ import {
   type Transfer,
 } from "./transfers.ts";
 import { planPoolMove } from "../../../manager/volumes/core/pool-move.ts";
+import { leftPointsText } from "../../../manager/volumes/core/history.ts";
 
 /** Each keeps one of a node's 32 orders open. Further volumes of a group are copied after the stop. */
 const MAX_FIRST_PASSES = 8;
@@ -74,6 +75,8 @@ export async function moveVolume(
       moveReporter(call, plan, node, bytes, onProgress)("pulling");
       await call.relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
     });
+    const loss = store.view((tx) => leftPointsText(volumeView(tx), request.name, target));
+    warnOfLoss(request, loss, onProgress);
     const report = moveReporter(call, plan, target, bytes, onProgress);
     const lock = { id: newId(entropy), activity: `moved to ${displayName(target)}` };
     await copyAll(call, { request, plan, target, volumes, report }, async (inner) => {

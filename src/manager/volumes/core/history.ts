@@ -1,6 +1,9 @@
-import type { HistoryStatus } from "../../../model/generated/types.ts";
+import type { HistoryStatus, Node } from "../../../model/generated/types.ts";
 import { poolOn } from "./standby.ts";
 import { currentHome, type VolumeView } from "./volume-view.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
+import { displayName } from "../../../model/node/node-name.ts";
+import { pointsText } from "../../../model/status/history-status.ts";
 
 export function historyRecordOf(view: VolumeView, name: string): HistoryStatus | undefined {
   const nodeId = currentHome(view, name)?.nodeId ?? "";
@@ -11,4 +14,19 @@ export function historyRecordOf(view: VolumeView, name: string): HistoryStatus |
 /** A node reports the IDs of its pools, and could name another node's. */
 export function historyKey(nodeId: string, poolId: string): string {
   return `${nodeId}.${poolId}`;
+}
+
+/** True if any pool has points of the volume, also one that it has left. */
+export function hasPoints(view: VolumeView, name: string): boolean {
+  return (view.histories?.() ?? []).some(({ names, count }) => count > 0 && names.includes(name));
+}
+
+/** For volumes that get new files outside their pool. Returns "" if they have no points. */
+export function leftPointsText(view: VolumeView, name: string, target: Node): string {
+  const history = historyRecordOf(view, name);
+  if (!history?.count) return "";
+  const subject = `its history, ${pointsText(history)},`;
+  return hasFeature(target, FEATURES.history)
+    ? `${subject} follows only if ${displayName(target)} has a pool whose budget has room for a second copy of the data. Keep the old data until "skein volume history ${name}" shows no point to copy`
+    : `${subject} stays behind, because ${displayName(target)} needs ${FEATURES.history.requirement}`;
 }

@@ -34,6 +34,7 @@ export interface VolumeView {
   readonly inventoryOf: (nodeId: string) => VolumeInventory | undefined;
   readonly backupOf?: (name: string) => BackupRecord | undefined;
   readonly standbys?: () => readonly Standby[];
+  readonly histories?: () => readonly HistoryStatus[];
   readonly historyOf?: (key: string) => HistoryStatus | undefined;
   readonly standbyOf?: (id: string) => Standby | undefined;
   readonly missingImagesOn?: (nodeId: string) => MissingImages | undefined;

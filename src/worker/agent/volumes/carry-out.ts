@@ -116,7 +116,7 @@ function directoryOf(order: VolumeOrder): DirectoryTarget | undefined {
   return order.path === "" ? undefined : order;
 }
 
-function checkReadable({ mayRead }: OrderCall): void {
+export function checkReadable({ mayRead }: OrderCall): void {
   if (!mayRead)
     throw new OperationalError("permissionDenied", "its daemon runs with --no-remote-containers");
 }

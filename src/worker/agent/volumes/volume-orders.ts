@@ -29,7 +29,15 @@ const DISCARD_RETRY_MS = 5_000;
 const KEEPALIVE_MS = 2_000;
 const STAGING_ACTIONS = ["write", "receive", "update", "backup", "restore", "pool-relocate"];
 /** These come often or take long, and change no volume's files. */
-const ROUND_ACTIONS = ["pool-send", "pool-confirm", "pool-receive", "pool-describe", "pool-check"];
+const ROUND_ACTIONS = [
+  "pool-send",
+  "pool-confirm",
+  "pool-receive",
+  "pool-describe",
+  "pool-check",
+  "pool-send-point",
+  "pool-receive-point",
+];
 const UNLOGGED_ACTIONS = ["measure", "space", "pool-measure", "pool-points", ...ROUND_ACTIONS];
 
 /** Carries out the leader's orders. They outlast the session in which they arrived. */

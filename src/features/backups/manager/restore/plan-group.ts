@@ -13,9 +13,7 @@ import { accessOf } from "../backup-call.ts";
 import type { BackupSeams } from "../seams.ts";
 import { isReadOnly, settingsOf } from "../settings.ts";
 import { isLost } from "../../../../manager/volumes/core/backup-advice.ts";
-import { historyRecordOf } from "../../../../manager/volumes/core/history.ts";
-import type { VolumeView } from "../../../../manager/volumes/core/volume-view.ts";
-import { pointsText } from "../../../../model/status/history-status.ts";
+import { leftPointsText } from "../../../../manager/volumes/core/history.ts";
 
 export interface RestoreCall extends CommandCall {
   readonly seams: BackupSeams;
@@ -59,16 +57,10 @@ export async function planGroup(
     const note = unfit || partialText(view, names, group);
     const services = restartedServices(view, names, target);
     for (const { name, snapshot, warning } of backups) {
-      const message = [warning, note, historyWarning(view, name)].filter(Boolean).join("; ");
+      const points = isLost(view, name) ? "" : leftPointsText(view, name, target);
+      const message = [warning, note, points].filter(Boolean).join("; ");
       report({ step: "planned", name, snapshot, hostname: displayName(target), services, message });
     }
     return plan;
   });
-}
-
-/** The restored volume is outside the pool that has the points. */
-function historyWarning(view: VolumeView, name: string): string {
-  const history = historyRecordOf(view, name);
-  if (!history?.count || isLost(view, name)) return "";
-  return `this gives up its history, ${pointsText(history)}. To keep that, give the time of a point in --at, or add --as NAME`;
 }

@@ -16,6 +16,7 @@ import { instantText } from "../../../../model/time.ts";
 import { newId } from "../../../../system/entropy.ts";
 import { untilStored, type CommandCall } from "../../../volumes/manager/command-call.ts";
 import type { RewindPlan, VolumePoint } from "../../../volumes/manager/volume-history.ts";
+import { checkArrived } from "../points.ts";
 
 export function planRewind({ store }: CommandCall, target: VolumePoint): RewindPlan {
   const { node, running } = store.view((tx) => checked(tx, target));
@@ -86,6 +87,7 @@ function checked(
     precondition(
       `a rewind needs ${FEATURES.history.requirement} on ${displayName(older)}: upgrade it`,
     );
+  checkArrived(name, point);
   if (!point.nodeIds.includes(node.id)) {
     const host = nodeArgument(view, point.nodeIds[0] ?? "");
     precondition(

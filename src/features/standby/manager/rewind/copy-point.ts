@@ -16,6 +16,7 @@ import { firstWithRoom } from "../../../volumes/manager/choose-target.ts";
 import { untilListed, type CommandCall } from "../../../volumes/manager/command-call.ts";
 import type { CopyPlan, PointCopy } from "../../../volumes/manager/volume-history.ts";
 import { poolOrder } from "../standby-call.ts";
+import { checkArrived } from "../points.ts";
 
 /** A node that has the point. */
 interface Holder {
@@ -28,6 +29,7 @@ export async function planCopy(call: CommandCall, copy: PointCopy): Promise<Copy
   const { store, relay, locks, entropy, signal } = call;
   const { name, newName } = copy;
   store.view((tx) => checkFree(tx, newName));
+  checkArrived(name, copy.point);
   const holders = store.view((tx) => holdersOf(tx, copy));
   const first = holders[0] ?? precondition("no node with the point is within reach: try again");
   const [size] = await relay.call(first.node, poolOrder("size", first.pool, [name]), signal);

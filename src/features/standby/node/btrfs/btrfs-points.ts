@@ -10,15 +10,17 @@ import { diskUsage } from "../../../../worker/engine/volumes/disk.ts";
 import type { PoolUsage } from "../../core/budget.ts";
 import { isPointId, sortedPoints } from "../../core/points.ts";
 import { isCritical, type Space } from "../../core/space.ts";
-import type { PointStore } from "../pool-points.ts";
+import type { PointStore, PointTransfer } from "../pool-points.ts";
 import type { PoolFile } from "./pool-file.ts";
 import { run } from "./programs.ts";
 import { readCopy, volumeNamesIn } from "./read-copy.ts";
 import { hostSpaceOf } from "./reservation.ts";
-import type { Subvolumes } from "./subvolumes.ts";
+import { duplicate, type Subvolumes } from "./subvolumes.ts";
 import { DEFAULT_HISTORY_MS } from "../../../../model/task/history.ts";
 import type { BtrfsRewinds } from "./rewinds.ts";
 import { isUnchanged } from "./unchanged.ts";
+import { pointStream, withReceivedPoint } from "./point-streams.ts";
+import type { Room } from "./room.ts";
 
 const INDEX_FILE = "points.json";
 /** Measuring visits every file, so it waits until the pool's usage has changed by this share. */
@@ -29,6 +31,7 @@ const CLEANER_SECONDS = "60";
 interface Pool {
   readonly file: PoolFile;
   readonly subvolumes: Subvolumes;
+  readonly room: Room;
   readonly pointWrites: SerialQueue;
 }
 
@@ -65,11 +68,8 @@ export class BtrfsPoints implements PointStore {
       const { dataBytes } = known ?? (await this.usage(poolId, false, signal));
       if (snapshot !== "" && !(await subvolumes.complete()).includes(snapshot))
         throw refusal("it no longer has the snapshot for a point");
-      const names = await volumeNamesIn(subvolumes.sourceOf(snapshot));
-      const points = await this.list(poolId);
-      if (points.some(({ id }) => id === point.id)) return;
-      const index = JSON.stringify([...points, { ...point, names, dataBytes }]);
-      await writeFileAtomically(join(file.mountPoint, INDEX_FILE), index, "open");
+      if (!(await this.#index(poolId, { ...point, dataBytes }, subvolumes.sourceOf(snapshot))))
+        return;
       await this.#rewinds.whileSettled(
         poolId,
         () => subvolumes.takePoint(point.id, snapshot, signal),
@@ -78,14 +78,44 @@ export class BtrfsPoints implements PointStore {
     }, signal);
   }
 
+  send(poolId: string, transfer: PointTransfer, signal: AbortSignal): AsyncIterable<Uint8Array> {
+    return pointStream(this.#poolOf(poolId).subvolumes, transfer, signal);
+  }
+
+  async receive(
+    poolId: string,
+    transfer: PointTransfer,
+    input: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const [{ file, subvolumes, room, pointWrites }, { point }] = [this.#poolOf(poolId), transfer];
+    const keep = (path: string): Promise<void> =>
+      pointWrites.run(async () => {
+        if (await this.#index(poolId, point, path))
+          await duplicate(path, subvolumes.pointPath(point.id), signal);
+      }, signal);
+    try {
+      await withReceivedPoint(subvolumes, transfer, { stream: room.aheadOf(input), keep }, signal);
+    } catch (error) {
+      // Otherwise the budget would count the incomplete point, and delete others.
+      await untilFreed(file, signal).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /** Describes a point that will be taken of `source`. Returns false if it exists. */
+  async #index(poolId: string, point: Point, source: string): Promise<boolean> {
+    const [names, points] = [await volumeNamesIn(source), await this.list(poolId)];
+    if (points.some(({ id }) => id === point.id)) return false;
+    const path = join(this.#poolOf(poolId).file.mountPoint, INDEX_FILE);
+    await writeFileAtomically(path, JSON.stringify([...points, { ...point, names }]), "open");
+    return true;
+  }
+
   async remove(poolId: string, ids: readonly string[], signal: AbortSignal): Promise<void> {
     const { file, subvolumes } = this.#poolOf(poolId);
     await subvolumes.deletePoints(ids, signal);
-    // The first commit starts the kernel's cleaner, and the second releases what that has freed.
-    await run("btrfs", ["filesystem", "sync", file.mountPoint], signal);
-    const wait = [CLEANER_SECONDS, "btrfs", "-q", "subvolume", "sync", file.mountPoint];
-    await runToEnd("timeout", wait, signal);
-    await run("btrfs", ["filesystem", "sync", file.mountPoint], signal);
+    await untilFreed(file, signal);
   }
 
   async hasChangedSince(poolId: string, id: string, signal: AbortSignal): Promise<boolean> {
@@ -121,6 +151,14 @@ export class BtrfsPoints implements PointStore {
     const names = await volumeNamesIn(this.directoryOf(poolId, id));
     return makePoint({ id, takenMs, release, names, keepMs: DEFAULT_HISTORY_MS });
   }
+}
+
+async function untilFreed(file: PoolFile, signal: AbortSignal): Promise<void> {
+  // The first commit starts the kernel's cleaner, and the second releases what that has freed.
+  await run("btrfs", ["filesystem", "sync", file.mountPoint], signal);
+  const wait = [CLEANER_SECONDS, "btrfs", "-q", "subvolume", "sync", file.mountPoint];
+  await runToEnd("timeout", wait, signal);
+  await run("btrfs", ["filesystem", "sync", file.mountPoint], signal);
 }
 
 async function spaceOf(file: PoolFile): Promise<Space> {

@@ -145,6 +145,7 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
         name = journal?.name;
         if (journal) await completeAdoption(this.#pools, id, journal);
         await subvolumes.deleteChecks(signal);
+        if (unrecovered.has(id)) await subvolumes.deleteTransfer(signal);
         // It may need the engine. Snapshots and starts try again, and fail if it does.
         await this.#pools.rewinds.settle(id, signal).catch(() => undefined);
         if (await exists(subvolumes.live)) await this.#pools.dropIfEmpty(id, signal);

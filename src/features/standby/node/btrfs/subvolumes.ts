@@ -5,6 +5,7 @@
 //   snapshots/ROUND    read-only snapshots of `live`, taken here or received
 //   complete/ROUND     an empty file, written once that snapshot is on the disk
 //   points/ID          read-only snapshots that are kept as history, and described in points.json
+//   transfer/          a point that is being sent or received, and its base
 //   backups/STAGING    a snapshot that a backup reads
 //   checks/files       a snapshot in which a check looks for damaged files
 //   rewind.json        the journal of a rewind in progress
@@ -84,6 +85,14 @@ export class Subvolumes {
     return this.#snapshotInto("checks", "files", signal, source);
   }
 
+  transferPath(name: string): string {
+    return join(this.#root, "transfer", name);
+  }
+
+  deleteTransfer(signal: AbortSignal): Promise<void> {
+    return this.#deleteIn("transfer", () => true, signal);
+  }
+
   deleteChecks(signal: AbortSignal): Promise<void> {
     return this.#deleteIn("checks", () => true, signal);
   }
@@ -99,54 +108,21 @@ export class Subvolumes {
     );
   }
 
-  async *send(
+  send(
     snapshot: string,
     base: string | undefined,
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
-    const parent = base === undefined ? [] : ["-p", this.#pathOf(base)];
-    const program = await startPiped(
-      "btrfs",
-      ["-q", "send", ...parent, this.#pathOf(snapshot)],
-      signal,
-    );
-    try {
-      yield* program.output;
-      const end = await program.ended;
-      signal.throwIfAborted();
-      checkEnd("btrfs", end);
-    } finally {
-      await program.stop();
-    }
+    return sendSubvolume(this.#pathOf(snapshot), base && this.#pathOf(base), signal);
   }
 
-  /** The stream comes from another node, so it may write only below `snapshots`. */
   async receive(
     snapshot: string,
     stream: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<void> {
     const directory = join(this.#root, "snapshots");
-    await mkdir(directory, { recursive: true });
-    const program = await startPiped(
-      "btrfs",
-      ["-q", "receive", "--chroot", "-e", directory],
-      signal,
-    );
-    try {
-      for await (const chunk of stream)
-        if (await new Promise((resolve) => program.input.write(chunk, resolve))) break;
-      program.input.end();
-      const [end] = await Promise.all([program.ended, program.printed()]);
-      signal.throwIfAborted();
-      checkEnd("btrfs", end);
-    } finally {
-      await program.stop();
-    }
-    // A stream that was cut leaves a writable subvolume with the final name.
-    const path = await ownPath(this.#pathOf(snapshot));
-    const flag = await run("btrfs", ["property", "get", "-ts", path, "ro"], signal);
-    if (flag.trim() !== "ro=true") throw refusal("the snapshot has arrived only in part");
+    await receiveSubvolume(this.#pathOf(snapshot), stream, signal);
     await syncFileSystem(directory, signal);
     await this.#markComplete(snapshot);
   }
@@ -231,10 +207,59 @@ export class Subvolumes {
   }
 }
 
-/** A snapshot that is read-only from the start would count as received, like its source. */
-async function duplicate(source: string, path: string, signal: AbortSignal): Promise<void> {
+export async function* sendSubvolume(
+  path: string,
+  base: string | undefined,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  const parent = base === undefined ? [] : ["-p", base];
+  const program = await startPiped("btrfs", ["-q", "send", ...parent, path], signal);
+  try {
+    yield* program.output;
+    const end = await program.ended;
+    signal.throwIfAborted();
+    checkEnd("btrfs", end);
+  } finally {
+    await program.stop();
+  }
+}
+
+/** The stream comes from another node, so it may write only below the parent of `path`. */
+export async function receiveSubvolume(
+  path: string,
+  stream: AsyncIterable<Uint8Array> | readonly Uint8Array[],
+  signal: AbortSignal,
+): Promise<void> {
+  const directory = dirname(path);
+  await mkdir(directory, { recursive: true });
+  const program = await startPiped("btrfs", ["-q", "receive", "--chroot", "-e", directory], signal);
+  try {
+    for await (const chunk of stream)
+      if (await new Promise((resolve) => program.input.write(chunk, resolve))) break;
+    program.input.end();
+    const [end] = await Promise.all([program.ended, program.printed()]);
+    signal.throwIfAborted();
+    checkEnd("btrfs", end);
+  } finally {
+    await program.stop();
+  }
+  // A stream that was cut leaves a writable subvolume with the final name.
+  await ownPath(path);
+  const flag = await run("btrfs", ["property", "get", "-ts", path, "ro"], signal);
+  if (flag.trim() !== "ro=true") throw refusal("the snapshot has arrived only in part");
+}
+
+/** With `names`, omits the other volumes. A snapshot that is read-only from the start would count as received, like its source. */
+export async function duplicate(
+  source: string,
+  path: string,
+  signal: AbortSignal,
+  names?: readonly string[],
+): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   await run("btrfs", ["subvolume", "snapshot", source, path], signal);
+  for (const other of names ? (await entriesOf(path)).filter((each) => !names.includes(each)) : [])
+    await run("rm", ["-rf", join(path, other)], signal);
   await run("btrfs", ["property", "set", "-ts", path, "ro", "true"], signal);
   await syncFileSystem(path, signal);
 }

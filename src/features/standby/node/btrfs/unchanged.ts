@@ -22,7 +22,7 @@ export async function isUnchanged(
 }
 
 /** Returns a lookup of the subvolume's fields. */
-async function describe(
+export async function describe(
   path: string,
   signal: AbortSignal,
 ): Promise<(field: string) => string | undefined> {

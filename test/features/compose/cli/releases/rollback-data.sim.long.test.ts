@@ -224,3 +224,44 @@ test.serial(
     t.is(dataOf(shop), "V=1;order;V=3;");
   },
 );
+
+const FILES = plain({ volumes: ["cache:/cache"], "x-skein": { standby: "auto" } });
+
+for (const [pool, others] of [
+  ["its own", {}],
+  ["a shared", { web: FILES }],
+] as const) {
+  test.serial(
+    `rollback --data: a deployer that removes the standby keeps the points of ${pool} pool`,
+    async (t) => {
+      await using shop = await openShop(others);
+      write(shop, "2", { more: { ...others, db: plain({ volumes: ["db:/db"] }) } });
+      await shop.must("deployer", "up");
+      await shop.cluster.sim.advance(200_000);
+
+      await shop.must("admin", ROLLBACK);
+
+      t.is(dataOf(shop), "V=1;order;");
+    },
+  );
+}
+
+test.serial(
+  "history: the points that a deployer has left end with their lifetime, or with an admin's up",
+  async (t) => {
+    for (const isEnded of [true, false]) {
+      const db = plain({ volumes: ["db:/db"] });
+      await using shop = await openShop({ db: { ...db, "x-skein": { history: "1h" } } });
+      const { pools } = shop.cluster.machine(shop.scene.hostOf("shop_db")).engine;
+      write(shop, "2", { more: { db } });
+      await shop.must("deployer", "up");
+      await shop.cluster.sim.advance(100_000);
+      t.is(pools.byId.size, 1);
+
+      if (isEnded) await shop.must("admin", "up");
+      await shop.cluster.sim.advance(isEnded ? 100_000 : 3_700_000);
+
+      t.is(pools.byId.size, 0);
+    }
+  },
+);

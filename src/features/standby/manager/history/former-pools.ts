@@ -1,0 +1,81 @@
+import { errorCodeOf } from "../../../../base/errors.ts";
+import { deepEqual } from "../../../../base/object/deep-equal.ts";
+import type { WriteTx } from "../../../../manager/store/store.ts";
+import { HISTORIES, volumeView } from "../../../../manager/volumes/volume-records.ts";
+import type { HistoryStatus, Standby } from "../../../../model/generated/types.ts";
+import { isReady } from "../../../../scheduler/filters.ts";
+import type { CommandCall } from "../../../volumes/manager/command-call.ts";
+import { standbyGroups, type StandbyGroup } from "../../core/groups.ts";
+import { holderOf, holdersOf, keyOf, keysOf, orderPoints } from "../points.ts";
+
+/** After this long, the points of a former pool are given up. */
+const FORMER_MS = 86_400_000;
+
+/** Changes the record, if it exists. Without names, it is removed. */
+export function changeHistory(tx: WriteTx, key: string, change: Partial<HistoryStatus>): void {
+  const status = HISTORIES.get(tx, key);
+  if (!status) return;
+  const next = { ...status, ...change };
+  if (next.names.length === 0) HISTORIES.remove(tx, key);
+  else if (!deepEqual(status, next)) HISTORIES.put(tx, key, next);
+}
+
+/** Records that these volumes need nothing more from the pool. */
+export function releaseFormer(tx: WriteTx, key: string, done: readonly string[]): void {
+  const names = HISTORIES.get(tx, key)?.names.filter((name) => !done.includes(name)) ?? [];
+  changeHistory(tx, key, { names });
+}
+
+/** Forgets the pools whose points no volume can use. */
+export function sweepHistories(tx: WriteTx, nowMs: number): void {
+  const groups = standbyGroups(volumeView(tx));
+  const current = new Set(groups.flatMap(keysOf));
+  const wanted = new Set(groups.flatMap(({ names }) => names));
+  for (const key of HISTORIES.keys(tx)) {
+    const { names = [], formerSinceMs: sinceMs = 0 } = HISTORIES.get(tx, key) ?? {};
+    const formerSinceMs = current.has(key) ? 0 : sinceMs || nowMs;
+    const isOver =
+      formerSinceMs > 0 &&
+      (nowMs - formerSinceMs > FORMER_MS || !tx.nodes.get(key.split(".")[0] ?? ""));
+    changeHistory(tx, key, {
+      formerSinceMs,
+      names: isOver ? [] : names.filter((name) => wanted.has(name)),
+    });
+  }
+}
+
+/** True if a former standby has a point that a home may still want. */
+export async function hasAwaitedPoints(
+  call: CommandCall,
+  { nodeId, poolId }: Standby,
+): Promise<boolean> {
+  const { store } = call;
+  const former = store.view((tx) => holderOf(tx, nodeId, poolId));
+  const names = former && store.view((tx) => HISTORIES.get(tx, keyOf(former))?.names);
+  if (!former || !names) return false;
+  const groups = store
+    .view((tx) => standbyGroups(volumeView(tx)))
+    .filter(
+      (group) => group.mode !== undefined && group.names.some((name) => names.includes(name)),
+    );
+  if (groups.length === 0 || (isReady(former.node) && groups.some(mayLackRoom))) return false;
+  const facts = await orderPoints(call, former).catch((error: unknown) => {
+    if (errorCodeOf(error) !== "failedPrecondition") throw error;
+  });
+  for (const group of groups) {
+    const { home } = store.view((tx) => holdersOf(tx, group));
+    const ids = home ? (await orderPoints(call, home)).points.map(({ id }) => id) : [];
+    if (facts?.points.some(({ id }) => !ids.includes(id)) === true) return true;
+  }
+  return false;
+}
+
+/** The first copy has failed, perhaps because the former standby takes its space. */
+function mayLackRoom({ record }: StandbyGroup): boolean {
+  return (
+    record !== undefined &&
+    record.mode !== "history" &&
+    record.snapshot === "" &&
+    record.error !== ""
+  );
+}
