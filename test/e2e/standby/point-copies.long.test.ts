@@ -10,9 +10,9 @@ const MIB = 2 ** 20;
 const overwrite = (at: number): string =>
   `dd if=/dev/urandom of=table bs=1M count=1 seek=${at} conv=notrunc status=none`;
 const CHANGES = [
-  "head -c 16M /dev/urandom | tee index > table; mkdir -p a/b; echo 1 > a/b/c; ln -s a link; ln a/b/c hard; mkfifo pipe; chown 7:8 hard",
-  `${overwrite(1)}; cp --reflink index clone; mv a/b b; mv a b/a; rm link; ln -s b link; truncate -s 64M sparse`,
-  `${overwrite(2)}; rm -r b clone pipe; echo 2 > b; echo 3 > "$(printf 'x\\377')"; chmod 4711 hard`,
+  "head -c 16M /dev/urandom | tee index > table; mkdir -p a/b; echo 1 > a/b/c; ln -s a link; ln a/b/c hard; mkfifo pipe; chown 7:8 hard; mkdir p q; seq 9000 | tee same > p/f; seq 2 9001 > q/f",
+  `${overwrite(1)}; cp --reflink index clone; mv a/b b; mv a b/a; rm link; ln -s b link; truncate -s 64M sparse; mv p r; mv q p; mv r q; seq 9000 1<> p/f`,
+  `${overwrite(2)}; rm -r b clone pipe; echo 2 > b; echo 3 > "$(printf 'x\\377')"; chmod 4711 hard; seq 9000 > new; mv new same; truncate -s 5000 q/f`,
   `${overwrite(3)}; rm hard sparse`,
 ];
 

@@ -65,7 +65,7 @@ async function* betweenRounds(
 ): AsyncGenerator<Uint8Array> {
   for await (const chunk of stream) {
     await untilIdle(signal);
-    yield chunk;
+    if (chunk.length > 0) yield chunk;
   }
 }
 

@@ -6,9 +6,10 @@ import { createHash } from "node:crypto";
 import { listTree } from "../../../../worker/engine/volume-copies/listing.ts";
 import { refusal } from "../../../../worker/engine/volumes/directories.ts";
 import type { PointTransfer } from "../pool-points.ts";
-import { aliasStream } from "./alias-stream.ts";
+import { aliasStream } from "./stream-format.ts";
 import { duplicate, receiveSubvolume, sendSubvolume, type Subvolumes } from "./subvolumes.ts";
 import { describe } from "./unchanged.ts";
+import { changedBlocks } from "./changed-blocks.ts";
 
 const UUID_BYTES = 16;
 const DIGEST_BYTES = 8;
@@ -24,7 +25,8 @@ export async function* pointStream(
     const base = await prepareBase(subvolumes, transfer, signal);
     await duplicate(subvolumes.pointPath(transfer.point.id), path, signal, transfer.names);
     yield Buffer.concat([base?.uuid ?? Buffer.alloc(UUID_BYTES), await digestOf(path, signal)]);
-    yield* sendSubvolume(path, base?.path, signal);
+    const stream = sendSubvolume(path, base?.path, signal);
+    yield* base ? changedBlocks(stream, base.path) : stream;
   } finally {
     await subvolumes.deleteTransfer(UNCANCELLED);
   }
