@@ -12,7 +12,7 @@ interface Procedure {
 
 const MANAGERS = "reference/hosts.md";
 const STATE_FILES = "reference/state-files.md";
-const DATABASES = "deploy/databases.md";
+const DATABASES = "troubleshoot/databases.md";
 
 export const PROCEDURES: Readonly<Record<string, Procedure>> = {
   "damaged-disk": {

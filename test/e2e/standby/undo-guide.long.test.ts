@@ -10,7 +10,10 @@ import { until } from "../rig/shell.ts";
 const rigTest = await rigTests();
 
 const BLOCKS = [
-  ...readFileSync("docs/deploy/undo.md", "utf8").matchAll(/^```(\w+)\n([^]*?)^```/gm),
+  ...readFileSync("docs/deploy/undo.md", "utf8")
+    // The rig's image has the data where Postgres 17 does.
+    .replaceAll(/\/var\/lib\/postgresql(\/18\/docker)?/g, "/var/lib/postgresql/data")
+    .matchAll(/^```(\w+)\n([^]*?)^```/gm),
 ];
 const HAS_ORDER = `skein exec db psql -c 'select address from orders' | grep 'Main Street'`;
 
@@ -26,7 +29,7 @@ rigTest("undo: after each section of the guide, the order is there", async (t) =
     for (const [, language, block = ""] of BLOCKS) {
       const image = `${tagOf("postgres")}\n    pull_policy: never`;
       if (language === "yaml")
-        await folder.write("compose.yaml", block.replaceAll("postgres:17", image));
+        await folder.write("compose.yaml", block.replaceAll("postgres:18", image));
       if (language !== "sh") continue;
       const script = block
         .replace(/rollback --data|volume rm/, "$& --yes")

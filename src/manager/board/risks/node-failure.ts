@@ -158,7 +158,7 @@ function reasonOf(
   if (obstacle === "room") return "no other node has room for it";
   const hasCopies = volumes.every((name) => completeStandby(view.volumes, name));
   if (hasCopies && !keepsQuorum)
-    return "its standby can take over only after the cluster is recovered (docs/deploy/databases.md#if-the-cluster-is-lost)";
+    return "its standby can take over only after the cluster is recovered (docs/troubleshoot/databases.md#if-the-cluster-is-lost)";
   const blocked = volumes.map((name) => failoverObstacleOf(view, name)).find(Boolean);
   if (blocked) return `its standby would not take over: ${blocked}`;
   return hasCopies
