@@ -32,6 +32,8 @@ import {
   targetOf,
   type Retirement,
 } from "./plan-retirement.ts";
+import { untilPointsCopied } from "../../features/volumes/cli/await-points.ts";
+import { getVolumes } from "../../features/volumes/cli/volume-client.ts";
 
 const NS_PER_MS = 1e6;
 const DEMOTION_MS = 60_000;
@@ -102,6 +104,8 @@ async function evacuate(context: CommandContext, retirement: Retirement): Promis
     context,
     [...moved, ...copied].map(({ name }) => name),
   );
+  for (const volume of await getVolumes(context.client))
+    if (volume.problem === "") await untilPointsCopied(context, volume, node.ID, "add --force");
 }
 
 async function moveAll(context: CommandContext, retirement: Retirement): Promise<void> {

@@ -201,3 +201,34 @@ test.serial(
     t.deepEqual(received(), []);
   },
 );
+
+test.serial("earlier points: a host retires only after they have left it", async (t) => {
+  const { home, pools, skein, copies, rewound } = await withPoints(1, {
+    [LABELS.history.key]: "1d",
+  });
+  for (const each of pools) each.pointSendMs = 4_000;
+
+  t.regex(
+    await skein(`node rm --move-volumes --yes ${home}`, 0),
+    /Copying \d earlier points? of data/,
+  );
+
+  t.is(await copies(), 1);
+  t.is(await rewound(), "good,good");
+});
+
+test.serial(
+  "earlier points: --at honours an offset, and takes no later point for a time before the first",
+  async (t) => {
+    const { scene } = await withPoints();
+    const inSeoul = new Date(scene.goodMs + 9 * 3_600_000).toISOString().replace("Z", "+09:00");
+
+    t.regex(
+      await scene.restore(`data wal --at ${new Date(scene.goodMs - 3_600_000).toISOString()}`),
+      /history of .* begins at/,
+    );
+    await scene.restore(`data wal --at ${inSeoul}`);
+
+    t.deepEqual(scene.starts, ["good,good"]);
+  },
+);

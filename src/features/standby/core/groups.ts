@@ -16,7 +16,7 @@ import { POOL_MODES, isStandbyMode, poolModeOf } from "../../../model/task/pool-
 import { commonProjectOf } from "../../../manager/volumes/core/pool-sharing.ts";
 import { isDownOrRemoved } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
-import { hasPoints } from "../../../manager/volumes/core/history.ts";
+import { guardsPoints } from "../../../manager/volumes/core/history.ts";
 
 /** Volumes with one pool and one standby: those that tasks mount together, and their project's others in that pool. */
 export interface StandbyGroup {
@@ -168,15 +168,6 @@ function membersOf(view: VolumeView, uses: UsesByName, seed: string, homeId: str
 function holdsData(view: VolumeView, nodeId: string, name: string): boolean {
   const isCreated = currentHome(view, name)?.isCreated ?? hasCopy(view, nodeId, name);
   return isCreated === true && !isAnchor(name);
-}
-
-/** True if a deployer may have chosen the services' settings, which then must not end their points. */
-export function guardsPoints(view: VolumeView, { names, services }: Members): boolean {
-  return (
-    services.some(
-      ({ spec }) => spec.replicated && LABELS.confined.isSet(spec.annotations.labels),
-    ) && names.some((name) => hasPoints(view, name))
-  );
 }
 
 function keptModeOf(view: VolumeView, members: Members): string | undefined {

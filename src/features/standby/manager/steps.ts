@@ -2,7 +2,7 @@ import { errorCodeOf } from "../../../base/errors.ts";
 import type { VolumeProgress } from "../../../model/generated/types.ts";
 import { isShutDown } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
-import { guardsPoints, type StandbyGroup } from "../core/groups.ts";
+import type { StandbyGroup } from "../core/groups.ts";
 import type { Step } from "../core/next-step.ts";
 import { chooseStandby, spreadStandby } from "./choose.ts";
 import { confirmCopy } from "./idle-round.ts";
@@ -24,6 +24,7 @@ import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import { newId } from "../../../system/entropy.ts";
 import { affectedGroups, hostGroupOf, misplacedNames } from "../core/relocation.ts";
 import { withCopyProgress } from "./progress.ts";
+import { guardsPoints } from "../../../manager/volumes/core/history.ts";
 
 const STALLS: Backoff = { firstMs: STALL_MS, maxMs: 32 * STALL_MS };
 

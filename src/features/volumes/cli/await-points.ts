@@ -1,57 +1,46 @@
 import { listOf } from "../../../api/json/codec/values.ts";
-import type { CommandContext } from "../../../cli/command.ts";
+import { ignoreNotFound } from "../../../base/errors.ts";
+import { refuse, type CommandContext } from "../../../cli/command.ts";
 import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
-import { inBackground, isTransient, poll } from "../../../cli/progress/poll.ts";
+import { inBackground, poll } from "../../../cli/progress/poll.ts";
 import { counted } from "../../../model/board/text.ts";
+import type { Point, VolumeSummary } from "../../../model/generated/types.ts";
 import { volumePoint } from "../json/point-json.ts";
-import { homeOf, listVolumes, volumePath } from "./volume-client.ts";
-import { OperationalError } from "../../../base/errors.ts";
-import { askOnTerminal } from "../../../cli/prompts/confirm.ts";
-import type { Point } from "../../../model/generated/types.ts";
+import { volumePath } from "./volume-client.ts";
 
 const POLL_MS = 2_000;
 /** For one point, which can be as large as the data. */
 const STALL_MS = 600_000;
 
-/** Waits until a node that is being emptied has no point that the others lack. Warns if that makes no progress. */
-export async function untilPointsCopied(context: CommandContext, nodeId: string): Promise<void> {
-  const { client, clock, stderr, program } = context;
-  for (const volume of await listVolumes(client)) {
-    // No point reaches a home that has a problem.
-    if (!volume.standby || volume.problem !== "" || homeOf(volume)?.nodeId === nodeId) continue;
-    const name = escapeForTerminal(stderr, volume.name);
-    const command = `${program} volume history ${name}`;
-    let [left, sinceMs] = [0, clock.monotonicMs()];
-    const isDone = ({ length: count }: readonly Point[]): boolean => {
-      if (count > 0 && left === 0)
-        stderr.write(`Copying ${counted(count, "earlier point")} of ${name}\n`);
-      if (count !== left) [left, sinceMs] = [count, clock.monotonicMs()];
-      return count === 0 || clock.monotonicMs() - sinceMs > STALL_MS;
-    };
-    const options = { intervalMs: POLL_MS, interrupted: inBackground(command) };
-    await poll(context, options, () => pointsOnlyOn(context, volume.name, nodeId), isDone);
-    if (left === 0) continue;
-    stderr.write(
-      `WARNING: only this node has ${counted(left, "point")} of ${name}: see "${command}"\n`,
-    );
-    await askOnTerminal(context, [], "Continue without them?");
-  }
-}
-
-async function pointsOnlyOn(
-  { client }: CommandContext,
-  name: string,
+/** Waits until the volume needs no more points from the node. `advice` says how to do without them. */
+export async function untilPointsCopied(
+  context: CommandContext,
+  volume: VolumeSummary,
   nodeId: string,
-): Promise<readonly Point[]> {
-  const json = await client.get(`${volumePath(name)}/points`).catch((error: unknown) => {
-    // The leader runs an earlier release, or the volume's home has a problem of its own.
-    if (isTransient(error) || !(error instanceof OperationalError) || error.code === "cancelled")
-      throw error;
-    return [];
-  });
-  return listOf(volumePoint)
-    .read(json, "")
-    .filter(({ nodeIds, formerNodeIds }) =>
-      [...nodeIds, ...formerNodeIds].every((id) => id === nodeId),
-    );
+  advice: string,
+): Promise<void> {
+  const { client, clock, stdout, program } = context;
+  if (!volume.history && !volume.standby) return;
+  const name = escapeForTerminal(stdout, volume.name);
+  const command = `${program} volume history ${name}`;
+  // A standby may also have points that the home has deleted, and does not want back.
+  const isAwaited = ({ nodeIds, formerNodeIds }: Point): boolean =>
+    [...nodeIds, ...formerNodeIds].every((id) => id === nodeId) &&
+    (nodeIds.length === 0 || !!volume.history?.awaited);
+  const list = async (): Promise<readonly Point[]> => {
+    const json = await client.get(`${volumePath(volume.name)}/points`).catch(ignoreNotFound);
+    return listOf(volumePoint)
+      .read(json ?? [], "")
+      .filter(isAwaited);
+  };
+  let [left, sinceMs] = [0, clock.monotonicMs()];
+  const isDone = ({ length }: readonly Point[]): boolean => {
+    if (length > 0 && left === 0)
+      stdout.write(`Copying ${counted(length, "earlier point")} of ${name}\n`);
+    if (length !== left) [left, sinceMs] = [length, clock.monotonicMs()];
+    return length === 0 || clock.monotonicMs() - sinceMs > STALL_MS;
+  };
+  await poll(context, { intervalMs: POLL_MS, interrupted: inBackground(command) }, list, isDone);
+  if (left > 0)
+    refuse(`${name} still lacks ${counted(left, "earlier point")}: see "${command}", or ${advice}`);
 }

@@ -2,13 +2,16 @@ import type { CommandContext } from "../../../cli/command.ts";
 import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
 import type { VolumeSummary } from "../../../model/generated/types.ts";
 import { getVolumes, removeVolume } from "./volume-client.ts";
+import { untilPointsCopied } from "./await-points.ts";
 
 /** Deletes the copies that a move has superseded. Older ones stay: they may have the writes that a failover lost. */
 export async function deleteOldCopies(
-  { client, stdout }: CommandContext,
+  context: CommandContext,
   before: readonly VolumeSummary[],
 ): Promise<void> {
-  for (const { name, path, copies, problem, openFailovers } of await getVolumes(client)) {
+  const { client, stdout } = context;
+  for (const volume of await getVolumes(client)) {
+    const { name, path, copies, problem, openFailovers } = volume;
     const source = before
       .find((each) => each.name === name)
       ?.copies.find(({ role }) => role !== "superseded");
@@ -20,7 +23,15 @@ export async function deleteOldCopies(
       problem === "" &&
       !openFailovers.some(({ nodeId, keptAs }) => nodeId === old.nodeId && keptAs === "");
     const isDeleted = isSafe && path === "";
-    if (isDeleted) await removeVolume(client, name, { node: old.nodeId, superseded: true });
+    if (isDeleted) {
+      await untilPointsCopied(
+        context,
+        volume,
+        old.nodeId,
+        'delete the old copy with "skein volume rm --superseded"',
+      );
+      await removeVolume(client, name, { node: old.nodeId, superseded: true });
+    }
     const cause = isSafe
       ? "no command deletes a directory"
       : 'it may be needed, see "skein volume ls"';

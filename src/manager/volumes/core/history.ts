@@ -1,9 +1,10 @@
-import type { HistoryStatus, Node } from "../../../model/generated/types.ts";
+import type { HistoryStatus, Node, Service } from "../../../model/generated/types.ts";
 import { poolOn } from "./standby.ts";
 import { currentHome, type VolumeView } from "./volume-view.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { pointsText } from "../../../model/status/history-status.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 export function historyRecordOf(view: VolumeView, name: string): HistoryStatus | undefined {
   const nodeId = currentHome(view, name)?.nodeId ?? "";
@@ -16,9 +17,19 @@ export function historyKey(nodeId: string, poolId: string): string {
   return `${nodeId}.${poolId}`;
 }
 
-/** True if any pool has points of the volume, also one that it has left. */
-export function hasPoints(view: VolumeView, name: string): boolean {
-  return (view.histories?.() ?? []).some(({ names, count }) => count > 0 && names.includes(name));
+/** True if the volumes have points, in any pool, that settings which a deployer may have chosen must not end. */
+export function guardsPoints(
+  view: VolumeView,
+  { names, services }: { readonly names: readonly string[]; readonly services: readonly Service[] },
+): boolean {
+  return (
+    services.some(
+      ({ spec }) => spec.replicated && LABELS.confined.isSet(spec.annotations.labels),
+    ) &&
+    (view.histories?.() ?? []).some(
+      (each) => each.count > 0 && names.some((name) => each.names.includes(name)),
+    )
+  );
 }
 
 /** For volumes that get new files outside their pool. Returns "" if they have no points. */

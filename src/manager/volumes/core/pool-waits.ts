@@ -17,6 +17,7 @@ import { usesByName } from "./summaries.ts";
 import { currentHome, type VolumeView } from "./volume-view.ts";
 import { usesBy } from "./copies.ts";
 import { isRollback, isUpdating } from "../../orchestrator/update/update.ts";
+import { guardsPoints } from "./history.ts";
 
 /** True if the update that gives the service a pool, or ends it, must leave this task running until its files are copied. */
 export function defersUpdate(view: VolumeView, service: Service, task: Task): boolean {
@@ -86,6 +87,7 @@ function leavingVolumeOf(view: VolumeView, service: Service, task: Task): string
   for (const each of names) {
     for (const [user, mounted] of mountsBeside(view, each, uses.get(each) ?? [])) {
       if (wantsPool(user.spec.annotations.labels)) return undefined;
+      if (guardsPoints(view, { names: [name, ...mounted], services: [user] })) return undefined;
       users.add(user.id);
       for (const other of mounted) names.add(other);
     }
