@@ -5,7 +5,8 @@ import { environment, type Outcome } from "../rig/shell.ts";
 import type { Daemon } from "../skein/daemon.ts";
 import { SSH_PACKAGE, installSsh } from "../takeover/ssh-server.ts";
 
-const SCRIPT_TIMEOUT_MS = 280_000;
+/** A first build and a database's first start take long on a busy machine. */
+const SCRIPT_TIMEOUT_MS = 480_000;
 
 /** Runs scripts in a project's folder, with `skein` on the path. `$SSH` is the daemon's SSH address. */
 export class ShellSession {

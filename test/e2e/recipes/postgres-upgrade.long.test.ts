@@ -19,7 +19,7 @@ const PAGE = new RecipePage("postgres-upgrade", (text) =>
   ),
 );
 const OLD = PAGE.files["compose.yaml"]!;
-const NEW = PAGE.patched(OLD, "1. Change the file");
+const NEW = PAGE.patched(OLD, "1. Prepare");
 /** Logs in with a role of its own, and has a port that the copy must not take. */
 const WEB = `services:
   web:
@@ -60,12 +60,18 @@ rigTest("recipes: Postgres goes from 17 to 18 after a rehearsal, and back", asyn
     await run("skein rollback");
     t.is(await order(), "17|50001");
 
+    await save(OLD);
+    await run(PAGE.block("1. Prepare"));
+    const copied = Number((await order("trial")).replace("17|", ""));
+    t.true(copied > 50_000);
     await save(NEW);
     await run(PAGE.block("2. Rehearse"));
-    t.deepEqual([await order("trial"), await order()], ["18|50002", "17|50002"]);
+    t.deepEqual([await order("trial"), await order()], [`18|${copied + 1}`, "17|50002"]);
     await run(PAGE.block("2. Rehearse", 1));
     await run(PAGE.block("3. Upgrade"));
-    t.deepEqual([await order(), await order()], ["18|50003", "18|50004"]);
+    t.is(await order(), "18|50003");
+    t.not((await shell.attempt(PAGE.block("3. Upgrade"))).code, 0);
+    t.is(await order(), "18|50004", "a second run has loaded no dump");
 
     await save(OLD);
     await run(PAGE.block("The way back"));
