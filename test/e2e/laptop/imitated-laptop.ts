@@ -32,7 +32,7 @@ cp -a /dev/null /dev/zero /dev/random /dev/urandom /dev/tty /mnt/dev
 [ $system = mac ] || { cp -a /dev/full /dev/fd /dev/std* /mnt/dev; mkdir -m 1777 /mnt/dev/shm; }
 mount --bind /mnt/dev /dev; mount --rbind /mnt/run /run
 cd /mnt/skein
-mount -t tmpfs tmpfs /tmp; mount -t tmpfs tmpfs /var/tmp
+mkdir -p -m 1777 "$directory/tmp"; mount --bind "$directory/tmp" /var/tmp; mount -t tmpfs tmpfs /tmp
 mount --bind /proc /mnt/root/proc
 [ $system = linux ] || for path in /sys /proc; do mount -t tmpfs -o mode=555 tmpfs $path; done
 snapshot() {

@@ -1,4 +1,5 @@
 // Load: busy
+import { join } from "node:path";
 import { rigTests } from "../rig/guard.ts";
 import { Rig } from "../rig/rig.ts";
 import { furnishLaptop, onLaptop, type LaptopSpec } from "./imitated-laptop.ts";
@@ -34,4 +35,11 @@ rigTest("npm run quickstart: passes without root on each laptop, and leaves noth
     t.regex(stdout, /11 of 11 replicas run again/);
   }
   t.deepEqual(await objects(), before);
+
+  // Only root's daemons set up networks, which the five then share.
+  const asRoot = await host.attempt([process.execPath, "build/tools/quickstart.js"], {
+    cwd: join(directory, "skein"),
+    timeoutMs: 300_000,
+  });
+  t.is(asRoot.code, 0, asRoot.stdout + asRoot.stderr);
 });

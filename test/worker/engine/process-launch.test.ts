@@ -1,4 +1,3 @@
-import test from "ava";
 import { runWithFewDescriptors } from "../../support/exhausted-process.ts";
 import { testNeeding } from "../../support/requirements.ts";
 
