@@ -1,3 +1,6 @@
+import { constants } from "node:os";
+import test from "ava";
+import { signalOf } from "../../../src/worker/engine/processes/process-launch.ts";
 import { runWithFewDescriptors } from "../../support/exhausted-process.ts";
 import { testNeeding } from "../../support/requirements.ts";
 
@@ -14,3 +17,12 @@ testNeeding("Linux")(
     t.is(printed, 'unavailable {"uid":0,"gid":0}\n');
   },
 );
+
+test("signalOf: accepts full names, short names and numbers", (t) => {
+  t.deepEqual(["", "SIGTERM", "int", String(constants.signals.SIGUSR1)].map(signalOf), [
+    "SIGTERM",
+    "SIGTERM",
+    "SIGINT",
+    "SIGUSR1",
+  ]);
+});

@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { lstat, mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { constants, tmpdir, userInfo } from "node:os";
+import { tmpdir, userInfo } from "node:os";
 import { basename, join } from "node:path";
 import test from "ava";
 import {
@@ -17,7 +17,6 @@ import { durationOf } from "../../../src/model/time.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { isTemporary } from "../../../src/worker/engine/engine.ts";
 import { ProcessEngine } from "../../../src/worker/engine/process.ts";
-import { signalOf } from "../../../src/worker/engine/processes/process-launch.ts";
 import { HAS_PROC } from "../../../src/worker/engine/processes/process-pipes.ts";
 import { SHELL_PROGRAMS, engineTask } from "../../conformance/engine-fixture.ts";
 import { engineConformance } from "../../conformance/engine.ts";
@@ -364,15 +363,6 @@ test("process engine: tasks outlive a killed daemon, and the next daemon can rem
     await engine.remove(task.id, NEVER);
     t.true(await hasEnded(String(pid)));
   });
-});
-
-test("signalOf: accepts full names, short names and numbers", (t) => {
-  t.deepEqual(["", "SIGTERM", "int", String(constants.signals.SIGUSR1)].map(signalOf), [
-    "SIGTERM",
-    "SIGTERM",
-    "SIGINT",
-    "SIGUSR1",
-  ]);
 });
 
 async function isRunning(pid: string): Promise<boolean> {
