@@ -52,7 +52,10 @@ export const build = defineCommand({
     const args = new Map(
       passedVariables(flags.buildArg, project.lookup)
         .map((each) => cut(each, "="))
-        .map(([name, value = ""]) => [name, value]),
+        .map(([name, value = ""]) => [
+          name,
+          { value, isPassed: flags.buildArg?.includes(name) === true },
+        ]),
     );
     const overrides = {
       ...(flags.noCache && { no_cache: true }),

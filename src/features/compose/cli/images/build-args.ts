@@ -19,9 +19,10 @@ export function withBuildArgs(
   for (const [key, image] of plan.images) {
     const [service, args] = [services.get(key), byImage.get(image)];
     if (!service?.build || !args) continue;
+    const values = [...args].map(([name, { value }]) => [name, value] as const);
     const build: Build = {
       ...service.build,
-      args: new Map([...(service.build.args ?? []), ...args]),
+      args: new Map([...(service.build.args ?? []), ...values]),
       labels: new Map(service.build.labels).set(LABELS.builtWithArgs.key, image),
     };
     services.set(key, { ...service, build });

@@ -75,7 +75,7 @@ export async function buildProject(
   const stored = await listImages(context);
   const images = [...new Set(sources.map(([, image]) => image))];
   const buildable = images.filter((image) => !noBuild && plan.targets.has(image));
-  const recorded = new RecordedArgs(context, project.folder);
+  const recorded = new RecordedArgs(context, project);
   const { fresh, args } = await chooseBuilds(
     context,
     project,

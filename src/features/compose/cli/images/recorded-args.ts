@@ -4,9 +4,17 @@ import { createHash } from "node:crypto";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { objectIn } from "../../../../base/json.ts";
+import { deepEqual } from "../../../../base/object/deep-equal.ts";
 import type { CliEnvironment } from "../../../../cli/cli-environment.ts";
+import type { Project } from "../files/read-project.ts";
 
-export type BuildArgs = ReadonlyMap<string, string>;
+interface BuildArg {
+  readonly value: string;
+  /** True if it comes from the environment, as a token usually does. Only its hash is recorded. */
+  readonly isPassed: boolean;
+}
+
+export type BuildArgs = ReadonlyMap<string, BuildArg>;
 
 /**
  * The `--build-arg` values of the images that were built from one folder, by digest. So they do not
@@ -14,20 +22,28 @@ export type BuildArgs = ReadonlyMap<string, string>;
  */
 export class RecordedArgs {
   readonly #state: string;
-  readonly #folder: string;
+  readonly #project: Pick<Project, "folder" | "lookup">;
 
-  constructor({ env }: Pick<CliEnvironment, "env">, projectFolder: string) {
+  constructor({ env }: Pick<CliEnvironment, "env">, project: Pick<Project, "folder" | "lookup">) {
     const { XDG_STATE_HOME: state = "", HOME: home = "" } = env;
     this.#state = state || (home && join(home, ".local/state"));
-    this.#folder = projectFolder;
+    this.#project = project;
   }
 
+  /** Also returns undefined if a passed variable is now unset, or has another value. */
   async read(digest: string | undefined): Promise<BuildArgs | undefined> {
     const path = this.#pathOf(digest);
-    const args = path && objectIn(await readFile(path, "utf8").catch(() => ""));
-    return args
-      ? new Map(Object.entries(args).map(([name, value]) => [name, String(value)]))
-      : undefined;
+    const stored = path && objectIn(await readFile(path, "utf8").catch(() => ""));
+    if (!stored) return undefined;
+    const args = new Map<string, BuildArg>();
+    for (const [name, entry] of Object.entries(stored)) {
+      const isPassed = typeof entry !== "string";
+      const value = isPassed ? this.#project.lookup(name) : entry;
+      if (value === undefined || !deepEqual(entry, this.#entryOf({ value, isPassed })))
+        return undefined;
+      args.set(name, { value, isPassed });
+    }
+    return args;
   }
 
   async replace(former: string | undefined, digest: string, args?: BuildArgs): Promise<void> {
@@ -35,7 +51,8 @@ export class RecordedArgs {
     try {
       if (path && args) {
         await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-        await writeFile(path, JSON.stringify(Object.fromEntries(args)), { mode: 0o600 });
+        const entries = [...args].map(([name, arg]) => [name, this.#entryOf(arg)]);
+        await writeFile(path, JSON.stringify(Object.fromEntries(entries)), { mode: 0o600 });
       }
       if (formerPath && formerPath !== path) await rm(formerPath, { force: true });
     } catch {
@@ -43,9 +60,16 @@ export class RecordedArgs {
     }
   }
 
+  #entryOf({ value, isPassed }: BuildArg): unknown {
+    return isPassed ? { hash: this.#hash(value) } : value;
+  }
+
+  #hash(text: string): string {
+    return createHash("sha256").update(`${this.#project.folder}\0${text}`).digest("hex");
+  }
+
   #pathOf(digest: string | undefined): string | undefined {
     if (!this.#state || !digest) return undefined;
-    const name = createHash("sha256").update(`${this.#folder}\0${digest}`).digest("hex");
-    return join(this.#state, "skein/build-args", name);
+    return join(this.#state, "skein/build-args", this.#hash(digest));
   }
 }
