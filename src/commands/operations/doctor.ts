@@ -68,7 +68,8 @@ export const doctor = defineCommand({
         refuse(
           "--all and --ssh use the cluster's settings: omit the address, the paths and the ports",
         );
-      return report(context, await checkNodes(context, flags.ssh), NODES_STYLE, flags);
+      report(context, await checkNodes(context, flags.ssh), NODES_STYLE, flags);
+      return;
     }
     const { dataPathPort = DATA_PATH_PORT, listenAddr = DEFAULT_LISTEN_ADDRESS } = flags;
     if (dataPathPort < 1024 || dataPathPort > 49_151) {

@@ -16,7 +16,6 @@ import { PermitFiles } from "../../worker/engine/docker/permit-files.ts";
 import { HostWatchdog } from "../../worker/watchdog/host-watchdog.ts";
 import type { DaemonOptions } from "../config/daemon-options.ts";
 import type { EngineKind } from "./engine-kind.ts";
-import { rebootLabels } from "./reboot-time.ts";
 import { runtimeDirectory } from "./runtime-directory.ts";
 import { SKEIN_LABEL_VALUE } from "../../model/labels/engine-kind.ts";
 import { LABELS } from "../../model/labels/table.ts";
@@ -132,7 +131,6 @@ export async function describeNode(
     ...featureLabels(engineMajor >= IPV6_ONLY_ENGINE ? [FEATURES.ipv6Only] : []),
     ...(isFirewallFlushed === true && { [LABELS.firewallFlushed.key]: "true" }),
     ...accessLabels,
-    ...(await rebootLabels()),
     ...(options.boardWebhook !== undefined && WEBHOOK_LABELS),
     ...RELEASE_LABELS,
   };

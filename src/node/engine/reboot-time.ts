@@ -6,7 +6,7 @@ import { LABELS } from "../../model/labels/table.ts";
 const FOLDER = "/etc/apt/apt.conf.d";
 
 /** Reads the files itself, because starting `apt-config` for each description would fork the daemon. */
-export async function rebootLabels(): Promise<Readonly<Record<string, string>>> {
+export async function rebootLabels(nowMs: number): Promise<Readonly<Record<string, string>>> {
   if (!existsSync("/usr/bin/unattended-upgrade")) return {};
   // apt ignores other names, such as those of backups.
   const names = (await readdir(FOLDER).catch(() => [])).filter((name) =>
@@ -14,7 +14,7 @@ export async function rebootLabels(): Promise<Readonly<Record<string, string>>> 
   );
   const paths = [...names.sort().map((name) => join(FOLDER, name)), "/etc/apt/apt.conf"];
   const texts = await Promise.all(paths.map((path) => readFile(path, "utf8").catch(() => "")));
-  const time = rebootTimeIn(texts.join("\n"), new Date().getTimezoneOffset());
+  const time = rebootTimeIn(texts.join("\n"), new Date(nowMs).getTimezoneOffset());
   return time === undefined ? {} : { [LABELS.rebootTime.key]: time };
 }
 

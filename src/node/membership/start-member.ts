@@ -7,6 +7,7 @@ import { gossipSockets } from "../../system/real/gossip-sockets.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import { MemoryKills } from "../checks/memory-kills.ts";
 import { openChecks } from "../checks/host-checks.ts";
+import { rebootLabels } from "../engine/reboot-time.ts";
 import { recoveryLoops } from "../state-backup/recovery-loops.ts";
 import { watchAddress } from "../addresses/address-change.ts";
 import { isBehindNat, withDataPath } from "../addresses/data-path.ts";
@@ -138,7 +139,7 @@ export function startMember(
 }
 
 async function describeMember(
-  { options, networkLack }: DaemonDeps,
+  { options, networkLack, clock }: DaemonDeps,
   {
     engine,
     hostNetworks,
@@ -149,7 +150,8 @@ async function describeMember(
   const encryption = await hostNetworks?.networks.encryption(signal);
   const { hasMeshIpv6, isFirewallFlushed } = hostNetworks?.networks ?? {};
   const support = { lack: networkLack, encryption, hasMeshIpv6, isFirewallFlushed };
-  const description = await describeNode(engine, options, support, signal);
+  const labels = { ...options.labels, ...(await rebootLabels(clock.wallMs())) };
+  const description = await describeNode(engine, { ...options, labels }, support, signal);
   return hostNetworks ? withDataPath(description, dataPath) : description;
 }
 
