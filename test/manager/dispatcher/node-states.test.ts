@@ -121,6 +121,19 @@ test("NodeStates: only a new session ends an announced restart", (t) => {
   ]);
 });
 
+test("NodeStates: a last session of a stopping daemon does not shorten its restart", (t) => {
+  const endOf = (openedAt: number): string | undefined =>
+    transcript(SKEIN, [
+      [0, "inherited"],
+      [1, "stopping"],
+      [openedAt, "sessionOpened"],
+      [openedAt, "heartbeat"],
+      [openedAt + 0.5, "disconnected"],
+    ]).at(-1);
+  t.is(endOf(1.1), "16 deadline: down after restarting");
+  t.is(endOf(5), "8 deadline: down after disconnected");
+});
+
 test("NodeStates: an interrupted forwarder gives its nodes one chance to switch", (t) => {
   const steps: Step[] = [[0, "heartbeat", { wasInterrupted: (id) => id === "m2" }]];
   t.deepEqual(transcript(SKEIN, steps, "m2").slice(1), [

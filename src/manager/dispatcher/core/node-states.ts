@@ -33,6 +33,8 @@ export interface AwaitedNode {
   readonly inherited?: Node | undefined;
   /** The manager that forwarded the last heartbeat, and when. */
   readonly forwarder?: { readonly id: string; readonly atMs: number } | undefined;
+  /** When its daemon last announced a stop. */
+  readonly stoppingMs?: number | undefined;
 }
 
 export interface DownNode {
@@ -57,6 +59,8 @@ export type NodeEvent =
 
 /** The queue after a leader change counts as drained once no node has registered for this long. */
 const QUEUE_IDLE_MS = 5_000;
+/** A daemon exits this soon after its announcement. Until then its agent may reconnect, as after a handover. */
+const STOP_MS = 3_000;
 
 /**
  * The failure detector's state machine: one state per node, for one term of leadership. The caller
@@ -115,7 +119,14 @@ export class NodeStates {
           ? this.#disconnect(awaited, event.node, nowMs)
           : undefined;
       case "stopping":
-        return awaited && extended(awaited, "restarting", nowMs + restartTimeoutMs(this.#facts));
+        return (
+          awaited &&
+          extended(
+            { ...awaited, stoppingMs: nowMs },
+            "restarting",
+            nowMs + restartTimeoutMs(this.#facts),
+          )
+        );
       case "recheck":
         return awaited && this.#recheck(awaited, nowMs);
       case "deadline":
@@ -135,10 +146,14 @@ export class NodeStates {
     if (state?.inherited && ++this.#returnedCount >= MANY_NODES)
       this.#queueDrainedAtMs = nowMs + QUEUE_IDLE_MS;
     const forwarder = forwardedBy === undefined ? undefined : { id: forwardedBy, atMs: nowMs };
-    return { phase: "heard", deadlineMs: nowMs + heartbeatTimeoutMs(this.#facts), forwarder };
+    const deadlineMs = nowMs + heartbeatTimeoutMs(this.#facts);
+    return { phase: "heard", deadlineMs, forwarder, stoppingMs: state?.stoppingMs };
   }
 
   #disconnect(state: AwaitedNode, node: Node, nowMs: number): NodeState {
+    const { stoppingMs = -Infinity } = state;
+    if (nowMs - stoppingMs < STOP_MS)
+      return extended(state, "restarting", stoppingMs + restartTimeoutMs(this.#facts));
     return extended(state, "disconnected", nowMs + reconnectTimeoutMs(this.#facts, node));
   }
 
