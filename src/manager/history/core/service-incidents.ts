@@ -77,7 +77,8 @@ export class ServiceIncidents {
     const outage = findOutage(tx, service) ?? (isErring ? errorsOf(review, service) : undefined);
     const seen = this.#seenOf(review, service);
     const isStopped = outage?.cause === "stopped";
-    const work = outage && !FAILURES[outage.cause] ? review.maintenanceOf(service) : undefined;
+    const work =
+      outage?.nodeId === "" && !FAILURES[outage.cause] ? review.maintenanceOf(service) : undefined;
     // A command can end without starting the service, and so without changing it.
     let isPending = isStopped && work !== undefined && current !== undefined;
     if (!outage || (isStopped && !work)) {
