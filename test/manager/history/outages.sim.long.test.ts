@@ -1,5 +1,9 @@
 import test from "ava";
-import { makePlacement } from "../../../src/model/generated/types.ts";
+import {
+  RestartPolicy_RestartCondition,
+  makePlacement,
+  makeRestartPolicy,
+} from "../../../src/model/generated/types.ts";
 import { AlertsScene, CHAT } from "../../board/alerts-scene.ts";
 import { problemsOf } from "../../board/cluster-board.ts";
 import { HistoryScene } from "./scene.ts";
@@ -69,3 +73,17 @@ test.serial(
     t.deepEqual(titles.sort(), ["Ended: w1 is down", "Ended: w2 is down"]);
   },
 );
+
+test.serial("incidents: a script that finishes is none", async (t) => {
+  const scene = await HistoryScene.boot(3, 1);
+  const { sim, operator } = scene.cluster;
+  const restart = makeRestartPolicy({ condition: RestartPolicy_RestartCondition.NONE });
+  await sim.finish(operator.alter("web", (spec) => ({ ...spec, task: { ...spec.task, restart } })));
+  await sim.advance(20_000);
+
+  const { engine } = scene.host();
+  engine.endContainer(engine.running[0]!.task.id, 0);
+  await sim.advance(10_000);
+
+  t.deepEqual(scene.incidents, []);
+});

@@ -1,5 +1,6 @@
 import { textBefore } from "../../../base/text.ts";
 import {
+  TaskState,
   UpdateStatus_UpdateState,
   type Incident,
   type Service,
@@ -15,7 +16,14 @@ import { hasFailed } from "../../board/tiles.ts";
 import { nodeName, tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { OUTAGE_MARGIN_MS, isAway } from "../../orchestrator/health/outages.ts";
 import { isJob } from "../../orchestrator/mode.ts";
-import { createdAtMs, isServing, newestOf, reachedAtMs } from "../../orchestrator/task-order.ts";
+import { mayRestart } from "../../orchestrator/restart.ts";
+import {
+  createdAtMs,
+  isServing,
+  isWanted,
+  newestOf,
+  reachedAtMs,
+} from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { reviewHost } from "./host-incidents.ts";
 import { maintenanceIncident } from "./maintenance-incidents.ts";
@@ -132,13 +140,21 @@ export class ServiceIncidents {
 }
 
 function findOutage(tx: ReadTx, service: Service): Outage | undefined {
-  if (!isAway(tx, service)) return undefined;
+  if (!isAway(tx, service) || hasFinished(tx, service)) return undefined;
   const sick = tx.tasks
     .ofService(service.id)
     .find((task) => isServing(task) && isEvacuated(tx.nodes.get(task.nodeId)));
   return sick
     ? { cause: "hostSick", service, nodeId: sick.nodeId, text: "" }
     : outageOf(tx, service);
+}
+
+/** A script's task is still wanted for a moment after its end. */
+function hasFinished(tx: ReadTx, { id }: Service): boolean {
+  const wanted = tx.tasks.ofService(id).filter(isWanted);
+  const isDone = (task: Task): boolean =>
+    task.status.state === TaskState.COMPLETE && !mayRestart(task, tasksInSlotOf(tx, task));
+  return wanted.length > 0 && wanted.every(isDone);
 }
 
 /** The counts lag, so they would prolong an incident that has just ended. */
