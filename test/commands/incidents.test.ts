@@ -84,3 +84,10 @@ test("logs --purge: refuses a range, because it deletes everything", async (t) =
   const { stderr } = await skein(["logs", "--purge", "--since", "1h", "db"], { routes: ROUTES });
   t.regex(stderr, /--purge deletes all kept lines/);
 });
+
+test("alerts: an older manager's refusal advises the upgrade once", async (t) => {
+  const message = "the leader cannot manage alerts: upgrade it to 0.5.0";
+  const refusal = { status: 404, message, reason: "unknownRoute" } as const;
+  for (const routes of [{}, { "GET /skein/alerts": refusal }] as Routes[])
+    t.is((await skein(["alerts", "ls"], { routes })).stderr.match(/upgrade/g)?.length, 1);
+});

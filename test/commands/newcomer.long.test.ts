@@ -54,7 +54,7 @@ const ROWS: readonly Row[] = [
   ["failover db", 1, /skein volume failover/],
   ["standby", 1, /standby: auto/],
   ["help standby", 1, /standby: auto/],
-  ["dns", 1, /skein entry/],
+  ["dns", 1, /skein entry enable/],
   ["host add", 1, /skein node add/],
   ["login", 1, /docker login/],
   ["ssh", 1, /skein exec SERVICE sh/],

@@ -43,7 +43,12 @@ const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...comman
     "skein up",
     "skein volume ls",
   ],
-  ["dns", "To list the addresses that DNS should have", "skein entry"],
+  [
+    "dns",
+    "To list the addresses that DNS should have, or have Skein update them",
+    "skein entry",
+    "skein entry enable PROVIDER",
+  ],
   ["host hosts", "Hosts are called nodes", "skein node ls", "skein node add root@HOST"],
   ["login", "To use private images", "docker login", "skein up --with-registry-auth"],
   ["docs man", "Each command has help with examples", "skein --help", "skein up --help"],

@@ -51,7 +51,7 @@ export function withNextCommand(
 /** An older daemon answers a newer command only with "page not found". */
 export function withUpgradeAdvice(error: unknown): unknown {
   if (!(error instanceof OperationalError) || error.code !== "notFound") return error;
-  if (reasonOf(error) !== "unknownRoute") return error;
+  if (reasonOf(error) !== "unknownRoute" || /\bupgrade\b/.test(error.message)) return error;
   const advice = `The daemon may be too old for this command: compare with "skein version", and run "skein upgrade"`;
   return new ExitError(`${error.message}. ${advice}`, exitCodeOf(error), { cause: error });
 }

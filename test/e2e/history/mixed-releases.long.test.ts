@@ -84,10 +84,11 @@ test("mixed releases: status, incidents, alerts and kept logs work, or name the 
     String(body).includes("hello-two"),
   );
   await a.kill();
+  await c.prints("status", /a is down/);
   await c.prints("logs shop_two", /hello-two/);
 
   await a.start(CURRENT);
-  await a.prints("incidents", /a stopped answering/);
+  await a.prints("incidents", /a stopped answering.*a stopped answering/s);
   await a.prints(`alerts set ${url}`);
   t.like(chat.posts[0], { state: "test" });
   await a.prints("service rm shop_two");
