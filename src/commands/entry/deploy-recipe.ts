@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import type { CliEnvironment } from "../../cli/cli-environment.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
 import type { ServiceSpec } from "../../cli/engine-api/service.ts";
 import { withProgress } from "../../features/compose/cli/commands/output.ts";
@@ -24,7 +25,11 @@ const UP = {
   renewAnonVolumes: false,
 };
 
-export async function readCredentials(context: CommandContext, path: string): Promise<string> {
+export async function readCredentials(
+  context: CommandContext,
+  path: string,
+  { secret }: Recipe,
+): Promise<string> {
   const bytes = await (
     path === "-" ? context.readInput() : context.readFile(resolve(context.folder, path))
   ).catch(() =>
@@ -37,12 +42,17 @@ export async function readCredentials(context: CommandContext, path: string): Pr
     .trim();
   if (text === "" || text.length > MAX_CREDENTIALS_LENGTH)
     refuse(`--credentials-file: the file must have 1 to ${MAX_CREDENTIALS_LENGTH} characters`);
+  // BIND's programs would quote a bare secret in their error.
+  if (secret === "key" && !(/^\s*key\s/m.test(text) && /\bsecret\s/.test(text)))
+    refuse("--credentials-file: expected a whole key statement, as tsig-keygen prints it");
+  if (secret === "token" && !/^[\w.~+/-]+=*$/.test(text))
+    refuse("--credentials-file: the file must have only the token, without a name or quotes");
   return `${text}\n`;
 }
 
 /** Reads the shipped files. The user's variables, and a `.env` beside those files, do not apply. */
 export function readRecipe(
-  context: CommandContext,
+  context: CliEnvironment,
   recipe: Recipe,
   labels: Labels,
   credentials: string,

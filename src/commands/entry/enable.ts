@@ -57,7 +57,7 @@ export const enable = defineCommand({
     const { client, stdout } = context;
     const recipe = chooseRecipe(provider, flags);
     const credentials = flags.credentialsFile
-      ? await readCredentials(context, flags.credentialsFile)
+      ? await readCredentials(context, flags.credentialsFile, recipe)
       : "";
     await refuseDeployer(context);
     const status = await readActiveEntry(context);

@@ -17,29 +17,39 @@ export async function awaitCertificates(
   const { client, clock, stdout } = context;
   if ((await readProxyStatus(context)).State === "disabled") return;
   const read = async () => {
-    const missing = (await client.get<CertificateJson[]>(CERTIFICATES_PATH)).flatMap(
-      ({ ID, Names: [name = ""], Problem: problem }) =>
-        ID === "" && names.includes(name) && !name.startsWith("*") ? { name, problem } : [],
+    const all = (await client.get<CertificateJson[]>(CERTIFICATES_PATH)).flatMap(
+      ({ ID: id, Names: [name = ""], Problem: problem }) =>
+        names.includes(name) && !name.startsWith("*") ? { id, name, problem } : [],
     );
+    const missing = all.filter(({ id }) => id === "");
     const isServed = missing.length === 0 && (await readProxyStatus(context)).State !== "updating";
-    return { missing, isServed };
+    return { all, missing, isServed };
   };
-  let { missing } = await read();
-  if (missing.length === 0) return;
-  const awaited = listNames(missing.map(({ name }) => name));
+  let now = await read();
+  if (now.all.length === 0) return;
+  const awaited = listNames(now.all.map(({ name }) => name));
+  if (!now.isServed) stdout.write(`Waiting for the certificate of ${awaited}\n`);
   for (const limitMs of ATTEMPTS_MS) {
-    stdout.write(`Waiting for the certificate of ${listNames(missing.map(({ name }) => name))}\n`);
-    for (const { name } of missing.filter(({ problem }) => problem !== ""))
+    for (const { name } of now.missing.filter(({ problem }) => problem !== ""))
       await client.post(`${CERTIFICATES_PATH}/${name}/renew`, {});
     const endMs = clock.monotonicMs() + limitMs;
-    ({ missing } = await poll(
+    now = await poll(
       context,
       POLL,
       read,
       ({ isServed }) => isServed || clock.monotonicMs() > endMs,
-    ));
-    if (missing.length === 0) return stdout.write(`HTTPS is ready for ${awaited}.\n`);
+    );
+    if (now.isServed) break;
   }
-  const problems = missing.map(({ name, problem }) => problem || `${name} has no certificate yet.`);
-  refuse(["DNS is set, and Skein keeps ordering the certificates.", ...problems].join("\n"));
+  const problems = now.missing.map(
+    ({ name, problem }) => problem || `${name} has no certificate yet.`,
+  );
+  if (!now.isServed)
+    refuse(
+      [
+        "DNS is set, but HTTPS is not ready yet. Skein keeps trying: see 'skein proxy ls'.",
+        ...problems,
+      ].join("\n"),
+    );
+  stdout.write(`HTTPS is ready for ${awaited}.\n`);
 }
