@@ -232,3 +232,27 @@ test.serial(
     t.deepEqual(scene.starts, ["good,good"]);
   },
 );
+
+test.serial("earlier points: with no service, they follow only a whole pool", async (t) => {
+  const { scene, third, skein, copies } = await withPoints(1, { [LABELS.history.key]: "1d" });
+  await scene.volumes.remove("db");
+
+  t.regex(await skein(`volume move wal ${third}`, 5_000), /stays behind, because no service/);
+  await skein("volume rm wal", 5_000);
+  await skein(`volume move data ${third}`, 90_000);
+
+  t.is(await copies(), 1);
+});
+
+test.serial(
+  "earlier points: a stream beyond the budget is cut off, and is no failure",
+  async (t) => {
+    const { scene, cluster, standby, third, skein, received } = await withPoints();
+    cluster.machine(third).engine.pools.pointBytes = 2 ** 31 - 5;
+
+    await skein(`node update --availability drain ${standby}`);
+
+    t.deepEqual(received(), []);
+    t.like((await scene.volumes.volume("data"))?.history, { awaited: 0, copyError: "" });
+  },
+);

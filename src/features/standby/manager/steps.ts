@@ -9,7 +9,7 @@ import { confirmCopy } from "./idle-round.ts";
 import { fetchLastWrites } from "./last-round.ts";
 import type { Pacing } from "./pacing.ts";
 import { failOver, type Objection } from "./promote.ts";
-import { changeRecord, linkRecord, sameGroup } from "./records.ts";
+import { changeRecord, linkRecord, releaseCopy, sameGroup } from "./records.ts";
 import { relocate } from "./relocate.ts";
 import { keepFailover, returnHome } from "./return-home.ts";
 import { copyOnce } from "./round.ts";
@@ -54,7 +54,13 @@ export const STEPS: Readonly<Record<Step, StepWork>> = {
   return: locked((call, group) =>
     returnHome(call, group, () => (call.pacing.hasStoppedServices = true)),
   ),
-  drop: (call, group) => call.update((tx) => linkRecord(tx, sameGroup(tx, group), undefined)),
+  drop: (call, group) =>
+    call.update((tx) => {
+      const now = sameGroup(tx, group);
+      // Without services, only the record says that the volumes keep a history.
+      if (now.mode === "history") releaseCopy(tx, call, now.record?.id ?? "");
+      else linkRecord(tx, now, undefined);
+    }),
   relocate: locked(changePool),
   spread: spreadStandby,
   choose: chooseStandby,

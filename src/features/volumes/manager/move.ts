@@ -75,7 +75,9 @@ export async function moveVolume(
       moveReporter(call, plan, node, bytes, onProgress)("pulling");
       await call.relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
     });
-    const loss = store.view((tx) => leftPointsText(volumeView(tx), request.name, target));
+    const loss = store.view((tx) =>
+      leftPointsText(volumeView(tx), request.name, target, plan.services),
+    );
     warnOfLoss(request, loss, onProgress);
     const report = moveReporter(call, plan, target, bytes, onProgress);
     const lock = { id: newId(entropy), activity: `moved to ${displayName(target)}` };

@@ -33,10 +33,17 @@ export function guardsPoints(
 }
 
 /** For volumes that get new files outside their pool. Returns "" if they have no points. */
-export function leftPointsText(view: VolumeView, name: string, target: Node): string {
+export function leftPointsText(
+  view: VolumeView,
+  name: string,
+  target: Node,
+  users: readonly Service[],
+): string {
   const history = historyRecordOf(view, name);
   if (!history?.count) return "";
   const subject = `its history, ${pointsText(history)},`;
+  if (!users.some(({ spec }) => spec.replicated))
+    return `${subject} stays behind, because no service mounts it: to keep it, deploy its service first`;
   return hasFeature(target, FEATURES.history)
     ? `${subject} follows only if ${displayName(target)} has a pool whose budget has room for a second copy of the data. Keep the old data until "skein volume history ${name}" shows no point to copy`
     : `${subject} stays behind, because ${displayName(target)} needs ${FEATURES.history.requirement}`;

@@ -5,7 +5,7 @@ import { HISTORIES, volumeView } from "../../../../manager/volumes/volume-record
 import type { HistoryStatus, Standby } from "../../../../model/generated/types.ts";
 import { isReady } from "../../../../scheduler/filters.ts";
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
-import { standbyGroups, type StandbyGroup } from "../../core/groups.ts";
+import { hasService, standbyGroups, type StandbyGroup } from "../../core/groups.ts";
 import { holderOf, holdersOf, keyOf, keysOf, orderPoints } from "../points.ts";
 
 /** After this long, the points of a former pool are given up. */
@@ -56,7 +56,9 @@ export async function hasAwaitedPoints(
   const groups = store
     .view((tx) => standbyGroups(volumeView(tx)))
     .filter(
-      (group) => group.mode !== undefined && group.names.some((name) => names.includes(name)),
+      (group) =>
+        (group.mode !== undefined || !hasService(group)) &&
+        group.names.some((name) => names.includes(name)),
     );
   if (groups.length === 0 || (isReady(former.node) && groups.some(mayLackRoom))) return false;
   const facts = await orderPoints(call, former).catch((error: unknown) => {
