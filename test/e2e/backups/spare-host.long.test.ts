@@ -41,10 +41,9 @@ rigTest(
 
     t.regex((await scene.attempt(`${rehearse} root@h1`)).stderr, /is in a cluster/);
     t.regex(await scene.sh(`${rehearse} root@h2 --keep`), /Restored shop_data on h2[^]*h2 keeps/);
-    t.is(await spare.sh("docker ps -aq"), "");
+    t.is(await spare.sh("docker ps -aq --filter label=com.docker.swarm.task.id"), "");
     t.is(await spare.sh(`docker run --rm -v shop_data:/data ${IMAGE} cat /data/table`), "rows");
     const again = await scene.sh(`${rehearse} root@h2 2>&1`);
-    t.log(again);
 
     t.regex(again, /earlier rehearsal[^]*Restored shop_data on h2[^]*has succeeded/);
     t.regex(again, /Restored shop_files/);
