@@ -26,13 +26,16 @@ function anchorsOf(page: string): string[] {
   );
 }
 
+function exists(path: string, anchor: string | undefined): boolean {
+  return existsSync(path) && (!anchor || anchorsOf(path).includes(anchor));
+}
+
 test("docs: every link points to an existing file and heading", (t) => {
   const broken = pages.flatMap((page) =>
     findInProse(page, /\]\((?!https?:)([^)\s]+)\)/g).flatMap((link) => {
       const [path, anchor] = link.split("#");
       const target = path ? posix.join(posix.dirname(page), path) : page;
-      const exists = existsSync(target) && (!anchor || anchorsOf(target).includes(anchor));
-      return exists ? [] : [`${page}: ${link}`];
+      return exists(target, anchor) ? [] : [`${page}: ${link}`];
     }),
   );
 
@@ -49,11 +52,14 @@ test("docs: the index links to every page of the manual", (t) => {
   );
 });
 
-test("docs: every page that a message or comment cites exists", (t) => {
+test("docs: every page and heading that a message or comment cites exists", (t) => {
   const missing = files
     .filter((path) => /^(src|deploy)\//.test(path))
-    .flatMap((path) => read(path).match(/\bdocs\/[\w/-]+\.md/g) ?? [])
-    .filter((page) => !existsSync(page));
+    .flatMap((path) => read(path).match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? [])
+    .filter((link) => {
+      const [page, anchor] = link.split("#");
+      return !exists(page!, anchor);
+    });
 
   t.deepEqual(missing, []);
 });
