@@ -24,7 +24,7 @@ export interface Members {
   readonly writesWhileCut?: boolean;
 }
 
-const [ETCD = ""] = blocksOf("deploy/databases.md", "Replicated databases", "yaml");
+const [ETCD = ""] = blocksOf("reference/volumes.md", "Members of a replicated database", "yaml");
 
 function fixture(name: string): string {
   return readFileSync(`test/fixtures/clustered/${name}.yaml`, "utf8");

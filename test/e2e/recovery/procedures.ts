@@ -84,7 +84,7 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
   },
   "lost-node": {
     page: DATABASES,
-    heading: "When the node is permanently lost",
+    heading: "When the host is permanently lost",
     async run(scene, [steps = ""]) {
       const names = (await scene.hosts[0].must("volume", "ls", "-q")).match(/^shop.*/gm) ?? [];
       const forEach = (line: string): string =>
