@@ -107,7 +107,9 @@ async function acceptsRisks(t: ExecutionContext, folder: ProjectFolder): Promise
   const { code, stdout } = await folder.attempt("skein risks");
   t.log(stdout);
   t.is(code, 2);
-  const keys = Array.from(stdout.matchAll(/^\? .* \((\S+)\)$/gm), ([, key]) => key!);
+  const [counted = "", advice = ""] = stdout.split("Advice, which is not counted:");
+  t.regex(advice, /\(grace:shop_db\)/);
+  const keys = Array.from(counted.matchAll(/^\? .* \((\S+)\)$/gm), ([, key]) => key!);
   t.deepEqual(keys, [
     "verification",
     "constraint:shop_db",
