@@ -1,5 +1,4 @@
 // Load: busy
-import { join } from "node:path";
 import { rigTests } from "../rig/guard.ts";
 import { Rig } from "../rig/rig.ts";
 import { furnishLaptop, onLaptop, type LaptopSpec } from "./imitated-laptop.ts";
@@ -35,11 +34,14 @@ rigTest("npm run quickstart: passes without root on each laptop, and leaves noth
     t.regex(stdout, /11 of 11 replicas run again/);
   }
   t.deepEqual(await objects(), before);
+});
 
-  // Only root's daemons set up networks, which the five then share.
-  const asRoot = await host.attempt([process.execPath, "build/tools/quickstart.js"], {
-    cwd: join(directory, "skein"),
-    timeoutMs: 300_000,
-  });
-  t.is(asRoot.code, 0, asRoot.stdout + asRoot.stderr);
+rigTest("npm run quickstart: passes as root, whose daemons also set up networks", async (t) => {
+  await using rig = await Rig.up({ hosts: [{}] });
+  const command = [process.execPath, "build/tools/quickstart.js"];
+
+  const { code, stdout, stderr } = await rig.host(1).attempt(command, { timeoutMs: 300_000 });
+
+  t.is(code, 0, stdout + stderr);
+  t.true(stdout.includes("skein/quickstart:1"));
 });
