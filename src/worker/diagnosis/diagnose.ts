@@ -79,7 +79,7 @@ function noSessionText({ role, managers = [] }: DaemonFacts): string {
   const otherwise =
     role === "worker"
       ? "If they have new addresses, run 'skein rejoin HOST:PORT'"
-      : "If most are lost, see docs/troubleshoot/managers.md";
+      : "If most are lost, run 'skein swarm recover'";
   return `running as a ${role ?? "node"}, but no leader answers; containers keep running. Start the managers${known}, or test the connection with 'skein doctor HOST:PORT'. ${otherwise}`;
 }
 
