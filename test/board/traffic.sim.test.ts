@@ -1,6 +1,8 @@
 import test from "ava";
 import { withOutages } from "../../src/manager/board/lanes.ts";
 import { judgeSites } from "../../src/manager/board/outages/judge-sites.ts";
+import { leadOf } from "../../src/manager/board/outages/lead.ts";
+import type { Situation } from "../../src/manager/board/situation.ts";
 import { TrafficRelay } from "../../src/manager/dispatcher/usage/traffic-relay.ts";
 import { UsageHistory } from "../../src/manager/dispatcher/usage/usage-history.ts";
 import { NodeRole, makeIncident, makeSiteTraffic } from "../../src/model/generated/types.ts";
@@ -54,6 +56,20 @@ test.serial("traffic: a site with running tasks fails while most of its requests
   );
   for (let minute = 0; minute < 100; minute++) report(1, 0);
   t.is(host.usage.traffic.samples(name).length, 61);
+});
+
+test.serial("traffic: a site's errors are a problem, so that alerts post them", async (t) => {
+  const { store, process } = await start();
+  const atMs = process.clock.wallMs() + 60_000;
+  const titlesWith = (errors: number): readonly string[] =>
+    store.view((tx) => {
+      const traffic = () => ({ atMs, requests: 20, errors });
+      const facts = { dependencies: () => [], proxy: () => undefined, traffic };
+      const situation = { tx, facts, projection: { services: new Map() } } as unknown as Situation;
+      return leadOf(situation, []).problems.map(({ title }) => title);
+    });
+
+  t.deepEqual([titlesWith(15), titlesWith(5)], [[`${name} answers with errors`], []]);
 });
 
 test("lanes: a task ends with its outage, not with the return of its host", (t) => {

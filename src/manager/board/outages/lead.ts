@@ -5,6 +5,7 @@ import { capitalized, counted, spelled } from "../../../model/board/text.ts";
 import { routeName } from "../../../model/proxy/routes.ts";
 import { brokenRouteKey } from "../../../model/proxy/status-text.ts";
 import { isFailoverKey } from "../problems/standby-problems.ts";
+import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
 import { judgeSites, type SiteVerdict } from "./judge-sites.ts";
 import { outlookOf } from "./outlook.ts";
@@ -30,10 +31,26 @@ export function leadOf(situation: Situation, problems: readonly Problem[]): Lead
   const canWait = ({ key, serviceId = "" }: Problem): boolean =>
     causes.some(({ nodeId }) => key === `down/${nodeId}`) ||
     sites.some(({ state, serviceIds }) => state === "failing" && serviceIds.includes(serviceId));
-  const marked = problems.map((each) =>
+  const marked = [...verdicts.flatMap(errorProblems), ...problems].map((each) =>
     isAutomatic && canWait(each) ? { ...each, canWait: true } : each,
   );
   return { ...leadText(sites, outages, marked, isAutomatic), sites, outages, problems: marked };
+}
+
+/** No task or node explains such a failure, and alerts post only problems. */
+function errorProblems({ name, service, outages }: SiteVerdict): readonly Problem[] {
+  if (outages.at(-1)?.cause !== "errors") return [];
+  return [
+    {
+      key: `errors/${name}`,
+      tone: "failed",
+      title: `${name} answers with errors`,
+      detail: outages.map(({ text }) => `${text}.`).join(" "),
+      advice: "Its log may name the cause:",
+      command: `skein logs ${serviceName(service)}`,
+      serviceId: service.id,
+    },
+  ];
 }
 
 export function leadText(
