@@ -4,6 +4,7 @@
 
 import type { Http2Session } from "node:http2";
 import { setTimeout } from "node:timers/promises";
+import { countBulkTraffic } from "./heap-room.ts";
 
 /** Takes 100 ms at 20 Mbit/s. */
 export const MIN_WINDOW_BYTES = 256 << 10;
@@ -48,6 +49,7 @@ class WindowPacer {
   readonly #maxBytes: number;
   readonly #closed = new AbortController();
   #windowBytes = 0;
+  #countedBytes = 0;
 
   constructor(session: Http2Session, maxBytes: number) {
     this.#session = session;
@@ -84,9 +86,16 @@ class WindowPacer {
     const startBytes = this.#bytesRead;
     for (let waitedMs = 0; waitedMs < QUIET_MS; waitedMs += pollMs) {
       await setTimeout(pollMs, undefined, { ref: false, signal: this.#closed.signal });
+      this.#countTraffic();
       if (this.#bytesRead - startBytes >= QUIET_BYTES) return true;
     }
     return false;
+  }
+
+  #countTraffic(): void {
+    const bytes = this.#bytesRead + this.#session.socket.bytesWritten;
+    countBulkTraffic(bytes - this.#countedBytes);
+    this.#countedBytes = bytes;
   }
 
   async #pingWithoutQueue(): Promise<number> {

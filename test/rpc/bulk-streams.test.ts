@@ -9,6 +9,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { newestClusterOnly } from "../../src/node/lifecycle/newest-cluster.ts";
 import { grpcDialer } from "../../src/rpc/dialer.ts";
+import { growthPercent } from "../../src/rpc/heap-room.ts";
 import { MIN_WINDOW_BYTES, windowFor } from "../../src/rpc/pace-window.ts";
 import { splitAddress } from "../../src/rpc/server.ts";
 import { BULK_WINDOW_BYTES, WINDOW_HEADER } from "../../src/rpc/windows.ts";
@@ -167,4 +168,10 @@ test("windowFor: reaches its limit on a fast path, and queues at most a quarter 
   t.is(at(18_000), BULK_WINDOW_BYTES);
   t.true(at(2500) / 2500 - 80 < 250);
   t.true(at(2500, 300) < at(2500));
+});
+
+test("growthPercent: only a transfer beside a small heap changes V8's limit", (t) => {
+  t.is(growthPercent(40 << 20, 32 << 20), 200);
+  t.is(growthPercent(1 << 20, 32 << 20), 0);
+  t.is(growthPercent(40 << 20, 500 << 20), 0);
 });
