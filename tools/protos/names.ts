@@ -103,9 +103,15 @@ export function isWideField(message: string, field: Field): boolean {
 
 /** The messages of bulk streams. Their bytes are passed on at once, so decoding does not copy them. */
 const CHUNKS = new Set(
-  ["BlobChunk", "ImportVolumeRequest", "PassageBytes", "VolumeChunk", "VolumeReply"].map(
-    (name) => `skein.v1.${name}`,
-  ),
+  [
+    "BlobChunk",
+    "DirectFrame",
+    "DirectLinkRequest",
+    "ImportVolumeRequest",
+    "PassageBytes",
+    "VolumeChunk",
+    "VolumeReply",
+  ].map((name) => `skein.v1.${name}`),
 );
 
 export function isChunk(message: string): boolean {

@@ -6235,7 +6235,7 @@ export function readDirectLinkRequest(r: Reader, end: number, depth: number): mo
   };
 }
 
-export const DirectLinkRequestCodec: Codec<model.DirectLinkRequest> = rt.codec("DirectLinkRequest", writeDirectLinkRequest, readDirectLinkRequest);
+export const DirectLinkRequestCodec: Codec<model.DirectLinkRequest> = rt.viewCodec("DirectLinkRequest", writeDirectLinkRequest, readDirectLinkRequest);
 
 export function writeDirectFrame(w: Writer, m: model.DirectFrame): Writer {
   if (m.offset !== 0) {
@@ -6282,7 +6282,7 @@ export function readDirectFrame(r: Reader, end: number, depth: number): model.Di
   };
 }
 
-export const DirectFrameCodec: Codec<model.DirectFrame> = rt.codec("DirectFrame", writeDirectFrame, readDirectFrame);
+export const DirectFrameCodec: Codec<model.DirectFrame> = rt.viewCodec("DirectFrame", writeDirectFrame, readDirectFrame);
 
 export function writeReportVolumesResponse(w: Writer, m: model.ReportVolumesResponse): Writer {
 

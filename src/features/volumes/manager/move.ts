@@ -73,7 +73,8 @@ export async function moveVolume(
     const needs = { ...request, ...plan, sourceId: source.id, copies: volumes };
     const target = await chooseTarget(call, needs, async (node) => {
       moveReporter(call, plan, node, bytes, onProgress)("pulling");
-      await call.relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
+      if (plan.services.length > 0)
+        await call.relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
     });
     const loss = store.view((tx) =>
       leftPointsText(volumeView(tx), request.name, target, plan.services),
