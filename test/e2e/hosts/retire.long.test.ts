@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { rigTests } from "../rig/guard.ts";
+import { until } from "../rig/shell.ts";
 import { counterProject } from "../standby/counter.ts";
 import { HostsScene } from "./scene.ts";
 import { LIST_NODES } from "./shop.ts";
@@ -38,8 +39,12 @@ rigTest("retirement: a database and an unused volume outlast two running hosts",
   t.is(await scene.sh(`${LIST_NODES} -f role=manager`), "h2 Ready Active");
 
   await scene.sh("skein node add root@h3; skein node update --role manager --label-add db=yes h3");
+  await scene.sh("skein node demote h2");
   t.regex((await scene.attempt("skein drain h2")).stdout, /shop_db would stop/);
   t.regex(await deploy("auto"), /would fail over to h3 after 23 s/);
+  const hasPoint = async (): Promise<boolean> =>
+    /\d\d:\d\d/.test(await scene.sh("skein volume history shop_data"));
+  await until("the first point", hasPoint, { withinMs: 120_000, everyMs: 2000 });
   await sh("skein volume restore --yes --at 0s shop_data shop_more");
   const before = await lastRow();
 
