@@ -107,7 +107,7 @@ export const EDGE = {
   board: MODEL,
   security: SYSTEM,
   "security/backup": ["base", "system/real"],
-  rpc: [...WIRE, "security"],
+  rpc: [...WIRE, "security", "system/real"],
   "rpc/engine-api": ["base"],
   "worker/engine": [...SYSTEM, "system/real", "rpc/engine-api", "worker/overlay"],
   "worker/network": [...SYSTEM, ...worker("overlay", "diagnosis", "engine")],

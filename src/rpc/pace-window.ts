@@ -4,7 +4,7 @@
 
 import type { Http2Session } from "node:http2";
 import { setTimeout } from "node:timers/promises";
-import { countBulkTraffic } from "./heap-room.ts";
+import { countBulkTraffic } from "../system/real/heap-room.ts";
 
 /** Takes 100 ms at 20 Mbit/s. */
 export const MIN_WINDOW_BYTES = 256 << 10;

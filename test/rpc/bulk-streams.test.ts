@@ -9,7 +9,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { newestClusterOnly } from "../../src/node/lifecycle/newest-cluster.ts";
 import { grpcDialer } from "../../src/rpc/dialer.ts";
-import { growthPercent } from "../../src/rpc/heap-room.ts";
+import { growthPercent } from "../../src/system/real/heap-room.ts";
 import { MIN_WINDOW_BYTES, windowFor } from "../../src/rpc/pace-window.ts";
 import { splitAddress } from "../../src/rpc/server.ts";
 import { BULK_WINDOW_BYTES, WINDOW_HEADER } from "../../src/rpc/windows.ts";
