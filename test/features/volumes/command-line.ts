@@ -37,7 +37,8 @@ export async function runLine(
     columns: 500,
     isTerminal: options.isTerminal ?? false,
   });
-  const { ask: _, ...unattended } = cli;
+  const unattended = { ...cli };
+  delete unattended.ask;
   const streamInput = () => Readable.from([Buffer.from(ARCHIVE)]);
   const ask = (prompt: string): Promise<string> => {
     onQuestion?.();

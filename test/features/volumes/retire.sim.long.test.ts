@@ -9,7 +9,7 @@ const SCRIPT = { answer: undefined };
 /** Returns the output, or the error. */
 function skein({ cluster }: VolumeScene, line: string, options = {}): Promise<string> {
   return runLine(cluster, `skein ${line}`, options).catch(
-    (error: Error) => `failed: ${error.message}`,
+    (error: unknown) => `failed: ${String(error)}`,
   );
 }
 

@@ -115,7 +115,7 @@ async function check({ store, relay, signal }: CommandCall, work: Convert): Prom
       ? orPrecondition(sourceOf(view, name, usesOf(tx, name))).id
       : (currentHome(view, name)?.nodeId ?? node.id);
     if (holderId !== node.id) precondition(`${name} has moved: run "skein up" again`);
-    // Without a home, any node could claim the data by listing a volume of that name.
+    // Labels on several nodes give no home. Another node must not claim the data by listing its volume.
     const tied = currentHome(view, name)
       ? undefined
       : tx.nodes

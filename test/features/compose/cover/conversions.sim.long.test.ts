@@ -236,7 +236,9 @@ test.serial(
     for (const name of [DIRECTORY, VOLUME]) {
       const request = { name, nodeId: scene.idOf("w1"), path: PATH, check: false };
       const call = cluster.operator.read(VolumesService.Convert, request, 20_000, () => undefined);
-      await t.throwsAsync(cluster.sim.finish(call), { message: /is on m1, not on w1/ });
+      await t.throwsAsync(cluster.sim.finish(call), {
+        message: name === VOLUME ? /the data of \S+ is in/ : /has moved/,
+      });
     }
   },
 );
