@@ -17,6 +17,7 @@ import { changeNode } from "./control-calls.ts";
 import type { EngineSwarm } from "./engine-swarm.ts";
 import { sealed, type Identity } from "./identity.ts";
 import { keepVolumes, keptVolumeLines } from "./kept-volumes.ts";
+import { endLiveRestore } from "./live-restore.ts";
 import type { Pilot } from "./pilot.ts";
 import type { Action } from "../../features/takeover/core/next-step.ts";
 import {
@@ -56,6 +57,7 @@ export const ACTIONS: Readonly<Record<Exclude<Action, "unlock" | "moveSocket">, 
     await deps.pilot.saveBackup(deps.direction, await unlockKeyOf(deps), deps.signal),
   ],
   hold: async (deps) => {
+    await endLiveRestore(deps.engine, deps.signal);
     await preserve(deps);
     await deps.link.setHold(true);
   },

@@ -35,6 +35,7 @@ import type {
   NeededPort,
 } from "../../features/takeover/core/facts.ts";
 import { anonymousMountsOf, containerNameOf } from "./kept-volumes.ts";
+import { liveRestoreFile } from "./live-restore.ts";
 import { hasBackups } from "../../model/status/backup-status.ts";
 import { hasAlerts } from "../../model/status/alert-targets.ts";
 
@@ -108,14 +109,17 @@ export async function gatherHostFacts(probe: HostProbe, signal: AbortSignal): Pr
   const disk = diskVerdict(await probeDisk(probe.stateDirectory, signal));
   // Source: moby daemon/config, IsSwarmCompatible.
   const hasNftables = info.at("FirewallBackend", "Driver").text().startsWith("nftables");
+  const hasLiveRestore = info.at("LiveRestoreEnabled").isTrue();
+  const endsLiveRestore = hasLiveRestore && (await liveRestoreFile(signal)) !== undefined;
   return {
     containers: list.requireList("the engine's list of containers").map(containerFactsOf),
     busyPorts: await findBusyPorts(probe, signal),
     diskProblem: disk.state === "failed" ? disk.detail : undefined,
     overlayProblem: programs ?? kernel,
     encryptionProblem: encryption,
+    endsLiveRestore,
     swarmConflicts: [
-      ...(info.at("LiveRestoreEnabled").isTrue() ? ["live-restore"] : []),
+      ...(hasLiveRestore && !endsLiveRestore ? ["live-restore"] : []),
       ...(hasNftables ? ["firewall-backend"] : []),
     ],
   };

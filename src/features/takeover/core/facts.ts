@@ -45,7 +45,9 @@ export interface HostFacts {
   readonly overlayProblem: string | undefined;
   /** Why Skein cannot encrypt networks here, with the fix. */
   readonly encryptionProblem: string | undefined;
-  /** The engine's settings with which it refuses swarm mode. */
+  /** True if the engine has live-restore, and a hand-back can turn that off. */
+  readonly endsLiveRestore?: boolean;
+  /** The engine's other settings with which it refuses swarm mode. */
   readonly swarmConflicts: readonly string[];
 }
 

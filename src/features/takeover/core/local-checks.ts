@@ -65,6 +65,10 @@ export function handbackLocalChecks(host: HostFacts): readonly Finding[] {
       "The engine refuses swarm mode with these settings",
       "Remove them from /etc/docker/daemon.json, and restart the engine.",
     ),
+    ...warn(
+      host.endsLiveRestore === true,
+      "The hand-back turns off the engine's live-restore, which swarm mode refuses",
+    ),
     ...host.busyPorts.flatMap((port) => (port.purpose === "pilot" ? portFinding(port, true) : [])),
     ...warn(
       standaloneNames(host, ({ joinsByLabel }) => joinsByLabel),
