@@ -1,6 +1,6 @@
 import { orPrecondition, precondition } from "../../../manager/validation/refuse.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
-import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
+import { HISTORIES, STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
 import { makeStandby, type Node, type Standby } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
@@ -24,6 +24,7 @@ import { must } from "../../../base/assert.ts";
 import { failoverLoads, rankOffers, type Offer } from "../core/standby-ranking.ts";
 import { keepCommonPoint } from "./points.ts";
 import { hasAwaitedPoints } from "./history/former-pools.ts";
+import { historyKey } from "../../../manager/volumes/core/history.ts";
 
 /** Creating a large pool shows no progress until it ends. */
 const RESERVE_MS = 4 * STALL_MS;
@@ -169,7 +170,12 @@ export async function discardCopy(call: CommandCall, record: Standby): Promise<v
       nodeId,
     });
   else if (node) await call.relay.call(node, poolOrder("discard", { id: poolId }), call.signal);
-  await call.update((tx) => STANDBYS.remove(tx, id));
+  await call.update((tx) => {
+    STANDBYS.remove(tx, id);
+    // A pool with volumes stays, and so do its points.
+    if (!Object.values(volumeView(tx).inventoryOf(nodeId)?.pools ?? {}).includes(poolId))
+      HISTORIES.remove(tx, historyKey(nodeId, poolId));
+  });
 }
 
 /** A store that has gone back in time may have replaced a standby that was away. */

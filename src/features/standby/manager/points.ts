@@ -1,4 +1,4 @@
-import type { ReadTx } from "../../../manager/store/store.ts";
+import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { MAX_LAG_MS } from "../../../manager/volumes/core/standby.ts";
 import {
   HISTORIES,
@@ -7,6 +7,7 @@ import {
   volumeView,
 } from "../../../manager/volumes/volume-records.ts";
 import {
+  makeHistoryStatus,
   makePoint,
   type Node,
   type Point,
@@ -23,7 +24,7 @@ import { ignoreOperational, noFacts, poolOrder } from "./standby-call.ts";
 import { precondition } from "../../../manager/validation/refuse.ts";
 import { historyKey } from "../../../manager/volumes/core/history.ts";
 import { instantText } from "../../../model/time.ts";
-import { policyOf } from "../core/history-policy.ts";
+import { policyOf, pooledNames } from "../core/history-policy.ts";
 import { takenMsOf } from "../core/snapshots.ts";
 import { dataProblem } from "../../../manager/volumes/core/problems.ts";
 
@@ -81,6 +82,21 @@ export function isAncestor(tx: ReadTx, name: string, { names, takenMs }: Point):
   return names.includes(name) && takenMs >= dataSinceMs(tx, name) && !isGivenUp;
 }
 
+/** Gives a new pool its record before the first minute's point does. Only a pool with one is kept for its points. */
+export function recordFirstPoint(tx: WriteTx, group: StandbyGroup, { takenMs }: Point): void {
+  const { home, standby } = holdersOf(tx, group);
+  const [policy, names] = [policyOf(volumeView(tx), group), pooledNames(group)];
+  const status = makeHistoryStatus({
+    policy,
+    names,
+    count: 1,
+    oldestMs: takenMs,
+    newestMs: takenMs,
+  });
+  for (const holder of [home, standby])
+    if (holder && !HISTORIES.get(tx, keyOf(holder))) HISTORIES.put(tx, keyOf(holder), status);
+}
+
 /** Keeps the recorded snapshot on both nodes. Earlier points are sent as differences from it, even if a move follows at once. */
 export async function keepCommonPoint(call: CommandCall, name: string): Promise<void> {
   const group = call.store.view((tx) => groupWith(volumeView(tx), name));
@@ -90,6 +106,7 @@ export async function keepCommonPoint(call: CommandCall, name: string): Promise<
   if (!home || !standby || keepMs === 0) return;
   const [{ snapshot }, takenMs] = [group.record, takenMsOf(group.record.snapshot)];
   const order = { snapshot, point: makePoint({ id: pointId(takenMs), takenMs, keepMs }) };
+  await call.update((tx) => recordFirstPoint(tx, group, order.point));
   await Promise.all(
     [home, standby].map((each) =>
       orderPoints(call, each, order, BRIEF_MS).catch(ignoreOperational),

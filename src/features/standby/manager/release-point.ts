@@ -20,7 +20,7 @@ import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { standbyGroups, type StandbyGroup } from "../core/groups.ts";
 import { policyOf, pooledNames } from "../core/history-policy.ts";
 import { pointId } from "../core/points.ts";
-import { holdersOf, isCopyCurrent, orderPoints } from "./points.ts";
+import { holdersOf, isCopyCurrent, orderPoints, recordFirstPoint } from "./points.ts";
 import { sameGroup } from "./records.ts";
 import { copyOnce } from "./round.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
@@ -64,6 +64,9 @@ export async function takeReleasePoint(
     const takenMs = Math.floor(call.clock.wallMs());
     const point = makePoint({ ...release, id: pointId(takenMs, release.release), takenMs, keepMs });
     await capture(inner, groups, point);
+    await call.update((tx) => {
+      for (const group of groups) recordFirstPoint(tx, group, point);
+    });
     const warnings = await Promise.all(copied.map((group) => sendPoint(inner, group, point)));
     for (const group of others.filter(({ record }) => record?.nodeId))
       warnings.push(onlyAtHome(group, "the standby is behind"));

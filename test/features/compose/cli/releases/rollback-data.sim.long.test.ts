@@ -265,3 +265,20 @@ test.serial(
     }
   },
 );
+
+test.serial(
+  "rollback --data: the point of a pool that is only seconds old follows a move",
+  async (t) => {
+    const more = { db: plain({ volumes: ["db:/db"], "x-skein": { history: "1d" } }) };
+    await using shop = await openShop(more);
+    await shop.must("admin", "volume move -d shop_db");
+    write(shop, "2", { more });
+    await shop.must("deployer", "up");
+    await shop.must("admin", "volume move -d shop_db");
+    await shop.cluster.sim.advance(60_000);
+
+    await shop.must("admin", ROLLBACK);
+
+    t.is(dataOf(shop), "V=1;order;");
+  },
+);
