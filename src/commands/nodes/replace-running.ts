@@ -20,7 +20,7 @@ import {
   prepareRetirement,
   readData,
 } from "./plan-retirement.ts";
-import { retire } from "./retire.ts";
+import { forgetRetired, retire } from "./retire.ts";
 
 /** Runs `node replace --move-volumes`. The new manager joins first, so the cluster never has fewer. */
 export const replaceRunning: Replacement = async (context, open, flags, name, login) => {
@@ -54,5 +54,7 @@ export const replaceRunning: Replacement = async (context, open, flags, name, lo
   await updateNode(context.client, successorId, ({ Spec }) => successorSpec(Spec, node));
   const retirement = { ...prepared, successorId };
   await checkMoves(context, retirement);
-  await retire(await lastingContext(context, open, retirement), retirement);
+  const lasting = await lastingContext(context, open, retirement);
+  await retire(lasting, retirement);
+  await forgetRetired(context, lasting, retirement);
 };

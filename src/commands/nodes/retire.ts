@@ -5,6 +5,7 @@ import { listNames } from "../../base/text.ts";
 import { findNode, nodePath } from "../../cli/client/nodes.ts";
 import { refuse, type CommandContext } from "../../cli/command.ts";
 import type { Node } from "../../cli/engine-api/node.ts";
+import type { Info } from "../../cli/engine-api/system.ts";
 import { EXIT, ExitError, exitCodeOf } from "../../cli/exit.ts";
 import { waitUntilDrained } from "../../cli/progress/wait-drained.ts";
 import { demoteNode as requestDemotion } from "../../cli/progress/wait-successor.ts";
@@ -52,7 +53,20 @@ export function removeRunning(
     if (flags.plan === true) throw new ExitError("", EXIT.changes);
     if (flags.yes !== true) await requireConsent(context, `Retire ${nameOf(node)}?`);
     await retire(lasting, retirement);
+    await forgetRetired(context, lasting, retirement);
   });
+}
+
+/** Points the laptop's context at the manager of `lasting`, if it named the retired host. */
+export async function forgetRetired(
+  { client: { cluster } }: CommandContext,
+  { client }: CommandContext,
+  { node }: Retirement,
+): Promise<void> {
+  if (!cluster?.known) return;
+  const nodeId = (await client.get<Info>("/info")).Swarm?.NodeID ?? "";
+  const nodes = await client.get<Node[]>("/nodes");
+  await cluster.adopt(client.host, { clusterId: cluster.known.Cluster, nodeId, nodes }, [node.ID]);
 }
 
 /** The context's manager must be another node. */

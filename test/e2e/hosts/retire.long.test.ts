@@ -36,7 +36,7 @@ rigTest("retirement: a database and an unused volume outlast two running hosts",
   const replace = "skein node replace --move-volumes --yes h1 root@h2";
   t.log(await scene.interrupt(replace, "Stopping shop_db"));
   t.regex(await sh(replace), /Node left the swarm.*Removed h1/s);
-  t.is(await scene.sh(`${LIST_NODES} -f role=manager`), "h2 Ready Active");
+  t.is(await scene.sh(`${LIST_NODES} -f role=manager 2>&1`), "h2 Ready Active");
 
   await scene.sh("skein node add root@h3; skein node update --role manager --label-add db=yes h3");
   await scene.sh("skein node demote h2");

@@ -90,8 +90,7 @@ export class ClusterLogin {
     await this.#remember(source, view, undefined);
     const host = this.#known?.Managers.find(({ ID }) => ID === view.nodeId)?.Host;
     if (isLost && host && (await moveDocker(contextPaths(name, this.#cli).meta, dockerHost, host)))
-      this.#cli.stderr.write(`Using ${host}, also for docker
-`);
+      this.#cli.stderr.write(`Using ${host}, also for docker\n`);
   }
 
   /** Destroying an agent ends the login. */
