@@ -82,7 +82,6 @@ rigTest("recipes: Postgres goes from 17 to 18 after a rehearsal, and back", asyn
     await run(PAGE.block("Clean up"));
     t.is(await order(), "18|50004");
     await scene.untilCopied("shop_db18");
-    await run("skein volume ls; skein status");
     t.notRegex(await scene.skein("volume ls -q"), /trial|^shop_db$/m);
   });
 });
