@@ -6,7 +6,12 @@ import {
   type VolumeSummary,
 } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { mountsNamedVolume, plainVolumesOf } from "../../../model/task/named-volumes.ts";
+import {
+  mountsNamedVolume,
+  mountSourcesOf,
+  plainVolumesOf,
+} from "../../../model/task/named-volumes.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
 import { isInUse, nodesWithCopy, usesBy, type VolumeUse } from "./copies.ts";
 import { choiceProblem, homeProblem } from "./problems.ts";
 import { claims } from "./volume-rule.ts";
@@ -25,6 +30,7 @@ export function usesByName(view: VolumeView): ReadonlyMap<string, readonly Volum
     for (const name of view.inventoryOf(id)?.names ?? []) uses.set(name, []);
   for (const { volumes } of allSurvivors(view)) for (const name of volumes) uses.set(name, []);
   for (const { name, nodeId } of view.homes.all()) if (nodeId !== "") uses.set(name, []);
+  const existing = new Set(uses.keys());
   for (const service of view.services.all().filter(({ spec }) => mountsNamedVolume(spec.task))) {
     for (const use of usesBy(service, view.tasks.ofService(service.id))) {
       const list = uses.get(use.name);
@@ -32,7 +38,15 @@ export function usesByName(view: VolumeView): ReadonlyMap<string, readonly Volum
       else uses.set(use.name, [use]);
     }
   }
+  for (const [name, list] of uses)
+    if (!existing.has(name) && list.every(isFormer) && nodesWithCopy(view, name, list).length === 0)
+      uses.delete(name);
   return uses;
+}
+
+/** True for a task in the history of a service that no longer has the mount. */
+function isFormer({ task, service, mount }: VolumeUse): boolean {
+  return isTerminal(task.status.state) && !mountSourcesOf(service.spec.task).has(mount.source);
 }
 
 export function summaryOf(
