@@ -63,18 +63,22 @@ export async function pushImage(
 ): Promise<PushedImage> {
   const { client, stderr, clock } = context;
   let shownAtMs = clock.monotonicMs();
+  const clearLine = (): void => {
+    if (stderr.isTerminal) void stderr.writeBytes(Buffer.from(CLEAR_LINE)); // write() would escape it.
+  };
   const showProgress = (progress: PushProgress): void => {
     if (!stderr.isTerminal && clock.monotonicMs() - shownAtMs < LOG_INTERVAL_MS) return;
     shownAtMs = clock.monotonicMs();
     const text = `${image}: ${progressText(progress)}`;
-    stderr.write(stderr.isTerminal ? CLEAR_LINE + text.slice(0, stderr.columns - 1) : `${text}\n`);
+    clearLine();
+    stderr.write(stderr.isTerminal ? text.slice(0, stderr.columns - 1) : `${text}\n`);
   };
   const response = archive
     ? client.download(`${IMAGES_PATH}/archive`, { query: { image }, upload: archive })
     : client.download(IMAGES_PATH, { query: { image: source } });
   for await (const { Progress, Pushed, Error } of jsonLines<PushLine>(response)) {
     if (Progress) showProgress(Progress);
-    else if (stderr.isTerminal) stderr.write(CLEAR_LINE);
+    else clearLine();
     if (Error !== undefined) refuse(`Cannot push ${image}: ${Error}`);
     if (!Pushed) continue;
     const sent = `${formatBytes(Pushed.SentBytes)} of ${formatBytes(Pushed.Size)}`;
