@@ -140,8 +140,11 @@ export class IncidentRecorder {
       dependenciesOf(tx, service, declaredDependencies(tx, service)),
     );
     let sites: readonly SiteVerdict[] | undefined;
-    const isAffected = ({ service, outages }: SiteVerdict, ids: ReadonlySet<string>): boolean =>
-      [service, ...needsOf(service)].some(({ id }) => ids.has(id)) ||
+    const isAffected = (
+      { service, needed, outages }: SiteVerdict,
+      ids: ReadonlySet<string>,
+    ): boolean =>
+      [service, ...needed].some(({ id }) => ids.has(id)) ||
       outages.some((each) => ids.has(each.service.id) && isProxy(each.service.spec.annotations));
     return {
       tx,

@@ -1,15 +1,19 @@
+import { groupBy } from "../../../base/object/group-by.ts";
 import { memoize } from "../../../base/object/memoize.ts";
 import { compareNames, figure } from "../../../model/board/text.ts";
 import type { TrafficSample } from "../../../model/board/traffic.ts";
 import type { ReleaseDependency, Service } from "../../../model/generated/types.ts";
 import { findProxy } from "../../../model/proxy/proxy-service.ts";
 import { redirectOf, routeName, routesOf } from "../../../model/proxy/routes.ts";
+import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
+import { isOfProject } from "../../../model/task/project-habits.ts";
 import { dependenciesOf } from "../../orchestrator/health/dependencies.ts";
 import { isJob } from "../../orchestrator/mode.ts";
 import { reachedAtMs } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { publishedPorts } from "../published-ports.ts";
 import { serviceName } from "../rows.ts";
+import { projectOf } from "./maintenance.ts";
 import { outageOf, works, type Outage, type OutageCause } from "./service-outage.ts";
 
 /** Fewer errors may all come from one visitor of one broken page. */
@@ -53,10 +57,19 @@ export interface SiteVerdict {
 export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[] {
   const proxy = findProxy(tx.services);
   const outagesOf = memoize((service: Service) => [outageOf(tx, service) ?? []].flat());
+  const projects = groupBy(
+    tx.services.all().filter((each) => isOfProject(each.spec.annotations) && !isJob(each)),
+    projectOf,
+  );
   const verdicts = tx.services.all().flatMap((service) => {
     const sites = service === proxy || isJob(service) ? [] : namesOf(service, proxy !== undefined);
     if (sites.length === 0) return [];
-    const needed = dependenciesOf(tx, service, facts.dependencies(tx, service)).toReversed();
+    const declared = facts.dependencies(tx, service);
+    const named = dependenciesOf(tx, service, declared).toReversed();
+    const needed =
+      named.length + declared.length > 0
+        ? named
+        : presumedNeeds(service, projects.get(projectOf(service)));
     return sites.map(({ name, host }): SiteVerdict => {
       const found = [...needed, service, ...(proxy && host ? [proxy] : [])]
         .flatMap((each) => outagesOf(each))
@@ -75,6 +88,13 @@ export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[]
   for (const each of verdicts)
     if (byName.get(each.name)?.state !== "working") byName.set(each.name, each);
   return [...byName.values()].sort((left, right) => compareNames(left.name, right.name));
+}
+
+/** An application may name its database only in its code. So a project's only site needs its services with data. */
+function presumedNeeds(service: Service, project: readonly Service[] = []): readonly Service[] {
+  const [site, another] = project.filter(({ spec }) => routesOf(spec).length > 0);
+  if (site !== service || another) return [];
+  return project.filter((each) => each !== service && mountsNamedVolume(each.spec.task));
 }
 
 function namesOf(service: Service, hasProxy: boolean): readonly { name: string; host: string }[] {
