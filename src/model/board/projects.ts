@@ -34,5 +34,6 @@ export function projectText(summary: Summary, services: readonly BoardService[])
     .filter(({ id }) => summary.problems.some((each) => affects(each, id)))
     .map(({ name }) => name);
   if (troubled.length > 0) return `trouble with ${listNames(troubled)}`;
-  return services.some(({ running }) => running > 0) ? "running" : "no task runs";
+  if (services.some(({ running }) => running > 0)) return "running";
+  return services.every(({ mode }) => mode === "job") ? "its jobs are idle" : "no task runs";
 }

@@ -103,11 +103,14 @@ function describe(situation: Situation, outage: Outage): BoardOutage {
 /** Returns the reason for each route that the proxy cannot serve. */
 function brokenRoutes({ facts }: Situation): ReadonlyMap<string, string> {
   const { routes = [], problems = [] } = facts.proxy() ?? {};
-  const details = new Map(problems.map(({ key, detail }) => [key, detail]));
+  const byKey = new Map(problems.map((each) => [each.key, each]));
   const broken = new Map<string, string>();
   const served = new Set<string>();
   for (const route of routes) {
-    const detail = details.get(brokenRouteKey(route.serviceId, route));
+    const uncertified = route.isHttpOnly ? undefined : byKey.get(`certificate/${route.host}`);
+    const detail =
+      byKey.get(brokenRouteKey(route.serviceId, route))?.detail ??
+      (uncertified && `${uncertified.title}.`);
     if (detail === undefined) served.add(routeName(route));
     else broken.set(routeName(route), detail);
   }

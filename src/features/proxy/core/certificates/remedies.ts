@@ -17,7 +17,7 @@ export interface NodeAddress {
 }
 
 const POINT_DNS =
-  "Point its A record, and its AAAA record if it has one, at a node of the cluster.";
+  'Point its A record, and its AAAA record if it has one, at a node of the cluster, or let "skein entry enable" do that.';
 const RATE_LIMIT: Remedy = {
   state: "rate limited",
   cause: "the ACME server's rate limit is reached",
