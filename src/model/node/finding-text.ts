@@ -17,7 +17,8 @@ interface Wording {
 
 const KERNEL_LOG = "dmesg --level err,crit,warn";
 const REPAIR_DISK = {
-  repair: "Repair or replace the disk, then reboot. Look for the kernel's reason.",
+  repair:
+    "Repair the disk, then reboot. If it is beyond repair, switch the host off, which lets you replace it. Look for the kernel's reason.",
   command: KERNEL_LOG,
 };
 const RESUME_DISK = {

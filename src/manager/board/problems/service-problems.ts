@@ -13,6 +13,7 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { isWanted, reachedAtMs } from "../../orchestrator/task-order.ts";
 import { mayBeInterrupted, withoutInterruptions } from "../interruptions.ts";
@@ -121,6 +122,9 @@ function verbOf({ isRestarting, mayBeOutages = false }: FailingSlot, slotCount: 
 function failingSlot({ tx, nowMs }: Situation, tile: BoardTask): FailingSlot | undefined {
   const task = tile.failures === undefined ? undefined : tx.tasks.get(tile.id);
   if (!task) return undefined;
+  // A global task returns with its node, whose own problem has the steps.
+  if (tx.services.get(task.serviceId)?.spec.global && isDown(tx.nodes.get(task.nodeId)))
+    return undefined;
   const ended = failuresOf(task, tasksInSlotOf(tx, task));
   const own = tile.health === "running" ? ended.filter((each) => !isExcused(each)) : ended;
   const failures = isWanted(task) ? withoutInterruptions(own) : ended;
