@@ -5,11 +5,20 @@ import { leadOf } from "../../src/manager/board/outages/lead.ts";
 import type { Situation } from "../../src/manager/board/situation.ts";
 import { TrafficRelay } from "../../src/manager/dispatcher/usage/traffic-relay.ts";
 import { UsageHistory } from "../../src/manager/dispatcher/usage/usage-history.ts";
-import { NodeRole, makeIncident, makeSiteTraffic } from "../../src/model/generated/types.ts";
+import {
+  NodeRole,
+  makeIncident,
+  makeRouteStatus,
+  makeService,
+  makeSiteTraffic,
+} from "../../src/model/generated/types.ts";
 import type { Span } from "../../src/model/board/details.ts";
+import { STACK_LABEL } from "../../src/model/labels/stack-labels.ts";
+import { LABELS } from "../../src/model/labels/table.ts";
 import { keepTraffic, readTraffic } from "../../src/node/board/site-traffic.ts";
 import { RolloutScene } from "../features/proxy/rollout-scene.ts";
 import { node } from "../support/build.ts";
+import { mounting } from "../support/volumes.ts";
 
 const name = "shop.example.org";
 
@@ -70,6 +79,42 @@ test.serial("traffic: a site's errors are a problem, so that alerts post them", 
     });
 
   t.deepEqual([titlesWith(15), titlesWith(5)], [[`${name} answers with errors`], []]);
+});
+
+test.serial("sites: one that has failed to get its certificate is failing", async (t) => {
+  const { store } = await start();
+  const stateWith = (key: string) =>
+    store.view((tx) => {
+      const proxy = () => ({
+        routes: [makeRouteStatus({ host: name })],
+        problems: [{ key, title: "" }],
+      });
+      const facts = { dependencies: () => [], proxy };
+      const situation = { tx, facts, projection: { services: new Map() } } as unknown as Situation;
+      return leadOf(situation, []).sites?.[0]?.state;
+    });
+
+  t.deepEqual([`certificate/${name}`, `renewal/${name}`].map(stateWith), ["failing", "working"]);
+});
+
+test.serial("sites: a project's only site needs a database that nothing names", async (t) => {
+  const scene = await start();
+  const add = (key: string, volumes: readonly string[], more = {}) => {
+    const labels = { [STACK_LABEL]: "blog", [LABELS.composeService.key]: key, ...more };
+    const spec = mounting(`blog_${key}`, volumes, { labels });
+    return scene.createService(makeService({ id: key, spec }));
+  };
+  const needs = () =>
+    scene.store
+      .view((tx) => judgeSites(tx, { dependencies: () => [] }))
+      .flatMap(({ needed }) => needed.map(({ id }) => id));
+  await add("db", ["data"]);
+  await add("mailer", []);
+
+  await add("app", [], { [LABELS.route.key]: "blog.example.org:80" });
+  t.deepEqual(needs(), ["db"]);
+  await add("admin", [], { [LABELS.route.key]: "admin.example.org:80" });
+  t.deepEqual(needs(), []);
 });
 
 test("lanes: a task ends with its outage, not with the return of its host", (t) => {
