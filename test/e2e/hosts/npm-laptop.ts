@@ -60,9 +60,9 @@ export async function installFromArchive(step: number): Promise<string> {
   return cached(`laptop-${commit}-archive-${step}`, async (cwd) => {
     const script = `git -C "$CHECKOUT" archive --prefix=skein/ ${commit} | tar -xf -; cd skein
       echo // ${step} >> bin/cli.ts; cp -al "$CHECKOUT/node_modules" .; unset SKEIN_COMMIT; npm run link`;
-    const env = { CHECKOUT: process.cwd(), npm_config_prefix: join(cwd, "prefix") };
+    const env = { CHECKOUT: process.cwd(), npm_config_prefix: cwd };
     await run(["sh", "-ec", script], { cwd, env, ...BUILD_TIMEOUT });
-    return "prefix";
+    return ".";
   });
 }
 
