@@ -30,7 +30,8 @@ export interface ChosenEngine {
 
 const SOCKET = "/var/run/docker.sock";
 const PACKAGES = ["docker.io", "iptables", "busybox-static"];
-const IMAGE = "skein/quickstart:1";
+/** Nodes try a pull first, which must not find a stranger's image. */
+const IMAGE = "skein.invalid/quickstart:1";
 
 /** Uses the requested engine. The default is Docker if that needs no download, else plain processes. */
 export async function chooseEngine(

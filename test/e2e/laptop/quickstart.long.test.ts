@@ -22,7 +22,7 @@ rigTest("npm run quickstart: passes without root on each laptop, and leaves noth
     [{ system: "mac", busybox: "dynamic", dockerSocket }, /need the daemons on Linux/],
     [{ system: "linux", busybox: "none" }, /No Docker Engine answers/],
     [{ system: "linux", busybox: "dynamic", dockerSocket }, /no static busybox/],
-    [{ system: "linux", busybox: "static", dockerSocket }, /skein\/quickstart:1/],
+    [{ system: "linux", busybox: "static", dockerSocket }, /invalid\/quickstart:1/],
   ];
 
   for (const [index, [spec, engine]] of laptops.entries()) {
@@ -43,5 +43,5 @@ rigTest("npm run quickstart: passes as root, whose daemons also set up networks"
   const { code, stdout, stderr } = await rig.host(1).attempt(command, { timeoutMs: 300_000 });
 
   t.is(code, 0, stdout + stderr);
-  t.true(stdout.includes("skein/quickstart:1"));
+  t.true(stdout.includes("skein.invalid/quickstart:1"));
 });
