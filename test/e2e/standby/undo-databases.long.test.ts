@@ -116,7 +116,19 @@ for (const [name, { image }] of Object.entries(WRITERS)) {
         cluster.daemons.map(({ host }) => host),
         [image],
       );
-      await scene.explain(t, () => undoMigration(t, scene, name));
+      await scene.explain(t, () =>
+        undoMigration(t, scene, name).catch(async (error: unknown) => {
+          const { stdout, stderr } = await scene.manager.skein(
+            "service",
+            "logs",
+            "--tail",
+            "80",
+            `${name}_db`,
+          );
+          t.log(stdout, stderr);
+          throw error;
+        }),
+      );
     });
   }
 }
