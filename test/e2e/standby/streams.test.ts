@@ -1,48 +1,17 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { buffer } from "node:stream/consumers";
-import type { ExecutionContext } from "ava";
-import { Subvolumes } from "../../../src/features/standby/node/btrfs/subvolumes.ts";
 import { rigTests } from "../rig/guard.ts";
 import { run } from "../rig/shell.ts";
 import { AWKWARD_FILES, DESCRIBE, needPython } from "../skein/volume-files.ts";
 import { Pacing } from "../../../src/features/standby/manager/pacing.ts";
 import { readCopy } from "../../../src/features/standby/node/btrfs/read-copy.ts";
 import { findDamage } from "../../../src/features/standby/node/btrfs/scrub.ts";
+import { copy, mountPool, streamOf } from "./loop-pools.ts";
 import { COLD_FILE, rotScript } from "./rot.ts";
 
 const rigTest = await rigTests();
 const { signal } = new AbortController();
-
-async function mountPool(
-  t: ExecutionContext,
-): Promise<{ readonly root: string; readonly pool: Subvolumes }> {
-  const directory = await mkdtemp(join(tmpdir(), "pool-"));
-  const root = join(directory, "mount");
-  await mkdir(root);
-  await run(
-    ["sh", "-ec", "truncate -s 200M image; mkfs.btrfs -q image; mount -o loop,noatime image mount"],
-    { cwd: directory },
-  );
-  t.teardown(() => run(["umount", root]).then(() => rm(directory, { recursive: true })));
-  return { root, pool: new Subvolumes(root) };
-}
-
-async function streamOf(pool: Subvolumes, snapshot: string, base?: string): Promise<Buffer> {
-  await pool.take(snapshot, signal);
-  return buffer(pool.send(snapshot, base, signal));
-}
-
-async function copy(
-  from: Subvolumes,
-  to: Subvolumes,
-  snapshot: string,
-  base?: string,
-): Promise<void> {
-  await to.receive(snapshot, Readable.from([await streamOf(from, snapshot, base)]), signal);
-}
 
 rigTest(
   "pools: a stream that ends early, or names another snapshot, leaves no complete snapshot",

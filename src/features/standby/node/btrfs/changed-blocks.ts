@@ -1,19 +1,16 @@
 // Btrfs compares extents, not contents. From a later base, it sends all of an extent (up to 128 MiB) of which one
 // page has been overwritten since. Each point of a database could then take as much space as the data.
 
-import { open, type FileHandle } from "node:fs/promises";
-import { pathIn } from "../../../../worker/engine/volume-copies/listing.ts";
+import { StreamFiles, changedRanges } from "./stream-files.ts";
 import {
   ATTRIBUTE,
   COMMAND,
   HEADER,
-  attribute,
-  command,
   parseCommand,
   partsOf,
+  writeCommand,
 } from "./stream-format.ts";
 
-const BLOCK_BYTES = 4096;
 const CHUNK_BYTES = 64 << 10;
 /** Beyond this many new paths, the rest of the stream passes unchanged. */
 const MAX_PATHS = 200_000;
@@ -40,13 +37,12 @@ export async function* changedBlocks(
 }
 
 class WriteFilter {
-  readonly #base: string;
+  readonly #base: StreamFiles;
   /** At or below these, the receiver may no longer have the base's file. */
   readonly #changedPaths = new Set<string>();
-  #open: { readonly path: string; readonly file: FileHandle } | undefined;
 
   constructor(base: string) {
-    this.#base = base;
+    this.#base = new StreamFiles(base);
   }
 
   /** Returns the commands that replace this one. */
@@ -65,7 +61,7 @@ class WriteFilter {
     ];
     if (type !== COMMAND.write || !data || offset === undefined) return [bytes];
     if (offset > Number.MAX_SAFE_INTEGER || this.#isChanged(path)) return [bytes];
-    const before = await this.#read(path, Number(offset), data.length);
+    const before = await this.#base.read(path, Number(offset), data.length);
     return changedRanges(before, data).map(([start, end]) =>
       end - start === data.length
         ? bytes
@@ -74,8 +70,7 @@ class WriteFilter {
   }
 
   async close(): Promise<void> {
-    await this.#open?.file.close();
-    this.#open = undefined;
+    await this.#base.close();
   }
 
   #isChanged(path: string): boolean {
@@ -83,37 +78,4 @@ class WriteFilter {
       if (this.#changedPaths.has(path.slice(0, end))) return true;
     return false;
   }
-
-  async #read(path: string, offset: number, length: number): Promise<Buffer> {
-    if (this.#open?.path !== path) await this.close();
-    this.#open ??= { path, file: await open(pathIn(this.#base, path)) };
-    const { buffer, bytesRead } = await this.#open.file.read(
-      Buffer.allocUnsafe(length),
-      0,
-      length,
-      offset,
-    );
-    return buffer.subarray(0, bytesRead);
-  }
-}
-
-function changedRanges(before: Buffer, after: Buffer): readonly (readonly [number, number])[] {
-  const ranges: [number, number][] = [];
-  for (let start = 0; start < after.length; start += BLOCK_BYTES) {
-    const [end, last] = [Math.min(start + BLOCK_BYTES, after.length), ranges.at(-1)];
-    if (before.subarray(start, end).equals(after.subarray(start, end))) continue;
-    if (last?.[1] === start) last[1] = end;
-    else ranges.push([start, end]);
-  }
-  return ranges;
-}
-
-function writeCommand(path: string, offset: bigint, data: Buffer): Buffer {
-  const position = Buffer.alloc(8);
-  position.writeBigUInt64LE(offset);
-  return command(COMMAND.write, [
-    attribute(ATTRIBUTE.path, Buffer.from(path, "latin1")),
-    attribute(ATTRIBUTE.offset, position),
-    attribute(ATTRIBUTE.data, data),
-  ]);
 }

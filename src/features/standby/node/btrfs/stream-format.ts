@@ -6,7 +6,17 @@ import { refusal } from "../../../../worker/engine/volumes/directories.ts";
 export const HEADER = Buffer.from("btrfs-stream\0\x01\0\0\0");
 /** Length, type and checksum. */
 const PREFIX_BYTES = 10;
-export const COMMAND = { snapshot: 2, mkfile: 3, link: 10, write: 15, truncate: 17, end: 21 };
+export const COMMAND = {
+  snapshot: 2,
+  mkfile: 3,
+  rename: 9,
+  link: 10,
+  write: 15,
+  clone: 16,
+  truncate: 17,
+  utimes: 20,
+  end: 21,
+};
 export const ATTRIBUTE = {
   uuid: 1,
   transaction: 2,
@@ -16,6 +26,9 @@ export const ATTRIBUTE = {
   data: 19,
   parentUuid: 20,
   parentTransaction: 21,
+  sourcePath: 22,
+  sourceOffset: 23,
+  length: 24,
 };
 
 /** Returns a stream without changes, which creates `name` from the local subvolume `parentUuid`, as if received from `uuid`. */
@@ -75,4 +88,14 @@ export function parseCommand(bytes: Buffer): {
     at = end;
   }
   return { type: bytes.readUInt16LE(4), attributes };
+}
+
+export function writeCommand(path: string, offset: bigint, data: Buffer): Buffer {
+  const position = Buffer.alloc(8);
+  position.writeBigUInt64LE(offset);
+  return command(COMMAND.write, [
+    attribute(ATTRIBUTE.path, Buffer.from(path, "latin1")),
+    attribute(ATTRIBUTE.offset, position),
+    attribute(ATTRIBUTE.data, data),
+  ]);
 }

@@ -17,6 +17,7 @@ import { errnoOf } from "../../../../base/errors.ts";
 import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
 import { syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
 import { startPiped } from "../../../../worker/engine/volumes/programs.ts";
+import { withCheckedClones } from "./checked-clones.ts";
 import { checkEnd, run } from "./programs.ts";
 
 /** The inode number of every subvolume's root. */
@@ -215,7 +216,7 @@ export async function* sendSubvolume(
   const parent = base === undefined ? [] : ["-p", base];
   const program = await startPiped("btrfs", ["-q", "send", ...parent, path], signal);
   try {
-    yield* program.output;
+    yield* base === undefined ? program.output : withCheckedClones(program.output, path, base);
     const end = await program.ended;
     signal.throwIfAborted();
     checkEnd("btrfs", end);
