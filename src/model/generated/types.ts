@@ -2940,6 +2940,7 @@ export interface Standby {
   readonly failoverMs: number;
   readonly awaitsGate: boolean;
   readonly ungatedSinceMs: number;
+  readonly isExact: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2967,6 +2968,7 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     failoverMs: 0,
     awaitsGate: false,
     ungatedSinceMs: 0,
+    isExact: false,
     ...fields,
   };
 }

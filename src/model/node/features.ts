@@ -101,6 +101,7 @@ export const FEATURES = {
   symptoms: sinceLevel(1, "healing of half-broken hosts"),
   history: sinceLevel(1, "history of volumes"),
   directCopies: sinceLevel(1, "direct moves and rounds"),
+  exactCopies: sinceLevel(1, "checked differences for standbys"),
   entryNames: sinceLevel(1, "DNS names from routes"),
   keptLogs: sinceLevel(1, "kept logs"),
   origins: sinceLevel(1, "standbys of directories"),

@@ -10173,6 +10173,10 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(888);
     rt.writeInt64(w, m.ungatedSinceMs);
   }
+  if (m.isExact) {
+    w.uint32(896);
+    w.bool(m.isExact);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10202,6 +10206,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let failoverMs: model.Standby["failoverMs"] = 0;
   let awaitsGate: model.Standby["awaitsGate"] = false;
   let ungatedSinceMs: model.Standby["ungatedSinceMs"] = 0;
+  let isExact: model.Standby["isExact"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10322,6 +10327,11 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
         ungatedSinceMs = rt.readUint64(r);
         break;
       }
+      case 112: {
+        rt.checkWire(tag, 0);
+        isExact = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10352,6 +10362,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     failoverMs,
     awaitsGate,
     ungatedSinceMs,
+    isExact,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -11,6 +11,8 @@ const IDLE_BYTES = 140;
 const COMPARE_MS = 10_000;
 const MEASURE_MS = 30_000;
 const CHOOSE_MS = 5_000;
+/** A renewal waits for the end of a rolling upgrade. */
+const RENEWAL = { steadyMs: 600_000, retryMs: 6 * 3_600_000 };
 const SPREAD_MS = 300_000;
 
 const RETRIES: Readonly<Record<Step, Backoff>> = {
@@ -46,6 +48,7 @@ export class Pacing {
   readonly #dueMs = new Map<Step, number>();
   readonly #failures = new Map<Step, number>();
   #restarts = 0;
+  #renewalDueMs = 0;
   #readyIds = "";
   /** When a node last came or went. */
   steadySinceMs = 0;
@@ -66,6 +69,13 @@ export class Pacing {
     if (ids === this.#readyIds) return;
     [this.#readyIds, this.steadySinceMs] = [ids, nowMs];
     for (const step of ["copy", "choose"] as const) this.#dueMs.delete(step);
+  }
+
+  /** Returns true if a renewal of the copy may begin now, and counts that attempt. */
+  beginRenewal(nowMs: number): boolean {
+    if (nowMs < Math.max(this.steadySinceMs + RENEWAL.steadyMs, this.#renewalDueMs)) return false;
+    this.#renewalDueMs = nowMs + RENEWAL.retryMs;
+    return true;
   }
 
   isDue(step: Step, nowMs: number): boolean {

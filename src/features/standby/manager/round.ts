@@ -75,10 +75,12 @@ export function recordCopy(
   { clock }: CommandCall,
   group: StandbyGroup,
   id: string,
-  { snapshot, names, spaceWarning }: Pick<Transfer, "snapshot" | "names" | "spaceWarning">,
+  { snapshot, names, spaceWarning, isWhole }: Omit<Transfer, "isLost" | "bytes">,
   copiedMs = takenMsOf(snapshot),
 ): void {
+  const staysExact = hasFeature(tx.nodes.get(group.homeId), FEATURES.exactCopies);
   changeRecord(tx, id, {
+    ...((isWhole || !staysExact) && { isExact: staysExact }),
     snapshot,
     names: unchanged(tx, group, names),
     copiedMs,

@@ -12,6 +12,7 @@ import { failOver, type Objection } from "./promote.ts";
 import { changeRecord, linkRecord, releaseCopy, sameGroup } from "./records.ts";
 import { relocate } from "./relocate.ts";
 import { keepFailover, returnHome } from "./return-home.ts";
+import { needsRenewal, renewCopy } from "./renew-copy.ts";
 import { copyOnce } from "./round.ts";
 import { homeNodeOf, measurePool, type StandbyCall } from "./standby-call.ts";
 import { switchOver } from "./switch-over.ts";
@@ -120,6 +121,8 @@ async function copy(
 ): Promise<void> {
   const { pacing, clock } = call;
   const startMs = clock.monotonicMs();
+  if (needsRenewal(call, group) && pacing.beginRenewal(startMs))
+    return renewCopy(call, group, onBytes);
   const onStandbyFault = (error: unknown): void => {
     if (errorCodeOf(error) === "deadlineExceeded") pacing.stalls++;
     if (call.signal.aborted || errorCodeOf(error) !== "failedPrecondition") return;

@@ -50,6 +50,7 @@ export interface RoundOptions {
 export interface Transfer extends Pick<Standby, "snapshot" | "names" | "spaceWarning"> {
   /** The node no longer has the pool, or the base of the difference. */
   readonly isLost: boolean;
+  readonly isWhole: boolean;
   readonly bytes: number;
 }
 
@@ -164,5 +165,5 @@ async function relay(
   });
   const copy = reply?.pool ?? noFacts(node);
   const [{ isLost }, spaceWarning] = [copy, spaceWarningOf(facts, copy, node)];
-  return { snapshot, names, spaceWarning, isLost, bytes };
+  return { snapshot, names, spaceWarning, isLost, isWhole, bytes };
 }
