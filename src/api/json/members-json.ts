@@ -1,3 +1,4 @@
+import type { MemberJson } from "../../model/node/known-member.ts";
 import { BOOLEAN, COUNT, TEXT, listSchema, objectOf, type JsonOf } from "./codec/schema.ts";
 
 export const MEMBERS_PATH = "/skein/members";
@@ -10,10 +11,13 @@ const MEMBER = objectOf({
   Manager: BOOLEAN,
   Voter: BOOLEAN,
   Witness: BOOLEAN,
-  /** Without a leader: it exchanges Raft messages with the manager that was asked. */
   Answers: BOOLEAN,
 });
-export type MemberJson = JsonOf<typeof MEMBER>;
+export type { MemberJson };
 
-export const MEMBERS = objectOf({ LastTerm: COUNT, LastIndex: COUNT, Nodes: listSchema(MEMBER) });
+export const MEMBERS = objectOf({
+  LastTerm: COUNT,
+  LastIndex: COUNT,
+  Nodes: listSchema<MemberJson>(MEMBER),
+});
 export type MembersJson = JsonOf<typeof MEMBERS>;

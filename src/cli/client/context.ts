@@ -15,6 +15,7 @@ export interface DockerContext {
   readonly host: string;
   /** Differs from `host` while `docker` is pointed at another manager. */
   readonly dockerHost: string;
+  readonly metaPath: string;
   /** The host that the user named. Differs from `host` once it is both lost and no manager. */
   readonly namedHost: string;
   readonly tls: TlsFlags;
@@ -67,6 +68,7 @@ export async function readContext(name: string, cli: ContextEnvironment): Promis
   return {
     host: namedHost !== host && (await isKnownManager(managers, namedHost)) ? namedHost : host,
     dockerHost: host,
+    metaPath: path,
     namedHost,
     tls: Object.values(tls).some((each) => cli.exists(each)) ? tls : {},
     ...(isCluster && host.startsWith("ssh://") && { managersPath: managers }),

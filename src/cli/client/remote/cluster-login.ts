@@ -3,7 +3,6 @@ import { OperationalError } from "../../../base/errors.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
 import type { CliEnvironment } from "../../cli-environment.ts";
-import { contextPaths } from "../context.ts";
 import { chooseManager } from "./choose-manager.ts";
 import { moveDocker } from "./context-files.ts";
 import {
@@ -31,6 +30,8 @@ export interface ClusterContext {
   readonly name: string;
   readonly host: string;
   readonly dockerHost: string;
+  /** The file of `dockerHost`. */
+  readonly metaPath: string;
   /** The file of `known`. */
   readonly path: string;
   readonly known: KnownManagers | undefined;
@@ -83,13 +84,13 @@ export class ClusterLogin {
 
   /** Replaces the known managers with the view of the one at `source`. `docker` leaves a host that is lost. */
   async adopt(source: string, view: ManagerView, lostIds: readonly string[]): Promise<void> {
-    const { name, dockerHost } = this.#context;
+    const { dockerHost } = this.#context;
     const isLost = this.#known?.Managers.some(
       ({ ID, Host }) => Host === dockerHost && lostIds.includes(ID),
     );
     await this.#remember(source, view, undefined);
     const host = this.#known?.Managers.find(({ ID }) => ID === view.nodeId)?.Host;
-    if (isLost && host && (await moveDocker(contextPaths(name, this.#cli).meta, dockerHost, host)))
+    if (isLost && host && (await moveDocker(this.#context.metaPath, dockerHost, host)))
       this.#cli.stderr.write(`Using ${host}, also for docker\n`);
   }
 
@@ -232,7 +233,7 @@ export class ClusterLogin {
     const mayMove =
       host === ownHost || (view !== undefined && (isSilent || dockerHost !== ownHost));
     stderr.write(
-      mayMove && (await moveDocker(contextPaths(name, this.#cli).meta, dockerHost, host))
+      mayMove && (await moveDocker(this.#context.metaPath, dockerHost, host))
         ? `Using ${host}${host === ownHost ? " again" : ""}, also for docker\n`
         : `Using ${host}. To move docker there too: docker context update ${name} --docker host=${host}\n`,
     );

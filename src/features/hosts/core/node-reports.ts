@@ -1,6 +1,6 @@
 // A node's own view of its cluster, which needs no leader.
 
-import type { MemberJson } from "../../../api/json/members-json.ts";
+import type { MemberJson } from "../../../model/node/known-member.ts";
 
 /** The upper bits of a term count the forced clusters (src/raft/core/epoch.ts). */
 const TERMS_PER_EPOCH = 2 ** 32;

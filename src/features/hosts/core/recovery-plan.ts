@@ -1,6 +1,6 @@
 // Decisions of `swarm recover`.
 
-import type { MemberJson } from "../../../api/json/members-json.ts";
+import type { MemberJson } from "../../../model/node/known-member.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import { listNames } from "../../../base/text.ts";
 import { compareNames } from "../../../model/board/text.ts";
