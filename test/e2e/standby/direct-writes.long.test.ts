@@ -38,7 +38,10 @@ rigTest(
     await copy(home, standby, "0-1");
     const writer = spawn("python3", ["-c", PAGE_WRITER], { cwd: home.live, stdio: "inherit" });
     const ended = once(writer, "exit");
-    t.teardown(async () => void (await Promise.all([writer.kill(), ended])));
+    t.teardown(async () => {
+      writer.kill();
+      await ended;
+    });
     const list = "find . -type f -printf '%p %T@\\n' -exec cksum {} + | sort";
 
     for (let round = 1; round <= 100; round++) {
