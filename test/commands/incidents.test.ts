@@ -52,6 +52,17 @@ test("incidents: prints each as a paragraph, and escapes its texts on a terminal
   );
 });
 
+test("incidents: claims nothing about a time without a leader", async (t) => {
+  const routes: Routes = {
+    "GET /skein/incidents": { json: [{ ...INCIDENT, Kind: "managers", Outages: [] }] },
+    "GET /nodes": { status: 503, message: "no leader", reason: "noLeader" },
+  };
+  const { code, stdout, stderr } = await skein(["incidents", "--since", "1"], { routes });
+  t.is(code, 0);
+  t.notRegex(stdout, /Away/);
+  t.regex(stderr, /no leader answers/);
+});
+
 test("logs --events: prints a removed service's lines between the steps of an incident, as text", async (t) => {
   const { stdout, stderr } = await skein(["logs", "--events", "db"], {
     routes: ROUTES,

@@ -1,5 +1,5 @@
 import { INCIDENTS_PATH, type IncidentJson } from "../../api/json/incident-json.ts";
-import { ignoreNotFound } from "../../base/errors.ts";
+import { ignoreNotFound, reasonOf } from "../../base/errors.ts";
 import { listNames } from "../../base/text.ts";
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../../cli/command.ts";
 import type { Node } from "../../cli/engine-api/node.ts";
@@ -46,7 +46,7 @@ export const incidents = defineCommand({
     if (format === "") {
       const texts = escapeForTerminal(stdout, found).map((each) => incidentText(each, nowMs));
       stdout.write(texts.join("\n") || "No incidents.\n");
-      await warnOfOlderManagers(context);
+      await warnOfGaps(context);
       return;
     }
     for (const each of found)
@@ -56,15 +56,16 @@ export const incidents = defineCommand({
   },
 });
 
-async function warnOfOlderManagers({
-  client,
-  clock,
-  interrupt,
-  stderr,
-}: CommandContext): Promise<void> {
+async function warnOfGaps({ client, clock, interrupt, stderr }: CommandContext): Promise<void> {
   const filters = filterQuery([["role", "manager"]]);
   const managers = await withDeadline(clock, NODES_TIMEOUT_MS, interrupt, (signal) =>
-    client.get<Node[]>("/nodes", { filters }, {}, signal),
+    client.get<Node[]>("/nodes", { filters }, {}, signal).catch((error: unknown) => {
+      if (reasonOf(error) === "noLeader" || (signal.aborted && !interrupt.aborted))
+        stderr.write(
+          'WARNING: no leader answers, so a present outage is not listed: see "skein status"\n',
+        );
+      return [];
+    }),
   ).catch(() => []);
   // Incidents came with kept logs.
   const names = managers.flatMap(({ Description: { Hostname = "", Engine } }) =>

@@ -1,5 +1,6 @@
 import { memoize } from "../../base/object/memoize.ts";
-import type { Service, VolumeHome } from "../../model/generated/types.ts";
+import type { Node, Service, VolumeHome } from "../../model/generated/types.ts";
+import { conditionOf } from "../../model/node/condition.ts";
 import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Clock } from "../../system/clock.ts";
@@ -31,6 +32,8 @@ export interface RecorderDeps {
   /** The last contact with a leader that did not hand over. `nodeId` is empty after a restart. */
   readonly lostLeader: Review["lostLeader"];
   readonly electedMs: number;
+  /** True in the first term of a forced cluster. */
+  readonly isForced?: boolean;
 }
 
 /** Writes the incidents during one term. It sleeps while nothing changes. */
@@ -44,6 +47,9 @@ export class IncidentRecorder {
     services: new Set<string>(),
     homes: new Set<string>(),
   };
+  /** Nodes that this leader has waited for, and that have not connected since. */
+  readonly #missingIds = new Set<string>();
+  #leaderlessSinceMs: number | undefined;
   readonly #wake = new Wake();
   #erringIds: ReadonlySet<string> = new Set();
 
@@ -83,23 +89,32 @@ export class IncidentRecorder {
   }
 
   #begin(tx: ReadTx): void {
-    const { nodes, services, homes } = this.#changed;
-    for (const { id } of tx.nodes.all()) nodes.add(id);
+    const { services, homes } = this.#changed;
+    for (const node of tx.nodes.all()) this.#onNode(node);
     for (const { id } of tx.services.all()) services.add(id);
     for (const name of VOLUME_HOMES.keys(tx)) homes.add(name);
     for (const { outages } of this.#book.filter(({ endMs }) => endMs === 0))
       for (const { serviceId } of outages) services.add(serviceId);
-    const { lostLeader, electedMs } = this.#deps;
+    const { lostLeader, electedMs, isForced = false } = this.#deps;
     if (!lostLeader || electedMs - lostLeader.atMs < LEADERLESS_MS) return;
+    this.#leaderlessSinceMs = lostLeader.atMs;
     const cause = "The cluster had no leader: too many managers were off or unreachable";
     const incident = this.#book.open("managers", "", lostLeader.atMs, cause);
-    if (incident) this.#book.note(incident.id, electedMs, "Elected a leader");
+    const step = isForced ? "Recovered by force, with a single manager" : "Elected a leader";
+    if (incident) this.#book.note(incident.id, electedMs, step);
+  }
+
+  #onNode(node: Node): void {
+    const condition = conditionOf(node);
+    if (condition === "unknown") this.#missingIds.add(node.id);
+    else if (condition !== "silent") this.#missingIds.delete(node.id);
+    this.#mark("nodes", node.id);
   }
 
   #onChange(change: Change): void {
     if (change.kind === "task") this.#mark("services", change.object.serviceId);
     else if (change.kind === "service") this.#mark("services", change.object.id);
-    else if (change.kind === "node") this.#mark("nodes", change.object.id);
+    else if (change.kind === "node") this.#onNode(change.object);
     else this.#mark("homes", VOLUME_HOMES.keyChangedBy(change));
   }
 
@@ -153,6 +168,7 @@ export class IncidentRecorder {
       dependenciesOf: needsOf,
       maintenanceOf: (service) => maintenanceOf(volumeView(tx), service),
       lostLeader: nowMs - electedMs < EARLY_TERM_MS ? lostLeader : undefined,
+      missingSinceMs: (id) => (this.#missingIds.has(id) ? this.#leaderlessSinceMs : undefined),
       sitesOf: (ids) =>
         (sites ??= judgeSites(tx, { dependencies: declaredDependencies }))
           .filter(

@@ -53,6 +53,7 @@ export class History implements ClusterHistory {
   readonly #keeper: LogKeeper;
   readonly #contact: LeaderContact;
   readonly #prune = new Wake();
+  #hasLed = false;
 
   constructor(manager: ManagerDeps, files: HistoryFiles, broker: LogBroker) {
     const archive = new Archive({ ...manager, files, cutoffMs: (each) => this.#cutoffMs(each) });
@@ -122,9 +123,11 @@ export class History implements ClusterHistory {
   async lead(signal: AbortSignal): Promise<void> {
     const { raft, clock } = this.#deps;
     const electedMs = clock.wallMs();
+    const isForced = this.#deps.forceNewCluster && !this.#hasLed;
+    this.#hasLed = true;
     const record: Loop = async (inner) => {
       const lostLeader = raft.tookOver ? undefined : await this.#contact.lastLoss();
-      this.#recorder = new IncidentRecorder({ ...this.#deps, lostLeader, electedMs });
+      this.#recorder = new IncidentRecorder({ ...this.#deps, lostLeader, electedMs, isForced });
       await this.#recorder.run(inner);
     };
     await this.#runLoops(signal, [record, (inner) => this.#keeper.run(inner)]);

@@ -115,3 +115,25 @@ test.serial("incidents: planned work and a service that never ran are none", asy
   }
   t.deepEqual(scene.incidents, []);
 });
+
+test.serial(
+  "incidents: a lost quorum dates its hosts' outages, and names the recovery",
+  async (t) => {
+    const scene = await HistoryScene.boot(3, 1);
+    const { cluster } = scene;
+    await cluster.sim.advance(10_000);
+    const survivor = cluster.machines.find((each) => each !== scene.host())!;
+    const offMs = scene.nowMs;
+    for (const each of cluster.machines) if (each !== survivor) each.losePower();
+    await cluster.sim.advance(60_000);
+    await cluster.force(survivor);
+    await cluster.sim.advance(60_000);
+
+    const { incidents } = scene;
+    const outages = incidents.flatMap((each) => each.outages);
+    t.regex(incidents.find(({ kind }) => kind === "managers")!.steps[0]!.text, /by force/);
+    t.like(outages, [{ name: "web" }]);
+    for (const { startMs, endMs } of [...incidents, ...outages])
+      t.true(Math.abs(startMs - offMs) < 5000 && endMs > offMs + 60_000, JSON.stringify(incidents));
+  },
+);

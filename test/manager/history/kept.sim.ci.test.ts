@@ -70,6 +70,7 @@ test.serial(
           nowMs,
           dependenciesOf: () => [],
           maintenanceOf: () => undefined,
+          missingSinceMs: () => undefined,
           sitesOf: () => ["shop"],
         };
         services.review(review, tx.services.byName("web")!.id, isErring);

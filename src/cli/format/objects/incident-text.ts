@@ -16,11 +16,13 @@ export function incidentText(incident: IncidentJson, nowMs: number): string {
     ({ Volume, From }) => `writes to ${Volume}${From && ` after ${time(From)}`}`,
   );
   const away = Outages.map((each) => `${each.Service} (${length(each)})`);
+  // Only a leader observes services.
+  const none = incident.Kind === "managers" ? [] : ["no service"];
   const end = incident.End === "" ? "now" : time(incident.End);
   return [
     `${localTime(Start)} to ${end} (${length(incident)}): ${Cause}`,
     ...fact("Sites:", Sites),
-    ...fact("Away:", away.length > 0 ? away : ["no service"]),
+    ...fact("Away:", away.length > 0 ? away : none),
     ...fact("Lost:", lost),
     ...Steps.map(({ Time, Text }) => `  ${time(Time)}  ${Text}`),
     "",

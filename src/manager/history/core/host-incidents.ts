@@ -82,6 +82,7 @@ function openForHost(review: Review, nodeId: string, fault: HostFault): Incident
   const { tx, book, lostLeader } = review;
   const startMs = Math.min(
     fault.startMs,
+    review.missingSinceMs(nodeId) ?? Infinity,
     lostLeader?.nodeId === nodeId ? lostLeader.atMs : Infinity,
   );
   const incident = book.open(fault.kind, nodeId, startMs, fault.cause);

@@ -15,6 +15,8 @@ export interface Review {
   readonly dependenciesOf: (service: Service) => readonly Service[];
   /** Returns the sites that need any of these services. */
   readonly sitesOf: (serviceIds: ReadonlySet<string>) => readonly string[];
+  /** Returns the start of the time without a leader, if the node has not connected since. */
+  readonly missingSinceMs: (nodeId: string) => number | undefined;
   /** Set early in a term, if the previous leader did not hand over. */
   readonly lostLeader?: { readonly nodeId: string; readonly atMs: number } | undefined;
 }
