@@ -28,6 +28,7 @@ const FOREIGN_TEXTS = [
   "system/real/storage.ts",
   "node/takeover/engine-swarm.ts",
   "node/takeover/swarm-link.ts",
+  "worker/diagnosis/diagnose.ts",
   "worker/engine/volumes/archives.ts",
   "worker/engine/volume-copies/move-passes.ts",
   "worker/engine/volume-copies/pause.ts",

@@ -90,6 +90,17 @@ test.serial("risks: followed in order, they lead to a failover that is one probl
   t.deepEqual(others, []);
 });
 
+test.serial("status: a standby that needs three managers names the promotion", async (t) => {
+  const scene = await VolumeScene.up();
+  await follow(scene, "skein node update --availability active m1");
+  await scene.labelNode("m1", { db: "true" });
+  await scene.create("db", ["data"], { constraints: ["node.labels.db==true"] });
+  await scene.labelNode("w1", { db: "true" });
+  await follow(scene, "skein service update --detach --standby auto db");
+
+  t.like(await problemsOf(scene.cluster), [{ command: "skein node promote w1 w2" }]);
+});
+
 test.serial("lost host: a backup that is newer than the standby is restored", async (t) => {
   const { scene, cluster, skein, write, contents } = await backedUp({
     labels: { "skein.standby": "manual" },

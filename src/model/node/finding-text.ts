@@ -133,7 +133,7 @@ export function causeText(name: string, symptom: Symptom, nameOf: NameOf = Strin
   return `${name} ${WORDINGS[symptom.kind].cause(symptom.subject, peers || "other nodes")}`;
 }
 
-export function repairStep(name: string, { kind }: Symptom): Step {
+export function repairStep(name: string, { kind }: Pick<Symptom, "kind">): Step {
   const { repair, command } = WORDINGS[kind];
   return command === undefined ? { text: repair } : { text: `${repair} On ${name}:`, command };
 }

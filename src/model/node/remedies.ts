@@ -3,7 +3,7 @@
 
 import { unreachable } from "../../base/assert.ts";
 import type { Step } from "../board/messages.ts";
-import { isHostShutdown } from "../status/stored-texts.ts";
+import { isDeviceError, isHostShutdown } from "../status/stored-texts.ts";
 import { CONDITIONS, conditionOf, lastFaultOf, type NodeCondition } from "./condition.ts";
 import type { Node } from "../generated/types.ts";
 import { repairStep, stepSentence } from "./finding-text.ts";
@@ -63,6 +63,7 @@ export function returnStep(diagnosis: Diagnosis): Step {
     case "disconnected":
       return { text: `Wait until ${name} has connected to the leader, or is down.` };
     case "diskFailed": {
+      if (isDeviceError(diagnosis.lastFault ?? "")) return repairStep(name, { kind: "diskErrors" });
       // A restart of the daemon on that disk would take the traffic from its containers.
       const text = `Free space on ${name}, or repair its disk. It then resumes without a restart. On ${name}:`;
       return { text, command };

@@ -189,3 +189,10 @@ export const POOL_WAIT = "is being copied into its pool";
 export function isPoolWait(error: string | undefined): boolean {
   return error?.endsWith(POOL_WAIT) === true;
 }
+
+/** Ends the obstacle to a failover from a manager that the quorum needs. */
+export const NEEDS_MANAGERS = "it needs three managers";
+export const needsManagers = (problem: string): boolean => problem.endsWith(NEEDS_MANAGERS);
+
+/** True for EIO. LevelDB's own "IO error" also covers a full disk. */
+export const isDeviceError = (fault: string): boolean => /\bEIO\b|input\/output error/i.test(fault);

@@ -61,14 +61,18 @@ export function diagnose(facts: HostFacts): readonly Finding[] {
     { check: "clock", ...clockVerdict(facts) },
     { check: "mtu", ...mtuVerdict(facts) },
     ...ipv6Findings(facts),
-    ...disks.map((disk) => ({ check: "disk", ...diskVerdict(disk) })),
+    ...disks.map((disk) => ({
+      check: "disk",
+      ...(deviceVerdict(disk, daemon) ?? diskVerdict(disk)),
+    })),
     ...(manager ? [{ check: "manager", ...managerVerdict(manager) }] : []),
   ];
 }
 
 function daemonVerdict(daemon: DaemonFacts | undefined): Verdict {
   if (!daemon) return warning("skeind does not answer: run 'systemctl start skeind'");
-  if (daemon.error !== "") return failed(daemon.error);
+  if (daemon.error !== "")
+    return failed(daemon.error.replace(/^rpc error: code = \w+ desc = /, ""));
   if (daemon.role && daemon.hasSession === false) return failed(noSessionText(daemon));
   if (daemon.warnings.length > 0) return warning(daemon.warnings.join("; "));
   return ok(daemon.role ? `running as a ${daemon.role}` : "running, not in a swarm");
@@ -226,6 +230,19 @@ function ipv6Findings({ uplink, engine }: HostFacts): readonly Finding[] {
   if (uplink?.isIpv6Only !== true || "error" in engine || engine.bridgeHasIpv6 !== false) return [];
   const detail = `${uplink.name} has only IPv6, so containers on the default bridge cannot reach other hosts: set "ipv6": true and "fixed-cidr-v6" in the engine's daemon.json`;
   return [{ check: "ipv6", ...warning(detail) }];
+}
+
+/** A dead disk still reports its free space. */
+function deviceVerdict(disk: DiskFacts, daemon: DaemonFacts | undefined): Verdict | undefined {
+  if (
+    !daemon ||
+    !/\bEIO\b|input\/output error/i.test(daemon.error) ||
+    diskVerdict(disk).state !== "ok"
+  )
+    return undefined;
+  return daemon.error.includes(disk.path)
+    ? failed(`writes to ${disk.path} fail: see 'dmesg', and repair the disk or replace the host`)
+    : warning(`${disk.path} may be on the disk that fails: see 'dmesg'`);
 }
 
 export function diskVerdict(disk: DiskFacts): Verdict {

@@ -54,6 +54,7 @@ test("findLostNode: takes the node that is down, also beside its successor", (t)
 });
 
 for (const [fault, refusal] of [
+  ["disk failure: Input/output error", /^d is connected, not lost.*Repair the disk, then reboot/],
   ["disk failure: full", /^d is connected, not lost.*Free space on d.*switch it off first$/],
   [
     "Docker Engine does not answer",

@@ -32,6 +32,10 @@ const NO_BTRFS = { version: undefined, isInKernel: true, hasLoopDevices: true };
 
 const CASES: Record<string, readonly [Partial<HostFacts>, RegExp]> = {
   "a good host passes": [{}, /^$/],
+  "a disk with I/O errors fails despite its free space": [
+    { daemon: { ...daemon, error: "IO error: /s/raft/3.log: Input/output error" } },
+    /disk failed writes to .s fail/,
+  ],
   "Docker's snap fails": [
     { engine: { ...engine, dataDirectory: "/var/snap/docker/common/var-lib-docker" } },
     /^\S+ failed .*snap remove docker/,

@@ -21,6 +21,7 @@ import {
   FAILOVER_SILENCE_MS,
   REBOOT_MS,
 } from "../../../model/node/timers.ts";
+import { NEEDS_MANAGERS } from "../../../model/status/stored-texts.ts";
 import { isExcluded } from "./candidates.ts";
 import type { StandbyGroup } from "./groups.ts";
 import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";
@@ -83,7 +84,7 @@ export function autoObstacle(view: VolumeView, group: StandbyGroup): string | un
   if (home && hasHoldLabel(home)) return `${displayName(home)} is held for a reboot or takeover`;
   const managers = view.nodes.all().filter(({ role }) => role === NodeRole.MANAGER);
   if (home?.role === NodeRole.MANAGER && isUp(home) && !isEvacuated(home) && managers.length < 3)
-    return `the cluster has no leader without ${displayName(home)}: it needs three managers`;
+    return `the cluster has no leader without ${displayName(home)}: ${NEEDS_MANAGERS}`;
   return undefined;
 }
 

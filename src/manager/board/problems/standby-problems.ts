@@ -2,15 +2,17 @@ import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { capitalized } from "../../../model/board/text.ts";
 import { satisfiesAll } from "../../../model/constraint.ts";
-import type { StandbyStatus } from "../../../model/generated/types.ts";
-import { isDown } from "../../../model/node/condition.ts";
+import { NodeRole, type StandbyStatus } from "../../../model/generated/types.ts";
+import { isDown, isUp } from "../../../model/node/condition.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { lossText } from "../../../model/status/standby-status.ts";
+import { needsManagers } from "../../../model/status/stored-texts.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
 import { standbyStatuses } from "../../volumes/core/standby.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
+import { SAFE_MANAGERS, moreManagersCommand } from "../more-managers.ts";
 import type { Finding, Situation } from "../situation.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
 import { openFailoversOf } from "../../volumes/core/failovers.ts";
@@ -30,10 +32,19 @@ export function standbyProblems({ tx, facts }: Situation): readonly Finding[] {
       title: titleOf(name, status),
       detail: `${capitalized(status.problem)}.`,
       causeId: downStandbyId(facts.volumes(tx), name, status),
-      advice: "To see whether it recovers:",
-      command: "skein volume ls",
+      ...adviceFor(tx, status),
     };
   });
+}
+
+function adviceFor(
+  tx: Situation["tx"],
+  { problem }: StandbyStatus,
+): { advice: string; command: string } {
+  const ids = tx.nodes.all().flatMap(({ id, role }) => (role === NodeRole.MANAGER ? id : []));
+  return needsManagers(problem) && ids.length < SAFE_MANAGERS
+    ? { advice: "To have three managers:", command: moreManagersCommand(tx, ids) }
+    : { advice: "To see whether it recovers:", command: "skein volume ls" };
 }
 
 /** Returns the down node that is the standby or the home, or without which no node can be the standby. */
@@ -83,13 +94,14 @@ export function failoverProblems({ tx, facts, nowMs }: Situation): readonly Find
     const isRenamed = group.some(({ failover }) => failover.keptAs !== "");
     // `--superseded` would also delete the copies of the other failovers.
     const isAlone = !isRenamed && names.every((name) => openFailoversOf(view, name).length === 1);
+    const wait = isUp(view.nodes.get(nodeId)) ? "" : `${hostname} is back and `;
     return {
       key: `failover/${names[0]}${ordinal > 0 ? `/${ordinal + 1}` : ""}`,
       tone: "waiting",
       title: `${listNames(names)} failed over from ${hostname}${first.target}`,
       detail: `Writes ${lossText(first.failover, isRenamed ? listNames(kept) : "the superseded copy")}.`,
       causeId: ifDown(view, nodeId),
-      advice: `Once ${hostname} is back and you have what you need from that copy:`,
+      advice: `Once ${wait}you have what you need from that copy:`,
       command: isAlone
         ? `skein volume rm --superseded ${names.join(" ")}`
         : `skein volume rm --node ${nodeArgument(view, nodeId)} ${kept.join(" ")}`,

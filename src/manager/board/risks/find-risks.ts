@@ -6,7 +6,7 @@ import { TURN_ON_REBALANCING } from "../../../model/labels/rows/balancing.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
 import { diagnosisOf, mainStep } from "../../../model/node/remedies.ts";
-import { isReady } from "../../../scheduler/filters.ts";
+import { SAFE_MANAGERS, moreManagersCommand } from "../more-managers.ts";
 import { spareManagers } from "../problems/cluster-problems.ts";
 import { serviceName } from "../rows.ts";
 import { backupRisks } from "./backup-risks.ts";
@@ -21,7 +21,6 @@ import type { FoundRisk, RiskView } from "./risk-view.ts";
 import { imageRisks } from "./image-risks.ts";
 
 /** The fewest managers that keep their quorum when one fails. */
-const SAFE_MANAGERS = 3;
 
 /** Lists the risks: to data first, then to isolation, then to availability. `all` covers every node. */
 export function findRisks(
@@ -62,15 +61,7 @@ function outageRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk
 }
 
 function managerRisks({ tx, managers }: RiskView): readonly FoundRisk[] {
-  const missing = SAFE_MANAGERS - managers.length;
-  if (missing <= 0) return [];
-  const workers = tx.nodes
-    .all()
-    .filter((node) => isReady(node) && !managers.some(({ nodeId }) => nodeId === node.id))
-    .filter(({ spec }) => LABELS.mayManage.read(spec.annotations.labels) !== "false")
-    .map(({ id }) => nodeArgument(tx, id))
-    .sort(compareNames);
-  const hosts = ["root@HOST", "root@OTHER"].slice(0, missing - workers.length);
+  if (managers.length >= SAFE_MANAGERS) return [];
   return [
     {
       key: "managers",
@@ -80,10 +71,10 @@ function managerRisks({ tx, managers }: RiskView): readonly FoundRisk[] {
           ? "If it fails, every service stops."
           : "If a manager fails, no task is replaced, and nothing can be changed.",
       advice: "With three managers, one may fail:",
-      command:
-        workers.length >= missing
-          ? `skein node promote ${workers.slice(0, missing).join(" ")}`
-          : `skein node add ${hosts.join(" ")}`,
+      command: moreManagersCommand(
+        tx,
+        managers.map(({ nodeId }) => nodeId),
+      ),
     },
   ];
 }

@@ -109,7 +109,9 @@ export async function finishRecovery(
           `The recovered state lacks node ${id}: run 'skein leave --force' there, and add it again.`,
       ),
     ...(lost.length > 0
-      ? ["A lost host that returns is a worker. To put a new host in its place:"]
+      ? [
+          "A lost host that returns is a worker, until you run 'skein node promote NODE'. To put a new host in its place:",
+        ]
       : []),
     ...lost.map((node) => `  ${replaceCommand(diagnose(node, nameOf(node)))}`).sort(),
   ];
