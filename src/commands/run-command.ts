@@ -32,6 +32,7 @@ export async function runCommand(
   const { isForOneHost = false } = definition;
   const client = await connect(options, cli, { isForOneHost });
   let serviceNames: readonly string[] = [];
+  let volumeNames: readonly string[] = [];
   const context: CommandContext = {
     ...cli,
     program: PROGRAM,
@@ -41,7 +42,9 @@ export async function runCommand(
       const names = await (
         await import("./short-names/full-names.ts")
       ).fullNames(context, rule, operands);
-      if (rule.of === "service") serviceNames = rule.in === "all" ? names : names.slice(0, 1);
+      const selected = rule.in === "all" ? names : names.slice(0, 1);
+      if (rule.of === "service") serviceNames = selected;
+      if (rule.of === "volume" && rule.deletes !== true) volumeNames = selected;
       return names;
     },
   };
@@ -50,18 +53,13 @@ export async function runCommand(
     // A restore onto other hosts does not use the context's, which is lost.
     if (isForOneHost && client.wasUsed) await followHost(options, cli, client);
   } catch (cause) {
-    const {
-      withSetupAdvice,
-      withServiceCommand,
-      withUpgradeAdvice,
-      withSimilarService,
-      withNextCommand,
-    } = await import("./advice/next-command.ts");
-    const explained = withUpgradeAdvice(await withServiceCommand(cause, path));
-    const error = withSetupAdvice(explained, client.host, cli);
+    const advice = await import("./advice/next-command.ts");
+    const explained = advice.withUpgradeAdvice(await advice.withServiceCommand(cause, path));
+    const error = advice.withSetupAdvice(explained, client.host, cli);
     if (!cli.stderr.isTerminal) throw error; // Scripts get one line per failure.
-    const advised = await withSimilarService(error, client, serviceNames);
-    throw withNextCommand(advised, path, client.host, definition.shortNames?.of);
+    const named = await advice.withServiceVolumes(error, client, volumeNames);
+    const advised = await advice.withSimilarService(named, client, serviceNames);
+    throw advice.withNextCommand(advised, path, client.host, definition.shortNames?.of);
   } finally {
     client.close();
   }

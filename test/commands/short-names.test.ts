@@ -126,6 +126,18 @@ for (const [operand, name] of [
   });
 }
 
+test("short names: a service in place of a volume is answered with its volumes", async (t) => {
+  const routes = {
+    ...VOLUMES,
+    "GET /skein/volumes": { json: [{ Name: "shop_data", Services: ["shop_db"] }] },
+    "GET /skein/backups/db/snapshots": { status: 404, message: "volume db not found" },
+  };
+  const { code, stderr } = await skein(["backup", "ls", "db"], { ...IN_SHOP, routes, columns: 80 });
+
+  t.is(code, 1);
+  t.regex(stderr, /db is a service. Name a volume instead: shop_data/);
+});
+
 test("short names: a host's copy is found without a cluster", async (t) => {
   const routes = {
     "GET /skein/copies": { json: [{ ID: "p1", Volumes: ["shop_data"] }] },

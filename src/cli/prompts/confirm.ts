@@ -2,6 +2,9 @@ import { refuse, type CommandContext } from "../command.ts";
 import { EXIT, ExitError } from "../exit.ts";
 import { escapeForTerminal } from "../format/terminal-text.ts";
 
+/** The whole error after the answer no. */
+export const DECLINED = "Nothing was changed";
+
 /** Asks a question whose default is no. Returns undefined without a terminal. */
 export async function confirm(
   context: CommandContext,
@@ -18,7 +21,7 @@ export async function requireConsent(context: CommandContext, question: string):
   const text = escapeForTerminal(context.stdout, question);
   const isConfirmed = await confirm(context, text);
   if (isConfirmed === undefined) refuse(`${text} To confirm, add --yes`);
-  if (!isConfirmed) refuse("Nothing was changed");
+  if (!isConfirmed) refuse(DECLINED);
 }
 
 /** Explains and asks, but only on a terminal: scripts that were written before the question continue. */

@@ -3,6 +3,7 @@ import type { CliEnvironment } from "../../cli/cli-environment.ts";
 import { isNode } from "../../cli/client/connect.ts";
 import { DEFAULT_HOST } from "../../cli/client/host.ts";
 import { EXIT, ExitError, exitCodeOf } from "../../cli/exit.ts";
+import { DECLINED } from "../../cli/prompts/confirm.ts";
 import { listNames } from "../../base/text.ts";
 import type { EngineClient } from "../../cli/client/client.ts";
 import { ALIASES } from "../entries.ts";
@@ -43,6 +44,7 @@ export function withNextCommand(
   const exitCode = exitCodeOf(error);
   if (message === "" || exitCode === EXIT.interrupted || SUGGESTED_COMMAND.test(message))
     return error;
+  if (message === DECLINED) return error;
   const next = nextCommand(operationalCause(error), path, host, kind);
   if (next === undefined) return error;
   return new ExitError(`${message}\n\n${next[0]}:\n  ${next[1]}`, exitCode, { cause: error });
@@ -76,6 +78,24 @@ export async function withSimilarService(
   const names = await similarServices(client, given);
   if (names.length === 0) return error;
   const message = `${messageOf(error)}\nDid you mean ${listNames(names)}?`;
+  return new ExitError(message, exitCodeOf(error), { cause: error });
+}
+
+/** Names the volumes of a service that was given in place of a volume. */
+export async function withServiceVolumes(
+  error: unknown,
+  client: EngineClient,
+  given: readonly string[],
+): Promise<unknown> {
+  const name = given.find((each) => messageOf(error).includes(`volume ${each} `));
+  if (name === undefined) return error;
+  const { listVolumes } = await import("../../features/volumes/cli/volume-client.ts");
+  const volumes = await listVolumes(client).catch(() => []);
+  const names = volumes
+    .filter(({ services }) => services.some((each) => each === name || each.endsWith(`_${name}`)))
+    .map((each) => each.name);
+  if (names.length === 0 || volumes.some((each) => each.name === name)) return error;
+  const message = `${messageOf(error)}\n${name} is a service. Name a volume instead: ${names.join(", ")}`;
   return new ExitError(message, exitCodeOf(error), { cause: error });
 }
 

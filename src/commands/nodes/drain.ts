@@ -82,6 +82,7 @@ async function agreeOnMoves(context: CommandContext, node: Node, flags: Flags): 
   ).catch((error: unknown) => {
     if (!(error instanceof OperationalError) || error.code === "cancelled" || moved.length === 0)
       throw error;
+    if (error.code === "permissionDenied") return refuse("A drain needs the role admin");
     if (!moves || flags.keepVolumes) return drainEffects(context, node, []);
     return refuse(
       `${error.message}\nNothing was changed. To drain without the move, use --keep-volumes`,

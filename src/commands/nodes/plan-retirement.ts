@@ -95,7 +95,7 @@ export async function describeRetirement(
     `Drain ${name}`,
     copied.length > 0 && `Wait for a new standby of ${listNames(copied)}`,
     node.ManagerStatus &&
-      `Demote ${name}${isFragile ? ". The cluster then tolerates no manager's failure" : ""}`,
+      `Demote ${name}${isFragile ? ". The cluster then tolerates no manager's failure, and no volume on a manager fails over automatically" : ""}`,
     `${host ? `Run "skein leave" on ${name}, and remove it` : `Remove ${name}`}. Its disk is not erased`,
     unprotected.length > 0 && `WARNING: no node is left for a standby of ${listNames(unprotected)}`,
     data.perNode.length > 0 &&

@@ -51,6 +51,10 @@ export const recover = defineCommand({
   },
   run: (context, { plan: isPlan = false, yes = false }, logins) =>
     withShells(context, async (open) => {
+      if (logins.length === 0 && context.client.host.startsWith("tcp://"))
+        refuse(
+          `A recovery needs SSH, not ${context.client.host}. If 'skein status' shows no leader, name a manager: 'skein swarm recover USER@HOST'`,
+        );
       for (const login of logins) orRefuse(sshArgsOf(login));
       const plan = await findPlan(context, open, logins);
       context.stdout.write(`\n${plan.lines.map(escapeControls).join("\n")}\n`);

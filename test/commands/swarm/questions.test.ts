@@ -37,6 +37,7 @@ test("leave --force: from another machine, names the cluster and its services, a
   const declined = await fromElsewhere("leave --force", leaving(), TERMINAL);
   const agreed = await fromElsewhere("leave --force", leaving(), { ...TERMINAL, input: "y" });
 
+  t.notRegex(declined.stderr, /--help/);
   t.regex(declined.stderr, /last manager of the cluster of prod1 \(tcp:.*1 service \(shop_db\)/);
   t.deepEqual([declined.code, declined.changes], [1, []]);
   t.deepEqual([agreed.code, agreed.changes], [0, ["POST /swarm/leave"]]);
@@ -123,4 +124,10 @@ test("init --force-new-cluster: on a terminal, names the host and asks before it
     ["", {}],
   ] as const)
     t.like(await force(flags, options), { code: 0, changes: ["POST /swarm/init"] });
+});
+
+test("swarm recover: over TCP, it asks for a login instead of calling the managers lost", async (t) => {
+  const { code, stderr } = await fromElsewhere("swarm recover --plan", {}, {});
+  t.is(code, 1);
+  t.regex(stderr, /needs SSH/);
 });

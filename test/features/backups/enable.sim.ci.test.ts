@@ -13,6 +13,7 @@ test.serial(
     t.regex(await runLine(cluster, `${enable} --now=false`, onTerminal), /To back up now/);
     t.regex(await runLine(cluster, enable, onTerminal), /\(state\): saved[^]*saved and verified/);
     t.notRegex(await runLine(cluster, enable, onTerminal), /saved and verified/);
+    t.regex(await runLine(cluster, enable, onTerminal), /skein backup verify/);
     t.regex(await runLine(cluster, `${enable} --now`), /saved and verified/);
   },
 );

@@ -83,6 +83,7 @@ export const enable = defineCommand({
     // After --adopt, a backup would become the latest one of the other cluster's data.
     if (flags.now ?? (isAttended && isFirst && flags.adopt !== true)) await saveAndVerify(context);
     else if (isFirst) stderr.write('To back up now, run "skein backup run".\n');
+    else if (isAttended) stderr.write('To verify the stored backups, run "skein backup verify".\n');
   },
 });
 

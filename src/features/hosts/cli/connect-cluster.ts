@@ -41,7 +41,9 @@ export const connect = defineCommand({
       await contextHost(context, `ssh://${login}`),
     ];
     const former = await conflictingHost(context, flags.name, host);
-    if (former) refuse(`The context "${name}" leads to ${former}. Choose a name with --name NAME`);
+    const replace = former?.startsWith("ssh://") ? `, or replace it with --name ${name}` : "";
+    if (former)
+      refuse(`The context "${name}" leads to ${former}. Choose a name with --name NAME${replace}`);
     const client = await openClient({ host }, context);
     try {
       if ((await client.get<Info>("/info")).Swarm?.ControlAvailable !== true)

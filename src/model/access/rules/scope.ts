@@ -79,7 +79,7 @@ export function ownStackOf(stacks: readonly string[], annotations: Annotations):
   if (stack !== undefined && stacks.includes(stack)) return stack;
   return deny(
     `Labels[${STACK_LABEL}]`,
-    `${quoted(annotations.name)} is not in this deployer's stacks (${stacks.join(", ")}). A new object needs this label`,
+    `${quoted(annotations.name)} is not in this deployer's stacks (${stacks.join(", ")}). This label names an object's stack`,
   );
 }
 
