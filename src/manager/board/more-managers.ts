@@ -4,6 +4,7 @@ import { nodeArgument } from "../../model/node/node-name.ts";
 import { isReady } from "../../scheduler/filters.ts";
 import type { ReadTx } from "../store/store.ts";
 
+/** The fewest managers that keep their quorum when one fails. */
 export const SAFE_MANAGERS = 3;
 
 /** Returns the command that brings a cluster with fewer managers to three. */

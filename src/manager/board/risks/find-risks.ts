@@ -20,8 +20,6 @@ import { redisRisks } from "./redis-risks.ts";
 import type { FoundRisk, RiskView } from "./risk-view.ts";
 import { imageRisks } from "./image-risks.ts";
 
-/** The fewest managers that keep their quorum when one fails. */
-
 /** Lists the risks: to data first, then to isolation, then to availability. `all` covers every node. */
 export function findRisks(
   view: RiskView,
