@@ -5,8 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { ExecutionContext } from "ava";
 import { reserveHosts } from "../support/addresses.ts";
-import { MEMORY_ROOT } from "../support/platform.ts";
-import { isRoot } from "../support/requirements.ts";
+import { MEMORY_ROOT, isRoot } from "../support/platform.ts";
 
 export const address = (await reserveHosts([99], 4377))(99);
 

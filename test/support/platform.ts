@@ -8,3 +8,5 @@ export const HAS_LOOPBACK_NETWORK =
 
 /** Parent for a daemon's `--memory-dir`. Only secrets and configs need it to be a tmpfs. */
 export const MEMORY_ROOT = existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
+
+export const isRoot = process.getuid?.() === 0;

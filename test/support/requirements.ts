@@ -3,7 +3,7 @@ import { getPriority, networkInterfaces } from "node:os";
 import { delimiter, join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { MIN_DOCKER_CLI, hasRecentDocker } from "./docker-version.ts";
-import { HAS_LOOPBACK_NETWORK } from "./platform.ts";
+import { HAS_LOOPBACK_NETWORK, isRoot } from "./platform.ts";
 
 type Program =
   | "bash"
@@ -34,7 +34,7 @@ const DESCRIPTIONS: Partial<Record<Requirement, string>> = {
   "127.0.0.2": "loopback addresses besides 127.0.0.1",
 };
 
-export const isRoot = process.getuid?.() === 0;
+export { isRoot };
 
 /**
  * Returns `test` if this machine meets all `requirements`. Otherwise tests are registered as
