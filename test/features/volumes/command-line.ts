@@ -59,6 +59,13 @@ export function withoutNewHost(command: string): string {
   return command.replace(/node replace (\S+) root@HOST/, "node rm $1");
 }
 
+/** A file operation, such as a lazy import, takes any number of turns, and further requests may follow it. */
+async function untilIdle(): Promise<void> {
+  const usesFiles = (): boolean =>
+    process.getActiveResourcesInfo().some((kind) => /^(FSReq|CloseReq)/.test(kind));
+  for (let turns = 0; turns < IDLE_TURNS; turns = usesFiles() ? 0 : turns + 1) await setImmediate();
+}
+
 /** Real I/O must not overlap with the simulation, which therefore runs only during a call. */
 export function steppingChannel(
   cluster: Pick<SimCluster, "sim" | "managers">,
@@ -67,7 +74,7 @@ export function steppingChannel(
 ): Channel {
   const step = <T>(call: () => Promise<T>): Promise<T> =>
     queue.run(async () => {
-      for (let turn = 0; turn < IDLE_TURNS; turn++) await setImmediate();
+      await untilIdle();
       await cluster.sim.advance(CALL_MS);
       return cluster.sim.finish(call());
     });
