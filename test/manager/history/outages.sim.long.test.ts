@@ -74,7 +74,7 @@ test.serial(
   },
 );
 
-test.serial("incidents: a script that finishes is none", async (t) => {
+test.serial("incidents: a finished script opens no incident", async (t) => {
   const scene = await HistoryScene.boot(3, 1);
   const { sim, operator } = scene.cluster;
   const restart = makeRestartPolicy({ condition: RestartPolicy_RestartCondition.NONE });

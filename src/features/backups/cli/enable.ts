@@ -39,7 +39,7 @@ export const enable = defineCommand({
     keep: textFlag("keep", `Backups to keep (default ${DEFAULT_KEEP})`),
     now: switchFlag(
       "now",
-      "Take a backup and verify it (default: on a terminal, if there is none yet)",
+      "Take a backup and verify it (default: on a terminal, before any backup)",
     ),
     adopt: switchFlag(
       "adopt",

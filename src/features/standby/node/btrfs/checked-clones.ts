@@ -1,4 +1,4 @@
-// A write into space from `fallocate` can be under way during a snapshot. That snapshot reads zeros there, and the next
+// A write into space from `fallocate` can be in progress during a snapshot. That snapshot reads zeros there, and the next
 // one reads the data, from the same blocks of the disk. `btrfs send` sees shared blocks, and has the receiver clone the
 // zeros. So each clone of zeros is compared with the file, and corrected at the end, where the stream's paths are final.
 
