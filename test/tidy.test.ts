@@ -208,3 +208,13 @@ test("tidy: the npm package bundles every dependency", (t) => {
 
   t.deepEqual(bundleDependencies, Object.keys(dependencies));
 });
+
+// A user copies one recipe's folder, so the two cannot share a file.
+test("tidy: the DNS recipes end with the same rules", (t) => {
+  const [cloudflare, nsupdate] = ["cloudflare", "nsupdate"].map(
+    (name) => readFileSync(`deploy/entry/${name}/update.sh`, "utf8").split("\nfail() {")[1],
+  );
+
+  t.truthy(cloudflare);
+  t.is(nsupdate, cloudflare);
+});
