@@ -87,6 +87,7 @@ async function withCertificate(skeind: Skeind): Promise<string> {
     Mode: { Replicated: { Replicas: 0 } },
     TaskTemplate: { ContainerSpec: { Image: "none" } },
   });
+  await untilText(skeind, "/metrics", 'skein_site_down{site="site.internal"} 0');
   return untilText(skeind, "/metrics", 'expiry_days{host="site.internal"} 89.');
 }
 
