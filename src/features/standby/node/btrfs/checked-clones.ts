@@ -40,6 +40,7 @@ export async function* withCheckedClones(
   stream: AsyncIterable<Uint8Array>,
   snapshot: string,
   base: string,
+  signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   const check = new CloneCheck(snapshot, base);
   let [batch, bytes]: [Buffer[], number] = [[], 0];
@@ -47,7 +48,7 @@ export async function* withCheckedClones(
     for await (const part of partsOf(stream)) {
       const parsed = part === HEADER ? undefined : parseCommand(part);
       if (parsed?.type === COMMAND.end)
-        for await (const each of check.corrections())
+        for await (const each of check.corrections(signal))
           yield Buffer.concat([...batch.splice(0), each]);
       else if (parsed) await check.see(parsed.type, parsed.attributes);
       batch.push(part);
@@ -86,9 +87,9 @@ class CloneCheck {
       file.times = new Map([...attributes].map(([key, value]) => [key, Buffer.from(value)]));
   }
 
-  async *corrections(): AsyncGenerator<Buffer> {
+  async *corrections(signal: AbortSignal): AsyncGenerator<Buffer> {
     for (const [path, { clones, times }] of this.#files) {
-      for (const clone of clones) yield* this.#writesFor(path, clone);
+      for (const clone of clones) yield* this.#writesFor(path, clone, signal);
       if (!times) continue;
       const renamed = new Map(times).set(ATTRIBUTE.path, Buffer.from(path, "latin1"));
       yield command(
@@ -136,8 +137,13 @@ class CloneCheck {
     return file;
   }
 
-  async *#writesFor(path: string, { offset, length, source }: Clone): AsyncGenerator<Buffer> {
+  async *#writesFor(
+    path: string,
+    { offset, length, source }: Clone,
+    signal: AbortSignal,
+  ): AsyncGenerator<Buffer> {
     for (let done = 0; done < length; done += COMPARED_BYTES) {
+      signal.throwIfAborted();
       const bytes = Math.min(COMPARED_BYTES, length - done);
       const wanted = await this.#snapshot.read(path, offset + done, bytes);
       const cloned = source && (await this.#base.read(source.path, source.offset + done, bytes));

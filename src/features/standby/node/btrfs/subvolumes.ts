@@ -216,7 +216,9 @@ export async function* sendSubvolume(
   const parent = base === undefined ? [] : ["-p", base];
   const program = await startPiped("btrfs", ["-q", "send", ...parent, path], signal);
   try {
-    yield* base === undefined ? program.output : withCheckedClones(program.output, path, base);
+    yield* base === undefined
+      ? program.output
+      : withCheckedClones(program.output, path, base, signal);
     const end = await program.ended;
     signal.throwIfAborted();
     checkEnd("btrfs", end);
