@@ -42,6 +42,8 @@ export class SimPools {
   readonly byId = new Map<string, SimPool>();
   /** Makes new pools, and room for a stream, fail with this text. */
   refusal: string | undefined;
+  /** Leaves room only for differences. */
+  isTight = false;
   spaceWarning = "";
   /** Makes every use of the disk wait. */
   isHung = false;
@@ -136,7 +138,7 @@ export class SimPools {
         step(signal, () => void this.#pool(id).snapshots.set(snapshot, this.#snapshot(id, base))),
       isUnchanged: (id, snapshot, signal) =>
         request(signal, () => deepEqual(this.#filesIn(id), this.#snapshot(id, snapshot))),
-      reserve: (id, _bytes, signal) => step(signal, () => void this.#reserve(id)),
+      reserve: (id, bytes, signal) => step(signal, () => void this.#reserve(id, bytes)),
       discard: (id, signal) => step(signal, () => void this.byId.delete(id)),
       takeSnapshot: (id, snapshot, signal) =>
         step(signal, () => void this.#pool(id).snapshots.set(snapshot, this.#filesIn(id))),
@@ -276,7 +278,8 @@ export class SimPools {
     this.#volumes.change(name, { poolId });
   }
 
-  #reserve(id: string): SimPool {
+  #reserve(id: string, bytes = 0): SimPool {
+    if (this.isTight && bytes > 0) refuse("its disk is full");
     if (this.refusal !== undefined) refuse(this.refusal);
     if (!this.byId.has(id)) this.byId.set(id, { hasVolumes: false, snapshots: new Map() });
     return this.#pool(id);

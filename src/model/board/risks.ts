@@ -79,6 +79,8 @@ export const NAMED_KINDS = [
   "replicas",
   "restart",
   "entry",
+  "entry-name",
+  "old-copy",
   "grace",
   "health",
 ];

@@ -5,6 +5,7 @@ import { findRisks } from "../../manager/board/risks/find-risks.ts";
 import { Forecast, type Fate } from "../../manager/board/risks/forecast.ts";
 import { nodeFailure } from "../../manager/board/risks/node-failure.ts";
 import type { RiskView } from "../../manager/board/risks/risk-view.ts";
+import { oldCopyAdvice } from "../../manager/board/risks/old-copy-advice.ts";
 import { withUpkeepAdvice } from "../../manager/board/risks/upkeep-advice.ts";
 import { readEntryStatus } from "../../manager/control-api/services/entry.ts";
 import { dependenciesOf } from "../../manager/orchestrator/health/dependencies.ts";
@@ -122,7 +123,13 @@ export class Reports {
     await slice.renew();
     const risks = read((view) => findRisks(view, fates.flat(), forecast.stuckJobs));
     return {
-      ...read((view) => withUpkeepAdvice(view.tx, withAlertRisk(risks, view, alertFacts(view.tx)))),
+      ...read((view) =>
+        withUpkeepAdvice(
+          view.tx,
+          withAlertRisk(risks, view, alertFacts(view.tx)),
+          oldCopyAdvice(view),
+        ),
+      ),
       nodes: failures.sort((left, right) => compareNames(left.name, right.name)),
     };
   }

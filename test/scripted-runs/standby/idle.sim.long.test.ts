@@ -1,5 +1,4 @@
 import test from "ava";
-import { STANDBYS } from "../../../src/manager/volumes/volume-records.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { featuresOf } from "../../simulator/releases.ts";
 import { mounting } from "../../support/volumes.ts";
@@ -90,26 +89,3 @@ test.serial("stopped service: the board promises no automatic failover", async (
   t.regex(text, /skein volume failover data/);
   t.notRegex(text, /without a command/);
 });
-
-for (const occasion of ["ten minutes", "a move"])
-  test(`renewal: an upgraded home sends all data again, after ${occasion}`, async (t) => {
-    const { scene, home } = await idleScene();
-    const isExact = () =>
-      scene.volumes.cluster.view((tx) =>
-        STANDBYS.keys(tx).map((id) => STANDBYS.get(tx, id)?.isExact),
-      );
-    t.deepEqual(isExact(), [true]);
-    for (const features of [featuresOf("0.4.0"), home.features]) {
-      home.features = features;
-      home.kill();
-      home.start();
-      await scene.advance(60_000);
-      t.deepEqual(isExact(), [false]);
-    }
-
-    if (occasion === "a move") await runLine(scene.volumes.cluster, "skein volume move data");
-    await scene.advance(occasion === "a move" ? 20_000 : 600_000);
-
-    t.deepEqual(isExact(), [true]);
-    t.like(await scene.status(), { state: "current", problem: "" });
-  });

@@ -1,4 +1,5 @@
 import { isInUse } from "../../../manager/volumes/core/copies.ts";
+import { mayLackPages } from "../../../manager/volumes/core/copy-faults.ts";
 import { dataProblem, unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { isPromotedOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
@@ -38,6 +39,8 @@ const SETTLE_MS = 20_000;
 const DEPLOYMENT_MS = 600_000;
 /** A host that has just returned may fail again. */
 const SPREAD_MS = 600_000;
+/** Outlasts the pauses of a rolling upgrade. */
+const RENEWAL_MS = 600_000;
 /** Rounds that may fail in a row on the standby before another node is tried. */
 const MAX_FAULTS = 5;
 /** Once a host that shuts down is off, each attempt takes 15 s, in which no failover begins. */
@@ -58,6 +61,8 @@ export type Step =
   | "choose"
   /** Moves the standby to a node that a failover would load less. */
   | "spread"
+  /** Replaces a copy that may lack pages. */
+  | "renew"
   | "copy"
   /** Compares the home with its standby while no round does. */
   | "compare"
@@ -72,6 +77,7 @@ const URGENCY = [
   "relocate",
   "choose",
   "spread",
+  "renew",
   "copy",
   "measure",
 ] as const;
@@ -121,10 +127,16 @@ export function neededSteps(
     relocate: isReady(home) && isRelocationDue(view, group, history),
     spread: isWanted && isUp(node) && Math.min(history.steadyMs, history.settledMs) >= SPREAD_MS,
     choose: isWanted && isPooled && (!node || needsSuccessor(view, group, node, history)),
+    renew: isWanted && isUp(node) && history.steadyMs >= RENEWAL_MS && needsRenewal(view, group),
     copy: isPooled && group.refusal === undefined && takesRounds(node),
     measure: isPooled && record !== undefined,
   };
   return URGENCY.filter((step) => isNeeded[step]);
+}
+
+/** A damaged home cannot send all its data. */
+export function needsRenewal(view: VolumeView, { record, homeId }: StandbyGroup): boolean {
+  return mayLackPages(record, view.nodes.get(homeId)) && !record?.homeCheck?.damage;
 }
 
 function isRelocationDue(

@@ -11,8 +11,6 @@ const IDLE_BYTES = 140;
 const COMPARE_MS = 10_000;
 const MEASURE_MS = 30_000;
 const CHOOSE_MS = 5_000;
-/** A renewal waits for the end of a rolling upgrade. */
-const RENEWAL = { steadyMs: 600_000, retryMs: 6 * 3_600_000 };
 const SPREAD_MS = 300_000;
 
 const RETRIES: Readonly<Record<Step, Backoff>> = {
@@ -21,6 +19,7 @@ const RETRIES: Readonly<Record<Step, Backoff>> = {
   compare: { firstMs: COMPARE_MS, maxMs: COMPARE_MS },
   choose: { firstMs: 2_000, maxMs: 30_000 },
   spread: { firstMs: SPREAD_MS, maxMs: 72 * SPREAD_MS },
+  renew: { firstMs: 600_000, maxMs: 6 * 3_600_000 },
   measure: { firstMs: MEASURE_MS, maxMs: MEASURE_MS },
   keep: { firstMs: 1_000, maxMs: 15_000 },
   return: { firstMs: 5_000, maxMs: 60_000 },
@@ -48,7 +47,6 @@ export class Pacing {
   readonly #dueMs = new Map<Step, number>();
   readonly #failures = new Map<Step, number>();
   #restarts = 0;
-  #renewalDueMs = 0;
   #readyIds = "";
   /** When a node last came or went. */
   steadySinceMs = 0;
@@ -69,13 +67,6 @@ export class Pacing {
     if (ids === this.#readyIds) return;
     [this.#readyIds, this.steadySinceMs] = [ids, nowMs];
     for (const step of ["copy", "choose"] as const) this.#dueMs.delete(step);
-  }
-
-  /** Returns true if a renewal of the copy may begin now, and counts that attempt. */
-  beginRenewal(nowMs: number): boolean {
-    if (nowMs < Math.max(this.steadySinceMs + RENEWAL.steadyMs, this.#renewalDueMs)) return false;
-    this.#renewalDueMs = nowMs + RENEWAL.retryMs;
-    return true;
   }
 
   isDue(step: Step, nowMs: number): boolean {

@@ -1,32 +1,32 @@
-// The differences of release 0.4 could lack a page (node/btrfs/checked-clones.ts), which no check of a pool shows.
-
 import { errorCodeOf, messageOf } from "../../../base/errors.ts";
-import { FEATURES, hasFeature } from "../../../model/node/features.ts";
+import { precondition } from "../../../manager/validation/refuse.ts";
+import { volumeView } from "../../../manager/volumes/volume-records.ts";
+import { displayName } from "../../../model/node/node-name.ts";
 import type { StandbyGroup } from "../core/groups.ts";
+import { needsRenewal } from "../core/next-step.ts";
+import { isFailing } from "../core/sick-home.ts";
 import { copyOnce } from "./round.ts";
-import { homeNodeOf, type StandbyCall } from "./standby-call.ts";
+import { homeNodeOf, standbyOf, type StandbyCall } from "./standby-call.ts";
 
-/** True if the copy includes such differences, and its home has been upgraded since. */
-export function needsRenewal(call: StandbyCall, group: StandbyGroup): boolean {
-  const { record } = group;
-  return (
-    !!record?.snapshot &&
-    !record.isExact &&
-    hasFeature(homeNodeOf(call, group), FEATURES.exactCopies)
-  );
-}
-
-/** Sends all data again. A standby without room for that keeps its copy. */
-export async function renewCopy(
+/** Throws if the copy may lack pages and cannot be replaced, because a switch would make their loss permanent. */
+export async function renewBeforeSwitch(
   call: StandbyCall,
   group: StandbyGroup,
   onBytes: (count: number) => void,
 ): Promise<void> {
+  if (!call.store.view((tx) => needsRenewal(volumeView(tx), group))) return;
   try {
     await copyOnce(call, group, { isWhole: true, onBytes });
   } catch (error) {
     if (errorCodeOf(error) !== "failedPrecondition") throw error;
-    const fields = { volume: group.names.join(", "), reason: messageOf(error) };
-    call.log.warn("cannot renew a standby copy of an earlier release", fields);
+    const [volume, reason] = [group.names[0] ?? "", messageOf(error)];
+    // On a failing host, all of the data is at risk.
+    if (isFailing(homeNodeOf(call, group)))
+      return call.log.warn("cannot renew a standby copy of an earlier release", { volume, reason });
+    const host = displayName(standbyOf(call, group).node);
+    precondition(
+      `the copy on ${host} is from 0.4.0 and may lack pages, and a new one has failed (${reason}): ` +
+        `make room there for a second copy, or run "skein volume move ${volume} NODE" with another node`,
+    );
   }
 }

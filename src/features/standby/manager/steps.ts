@@ -12,7 +12,6 @@ import { failOver, type Objection } from "./promote.ts";
 import { changeRecord, linkRecord, releaseCopy, sameGroup } from "./records.ts";
 import { relocate } from "./relocate.ts";
 import { keepFailover, returnHome } from "./return-home.ts";
-import { needsRenewal, renewCopy } from "./renew-copy.ts";
 import { copyOnce } from "./round.ts";
 import { homeNodeOf, measurePool, type StandbyCall } from "./standby-call.ts";
 import { switchOver } from "./switch-over.ts";
@@ -65,6 +64,9 @@ export const STEPS: Readonly<Record<Step, StepWork>> = {
   relocate: locked(changePool),
   spread: spreadStandby,
   choose: chooseStandby,
+  async renew(call, group) {
+    await copyOnce(call, group, { isWhole: true });
+  },
   copy: (call, group) => withCopyProgress(call, group, (onBytes) => copy(call, group, onBytes)),
   compare,
   async measure(call, group) {
@@ -75,7 +77,7 @@ export const STEPS: Readonly<Record<Step, StepWork>> = {
 
 /** Returns a key for a step that only one of several groups may take at a time. */
 export function turnsOf(step: Step, { homeId, services }: StandbyGroup): readonly string[] {
-  if (step === "spread") return ["/spread"];
+  if (step === "spread" || step === "renew") return [`/${step}`];
   // The second group of a project then finds the pool of the first.
   const projects = step === "relocate" ? services.flatMap((each) => projectOf(each) ?? []) : [];
   return projects.map((project) => `/relocate ${homeId} ${project}`);
@@ -121,8 +123,6 @@ async function copy(
 ): Promise<void> {
   const { pacing, clock } = call;
   const startMs = clock.monotonicMs();
-  if (needsRenewal(call, group) && pacing.beginRenewal(startMs))
-    return renewCopy(call, group, onBytes);
   const onStandbyFault = (error: unknown): void => {
     if (errorCodeOf(error) === "deadlineExceeded") pacing.stalls++;
     if (call.signal.aborted || errorCodeOf(error) !== "failedPrecondition") return;

@@ -23,7 +23,7 @@ import { evictReplaced } from "./evict-replaced.ts";
 import { watchedRound } from "./last-round.ts";
 import { changeHomes, makeWay, markFormerCopies, openCopy } from "./promote.ts";
 import { linkRecord, sameGroup } from "./records.ts";
-import { needsRenewal, renewCopy } from "./renew-copy.ts";
+import { renewBeforeSwitch } from "./renew-copy.ts";
 import { copyOnce } from "./round.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
 import { poolOrder, standbyOf, type StandbyCall } from "./standby-call.ts";
@@ -67,7 +67,7 @@ export async function switchOver(
   report("pulling");
   await relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
   if (!urgency) await verifyCopy(call, group, () => report("checking"));
-  if (!urgency && needsRenewal(call, group)) await renewCopy(call, group, onBytes);
+  if (!urgency) await renewBeforeSwitch(call, group, onBytes);
   await evictReplaced(call, group, () => report("evicting"));
   await makeWay(call, group);
   await catchUp(call, group, urgency ? 1 : MAX_LIVE_ROUNDS, onBytes);

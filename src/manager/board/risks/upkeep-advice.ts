@@ -26,7 +26,11 @@ const DAY_MINUTES = 24 * 60;
 const DATABASE_IMAGE =
   /(^|\/)(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?|mysql(-server)?|mariadb|percona(-server)?|mongo(db)?|redis|valkey|clickhouse(-server)?|elasticsearch|opensearch|cassandra|influxdb|couchdb)([:@][^/]*)?$/;
 
-export function withUpkeepAdvice(tx: Tables, { risks, advice = [] }: Findings): Findings {
+export function withUpkeepAdvice(
+  tx: Tables,
+  { risks, advice = [] }: Findings,
+  ofData: readonly FoundRisk[] = [],
+): Findings {
   const accepted = LABELS.acceptedRisks.read(tx.clusters.all()[0]?.spec.annotations.labels) ?? [];
   const nodes = tx.nodes
     .all()
@@ -37,6 +41,7 @@ export function withUpkeepAdvice(tx: Tables, { risks, advice = [] }: Findings): 
     .filter(({ spec }) => (spec.global ?? spec.replicated?.replicas) && !isProxy(spec.annotations))
     .sort((a, b) => compareNames(serviceName(a), serviceName(b)));
   const found = [
+    ...ofData,
     ...services.flatMap(graceAdvice),
     ...rebootAdvice(nodes),
     ...liveRestoreAdvice(nodes),

@@ -1,6 +1,7 @@
 // Texts for a home that lacks writes of its standby, and for damaged copies.
 
-import type { Standby } from "../../../model/generated/types.ts";
+import type { Node, Standby } from "../../../model/generated/types.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
 import { instantText } from "../../../model/time.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
@@ -41,6 +42,14 @@ export function damageProblem(view: VolumeView, name: string, record: Standby): 
       : `replace what is damaged, or run ${restoreCommandOf(view, name) ?? `"skein volume import --replace ${name}" with an archive`}`;
   const both = inCopy ? `, and so is its copy on ${standby} (cannot read ${inCopy})` : "";
   return `volume ${name} on ${home} is damaged (cannot read ${atHome})${both}: check the disk, and ${way}`;
+}
+
+/**
+ * True if the copy includes differences of release 0.4, and its home has been upgraded since.
+ * Those could lack a page (standby/node/btrfs/checked-clones.ts), which no check of a pool shows.
+ */
+export function mayLackPages(record: Standby | undefined, home: Node | undefined): boolean {
+  return !!record?.snapshot && !record.isExact && hasFeature(home, FEATURES.exactCopies);
 }
 
 function hostsOf(view: VolumeView, name: string, { nodeId }: Standby): readonly [string, string] {
