@@ -66,3 +66,20 @@ test.serial("risks: a manager without a leader refuses to predict", async (t) =>
 
   await t.throwsAsync(cluster.sim.finish(board.risks(never)), { message: /has no leader/ });
 });
+
+test.serial("status: a new leader names the host whose tasks it has no report of", async (t) => {
+  const scene = await VolumeScene.up();
+  await scene.create("db", ["data"]);
+  const [{ cluster }, host] = [scene, scene.hostOf("db")];
+  const manager = cluster.leader!;
+  const outlook = async () =>
+    (await cluster.sim.finish(boardOf(cluster).overview(never))).summary.outlook;
+  t.is(await outlook(), "");
+
+  for (const each of [manager, cluster.machine(host)]) each.losePower();
+  manager.start();
+  await cluster.sim.runUntil(() => cluster.leader !== undefined, 60_000, "a leader");
+  await cluster.sim.advance(1_000);
+
+  t.is(await outlook(), `This may be out of date: the leader has no report from ${host} yet.`);
+});

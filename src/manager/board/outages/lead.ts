@@ -1,9 +1,13 @@
 // The first sentences of the board and of `status`: what visitors get, and what Skein does about it.
 
+import { listNames } from "../../../base/text.ts";
 import type { BoardOutage, BoardSite, Problem, Summary } from "../../../model/board/messages.ts";
-import { capitalized, counted, spelled } from "../../../model/board/text.ts";
+import { capitalized, compareNames, counted, spelled } from "../../../model/board/text.ts";
+import { presenceOf } from "../../../model/node/condition.ts";
+import { displayName } from "../../../model/node/node-name.ts";
 import { routeName } from "../../../model/proxy/routes.ts";
 import { brokenRouteKey } from "../../../model/proxy/status-text.ts";
+import { isServing } from "../../orchestrator/task-order.ts";
 import { isFailoverKey } from "../problems/standby-problems.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
@@ -34,7 +38,19 @@ export function leadOf(situation: Situation, problems: readonly Problem[]): Lead
   const marked = [...verdicts.flatMap(errorProblems), ...problems].map((each) =>
     isAutomatic && canWait(each) ? { ...each, canWait: true } : each,
   );
-  return { ...leadText(sites, outages, marked, isAutomatic), sites, outages, problems: marked };
+  const text = leadText(sites, outages, marked, isAutomatic);
+  const outlook = `${text.outlook} ${awaitedText(situation)}`.trim();
+  return { ...text, outlook, sites, outages, problems: marked };
+}
+
+/** After an election or a recovery, the tasks of a dead host count as running until it is down. */
+function awaitedText({ tx }: Situation): string {
+  const awaited = tx.nodes
+    .all()
+    .filter((node) => presenceOf(node) === "awaited" && tx.tasks.onNode(node.id).some(isServing));
+  if (awaited.length === 0) return "";
+  const names = listNames(awaited.map(displayName).sort(compareNames));
+  return `This may be out of date: the leader has no report from ${names} yet.`;
 }
 
 /** No task or node explains such a failure, and alerts post only problems. */
