@@ -31,6 +31,8 @@ const POSTGRES = HAS_CONDA ? "postgres18" : "postgres";
 const PAGE = readFileSync("docs/start/tutorial.md", "utf8");
 const STEPS = PAGE.split(/^## /m).filter((section) => /^\d\. /.test(section));
 const BLOCK = /^```(\w*)\n([^]*?)^```/gm;
+/** The default of the recipes. */
+const TTL_S = 30;
 const VOLUME = "skein volume ls --format '{{.Home}} {{.Standby}}'";
 /** The home, then a standby whose copy is less than 20 s old. */
 const PROTECTED = /^(host\d) host\d \(1?\d s\w* old\)$/m;
@@ -75,7 +77,7 @@ async function replaceInternet(scene: HostsScene) {
 }
 
 rigTest(
-  "tutorial: after five commands, the site is served within 90 s after any host is off",
+  "tutorial: after five commands, the site is served within the TTL and 20 s after any host is off",
   async (t) => {
     t.timeout(1_800_000);
     t.deepEqual(
@@ -107,7 +109,7 @@ rigTest(
 
     const remaining = new Set(scene.systems);
     await switchOffInTurn(t, scene, visitor, {
-      limitMs: 90_000,
+      limitMs: (TTL_S + 20) * 1000,
       // The worst case: the database's host, unless that has had its turn.
       async choose() {
         const [, home] = PROTECTED.exec(await untilPrinted(scene, VOLUME, PROTECTED))!;

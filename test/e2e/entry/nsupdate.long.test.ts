@@ -1,16 +1,13 @@
 // Load: alone
 import { rigTests } from "../rig/guard.ts";
-import { until } from "../rig/shell.ts";
 import { ZONE, startBind } from "./bind.ts";
 import {
   SITE,
-  SLOW,
   copyRecipe,
   deploySite,
   rebootAll,
   startHosts,
   startVisitor,
-  switchOffInTurn,
   untilPrinted,
 } from "./scene.ts";
 import { lookUp } from "./visitor.ts";
@@ -19,37 +16,23 @@ const rigTest = await rigTests();
 
 const TTL_S = 5;
 
-rigTest(
-  "entry: with BIND, visitors leave a dead host, and no reboot fails a request",
-  async (t) => {
-    t.timeout(1_200_000);
-    await using scene = await startHosts(["bind"]);
-    const server = scene.laptop.address;
-    await copyRecipe(scene, "nsupdate", "bind", {
-      "key.conf": await startBind(scene.laptop),
-      ".env": `SERVER=${server}\nZONE=${ZONE}\nNAMES=${SITE}\nTTL=${TTL_S}\nWAIT=${TTL_S + 1}s`,
-    });
-    await deploySite(scene);
-    await scene.sh("cd ../dns && skein up");
-    await untilPrinted(scene, "skein entry; skein job logs dns_update", /has applied the list/);
-    using visitor = await startVisitor(scene, () => lookUp(server, SITE));
+rigTest("entry: with BIND, no reboot fails a request", async (t) => {
+  t.timeout(1_200_000);
+  await using scene = await startHosts(["bind"]);
+  const server = scene.laptop.address;
+  await copyRecipe(scene, "nsupdate", "bind", {
+    "key.conf": await startBind(scene.laptop),
+    ".env": `SERVER=${server}\nZONE=${ZONE}\nNAMES=${SITE}\nTTL=${TTL_S}\nWAIT=${TTL_S + 1}s`,
+  });
+  await deploySite(scene);
+  await scene.sh("cd ../dns && skein up");
+  await untilPrinted(scene, "skein entry; skein job logs dns_update", /has applied the list/);
+  using visitor = await startVisitor(scene, () => lookUp(server, SITE));
 
-    await switchOffInTurn(t, scene, visitor, {
-      limitMs: (TTL_S + 20) * 1000,
-      untilInUse: ({ host }) =>
-        until(
-          `DNS has ${host.name}`,
-          async () => (await lookUp(server, SITE)).some(({ address }) => address === host.address),
-          SLOW,
-        ),
-    });
-    t.log(await scene.sh("skein entry; skein job ls dns_update"));
-
-    const hooks = "--before 'echo before >> hooks' --after 'echo after >> hooks'";
-    const output = await rebootAll(t, scene, visitor, hooks);
-    t.log(output);
-    t.regex(output, /Waiting for the visitors of host\d to leave: dns_update has removed/);
-    t.is(await scene.sh("xargs < hooks"), "before after before after before after");
-    t.notRegex(await scene.sh("skein entry"), /withdrawn|held/);
-  },
-);
+  const hooks = "--before 'echo before >> hooks' --after 'echo after >> hooks'";
+  const output = await rebootAll(t, scene, visitor, hooks);
+  t.log(output);
+  t.regex(output, /Waiting for the visitors of host\d to leave: dns_update has removed/);
+  t.is(await scene.sh("xargs < hooks"), "before after before after before after");
+  t.notRegex(await scene.sh("skein entry"), /withdrawn|held/);
+});
