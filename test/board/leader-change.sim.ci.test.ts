@@ -1,4 +1,5 @@
 import test from "ava";
+import { conditionOf } from "../../src/model/node/condition.ts";
 import { readForWebhook } from "../../src/node/board/webhook-reading.ts";
 import { runWebhook, type WebhookDeps } from "../../src/node/board/webhook.ts";
 import { VolumeScene } from "../features/volumes/scene.ts";
@@ -71,15 +72,16 @@ test.serial("status: a new leader names the host whose tasks it has no report of
   const scene = await VolumeScene.up();
   await scene.create("db", ["data"]);
   const [{ cluster }, host] = [scene, scene.hostOf("db")];
-  const manager = cluster.leader!;
+  const [manager, id] = [cluster.leader!, scene.idOf(host)];
   const outlook = async () =>
     (await cluster.sim.finish(boardOf(cluster).overview(never))).summary.outlook;
   t.is(await outlook(), "");
 
   for (const each of [manager, cluster.machine(host)]) each.losePower();
   manager.start();
-  await cluster.sim.runUntil(() => cluster.leader !== undefined, 60_000, "a leader");
-  await cluster.sim.advance(1_000);
+  const isAwaited = (): boolean =>
+    !!cluster.leader && cluster.view((tx) => conditionOf(tx.nodes.get(id))) === "unknown";
+  await cluster.sim.runUntil(isAwaited, 60_000, "the leader to await the host");
 
   t.is(await outlook(), `This may be out of date: the leader has no report from ${host} yet.`);
 });
