@@ -190,12 +190,16 @@ export function canSendLastRound(view: VolumeView, group: StandbyGroup): boolean
 
 /** An interrupted failover or switch has opened the copy. It takes no more rounds, and one would give it up. */
 function awaitsPromotion(view: VolumeView, group: StandbyGroup): boolean {
-  const { mode, homeId, names, record } = group;
+  const nodeId = group.record?.nodeId ?? "";
   return (
-    mode === "auto" &&
-    isFailing(view.nodes.get(homeId)) &&
-    names.some((name) => isPromotedOn(view, record?.nodeId ?? "", name)) &&
-    autoObstacle(view, group) === undefined
+    group.names.some((name) => isPromotedOn(view, nodeId, name)) && expectsFailover(view, group)
+  );
+}
+
+export function expectsFailover(view: VolumeView, group: StandbyGroup): boolean {
+  const { mode, homeId } = group;
+  return (
+    mode === "auto" && isFailing(view.nodes.get(homeId)) && autoObstacle(view, group) === undefined
   );
 }
 

@@ -9,6 +9,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
+import { expectsFailover } from "../core/next-step.ts";
 import { takenMsOf } from "../core/snapshots.ts";
 import { changeRecord, linkRecord, sameGroup } from "./records.ts";
 import { standbyOf, type StandbyCall, type StandbyTarget } from "./standby-call.ts";
@@ -28,11 +29,29 @@ export async function copyOnce(
   const target = standbyOf(call, group);
   const copy = await transfer(call, group, target, options);
   if (copy.isLost && options.isLast === true) return 0;
-  if (copy.isLost) return giveUpCopy(call, group, displayName(target.node));
+  if (copy.isLost) {
+    await keepOpenedCopy(call, group, target);
+    return giveUpCopy(call, group, displayName(target.node));
+  }
   await endWaivers(call, group, copy.names);
   await call.update((tx) => recordCopy(tx, call, group, target.record.id, copy));
   call.matching.add(target.record.id);
   return copy.bytes;
+}
+
+/** Throws if a former leader has opened the copy for a failover. Its node may not have listed the volumes yet. */
+async function keepOpenedCopy(
+  call: CommandCall,
+  group: StandbyGroup,
+  { record, node }: StandbyTarget,
+): Promise<void> {
+  if (!call.store.view((tx) => expectsFailover(volumeView(tx), sameGroup(tx, group)))) return;
+  // A pool with a history has been promoted.
+  if ((await describePool(call, node, record.poolId))?.history.length)
+    throw new OperationalError(
+      "aborted",
+      `${displayName(node)} has opened its copy for a failover`,
+    );
 }
 
 async function compareFirst(
