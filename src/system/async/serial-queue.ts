@@ -11,6 +11,10 @@ export class SerialQueue {
     this.#maxWaiting = maxWaiting;
   }
 
+  get isBusy(): boolean {
+    return this.#tail !== undefined;
+  }
+
   /** Starts `work` synchronously if the queue is idle. Skips it if `signal` aborts while it waits. */
   run<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     if (this.#waiting >= this.#maxWaiting) {

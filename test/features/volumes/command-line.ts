@@ -49,7 +49,7 @@ export async function runLine(
     streamInput,
     ...(answer !== undefined && { ask }),
   });
-  await queue.idle();
+  await untilSettled(queue);
   if (code !== 0) throw new Error(`${line}: ${cli.stderr.text}`);
   return cli.stdout.text + cli.stderr.text;
 }
@@ -64,6 +64,14 @@ async function untilIdle(): Promise<void> {
   const usesFiles = (): boolean =>
     process.getActiveResourcesInfo().some((kind) => /^(FSReq|CloseReq)/.test(kind));
   for (let turns = 0; turns < IDLE_TURNS; turns = usesFiles() ? 0 : turns + 1) await setImmediate();
+}
+
+/** A command that fails can leave requests in progress, and each may make further calls. */
+export async function untilSettled(queue: SerialQueue): Promise<void> {
+  do {
+    await queue.idle();
+    await untilIdle();
+  } while (queue.isBusy);
 }
 
 /** Real I/O must not overlap with the simulation, which therefore runs only during a call. */

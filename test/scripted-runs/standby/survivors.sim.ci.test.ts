@@ -1,6 +1,6 @@
 import test from "ava";
 import { VOLUME_INVENTORIES } from "../../../src/manager/volumes/volume-records.ts";
-import { runLine, steppingChannel } from "../../features/volumes/command-line.ts";
+import { runLine, steppingChannel, untilSettled } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { databaseSpec } from "./ledger.ts";
 import { boardOf, problemsOf } from "../../board/cluster-board.ts";
@@ -38,7 +38,7 @@ async function up({ cluster }: VolumeScene, ...flags: readonly string[]): Promis
     isTerminal: false,
   });
   const code = await runSkein(["up", "-p", "shop", ...flags], cli);
-  await queue.idle();
+  await untilSettled(queue);
   return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
 }
 

@@ -3,7 +3,7 @@ import { runSkein } from "../../../src/commands/program.ts";
 import { SerialQueue } from "../../../src/system/async/serial-queue.ts";
 import { ApiScene } from "../../api/support/api-scene.ts";
 import { inProcessCli } from "../../cli/run-in-process.ts";
-import { steppingChannel } from "../../features/volumes/command-line.ts";
+import { steppingChannel, untilSettled } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { copiedWith, watchStarts } from "./projects.ts";
 import { Scene, withoutGates } from "./scene.ts";
@@ -29,7 +29,7 @@ async function skein({ cluster }: VolumeScene, line: string, services = {}): Pro
   };
   const cli = inProcessCli({ host: `unix://${api.socket}`, files, isTerminal: false });
   const code = await runSkein(line.split(" "), cli);
-  await queue.idle();
+  await untilSettled(queue);
   return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
 }
 

@@ -3,7 +3,7 @@ import { runSkein } from "../../../../../src/commands/program.ts";
 import { SerialQueue } from "../../../../../src/system/async/serial-queue.ts";
 import { ApiScene } from "../../../../api/support/api-scene.ts";
 import { inProcessCli } from "../../../../cli/run-in-process.ts";
-import { steppingChannel } from "../../../volumes/command-line.ts";
+import { steppingChannel, untilSettled } from "../../../volumes/command-line.ts";
 import { VolumeScene } from "../../../volumes/scene.ts";
 
 const serviceOn = (host: string) => ({
@@ -23,7 +23,7 @@ async function openShop() {
     api.node.control = () => steppingChannel(scene.cluster, queue);
     const cli = inProcessCli({ host: `unix://${api.socket}`, files, folder: "/shop" });
     const code = await runSkein(line.split(" "), cli);
-    await queue.idle();
+    await untilSettled(queue);
     return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
   };
   const up = (volume: string, flags = "-y", others = {}): Promise<string> => {

@@ -4,7 +4,7 @@ import { SerialQueue } from "../../../../../src/system/async/serial-queue.ts";
 import { ApiScene } from "../../../../api/support/api-scene.ts";
 import { inProcessCli } from "../../../../cli/run-in-process.ts";
 import { pointsOf } from "../../../../scripted-runs/standby/points.ts";
-import { steppingChannel } from "../../../volumes/command-line.ts";
+import { steppingChannel, untilSettled } from "../../../volumes/command-line.ts";
 import { VolumeScene } from "../../../volumes/scene.ts";
 
 const service = (volume: string, constraint: string) => ({
@@ -35,7 +35,7 @@ async function openShop(settings?: object) {
     api.node.control = () => steppingChannel(scene.cluster, queue);
     const cli = inProcessCli({ host: `unix://${api.socket}`, files, folder: "/shop" });
     const code = await runSkein(line.split(" "), cli);
-    await queue.idle();
+    await untilSettled(queue);
     return `${code}: ${cli.stdout.text}${cli.stderr.text}`;
   };
   const volumesOf = (name: string) => scene.volumesOn(scene.hostOf(name));
