@@ -27,7 +27,11 @@ type Kind = "secret" | "config";
 export function validateReferences(container: ContainerSpec): void {
   validateTargets("secret", secretsOf(container));
   validateTargets("config", configsOf(container));
-  const credentials = container.privileges?.credentialSpec?.config;
+  const source = container.privileges?.credentialSpec;
+  // The HTTP API refuses such a spec, so no client could send it back with an update.
+  if (source && !source.config && !source.file && !source.registry)
+    invalid("CredentialSpec is empty: set its File, Registry or Config");
+  const credentials = source?.config;
   if (credentials === undefined || credentials === "") return;
   const found = configsOf(container).some(
     ({ id, isForRuntime }) => id === credentials && isForRuntime,
