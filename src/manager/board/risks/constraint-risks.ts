@@ -32,6 +32,12 @@ export function constraintRisks(view: RiskView, fates: readonly Fate[]): readonl
 
 export function secondNode(view: RiskView, fate: Fate): Change {
   const { service, task } = fate;
+  // "skein up" pins a global service that mounts a directory of its project.
+  if (service.spec.global)
+    return {
+      advice:
+        "Let a second node satisfy them. If it needs files of this host, make it a replicated service with a standby.",
+    };
   const files = homelessFiles(view.volumes, fate);
   if (files.length > 0) {
     return {

@@ -13,7 +13,7 @@ import type { Fate } from "./forecast.ts";
 import { homelessFiles } from "./homeless-files.ts";
 import { changeOf, type FoundRisk, type RiskView } from "./risk-view.ts";
 
-/** Reports the data that keeps its services away while its node is down. A standby that fails is a problem. */
+/** Reports the data that keeps its services away while its node is down. A standby that lags is a problem. */
 export function standbyRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
   const bound = fates.filter(({ obstacles }) => obstacles.includes("data"));
   const groups = groupBy(bound, (fate) => ownerOf(bound, fate).service.id);
@@ -91,6 +91,11 @@ export function failoverObstacleOf({ volumes }: RiskView, name: string): string 
   return obstacle === "" ? undefined : obstacle;
 }
 
+function firstCopyObstacleOf({ volumes }: RiskView, name: string): string | undefined {
+  const { error = "" } = standbyRecordOf(volumes, name) ?? {};
+  return error === "" || completeStandby(volumes, name) ? undefined : error;
+}
+
 /** A hold soon ends, and a lack of managers is a risk of its own. */
 function blockedRisk(
   view: RiskView,
@@ -98,7 +103,8 @@ function blockedRisk(
   users: string,
 ): FoundRisk | undefined {
   const { tx, managers } = view;
-  const [home, obstacle] = [tx.nodes.get(task.nodeId), failoverObstacleOf(view, volumes[0] ?? "")];
+  const [home, volume = ""] = [tx.nodes.get(task.nodeId), volumes[0]];
+  const obstacle = failoverObstacleOf(view, volume) ?? firstCopyObstacleOf(view, volume);
   if (!home || obstacle === undefined || hasHoldLabel(home)) return undefined;
   if (managers.length < 3 && managers.some(({ nodeId }) => nodeId === home.id)) return undefined;
   const name = serviceName(service);

@@ -183,7 +183,11 @@ function obstaclesOf(
   task: Task,
   next: Task,
 ): Pick<Fate, "obstacles" | "volumes"> {
-  if (isPerNode(service)) return { obstacles: ["global"], volumes: [] };
+  if (isPerNode(service))
+    return {
+      obstacles: isConstrained(failed, next) ? ["global", "constraint"] : ["global"],
+      volumes: [],
+    };
   const { view, node } = failed;
   const rule = volumeRuleOf(view, next);
   const isBound =

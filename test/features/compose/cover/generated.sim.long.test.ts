@@ -2,7 +2,7 @@ import test from "ava";
 import fc from "fast-check";
 import { Mount_Type } from "../../../../src/model/generated/types.ts";
 import { directoriesOf, hostPathOf, isInside } from "../../../../src/model/task/directories.ts";
-import { IMAGES, plain } from "../../../manager/access/shared-cluster.ts";
+import { IMAGES, plain, type SharedCluster } from "../../../manager/access/shared-cluster.ts";
 import { commitSeed } from "../../../random-runs/first-seed.ts";
 import { awayIn, LINE, openCluster, reportOf } from "./cover-scene.ts";
 
@@ -53,7 +53,27 @@ const project = fc.dictionary(fc.constantFrom("web", "worker", "db1", "db2"), se
 });
 const seed = commitSeed();
 
-for (const [at, services] of fc.sample(project, { seed, numRuns: 30 }).entries()) {
+const GLOBAL = { deploy: { mode: "global" } };
+/** Rare among the generated ones. */
+const EXAMPLES = [
+  { worker: plain({ volumes: ["./data:/m0"], ...GLOBAL }) },
+  { web: plain({ volumes: ["aa:/m0"] }), worker: plain({ volumes: ["aa:/m0"], ...GLOBAL }) },
+];
+
+/** A global service creates its volume on every node. Another user of that volume then needs a choice. */
+async function deploy(shop: SharedCluster): Promise<string> {
+  const { code, text } = await shop.run("admin", "up --yes");
+  if (code === 0) return text;
+  const [choice] = /volume choose \S+/.exec(text) ?? [];
+  if (choice === undefined) throw new Error(text);
+  await shop.must("admin", `${choice} ${shop.scene.idOf("m1")}`);
+  return deploy(shop);
+}
+
+for (const [at, services] of [
+  ...fc.sample(project, { seed, numRuns: 30 }),
+  ...EXAMPLES,
+].entries()) {
   test.serial(
     `cover: all that project ${at} of seed ${seed} writes is copied or named`,
     async (t) => {
@@ -61,7 +81,7 @@ for (const [at, services] of fc.sample(project, { seed, numRuns: 30 }).entries()
       t.log(JSON.stringify(services));
       shop.scene.volumesOn("m1").setPath("/srv/full", "files");
       shop.write(services, { ...LINE, volumes: VOLUMES });
-      const printed = await shop.must("admin", "up --yes");
+      const printed = await deploy(shop);
       const report = await reportOf(shop);
       const reported = JSON.stringify(report);
 
@@ -78,7 +98,13 @@ for (const [at, services] of fc.sample(project, { seed, numRuns: 30 }).entries()
           if (volume?.standby?.state === "current" && !spec.global) continue;
           const isNamedIn = (text: string) =>
             [name, path, mount.target].some((each) => each && text.includes(each));
-          const lines = printed.split("\n").filter((line) => line.includes(`${key}: no copy of`));
+          const lines = printed
+            .split("\n")
+            .filter(
+              (line) =>
+                line.includes(`${key}: no copy of`) ||
+                line.includes(`WARNING: volume ${name} has no `),
+            );
           t.true(lines.some(isNamedIn), `up names ${name} of ${key}: ${printed}`);
           t.true(isNamedIn(reported), `risks names ${name} of ${key}`);
         }
