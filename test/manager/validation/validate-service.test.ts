@@ -265,6 +265,10 @@ const INVALID_SPECS: readonly (readonly [text: string, spec: ServiceSpec])[] = [
     container({ secrets: [secretAt("s1", "key", "f"), secretAt("s2", "pin", "f")] }),
   ],
   [
+    "invalidArgument: CredentialSpec is empty: set its File, Registry or Config",
+    container({ privileges: makePrivileges({ credentialSpec: makePrivileges_CredentialSpec() }) }),
+  ],
+  [
     "invalidArgument: CredentialSpec references config c, but the service's configs do not name it as a runtime target",
     container({
       privileges: makePrivileges({
