@@ -12,7 +12,9 @@ import {
 } from "../../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { instantText } from "../../../../model/time.ts";
-import { resultLines } from "../../../volumes/cli/volume-client.ts";
+import { listOf } from "../../../../api/json/codec/values.ts";
+import { volumePoint } from "../../../volumes/json/point-json.ts";
+import { resultLines, volumePath } from "../../../volumes/cli/volume-client.ts";
 import { ownVolumeNames, planFill, type FillInput } from "../../core/data-from/plan-fill.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { readPathCluster } from "./path-cluster.ts";
@@ -56,10 +58,7 @@ export async function offerFill(
     );
   // A point that is taken during this command must not give some volumes a later instant.
   const atMs = Math.max(
-    ...fills.flatMap(({ source }) => [
-      source.history?.newestMs ?? 0,
-      source.backup?.last?.timeMs ?? 0,
-    ]),
+    ...(await Promise.all(fills.map(({ source }) => newestMsOf(context, source)))),
   );
   const requests: Request[] = [];
   for (const { name, source, nodeId } of fills) {
@@ -96,6 +95,17 @@ export async function offerFill(
     begin: () => held.update({ dataFrom: original, isConnected: connected, lacksData: true }),
     run: () => removeVolumes(context, former).then(() => copyData(context, held, requests)),
   };
+}
+
+/** The summary learns of a release's point up to a minute later. */
+async function newestMsOf(
+  { client }: CommandContext,
+  { name, history, backup }: VolumeSummary,
+): Promise<number> {
+  const points = history
+    ? listOf(volumePoint).read(await client.get(`${volumePath(name)}/points`), "")
+    : [];
+  return Math.max(points.at(-1)?.takenMs ?? 0, history?.newestMs ?? 0, backup?.last?.timeMs ?? 0);
 }
 
 async function copyData(

@@ -78,7 +78,10 @@ test.serial(
     t.regex(await run("up -p staging --data-from shop"), /^0/);
     t.deepEqual([read("staging_db"), read("staging_files")], ["two", "logo"]);
 
+    scene.volumesOn(scene.hostOf("shop_db")).write("shop_db", "three");
     t.regex(await run("up", "2"), /^0/);
+    t.regex(await run("up -p trial --data-from shop"), /^0/);
+    t.is(read("trial_db"), "three", "the release's point is the newest");
     const releaseOf = async (name: string) =>
       (await pointsOf({ volumes: scene }, name)).find(({ release }) => release === 2)!;
     const { id } = await releaseOf("shop_files");
