@@ -27,6 +27,8 @@ import {
   makeReleaseContents,
   makeReleaseDependency,
   makeRemovedService,
+  makeContainerSpec,
+  makeTaskSpec,
   makeUpdateProjectRequest,
   makePoolNeeds,
 } from "../../../model/generated/types.ts";
@@ -57,9 +59,18 @@ const copy = record(makeProjectCopy, {
   versions: omitEmpty("Versions", listOf(text)),
 });
 
+/** Omits the other fields, so that no writer can store one that makes the record unreadable. */
+const storage: typeof taskSpec = {
+  ...taskSpec,
+  write({ container }) {
+    const { mounts = [], labels = {} } = container ?? {};
+    return taskSpec.write(makeTaskSpec({ container: makeContainerSpec({ mounts, labels }) }));
+  },
+};
+
 const removedService = record(makeRemovedService, {
   service: always("Service", text),
-  storage: always("Storage", taskSpec),
+  storage: always("Storage", storage),
   release: always("Release", uint32),
 });
 
