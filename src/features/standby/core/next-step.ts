@@ -135,8 +135,10 @@ export function neededSteps(
 }
 
 /** A damaged home cannot send all its data. */
-export function needsRenewal(view: VolumeView, { record, homeId }: StandbyGroup): boolean {
-  return mayLackPages(record, view.nodes.get(homeId)) && !record?.homeCheck?.damage;
+export function needsRenewal(view: VolumeView, { record, homeId, poolId }: StandbyGroup): boolean {
+  return (
+    poolId !== "" && mayLackPages(record, view.nodes.get(homeId)) && !record?.homeCheck?.damage
+  );
 }
 
 function isRelocationDue(

@@ -21,8 +21,10 @@ export async function renewBeforeSwitch(
     if (errorCodeOf(error) !== "failedPrecondition") throw error;
     const [volume, reason] = [group.names[0] ?? "", messageOf(error)];
     // On a failing host, all of the data is at risk.
-    if (isFailing(homeNodeOf(call, group)))
-      return call.log.warn("cannot renew a standby copy of an earlier release", { volume, reason });
+    if (isFailing(homeNodeOf(call, group))) {
+      call.log.warn("cannot renew a standby copy of an earlier release", { volume, reason });
+      return;
+    }
     const host = displayName(standbyOf(call, group).node);
     precondition(
       `the copy on ${host} is from 0.4.0 and may lack pages, and a new one has failed (${reason}): ` +
