@@ -1,16 +1,14 @@
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { mayLackPages } from "../../volumes/core/copy-faults.ts";
-import { standbyRecordOf } from "../../volumes/core/standby.ts";
-import { STANDBYS } from "../../volumes/volume-records.ts";
+import { standbyRecordOf, standbyStatuses } from "../../volumes/core/standby.ts";
 import type { FoundRisk, RiskView } from "./risk-view.ts";
 
 /** Every standby has this for a while after an upgrade, so it is no open risk. */
 export function oldCopyAdvice({ tx, volumes }: RiskView): readonly FoundRisk[] {
-  return STANDBYS.keys(tx).flatMap((id) => {
-    const [name = ""] = STANDBYS.get(tx, id)?.names ?? [];
+  return [...standbyStatuses(volumes).keys()].flatMap((name) => {
     const record = standbyRecordOf(volumes, name);
     const home = tx.nodes.get(volumes.homes.get(name)?.nodeId ?? "");
-    if (record?.id !== id || !mayLackPages(record, home)) return [];
+    if (!record?.names.includes(name) || !mayLackPages(record, home)) return [];
     const host = nodeName(tx, record.nodeId);
     return {
       key: `old-copy:${name}`,
