@@ -32,12 +32,6 @@ export function constraintRisks(view: RiskView, fates: readonly Fate[]): readonl
 
 export function secondNode(view: RiskView, fate: Fate): Change {
   const { service, task } = fate;
-  // "skein up" pins a global service that mounts a directory of its project.
-  if (service.spec.global)
-    return {
-      advice:
-        "Let a second node satisfy them. If it needs files of this host, make it a replicated service with a standby.",
-    };
   const files = homelessFiles(view.volumes, fate);
   if (files.length > 0) {
     return {
@@ -46,6 +40,12 @@ export function secondNode(view: RiskView, fate: Fate): Change {
   }
   const reactivation = reactivationFor(view, fate);
   if (reactivation) return reactivation;
+  // "skein up" pins a global service that mounts a directory of its project.
+  if (service.spec.global)
+    return {
+      advice:
+        "Let a second node satisfy them. If it needs files of this host, make it a replicated service with a standby.",
+    };
   const others = view.tx.nodes.all().filter((node) => node.id !== task.nodeId && isReady(node));
   const { command = "skein node add root@HOST", removed = [] } =
     constraintFix(view.volumes, service, others) ?? {};
