@@ -23,10 +23,16 @@ sceneTest("large writes succeed, and the user can set a size", "manual", async (
 
   await inCounter(scene, "dd if=/dev/zero of=/more/bulk bs=1M count=3000; rm /more/bulk");
 
-  const bytes = await poolBytes(scene, home);
+  let bytes = 0;
   const allocate = (size: number): Promise<string> =>
     inCounter(scene, `fallocate -l ${size} /more/large; rm /more/large`);
-  await t.throwsAsync(allocate(bytes));
+  // The pool may still be growing after that write, and then has room for its former size.
+  await t.throwsAsync(async () => {
+    for (let attempt = 0; attempt < 3; attempt++) {
+      bytes = await poolBytes(scene, home);
+      await allocate(bytes);
+    }
+  });
   await scene.untilVolume("shop_data", "names its pool", ({ standby: status }) =>
     /did not fit its pool .*\.img.*--pool-size/.test(status?.problem ?? ""),
   );
