@@ -115,3 +115,8 @@ test("planAdd: records a public address that leads to one host with a private on
   ])
     t.deepEqual(recorded({ ...TRANSLATED, loginAddresses }), []);
 });
+
+test("parseFacts: an engine that does not answer is in no swarm", (t) => {
+  t.like(parseFacts("skein.engine=  false"), { engineState: "", engineNodeId: "" });
+  t.like(parseFacts("skein.engine=inactive  false"), { engineState: "inactive", engineNodeId: "" });
+});

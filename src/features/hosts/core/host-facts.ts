@@ -92,9 +92,10 @@ export function parseFacts(output: string): HostFacts {
   const lines = output.split("\n");
   const all = (key: string): readonly string[] =>
     lines.flatMap((line) =>
-      line.startsWith(`skein.${key}=`) ? line.slice(line.indexOf("=") + 1).trim() : [],
+      line.startsWith(`skein.${key}=`) ? line.slice(line.indexOf("=") + 1).trimEnd() : [],
     );
   const text = (key: string): string => all(key)[0] ?? "";
+  // Without a running engine, the first two fields are empty.
   const [engineState = "", engineNodeId = "", liveRestore] = text("engine").split(" ");
   // The second letter is the package's state. With "n" or "c", it has no programs on disk.
   const [, state, packageVersion = ""] = /^.([^nc])\S* +skein +(\S+)/.exec(text("package")) ?? [];
