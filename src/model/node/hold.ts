@@ -57,9 +57,21 @@ export function heldSpec(spec: NodeSpec): NodeSpec {
   return { ...spec, annotations: { ...spec.annotations, labels }, availability };
 }
 
+/** Starts a hold for an exchange of the node's program, during which Raft forgets a manager's address. */
+export function switchingSpec(spec: NodeSpec, managerAddress: string | undefined): NodeSpec {
+  const held = heldSpec(spec);
+  if (!managerAddress) return held;
+  const labels = { ...held.annotations.labels, [LABELS.heldAddress.key]: managerAddress };
+  return { ...held, annotations: { ...held.annotations, labels } };
+}
+
 /** Ends a hold. An availability that the operator has set during the hold stays. */
 export function releasedSpec(spec: NodeSpec): NodeSpec {
-  const { [LABELS.hold.key]: former, ...labels } = spec.annotations.labels;
+  const {
+    [LABELS.hold.key]: former,
+    [LABELS.heldAddress.key]: _address,
+    ...labels
+  } = spec.annotations.labels;
   if (former === undefined) return spec;
   const wasPausedByHold = former === AVAILABILITIES[ACTIVE] && spec.availability === PAUSE;
   const availability = wasPausedByHold ? ACTIVE : spec.availability;

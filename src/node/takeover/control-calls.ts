@@ -8,9 +8,10 @@ import {
   makeListTasksRequest,
   makeListTasksRequest_Filters,
   makeUpdateNodeRequest,
+  type Node,
   type NodeSpec,
 } from "../../model/generated/types.ts";
-import { heldSpec, releasedSpec } from "../../model/node/hold.ts";
+import { releasedSpec, switchingSpec } from "../../model/node/hold.ts";
 import { ControlService } from "../../wire/generated/services.ts";
 import { gatherClusterFacts, type ControlCall } from "./gather-facts.ts";
 import { swarmViewOf, type SwarmView } from "../../features/takeover/core/observed.ts";
@@ -30,16 +31,19 @@ export async function readPlan(call: ControlCall, request: PlanRequest): Promise
 }
 
 export function setHold(call: ControlCall, nodeId: string, isHeld: boolean): Promise<void> {
-  return changeNode(call, nodeId, isHeld ? heldSpec : releasedSpec);
+  return changeNode(call, nodeId, (spec, { managerStatus }) =>
+    isHeld ? switchingSpec(spec, managerStatus?.addr) : releasedSpec(spec),
+  );
 }
 
 export async function changeNode(
   call: ControlCall,
   nodeId: string,
-  change: (spec: NodeSpec) => NodeSpec,
+  change: (spec: NodeSpec, node: Node) => NodeSpec,
 ): Promise<void> {
-  const { node } = await call(ControlService.GetNode, makeGetNodeRequest({ nodeId }));
-  const { meta, spec } = must(node, "GetNode returns a node");
-  const request = makeUpdateNodeRequest({ nodeId, nodeVersion: meta.version, spec: change(spec) });
+  const response = await call(ControlService.GetNode, makeGetNodeRequest({ nodeId }));
+  const node = must(response.node, "GetNode returns a node");
+  const spec = change(node.spec, node);
+  const request = makeUpdateNodeRequest({ nodeId, nodeVersion: node.meta.version, spec });
   await call(ControlService.UpdateNode, request);
 }

@@ -1,7 +1,9 @@
 import { once } from "node:events";
+import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
+import { until } from "../rig/shell.ts";
 import type { Daemon } from "../skein/daemon.ts";
 import { DockerSwarm } from "./scene.ts";
 
@@ -91,3 +93,35 @@ rigTest("takeover: handback ends a trial, and undoes a half-finished switch", as
     t.deepEqual(await stateOf(swarm), before, last);
   }
 });
+
+rigTest(
+  "takeover: a worker that last heard from a restarted pilot finds the manager",
+  async (t) => {
+    await using swarm = await twoHosts();
+    const [first, worker] = [swarm.daemon(1), swarm.rig.host(2)];
+    const before = await stateOf(swarm);
+    const id = (await worker.docker("info", "-f", "{{.Swarm.NodeID}}")).trim();
+    const sessionCount = async (): Promise<number> =>
+      (await readFile(first.logFile, "utf8")).split(new RegExp(`${id}.*node registered`)).length;
+    t.true(
+      await killAtStep(swarm, first, "takeover", (step) => step.startsWith("Removed the engine")),
+    );
+    await first.kill();
+    const count = await sessionCount();
+    await first.start();
+    const limit = { withinMs: 90_000 };
+    await until("the worker registers", async () => (await sessionCount()) > count, limit);
+    const closePort =
+      "chain out { type filter hook output priority 0; tcp dport 2381 reject with tcp reset; }";
+    await worker.exec(["nft", `table inet site { ${closePort}; }`]);
+    await first.kill();
+    await first.start();
+
+    await swarm.takeover(1);
+
+    const isReady = async (): Promise<boolean> =>
+      (await swarm.nodes()).every(({ Status }) => Status.State === "ready");
+    await until("both nodes are ready", isReady, limit);
+    t.deepEqual(await stateOf(swarm), before);
+  },
+);

@@ -1,5 +1,6 @@
 import test from "ava";
-import { heldSpec, releasedSpec } from "../../../src/model/node/hold.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
+import { heldSpec, releasedSpec, switchingSpec } from "../../../src/model/node/hold.ts";
 import { ManagerAddresses } from "../../../src/node/lifecycle/manager-addresses.ts";
 import { Simulation } from "../../simulator/simulation.ts";
 import { SimRun } from "../../random-runs/run.ts";
@@ -77,3 +78,27 @@ test.serial("ManagerAddresses: lists a former member for as long as it is held",
   await group.changeSpec(docker!, releasedSpec);
   t.deepEqual(listed(), ["m2:2377"]);
 });
+
+test.serial(
+  "ManagerAddresses: a restarted pilot lists the manager that is switching",
+  async (t) => {
+    const group = new MixedGroup(new Simulation(1));
+    const [docker, pilot] = await group.form(["docker", "skein"]);
+    await group.label(pilot!, LABELS.pilot.key);
+    await group.until("the pilot leads", () => group.leader === pilot);
+    await group.changeSpec(docker!, (spec) => switchingSpec(spec, "m1:2377"));
+    await group.leave(docker!);
+
+    pilot!.kill();
+    pilot!.start();
+    await group.converge();
+
+    const { store, raft } = pilot!.manager!;
+    const addresses = new ManagerAddresses(store, () => raft.status().members);
+    const listed = (): string[] => addresses.list().map(({ address }) => address);
+    t.deepEqual(listed(), ["m2:2377", "m1:2377"]);
+    t.is(listed().length, 2);
+    await group.changeSpec(docker!, releasedSpec);
+    t.deepEqual(listed(), ["m2:2377"]);
+  },
+);

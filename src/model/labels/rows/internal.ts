@@ -62,6 +62,11 @@ export const INTERNAL_LABELS = {
     type: choice("active", "pause", "drain"),
     description: "Present while a paused node is held; its availability before the hold",
   }),
+  heldAddress: internalLabel(
+    "skein.held-address",
+    "node",
+    "The address of a held manager, for the time in which it is no Raft member",
+  ),
   reboot: internalLabel(
     "skein.reboot",
     "node",
