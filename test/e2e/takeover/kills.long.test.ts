@@ -106,22 +106,25 @@ rigTest(
     t.true(
       await killAtStep(swarm, first, "takeover", (step) => step.startsWith("Removed the engine")),
     );
-    await first.kill();
-    const count = await sessionCount();
-    await first.start();
-    const limit = { withinMs: 90_000 };
-    await until("the worker registers", async () => (await sessionCount()) > count, limit);
+    /** Restarts skeind, and waits for the worker's next session. The stored state may be stale. */
+    const restart = async (): Promise<void> => {
+      await first.kill();
+      const count = await sessionCount();
+      await first.start();
+      await until("the worker registers", async () => (await sessionCount()) > count, {
+        withinMs: 60_000,
+      });
+    };
+    // By its second session, the worker has read the managers of the first.
+    await restart();
+    await restart();
     const closePort =
-      "chain out { type filter hook output priority 0; tcp dport 2381 reject with tcp reset; }";
+      "chain out { type filter hook output priority 0; tcp dport 2381 reject with tcp reset; }; chain in { type filter hook input priority 0; tcp sport 2381 tcp flags & rst == 0 drop; }";
     await worker.exec(["nft", `table inet site { ${closePort}; }`]);
-    await first.kill();
-    await first.start();
 
     await swarm.takeover(1);
 
-    const isReady = async (): Promise<boolean> =>
-      (await swarm.nodes()).every(({ Status }) => Status.State === "ready");
-    await until("both nodes are ready", isReady, limit);
+    await restart();
     t.deepEqual(await stateOf(swarm), before);
   },
 );
