@@ -9,8 +9,8 @@ type ManagerAddress = Pick<Member, "nodeId" | "address">;
 
 /**
  * The managers that agents are told of: Raft's members, and held managers that are between two
- * programs. Otherwise agents could be left with only the pilot's port, which a firewall may close,
- * and which closes for good at the end of the switch.
+ * programs. Otherwise agents could be left with only the pilot's port. A firewall may block it,
+ * and the pilot is removed at the end of the switch.
  */
 export class ManagerAddresses {
   readonly #store: Pick<Store, "view">;
@@ -22,7 +22,7 @@ export class ManagerAddresses {
     this.#members = members;
   }
 
-  /** An earlier release records no address with its hold. Then only an earlier call can have seen it. */
+  /** Also remembers addresses between calls, because a hold from before 0.5.0 records none. */
   list(): readonly ManagerAddress[] {
     const members = this.#members();
     this.#listed = this.#store.view((tx) => {
