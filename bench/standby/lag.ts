@@ -56,7 +56,7 @@ async function moveUnderLoad(scene: StandbyScene, print: Print): Promise<object>
     inService(scene, "copied_client", load),
   ]);
   await setTimeout(10_000);
-  const output = await scene.skein("volume move copied_data");
+  await scene.skein("volume move copied_data");
   await setTimeout(3_000);
   await inService(scene, "copied_client", "touch /tmp/stop");
   const times = (await clients)[0].split("\n").map(Number);
@@ -64,5 +64,5 @@ async function moveUnderLoad(scene: StandbyScene, print: Print): Promise<object>
     Math.max(...times.slice(1).map((time, at) => time - times[at]!)).toFixed(1),
   );
   print(`move: ${downSeconds} s down`);
-  return { size: /\((.+)\) from/.exec(output)?.[1], downSeconds };
+  return { fillerMegabytes: MEGABYTES, downSeconds };
 }
