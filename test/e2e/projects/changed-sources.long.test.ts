@@ -90,6 +90,7 @@ rigTest(
     await project.mount("/data", { host: "h2" });
     await project.must("up");
     t.is(await project.sh("cat /data/rows"), "one\ntwo");
+    t.regex((await project.run("rollback", "--plan")).stderr, /from volume kinds_app\.data\.\* to/);
 
     await project.mount("./remote:/data", { host: "h2" });
     const remote = await composeOverTcp(project.manager, project.folder, "up");

@@ -5,7 +5,7 @@ import { isAnchor, mountsOf } from "../../../../model/task/named-volumes.ts";
 import { directoryNameOf, holdsSingleFile } from "../../../../model/task/origins.ts";
 import { withoutExtraSlashes } from "../../../../model/task/shared-storage.ts";
 import { isOnEveryNode } from "../../../../model/task/system-paths.ts";
-import { anonymousVolumeName, templateOf } from "../project/volumes.ts";
+import { SLOT, anonymousVolumeName, templateOf } from "../project/volumes.ts";
 
 /** The storage behind a path of a container. */
 export interface DataSource {
@@ -47,7 +47,7 @@ export function sourceChanges(
 }
 
 export function sourceText({ name, path, subpath }: DataSource): string {
-  return path || `volume ${name}${subpath}`;
+  return path || `volume ${name.replace(SLOT, "*")}${subpath}`;
 }
 
 export function changeText({ key, target, from, to }: SourceChange): string {
