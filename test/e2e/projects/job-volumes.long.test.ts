@@ -58,3 +58,24 @@ rigTest("up: a job's runs share its anonymous volume, also one that was per node
   await folder.run("skein down -v");
   t.notRegex(await folder.run("skein volume ls"), /counting/);
 });
+
+rigTest("up: a global service reads a new volume, whose writer keeps its data", async (t) => {
+  const folder = await ProjectFolder.create((await sharedCluster()).daemon(1), "shipping");
+  await folder.write(
+    "compose.yaml",
+    `services:
+  shipper: { image: ${IMAGE}, init: true, volumes: ["logs:/logs:ro"], deploy: { mode: global },
+    command: sh -c "until cat /logs/*; do sleep 1; done; sleep 1d" }
+  db: { image: ${IMAGE}, init: true }
+  web: { image: ${IMAGE}, init: true, volumes: ["logs:/logs"], depends_on: [db],
+    command: sh -c "echo started >> /logs/web; sleep 1d" }
+volumes: { logs: {} }
+`,
+  );
+
+  for (const line of ["up", "down", "up"]) await folder.run(`skein ${line}`);
+
+  t.regex(await folder.run("skein compose exec -T web wc -l /logs/web"), /^2 /);
+  t.regex(await folder.run("skein compose logs shipper"), /started/);
+  await folder.run("skein down -v");
+});

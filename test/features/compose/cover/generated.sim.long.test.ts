@@ -2,7 +2,7 @@ import test from "ava";
 import fc from "fast-check";
 import { Mount_Type } from "../../../../src/model/generated/types.ts";
 import { directoriesOf, hostPathOf, isInside } from "../../../../src/model/task/directories.ts";
-import { IMAGES, plain, type SharedCluster } from "../../../manager/access/shared-cluster.ts";
+import { IMAGES, plain } from "../../../manager/access/shared-cluster.ts";
 import { commitSeed } from "../../../random-runs/first-seed.ts";
 import { awayIn, LINE, openCluster, reportOf } from "./cover-scene.ts";
 
@@ -60,16 +60,6 @@ const EXAMPLES = [
   { web: plain({ volumes: ["aa:/m0"] }), worker: plain({ volumes: ["aa:/m0"], ...GLOBAL }) },
 ];
 
-/** A global service creates its volume on every node. Another user of that volume then needs a choice. */
-async function deploy(shop: SharedCluster): Promise<string> {
-  const { code, text } = await shop.run("admin", "up --yes");
-  if (code === 0) return text;
-  const [choice] = /volume choose \S+/.exec(text) ?? [];
-  if (choice === undefined) throw new Error(text);
-  await shop.must("admin", `${choice} ${shop.scene.idOf("m1")}`);
-  return deploy(shop);
-}
-
 for (const [at, services] of [
   ...fc.sample(project, { seed, numRuns: 30 }),
   ...EXAMPLES,
@@ -81,7 +71,7 @@ for (const [at, services] of [
       t.log(JSON.stringify(services));
       shop.scene.volumesOn("m1").setPath("/srv/full", "files");
       shop.write(services, { ...LINE, volumes: VOLUMES });
-      const printed = await deploy(shop);
+      const printed = await shop.must("admin", "up --yes");
       const report = await reportOf(shop);
       const reported = JSON.stringify(report);
 

@@ -10,6 +10,7 @@ import {
 import { deployRelease, type Deployment } from "../releases/deploy-release.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { inheritedServices } from "../releases/release-services.ts";
+import { withHomesFirst } from "../../core/up/homes-first.ts";
 import { dependenciesOf, type Services } from "../../core/up/order.ts";
 import type { Project } from "../files/read-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
@@ -44,6 +45,8 @@ export async function planUp(
   observer = new StackObserver(context.client, project.name),
 ): Promise<ProjectPlan> {
   const observed = await observer.all();
+  const isNew = (key: string): boolean => !observed.has(serviceNameOf(project.name, key));
+  const ordered = withHomesFirst(project, deployed, isNew);
   const wanted: WantedService[] = [];
   for (const key of deployed.keys()) {
     const { service: stored, assessment } = observed.get(serviceNameOf(project.name, key)) ?? {};
@@ -57,7 +60,7 @@ export async function planUp(
       isRunning,
       isRecreated,
     });
-    const dependencies = dependenciesOf(deployed, key);
+    const dependencies = dependenciesOf(ordered, key);
     wanted.push({ key, change, dependencies, isRecreated });
   }
   const plan = planProject(noRecreate ? wanted.map(keepDeployed) : wanted, held.record, observed);

@@ -59,6 +59,15 @@ export function localVolumesOf(
   existing: Pick<ReadonlySet<string>, "has">,
 ): readonly string[] {
   if (isGlobal(service) || runsAnywhere(service)) return [];
+  return mountedLocalVolumes(project, model, service, existing);
+}
+
+export function mountedLocalVolumes(
+  project: string,
+  model: ProjectModel,
+  service: ProjectService,
+  existing: Pick<ReadonlySet<string>, "has">,
+): readonly string[] {
   return (service.volumes ?? []).flatMap(({ type, source = "" }) => {
     const volume = type === "volume" ? model.volumes.get(source) : undefined;
     if (!volume) return [];
