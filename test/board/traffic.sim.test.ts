@@ -8,13 +8,17 @@ import { UsageHistory } from "../../src/manager/dispatcher/usage/usage-history.t
 import {
   NodeRole,
   makeIncident,
+  makeRelease,
   makeRouteStatus,
   makeService,
   makeSiteTraffic,
+  type Release,
 } from "../../src/model/generated/types.ts";
 import type { Span } from "../../src/model/board/details.ts";
 import { STACK_LABEL } from "../../src/model/labels/stack-labels.ts";
 import { LABELS } from "../../src/model/labels/table.ts";
+import { RESULTS } from "../../src/model/projects/releases.ts";
+import { timestampOf } from "../../src/model/time.ts";
 import { keepTraffic, readTraffic } from "../../src/node/board/site-traffic.ts";
 import { RolloutScene } from "../features/proxy/rollout-scene.ts";
 import { node } from "../support/build.ts";
@@ -67,19 +71,49 @@ test.serial("traffic: a site with running tasks fails while most of its requests
   t.is(host.usage.traffic.samples(name).length, 61);
 });
 
+/** The proxy has counted 20 requests, `afterMs` after the tasks started and the project was released. */
+function leadWith(
+  { store, process }: RolloutScene,
+  errors: number,
+  afterMs: number,
+  history: readonly Partial<Release>[] = [],
+) {
+  const [at, nowMs] = [timestampOf(process.clock.wallMs()), process.clock.wallMs() + afterMs];
+  const releases = history.map((each) => makeRelease({ at, result: RESULTS.succeeded, ...each }));
+  const facts = {
+    dependencies: () => [],
+    proxy: () => undefined,
+    traffic: () => ({ atMs: nowMs, requests: 20, errors }),
+    volumes: () => ({ projectOf: () => ({ releases }) }),
+  };
+  const projection = { services: new Map() };
+  return store.view((tx) => leadOf({ tx, facts, projection, nowMs } as unknown as Situation, []));
+}
+
 test.serial("traffic: a site's errors are a problem, so that alerts post them", async (t) => {
-  const { store, process } = await start();
-  const atMs = process.clock.wallMs() + 60_000;
-  const titlesWith = (errors: number): readonly string[] =>
-    store.view((tx) => {
-      const traffic = () => ({ atMs, requests: 20, errors });
-      const facts = { dependencies: () => [], proxy: () => undefined, traffic };
-      const situation = { tx, facts, projection: { services: new Map() } } as unknown as Situation;
-      return leadOf(situation, []).problems.map(({ title }) => title);
-    });
+  const scene = await start();
+  const titlesWith = (errors: number) =>
+    leadWith(scene, errors, 60_000).problems.map(({ title }) => title);
 
   t.deepEqual([titlesWith(15), titlesWith(5)], [[`${name} answers with errors`], []]);
 });
+
+test.serial(
+  "traffic: errors after a release show at once, and then name the rollback",
+  async (t) => {
+    const scene = await start();
+    const two = [{ number: 1 }, { number: 2 }];
+    const advice = (afterMs: number, history: readonly Partial<Release>[]) =>
+      leadWith(scene, 20, afterMs, history).problems[0]!.advice!;
+
+    t.regex(leadWith(scene, 20, 0, two).outlook!, /requests to shop.example.org have just failed/);
+    t.is(leadWith(scene, 1, 0, two).outlook, "Nothing is wrong.");
+    t.regex(advice(60_000, two), /release 2, run "skein compose rollback/);
+    t.notRegex(advice(7_200_000, two), /rollback/);
+    t.notRegex(advice(60_000, [{ number: 1 }]), /rollback/);
+    t.notRegex(advice(60_000, [...two, { number: 3 }, { number: 4, restored: 2 }]), /rollback/);
+  },
+);
 
 test.serial("sites: one that has failed to get its certificate is failing", async (t) => {
   const { store } = await start();

@@ -107,14 +107,18 @@ function namesOf(service: Service, hasProxy: boolean): readonly { name: string; 
     .map(({ port }) => ({ name: `${serviceName(service)}:${port.publishedPort}`, host: "" }));
 }
 
+export function hasManyErrors(counts: TrafficSample | undefined): counts is TrafficSample {
+  return !!counts && counts.errors >= Math.max(MIN_ERRORS, counts.requests * FAILING_SHARE);
+}
+
 function countedErrors(
   tx: ReadTx,
   counts: TrafficSample | undefined,
   service: Service,
   needed: readonly Service[],
 ): readonly Outage[] {
-  const { requests = 0, errors = 0, atMs = 0 } = counts ?? {};
-  if (errors < MIN_ERRORS || errors < requests * FAILING_SHARE) return [];
+  if (!hasManyErrors(counts)) return [];
+  const { requests, errors, atMs } = counts;
   // The errors may be those of an outage that has ended.
   const isJustBack = ({ id }: Service): boolean => {
     const working = tx.tasks.ofService(id).filter((task) => works(tx, task));

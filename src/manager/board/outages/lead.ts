@@ -8,10 +8,11 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { routeName } from "../../../model/proxy/routes.ts";
 import { brokenRouteKey } from "../../../model/proxy/status-text.ts";
 import { isServing } from "../../orchestrator/task-order.ts";
+import { recentRelease, releaseAdvice } from "../problems/release-problems.ts";
 import { isFailoverKey } from "../problems/standby-problems.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
-import { judgeSites, type SiteVerdict } from "./judge-sites.ts";
+import { hasManyErrors, judgeSites, type SiteVerdict } from "./judge-sites.ts";
 import { outlookOf } from "./outlook.ts";
 import { outageOf, type Outage } from "./service-outage.ts";
 
@@ -35,11 +36,14 @@ export function leadOf(situation: Situation, problems: readonly Problem[]): Lead
   const canWait = ({ key, serviceId = "" }: Problem): boolean =>
     causes.some(({ nodeId }) => key === `down/${nodeId}`) ||
     sites.some(({ state, serviceIds }) => state === "failing" && serviceIds.includes(serviceId));
-  const marked = [...verdicts.flatMap(errorProblems), ...problems].map((each) =>
+  const errors = verdicts.flatMap((each) => errorProblems(situation, each));
+  const marked = [...errors, ...problems].map((each) =>
     isAutomatic && canWait(each) ? { ...each, canWait: true } : each,
   );
   const text = leadText(sites, outages, marked, isAutomatic);
-  const outlook = `${text.outlook} ${awaitedText(situation)}`.trim();
+  const outlook = [text.outlook, awaitedText(situation), earlyErrorsText(situation, verdicts)]
+    .filter(Boolean)
+    .join(" ");
   return { ...text, outlook, sites, outages, problems: marked };
 }
 
@@ -53,8 +57,22 @@ function awaitedText({ tx }: Situation): string {
   return `This may be out of date: the leader has no report from ${names} yet.`;
 }
 
+/** Errors do not count in a task's first minute, which is when users check a release. */
+function earlyErrorsText(situation: Situation, verdicts: readonly SiteVerdict[]): string {
+  const names = verdicts
+    .filter(
+      ({ name, state }) => state === "working" && hasManyErrors(situation.facts.traffic?.(name)),
+    )
+    .flatMap(({ name, service }) => (recentRelease(situation, service) ? name : []));
+  if (names.length === 0) return "";
+  return `Check again in a minute: many requests to ${listNames(names)} have just failed, and the latest release may be the cause.`;
+}
+
 /** No task or node explains such a failure, and alerts post only problems. */
-function errorProblems({ name, service, outages }: SiteVerdict): readonly Problem[] {
+function errorProblems(
+  situation: Situation,
+  { name, service, outages }: SiteVerdict,
+): readonly Problem[] {
   if (outages.at(-1)?.cause !== "errors") return [];
   return [
     {
@@ -62,7 +80,7 @@ function errorProblems({ name, service, outages }: SiteVerdict): readonly Proble
       tone: "failed",
       title: `${name} answers with errors`,
       detail: outages.map(({ text }) => `${text}.`).join(" "),
-      advice: "Its log may name the cause:",
+      advice: `${releaseAdvice(situation, service)} The log may name the cause:`.trim(),
       command: `skein logs ${serviceName(service)}`,
       serviceId: service.id,
     },

@@ -1,9 +1,13 @@
 import type { Problem } from "../../../model/board/messages.ts";
 import type { Release, Service } from "../../../model/generated/types.ts";
-import { RESULTS, hasSucceeded } from "../../../model/projects/releases.ts";
+import { RESULTS, hasSucceeded, rollbackTargets } from "../../../model/projects/releases.ts";
 import { isStoppedByDeployment, projectOf, unfinishedRewind } from "../outages/maintenance.ts";
 import type { Remedy, Situation } from "../situation.ts";
 import { listNames } from "../../../base/text.ts";
+import { timestampMs } from "../../../model/time.ts";
+
+/** Later errors are not put down to a release. */
+const RECENT_RELEASE_MS = 3_600_000;
 
 /** A command that is killed while it moves or rewinds data leaves services stopped. */
 export function unfinishedProblems(situation: Situation): readonly Problem[] {
@@ -51,6 +55,22 @@ export function undoRemedy(situation: Situation, service: Service): Remedy | und
     advice: `Correct the job and run "skein up". If it has damaged the data, return to release ${good.number}:`,
     command: undoCommand(projectOf(service)),
   };
+}
+
+/** Returns the newest release of the service's project if it is recent, can be undone, and is no rollback. */
+export function recentRelease(situation: Situation, service: Service): Release | undefined {
+  const releases = releasesOf(situation, projectOf(service));
+  const newest = releases.at(-1);
+  if (!newest?.at || newest.restored > 0 || rollbackTargets(releases).length === 0)
+    return undefined;
+  return situation.nowMs - timestampMs(newest.at) < RECENT_RELEASE_MS ? newest : undefined;
+}
+
+export function releaseAdvice(situation: Situation, service: Service): string {
+  const release = recentRelease(situation, service);
+  if (!release) return "";
+  const command = `skein compose rollback -p ${projectOf(service)}`;
+  return `If this began with release ${release.number}, run "${command}", with --data to undo a migration too.`;
 }
 
 function releasesOf({ tx, facts }: Situation, project: string): readonly Release[] {
