@@ -88,6 +88,6 @@ function hostFault(tx: ReadTx, task: Task | undefined): Diagnosis | undefined {
   if (!task) return undefined;
   const host = nodeName(tx, task.nodeId);
   if (isEvacuated(tx.nodes.get(task.nodeId)))
-    return ["hostSick", `was on ${host}, which is sick`, task.nodeId];
+    return ["hostSick", `was on ${host}, which is unfit`, task.nodeId];
   return isLost(tx, task) ? ["hostDown", `was on ${host}, which is down`, task.nodeId] : undefined;
 }
