@@ -322,6 +322,9 @@ test.serial("board: a waiting global task has a command", async (t) => {
     { command: "skein explain db" },
     { command: "skein service update --constraint-add 'node.id!=n2' web" },
   ]);
+
+  await scene.setState("n2", NodeStatus_State.UNKNOWN);
+  t.notRegex(JSON.stringify(await scene.problems()), /node\.id!=/);
 });
 
 for (const [constraints, command] of [

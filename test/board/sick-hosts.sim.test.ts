@@ -1,6 +1,10 @@
 import test from "ava";
 import { explainService } from "../../src/manager/orchestrator/explain/explain.ts";
-import { makeEngineDescription } from "../../src/model/generated/types.ts";
+import {
+  TaskState,
+  makeEngineDescription,
+  makeGlobalService,
+} from "../../src/model/generated/types.ts";
 import { withFinding, type Finding } from "../../src/model/node/findings.ts";
 import { CONTAINER_STOPPED } from "../../src/model/status/stored-texts.ts";
 import { Notices } from "../../src/node/board/notices.ts";
@@ -60,6 +64,25 @@ test.serial("sick host: one that falls silent is one problem", async (t) => {
   await scene.killNode("n3");
 
   t.like(await scene.problems(), [{ title: "host-n3 is down", consequences: [{ title: CAUSE }] }]);
+});
+
+test.serial("sick host: a global task that failed with it is no second problem", async (t) => {
+  const scene = new BoardScene(1, [node("n1"), node("n2")]);
+  await scene.createService(
+    webService(0, { spec: { replicated: undefined, global: makeGlobalService() } }),
+  );
+  await scene.waitForRunning("web", 2);
+  await scene.killNode("n2");
+  await scene.sim.advance(10_000);
+  const task = scene.tasks("web").find(({ nodeId }) => nodeId === "n2")!;
+  const status = { ...task.status, state: TaskState.FAILED, err: "input/output error" };
+  await scene.sim.finish(scene.store.update((tx) => tx.update("task", { ...task, status })));
+  await scene.sim.advance(360_000);
+
+  t.deepEqual(
+    (await scene.problems()).map(({ key }) => key),
+    ["down/n2"],
+  );
 });
 
 test.serial("explain: a task whose container has stopped does not run", async (t) => {

@@ -13,12 +13,12 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
-import { isDown } from "../../../model/node/condition.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { isWanted, reachedAtMs } from "../../orchestrator/task-order.ts";
 import { mayBeInterrupted, withoutInterruptions } from "../interruptions.ts";
 import type { Finding, Remedy, Situation } from "../situation.ts";
 import { failuresOf, hasFailed } from "../tiles.ts";
+import { returnsWithNode } from "./causes.ts";
 import { healthProblems } from "./health-problems.ts";
 import { volumeCopyProblems } from "./volume-problems.ts";
 import { leaseProblems, rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
@@ -121,10 +121,7 @@ function verbOf({ isRestarting, mayBeOutages = false }: FailingSlot, slotCount: 
 
 function failingSlot({ tx, nowMs }: Situation, tile: BoardTask): FailingSlot | undefined {
   const task = tile.failures === undefined ? undefined : tx.tasks.get(tile.id);
-  if (!task) return undefined;
-  // A global task returns with its node, whose own problem has the steps.
-  if (tx.services.get(task.serviceId)?.spec.global && isDown(tx.nodes.get(task.nodeId)))
-    return undefined;
+  if (!task || returnsWithNode(tx, task)) return undefined;
   const ended = failuresOf(task, tasksInSlotOf(tx, task));
   const own = tile.health === "running" ? ended.filter((each) => !isExcused(each)) : ended;
   const failures = isWanted(task) ? withoutInterruptions(own) : ended;
@@ -221,6 +218,7 @@ function slowStarts({ tx, projection, nowMs }: Situation, row: BoardService): re
   const isOverdue = (id: string): boolean => isHealthOverdue(tx.tasks.get(id)?.status.err);
   const slow = projection
     .suspectsOf(row.id)
+    .filter(({ id }) => !returnsWithNode(tx, tx.tasks.get(id)))
     .find(
       ({ id, health, sinceMs, failures }) =>
         nowMs - sinceMs > SLOW_START_MS &&
@@ -229,7 +227,8 @@ function slowStarts({ tx, projection, nowMs }: Situation, row: BoardService): re
     );
   if (!slow) return [];
   const reason = isOverdue(slow.id) ? `: ${NOT_HEALTHY_YET}` : "";
-  const detail = `${taskLabel(slow)} has been starting for ${ageText(nowMs - slow.sinceMs)}${reason}.`;
+  const verb = slow.health === "failed" ? "has not run" : "has been starting";
+  const detail = `${taskLabel(slow)} ${verb} for ${ageText(nowMs - slow.sinceMs)}${reason}.`;
   const command = `skein explain ${slow.id}`;
   return [
     {

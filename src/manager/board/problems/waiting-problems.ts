@@ -18,6 +18,7 @@ import {
 import { nodeArgument } from "../../../model/node/node-name.ts";
 import { reservedBy, constraintsOf, supportsPlatform } from "../../../model/task/requirements.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { acceptsNewTasks } from "../../orchestrator/modes/global.ts";
 import { stateOf } from "../../orchestrator/task-order.ts";
@@ -197,8 +198,8 @@ function waitingRemedy(
     return full ? networkRemedy(full, service) : explain;
   }
   if (task.nodeId === "") return moreNodes(situation, task.spec, row);
-  // Excluding one node does not help a global service that runs nowhere.
-  if (row.running === 0) return explain;
+  // Excluding one node does not help a global service that runs nowhere, and would outlast an outage.
+  if (row.running === 0 || !isUp(tx.nodes.get(task.nodeId))) return explain;
   return {
     advice: `If ${row.name} need not run on ${nodeArgument(tx, task.nodeId)}:`,
     command: `skein service update --constraint-add 'node.id!=${task.nodeId}' ${row.name}`,
