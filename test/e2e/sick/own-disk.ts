@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Host } from "../rig/host.ts";
 import { run } from "../rig/shell.ts";
@@ -48,13 +49,11 @@ export class OwnDisk {
     await thaw?.();
   }
 
-  /** Limits the device's writes, as a small cloud disk does. Needs cgroup v1. */
+  /** Limits the device's writes, as a small cloud disk does. */
   async slowDown(bytesPerSecond: number, writesPerSecond: number): Promise<AsyncDisposable> {
     const device = await this.run("cat /sys/block/$loop/dev");
-    const limit = (bytes: number, writes: number): string =>
-      `echo ${device} ${bytes} >${THROTTLE}.write_bps_device; echo ${device} ${writes} >${THROTTLE}.write_iops_device`;
-    const undo = undoneBy(["sh", "-c", `read _; ${limit(0, 0)}`]);
-    await run(["sh", "-ec", limit(bytesPerSecond, writesPerSecond)]);
+    const undo = undoneBy(["sh", "-c", `read _; ${throttleScript(device, 0, 0)}`]);
+    await run(["sh", "-ec", throttleScript(device, bytesPerSecond, writesPerSecond)]);
     return { [Symbol.asyncDispose]: undo };
   }
 
@@ -83,6 +82,14 @@ seq $(df --output=itotal . | tail -1) | xargs touch 2>/dev/null || true`);
   async free(): Promise<void> {
     await this.run('rm -r "$1/filler"');
   }
+}
+
+/** Works with cgroup v1 and v2. 0 removes a limit. */
+function throttleScript(device: string, bytes: number, writes: number): string {
+  if (existsSync(`${THROTTLE}.write_bps_device`))
+    return `echo ${device} ${bytes} >${THROTTLE}.write_bps_device; echo ${device} ${writes} >${THROTTLE}.write_iops_device`;
+  return `cd /sys/fs/cgroup; echo +io >cgroup.subtree_control
+echo ${device} wbps=${bytes || "max"} wiops=${writes || "max"} >skein-rig/io.max`;
 }
 
 /** Starts a command that undoes a fault once its input ends: by the returned function, or if this process dies. */
