@@ -78,9 +78,13 @@ rigTest("recipes: Postgres goes from 17 to 18 after a rehearsal, and back", asyn
     t.is(await order(), "17|50003");
 
     await save(NEW);
+    const refused = await shell.attempt(PAGE.block("3. Upgrade"));
+    t.is(refused.code, 1);
+    t.is(await order(), "17|50004", "a refusal stops nothing");
+    await run(/skein volume rm shop_db18/.exec(refused.stderr)![0]);
     await run(PAGE.block("3. Upgrade"));
     await run(PAGE.block("Clean up"));
-    t.is(await order(), "18|50004");
+    t.is(await order(), "18|50005");
     await scene.untilCopied("shop_db18");
     t.notRegex(await scene.skein("volume ls -q"), /trial|^shop_db$/m);
   });
