@@ -6,7 +6,7 @@ import type { Remedy, Situation } from "../situation.ts";
 import { listNames } from "../../../base/text.ts";
 import { timestampMs } from "../../../model/time.ts";
 
-/** Later errors are not put down to a release. */
+/** For this long, a release counts as a likely cause of errors. */
 const RECENT_RELEASE_MS = 3_600_000;
 
 /** A command that is killed while it moves or rewinds data leaves services stopped. */
@@ -70,7 +70,7 @@ export function releaseAdvice(situation: Situation, service: Service): string {
   const release = recentRelease(situation, service);
   if (!release) return "";
   const command = `skein compose rollback -p ${projectOf(service)}`;
-  return `If this began with release ${release.number}, run "${command}", with --data to undo a migration too.`;
+  return `If this began with release ${release.number}, run "${command}". Adding --data also undoes its migrations and all later writes.`;
 }
 
 function releasesOf({ tx, facts }: Situation, project: string): readonly Release[] {
