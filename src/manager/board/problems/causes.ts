@@ -1,8 +1,6 @@
 import { groupBy } from "../../../base/object/group-by.ts";
 import type { Consequence, Problem } from "../../../model/board/messages.ts";
 import type { Task } from "../../../model/generated/types.ts";
-import { isDown } from "../../../model/node/condition.ts";
-import type { ReadTx } from "../../store/store.ts";
 import { awaitedNodeId } from "../../recovery/awaited-node.ts";
 import { hostName, proceduresFor } from "../../recovery/procedures.ts";
 import type { Finding, Situation } from "../situation.ts";
@@ -31,13 +29,6 @@ export function joinByCause(
       .sort((a, b) => Number(isFailoverKey(b.key)) - Number(isFailoverKey(a.key)));
     return withConsequences(situation, cause, problem, others);
   });
-}
-
-/** True for a global task of a down node, whose own problem has the steps. */
-export function returnsWithNode(tx: ReadTx, task: Task | undefined): boolean {
-  return (
-    !!task && !!tx.services.get(task.serviceId)?.spec.global && isDown(tx.nodes.get(task.nodeId))
-  );
 }
 
 /** Returns the keys that the node's own problem can have. */

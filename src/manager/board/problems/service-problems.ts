@@ -13,12 +13,13 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { isWanted, reachedAtMs } from "../../orchestrator/task-order.ts";
+import type { ReadTx } from "../../store/store.ts";
 import { mayBeInterrupted, withoutInterruptions } from "../interruptions.ts";
 import type { Finding, Remedy, Situation } from "../situation.ts";
 import { failuresOf, hasFailed } from "../tiles.ts";
-import { returnsWithNode } from "./causes.ts";
 import { healthProblems } from "./health-problems.ts";
 import { volumeCopyProblems } from "./volume-problems.ts";
 import { leaseProblems, rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
@@ -136,6 +137,12 @@ function failingSlot({ tx, nowMs }: Situation, tile: BoardTask): FailingSlot | u
   const isLoop = quietMs <= limitMs && nowMs - reachedAtMs(last) < quietMs;
   const mayBeOutages = quietMs > MIN_QUIET_MS && mayBeInterrupted(last);
   return isLoop ? { tile, first, last, count, isRestarting: true, mayBeOutages } : undefined;
+}
+
+/** True for a global task of a down node, whose own problem has the steps. */
+function returnsWithNode(tx: ReadTx, task: Task | undefined): boolean {
+  if (!task || !tx.services.get(task.serviceId)?.spec.global) return false;
+  return isDown(tx.nodes.get(task.nodeId));
 }
 
 function diagnose(
