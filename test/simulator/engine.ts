@@ -102,9 +102,9 @@ export class SimEngineHost {
   /** Kept in memory too. */
   readonly restartPermits = new Map<string, RestartPermit>();
   readonly watchdog: SimWatchdog;
-  readonly volumes = new SimVolumes(() => this.running.map(({ task }) => task));
+  readonly volumes: SimVolumes;
   readonly state = new HostState();
-  readonly pools = new SimPools(this.volumes, this.state);
+  readonly pools: SimPools;
   /** Ids of the tasks whose container exited with 0 without being stopped. */
   readonly completed = new Set<string>();
   #down = false;
@@ -119,6 +119,12 @@ export class SimEngineHost {
     this.name = name;
     this.options = { ...DEFAULTS, ...options };
     this.#prng = sim.fork(`engine ${name}`);
+    this.volumes = new SimVolumes(
+      sim.sizes,
+      () => this.running.map(({ task }) => task),
+      () => this.pools.usedBytes,
+    );
+    this.pools = new SimPools(this.volumes, this.state);
     this.watchdog = new SimWatchdog(sim, this);
   }
 

@@ -1,11 +1,13 @@
 // A simulated volume is one file, whose text is its own digest.
 
 import type { EngineVolumes, MoveReceiver, MoveSender } from "../../src/worker/engine/engine.ts";
+import { textOf } from "./copier.ts";
 
 export function simSender(
   volumes: EngineVolumes,
   name: string,
   data: () => string,
+  readSince: (base: string) => AsyncIterable<Uint8Array>,
   signal: AbortSignal,
 ): MoveSender {
   let copied = "";
@@ -18,7 +20,7 @@ export function simSender(
     secondPass: async () =>
       copied === data()
         ? { kept: bytesOf("file"), archive: bytesOf("") }
-        : { kept: bytesOf(""), archive: volumes.read(name, false, signal) },
+        : { kept: bytesOf(""), archive: readSince(copied) },
     fingerprint: () => volumes.fingerprint(name, signal),
   };
 }
@@ -46,10 +48,4 @@ export function simReceiver(
 
 async function* bytesOf(text: string): AsyncGenerator<Uint8Array> {
   if (text !== "") yield Buffer.from(text);
-}
-
-async function textOf(bytes: AsyncIterable<Uint8Array>): Promise<string> {
-  let text = "";
-  for await (const chunk of bytes) text += Buffer.from(chunk).toString();
-  return text;
 }

@@ -2,13 +2,14 @@ import { OperationalError } from "../../src/base/errors.ts";
 import { makeConversion } from "../../src/model/generated/types.ts";
 import { convertedName, MOVED_LINK } from "../../src/model/task/origins.ts";
 import type { EngineOrigins } from "../../src/worker/engine/origins/engine-origins.ts";
+import type { Copier } from "./copier.ts";
 import type { Request, SimVolumes } from "./volumes.ts";
 
 const COPY_MS = 2_000;
 
 /** Converts between a simulated host's paths and volumes. A link is a path whose text is its target. */
-export function simOrigins(volumes: SimVolumes, request: Request): EngineOrigins {
-  const { paths } = volumes;
+export function simOrigins(volumes: SimVolumes, request: Request, copier: Copier): EngineOrigins {
+  const { paths, sizes } = volumes;
   return {
     checkConvert: ({ name, path }, pathHasData, signal) =>
       request(signal, () => {
@@ -18,10 +19,12 @@ export function simOrigins(volumes: SimVolumes, request: Request): EngineOrigins
           return makeConversion({ step: "done", volume });
         if (isLinked) throw new OperationalError("failedPrecondition", "its data has moved");
         const step = data === undefined ? "missing" : "possible";
-        return makeConversion({ step, volume, totalBytes: data?.length ?? 0 });
+        return makeConversion({ step, volume, totalBytes: volumes.measure(path, data ?? "") });
       }),
-    async convert({ name, path, signal }) {
+    async convert({ name, path, onProgress, signal }) {
       const [data = "", kept] = [paths.get(path), `${path}.original`];
+      sizes.link(name, path);
+      await copier.copy(sizes.of(name, data), signal, onProgress);
       await request(signal, () => volumes.remove(name), COPY_MS);
       await request(signal, () => volumes.create(name, true, data), COPY_MS);
       await request(signal, () => {

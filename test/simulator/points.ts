@@ -4,8 +4,9 @@ import type { PointStore, PointTransfer } from "../../src/features/standby/node/
 import type { Point } from "../../src/model/generated/types.ts";
 import type { Request } from "./volumes.ts";
 import { deepEqual } from "../../src/base/object/deep-equal.ts";
-
-type Files = Readonly<Record<string, string>>;
+import { textOf, type Copier } from "./copier.ts";
+import type { Files, Sizes } from "./sizes.ts";
+import type { PoolUsage } from "../../src/features/standby/core/budget.ts";
 
 export type SimPoints = Map<string, { readonly point: Point; readonly files: Files }>;
 
@@ -13,13 +14,12 @@ interface PointDisk {
   poolOf(id: string): { points?: SimPoints; readonly snapshots: Map<string, Files> };
   /** With "", returns the live files. */
   filesOf(id: string, snapshot: string): Files;
-  /** The space that each point takes. */
-  pointBytes(): number;
+  usage(id: string): PoolUsage;
+  readonly sizes: Sizes;
+  readonly copier: Copier;
   sendMs(): number;
   readonly received: PointTransfer[];
 }
-
-const HOST = { sizeBytes: 2 ** 40, freeBytes: 2 ** 39 };
 
 /** A point's directory is `POOL/POINT`. */
 export function simPointStore(disk: PointDisk, read: Request, write: Request): PointStore {
@@ -40,7 +40,8 @@ export function simPointStore(disk: PointDisk, read: Request, write: Request): P
       write(signal, () => {
         const files = disk.filesOf(id, snapshot);
         const names = Object.keys(files).sort();
-        pointsOf(id).set(point.id, { point: { ...point, names }, files });
+        const { dataBytes } = disk.usage(id);
+        pointsOf(id).set(point.id, { point: { ...point, names, dataBytes }, files });
       }),
     remove: (poolId, ids, signal) =>
       write(signal, () => {
@@ -48,26 +49,22 @@ export function simPointStore(disk: PointDisk, read: Request, write: Request): P
       }),
     hasChangedSince: (poolId, id, signal) =>
       read(signal, () => !deepEqual(filesAt(poolId, id), disk.filesOf(poolId, ""))),
-    usage: (id, _isExact, signal) =>
-      read(signal, () => ({
-        usedBytes: pointsOf(id).size * disk.pointBytes(),
-        dataBytes: 0,
-        host: HOST,
-      })),
+    usage: (id, _isExact, signal) => read(signal, () => disk.usage(id)),
     toSnapshot: (poolId, id, snapshot, signal) =>
       write(signal, () => void disk.poolOf(poolId).snapshots.set(snapshot, filesAt(poolId, id))),
     async *send(poolId, { point, baseId, names }, signal) {
-      const text = await write(signal, () =>
-        JSON.stringify([baseId, point.id].map((id) => partAt(poolId, id, names))),
-      );
+      const { base, files } = await write(signal, () => ({
+        base: partAt(poolId, baseId, names),
+        files: partAt(poolId, point.id, names),
+      }));
+      yield* disk.copier.stream(disk.sizes.ofFiles(files, base), signal);
+      const text = JSON.stringify([base, files]);
       for (const part of [text.slice(0, 1), text.slice(1)])
         yield await read(signal, () => Buffer.from(part), disk.sendMs() / 2);
     },
     async receive(poolId, { point, baseId, names }, stream, signal) {
       const own = await write(signal, () => partAt(poolId, baseId, names));
-      let text = "";
-      for await (const chunk of stream) text += Buffer.from(chunk).toString();
-      const [base, files] = JSON.parse(text) as [Files, Files];
+      const [base, files] = JSON.parse(await textOf(stream)) as [Files, Files];
       if (!deepEqual(base, own))
         throw new OperationalError("failedPrecondition", "the bases differ");
       await write(signal, () => pointsOf(poolId).set(point.id, { point, files }));

@@ -4,7 +4,7 @@ import { OperationalError } from "../../src/base/errors.ts";
 import { deepEqual } from "../../src/base/object/deep-equal.ts";
 import { newVolumesOf } from "../../src/features/standby/node/new-volumes.ts";
 import { PoolOrders } from "../../src/features/standby/node/orders.ts";
-import type { Pools, PoolState } from "../../src/features/standby/node/pools.ts";
+import { DiskFull, type Pools, type PoolState } from "../../src/features/standby/node/pools.ts";
 import type { AgentPools } from "../../src/worker/agent/volumes/carry-out.ts";
 import type { EngineVolumes } from "../../src/worker/engine/engine.ts";
 import type { HostState } from "./host-state.ts";
@@ -16,13 +16,14 @@ import type { PoolCopy } from "../../src/model/generated/types.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import { PoolPoints, type PointTransfer } from "../../src/features/standby/node/pool-points.ts";
 import { simPointStore, type SimPoints } from "./points.ts";
+import { Copier, textOf } from "./copier.ts";
+import type { Files } from "./sizes.ts";
 import { simRewinds } from "./rewinds.ts";
 
 /** A stream has this many chunks, so that a fault can hit in between. */
 const CHUNKS = 3;
 const STEP_MS = 200;
-
-type Files = Readonly<Record<string, string>>;
+const DISK_BYTES = 2 ** 40;
 
 type EngineCalls =
   "rewinds" | "promote" | "demote" | "setAside" | "expect" | "adopt" | "dropIfEmpty";
@@ -48,9 +49,9 @@ export class SimPools {
   /** Makes every use of the disk wait. */
   isHung = false;
   checkMs = 1_000;
-  /** The space that each point takes. */
+  /** The space that each point takes, beyond its data. */
   pointBytes = 0;
-  /** The time to send a point to another pool. */
+  /** The time to send a point to another pool, beyond that for its data. */
   pointSendMs = STEP_MS;
   readonly receivedPoints: PointTransfer[] = [];
   /** Called with the base of each stream that this host sends. */
@@ -68,30 +69,32 @@ export class SimPools {
     return [...this.byId.keys()].flatMap((id) => Object.keys(this.#filesIn(id)).sort()[0] ?? []);
   }
 
+  get usedBytes(): number {
+    return [...this.byId.keys()].reduce((sum, id) => sum + this.#bytesIn(id), 0);
+  }
+
+  /** Creates the pools of one agent process. */
+  open(engine: EngineVolumes, request: Request, clock: Clock): Pools {
+    const disk = this.#diskRequest(clock);
+    const copier = new Copier(this.#volumes, clock, disk);
+    return { ...this.#diskSeam(disk, copier), ...this.#engineSeam(engine, request, copier) };
+  }
+
   /** Creates the client of one agent process. */
   connect(engine: EngineVolumes, request: Request, clock: Clock): AgentPools {
-    const disk: Request = async (signal, work, ms = 1) => {
-      await clock.sleep(ms, signal);
-      while ((this.isHung || this.#host.disk.isOn) && !signal.aborted)
-        await clock.sleep(1_000, signal);
-      signal.throwIfAborted();
-      return work();
-    };
-    const orders = new PoolOrders(
-      { ...this.#diskSeam(disk), ...this.#engineSeam(engine, request) },
-      clock,
-    );
+    const pools = this.open(engine, request, clock);
+    const orders = new PoolOrders(pools, clock);
     return {
       copies: async () => this.#copies(),
       copiesChanged: new Wake(),
       carryOut: (call) => orders.carryOut(call),
       markUsed: async (id, signal) => {
         if (this.byId.get(id)?.mark?.isUnused)
-          await disk(signal, () => this.#changeMark(id, { isUnused: false }));
+          await pools.changeMark(id, { isUnused: false }, signal);
       },
       watchSends: () => orders.watchSends(),
       prepare: async (task, signal) => {
-        const wanted = await newVolumesOf(engine, this.#diskSeam(disk), task, signal);
+        const wanted = await newVolumesOf(engine, pools, task, signal);
         if (!wanted || this.refusal !== undefined) return;
         await request(signal, () => {
           this.#reserve(wanted.poolId).hasVolumes = true;
@@ -102,17 +105,26 @@ export class SimPools {
     };
   }
 
+  #diskRequest(clock: Clock): Request {
+    return async (signal, work, ms = 1) => {
+      await clock.sleep(ms, signal);
+      while ((this.isHung || this.#host.disk.isOn) && !signal.aborted)
+        await clock.sleep(1_000, signal);
+      signal.throwIfAborted();
+      return work();
+    };
+  }
+
   #writing(request: Request, ms: number): Request {
     return (signal, work) => request(signal, () => (this.#host.checkWrite(), work()), ms);
   }
 
   #copies(): readonly PoolCopy[] {
-    return [...this.byId].map(([poolId, { hasVolumes, snapshots, mark }]) => {
+    return [...this.byId].map(([poolId, { snapshots, mark }]) => {
       const snapshot = newestOf([...snapshots.keys()]) ?? "";
-      const files = hasVolumes ? this.#filesIn(poolId) : snapshots.get(snapshot);
       return {
         poolId,
-        names: Object.keys(files ?? {}).sort(),
+        names: Object.keys(this.#presentFiles(poolId)).sort(),
         snapshot,
         copiedMs: takenMsOf(snapshot),
         isDamaged: !!mark?.damage,
@@ -120,10 +132,10 @@ export class SimPools {
     });
   }
 
-  #diskSeam(request: Request): Omit<Pools, EngineCalls> {
+  #diskSeam(request: Request, copier: Copier): Omit<Pools, EngineCalls> {
     const step = this.#writing(request, STEP_MS / 2);
     return {
-      points: this.#points(request, step),
+      points: this.#points(request, step, copier),
       inspect: (id, signal) => request(signal, () => this.#inspect(id)),
       changeMark: (id, change, signal) => request(signal, () => this.#changeMark(id, change)),
       check: (id, _isUrgent, signal) => {
@@ -147,11 +159,13 @@ export class SimPools {
           const { snapshots } = this.#pool(id);
           for (const name of snapshots.keys()) if (!kept.includes(name)) snapshots.delete(name);
         }),
-      send: (id, snapshot, base, signal) => this.#send(step, id, snapshot, base, signal),
+      send: (id, snapshot, base, signal) =>
+        this.#send(step, copier, { id, snapshot, base }, signal),
       receive: async (id, snapshot, stream, signal) => {
-        let text = "";
-        for await (const chunk of stream) text += Buffer.from(chunk).toString();
-        const { base, files } = JSON.parse(text) as { base?: string; files?: Files };
+        const { base, files } = JSON.parse(await textOf(stream)) as {
+          base?: string;
+          files?: Files;
+        };
         await step(signal, () => {
           const before = base === undefined ? {} : this.#snapshot(id, base);
           this.#pool(id).snapshots.set(snapshot, files ?? before);
@@ -160,24 +174,31 @@ export class SimPools {
     };
   }
 
-  #points(read: Request, write: Request): PoolPoints {
+  #points(read: Request, write: Request, copier: Copier): PoolPoints {
     const disk = {
       poolOf: (id: string) => this.#pool(id),
       filesOf: (id: string, name: string) => (name ? this.#snapshot(id, name) : this.#filesIn(id)),
-      pointBytes: () => this.pointBytes,
+      usage: (id: string) => ({
+        usedBytes: this.#bytesIn(id) + (this.#pool(id).points?.size ?? 0) * this.pointBytes,
+        dataBytes: this.#volumes.sizes.ofVersions([this.#presentFiles(id)]),
+        host: { sizeBytes: DISK_BYTES, freeBytes: this.#volumes.leftBytes },
+      }),
+      sizes: this.#volumes.sizes,
+      copier,
       sendMs: () => this.pointSendMs,
       received: this.receivedPoints,
     };
     return new PoolPoints(simPointStore(disk, read, write));
   }
 
-  #engineSeam(engine: EngineVolumes, request: Request): Pick<Pools, EngineCalls> {
+  #engineSeam(engine: EngineVolumes, request: Request, copier: Copier): Pick<Pools, EngineCalls> {
     const step = this.#writing(request, STEP_MS);
     return {
       rewinds: simRewinds(
         this.#volumes,
         engine,
         step,
+        copier,
         ({ poolId, pointId }, name) =>
           this.#pool(poolId).points?.get(pointId)?.files[name] ??
           refuse("it no longer has that point"),
@@ -209,10 +230,33 @@ export class SimPools {
   #inspect(id: string): PoolState | undefined {
     const pool = this.byId.get(id);
     if (!pool) return undefined;
-    const [{ hasVolumes, mark = NO_MARK }, snapshots] = [pool, [...pool.snapshots.keys()]];
-    const files = hasVolumes ? this.#filesIn(id) : pool.snapshots.get(newestOf(snapshots) ?? "");
-    const [names, { spaceWarning }] = [Object.keys(files ?? {}), this];
-    return { hasVolumes, mark, snapshots, names, spaceWarning, usedBytes: 1, hasNewErrors: false };
+    return {
+      hasVolumes: pool.hasVolumes,
+      mark: pool.mark ?? NO_MARK,
+      snapshots: [...pool.snapshots.keys()],
+      names: Object.keys(this.#presentFiles(id)),
+      spaceWarning: this.spaceWarning,
+      usedBytes: Math.max(1, this.#bytesIn(id)),
+      hasNewErrors: false,
+    };
+  }
+
+  #presentFiles(id: string): Files {
+    const { hasVolumes, snapshots } = this.#pool(id);
+    return hasVolumes
+      ? this.#filesIn(id)
+      : (snapshots.get(newestOf([...snapshots.keys()]) ?? "") ?? {});
+  }
+
+  #bytesIn(id: string): number {
+    const pool = this.byId.get(id);
+    if (!pool) return 0;
+    const points = [...(pool.points?.values() ?? [])].map(({ files }) => files);
+    return this.#volumes.sizes.ofVersions([
+      this.#filesIn(id),
+      ...pool.snapshots.values(),
+      ...points,
+    ]);
   }
 
   #changeMark(id: string, change: Partial<CopyMark>): void {
@@ -222,9 +266,8 @@ export class SimPools {
 
   async *#send(
     step: Request,
-    id: string,
-    snapshot: string,
-    base: string | undefined,
+    copier: Copier,
+    { id, snapshot, base }: { id: string; snapshot: string; base: string | undefined },
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
     this.onSend(base);
@@ -234,6 +277,11 @@ export class SimPools {
       yield Buffer.from(await step(signal, () => JSON.stringify({ base })));
       return;
     }
+    const bytes = this.#volumes.sizes.ofFiles(
+      this.#snapshot(id, snapshot),
+      snapshots.get(base ?? ""),
+    );
+    yield* copier.stream(bytes, signal);
     for (let at = 0; at < CHUNKS; at++) {
       // The padding makes a round count as one with changes.
       const text = await step(signal, () =>
@@ -281,6 +329,8 @@ export class SimPools {
   #reserve(id: string, bytes = 0): SimPool {
     if (this.isTight && bytes > 0) refuse("its disk is full");
     if (this.refusal !== undefined) refuse(this.refusal);
+    if (bytes - this.#bytesIn(id) > this.#volumes.leftBytes)
+      throw new DiskFull("failedPrecondition", "its disk has no room for the pool");
     if (!this.byId.has(id)) this.byId.set(id, { hasVolumes: false, snapshots: new Map() });
     return this.#pool(id);
   }

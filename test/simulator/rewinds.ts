@@ -1,24 +1,37 @@
 import { messageOf } from "../../src/base/errors.ts";
 import type { PointSource, PoolRewinds } from "../../src/features/standby/node/pool-rewinds.ts";
 import { isTemporary, type EngineVolumes } from "../../src/worker/engine/engine.ts";
+import type { Copier } from "./copier.ts";
+import type { Files } from "./sizes.ts";
 import type { Request, SimVolumes } from "./volumes.ts";
+
+/** A clone writes only metadata. The factor is an assumption, not a measurement. */
+const CLONE_SPEEDUP = 20;
 
 /** The exchange is one step here, as the journal makes it on a real pool. `dataOf` throws without the point. */
 export function simRewinds(
   volumes: SimVolumes,
   engine: EngineVolumes,
   step: Request,
+  copier: Copier,
   dataOf: (source: PointSource, name: string) => string,
 ): PoolRewinds {
   return {
-    measure: (source, name, signal) => step(signal, () => dataOf(source, name).length),
+    measure: (source, name, signal) =>
+      step(signal, () => volumes.measure(name, dataOf(source, name))),
     async *read(source, name, signal) {
-      yield await step(signal, () => Buffer.from(dataOf(source, name)));
+      const data = await step(signal, () => dataOf(source, name));
+      yield* copier.stream(volumes.sizes.of(name, data), signal);
+      yield Buffer.from(data);
     },
     settle: () => Promise.resolve(),
     async rewind(source, exchanges, signal) {
+      let files: Files;
       try {
-        await step(signal, () => exchanges.map(({ name }) => dataOf(source, name)));
+        files = await step(signal, () =>
+          Object.fromEntries(exchanges.map(({ name }) => [name, dataOf(source, name)])),
+        );
+        await copier.copy(volumes.sizes.ofFiles(files) / CLONE_SPEEDUP, signal);
         for (const { name } of exchanges) await engine.checkUnused(name, signal);
       } catch (error) {
         if (signal.aborted || isTemporary(error)) throw error;
@@ -26,10 +39,9 @@ export function simRewinds(
       }
       return step(signal, () => {
         for (const { name, kept } of exchanges) {
-          const data = dataOf(source, name);
           volumes.create(kept, true, volumes.get(name)?.data);
           volumes.change(kept, { poolId: source.poolId });
-          volumes.write(name, data);
+          volumes.write(name, files[name]!);
         }
         return "";
       });

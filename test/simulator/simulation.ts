@@ -5,6 +5,7 @@ import { Prng } from "../../src/base/prng.ts";
 import { SimLogBook } from "./log.ts";
 import { SimProcess } from "./process.ts";
 import { Schedule } from "./schedule.ts";
+import { Sizes } from "./sizes.ts";
 import { Trace } from "./trace.ts";
 import { armTripwires } from "./tripwires.ts";
 
@@ -37,6 +38,7 @@ export class Simulation {
   /** For the scenario's own choices. */
   readonly prng: Prng;
   readonly trace = new Trace();
+  readonly sizes = new Sizes();
   readonly logBook: SimLogBook;
   readonly #schedule = new Schedule();
   readonly #processes: SimProcess[] = [];

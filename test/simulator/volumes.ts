@@ -1,12 +1,15 @@
 import { OperationalError } from "../../src/base/errors.ts";
 import { Mount_Type, makeVolumeFacts, type Task } from "../../src/model/generated/types.ts";
 import { STAGING_PREFIX, mainStagingOf, mountsOf } from "../../src/model/task/named-volumes.ts";
+import { MOVED_LINK } from "../../src/model/task/origins.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import type {
   EngineVolume,
   EngineVolumes,
   DirectoryTarget,
 } from "../../src/worker/engine/engine.ts";
+import { Copier } from "./copier.ts";
+import type { Sizes } from "./sizes.ts";
 import { simReceiver, simSender } from "./move-passes.ts";
 import { simOrigins } from "./origins.ts";
 import type { SimProcess } from "./process.ts";
@@ -32,7 +35,11 @@ export interface VolumesImage {
 
 /** The named volumes of one host's engine. They survive a power loss. */
 export class SimVolumes {
-  freeBytes = 1 << 30;
+  /** The free space of the disk without any volumes, paths and pools. */
+  freeBytes = 2 ** 39;
+  /** The speed of each copy that this host reads. */
+  bytesPerSecond = 100e6;
+  readonly sizes: Sizes;
   /** Changes the data on its way to the disk. */
   corrupt: ((data: string) => string) | undefined;
   /** The host's directories, by path. Each is one text, like a volume. */
@@ -41,9 +48,29 @@ export class SimVolumes {
   readonly #watchers = new Set<() => void>();
   #createdCount = 0;
   readonly #running: () => readonly Task[];
+  readonly #pooledBytes: () => number;
 
-  constructor(running: () => readonly Task[]) {
+  constructor(sizes: Sizes, running: () => readonly Task[], pooledBytes: () => number) {
+    this.sizes = sizes;
     this.#running = running;
+    this.#pooledBytes = pooledBytes;
+  }
+
+  /** The free space that the data leaves. */
+  get leftBytes(): number {
+    let bytes =
+      this.#pooledBytes() +
+      this.sizes.ofFiles(
+        Object.fromEntries([...this.paths].filter(([, data]) => !data.startsWith(MOVED_LINK))),
+      );
+    for (const { name, data, poolId } of this.#byName.values())
+      if (poolId === undefined) bytes += this.sizes.of(name, data);
+    return Math.max(0, this.freeBytes - bytes);
+  }
+
+  /** Returns the size that a node reports. */
+  measure(name: string, data = this.#existing(name).data): number {
+    return this.sizes.of(name, data) || data.length;
   }
 
   get names(): readonly string[] {
@@ -76,6 +103,7 @@ export class SimVolumes {
 
   #link(name: string, path: string): void {
     if (this.#byName.get(name)?.directory?.path === path) return;
+    this.sizes.link(name, path);
     this.remove(name);
     this.create(name);
     this.#byName.set(name, { ...this.#existing(name), directory: { path, exists: true } });
@@ -135,21 +163,30 @@ export class SimVolumes {
   /** Creates the client of one agent process. */
   connect(process: SimProcess, request: Request): EngineVolumes {
     const dataOf = (name: string): string => this.#existing(name).data;
+    const copier = new Copier(this, process.clock, request);
+    const read = this.#read.bind(this, request, copier);
     const volumes: EngineVolumes = {
-      origins: simOrigins(this, request),
-      send: async (name, signal) => simSender(volumes, name, () => dataOf(name), signal),
+      origins: simOrigins(this, request, copier),
+      send: async (name, signal) =>
+        simSender(
+          volumes,
+          name,
+          () => dataOf(name),
+          (base) => read(name, base, signal),
+          signal,
+        ),
       receive: async (staging, signal) => simReceiver(volumes, staging, dataOf, signal),
       inspect: (name, signal) => request(signal, () => this.get(name)),
       watch: (signal) => this.#watch(process, request, signal),
       measure: (name, signal) =>
-        request(signal, () => makeVolumeFacts({ name, bytes: dataOf(name).length })),
+        request(signal, () => makeVolumeFacts({ name, bytes: this.measure(name) })),
       async *sizes(names, signal) {
         for (const name of names) yield await volumes.measure(name, signal);
       },
       freeBytes: (signal, directory) =>
         request(signal, () => {
           if (directory) this.#checkFree(directory);
-          return this.freeBytes;
+          return this.leftBytes;
         }),
       link: (name, path, signal) => request(signal, () => this.#link(name, path)),
       publishDirectory: (staging, name, directory, signal) =>
@@ -161,13 +198,7 @@ export class SimVolumes {
           return "";
         }),
       checkUnused: (name, signal) => request(signal, () => this.#checkUnused(name)),
-      async *read(name, _isLive, signal) {
-        for (let at = 0; at < CHUNKS; at++) {
-          const data = await request(signal, () => dataOf(name), CHUNK_MS);
-          const size = Math.ceil(data.length / CHUNKS);
-          yield Buffer.from(data.slice(at * size, (at + 1) * size));
-        }
-      },
+      read: (name, _isLive, signal) => read(name, "", signal),
       fingerprint: (name, signal) => request(signal, () => `=${dataOf(name)}`, CHUNK_MS),
       stage: (staging, archive, signal) => this.#stage(request, staging, archive, signal),
       copyForBackup: (staging, sources, signal, custom) =>
@@ -215,6 +246,22 @@ export class SimVolumes {
         }),
     };
     return volumes;
+  }
+
+  /** Streams the whole text, in the time that its difference from `base` takes. */
+  async *#read(
+    request: Request,
+    copier: Copier,
+    name: string,
+    base: string,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
+    yield* copier.stream(this.sizes.of(name, this.get(name)?.data ?? "", base), signal);
+    for (let at = 0; at < CHUNKS; at++) {
+      const { data } = await request(signal, () => this.#existing(name), CHUNK_MS);
+      const size = Math.ceil(data.length / CHUNKS);
+      yield Buffer.from(data.slice(at * size, (at + 1) * size));
+    }
   }
 
   async *#watch(
