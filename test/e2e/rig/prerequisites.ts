@@ -2,6 +2,9 @@ import { access, open, readFile } from "node:fs/promises";
 import { aptGet } from "./apt.ts";
 import { attempt, programDirectories } from "./shell.ts";
 
+/** Tests look for these in /proc and /dev before their first use. The kernel loads the others on demand. */
+const MODULES = ["br_netfilter", "overlay", "btrfs", "loop"];
+
 /** Returns the reason if this machine cannot run a rig. Installs nothing. */
 export async function prerequisites(): Promise<string | undefined> {
   if (process.platform !== "linux") return "needs Linux";
@@ -18,12 +21,14 @@ export async function prerequisites(): Promise<string | undefined> {
   return undefined;
 }
 
-/** Installs missing packages with apt-get. */
+/** Installs missing packages with apt-get, and loads kernel modules. */
 export async function installMissing(): Promise<void> {
   const missing = await missingPackages();
   if (missing.length > 0) await installPackages(missing);
   // Since Debian 13, the CLI is a separate package.
   if (!(await onPath("docker"))) await installPackages(["docker-cli"]);
+  // The status is ignored: without /lib/modules, modprobe also fails for built-in modules.
+  await attempt(["modprobe", "--all", ...MODULES]);
 }
 
 export async function installPackages(packages: readonly string[]): Promise<void> {
@@ -46,6 +51,7 @@ async function missingPackages(): Promise<string[]> {
     ["tcpdump", "tcpdump"],
     ["conntrack", "conntrack"],
     ["btrfs", "btrfs-progs"],
+    ["modprobe", "kmod"],
   ];
   const missing = new Set<string>();
   for (const [program, package_] of requirements)
