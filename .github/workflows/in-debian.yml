@@ -23,7 +23,7 @@ jobs:
       - uses: actions/checkout@v5
         # The upgrade tests build earlier releases.
         with: { fetch-depth: 0, persist-credentials: false }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none }
       - run: chown -R root .
       - run: bash -ec "$COMMAND"
