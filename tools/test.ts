@@ -1,7 +1,7 @@
 /**
- * Runs a suite of checks and tests: `node build/tools/test.js [SUITE] [NAME...] [--no-skips] [--shard I/N]`.
+ * Runs a suite of checks and tests: `node build/tools/test.js [SUITE] [NAME...] [--no-skips] [--shard I/N] [--rigs N]`.
  * The last line is `N passed, N failed, N skipped`. A static check counts as one test.
- * The suite `long` omits the files that have passed with the same source, unless `--again` is given.
+ * The suites `long` and `release` omit the files that have passed with the same source, unless `--again` is given.
  */
 import "../test/support/environment.ts";
 import { availableParallelism } from "node:os";
@@ -14,7 +14,7 @@ import { prepareRigs } from "./test/prepare-rigs.ts";
 import { Report } from "./test/report.ts";
 import { remainingSteps, runAndKeep } from "./test/resume.ts";
 import { runStep } from "./test/run-step.ts";
-import { runSteps } from "./test/schedule.ts";
+import { MAX_RIGS, parseRigs, runSteps } from "./test/schedule.ts";
 import type { Step } from "./test/step.ts";
 import { stepsOf } from "./test/suites.ts";
 import { selectShard } from "./test/tiers.ts";
@@ -22,15 +22,22 @@ import { selectShard } from "./test/tiers.ts";
 const flag = { type: "boolean", default: false } as const;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { "no-skips": flag, again: flag, list: flag, shard: { type: "string", default: "1/1" } },
+  options: {
+    "no-skips": flag,
+    again: flag,
+    list: flag,
+    shard: { type: "string", default: "1/1" },
+    rigs: { type: "string", default: String(MAX_RIGS) },
+  },
 });
 const [suite = "default", ...names] = positionals;
 const cores = Math.max(2, availableParallelism());
+const capacity = { cores, rigs: orExit(() => parseRigs(values.rigs)) };
 const report = new Report(console.log);
-const state = suite === "long" ? sourceState(".") : undefined;
+const state = suite === "long" || suite === "release" ? sourceState(".") : undefined;
 const results = state === undefined ? undefined : new KeptResults(join("build/long-tests", state));
 
-const selected = selectedSteps();
+const selected = orExit(selectedSteps);
 const steps = results && !values.again ? remainingSteps(selected, results, report) : selected;
 if (values.list) {
   for (const { name } of steps) console.log(`to run: ${name}`);
@@ -44,7 +51,7 @@ const interrupt = new AbortController();
 for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => interrupt.abort());
 const { signal } = interrupt;
 
-await runSteps(steps, cores, async (step) => {
+await runSteps(steps, capacity, async (step) => {
   if (signal.aborted) return;
   // The shipped Node.js is almost twice as fast as release 20. The quick tests with real I/O cover this one.
   const usesThisNode = step.kind === "unit" && suite !== "ci";
@@ -61,9 +68,14 @@ if (signal.aborted)
 process.exitCode = passed && !signal.aborted ? 0 : 1;
 
 function selectedSteps(): readonly Step[] {
+  const all = stepsOf(suite, { cores, names, groupDirectory: "build/test-groups" });
+  return selectShard(all, values.shard);
+}
+
+/** Exits with status 2 if `read` rejects the command line. */
+function orExit<T>(read: () => T): T {
   try {
-    const all = stepsOf(suite, { cores, names, groupDirectory: "build/test-groups" });
-    return selectShard(all, values.shard);
+    return read();
   } catch (error) {
     console.error(messageOf(error));
     process.exit(2);

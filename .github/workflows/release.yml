@@ -11,8 +11,14 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
 
+  release-set:
+    uses: ./.github/workflows/in-debian.yml
+    with:
+      command: npm ci && npm run test:release -- --no-skips
+      minutes: 150
+
   publish:
-    needs: ci
+    needs: [ci, release-set]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -7,6 +7,9 @@ import { dirname, join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import type { ExecutionContext } from "ava";
+import { KeptResults, sourceState } from "../../tools/test/kept-results.ts";
+import { RELEASE_SET } from "../../tools/test/release-set.ts";
+import { stepsOf } from "../../tools/test/suites.ts";
 import { testNeeding } from "../support/requirements.ts";
 
 const test = testNeeding("git");
@@ -104,4 +107,20 @@ test("test:long: a result holds until the source changes, or a repetition fails"
   t.is(await ran(), "first");
   checkout.write("build/fail-first");
   t.deepEqual([await ran("--again"), await ran()], ["first", "first"]);
+});
+
+test("test:release: omits a file that has passed, and fails if a listed file is missing", (t) => {
+  const checkout = new Checkout(t, ["other"]);
+  const cwd = checkout.folder;
+  const args = [resolve("build/tools/test.js"), "release", "--list"];
+  const list = (): string =>
+    execFileSync(process.execPath, args, { cwd, encoding: "utf8", stdio: "pipe" });
+  for (const file of RELEASE_SET) checkout.write(file);
+  const [passed, ...others] = stepsOf("release", { cores: 2, groupDirectory: "unused" });
+  const results = new KeptResults(join(cwd, "build/long-tests", sourceState(cwd)!));
+  results.keep(passed!, { passed: true, files: [], output: [] });
+
+  t.deepEqual(list().trim().split("\n").sort(), others.map(({ name }) => `to run: ${name}`).sort());
+  rmSync(join(cwd, RELEASE_SET[0]!));
+  t.throws(list, { message: /\.long\.test\.ts" selects no test file/ });
 });

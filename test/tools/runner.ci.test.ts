@@ -6,7 +6,7 @@ import test, { type ExecutionContext } from "ava";
 import { canShareWorker, writeGroups } from "../../tools/test/groups.ts";
 import { Report } from "../../tools/test/report.ts";
 import { runStep } from "../../tools/test/run-step.ts";
-import { runSteps } from "../../tools/test/schedule.ts";
+import { MAX_RIGS, parseRigs, runSteps } from "../../tools/test/schedule.ts";
 import type { Step } from "../../tools/test/step.ts";
 import { startTimeOf } from "../e2e/rig/processes.ts";
 
@@ -152,7 +152,7 @@ test("runSteps: fills the cores in order, with at most two rigs, and runs a lone
   const running = new Set<string>();
   const seen: string[] = [];
 
-  await runSteps(steps, 2.5, async ({ name }) => {
+  await runSteps(steps, { cores: 2.5, rigs: MAX_RIGS }, async ({ name }) => {
     seen.push([...running.add(name)].join());
     await new Promise(setImmediate);
     running.delete(name);
@@ -166,4 +166,42 @@ test("runSteps: fills the cores in order, with at most two rigs, and runs a lone
     "lint,rig 3,types",
     "alone",
   ]);
+});
+
+test("runSteps: with --rigs 1, only a step without a rig runs beside a rig", async (t) => {
+  const kinds = { first: "end-to-end", second: "end-to-end", lint: "static" } as const;
+  const steps = Object.entries(kinds).map(([name, kind]) => ({
+    name,
+    kind,
+    cores: 1,
+    command: [],
+  }));
+  const running = new Set<string>();
+  const seen: string[] = [];
+
+  await runSteps(steps, { cores: 8, rigs: parseRigs("1") }, async ({ name }) => {
+    seen.push([...running.add(name)].join());
+    await new Promise(setImmediate);
+    running.delete(name);
+  });
+
+  t.deepEqual(seen, ["first", "first,lint", "lint,second"]);
+});
+
+test("parseRigs: anything but 1 or 2 is refused", (t) => {
+  for (const text of ["", "0", "3", "1.5", "one"])
+    t.throws(() => parseRigs(text), { message: /^Invalid --rigs .* from 1 to 2$/ });
+});
+
+test("Report: the sum of the files' times includes those of an earlier run", (t) => {
+  const lines: string[] = [];
+  const report = new Report((line) => lines.push(line));
+  const counts = { passed: 1, failed: 0, skipped: 0 };
+  const result = { counts, skippedTitles: [], unfinishedTitles: [] };
+
+  report.addFile({ ...result, file: "first", ms: 60_000 }, { isKept: true });
+  report.addFile({ ...result, file: "second", ms: 1500 });
+  report.finish({ allowSkips: false });
+
+  t.regex(lines.join("\n"), / 61\.5 s +sum of all files/);
 });

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import test from "ava";
+import { RELEASE_SET } from "../../tools/test/release-set.ts";
 import { stepsOf } from "../../tools/test/suites.ts";
 import { selectFiles, selectShard, tierOf } from "../../tools/test/tiers.ts";
 import { projectFiles } from "../support/project-files.ts";
@@ -60,6 +61,13 @@ test("tiers: the three suites run every test file exactly once", (t) => {
     .map((each) => each.replace(/^build\/(.*)js$/, "$1ts"));
 
   t.deepEqual(files.sort(), SOURCES.filter((path) => path.endsWith(".test.ts")).sort());
+});
+
+test("release set: every listed file exists in the long tier, and the suite runs no other", (t) => {
+  const steps = stepsOf("release", { cores: 2, groupDirectory: "unused" });
+  const files = steps.map(({ name }) => name.replace(/^build\/(.*)js$/, "$1ts"));
+
+  t.deepEqual(files.sort(), RELEASE_SET.toSorted());
 });
 
 test("tierOf: a suffix names the tier, and otherwise the folder does", (t) => {

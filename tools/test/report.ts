@@ -62,6 +62,8 @@ export class Report {
     const slowest = this.#files.toSorted((a, b) => b.ms - a.ms).slice(0, SLOWEST_FILES);
     this.#print(`\nslowest files of ${seconds(performance.now() - this.#startMs)} in all`);
     for (const { file, ms } of slowest) this.#print(`${seconds(ms).padStart(9)}  ${file}`);
+    const sumMs = this.#files.reduce((sum, { ms }) => sum + ms, 0);
+    this.#print(`${seconds(sumMs).padStart(9)}  sum of all files`);
     for (const line of this.#failures.summary()) this.#print(line);
     this.#print("");
     const { failed, skipped } = this.#counts;

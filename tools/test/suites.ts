@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { canShareWorker, writeGroups } from "./groups.ts";
+import { RELEASE_SET } from "./release-set.ts";
 import type { Step } from "./step.ts";
 import { isEndToEnd, selectFiles, testFiles } from "./tiers.ts";
 
@@ -25,7 +26,7 @@ export interface SuiteOptions {
   readonly cores: number;
   /** Receives the generated groups. */
   readonly groupDirectory: string;
-  /** Limits the suites `e2e` and `long` to some files. See `selectFiles`. */
+  /** Limits the suites `e2e`, `long` and `release` to some files. See `selectFiles`. */
   readonly names?: readonly string[];
 }
 
@@ -33,12 +34,14 @@ export interface SuiteOptions {
 export function stepsOf(suite: string, options: SuiteOptions): readonly Step[] {
   const { names = [], groupDirectory } = options;
   if (suite === "long") return oneByOne(selectFiles(testFiles("long"), names));
+  if (suite === "release")
+    return oneByOne(selectFiles(selectFiles(testFiles("long"), RELEASE_SET), names));
   if (suite === "e2e") {
     const files = names.length > 0 ? testFiles("quick", "ci", "long") : testFiles("quick", "ci");
     return oneByOne(selectFiles(files.filter(isEndToEnd), names));
   }
   if (names.length > 0)
-    throw new Error(`Only the suites e2e and long take names: use npx ava ${names[0]}`);
+    throw new Error(`Only the suites e2e, long and release take names: use npx ava ${names[0]}`);
   switch (suite) {
     case "default":
       return mixed(testFiles("quick"), STATIC, options);
@@ -50,7 +53,7 @@ export function stepsOf(suite: string, options: SuiteOptions): readonly Step[] {
     case "unit":
       return unit(testFiles("quick", "ci"), STATIC, options);
     default:
-      throw new Error(`Unknown suite "${suite}": use default, ci, long, unit or e2e`);
+      throw new Error(`Unknown suite "${suite}": use default, ci, long, release, unit or e2e`);
   }
 }
 

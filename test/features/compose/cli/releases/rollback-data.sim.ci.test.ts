@@ -1,4 +1,3 @@
-// Load: busy
 import test from "ava";
 import { OperationalError } from "../../../../../src/base/errors.ts";
 import { SharedCluster, plain, privileged } from "../../../../manager/access/shared-cluster.ts";

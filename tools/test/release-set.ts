@@ -1,0 +1,28 @@
+/**
+ * The long tests that must pass on a release's commit, each with the failure that it guards against.
+ * Every release waits for them, so tests that need qemu or search at random stay in the nightly run.
+ */
+const REASONS = {
+  // Data
+  "standby/faults": "a full disk, a cut stream or a power cut during a conversion loses data",
+  "standby/operations": "a move, a drain, a manual failover or a restore loses writes",
+  "standby/copies": "a damaged or outdated pool overwrites the good copy",
+  "standby/directories": "a failover omits a kind of mount",
+  "standby/points": "points fill the disk, or are deleted while they are read",
+  "standby/undo-crashes": "a crash during a rewind leaves a mix of old and new files",
+  "standby/undo-guide": "the manual's steps do not bring back a row of Postgres",
+  "backups/restored-files": "restored files differ from the saved ones",
+  "backups/retention": "pruning deletes the last backup of a removed volume",
+  "backups/one-writer": "two clusters write to the same backups",
+  "release/released-backups": "an earlier release's backups cannot be restored",
+  "release/upgrade-paths": "an upgrade separates a service from its data",
+  "hosts/recover": "the recovery from a lost quorum loses the database, or leaves two writers",
+  // Isolation
+  "standby/data-from": "a project's copy sends mail, or writes to the original's files",
+  "firewall/firewalls": "a cluster needs or opens more than the documented ports",
+  // Availability
+  "reboot/reboot": "a host's reboot fails requests, or kills Postgres",
+  "release/npm-package": "the package does not install or run on a fresh host",
+};
+
+export const RELEASE_SET = Object.keys(REASONS).map((name) => `test/e2e/${name}.long.test.ts`);
