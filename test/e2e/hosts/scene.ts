@@ -17,6 +17,10 @@ interface SceneSpec {
   readonly isFresh?: boolean;
   /** SSH uses a second address on the rig's network, from a range that counts as public. */
   readonly isPublic?: boolean;
+  /** The laptop's Node.js. Default: that of this process. */
+  readonly node?: string;
+  /** Runs before a host's first boot. Returns a script to run in its root. */
+  readonly equip?: (host: Host) => Promise<string>;
 }
 
 const SSH_UNIT = `[Service]
@@ -176,7 +180,8 @@ export class HostsScene {
     ];
   }
 
-  async #start({ count, names = [], isFresh = false, isPublic = false }: SceneSpec): Promise<void> {
+  async #start(spec: SceneSpec): Promise<void> {
+    const { count, names = [], isFresh = false, isPublic = false, equip } = spec;
     const { rig, laptop } = this;
     const file = (name: string): string => join(laptop.directory, name);
     const read = (name: string): Promise<string> => readFile(file(name), "utf8");
@@ -202,7 +207,7 @@ export class HostsScene {
     await writeFile(file("known"), `* ${await read("host-key.pub")}`);
     const programs = {
       ssh: `/usr/bin/ssh -F '${file("config")}'`,
-      skein: `'${process.execPath}' '${resolve("build/bin/skein.js")}'`,
+      skein: `'${spec.node ?? process.execPath}' '${resolve("build/bin/skein.js")}'`,
     };
     for (const [name, command] of Object.entries(programs))
       await writeFile(file(`bin/${name}`), `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
@@ -210,7 +215,9 @@ export class HostsScene {
     await laptop.exec(["sh", "-c", "[ ! -e /var/lib/skein ] || mount -t tmpfs tmpfs /var/lib"]);
     const prepare = prepareScript(await read("id.pub"), await read("host-key"));
     this.systems = await Promise.all(
-      rig.hosts.slice(0, count).map((host) => SystemdHost.up(host, prepare)),
+      rig.hosts
+        .slice(0, count)
+        .map(async (host) => SystemdHost.up(host, `${prepare}\n${(await equip?.(host)) ?? ""}`)),
     );
     if (!isFresh) return;
     await Promise.all(this.systems.map((system) => system.sh(REMOVE_SKEIN)));

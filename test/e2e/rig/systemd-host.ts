@@ -56,11 +56,14 @@ for path; do
   [ ! -e "$root$path" ] || continue
   mkdir -p "$root$path"
   mount --bind -o ro "$path" "$root$path"
-done
-for name in docker containerd skein; do
-  mkdir -p "$directory/data/$name" "$root/var/lib/$name"
-  mount --bind "$directory/data/$name" "$root/var/lib/$name"
 done`;
+
+/** These run in the host's directory. */
+const BIND_DATA = `for name in docker containerd skein; do
+  mkdir -p data/$name root/var/lib/$name
+  mount --bind data/$name root/var/lib/$name
+done`;
+const UNBIND_DATA = "cd root/var/lib; umount -l docker containerd skein";
 
 /**
  * Runs as PID 1 of new namespaces. systemd sees only its own cgroup and a few harmless devices, and
@@ -109,6 +112,7 @@ export class SystemdHost {
     await installSystemd();
     const paths = [process.cwd(), dirname(process.execPath)];
     await host.exec(["sh", "-c", MOUNT_SCRIPT, "mount", host.directory, ...paths]);
+    await host.exec(["sh", "-ec", BIND_DATA], { cwd: host.directory });
     const install = ["sh", "-c", [INSTALL_SCRIPT, PRIORITY_SCRIPT, prepare].join("\n"), "install"];
     const root = join(host.directory, "root");
     await host.exec(["chroot", root, ...install, process.cwd(), process.execPath]);
@@ -149,6 +153,14 @@ export class SystemdHost {
     await until("systemd has ended", () => this.isOff, { withinMs: TIMEOUT_MS });
     await whileOff?.();
     await this.boot();
+  }
+
+  /** Lets `change` replace the file system below the engine's and Skein's data. The host must be off. */
+  async changeDisk(change: () => Promise<unknown>): Promise<void> {
+    const options = { cwd: this.host.directory };
+    await this.host.exec(["sh", "-ec", UNBIND_DATA], options);
+    await change();
+    await this.host.exec(["sh", "-ec", BIND_DATA], options);
   }
 
   #inside(script: string): readonly string[] {

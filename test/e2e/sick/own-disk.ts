@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Host } from "../rig/host.ts";
-import { run } from "../rig/shell.ts";
+import { run, until } from "../rig/shell.ts";
 
-const CREATE = `cd "$1"; truncate -s "$2"G disk.img; mkfs.ext4 -q -m 0 -N 16000 -J size=16 disk.img
-mkdir -p disk data skein; mount -o loop,errors=remount-ro disk.img disk
-for each in data skein; do mkdir -m 700 disk/$each; mount --bind disk/$each $each; done`;
+const FORMAT = `rm -f disk.img; truncate -s "$1"G disk.img; mkfs.ext4 -q -m 0 -N "$2" -J size=16 disk.img`;
+const MOUNT = `mkdir -p disk data skein; mount -o loop,errors=remount-ro disk.img disk
+for each in data skein; do mkdir -p -m 700 disk/$each; mount --bind disk/$each $each; done`;
 /** Without this check, a failed mount would direct a fault at this machine's own file system. */
 const FIND_LOOP = `mountpoint -q "$1"; loop=$(basename "$(findmnt -no SOURCE "$1")")
 [ "$(cat /sys/block/$loop/loop/backing_file)" = "$1.img" ]`;
@@ -26,9 +26,23 @@ export class OwnDisk {
   }
 
   /** The host's engine and daemon must not have started yet. */
-  static async mount(host: Host, gibibytes = 5): Promise<OwnDisk> {
-    await host.exec(["sh", "-ec", CREATE, "sh", host.directory, String(gibibytes)]);
-    return new OwnDisk(host);
+  static async mount(host: Host, gibibytes = 5, inodes = 16_000): Promise<OwnDisk> {
+    const format = ["sh", "-ec", FORMAT, "sh", String(gibibytes), String(inodes)];
+    await host.exec(format, { cwd: host.directory });
+    const disk = new OwnDisk(host);
+    await disk.attach();
+    return disk;
+  }
+
+  async attach(): Promise<void> {
+    await this.#host.exec(["sh", "-ec", MOUNT], { cwd: this.#host.directory });
+  }
+
+  /** The host must be off. After `fail`, the next `attach` finds only what was synced. */
+  async detach(): Promise<void> {
+    await this.run('cd "$(dirname "$1")"; umount -l data skein disk');
+    const findLoops = ["losetup", "--associated", `${this.#path}.img`];
+    await until("the disk is released", async () => (await run(findLoops)) === "");
   }
 
   /** Runs a script in which `$1` is the mount point, and `$loop` the name of the device. */
