@@ -1,8 +1,9 @@
 // Runs Postgres on real engines through random outages. Needs root on Debian.
-import { Command, InvalidArgumentError } from "commander";
+import { Command } from "commander";
 import { randomFaults } from "../test/e2e/postgres/faults.ts";
 import { PostgresScene } from "../test/e2e/postgres/scene.ts";
 import { prerequisites } from "../test/e2e/rig/prerequisites.ts";
+import { positiveInteger } from "./positive-integer.ts";
 
 const command = new Command("outages")
   .description("Check that outages lose no row of Postgres and restart no healthy server.")
@@ -42,9 +43,4 @@ async function run(signal: AbortSignal): Promise<number> {
     count += violations.length;
   }
   return count;
-}
-
-function positiveInteger(text: string): number {
-  if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError("It must be a whole number above 0.");
 }

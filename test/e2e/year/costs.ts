@@ -1,0 +1,95 @@
+import { SITES, type Evidence, type Span, type Visit } from "./evidence.ts";
+
+/** A page that takes this long is slow, but no outage. */
+const SLOW_PAGE_SECONDS = 10;
+
+export interface Costs {
+  readonly requests: number;
+  readonly failed: number;
+  readonly waitMs: number;
+  readonly lost: number;
+  /** Writes that an ordered undo gave up. */
+  readonly undone: number;
+  readonly alerts: number;
+  readonly repairs: number;
+}
+
+export interface Outage extends Span {
+  readonly site: string;
+}
+
+export function costsOf(evidence: Evidence): Costs {
+  const { visits, alerts, repairs } = evidence;
+  const served = visits.filter(isServed);
+  const lost = lostOrders(evidence).length;
+  return {
+    requests: visits.length,
+    failed: visits.length - served.length,
+    waitMs: Math.max(0, ...[...served, ...outagesOf(evidence)].map(lengthOf)),
+    lost,
+    undone: missingOrders(evidence).length - lost,
+    alerts: alerts.length,
+    repairs: repairs.length,
+  };
+}
+
+/** Describes each cost above the event's allowance. */
+export function excessCosts(evidence: Evidence): readonly string[] {
+  const { outageSeconds, losesWrites } = evidence.allowance;
+  const { failed, waitMs, lost } = costsOf(evidence);
+  const limit = outageSeconds ?? SLOW_PAGE_SECONDS;
+  const error = evidence.visits.find((visit) => !isServed(visit))?.error;
+  return [
+    failed > 0 && outageSeconds === undefined && `${failed} requests failed, first with ${error}`,
+    waitMs > limit * 1000 && `a visitor waited ${secondsText(waitMs)}, and the limit is ${limit} s`,
+    lost > 0 && !losesWrites && `${lost} confirmed orders are lost`,
+  ].filter((text) => text !== false);
+}
+
+export function missingOrders({ orders, stock }: Evidence): readonly Visit[] {
+  const kept = new Set(stock.rows.map(({ id }) => id));
+  return orders.filter(({ id }) => !kept.has(id));
+}
+
+/** Returns the missing orders that no undo has given up. */
+export function lostOrders(evidence: Evidence): readonly Visit[] {
+  return missingOrders(evidence).filter(
+    (order) => !evidence.undos.some((undo) => overlaps(undo, order)),
+  );
+}
+
+/** Returns the spans from a request to its site's next good answer, to any visitor. */
+export function outagesOf({ visits, endMs }: Evidence): readonly Outage[] {
+  return Object.values(SITES).flatMap((site) => {
+    const own = visits.filter((visit) => visit.site === site);
+    const answers = own.filter(isServed).toSorted((left, right) => left.endMs - right.endMs);
+    const outages: Outage[] = [];
+    for (const { startMs } of own) {
+      if (startMs < (outages.at(-1)?.endMs ?? 0)) continue;
+      const next = answers.find((answer) => answer.endMs >= startMs);
+      outages.push({ site, startMs, endMs: next?.endMs ?? endMs });
+    }
+    return outages;
+  });
+}
+
+export function isServed({ error }: Visit): boolean {
+  return error === undefined;
+}
+
+export function overlaps(one: Span, other: Span): boolean {
+  return one.startMs <= other.endMs && other.startMs <= one.endMs;
+}
+
+export function lengthOf({ startMs, endMs }: Span): number {
+  return endMs - startMs;
+}
+
+/** Reads two times of an incident. An open one has no end. */
+export function spanOf(start: string, end: string): Span {
+  return { startMs: Date.parse(start), endMs: end === "" ? Infinity : Date.parse(end) };
+}
+
+export function secondsText(ms: number): string {
+  return `${Math.ceil(ms / 1000)} s`;
+}

@@ -1,0 +1,59 @@
+import { VOLUMES } from "../evidence.ts";
+import type { Step, YearEvent } from "../step.ts";
+
+const UNDO = "rollback --data --yes";
+const RESTORE = `volume restore --yes ${VOLUMES.join(" ")}`;
+const MISTAKE = "compose exec -T db psql -U postgres -c 'delete from orders'";
+
+export const DATA_EVENTS: Readonly<Record<string, YearEvent>> = {
+  "undo-release": {
+    allowance: { outageSeconds: 60 },
+    run: (step) => undoMigration(step, () => step.laptop.must(UNDO)),
+  },
+  "killed-undo": {
+    allowance: { outageSeconds: 60 },
+    run: (step) => undoMigration(step, () => killUndo(step)),
+  },
+  "undo-mistake": { allowance: { outageSeconds: 30 }, run: returnToPoint },
+  "restore-backup": { allowance: { outageSeconds: 30 }, run: restoreBackup },
+  move: { allowance: { outageSeconds: 30 }, run: moveToThirdHost },
+};
+
+/** The migration damages all rows, which count as missing unless `undo` brings them back. */
+function undoMigration(step: Step, undo: () => Promise<unknown>): Promise<void> {
+  return step.undo(Date.now(), async () => {
+    const code = await step.deploy(step.shop.change("web", { defect: "erases addresses" }));
+    await undo();
+    if (code !== 0) throw new Error(`up of a release that answers exited with ${code}`);
+  });
+}
+
+async function killUndo(step: Step): Promise<void> {
+  await step.laptop.kill(UNDO, "Rewound", 0);
+  if (!(await step.isServedWithin(30))) await step.repair(UNDO);
+}
+
+async function returnToPoint(step: Step): Promise<void> {
+  const { laptop } = step;
+  const startMs = Date.now();
+  let atMs = 0;
+  const hasNewPoint = async (): Promise<boolean> =>
+    (atMs = (await laptop.points()).at(-1)?.atMs ?? 0) > startMs;
+  if (!(await step.within(120, hasNewPoint, 4))) throw new Error("no point in two minutes");
+  // The listed time is rounded up.
+  await step.undo(atMs - 1000, async () => {
+    await laptop.must(MISTAKE);
+    await laptop.must(`${RESTORE} --at ${new Date(atMs).toISOString()}`);
+  });
+}
+
+function restoreBackup(step: Step): Promise<void> {
+  return step.undo(Date.now(), async () => {
+    for (const line of ["backup run", MISTAKE, RESTORE]) await step.laptop.must(line);
+  });
+}
+
+async function moveToThirdHost(step: Step): Promise<void> {
+  const line = `volume move ${VOLUMES[0]} ${step.roles.third.name}`;
+  if ((await step.laptop.attempt(line)).code !== 0) await step.repair(`${line} --replace`);
+}

@@ -1,0 +1,17 @@
+import { Prng } from "../../../../src/base/prng.ts";
+import { DATA_EVENTS } from "./data.ts";
+import { HOST_EVENTS } from "./hosts.ts";
+import { RELEASE_EVENTS } from "./releases.ts";
+
+export const EVENTS = { ...RELEASE_EVENTS, ...DATA_EVENTS, ...HOST_EVENTS };
+
+/** Returns `count` of the names in a random order. None comes again before all have had their turn. */
+export function scheduleOf(
+  seed: number,
+  names: readonly string[],
+  count: number,
+): readonly string[] {
+  const prng = new Prng(seed);
+  const rounds = Array.from({ length: Math.ceil(count / names.length) }, () => prng.shuffle(names));
+  return rounds.flat().slice(0, count);
+}

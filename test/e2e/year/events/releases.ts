@@ -1,0 +1,55 @@
+import type { Defect, Service } from "../shop.ts";
+import type { Step, YearEvent } from "../step.ts";
+import { NOTICE_MS } from "../truth.ts";
+
+export const RELEASE_EVENTS: Readonly<Record<string, YearEvent>> = {
+  release: { allowance: {}, run: (step) => step.release(step.shop.change("web")) },
+  "release-migrates": {
+    allowance: {},
+    run: (step) => step.release(step.shop.change("web", { schema: step.shop.main.web.schema + 1 })),
+  },
+  "release-crashes": { allowance: { alerts: true }, run: badRelease("web", "crashes") },
+  "release-wrong-port": { allowance: { alerts: true }, run: badRelease("web", "wrong port") },
+  "release-hangs": { allowance: { alerts: true }, run: badRelease("web", "hangs") },
+  "release-answers-500": { allowance: { alerts: true }, run: badRelease("web", "answers 500") },
+  "uploads-release": {
+    allowance: { outageSeconds: 15 },
+    run: (step) => step.release(step.shop.change("uploads"), "uploads"),
+  },
+  "uploads-crashes": {
+    allowance: { outageSeconds: 30, alerts: true },
+    run: badRelease("uploads", "crashes"),
+  },
+  "old-branch": { allowance: { outageSeconds: 30, alerts: true }, run: deployOldBranch },
+  preview: { allowance: {}, run: preview },
+  "killed-up": { allowance: {}, run: killDeployment },
+};
+
+/** The operator rolls back only if the site stays away, once Skein has had time to notice. */
+function badRelease(service: Service, defect: Defect): YearEvent["run"] {
+  return async (step) => {
+    await step.deploy(step.shop.change(service, { defect }), service);
+    if (!(await step.isServedWithin(NOTICE_MS / 1000))) await step.repair("rollback");
+  };
+}
+
+/** The branch is from before the project had a standby. */
+async function deployOldBranch(step: Step): Promise<void> {
+  const { shop } = step;
+  await step.deploy({ ...shop.change("web"), edit: (text) => text.replace(/^x-skein: .*/, "") });
+  await step.sleep(30); // Until the mistake is noticed.
+  await step.release(shop.main);
+}
+
+async function preview({ shop, laptop }: Step): Promise<void> {
+  await shop.checkOut(shop.change("web"));
+  await laptop.must("up -p pr-2", "PREFIX=pr-2.").finally(() => laptop.must("down -p pr-2 -v"));
+}
+
+/** A pipeline is cancelled, and the next push deploys. */
+async function killDeployment(step: Step): Promise<void> {
+  const { shop, laptop, prng } = step;
+  await shop.checkOut(shop.change("web"));
+  await laptop.kill("up", "Took a point", prng.below(5000));
+  await step.release(shop.change("web"));
+}

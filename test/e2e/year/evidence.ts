@@ -1,0 +1,102 @@
+import type { IncidentJson } from "../../../src/api/json/incident-json.ts";
+import type { VolumeSummary } from "../../../src/model/generated/types.ts";
+import type { Post } from "../sick/chat.ts";
+
+export const SITES = { web: "shop.internal", uploads: "uploads.internal" } as const;
+export const VOLUMES = ["shop_data", "shop_files"] as const;
+
+export interface Span {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+export interface Visit extends Span {
+  readonly id: number;
+  readonly site: string;
+  /** The host whose proxy got the request. */
+  readonly host: string;
+  readonly isOrder: boolean;
+  /** The release that answered. */
+  readonly version?: number;
+  readonly error?: string;
+}
+
+/** The most that an event may cost. It may cost nothing that is omitted. */
+export interface Allowance {
+  /** Requests may fail or wait, but a visitor who reloads has a page within this time. */
+  readonly outageSeconds?: number;
+  /** Writes that Skein reports as lost. An ordered undo needs no allowance. */
+  readonly losesWrites?: true;
+  readonly alerts?: true;
+  readonly repairs?: number;
+}
+
+/** The result of `up`. Its span is the time after it in which the visitors tried the release. */
+export interface Deployment extends Span {
+  readonly site: string;
+  readonly version: number;
+  readonly code: number;
+}
+
+/** An answer of `skein status`. */
+export interface Status extends Span {
+  readonly code: number;
+  readonly sites: readonly { readonly name: string; readonly state: string }[];
+  readonly problems: readonly { readonly key: string; readonly title: string }[];
+}
+
+/** The application's data. */
+export interface Stock {
+  readonly rows: readonly { readonly id: number; readonly hasUpload: boolean }[];
+  readonly files: Readonly<Record<string, string>>;
+}
+
+export interface ListedPoint {
+  /** Rounded up to a second. */
+  readonly atMs: number;
+  readonly isRelease: boolean;
+}
+
+/** Read from the host itself, to check what Skein lists. */
+export interface HostFacts {
+  readonly name: string;
+  readonly daemonMiB: number;
+  readonly pools: number;
+  readonly volumes: readonly string[];
+}
+
+/** The cluster between two events. */
+export interface Survey {
+  readonly status: Status;
+  readonly volumes: readonly VolumeSummary[];
+  readonly points: readonly ListedPoint[];
+  readonly incidents: readonly IncidentJson[];
+  readonly hosts: readonly HostFacts[];
+  /** Errors of the plans to move the data to each other host. */
+  readonly refusals: readonly string[];
+}
+
+/** The observations of one step: an event and the recovery from it. */
+export interface Evidence extends Span {
+  readonly allowance: Allowance;
+  /** When the sites were served again. A current standby is newer. */
+  readonly servedMs: number;
+  /** By their start, without those through a host that the event took away. */
+  readonly visits: readonly Visit[];
+  /** The confirmed orders of the whole run, except those that earlier steps have lost. */
+  readonly orders: readonly Visit[];
+  readonly stock: Stock;
+  /** The times whose writes the operator has given up. */
+  readonly undos: readonly Span[];
+  readonly deployments: readonly Deployment[];
+  readonly statuses: readonly Status[];
+  readonly alerts: readonly Post[];
+  /** Commands that were needed only because something stayed broken. */
+  readonly repairs: readonly string[];
+  readonly earlierPoints: readonly ListedPoint[];
+  readonly survey: Survey;
+}
+
+export function uploadOf(id: number): string {
+  return `The picture of order ${id}.`;
+}

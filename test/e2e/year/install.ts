@@ -1,0 +1,60 @@
+import { sftpStorage } from "../backups/storage.ts";
+import { addRestic, prepareBuilds } from "../entry/cloud.ts";
+import { HostsScene } from "../hosts/scene.ts";
+import { tagOf } from "../projects/debian-images.ts";
+import { CADDY_IMAGES, importCaddy } from "../proxy/caddy-image.ts";
+import { NETWORK, addressOf } from "../rig/network.ts";
+import { startRegistry } from "../rig/registry.ts";
+import type { Chat } from "../sick/chat.ts";
+import type { Laptop } from "./laptop.ts";
+import { addDisk } from "./server.ts";
+import { Shop } from "./shop.ts";
+
+const TRUST_REGISTRY = `sed -i 's|{|{ "insecure-registries": ["${NETWORK}"],|' etc/docker/daemon.json`;
+const IMAGES = {
+  "python:3": tagOf("python"),
+  "postgres:18": tagOf("postgres18"),
+  "caddy:2": CADDY_IMAGES.current,
+};
+
+/** Starts three hosts without Skein, and a laptop. */
+export function rentHosts(node: string): Promise<HostsScene> {
+  return HostsScene.up({
+    count: 3,
+    isFresh: true,
+    node,
+    equip: (host) => addDisk(host).then(() => TRUST_REGISTRY),
+  });
+}
+
+/** Follows the tutorial, without its DNS. The laptop serves the images and stores the backups. */
+export async function install(scene: HostsScene, laptop: Laptop, chat: Chat): Promise<Shop> {
+  const registry = await publishImages(scene);
+  const storage = await sftpStorage(scene.laptop);
+  await scene.addLoopDevices();
+  await addRestic(scene);
+  const shop = new Shop(scene.folder, registry);
+  await shop.checkOut(shop.main);
+  await laptop.must(`node add ${scene.systems.map(({ host }) => `root@${host.name}`).join(" ")}`);
+  await laptop.must(
+    `proxy enable --image ${registry}/caddy:2 --acme-directory https://127.0.0.1/unused`,
+  );
+  await laptop.must("up");
+  // Its output has the backups' key.
+  await scene.sh(`skein backup enable ${storage.args.join(" ")}`);
+  await laptop.must(`swarm alerts set ${await chat.listen(addressOf(scene.rig.slot, 254))}`);
+  return shop;
+}
+
+async function publishImages(scene: HostsScene): Promise<string> {
+  const first = scene.systems[0]!;
+  const registry = await startRegistry(scene.laptop);
+  await prepareBuilds(scene, ["python", "postgres18"]);
+  await importCaddy([{ socketPath: first.path("/run/docker.sock") }], "current");
+  await Promise.all(
+    Object.entries(IMAGES).map(([name, tag]) =>
+      first.sh(`docker tag ${tag} ${registry}/${name}; docker push ${registry}/${name}`),
+    ),
+  );
+  return registry;
+}

@@ -1,0 +1,64 @@
+import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { SITES } from "./evidence.ts";
+
+const FIXTURE = "test/fixtures/year-shop";
+
+export type Service = keyof typeof SITES;
+export type Defect = "crashes" | "wrong port" | "hangs" | "answers 500" | "erases addresses";
+
+interface Code {
+  readonly version: number;
+  /** The last migration that the code needs. */
+  readonly schema: number;
+  readonly defect?: Defect | undefined;
+}
+
+/** The state of the project's folder. */
+export interface Commit extends Readonly<Record<Service, Code>> {
+  /** Changes the text of the Compose file. */
+  readonly edit?: (compose: string) => string;
+}
+
+/** The project's sources on the laptop. */
+export class Shop {
+  /** The latest good commit. */
+  main: Commit = { web: { version: 1, schema: 0 }, uploads: { version: 1, schema: 0 } };
+  readonly #folder: string;
+  readonly #registry: string;
+  #version = 1;
+
+  constructor(folder: string, registry: string) {
+    this.#folder = folder;
+    this.#registry = registry;
+  }
+
+  /** Returns a commit on top of `main` with a new version of one service. */
+  change(service: Service, code: Partial<Code> = {}): Commit {
+    return {
+      ...this.main,
+      [service]: { ...this.main[service], ...code, version: ++this.#version },
+    };
+  }
+
+  async checkOut({ web, uploads, edit = (text) => text }: Commit): Promise<void> {
+    const compose = edit(await readFile(join(FIXTURE, "compose.yaml"), "utf8"));
+    await writeFile(
+      join(this.#folder, "compose.yaml"),
+      compose.replaceAll("image: ", `image: ${this.#registry}/`),
+    );
+    await writeFile(join(this.#folder, "db.env"), "POSTGRES_PASSWORD=example\n");
+    await this.#writeContext(this.#folder, web);
+    await this.#writeContext(join(this.#folder, "uploads"), uploads);
+  }
+
+  async #writeContext(folder: string, code: Code): Promise<void> {
+    await mkdir(folder, { recursive: true });
+    await copyFile(join(FIXTURE, "app.py"), join(folder, "app.py"));
+    await writeFile(join(folder, "release.json"), JSON.stringify(code));
+    await writeFile(
+      join(folder, "Dockerfile"),
+      `FROM ${this.#registry}/python:3\nCOPY app.py release.json /\nCMD ["python3", "/app.py"]\n`,
+    );
+  }
+}

@@ -1,0 +1,93 @@
+import { isServed, lengthOf, outagesOf, overlaps, secondsText, spanOf } from "./costs.ts";
+import { SITES, type Evidence, type Span } from "./evidence.ts";
+
+/** Skein must notice within this time that a site has failed, or works again. */
+export const NOTICE_MS = 30_000;
+/** A site may be called working this long before a visitor happens to get its first page. */
+const START_MS = 4000;
+/** A visit that takes longer supports a report of trouble. */
+const PROMPT_MS = 2000;
+/** With fewer, the visitors may have missed a short outage. */
+const MIN_WITNESSES = 10;
+
+/** Describes each statement of Skein's that the visitors contradict, and each one that is missing. */
+export function untruths(evidence: Evidence): readonly string[] {
+  return [exitStatuses, statuses, alerts, incidents].flatMap((check) => check(evidence));
+}
+
+function exitStatuses({ deployments, visits }: Evidence): readonly string[] {
+  return deployments.flatMap(({ site, version, code, startMs, endMs }) => {
+    const isLive = visits.some(
+      (each) =>
+        each.site === site &&
+        each.version === version &&
+        each.startMs >= startMs &&
+        each.startMs <= endMs,
+    );
+    if (isLive === (code === 0)) return [];
+    return `up exited with ${code}, but ${site} ${isLive ? "serves" : "does not serve"} its release`;
+  });
+}
+
+function statuses(evidence: Evidence): readonly string[] {
+  const outages = outagesOf(evidence);
+  return [...evidence.statuses, evidence.survey.status].flatMap((status) =>
+    Object.values(SITES).flatMap((site) => {
+      const recent = { startMs: status.startMs - NOTICE_MS, endMs: status.endMs };
+      if (recent.startMs < evidence.startMs) return [];
+      const state = status.sites.find(({ name }) => name === site)?.state;
+      const isDead = outages.some(
+        (each) =>
+          each.site === site &&
+          each.startMs <= recent.startMs &&
+          each.endMs > recent.endMs + START_MS,
+      );
+      if (isDead && (state === "working" || status.code === 0))
+        return `status found nothing wrong with ${site} after ${secondsText(NOTICE_MS)} without an answer`;
+      if (state === "failing" && wasFine(evidence, site, recent))
+        return `status called ${site} failing after ${secondsText(NOTICE_MS)} without a failure`;
+      return [];
+    }),
+  );
+}
+
+function alerts(evidence: Evidence): readonly string[] {
+  const { alerts: posts, allowance, visits } = evidence;
+  if (!allowance.alerts && visits.every(isServed))
+    return posts.map(({ title }) => `a false alarm: ${title}`);
+  // An interruption that the operator has ordered needs no alert while it keeps to its limit.
+  const expectedMs = allowance.alerts ? 0 : (allowance.outageSeconds ?? 0) * 1000;
+  return outagesOf(evidence)
+    .filter((outage) => posts.length === 0 && lengthOf(outage) > Math.max(NOTICE_MS, expectedMs))
+    .map((outage) => `no alert, but ${outage.site} was away for ${secondsText(lengthOf(outage))}`);
+}
+
+function incidents(evidence: Evidence): readonly string[] {
+  const recorded = evidence.survey.incidents.flatMap(({ Sites, Start, End, Cause }) =>
+    Sites.map((site) => ({ site, cause: Cause, ...spanOf(Start, End) })),
+  );
+  const unrecorded = outagesOf(evidence).filter(
+    (outage) =>
+      lengthOf(outage) > NOTICE_MS &&
+      !recorded.some((each) => each.site === outage.site && overlaps(each, outage)),
+  );
+  const invented = recorded.filter(({ site, startMs, endMs }) =>
+    startMs >= evidence.startMs
+      ? wasFine(evidence, site, { startMs, endMs })
+      : wasFine(evidence, site, { startMs: evidence.startMs + NOTICE_MS, endMs }),
+  );
+  return [
+    ...unrecorded.map(
+      (each) => `no incident, but ${each.site} was away for ${secondsText(lengthOf(each))}`,
+    ),
+    ...invented.map(({ site, cause }) => `${site} served every visitor in the incident "${cause}"`),
+  ];
+}
+
+function wasFine({ visits }: Evidence, site: string, span: Span): boolean {
+  const witnesses = visits.filter((visit) => visit.site === site && overlaps(visit, span));
+  return (
+    witnesses.length >= MIN_WITNESSES &&
+    witnesses.every((visit) => isServed(visit) && lengthOf(visit) < PROMPT_MS)
+  );
+}

@@ -1,0 +1,58 @@
+import { overlaps, spanOf } from "./costs.ts";
+import { VOLUMES, type Evidence, type HostFacts, type Survey } from "./evidence.ts";
+
+/** The manual promises each minute's point for an hour, and those of five releases. */
+const TIMED_POINT_MS = 3_600_000;
+const RELEASE_POINTS = 5;
+/** Half of the smallest host that people rent. */
+const MAX_DAEMON_MIB = 512;
+/** Problems whose subject is an old copy. */
+const LEFTOVER = /superseded|replaced|(old|several) cop|failed over/i;
+
+export function lostPoints({ earlierPoints, survey, endMs }: Evidence): readonly string[] {
+  const { points, incidents } = survey;
+  const releases = [...earlierPoints, ...points].filter(({ isRelease }) => isRelease);
+  const latest = [...new Set(releases.map(({ atMs }) => atMs))]
+    .toSorted((left, right) => left - right)
+    .slice(-RELEASE_POINTS);
+  // A point that had not reached the standby is lost with its writes.
+  const failovers = incidents
+    .filter(({ Kind }) => Kind !== "maintenance")
+    .flatMap(({ LostWrites }) => LostWrites.map(({ From, To }) => spanOf(From, To)));
+  const gone = earlierPoints
+    .filter(({ atMs, isRelease }) =>
+      isRelease ? latest.includes(atMs) : endMs - atMs < TIMED_POINT_MS,
+    )
+    .filter(({ atMs }) => !points.some((each) => each.atMs === atMs))
+    .filter(
+      ({ atMs }) => !failovers.some((loss) => overlaps(loss, { startMs: atMs, endMs: atMs })),
+    );
+  return gone.length > 0 ? [`${gone.length} of ${earlierPoints.length} points are gone`] : [];
+}
+
+/** Describes faults of the present state. Their texts stay the same for as long as they last. */
+export function burdens(survey: Survey): readonly string[] {
+  const { hosts, status, refusals } = survey;
+  return [
+    ...hosts
+      .filter(({ daemonMiB }) => !(daemonMiB <= MAX_DAEMON_MIB))
+      .map(({ name }) => `skeind on ${name} uses more than ${MAX_DAEMON_MIB} MiB`),
+    ...hosts.flatMap((host) => unlisted(survey, host)),
+    ...status.problems
+      .filter(({ title }) => status.code !== 0 && LEFTOVER.test(title))
+      .map(({ key }) => `a leftover fails status: ${key}`),
+    ...refusals.map((text) => `a move is refused: ${text}`),
+  ];
+}
+
+function unlisted(survey: Survey, { name: host, pools, volumes }: HostFacts): readonly string[] {
+  const listed = survey.volumes.flatMap(({ name, copies, survivors, standby }) =>
+    [...copies, ...survivors, standby].filter((each) => each?.hostname === host).map(() => name),
+  );
+  // Every pool has, or once had, a copy of the database.
+  const listedPools = listed.filter((name) => name.startsWith(VOLUMES[0])).length;
+  return [
+    ...volumes.filter((name) => !listed.includes(name)),
+    ...(pools > listedPools ? ["a pool"] : []),
+  ].map((what) => `volume ls omits ${what} on ${host}`);
+}

@@ -1,0 +1,101 @@
+import { Agent } from "node:https";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createSecureContext } from "node:tls";
+import { messageOf } from "../../../src/base/errors.ts";
+import type { Prng } from "../../../src/base/prng.ts";
+import { chance } from "../../support/random.ts";
+import { send } from "../proxy/client.ts";
+import { isServed } from "./costs.ts";
+import { SITES, uploadOf, type Stock, type Visit } from "./evidence.ts";
+
+const MEAN_GAP_MS = 250;
+const PATIENCE_MS = 60_000;
+
+interface Entrance {
+  readonly name: string;
+  readonly address: string;
+}
+
+/**
+ * Reads pages and places orders through every host's proxy. Arrivals are a Poisson process, so a slow
+ * answer delays no other visitor. No request is repeated.
+ */
+export class Visitors {
+  /** The ledger, in the order in which the visits ended. */
+  readonly visits: Visit[] = [];
+  readonly #open = new Map<Promise<void>, { readonly host: string; readonly agent: Agent }>();
+  readonly #entrances: readonly Entrance[];
+  readonly #ca: string;
+  readonly #prng: Prng;
+  #isOver = false;
+
+  constructor(entrances: readonly Entrance[], ca: string, prng: Prng) {
+    this.#entrances = entrances;
+    this.#ca = ca;
+    this.#prng = prng;
+    void this.#arrive();
+  }
+
+  /** Returns the ended visits that began at `startMs` or later, by their start. */
+  since(startMs: number): readonly Visit[] {
+    return this.visits
+      .filter((visit) => visit.startMs >= startMs)
+      .toSorted((left, right) => left.id - right.id);
+  }
+
+  /** True if each site's latest visit through each of `hosts` began after `startMs`, and succeeded. */
+  areServed(hosts: readonly string[], startMs: number): boolean {
+    const visits = this.since(startMs);
+    return hosts.every((host) =>
+      Object.values(SITES).every((site) => {
+        const latest = visits.findLast((each) => each.host === host && each.site === site);
+        return latest !== undefined && isServed(latest);
+      }),
+    );
+  }
+
+  /** Waits for the requests in flight. Those through `lostHosts` are abandoned. */
+  async finish(lostHosts: ReadonlySet<string>): Promise<void> {
+    for (const { host, agent } of this.#open.values()) if (lostHosts.has(host)) agent.destroy();
+    await Promise.all(this.#open.keys());
+  }
+
+  async readStock(): Promise<Stock> {
+    const { address } = this.#entrances[0]!;
+    const answer = await send({ address, host: SITES.uploads, path: "/stock", ca: this.#ca });
+    if (answer.status !== 200) throw new Error(`/stock: ${answer.status} ${answer.text}`);
+    return JSON.parse(answer.text) as Stock;
+  }
+
+  [Symbol.dispose](): void {
+    this.#isOver = true;
+    for (const { agent } of this.#open.values()) agent.destroy();
+  }
+
+  async #arrive(): Promise<void> {
+    const secureContext = createSecureContext({ ca: this.#ca });
+    for (let id = 1; !this.#isOver; id++) {
+      const entrance = this.#prng.pick(this.#entrances);
+      const agent = new Agent({ secureContext });
+      const visit = this.#visit(id, entrance, agent).finally(() => this.#open.delete(visit));
+      this.#open.set(visit, { host: entrance.name, agent });
+      await sleep(-Math.log(1 - this.#prng.unit()) * MEAN_GAP_MS);
+    }
+  }
+
+  async #visit(id: number, { name, address }: Entrance, agent: Agent): Promise<void> {
+    const site = this.#prng.pick(Object.values(SITES));
+    const isOrder = chance(this.#prng, 0.5);
+    const form = { path: `/orders/${id}`, body: site === SITES.uploads ? uploadOf(id) : "" };
+    const target = { address, host: site, ca: this.#ca, agent, timeoutMs: PATIENCE_MS };
+    const startMs = Date.now();
+    const outcome = await send({ ...target, ...(isOrder && form) }).then(
+      ({ status, text }) =>
+        status === 200 && /^\d+$/.test(text)
+          ? { version: Number(text) }
+          : { error: `${status} ${text.trim().slice(0, 100)}`.trim() },
+      (error: unknown) => ({ error: messageOf(error) }),
+    );
+    this.visits.push({ id, site, host: name, isOrder, startMs, endMs: Date.now(), ...outcome });
+  }
+}

@@ -1,0 +1,126 @@
+import { messageOf } from "../../../src/base/errors.ts";
+import type { Prng } from "../../../src/base/prng.ts";
+import type { Chat } from "../sick/chat.ts";
+import { judge, unprotected, type Finding } from "./checks.ts";
+import { isServed, missingOrders } from "./costs.ts";
+import { VOLUMES, type Evidence, type Survey } from "./evidence.ts";
+import { rolesOf, takeSurvey, watchStatus } from "./observe.ts";
+import { Step, type Production, type YearEvent } from "./step.ts";
+import { burdens } from "./upkeep.ts";
+
+/** The operator's patience after an event, first for the sites and then for the standby. */
+const RECOVERY_SECONDS = 120;
+const LAST_RESORTS = ["up --yes", "up --yes --force-recreate"];
+
+export interface Verdict {
+  readonly evidence: Evidence;
+  readonly findings: readonly Finding[];
+}
+
+/** Puts one cluster through events. Each step begins where the last one ended, so every visit counts. */
+export class Year {
+  readonly #production: Production;
+  readonly #chat: Chat;
+  readonly #lostOrders = new Set<number>();
+  #survey: Survey;
+  #startMs = Date.now();
+
+  constructor(production: Production, chat: Chat, survey: Survey) {
+    this.#production = production;
+    this.#chat = chat;
+    this.#survey = survey;
+  }
+
+  /** Throws if the cluster cannot go on. */
+  async endure(event: YearEvent, prng: Prng): Promise<Verdict> {
+    const { laptop, servers } = this.#production;
+    const step = new Step(this.#production, rolesOf(this.#production, this.#survey), prng);
+    const errors: Finding[] = [];
+    const record = (error: unknown): void =>
+      void errors.push({ check: "event", text: messageOf(error) });
+    // Real events are days apart, so a power cut finds the last one's files on the disk.
+    await Promise.all(servers.map(({ disk }) => disk.run('sync -f "$1"')));
+    await step.sleep(1 + prng.below(4));
+    let servedMs = 0;
+    const statuses = await watchStatus(laptop, async () => {
+      await event.run(step).catch(record);
+      await this.#restoreService(step, record);
+      servedMs = Date.now();
+      await this.#awaitStandby(step, servedMs);
+    });
+    const evidence = {
+      ...(await this.#collect(step)),
+      allowance: event.allowance,
+      servedMs,
+      statuses,
+    };
+    // A lasting fault counts against the event that caused it.
+    const known = burdens(this.#survey);
+    const findings = judge(evidence).filter(({ text }) => !known.includes(text));
+    for (const { id } of missingOrders(evidence)) this.#lostOrders.add(id);
+    this.#survey = evidence.survey;
+    this.#startMs = evidence.endMs;
+    return { evidence, findings: [...errors, ...findings] };
+  }
+
+  async #restoreService(step: Step, record: (error: unknown) => void): Promise<void> {
+    const { shop, servers } = this.#production;
+    await shop.checkOut(shop.main);
+    for (const line of LAST_RESORTS) {
+      if (await step.isServedWithin(RECOVERY_SECONDS, servers)) return;
+      await step.laptop.attempt("status");
+      await step.repair(line).catch(record);
+    }
+    if (!(await step.isServedWithin(RECOVERY_SECONDS, servers)))
+      throw new Error("The sites stay away, despite all repairs");
+  }
+
+  async #awaitStandby(step: Step, sinceMs: number): Promise<void> {
+    const isProtected = async (): Promise<boolean> =>
+      unprotected(await step.laptop.volumes(VOLUMES).catch(() => []), sinceMs).length === 0;
+    await step.within(RECOVERY_SECONDS, isProtected, 2);
+  }
+
+  async #collect(step: Step): Promise<Omit<Evidence, "allowance" | "servedMs" | "statuses">> {
+    const { visitors } = this.#production;
+    const { undos, deployments, repairs, lostHosts } = step;
+    const startMs = this.#startMs;
+    const survey = await persist(step, () => takeSurvey(this.#production));
+    const endMs = Date.now();
+    await visitors.finish(lostHosts);
+    // Only an order that was confirmed before the stock is read must be in it.
+    const orders = visitors.visits.filter(
+      (visit) => visit.isOrder && isServed(visit) && !this.#lostOrders.has(visit.id),
+    );
+    return {
+      startMs,
+      endMs,
+      survey,
+      orders,
+      undos,
+      deployments,
+      repairs,
+      stock: await persist(step, () => visitors.readStock()),
+      visits: visitors
+        .since(startMs)
+        .filter((visit) => visit.startMs < endMs && !lostHosts.has(visit.host)),
+      alerts: this.#chat.posts.filter(
+        ({ state, atMs }) => state === "open" && atMs >= startMs && atMs < endMs,
+      ),
+      earlierPoints: this.#survey.points,
+    };
+  }
+}
+
+/** Repeats a reading that an election or a restart has interrupted. */
+async function persist<T>(step: Step, read: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await read();
+    } catch (error) {
+      if (attempt === 12) throw error;
+      step.laptop.note(messageOf(error));
+      await step.sleep(5);
+    }
+  }
+}

@@ -1,0 +1,211 @@
+import test from "ava";
+import type { IncidentJson } from "../../src/api/json/incident-json.ts";
+import {
+  makeStandbyStatus,
+  makeVolumeCopy,
+  makeVolumeSummary,
+} from "../../src/model/generated/types.ts";
+import { judge } from "../e2e/year/checks.ts";
+import { costsOf } from "../e2e/year/costs.ts";
+import { EVENTS, scheduleOf } from "../e2e/year/events/list.ts";
+import {
+  SITES,
+  VOLUMES,
+  uploadOf,
+  type Evidence,
+  type Status,
+  type Survey,
+  type Visit,
+} from "../e2e/year/evidence.ts";
+import { tableOf } from "../e2e/year/table.ts";
+
+/** One order a second, for 100 s. */
+const VISITS: readonly Visit[] = Array.from({ length: 100 }, (_, id) => ({
+  id,
+  site: SITES.web,
+  host: "h1",
+  isOrder: true,
+  startMs: id * 1000,
+  endMs: id * 1000 + 50,
+  version: 1,
+}));
+const HOST = { name: "h1", daemonMiB: 200, pools: 1, volumes: VOLUMES };
+const POINTS = [
+  { atMs: 5000, isRelease: true },
+  { atMs: 9000, isRelease: false },
+];
+const ALERT = { atMs: 25_000, title: "h3 is down", text: "" };
+const DEPLOYMENT = { site: SITES.web, version: 1, code: 0, startMs: 70_000, endMs: 80_000 };
+const INCIDENT: IncidentJson = {
+  ID: "1",
+  Kind: "host",
+  Start: timeAt(20),
+  End: timeAt(60),
+  Cause: "h3 stopped answering",
+  Sites: [SITES.web],
+  Outages: [],
+  Steps: [],
+  LostWrites: [{ Volume: VOLUMES[0], From: timeAt(15), To: timeAt(60) }],
+};
+
+/** A correct failover: the site is away from second 20 to 60, and five orders are lost. */
+const FAILOVER: Evidence = {
+  startMs: 0,
+  endMs: 100_000,
+  servedMs: 62_000,
+  allowance: { outageSeconds: 60, losesWrites: true, alerts: true },
+  visits: VISITS.map((visit) => (isAway(visit) ? { ...visit, error: "502" } : visit)),
+  orders: VISITS.filter((visit) => !isAway(visit)),
+  stock: stockWithout(15),
+  undos: [],
+  deployments: [DEPLOYMENT],
+  statuses: [statusAt(25, "working"), statusAt(55, "failing"), statusAt(65, "failing")],
+  alerts: [ALERT],
+  repairs: [],
+  earlierPoints: POINTS,
+  survey: {
+    status: statusAt(99, "working"),
+    volumes: VOLUMES.map((name) =>
+      makeVolumeSummary({
+        name,
+        copies: [makeVolumeCopy({ hostname: "h1" })],
+        standby: makeStandbyStatus({ hostname: "h2", mode: "auto", copiedMs: 90_000 }),
+      }),
+    ),
+    points: POINTS,
+    incidents: [INCIDENT],
+    hosts: [HOST],
+    refusals: [],
+  },
+};
+const QUIET = {
+  ...surveyed({ incidents: [] }),
+  visits: VISITS,
+  stock: stockWithout(60),
+  statuses: [],
+};
+const LEFTOVER = { key: "failover/shop_data", title: "shop_data failed over from h3" };
+
+const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, finding: RegExp])[] = [
+  ["a loss from before the reported one", { stock: stockWithout(14) }, /^orders: 1 confirmed/],
+  ["an unreported loss", surveyed({ incidents: [{ ...INCIDENT, LostWrites: [] }] }), /^orders: 5 /],
+  [
+    "an undo that goes back too far",
+    {
+      ...surveyed({ incidents: [{ ...INCIDENT, Kind: "maintenance" }] }),
+      undos: [{ startMs: 17_000, endMs: 60_000 }],
+    },
+    /^orders: 2 /,
+  ],
+  ["a missing upload", { stock: { ...FAILOVER.stock, files: {} } }, /^uploads: 1 rows/],
+  ["an empty upload", { stock: { ...FAILOVER.stock, files: { 3: "" } } }, /^uploads: 1 rows/],
+  [
+    "a dead release that succeeds",
+    { deployments: [{ ...DEPLOYMENT, version: 2 }] },
+    /^truth: up exited with 0/,
+  ],
+  [
+    "a live release that fails",
+    { deployments: [{ ...DEPLOYMENT, code: 1 }] },
+    /^truth: up exited with 1/,
+  ],
+  [
+    "a dead site called working",
+    { statuses: [statusAt(55, "working")] },
+    /^truth: status found nothing/,
+  ],
+  ["a live site called failing", { statuses: [statusAt(95, "failing")] }, /^truth: status called/],
+  ["a missing alert", { alerts: [] }, /^truth: no alert/],
+  ["a false alarm", { ...QUIET, allowance: {} }, /^truth: a false alarm/],
+  [
+    "an incident without its site",
+    surveyed({ incidents: [{ ...INCIDENT, Sites: [] }] }),
+    /^truth: no incident/,
+  ],
+  [
+    "an invented incident",
+    { ...QUIET, survey: FAILOVER.survey },
+    /^truth: .* served every visitor/,
+  ],
+  ["an outdated standby", { servedMs: 95_000 }, /^protection: .* no current standby/],
+  ["a repair", { repairs: ["rollback"] }, /^protection: a human had to type "skein rollback"/],
+  ["deleted points", surveyed({ points: [] }), /^upkeep: 2 of 2 points/],
+  ["a large daemon", surveyed({ hosts: [{ ...HOST, daemonMiB: 900 }] }), /^upkeep: skeind on h1/],
+  ["an unlisted pool", surveyed({ hosts: [{ ...HOST, pools: 2 }] }), /^upkeep: .* omits a pool/],
+  [
+    "an unlisted volume",
+    surveyed({ hosts: [{ ...HOST, volumes: ["old"] }] }),
+    /^upkeep: .* omits old/,
+  ],
+  [
+    "a leftover in the way",
+    surveyed({ refusals: ["h3 has a copy"] }),
+    /^upkeep: a move is refused/,
+  ],
+  [
+    "a leftover that counts as a problem",
+    surveyed({ status: { ...statusAt(99, "working"), code: 2, problems: [LEFTOVER] } }),
+    /^upkeep: a leftover fails status/,
+  ],
+  [
+    "a long outage",
+    { allowance: { ...FAILOVER.allowance, outageSeconds: 15 } },
+    /^cost: a visitor waited 41 s/,
+  ],
+  ["a needless loss", { allowance: { outageSeconds: 60, alerts: true } }, /^cost: 5 confirmed/],
+];
+
+test("year: a correct failover passes all checks", (t) => {
+  t.deepEqual(judge(FAILOVER), []);
+});
+
+for (const [fault, change, finding] of FAULTS)
+  test(`year: ${fault} fails its check, and no other`, (t) => {
+    const findings = judge({ ...FAILOVER, ...change });
+
+    t.true(findings.length > 0);
+    for (const { check, text } of findings) t.regex(`${check}: ${text}`, finding);
+  });
+
+test("year: the table adds up the steps of each event", (t) => {
+  const step = { event: "power-cut", costs: costsOf(FAILOVER), findings: [] };
+  const table = tableOf([step, { ...step, findings: [{ check: "truth", text: "" }] }]);
+
+  t.is(
+    table.split("\n")[2]?.replace(/ +/g, " "),
+    "| power-cut | 2 | 80 of 200 | 41 s | 10 | 0 | 2 | 0 | truth |",
+  );
+});
+
+test("year: a seed repeats its events, and thirty steps include every kind", (t) => {
+  const names = Object.keys(EVENTS);
+  const events = scheduleOf(7, names, 30);
+
+  t.deepEqual(scheduleOf(7, names, 30), events);
+  t.notDeepEqual(scheduleOf(8, names, 30), events);
+  t.deepEqual([...new Set(events)].toSorted(), names.toSorted());
+});
+
+function timeAt(second: number): string {
+  return new Date(second * 1000).toISOString();
+}
+
+function isAway({ id }: Visit): boolean {
+  return id >= 20 && id < 60;
+}
+
+function statusAt(second: number, state: string): Status {
+  const code = state === "working" ? 0 : 3;
+  const startMs = second * 1000;
+  return { startMs, endMs: startMs + 500, code, sites: [{ name: SITES.web, state }], problems: [] };
+}
+
+/** Lacks the orders from `firstLost` until second 60. */
+function stockWithout(firstLost: number): Evidence["stock"] {
+  const kept = VISITS.filter(({ id }) => id < firstLost || id >= 60);
+  return { rows: kept.map(({ id }) => ({ id, hasUpload: id === 3 })), files: { 3: uploadOf(3) } };
+}
+
+function surveyed(change: Partial<Survey>): Pick<Evidence, "survey"> {
+  return { survey: { ...FAILOVER.survey, ...change } };
+}
