@@ -124,7 +124,7 @@ export class SimEngineHost {
       () => this.running.map(({ task }) => task),
       () => this.pools.usedBytes,
     );
-    this.pools = new SimPools(this.volumes, this.state);
+    this.pools = new SimPools(name, this.volumes, this.state);
     this.watchdog = new SimWatchdog(sim, this);
   }
 

@@ -1,50 +1,148 @@
 import { OperationalError } from "../../src/base/errors.ts";
-import { makeConversion } from "../../src/model/generated/types.ts";
-import { convertedName, MOVED_LINK } from "../../src/model/task/origins.ts";
-import type { EngineOrigins } from "../../src/worker/engine/origins/engine-origins.ts";
+import { makeConversion, type Conversion, type Task } from "../../src/model/generated/types.ts";
+import type { Directory } from "../../src/model/labels/schema/volume-types.ts";
+import {
+  convertedName,
+  convertedNames,
+  MOVED_LINK,
+  originsOf,
+} from "../../src/model/task/origins.ts";
+import { replacedName } from "../../src/model/task/replaced-name.ts";
+import type {
+  ConversionCall,
+  EngineOrigins,
+} from "../../src/worker/engine/origins/engine-origins.ts";
 import type { Copier } from "./copier.ts";
+import { refuse } from "./refuse.ts";
 import type { Request, SimVolumes } from "./volumes.ts";
 
 const COPY_MS = 2_000;
 
 /** Converts between a simulated host's paths and volumes. A link is a path whose text is its target. */
-export function simOrigins(volumes: SimVolumes, request: Request, copier: Copier): EngineOrigins {
-  const { paths, sizes } = volumes;
-  return {
-    checkConvert: ({ name, path }, pathHasData, signal) =>
-      request(signal, () => {
-        const [volume, data] = [convertedName(name, false), paths.get(path)];
-        const isLinked = data === MOVED_LINK + volume;
-        if (volumes.get(volume)?.isSuperseded === false && (isLinked || !pathHasData))
+export class SimOrigins implements EngineOrigins {
+  readonly #volumes: SimVolumes;
+  readonly #request: Request;
+  readonly #copier: Copier;
+
+  constructor(volumes: SimVolumes, request: Request, copier: Copier) {
+    this.#volumes = volumes;
+    this.#request = request;
+    this.#copier = copier;
+  }
+
+  checkConvert(
+    { name, path }: Directory,
+    pathHasData: boolean,
+    signal: AbortSignal,
+  ): Promise<Conversion> {
+    return this.#request(signal, () => {
+      const data = this.#volumes.paths.get(path);
+      for (const volume of convertedNames(name)) {
+        if (this.#volumes.get(volume)?.isSuperseded !== false) continue;
+        const isPathNewer = pathHasData || this.#returned(volume, path) !== undefined;
+        if (data === MOVED_LINK + volume || !isPathNewer)
           return makeConversion({ step: "done", volume });
-        if (isLinked) throw new OperationalError("failedPrecondition", "its data has moved");
-        const step = data === undefined ? "missing" : "possible";
-        return makeConversion({ step, volume, totalBytes: volumes.measure(path, data ?? "") });
-      }),
-    async convert({ name, path, onProgress, signal }) {
-      const [data = "", kept] = [paths.get(path), `${path}.original`];
-      sizes.link(name, path);
-      await copier.copy(sizes.of(name, data), signal, onProgress);
-      await request(signal, () => volumes.remove(name), COPY_MS);
-      await request(signal, () => volumes.create(name, true, data), COPY_MS);
-      await request(signal, () => {
-        volumes.setPath(kept, data);
-        volumes.setPath(path, MOVED_LINK + name);
-      });
-      return kept;
-    },
-    checkPutBack: ({ name: volume, path }, signal) =>
-      request(signal, () => {
-        const data = paths.get(path) ?? MOVED_LINK;
-        if (data.startsWith(MOVED_LINK)) return makeConversion({ step: "possible", volume });
-        return makeConversion({
-          step: "done",
-          volume,
-          hasDiverged: data !== volumes.get(volume)?.data,
-        });
-      }),
-    putBack: ({ name, path, signal }) =>
-      request(signal, () => volumes.setPath(path, volumes.get(name)!.data), COPY_MS),
-    prepare: (task) => Promise.resolve(task),
-  };
+      }
+      if (data?.startsWith(MOVED_LINK))
+        refuse(`its data has moved to volume ${data.slice(MOVED_LINK.length)}`);
+      const volume = convertedName(name, false);
+      if (data === undefined) return makeConversion({ step: "missing", volume });
+      return this.#possible(volume, this.#volumes.measure(path, data));
+    });
+  }
+
+  async convert({ name, path, staging, onProgress, signal }: ConversionCall): Promise<string> {
+    const volumes = this.#volumes;
+    const read = (): string => {
+      volumes.checkUnused(path);
+      return volumes.paths.get(path) ?? "";
+    };
+    const data = await this.#request(signal, read, COPY_MS);
+    volumes.sizes.link(name, path);
+    await this.#copier.copy(volumes.sizes.of(name, data), signal, onProgress);
+    const publish = (): void => {
+      signal.throwIfAborted();
+      checkSame(data, read());
+      if (volumes.has(name)) volumes.rename(name, replacedName(name, staging));
+      volumes.create(name, true, data);
+    };
+    const uncancelled = new AbortController().signal;
+    await this.#request(uncancelled, publish, COPY_MS);
+    return this.#request(uncancelled, () => this.#replaceByLink(name, path, staging));
+  }
+
+  checkPutBack({ name: volume, path }: Directory, signal: AbortSignal): Promise<Conversion> {
+    return this.#request(signal, () => {
+      const returned = this.#returned(volume, path);
+      if (returned === undefined) {
+        this.#checkVacant(volume, path);
+        return this.#possible(volume, this.#volumes.measure(volume));
+      }
+      if (returned !== this.#volumes.get(volume)?.data)
+        refuse(`volume ${volume} has changed since it was copied to ${path}`);
+      const hasDiverged = returned !== this.#volumes.paths.get(path);
+      return makeConversion({ step: "done", volume, hasDiverged });
+    });
+  }
+
+  async putBack({ name, path, onProgress, signal }: ConversionCall): Promise<void> {
+    const volumes = this.#volumes;
+    const read = (): string => {
+      volumes.checkUnused(name);
+      return volumes.get(name)?.data ?? refuse(`it has no local volume ${name}`);
+    };
+    const data = read();
+    await this.#copier.copy(volumes.sizes.of(name, data), signal, onProgress);
+    const publish = (): void => {
+      checkSame(data, read());
+      this.#checkVacant(name, path);
+      volumes.change(name, { returned: data });
+      volumes.setPath(path, data);
+    };
+    await this.#request(signal, publish, COPY_MS);
+  }
+
+  async prepare(task: Task): Promise<Task> {
+    for (const { name, path } of originsOf(task.spec)) {
+      const returned = this.#returned(name, path);
+      if (returned === undefined) continue;
+      this.#volumes.checkUnused(path);
+      if (returned !== this.#volumes.paths.get(path))
+        refuse(`${path} has changed since volume ${name} was copied there`);
+      this.#replaceByLink(name, path, task.id);
+    }
+    return task;
+  }
+
+  /** Returns the text that was put back, unless a task has started on the volume since. */
+  #returned(name: string, path: string): string | undefined {
+    const data = this.#volumes.paths.get(path);
+    return data === undefined || data.startsWith(MOVED_LINK)
+      ? undefined
+      : this.#volumes.get(name)?.returned;
+  }
+
+  #replaceByLink(name: string, path: string, id: string): string {
+    const data = this.#volumes.paths.get(path) ?? "";
+    const kept = data === "" ? "" : `${path}.original-${id.slice(-8)}`;
+    if (kept !== "") this.#volumes.setPath(kept, data);
+    this.#volumes.setPath(path, MOVED_LINK + name);
+    // A test that overwrites the link stands for `putBack` and a later write. A real node would refuse those files.
+    if (this.#volumes.has(name)) this.#volumes.change(name, { returned: data });
+    return kept;
+  }
+
+  #checkVacant(name: string, path: string): void {
+    const data = this.#volumes.paths.get(path) ?? "";
+    if (data !== "" && data !== MOVED_LINK + name) refuse(`${path} has other files there`);
+  }
+
+  #possible(volume: string, totalBytes: number): Conversion {
+    if (totalBytes >= this.#volumes.leftBytes) refuse("there is no room for a copy");
+    return makeConversion({ step: "possible", volume, totalBytes });
+  }
+}
+
+function checkSame(copy: string, source: string): void {
+  if (copy !== source) throw new OperationalError("dataLoss", "the copy differs from the source");
 }

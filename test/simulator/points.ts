@@ -4,14 +4,16 @@ import type { PointStore, PointTransfer } from "../../src/features/standby/node/
 import type { Point } from "../../src/model/generated/types.ts";
 import type { Request } from "./volumes.ts";
 import { deepEqual } from "../../src/base/object/deep-equal.ts";
-import { textOf, type Copier } from "./copier.ts";
+import { parseStream } from "./differences.ts";
+import type { Copier } from "./copier.ts";
 import type { Files, Sizes } from "./sizes.ts";
 import type { PoolUsage } from "../../src/features/standby/core/budget.ts";
 
 export type SimPoints = Map<string, { readonly point: Point; readonly files: Files }>;
 
 interface PointDisk {
-  poolOf(id: string): { points?: SimPoints; readonly snapshots: Map<string, Files> };
+  poolOf(id: string): { points?: SimPoints };
+  addSnapshot(id: string, snapshot: string, files: Files): void;
   /** With "", returns the live files. */
   filesOf(id: string, snapshot: string): Files;
   usage(id: string): PoolUsage;
@@ -33,15 +35,18 @@ export function simPointStore(disk: PointDisk, read: Request, write: Request): P
     Object.fromEntries(
       Object.entries(id === "" ? {} : filesAt(poolId, id)).filter(([name]) => names.includes(name)),
     );
+  const keep = (poolId: string, point: Point, files: Files): void => {
+    if (pointsOf(poolId).has(point.id)) return;
+    const names = Object.keys(files).sort();
+    pointsOf(poolId).set(point.id, { point: { ...point, names }, files });
+  };
   return {
     list: (id, signal) =>
       read(signal, () => sortedPoints([...pointsOf(id).values()].map(({ point }) => point))),
     add: (id, point, snapshot, signal) =>
       write(signal, () => {
         const files = disk.filesOf(id, snapshot);
-        const names = Object.keys(files).sort();
-        const { dataBytes } = disk.usage(id);
-        pointsOf(id).set(point.id, { point: { ...point, names, dataBytes }, files });
+        keep(id, { ...point, dataBytes: disk.usage(id).dataBytes }, files);
       }),
     remove: (poolId, ids, signal) =>
       write(signal, () => {
@@ -51,7 +56,7 @@ export function simPointStore(disk: PointDisk, read: Request, write: Request): P
       read(signal, () => !deepEqual(filesAt(poolId, id), disk.filesOf(poolId, ""))),
     usage: (id, _isExact, signal) => read(signal, () => disk.usage(id)),
     toSnapshot: (poolId, id, snapshot, signal) =>
-      write(signal, () => void disk.poolOf(poolId).snapshots.set(snapshot, filesAt(poolId, id))),
+      write(signal, () => disk.addSnapshot(poolId, snapshot, filesAt(poolId, id))),
     async *send(poolId, { point, baseId, names }, signal) {
       const { base, files } = await write(signal, () => ({
         base: partAt(poolId, baseId, names),
@@ -64,10 +69,10 @@ export function simPointStore(disk: PointDisk, read: Request, write: Request): P
     },
     async receive(poolId, { point, baseId, names }, stream, signal) {
       const own = await write(signal, () => partAt(poolId, baseId, names));
-      const [base, files] = JSON.parse(await textOf(stream)) as [Files, Files];
+      const [base, files] = await parseStream<[Files, Files]>(stream);
       if (!deepEqual(base, own))
         throw new OperationalError("failedPrecondition", "the bases differ");
-      await write(signal, () => pointsOf(poolId).set(point.id, { point, files }));
+      await write(signal, () => keep(poolId, point, files));
       disk.received.push({ point, baseId, names });
     },
     directoryOf: (poolId, id) => `${poolId}/${id}`,

@@ -1,6 +1,5 @@
-// A simulated snapshot is the text of each volume in the pool. A stream is that as JSON, after the name of its base.
+// A simulated snapshot is the text of each volume in the pool. A stream is its difference from a base, as JSON.
 
-import { OperationalError } from "../../src/base/errors.ts";
 import { deepEqual } from "../../src/base/object/deep-equal.ts";
 import { newVolumesOf } from "../../src/features/standby/node/new-volumes.ts";
 import { PoolOrders } from "../../src/features/standby/node/orders.ts";
@@ -16,8 +15,18 @@ import type { PoolCopy } from "../../src/model/generated/types.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import { PoolPoints, type PointTransfer } from "../../src/features/standby/node/pool-points.ts";
 import { simPointStore, type SimPoints } from "./points.ts";
-import { Copier, textOf } from "./copier.ts";
+import { Copier } from "./copier.ts";
 import type { Files } from "./sizes.ts";
+import { refuse } from "./refuse.ts";
+import { parseStream, type SnapshotStream } from "./differences.ts";
+import {
+  addSnapshot,
+  filesOf,
+  keepSnapshots,
+  receiveSnapshot,
+  streamOf,
+  type SimSnapshots,
+} from "./snapshots.ts";
 import { simRewinds } from "./rewinds.ts";
 
 /** A stream has this many chunks, so that a fault can hit in between. */
@@ -28,14 +37,13 @@ const DISK_BYTES = 2 ** 40;
 type EngineCalls =
   "rewinds" | "promote" | "demote" | "setAside" | "expect" | "adopt" | "dropIfEmpty";
 
-interface SimPool {
+interface SimPool extends SimSnapshots {
   hasVolumes: boolean;
   /** Absent in a pool of release 0.4. */
   mark?: CopyMark;
   /** The name of a file that cannot be read. */
   rot?: string;
   points?: SimPoints;
-  readonly snapshots: Map<string, Files>;
 }
 
 /** The pools of one host. They survive a power loss. */
@@ -58,8 +66,11 @@ export class SimPools {
   onSend: (base: string | undefined) => void = () => undefined;
   readonly #volumes: SimVolumes;
   readonly #host: HostState;
+  readonly #hostname: string;
+  #snapshotCount = 0;
 
-  constructor(volumes: SimVolumes, host: HostState) {
+  constructor(hostname: string, volumes: SimVolumes, host: HostState) {
+    this.#hostname = hostname;
     this.#host = host;
     this.#volumes = volumes;
   }
@@ -147,29 +158,20 @@ export class SimPools {
         return request(signal, read, this.checkMs);
       },
       repeatSnapshot: (id, snapshot, base, signal) =>
-        step(signal, () => void this.#pool(id).snapshots.set(snapshot, this.#snapshot(id, base))),
+        step(signal, () => this.#addSnapshot(id, snapshot, this.#snapshot(id, base))),
       isUnchanged: (id, snapshot, signal) =>
         request(signal, () => deepEqual(this.#filesIn(id), this.#snapshot(id, snapshot))),
       reserve: (id, bytes, signal) => step(signal, () => void this.#reserve(id, bytes)),
       discard: (id, signal) => step(signal, () => void this.byId.delete(id)),
       takeSnapshot: (id, snapshot, signal) =>
-        step(signal, () => void this.#pool(id).snapshots.set(snapshot, this.#filesIn(id))),
+        step(signal, () => this.#addSnapshot(id, snapshot, this.#filesIn(id))),
       keepSnapshots: (id, kept, signal) =>
-        request(signal, () => {
-          const { snapshots } = this.#pool(id);
-          for (const name of snapshots.keys()) if (!kept.includes(name)) snapshots.delete(name);
-        }),
+        request(signal, () => keepSnapshots(this.#pool(id), kept)),
       send: (id, snapshot, base, signal) =>
         this.#send(step, copier, { id, snapshot, base }, signal),
       receive: async (id, snapshot, stream, signal) => {
-        const { base, files } = JSON.parse(await textOf(stream)) as {
-          base?: string;
-          files?: Files;
-        };
-        await step(signal, () => {
-          const before = base === undefined ? {} : this.#snapshot(id, base);
-          this.#pool(id).snapshots.set(snapshot, files ?? before);
-        });
+        const parsed = await parseStream<SnapshotStream>(stream);
+        await step(signal, () => receiveSnapshot(this.#pool(id), snapshot, parsed));
       },
     };
   }
@@ -178,6 +180,7 @@ export class SimPools {
     const disk = {
       poolOf: (id: string) => this.#pool(id),
       filesOf: (id: string, name: string) => (name ? this.#snapshot(id, name) : this.#filesIn(id)),
+      addSnapshot: this.#addSnapshot.bind(this),
       usage: (id: string) => ({
         usedBytes: this.#bytesIn(id) + (this.#pool(id).points?.size ?? 0) * this.pointBytes,
         dataBytes: this.#volumes.sizes.ofVersions([this.#presentFiles(id)]),
@@ -269,27 +272,28 @@ export class SimPools {
     copier: Copier,
     { id, snapshot, base }: { id: string; snapshot: string; base: string | undefined },
     signal: AbortSignal,
-  ): AsyncGenerator<Uint8Array> {
+  ): AsyncGenerator<Uint8Array, void, void> {
     this.onSend(base);
     if (base === undefined && this.#pool(id).rot) refuse("btrfs: send ioctl failed");
-    const { snapshots } = this.#pool(id);
-    if (base !== undefined && deepEqual(snapshots.get(base), this.#snapshot(id, snapshot))) {
-      yield Buffer.from(await step(signal, () => JSON.stringify({ base })));
-      return;
-    }
-    const bytes = this.#volumes.sizes.ofFiles(
-      this.#snapshot(id, snapshot),
-      snapshots.get(base ?? ""),
+    const pool = this.#pool(id);
+    const stream = streamOf(pool, snapshot, base);
+    if (!stream.difference)
+      return yield await step(signal, () => Buffer.from(JSON.stringify(stream)));
+    yield* copier.stream(
+      this.#volumes.sizes.ofFiles(filesOf(pool, snapshot), filesOf(pool, base)),
+      signal,
     );
-    yield* copier.stream(bytes, signal);
+    // The padding makes a round count as one with changes.
+    const bytes = Buffer.from(JSON.stringify(stream).padStart(2048));
+    const size = Math.ceil(bytes.length / CHUNKS);
     for (let at = 0; at < CHUNKS; at++) {
-      // The padding makes a round count as one with changes.
-      const text = await step(signal, () =>
-        JSON.stringify({ base, files: this.#snapshot(id, snapshot) }).padEnd(2048),
-      );
-      const size = Math.ceil(text.length / CHUNKS);
-      yield Buffer.from(text.slice(at * size, (at + 1) * size));
+      await step(signal, () => this.#snapshot(id, snapshot));
+      yield bytes.subarray(at * size, (at + 1) * size);
     }
+  }
+
+  #addSnapshot(id: string, name: string, files: Files): void {
+    addSnapshot(this.#pool(id), name, files, `${this.#hostname}/${++this.#snapshotCount}`);
   }
 
   #promote(id: string, snapshot: string, name: string): void {
@@ -343,14 +347,10 @@ export class SimPools {
   }
 
   #snapshot(id: string, name: string): Files {
-    return this.#pool(id).snapshots.get(name) ?? refuse(`cannot find snapshot ${name}`);
+    return filesOf(this.#pool(id), name);
   }
 
   #pool(id: string): SimPool {
     return this.byId.get(id) ?? refuse(`it has no pool ${id}`);
   }
-}
-
-function refuse(message: string): never {
-  throw new OperationalError("failedPrecondition", message);
 }

@@ -1,4 +1,3 @@
-import { OperationalError } from "../../src/base/errors.ts";
 import { Mount_Type, makeVolumeFacts, type Task } from "../../src/model/generated/types.ts";
 import { STAGING_PREFIX, mainStagingOf, mountsOf } from "../../src/model/task/named-volumes.ts";
 import { MOVED_LINK } from "../../src/model/task/origins.ts";
@@ -11,7 +10,8 @@ import type {
 import { Copier } from "./copier.ts";
 import type { Sizes } from "./sizes.ts";
 import { simReceiver, simSender } from "./move-passes.ts";
-import { simOrigins } from "./origins.ts";
+import { refuse } from "./refuse.ts";
+import { SimOrigins } from "./origins.ts";
 import type { SimProcess } from "./process.ts";
 
 /** Runs a function on the engine within `maxMs`. */
@@ -25,6 +25,8 @@ interface SimVolume extends EngineVolume {
   /** Stands for the files. */
   readonly data: string;
   readonly isRehearsal?: boolean;
+  /** The text at the time of its latest copy from or to its origin. */
+  readonly returned?: string;
 }
 
 export interface VolumesImage {
@@ -166,7 +168,7 @@ export class SimVolumes {
     const copier = new Copier(this, process.clock, request);
     const read = this.#read.bind(this, request, copier);
     const volumes: EngineVolumes = {
-      origins: simOrigins(this, request, copier),
+      origins: new SimOrigins(this, request, copier),
       send: async (name, signal) =>
         simSender(
           volumes,
@@ -197,7 +199,7 @@ export class SimVolumes {
           this.setPath(directory.path, dataOf(staging));
           return "";
         }),
-      checkUnused: (name, signal) => request(signal, () => this.#checkUnused(name)),
+      checkUnused: (name, signal) => request(signal, () => this.checkUnused(name)),
       read: (name, _isLive, signal) => read(name, "", signal),
       fingerprint: (name, signal) => request(signal, () => `=${dataOf(name)}`, CHUNK_MS),
       stage: (staging, archive, signal) => this.#stage(request, staging, archive, signal),
@@ -241,7 +243,7 @@ export class SimVolumes {
         }),
       remove: (name, signal) =>
         request(signal, () => {
-          this.#checkUnused(name);
+          this.checkUnused(name);
           this.remove(name);
         }),
     };
@@ -319,7 +321,7 @@ export class SimVolumes {
     this.#notify();
   }
 
-  #checkUnused(name: string): void {
+  checkUnused(name: string): void {
     const mounts = this.#running().flatMap(({ spec }) => mountsOf(spec));
     const used = this.get(name)?.directory?.path ?? name;
     if (mounts.some(({ source }) => source === used)) refuse(`a container uses volume ${name}`);
@@ -336,8 +338,4 @@ export class SimVolumes {
 
 function isStaging(name: string): boolean {
   return name.startsWith(STAGING_PREFIX);
-}
-
-function refuse(message: string): never {
-  throw new OperationalError("failedPrecondition", message);
 }
