@@ -12,6 +12,7 @@ import { HOMES, watchHomes } from "./homes-workload.ts";
 import { JOBS } from "./jobs-workload.ts";
 import { KeyRenewalSim } from "./key-renewal.ts";
 import { mixed } from "./mixed/mixed.ts";
+import { projects } from "./projects/projects.ts";
 import { ROOTS, watchRoots } from "./roots-workload.ts";
 import { SECRETS, watchSecrets } from "./secrets-workload.ts";
 import { sickHost } from "./sick/sick-host.ts";
@@ -85,6 +86,12 @@ export const PROFILES: readonly Profile[] = [
     about:
       "long outages and moves, with a database that may lose only the writes that a failover reports",
     run: standbyChaos,
+  },
+  {
+    name: "projects",
+    about:
+      "the real commands on projects with standbys, under faults and kills, while clients write",
+    run: projects,
   },
   {
     name: "sick",

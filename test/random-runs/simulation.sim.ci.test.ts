@@ -30,7 +30,7 @@ async function assertPasses(
 for (const name of [
   ...["default", "updates", "drains", "databases", "jobs", "secrets", "roots", "roles", "churn"],
   ...["raft-only", "raft-core", "key-renewal", "forced", "forced-back", "at-most-one"],
-  ...["standby", "sick"],
+  ...["standby", "sick", "projects"],
 ]) {
   test.serial(`simulation: profile ${name} passes with this commit's seeds`, async (t) => {
     const count = SEED_COUNTS[name] ?? DEFAULT_SEED_COUNT;
@@ -63,6 +63,16 @@ for (const name of ["default", "raft-only", "raft-core"]) {
     t.not(one.fingerprint, other.fingerprint);
   });
 }
+
+test.serial("simulation: profile projects replays its commands exactly", async (t) => {
+  // This seed has three managers, so the fingerprint covers all stored bytes.
+  const plan = { seed: 10, steps: 1 };
+  const one = await attempt(profileOf("projects"), plan);
+  const same = await attempt(profileOf("projects"), plan);
+
+  t.is(one.error, undefined);
+  t.is(one.run.fingerprint, same.run.fingerprint);
+});
 
 test("simulation: shrinking keeps only the faults needed for the failure", async (t) => {
   const profile = {

@@ -1,0 +1,118 @@
+import type { Write } from "./ledger.ts";
+import type { Undo } from "./losses.ts";
+import type { Project, Scene } from "./scene.ts";
+
+export interface Invariant {
+  readonly name: string;
+  /** A "settled" one must come to hold after the set-up, and after the last repair. */
+  readonly when: "always" | "settled";
+  readonly violations: (project: Project, scene: Scene) => readonly string[];
+}
+
+const INVARIANTS: readonly Invariant[] = [
+  {
+    name: "one writer",
+    when: "always",
+    violations: ({ ledgers }) =>
+      ledgers
+        .filter(({ writers }) => writers.length > 1)
+        .map(
+          ({ service, writers }) =>
+            `${service} on ${writers.map(({ machine }) => machine.name).join(" and ")}`,
+        ),
+  },
+  {
+    name: "a confirmed write is missing only within a reported loss or an ordered undo",
+    when: "always",
+    violations: ({ ledgers }, { losses }) =>
+      ledgers.flatMap((ledger) => {
+        const failovers = losses.failoversOf(ledger);
+        const undos = losses.undosOf(ledger);
+        const isExplained = ({ host, wallMs }: Write): boolean =>
+          undos.some(({ sinceMs, doneMs }) => sinceMs <= wallMs && wallMs <= doneMs) ||
+          failovers.some(
+            ({ hostname, lostSinceMs, atMs }) =>
+              hostname === host && lostSinceMs <= wallMs && wallMs <= atMs,
+          );
+        return ledger.missing
+          .filter((write) => !isExplained(write))
+          .map((write) => `${ledger.service} lacks ${describe(write)}`);
+      }),
+  },
+  {
+    name: "an undone write stays undone",
+    when: "always",
+    violations: ({ ledgers }, { losses }) =>
+      ledgers.flatMap((ledger) => {
+        const undo = losses.undosOf(ledger).at(-1);
+        if (!undo || ledger.writers.length === 0) return [];
+        const kept = ledger.writesIn(undo.data);
+        return [...ledger.present]
+          .filter((write) => write.wallMs < undo.doneMs && !kept.has(write))
+          .map((write) => `${ledger.service} has ${describe(write)}`);
+      }),
+  },
+  {
+    name: "a project's volumes are from one instant",
+    when: "always",
+    violations({ ledgers, apartMs }, { losses }) {
+      if (ledgers.some(({ writers }) => writers.length === 0)) return [];
+      const partial = ledgers.flatMap((ledger) => losses.undosOf(ledger)).filter(isPartial);
+      const sinceMs = Math.max(apartMs, ...partial.map(({ doneMs }) => doneMs));
+      const lost = new Set(ledgers.flatMap(({ missing }) => missing.map(({ text }) => text)));
+      return ledgers.flatMap(({ service, present }) =>
+        [...present]
+          .filter(
+            ({ text, wallMs }) => wallMs > sinceMs && lost.has(text) && text.startsWith("order"),
+          )
+          .map((write) => `only ${service} has ${describe(write)}`),
+      );
+    },
+  },
+  {
+    name: "the project runs",
+    when: "settled",
+    violations: ({ ledgers }) =>
+      ledgers.flatMap(({ service, writers }) => (writers.length > 0 ? [] : `${service} is down`)),
+  },
+  {
+    name: "a project's volumes share a standby, unless up has said otherwise",
+    when: "settled",
+    violations({ main, ledgers }, scene) {
+      const groups = new Set(
+        ledgers.flatMap((ledger) => scene.standbyOf(ledger)?.volumes.join() ?? []),
+      );
+      const up = scene.laptop.commands.findLast(
+        ({ checkout }) => checkout.project === main.project,
+      );
+      const isAnnounced = up?.output.includes("would not return to the same instant");
+      return groups.size > 1 && !isAnnounced ? [[...groups].join(" is apart from ")] : [];
+    },
+  },
+  {
+    name: "the project is protected",
+    when: "settled",
+    violations: ({ ledgers }, scene) =>
+      ledgers.flatMap((ledger) => {
+        const { state = "missing", problem = "" } = scene.standbyOf(ledger) ?? {};
+        return state === "current" ? [] : `the standby of ${ledger.service} is ${state} ${problem}`;
+      }),
+  },
+];
+
+export function firstViolation(scene: Scene, when: Invariant["when"]): string | undefined {
+  for (const { name, violations } of INVARIANTS.filter((each) => each.when === when)) {
+    const [first] = scene.projects.flatMap((project) => violations(project, scene));
+    if (first !== undefined) return `Violated "${name}": ${first}`;
+  }
+  return undefined;
+}
+
+/** True if the user has named one volume, or was told that another stays. */
+function isPartial({ command: { line, output } }: Undo): boolean {
+  return line.startsWith("volume restore") || /left as it is: .*(_db|uploads)/.test(output);
+}
+
+function describe({ text, host, wallMs }: Write): string {
+  return `${text}, confirmed on ${host} at ${new Date(wallMs).toISOString()}`;
+}
