@@ -15,6 +15,9 @@ function programsScript(...tools: readonly string[]): string {
     mkdir build/bin; node build/tools/bundle.js`;
 }
 
+/** Only packages need the record that the later bundlers have a tool write. */
+const WITHOUT_RECORD = `mkdir -p build/tools/release; touch build/tools/release/build-record.js; ${programsScript()}`;
+
 /** The released commits and their build commands, which check no types. */
 const RELEASES = {
   "1659a7a": ["1659a7a9120730c910fdd109610da2810bc8b16e", "npm ci; npx tsc --noCheck"],
@@ -27,11 +30,8 @@ const RELEASES = {
     "eae472f5aeab8822b012bff821d2ec69e5268c61",
     programsScript("tools/release/warm-up.ts"),
   ],
-  fc10e2b0: [
-    "fc10e2b075d3c635adeef74d458cefb37a209c77",
-    // Only packages need the record that this bundler has a tool write.
-    `mkdir -p build/tools/release; touch build/tools/release/build-record.js; ${programsScript()}`,
-  ],
+  fc10e2b0: ["fc10e2b075d3c635adeef74d458cefb37a209c77", WITHOUT_RECORD],
+  bfc91230: ["bfc91230741a45bdd339d86db43829f867a01221", WITHOUT_RECORD],
 } as const;
 export type Release = keyof typeof RELEASES;
 export const RELEASED = Object.keys(RELEASES) as readonly Release[];
@@ -80,7 +80,7 @@ interface UpgradeSource {
 
 /** Returns the release from which a test upgrades: by default the last one, or `UPGRADE_FROM`. */
 export async function upgradeSource(): Promise<UpgradeSource> {
-  const name = process.env["UPGRADE_FROM"] ?? "fc10e2b0";
+  const name = process.env["UPGRADE_FROM"] ?? "bfc91230";
   const release = RELEASED.find((each) => each === name);
   if (release === undefined) throw new Error(`${name} is not one of ${RELEASED.join(", ")}`);
   if (await isAvailable(release)) return { release, name, build: () => releasedClone(release) };

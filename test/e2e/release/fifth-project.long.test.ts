@@ -1,0 +1,3 @@
+// Load: busy
+process.env["UPGRADE_FROM"] = "fc10e2b0";
+await import("./upgrade-project.test.ts");
