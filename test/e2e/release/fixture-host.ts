@@ -11,12 +11,13 @@ export const MANAGER_ADDRESS = "192.0.2.1";
 
 export const PAST_MS = Date.parse("2025-01-01T12:00Z");
 /** Sets the daemon's clock back, so that everything with a normal lifetime has already expired. */
-export const IN_THE_PAST = [
-  "env",
-  `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(
-    `const now = Date.now; Date.now = () => now() - ${Date.now() - PAST_MS}`,
-  )}`,
-];
+export const IN_THE_PAST = clockAt(PAST_MS);
+
+/** Returns a wrapper for daemons whose shared clock shows `wallMs` now, and runs on from there. */
+export function clockAt(wallMs: number): readonly string[] {
+  const script = `const now = Date.now; Date.now = () => now() - ${Date.now() - wallMs}`;
+  return ["env", `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(script)}`];
+}
 
 /** The contents of `facts.json` in the fixture. */
 export interface Facts {

@@ -4,6 +4,11 @@ import type { ProjectFacts } from "./project-fixture.ts";
 
 const IMAGES = "/skein/images";
 
+interface Item {
+  readonly ID?: string;
+  readonly Name?: string;
+}
+
 interface Image {
   readonly Services: readonly string[];
   readonly Holders: readonly string[];
@@ -17,23 +22,27 @@ const CHANGING: Readonly<Record<string, readonly string[]>> = {
   "/skein/volumes": ["Identity"],
 };
 
-/** Returns the daemon's answer and the released one. They are equal if the records have stayed. */
+/**
+ * Returns the daemon's answer and the released one. They are equal if the records have stayed.
+ * The lists at the paths in `growing` may have new items, such as the successors of lost containers.
+ */
 export async function answerPair(
   daemon: Daemon,
   { answers }: Pick<ProjectFacts, "answers">,
   path: string,
+  growing: readonly string[] = ["/tasks"],
 ): Promise<readonly [current: unknown, released: unknown]> {
   const released =
     path === IMAGES
       ? await untilUnusedAreDeleted(daemon, answers[path] as Image[])
       : without(answers[path], CHANGING[path] ?? []);
   const current = await daemon.read(path);
-  if (path !== "/tasks") return [knownFields(current, released), released];
-  // The lost containers have successors.
-  const tasks = (released as { ID: string }[]).map(({ ID }) =>
-    (current as { ID: string }[]).find((task) => task.ID === ID),
+  if (!growing.includes(path)) return [knownFields(current, released), released];
+  const keyOf = ({ ID, Name }: Item): string | undefined => ID ?? Name;
+  const items = (released as Item[]).map((item) =>
+    (current as Item[]).find((each) => keyOf(each) === keyOf(item)),
   );
-  return [knownFields(tasks, released), released];
+  return [knownFields(items, released), released];
 }
 
 /** The fixture's unused image has expired. Returns the others, once a manager has found their files. */
@@ -46,6 +55,13 @@ async function untilUnusedAreDeleted(
     (await daemon.read<Image[]>(IMAGES)).every((each) => isUsed(each) && each.Holders.length > 0),
   );
   return released.filter(isUsed);
+}
+
+/** Drops the fields at any depth. */
+export function withoutNested(value: unknown, fields: readonly string[]): unknown {
+  return JSON.parse(
+    JSON.stringify(value, (key, each: unknown) => (fields.includes(key) ? undefined : each)),
+  );
 }
 
 function without(value: unknown, fields: readonly string[]): unknown {

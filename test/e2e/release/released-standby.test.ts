@@ -2,23 +2,23 @@
 // h2 to the manager h1. h2 has the superseded copy and the new standby, which lacks the last row.
 // The tests share the daemons.
 
-import { readFileSync, readdirSync } from "node:fs";
-import { dirname, join } from "node:path";
 import test from "ava";
 import type { EntryStatusJson } from "../../../src/api/json/entry-json.ts";
 import { skeinOn } from "./fixture-host.ts";
-import { answerPair } from "./released-answers.ts";
+import { answerPair, withoutNested } from "./released-answers.ts";
 import {
   LIST_FILES,
   STANDBY_FIXTURE,
   inDatabase,
-  prepareStandbyHosts,
+  loggedErrors,
+  poolFiles,
+  unpackPair,
   type StandbyFacts,
 } from "./standby-fixture.ts";
 import { rigTests } from "../rig/guard.ts";
 import { Rig } from "../rig/rig.ts";
-import { run, until } from "../rig/shell.ts";
-import { Daemon } from "../skein/daemon.ts";
+import { until } from "../rig/shell.ts";
+import type { Daemon } from "../skein/daemon.ts";
 import { PATIENCE } from "../standby/scene.ts";
 
 const rigTest = await rigTests();
@@ -31,10 +31,7 @@ let releasedPools: readonly string[];
 test.after.always(() => rig?.down());
 
 const skein = (line: string): Promise<string> => skeinOn(manager, line);
-const pools = (): readonly string[] =>
-  rig!.hosts
-    .flatMap(({ directory }) => readdirSync(join(directory, "data/volumes")))
-    .filter((name) => name.endsWith(".img"));
+const pools = (): readonly string[] => poolFiles(rig!);
 
 async function untilCopiedTo({ name }: Daemon): Promise<void> {
   const sinceMs = Date.now();
@@ -65,14 +62,8 @@ rigTest(
   "state of fc10e2b0: the home serves every file, and copies to the same standby",
   async (t) => {
     rig = await Rig.up({ hosts: [{ engine: "local" }, { engine: "local" }] });
-    [manager, worker] = [new Daemon(rig.host(1)), new Daemon(rig.host(2))];
-    const { directory } = manager.host;
-    await Promise.all(rig.hosts.map((host) => host.stopEngine()));
-    await run(["tar", "-xzf", STANDBY_FIXTURE, "-C", dirname(directory)]);
-    facts = JSON.parse(readFileSync(join(directory, "facts.json"), "utf8")) as StandbyFacts;
+    ({ manager, worker, facts } = await unpackPair<StandbyFacts>(rig, STANDBY_FIXTURE));
     releasedPools = pools();
-    await prepareStandbyHosts(manager.host, worker.host);
-    await Promise.all(rig.hosts.map((host) => host.startEngine()));
 
     await Promise.all([manager.start(), worker.start()]);
 
@@ -96,14 +87,10 @@ rigTest("state of fc10e2b0: the API reports every record as that release did", a
     "JobStatus",
     "ForceUpdate",
   ];
-  const lasting = (value: unknown): unknown =>
-    JSON.parse(
-      JSON.stringify(value, (key, each: unknown) => (changing.includes(key) ? undefined : each)),
-    );
 
   for (const path of Object.keys(facts.answers)) {
     const [current, released] = await answerPair(manager, facts, path);
-    t.deepEqual(lasting(current), lasting(released), path);
+    t.deepEqual(withoutNested(current, changing), withoutNested(released, changing), path);
   }
 });
 
@@ -149,6 +136,5 @@ rigTest("state of fc10e2b0: the standby takes over with every file, and copies b
   t.is(await inDatabase(worker, LIST_FILES), facts.files);
   await untilCopiedTo(manager);
   t.deepEqual(pools(), before);
-  for (const { logFile } of [manager, worker])
-    t.is(readFileSync(logFile, "utf8").match(/.*"level":(50|"error").*/g), null);
+  t.deepEqual([manager, worker].flatMap(loggedErrors), []);
 });
