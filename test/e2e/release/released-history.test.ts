@@ -17,7 +17,14 @@ import {
   type PointJson,
 } from "./history-fixture.ts";
 import { answerPair, withoutNested } from "./released-answers.ts";
-import { LIST_FILES, inDatabase, loggedErrors, poolFiles, unpackPair } from "./standby-fixture.ts";
+import {
+  LIST_FILES,
+  inDatabase,
+  loggedErrors,
+  poolFiles,
+  readFacts,
+  unpackPair,
+} from "./standby-fixture.ts";
 
 const rigTest = await rigTests();
 
@@ -41,7 +48,8 @@ async function rowsOf(volume: string, node = "h1"): Promise<string> {
 
 rigTest("state of bfc91230: the interrupted rewind completes with every file", async (t) => {
   rig = await Rig.up({ hosts: [{ engine: "local" }, { engine: "local" }] });
-  ({ manager, worker, facts } = await unpackPair<HistoryFacts>(rig, HISTORY_FIXTURE));
+  ({ manager, worker } = await unpackPair(rig, HISTORY_FIXTURE));
+  facts = readFacts(manager) as HistoryFacts;
   alerts = await receiveAlerts(manager.host);
   // By the real clock, the points, logs and incidents have expired.
   const clock = clockAt(facts.stoppedMs + OUTAGE_MS);

@@ -12,6 +12,7 @@ import {
   inDatabase,
   loggedErrors,
   poolFiles,
+  readFacts,
   unpackPair,
   type StandbyFacts,
 } from "./standby-fixture.ts";
@@ -62,7 +63,8 @@ rigTest(
   "state of fc10e2b0: the home serves every file, and copies to the same standby",
   async (t) => {
     rig = await Rig.up({ hosts: [{ engine: "local" }, { engine: "local" }] });
-    ({ manager, worker, facts } = await unpackPair<StandbyFacts>(rig, STANDBY_FIXTURE));
+    ({ manager, worker } = await unpackPair(rig, STANDBY_FIXTURE));
+    facts = readFacts(manager) as StandbyFacts;
     releasedPools = pools();
 
     await Promise.all([manager.start(), worker.start()]);

@@ -33,19 +33,17 @@ export async function preparePair(rig: Rig): Promise<Pair> {
 }
 
 /** Does not start the daemons. */
-export async function unpackPair<Facts>(
-  rig: Rig,
-  fixture: string,
-): Promise<Pair & { readonly facts: Facts }> {
+export async function unpackPair(rig: Rig, fixture: string): Promise<Pair> {
   const { directory } = rig.host(1);
   await Promise.all(rig.hosts.map((host) => host.stopEngine()));
   await run(["tar", "-xzf", fixture, "-C", dirname(directory)]);
   const pair = await preparePair(rig);
   await Promise.all(rig.hosts.map((host) => host.startEngine()));
-  return {
-    ...pair,
-    facts: JSON.parse(readFileSync(join(directory, "facts.json"), "utf8")) as Facts,
-  };
+  return pair;
+}
+
+export function readFacts({ host }: Daemon): unknown {
+  return JSON.parse(readFileSync(join(host.directory, "facts.json"), "utf8"));
 }
 
 export function poolFiles({ hosts }: Rig): readonly string[] {
