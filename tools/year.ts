@@ -58,7 +58,10 @@ try {
     for (const { check, text } of findings) console.log(`    ${check}: ${text}`);
   }
 } catch (error) {
-  console.error(interrupt.signal.aborted ? "Interrupted" : messageOf(error));
+  const reason = interrupt.signal.aborted ? "Interrupted" : messageOf(error);
+  console.error(
+    `✘ ${results.length + 1}/${steps} ${events[results.length]} was not completed: ${reason}`,
+  );
 }
 const passed = results.filter(({ findings }) => findings.length === 0).length;
 console.log(`\n${tableOf(results)}\n\n${passed} of ${steps} steps passed, in ${elapsed()}`);

@@ -53,8 +53,11 @@ const FAILOVER: Evidence = {
   startMs: 0,
   endMs: 100_000,
   servedMs: 62_000,
-  allowance: { outageSeconds: 60, losesWrites: true, alerts: true },
+  allowance: { outageSeconds: 60, lossSeconds: 30, alerts: true },
   visits: VISITS.map((visit) => (isAway(visit) ? { ...visit, error: "502" } : visit)),
+  earlierVisits: [],
+  versions: { [SITES.web]: 1 },
+  previews: [],
   orders: VISITS.filter((visit) => !isAway(visit)),
   stock: stockWithout(15),
   undos: [],
@@ -115,6 +118,23 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
     /^truth: status found nothing/,
   ],
   ["a live site called failing", { statuses: [statusAt(95, "failing")] }, /^truth: status called/],
+  [
+    "an undo that exceeds its report",
+    {
+      ...surveyed({ incidents: [{ ...INCIDENT, Kind: "maintenance" }] }),
+      stock: stockWithout(14),
+      undos: [{ startMs: 0, endMs: 60_000 }],
+    },
+    /^orders: 1 /,
+  ],
+  ["a wrong release", { versions: { [SITES.web]: 2 } }, /^truth: .* version 1, not 2/],
+  ["a preview that gets visitors", { previews: [1] }, /^truth: a preview/],
+  [
+    "a broken status",
+    surveyed({ status: { ...statusAt(99, ""), code: 1, sites: [] } }),
+    /^truth: status exited with 1/,
+  ],
+  ["a late alert", { alerts: [{ ...ALERT, atMs: 90_000 }] }, /^truth: no alert/],
   ["a missing alert", { alerts: [] }, /^truth: no alert/],
   ["a false alarm", { ...QUIET, allowance: {} }, /^truth: a false alarm/],
   [
@@ -128,8 +148,13 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
     /^truth: .* served every visitor/,
   ],
   ["an outdated standby", { servedMs: 95_000 }, /^protection: .* no current standby/],
-  ["a repair", { repairs: ["rollback"] }, /^protection: a human had to type "skein rollback"/],
+  [
+    "a repair",
+    { repairs: ["skein rollback"] },
+    /^protection: a human had to type "skein rollback"/,
+  ],
   ["deleted points", surveyed({ points: [] }), /^upkeep: 2 of 2 points/],
+  ["no points", { ...surveyed({ points: [] }), earlierPoints: [] }, /^upkeep: .* no recent point/],
   ["a large daemon", surveyed({ hosts: [{ ...HOST, daemonMiB: 900 }] }), /^upkeep: skeind on h1/],
   ["an unlisted pool", surveyed({ hosts: [{ ...HOST, pools: 2 }] }), /^upkeep: .* omits a pool/],
   [
@@ -152,6 +177,21 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
     { allowance: { ...FAILOVER.allowance, outageSeconds: 15 } },
     /^cost: a visitor waited 41 s/,
   ],
+  [
+    "one broken proxy",
+    {
+      ...QUIET,
+      visits: VISITS.map((visit) =>
+        visit.id % 2 ? { ...visit, host: "h2", error: "502" } : visit,
+      ),
+    },
+    /^cost: a visitor waited 98 s/,
+  ],
+  [
+    "a large loss",
+    { allowance: { ...FAILOVER.allowance, lossSeconds: 3 } },
+    /^cost: 5 confirmed orders of 4 s/,
+  ],
   ["a needless loss", { allowance: { outageSeconds: 60, alerts: true } }, /^cost: 5 confirmed/],
 ];
 
@@ -160,7 +200,7 @@ test("year: a correct failover passes all checks", (t) => {
 });
 
 for (const [fault, change, finding] of FAULTS)
-  test(`year: ${fault} fails its check, and no other`, (t) => {
+  test(`year: with ${fault}, only the matching check fails`, (t) => {
     const findings = judge({ ...FAILOVER, ...change });
 
     t.true(findings.length > 0);

@@ -1,5 +1,5 @@
 import type { VolumeSummary } from "../../../src/model/generated/types.ts";
-import { excessCosts, lostOrders, overlaps, spanOf } from "./costs.ts";
+import { excessCosts, isWithin, lostOrders, reportedLosses } from "./costs.ts";
 import { VOLUMES, uploadOf, type Evidence } from "./evidence.ts";
 import { untruths } from "./truth.ts";
 import { burdens, lostPoints } from "./upkeep.ts";
@@ -34,16 +34,8 @@ export function unprotected(volumes: readonly VolumeSummary[], sinceMs: number):
 }
 
 function silentLosses(evidence: Evidence): readonly string[] {
-  // Skein also reports a rewind, which must give up no more than the operator has ordered.
-  const reported = evidence.survey.incidents
-    .filter(({ Kind }) => Kind !== "maintenance")
-    .flatMap(({ LostWrites }) => LostWrites)
-    .filter(({ Volume }) => Volume === VOLUMES[0])
-    .map(({ From, To }) => spanOf(From, To))
-    .filter((loss) => overlaps(loss, evidence));
-  const silent = lostOrders(evidence).filter(
-    (order) => !reported.some((loss) => overlaps(loss, order)),
-  );
+  const reported = reportedLosses(evidence, "failovers");
+  const silent = lostOrders(evidence).filter((order) => !isWithin(reported, order));
   if (!silent[0]) return [];
   const since = new Date(silent[0].endMs).toISOString();
   return [
@@ -51,7 +43,7 @@ function silentLosses(evidence: Evidence): readonly string[] {
   ];
 }
 
-function missingUploads({ stock: { rows, files } }: Evidence): readonly string[] {
+export function missingUploads({ stock: { rows, files } }: Evidence): readonly string[] {
   const broken = rows.filter(({ id, hasUpload }) => hasUpload && files[id] !== uploadOf(id));
   return broken[0] ? [`${broken.length} rows lack their upload, first ${broken[0].id}`] : [];
 }
@@ -59,6 +51,6 @@ function missingUploads({ stock: { rows, files } }: Evidence): readonly string[]
 function missingProtection({ survey, servedMs, repairs, allowance }: Evidence): readonly string[] {
   return [
     ...unprotected(survey.volumes, servedMs).map((name) => `${name} has no current standby`),
-    ...repairs.slice(allowance.repairs ?? 0).map((line) => `a human had to type "skein ${line}"`),
+    ...repairs.slice(allowance.repairs ?? 0).map((line) => `a human had to type "${line}"`),
   ];
 }

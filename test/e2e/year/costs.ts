@@ -1,4 +1,5 @@
-import { SITES, type Evidence, type Span, type Visit } from "./evidence.ts";
+import { groupBy } from "../../../src/base/object/group-by.ts";
+import { SITES, VOLUMES, type Evidence, type Span, type Visit } from "./evidence.ts";
 
 /** A page that takes this long is slow, but no outage. */
 const SLOW_PAGE_SECONDS = 10;
@@ -25,7 +26,10 @@ export function costsOf(evidence: Evidence): Costs {
   return {
     requests: visits.length,
     failed: visits.length - served.length,
-    waitMs: Math.max(0, ...[...served, ...outagesOf(evidence)].map(lengthOf)),
+    waitMs: Math.max(
+      0,
+      ...[...served, ...outagesOf(evidence), ...partialOutages(visits)].map(lengthOf),
+    ),
     lost,
     undone: missingOrders(evidence).length - lost,
     alerts: alerts.length,
@@ -35,14 +39,18 @@ export function costsOf(evidence: Evidence): Costs {
 
 /** Describes each cost above the event's allowance. */
 export function excessCosts(evidence: Evidence): readonly string[] {
-  const { outageSeconds, losesWrites } = evidence.allowance;
+  const { outageSeconds, lossSeconds } = evidence.allowance;
   const { failed, waitMs, lost } = costsOf(evidence);
+  const times = lostOrders(evidence).map(({ endMs }) => endMs);
+  const lossMs = Math.max(...times) - Math.min(...times);
   const limit = outageSeconds ?? SLOW_PAGE_SECONDS;
   const error = evidence.visits.find((visit) => !isServed(visit))?.error;
   return [
     failed > 0 && outageSeconds === undefined && `${failed} requests failed, first with ${error}`,
     waitMs > limit * 1000 && `a visitor waited ${secondsText(waitMs)}, and the limit is ${limit} s`,
-    lost > 0 && !losesWrites && `${lost} confirmed orders are lost`,
+    lost > 0 &&
+      lossMs >= (lossSeconds ?? 0) * 1000 &&
+      `${lost} confirmed orders of ${secondsText(lossMs)} are lost`,
   ].filter((text) => text !== false);
 }
 
@@ -51,11 +59,23 @@ export function missingOrders({ orders, stock }: Evidence): readonly Visit[] {
   return orders.filter(({ id }) => !kept.has(id));
 }
 
-/** Returns the missing orders that no undo has given up. */
+/** Returns the missing orders that no undo has given up. An undo must also keep to its own report. */
 export function lostOrders(evidence: Evidence): readonly Visit[] {
+  const rewinds = reportedLosses(evidence, "rewinds");
   return missingOrders(evidence).filter(
-    (order) => !evidence.undos.some((undo) => overlaps(undo, order)),
+    (order) =>
+      !isWithin(evidence.undos, order) || (rewinds.length > 0 && !isWithin(rewinds, order)),
   );
+}
+
+/** Returns the times whose writes the database has lost in this step, according to `incidents`. */
+export function reportedLosses(evidence: Evidence, by: "rewinds" | "failovers"): readonly Span[] {
+  return evidence.survey.incidents
+    .filter(({ Kind }) => (Kind === "maintenance") === (by === "rewinds"))
+    .flatMap(({ LostWrites }) => LostWrites)
+    .filter(({ Volume }) => Volume === VOLUMES[0])
+    .map(({ From, To }) => spanOf(From, To))
+    .filter((loss) => overlaps(loss, evidence));
 }
 
 /** Returns the spans from a request to its site's next good answer, to any visitor. */
@@ -71,6 +91,22 @@ export function outagesOf({ visits, endMs }: Evidence): readonly Outage[] {
     }
     return outages;
   });
+}
+
+/** Returns the spans in which all pages of a site failed through one host, or all its orders. */
+function partialOutages(visits: readonly Visit[]): readonly Span[] {
+  const lanes = groupBy(visits, ({ site, host, isOrder }) => [site, host, isOrder].join());
+  return [...lanes.values()].flatMap((lane) => {
+    let first: Visit | undefined;
+    return lane.flatMap((visit) => {
+      first = isServed(visit) ? undefined : (first ?? visit);
+      return first ? { startMs: first.startMs, endMs: visit.startMs } : [];
+    });
+  });
+}
+
+export function isWithin(spans: readonly Span[], visit: Span): boolean {
+  return spans.some((span) => overlaps(span, visit));
 }
 
 export function isServed({ error }: Visit): boolean {

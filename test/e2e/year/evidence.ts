@@ -25,8 +25,8 @@ export interface Visit extends Span {
 export interface Allowance {
   /** Requests may fail or wait, but a visitor who reloads has a page within this time. */
   readonly outageSeconds?: number;
-  /** Writes that Skein reports as lost. An ordered undo needs no allowance. */
-  readonly losesWrites?: true;
+  /** The writes of this time, if Skein reports their loss. An ordered undo needs no allowance. */
+  readonly lossSeconds?: number;
   readonly alerts?: true;
   readonly repairs?: number;
 }
@@ -83,6 +83,12 @@ export interface Evidence extends Span {
   readonly servedMs: number;
   /** By their start, without those through a host that the event took away. */
   readonly visits: readonly Visit[];
+  /** Those of the previous step. */
+  readonly earlierVisits: readonly Visit[];
+  /** By site: the release that must answer in the end. */
+  readonly versions: Readonly<Record<string, number>>;
+  /** Releases of other projects. */
+  readonly previews: readonly number[];
   /** The confirmed orders of the whole run, except those that earlier steps have lost. */
   readonly orders: readonly Visit[];
   readonly stock: Stock;

@@ -6,6 +6,15 @@ import type { HostsScene } from "../hosts/scene.ts";
 import type { Outcome } from "../rig/shell.ts";
 import { VOLUMES, type ListedPoint, type Status } from "./evidence.ts";
 
+export class CommandFailure extends Error {
+  readonly line: string;
+
+  constructor(line: string, { code, stdout }: Outcome) {
+    super(`"skein ${line}" exited with ${code}: ${stdout.trim().split("\n").slice(-2).join(" ")}`);
+    this.line = line;
+  }
+}
+
 /** Runs `skein` in the project's folder, without a terminal. The operator's commands go into a transcript. */
 export class Laptop {
   readonly #scene: HostsScene;
@@ -27,11 +36,9 @@ export class Laptop {
     return outcome;
   }
 
-  /** Returns the output. Throws if the command fails. */
-  async must(line: string, variables = ""): Promise<string> {
-    const { code, stdout } = await this.attempt(line, variables);
-    if (code === 0) return stdout;
-    throw new Error(`"skein ${line}" exited with ${code}: ${stdout.trim().split("\n").at(-1)}`);
+  async must(line: string, variables = ""): Promise<void> {
+    const outcome = await this.attempt(line, variables);
+    if (outcome.code !== 0) throw new CommandFailure(line, outcome);
   }
 
   /** Kills the command `afterMs` after it has printed `text`. */

@@ -33,6 +33,7 @@ export class Step {
   readonly prng: Prng;
   readonly deployments: Deployment[] = [];
   readonly undos: Span[] = [];
+  readonly previews: number[] = [];
   readonly repairs: string[] = [];
   /** DNS would lead around these hosts, so failures through them do not count. Their orders do. */
   readonly lostHosts = new Set<string>();
@@ -104,13 +105,27 @@ export class Step {
     this.shop.main = commit;
   }
 
-  /** Gives up the writes from `startMs` until `work` has ended. */
+  /** Gives up the writes from `startMs` until `work` has succeeded. After a failure, a repair repeats it. */
   async undo(startMs: number, work: () => Promise<unknown>): Promise<void> {
-    await work().finally(() => this.undos.push({ startMs, endMs: Date.now() }));
+    const span = { startMs, endMs: Infinity };
+    this.undos.push(span);
+    await work();
+    span.endMs = Date.now();
   }
 
   async repair(line: string): Promise<void> {
-    this.repairs.push(line);
+    this.repairs.push(`skein ${line}`);
     await this.laptop.must(line);
+  }
+
+  /** The repair for a fault without a known cause. */
+  async reboot(servers: readonly Server[]): Promise<void> {
+    this.repairs.push(...servers.map(({ name }) => `ssh ${name} reboot`));
+    await this.laptop.attempt("status");
+    await Promise.all(servers.map((server) => server.reboot(() => Promise.resolve())));
+    const areReady = async (): Promise<boolean> =>
+      ((await this.laptop.attempt("node ls")).stdout.match(/ Ready /g)?.length ?? 0) >=
+      servers.length;
+    await this.within(60, areReady, 2);
   }
 }

@@ -12,7 +12,9 @@ const MIN_WITNESSES = 10;
 
 /** Describes each statement of Skein's that the visitors contradict, and each one that is missing. */
 export function untruths(evidence: Evidence): readonly string[] {
-  return [exitStatuses, statuses, alerts, incidents].flatMap((check) => check(evidence));
+  return [exitStatuses, releases, omittedSites, statuses, alerts, incidents].flatMap((check) =>
+    check(evidence),
+  );
 }
 
 function exitStatuses({ deployments, visits }: Evidence): readonly string[] {
@@ -29,12 +31,27 @@ function exitStatuses({ deployments, visits }: Evidence): readonly string[] {
   });
 }
 
-function statuses(evidence: Evidence): readonly string[] {
+function releases({ visits, versions, previews }: Evidence): readonly string[] {
+  return Object.entries(versions).flatMap(([site, wanted]) => {
+    const served = visits.flatMap((each) => (each.site === site ? (each.version ?? []) : []));
+    if (served.some((version) => previews.includes(version)))
+      return `a preview answered at ${site}`;
+    return served.at(-1) === wanted ? [] : `${site} serves version ${served.at(-1)}, not ${wanted}`;
+  });
+}
+
+function omittedSites({ versions, survey: { status } }: Evidence): readonly string[] {
+  return Object.keys(versions)
+    .filter((site) => !status.sites.some(({ name }) => name === site))
+    .map((site) => `status exited with ${status.code}, and omitted ${site}`);
+}
+
+function statuses(step: Evidence): readonly string[] {
+  const evidence = { ...step, visits: [...step.earlierVisits, ...step.visits] };
   const outages = outagesOf(evidence);
   return [...evidence.statuses, evidence.survey.status].flatMap((status) =>
     Object.values(SITES).flatMap((site) => {
       const recent = { startMs: status.startMs - NOTICE_MS, endMs: status.endMs };
-      if (recent.startMs < evidence.startMs) return [];
       const state = status.sites.find(({ name }) => name === site)?.state;
       const isDead = outages.some(
         (each) =>
@@ -58,7 +75,8 @@ function alerts(evidence: Evidence): readonly string[] {
   // An interruption that the operator has ordered needs no alert while it keeps to its limit.
   const expectedMs = allowance.alerts ? 0 : (allowance.outageSeconds ?? 0) * 1000;
   return outagesOf(evidence)
-    .filter((outage) => posts.length === 0 && lengthOf(outage) > Math.max(NOTICE_MS, expectedMs))
+    .filter((outage) => lengthOf(outage) > Math.max(NOTICE_MS, expectedMs))
+    .filter(({ endMs }) => !posts.some(({ atMs }) => atMs <= endMs))
     .map((outage) => `no alert, but ${outage.site} was away for ${secondsText(lengthOf(outage))}`);
 }
 

@@ -1,33 +1,35 @@
-import { overlaps, spanOf } from "./costs.ts";
+import { isWithin, reportedLosses } from "./costs.ts";
 import { VOLUMES, type Evidence, type HostFacts, type Survey } from "./evidence.ts";
 
 /** The manual promises each minute's point for an hour, and those of five releases. */
 const TIMED_POINT_MS = 3_600_000;
 const RELEASE_POINTS = 5;
+/** One is due each minute, but none during an outage. */
+const NEWEST_POINT_MS = 300_000;
 /** Half of the smallest host that people rent. */
 const MAX_DAEMON_MIB = 512;
 /** Problems whose subject is an old copy. */
 const LEFTOVER = /superseded|replaced|(old|several) cop|failed over/i;
 
-export function lostPoints({ earlierPoints, survey, endMs }: Evidence): readonly string[] {
-  const { points, incidents } = survey;
+export function lostPoints(evidence: Evidence): readonly string[] {
+  const { earlierPoints, endMs } = evidence;
+  const { points } = evidence.survey;
   const releases = [...earlierPoints, ...points].filter(({ isRelease }) => isRelease);
   const latest = [...new Set(releases.map(({ atMs }) => atMs))]
     .toSorted((left, right) => left - right)
     .slice(-RELEASE_POINTS);
   // A point that had not reached the standby is lost with its writes.
-  const failovers = incidents
-    .filter(({ Kind }) => Kind !== "maintenance")
-    .flatMap(({ LostWrites }) => LostWrites.map(({ From, To }) => spanOf(From, To)));
+  const failovers = reportedLosses(evidence, "failovers");
   const gone = earlierPoints
     .filter(({ atMs, isRelease }) =>
       isRelease ? latest.includes(atMs) : endMs - atMs < TIMED_POINT_MS,
     )
     .filter(({ atMs }) => !points.some((each) => each.atMs === atMs))
-    .filter(
-      ({ atMs }) => !failovers.some((loss) => overlaps(loss, { startMs: atMs, endMs: atMs })),
-    );
-  return gone.length > 0 ? [`${gone.length} of ${earlierPoints.length} points are gone`] : [];
+    .filter(({ atMs }) => !isWithin(failovers, { startMs: atMs, endMs: atMs }));
+  if (gone.length > 0) return [`${gone.length} of ${earlierPoints.length} points are gone`];
+  return points.some(({ atMs }) => endMs - atMs < NEWEST_POINT_MS)
+    ? []
+    : ["there is no recent point"];
 }
 
 /** Describes faults of the present state. Their texts stay the same for as long as they last. */

@@ -1,16 +1,13 @@
 import { messageOf } from "../../../src/base/errors.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import type { Chat } from "../sick/chat.ts";
-import { judge, unprotected, type Finding } from "./checks.ts";
+import { judge, missingUploads, type Finding } from "./checks.ts";
 import { isServed, missingOrders } from "./costs.ts";
-import { VOLUMES, type Evidence, type Survey } from "./evidence.ts";
+import { SITES, type Evidence, type Survey, type Visit } from "./evidence.ts";
 import { rolesOf, takeSurvey, watchStatus } from "./observe.ts";
+import { awaitStandby, restoreService } from "./recover.ts";
 import { Step, type Production, type YearEvent } from "./step.ts";
 import { burdens } from "./upkeep.ts";
-
-/** The operator's patience after an event, first for the sites and then for the standby. */
-const RECOVERY_SECONDS = 120;
-const LAST_RESORTS = ["up --yes", "up --yes --force-recreate"];
 
 export interface Verdict {
   readonly evidence: Evidence;
@@ -23,6 +20,8 @@ export class Year {
   readonly #chat: Chat;
   readonly #lostOrders = new Set<number>();
   #survey: Survey;
+  #visits: readonly Visit[] = [];
+  #lasting: readonly string[] = [];
   #startMs = Date.now();
 
   constructor(production: Production, chat: Chat, survey: Survey) {
@@ -35,18 +34,16 @@ export class Year {
   async endure(event: YearEvent, prng: Prng): Promise<Verdict> {
     const { laptop, servers } = this.#production;
     const step = new Step(this.#production, rolesOf(this.#production, this.#survey), prng);
-    const errors: Finding[] = [];
-    const record = (error: unknown): void =>
-      void errors.push({ check: "event", text: messageOf(error) });
+    const errors: unknown[] = [];
     // Real events are days apart, so a power cut finds the last one's files on the disk.
     await Promise.all(servers.map(({ disk }) => disk.run('sync -f "$1"')));
     await step.sleep(1 + prng.below(4));
     let servedMs = 0;
     const statuses = await watchStatus(laptop, async () => {
-      await event.run(step).catch(record);
-      await this.#restoreService(step, record);
+      await event.run(step).catch((error: unknown) => errors.push(error));
+      await restoreService(step, servers, errors);
       servedMs = Date.now();
-      await this.#awaitStandby(step, servedMs);
+      await awaitStandby(step, servedMs);
     });
     const evidence = {
       ...(await this.#collect(step)),
@@ -55,35 +52,21 @@ export class Year {
       statuses,
     };
     // A lasting fault counts against the event that caused it.
-    const known = burdens(this.#survey);
+    const known = this.#lasting;
+    this.#lasting = [...burdens(evidence.survey), ...missingUploads(evidence)];
     const findings = judge(evidence).filter(({ text }) => !known.includes(text));
     for (const { id } of missingOrders(evidence)) this.#lostOrders.add(id);
     this.#survey = evidence.survey;
     this.#startMs = evidence.endMs;
-    return { evidence, findings: [...errors, ...findings] };
-  }
-
-  async #restoreService(step: Step, record: (error: unknown) => void): Promise<void> {
-    const { shop, servers } = this.#production;
-    await shop.checkOut(shop.main);
-    for (const line of LAST_RESORTS) {
-      if (await step.isServedWithin(RECOVERY_SECONDS, servers)) return;
-      await step.laptop.attempt("status");
-      await step.repair(line).catch(record);
-    }
-    if (!(await step.isServedWithin(RECOVERY_SECONDS, servers)))
-      throw new Error("The sites stay away, despite all repairs");
-  }
-
-  async #awaitStandby(step: Step, sinceMs: number): Promise<void> {
-    const isProtected = async (): Promise<boolean> =>
-      unprotected(await step.laptop.volumes(VOLUMES).catch(() => []), sinceMs).length === 0;
-    await step.within(RECOVERY_SECONDS, isProtected, 2);
+    this.#visits = evidence.visits;
+    const failures = errors.map((error) => ({ check: "event", text: messageOf(error) }));
+    return { evidence, findings: [...failures, ...findings] };
   }
 
   async #collect(step: Step): Promise<Omit<Evidence, "allowance" | "servedMs" | "statuses">> {
     const { visitors } = this.#production;
-    const { undos, deployments, repairs, lostHosts } = step;
+    const { undos, deployments, previews, repairs, lostHosts } = step;
+    const { web, uploads } = step.shop.main;
     const startMs = this.#startMs;
     const survey = await persist(step, () => takeSurvey(this.#production));
     const endMs = Date.now();
@@ -99,7 +82,10 @@ export class Year {
       orders,
       undos,
       deployments,
+      previews,
       repairs,
+      versions: { [SITES.web]: web.version, [SITES.uploads]: uploads.version },
+      earlierVisits: this.#visits,
       stock: await persist(step, () => visitors.readStock()),
       visits: visitors
         .since(startMs)

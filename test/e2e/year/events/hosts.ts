@@ -2,7 +2,7 @@ import type { Allowance } from "../evidence.ts";
 import type { Roles, Step, YearEvent } from "../step.ts";
 
 /** The README's promise: back in about a minute, without the last seconds of writes. */
-const FAILOVER: Allowance = { outageSeconds: 60, losesWrites: true, alerts: true };
+const FAILOVER: Allowance = { outageSeconds: 60, lossSeconds: 30, alerts: true };
 /** The duration of a boot, a live migration or a switch's restart. */
 const AWAY_SECONDS = 30;
 
@@ -50,8 +50,10 @@ async function drainHome(step: Step): Promise<void> {
     .finally(() => laptop.must(`node update --availability active ${name}`));
 }
 
-/** Waits until the sites work without the host, or well beyond any allowance. */
+/** Waits until the sites work without the host. */
 async function outlast(step: Step): Promise<void> {
   await step.sleep(15);
-  await step.isServedWithin(105);
+  if (await step.isServedWithin(90)) return;
+  await step.reboot(step.survivors);
+  await step.isServedWithin(90);
 }

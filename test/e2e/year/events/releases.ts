@@ -41,8 +41,10 @@ async function deployOldBranch(step: Step): Promise<void> {
   await step.release(shop.main);
 }
 
-async function preview({ shop, laptop }: Step): Promise<void> {
-  await shop.checkOut(shop.change("web"));
+async function preview({ shop, laptop, previews }: Step): Promise<void> {
+  const commit = shop.change("web");
+  previews.push(commit.web.version);
+  await shop.checkOut(commit);
   await laptop.must("up -p pr-2", "PREFIX=pr-2.").finally(() => laptop.must("down -p pr-2 -v"));
 }
 

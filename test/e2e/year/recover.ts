@@ -1,0 +1,42 @@
+import { messageOf } from "../../../src/base/errors.ts";
+import { unprotected } from "./checks.ts";
+import { VOLUMES } from "./evidence.ts";
+import { CommandFailure } from "./laptop.ts";
+import type { Server } from "./server.ts";
+import type { Step } from "./step.ts";
+
+const PATIENCE_SECONDS = 120;
+/** The operator who has just typed a command is still watching. */
+const WATCHING_SECONDS = 20;
+
+/** Tries ever coarser repairs until the sites answer through all hosts. Adds their failures to `errors`. */
+export async function restoreService(
+  step: Step,
+  servers: readonly Server[],
+  errors: unknown[],
+): Promise<void> {
+  const failure = errors.find((error) => error instanceof CommandFailure);
+  const repeat = (): Promise<void> => step.repair(failure?.line ?? "up --yes");
+  const repairs = [
+    repeat,
+    () => step.reboot(servers).then(repeat),
+    () => step.repair("up --yes --force-recreate"),
+  ];
+  await step.shop.checkOut(step.shop.main);
+  let seconds = failure ? WATCHING_SECONDS : PATIENCE_SECONDS;
+  while (!(await step.isServedWithin(seconds, servers))) {
+    const repair = repairs.shift();
+    if (!repair)
+      throw new Error(
+        ["The sites stay away, despite all repairs", ...errors.map(messageOf)].join("\n    "),
+      );
+    await repair().catch((error: unknown) => errors.push(error));
+    seconds = repairs.length > 0 ? WATCHING_SECONDS : PATIENCE_SECONDS;
+  }
+}
+
+export async function awaitStandby(step: Step, sinceMs: number): Promise<void> {
+  const isProtected = async (): Promise<boolean> =>
+    unprotected(await step.laptop.volumes(VOLUMES).catch(() => []), sinceMs).length === 0;
+  await step.within(PATIENCE_SECONDS, isProtected, 1.5);
+}
