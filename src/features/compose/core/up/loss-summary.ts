@@ -2,6 +2,7 @@ import { groupBy } from "../../../../base/object/group-by.ts";
 import { listNames } from "../../../../base/text.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
 import { wholeSeconds } from "../../../../model/status/standby-status.ts";
+import { isStandbyMode } from "../../../../model/task/pool-mode.ts";
 
 /** Two rounds. */
 const USUAL_LOSS_MS = 10_000;
@@ -18,8 +19,14 @@ export function lossSummary(volumes: readonly VolumeSummary[]): string {
 
 /** Returns a note if the volumes are in several pools. */
 export function splitNote(volumes: readonly VolumeSummary[]): string | undefined {
-  const copied = volumes.filter(({ standby }) => standby?.copiedMs);
-  const pools = [...groupBy(copied, ({ standby }) => standby?.volumes[0]).values()];
+  const covered = volumes.filter(({ standby }) => isStandbyMode(standby?.mode));
+  const copied = covered.filter(({ standby }) => standby?.copiedMs);
+  // A volume that awaits its first copy can only join a pool of its own host.
+  const known = covered.filter(
+    (each) => copied.includes(each) || !copied.some((other) => hostOf(other) === hostOf(each)),
+  );
+  const poolOf = (each: VolumeSummary): string => `${hostOf(each)} ${each.standby?.volumes[0]}`;
+  const pools = [...groupBy(known, poolOf).values()];
   const [main, other] = pools.sort((left, right) => right.length - left.length);
   if (!main?.[0] || !other?.[0]) return undefined;
   return (
