@@ -40,9 +40,4 @@ export const REGRESSIONS: readonly Regression[] = [
     seed: 87803777,
     bug: "the checker missed an assignment that a forced cluster committed as it started",
   },
-  {
-    profile: "projects",
-    seed: 23,
-    bug: "up did not say that volumes on two hosts fail over apart, while one awaited its first copy",
-  },
 ];

@@ -24,6 +24,7 @@ const ENGINE_RESPONSES: Readonly<Record<string, object>> = {
   info: {},
   containers: [],
   networks: [],
+  images: { Config: {} },
   distribution: { Descriptor: { digest: `sha256:${"a".repeat(64)}` } },
 };
 
