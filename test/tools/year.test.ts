@@ -29,7 +29,7 @@ const VISITS: readonly Visit[] = Array.from({ length: 100 }, (_, id) => ({
   endMs: id * 1000 + 50,
   version: 1,
 }));
-const HOST = { name: "h1", daemonMiB: 200, pools: 1, volumes: VOLUMES };
+const HOST = { name: "h1", daemonMiB: 200, idlePools: 0, volumes: VOLUMES };
 const POINTS = [
   { atMs: 5000, isRelease: true },
   { atMs: 9000, isRelease: false },
@@ -156,7 +156,11 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
   ["deleted points", surveyed({ points: [] }), /^upkeep: 2 of 2 points/],
   ["no points", { ...surveyed({ points: [] }), earlierPoints: [] }, /^upkeep: .* no recent point/],
   ["a large daemon", surveyed({ hosts: [{ ...HOST, daemonMiB: 900 }] }), /^upkeep: skeind on h1/],
-  ["an unlisted pool", surveyed({ hosts: [{ ...HOST, pools: 2 }] }), /^upkeep: .* omits a pool/],
+  [
+    "an unlisted pool",
+    surveyed({ hosts: [{ ...HOST, idlePools: 1 }] }),
+    /^upkeep: .* omits a pool/,
+  ],
   [
     "an unlisted volume",
     surveyed({ hosts: [{ ...HOST, volumes: ["old"] }] }),

@@ -61,7 +61,8 @@ export interface ListedPoint {
 export interface HostFacts {
   readonly name: string;
   readonly daemonMiB: number;
-  readonly pools: number;
+  /** Unchanged for five minutes. A former standby needs less time to hand over its points. */
+  readonly idlePools: number;
   readonly volumes: readonly string[];
 }
 

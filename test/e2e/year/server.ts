@@ -13,7 +13,7 @@ import type { HostFacts } from "./evidence.ts";
 const DISK_GIB = 80;
 const INODES = 500_000;
 const FACTS = `grep VmRSS /proc/$(systemctl show --value -p MainPID skeind)/status | tr -dc '0-9\\n'
-ls /var/lib/docker/volumes | grep -c '^${POOL_FILE_PREFIX}' || true
+find /var/lib/docker/volumes -maxdepth 1 -name '${POOL_FILE_PREFIX}*' -mmin +5 | wc -l
 docker volume ls -q`;
 
 type During = () => Promise<unknown>;
@@ -40,7 +40,12 @@ export class Server {
 
   async facts(): Promise<HostFacts> {
     const [kibibytes, pools, ...volumes] = (await this.system.sh(FACTS)).split("\n");
-    return { name: this.name, daemonMiB: Number(kibibytes) / 1024, pools: Number(pools), volumes };
+    return {
+      name: this.name,
+      daemonMiB: Number(kibibytes) / 1024,
+      idlePools: Number(pools),
+      volumes,
+    };
   }
 
   /** Drops all its packets. */

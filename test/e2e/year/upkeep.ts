@@ -47,14 +47,19 @@ export function burdens(survey: Survey): readonly string[] {
   ];
 }
 
-function unlisted(survey: Survey, { name: host, pools, volumes }: HostFacts): readonly string[] {
-  const listed = survey.volumes.flatMap(({ name, copies, survivors, standby }) =>
-    [...copies, ...survivors, standby].filter((each) => each?.hostname === host).map(() => name),
+function unlisted(
+  survey: Survey,
+  { name: host, idlePools, volumes }: HostFacts,
+): readonly string[] {
+  const listed = survey.volumes.flatMap(({ name, copies, survivors }) =>
+    [...copies, ...survivors]
+      .filter(({ hostname }) => hostname === host)
+      .map((copy) => ({ name, role: "", ...copy })),
   );
-  // Every pool has, or once had, a copy of the database.
-  const listedPools = listed.filter((name) => name.startsWith(VOLUMES[0])).length;
+  // Every old pool has a copy of the database.
+  const old = listed.filter(({ name, role }) => name.startsWith(VOLUMES[0]) && role !== "home");
   return [
-    ...volumes.filter((name) => !listed.includes(name)),
-    ...(pools > listedPools ? ["a pool"] : []),
+    ...volumes.filter((name) => !listed.some((each) => each.name === name)),
+    ...(idlePools > old.length ? ["a pool"] : []),
   ].map((what) => `volume ls omits ${what} on ${host}`);
 }
