@@ -71,7 +71,7 @@ const FAILOVER: Evidence = {
     volumes: VOLUMES.map((name) =>
       makeVolumeSummary({
         name,
-        copies: [makeVolumeCopy({ hostname: "h1" })],
+        copies: [makeVolumeCopy({ hostname: "h1", role: "home" })],
         standby: makeStandbyStatus({ hostname: "h2", mode: "auto", copiedMs: 90_000 }),
       }),
     ),
