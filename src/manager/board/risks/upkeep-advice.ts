@@ -6,6 +6,7 @@ import { listNames } from "../../../base/text.ts";
 import { isAccepted, type RiskReport } from "../../../model/board/risks.ts";
 import { compareNames } from "../../../model/board/text.ts";
 import type { Node, Service } from "../../../model/generated/types.ts";
+import { isDatabaseImage } from "../../../model/images/databases.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isUp } from "../../../model/node/condition.ts";
 import { displayName } from "../../../model/node/node-name.ts";
@@ -23,8 +24,6 @@ const DEFAULT_GRACE_MS = 10_000;
 /** Enough for a host to stop its tasks, boot and start them. */
 const REBOOT_GAP_MINUTES = 15;
 const DAY_MINUTES = 24 * 60;
-const DATABASE_IMAGE =
-  /(^|\/)(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?|mysql(-server)?|mariadb|percona(-server)?|mongo(db)?|redis|valkey|clickhouse(-server)?|elasticsearch|opensearch|cassandra|influxdb|couchdb)([:@][^/]*)?$/;
 
 export function withUpkeepAdvice(
   tx: Tables,
@@ -103,7 +102,7 @@ function graceAdvice(service: Service): readonly FoundRisk[] {
   const { container } = service.spec.task;
   if (!container?.mounts.some(({ readonly, source }) => !readonly && source !== "")) return [];
   const graceMs = durationMs(container.stopGracePeriod, DEFAULT_GRACE_MS);
-  if (graceMs !== DEFAULT_GRACE_MS || !DATABASE_IMAGE.test(container.image)) return [];
+  if (graceMs !== DEFAULT_GRACE_MS || !isDatabaseImage(container.image)) return [];
   return [
     {
       key: `grace:${serviceName(service)}`,

@@ -172,3 +172,25 @@ test("compose up: a renamed project cannot take both a container_name and its da
   t.regex(await up(swarm, db("/srv/pg"), "-p", "yy"), /pg is taken .*skein service rm zz_db/);
   t.regex(await up(swarm, db("/srv/other"), "-p", "yy"), ACCEPTED);
 });
+
+const REFUSED = /volumes: \S+ has the data of service zz_db/;
+const DB = `db: {image: "a:1", ${mounts("alias")}}`;
+const POSTGRES = DB.replace("a:1", "postgres:18");
+
+for (const [title, first, second, result] of [
+  ["cannot write a named volume", DB, DB.replace("a:1", "a:2"), REFUSED],
+  ["cannot write a path", DB.replace("alias", "/srv/pg"), DB.replace("alias", "/srv/pg"), REFUSED],
+  ["cannot write a stopped service's data", DB.replace("{", "{scale: 0, "), DB, REFUSED],
+  ["cannot rename the database", POSTGRES, POSTGRES.replace("db:", "pg:"), REFUSED],
+  ["can have its own volume", DB, DB.replace("alias", "pg"), ACCEPTED],
+  ["can read the data", DB, DB.replace(":rw", ":ro"), ACCEPTED],
+  ["can run another program on the data", DB, DB.replace("a:1", "b:1"), ACCEPTED],
+] as const) {
+  test(`compose up: a second project ${title}`, async (t) => {
+    await using swarm = await SwarmFixture.open();
+    await up(swarm, first);
+
+    t.regex(await up(swarm, second, "-p", "yy"), result);
+    t.is((await swarm.scene.get("/networks/yy_default")).status === 200, result === ACCEPTED);
+  });
+}

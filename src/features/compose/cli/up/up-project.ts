@@ -30,7 +30,8 @@ import { planPaths, type PathPlan } from "./plan-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
 import { checkExisting } from "./check-existing.ts";
-import { checkOrphans, checkOtherStacks, checkUnpulled } from "./check-orphans.ts";
+import { checkOrphans, checkUnpulled } from "./check-orphans.ts";
+import { checkOtherStacks } from "./check-other-stacks.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { keepEarlierSteps } from "./earlier-steps.ts";
 import { readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
@@ -271,7 +272,7 @@ async function resolveProject(
   );
   if (options.yes !== true) await paths.confirm();
   await checkOrphans(context, paths.project, existing, options);
-  await checkOtherStacks(context, paths.project, selected);
+  await checkOtherStacks(context, paths.project, { selected, existing, record: held.record });
   const { trust } = held;
   const withJobs = withServices(paths.project, withPreStartJobs(paths.project.model.services));
   const reviewed = withServices(withJobs, withoutCover(withSteps(withJobs, selected)));
