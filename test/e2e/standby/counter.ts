@@ -13,7 +13,7 @@ const SCRIPT =
   "trap exit TERM; n=$$(tail -n 1 /data/log); " +
   "while n=$$((n+1)); echo $$n >> /data/log && echo $$n >> /more/log && sync /data/log /more/log; do echo $$n; sleep 0.1; done";
 
-/** Returns the Compose file of the service `shop_db`, with the volumes `shop_data` and `shop_more`. */
+/** Returns the Compose file of the service `shop_db`, with the volumes `shop_data` and `shop_more`. "off" ends their pool. */
 export function counterProject(
   standby: string | undefined,
   constraint = "node.hostname!=h1",
@@ -26,7 +26,7 @@ export function counterProject(
     command: [sh, -c, '${SCRIPT}']
     volumes: ["data:/data", "more:/more"]
     deploy: { placement: { constraints: [${constraint}] }, update_config: { monitor: 100ms } }
-    ${standby === undefined ? "" : `x-skein: { standby: ${standby} }`}
+    ${standby === undefined ? "" : `x-skein: { ${standby === "off" ? "history" : "standby"}: ${standby} }`}
 volumes:
   data:
   more:

@@ -140,8 +140,8 @@ sceneTest(
     const steps = [
       ["manual", "sync,-f,/run/skein-pools/*/shop_data/data,"],
       ["manual", "sync,-f,*/volumes/shop_more/_data,"],
-      [undefined, "sync,-f,*/volumes/skein-incoming-*-0/_data,"],
-      [undefined, "sync,-f,*/volumes/shop_data/_data,"],
+      ["off", "sync,-f,*/volumes/skein-incoming-*-0/_data,"],
+      ["off", "sync,-f,*/volumes/shop_data/_data,"],
     ] as const;
     for (const [standby, call] of steps) {
       const before = await countOf(scene);
@@ -155,7 +155,7 @@ sceneTest(
       await scene.switchOn(home);
       t.true((await countOf(scene)) >= before, call);
       t.is((await scene.volume("shop_data")).problem, "", call);
-      if (standby !== undefined && call.includes("shop_more")) await scene.untilCopied("shop_more");
+      if (standby !== "off" && call.includes("shop_more")) await scene.untilCopied("shop_more");
     }
     await scene.untilPools(0);
     await untilCounting(scene);

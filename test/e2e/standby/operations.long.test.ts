@@ -86,7 +86,7 @@ sceneTest(
     await scene.switchOn(home);
     await untilCounting(scene);
 
-    await folder.write("compose.yaml", counterProject(undefined));
+    await folder.write("compose.yaml", counterProject("off"));
     await folder.run("skein up");
     await scene.untilVolume("shop_data", "has no standby", ({ standby }) => !standby);
     const current = await scene.home("shop_data");

@@ -8,9 +8,6 @@ import { dataProblem } from "../../../src/manager/volumes/core/problems.ts";
 import { directoriesOf } from "../../../src/model/task/directories.ts";
 import { excuse } from "./excuses.ts";
 import type { Feature } from "./feature.ts";
-import { labelled } from "./scene.ts";
-
-const turnedOn = labelled({ [LABELS.standby.key]: "manual" });
 
 /** Without failovers, which the row "disasters" and the profile `standby` have. */
 export const STANDBY: Feature = {
@@ -58,7 +55,15 @@ export const STANDBY: Feature = {
   },
 };
 
+function turnedOn(spec: ServiceSpec): ServiceSpec {
+  const { [LABELS.history.key]: _removed, ...others } = spec.annotations.labels;
+  const labels = { ...others, [LABELS.standby.key]: "manual" };
+  return { ...spec, annotations: { ...spec.annotations, labels } };
+}
+
+/** With its points, the volume would stay in its pool. */
 function turnedOff(spec: ServiceSpec): ServiceSpec {
-  const { [LABELS.standby.key]: _removed, ...labels } = spec.annotations.labels;
+  const { [LABELS.standby.key]: _removed, ...others } = spec.annotations.labels;
+  const labels = { ...others, [LABELS.history.key]: "off" };
   return { ...spec, annotations: { ...spec.annotations, labels } };
 }

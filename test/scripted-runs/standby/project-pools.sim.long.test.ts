@@ -156,7 +156,7 @@ test.serial(
     await scene.cluster.sim.advance(30_000);
     t.like((await scene.volume("shop_db"))?.standby, { state: "local", problem: "" });
     t.deepEqual([poolCount(), starts], [1, ["shop_db"]]);
-    await deploy(scene, member("shop_db", {}));
+    await deploy(scene, member("shop_db", { [LABELS.history.key]: "off" }));
     await scene.cluster.sim.advance(30_000);
     t.deepEqual([poolCount(), (await scene.volume("shop_db"))?.standby], [0, undefined]);
   },

@@ -71,7 +71,8 @@ test.serial(
 );
 
 const PROTECTED = { db: service("db", "auto"), files: service("files", "auto") };
-const PLAIN = { db: service("db"), files: service("files") };
+const OFF = { "x-skein": { history: "off" } };
+const ENDED = { db: { ...service("db"), ...OFF }, files: { ...service("files"), ...OFF } };
 
 test.serial("up: a failover's wait is provisional only while a gate can follow", async (t) => {
   for (const prepare of [undefined, withoutGates]) {
@@ -95,7 +96,7 @@ for (const kept of [{}, { files: PROTECTED.files }]) {
     await skein(scene, "up", PROTECTED);
     const starts = watchStarts(scene);
 
-    t.regex(await skein(scene, "up", { ...PLAIN, ...kept }), /^0:/);
+    t.regex(await skein(scene, "up", { ...ENDED, ...kept }), /^0:/);
     await scene.cluster.sim.advance(90_000);
 
     t.deepEqual(starts.toSorted(), "files" in kept ? ["shop_db"] : ["shop_db", "shop_files"]);
@@ -108,7 +109,7 @@ for (const kept of [{}, { files: PROTECTED.files }]) {
     await skein(scene, "up", PROTECTED);
     scene.volumesOn(scene.hostOf("shop_db")).freeBytes = 0;
 
-    t.regex(await skein(scene, "up", { ...PLAIN, ...kept }), /^0:/);
+    t.regex(await skein(scene, "up", { ...ENDED, ...kept }), /^0:/);
 
     t.truthy(scene.volumesOn(scene.hostOf("shop_db")).get("shop_db")?.poolId);
   });

@@ -1,4 +1,4 @@
-import { historyRecordOf } from "../../../manager/volumes/core/history.ts";
+import { endsPoints, historyRecordOf } from "../../../manager/volumes/core/history.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { HistoryPolicy } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -12,11 +12,10 @@ export function policyOf(view: VolumeView, group: StandbyGroup): HistoryPolicy {
   );
   const recorded = historyRecordOf(view, pooledNames(group)[0] ?? "")?.policy;
   if (all.length === 0) return { keepMs: 0, budgetBytes: 0, ...recorded, mayShorten: false };
-  const mayShorten = !all.some((labels) => LABELS.confined.isSet(labels));
   return {
     keepMs: Math.max(...all.map(historyMsOf)),
     budgetBytes: Math.max(...all.map((labels) => LABELS.historySize.read(labels) ?? 0)),
-    mayShorten,
+    mayShorten: endsPoints(group.services),
   };
 }
 

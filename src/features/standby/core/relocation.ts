@@ -1,11 +1,13 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import { isWanted, isLive } from "../../../manager/orchestrator/task-order.ts";
+import { guardsPoints } from "../../../manager/volumes/core/history.ts";
 import { commonProjectOf, sharingObstacle } from "../../../manager/volumes/core/pool-sharing.ts";
 import { awaitsPool } from "../../../manager/volumes/core/pool-waits.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { earlyPullOf } from "../../../model/labels/early-pull.ts";
 import { isAvoided } from "../../../model/node/findings.ts";
+import { wantsPool } from "../../../model/task/history.ts";
 import { isReplacedName } from "../../../model/task/replaced-name.ts";
 import { hasService, standbyGroups, type StandbyGroup } from "./groups.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -62,6 +64,16 @@ function isPoolImminent(view: VolumeView, { homeId, services }: StandbyGroup): b
         task.serviceAnnotations.labels[STACK_LABEL] === project &&
         namedVolumesOf(task).every(({ name }) => view.homes.get(name)?.isCreated === false),
     );
+}
+
+/** A pool in use accepts no points from its own lifetime, so only an admin's settings may lead points there. */
+export function mayJoinPool(view: VolumeView, group: StandbyGroup): boolean {
+  if (group.poolId !== "" || group.mode === undefined) return false;
+  const all = group.services.flatMap(({ spec }) =>
+    spec.replicated ? [spec.annotations.labels] : [],
+  );
+  const isOrdered = all.some(wantsPool) && !all.some((labels) => LABELS.confined.isSet(labels));
+  return isOrdered || !guardsPoints(view, group);
 }
 
 /** Returns the group of the same project whose pool on the node this one may enter. */

@@ -22,9 +22,8 @@ import { backoffMs, type Backoff } from "../../../base/backoff.ts";
 import { projectOf } from "../../../manager/volumes/core/pool-sharing.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import { newId } from "../../../system/entropy.ts";
-import { affectedGroups, hostGroupOf, misplacedNames } from "../core/relocation.ts";
+import { affectedGroups, hostGroupOf, mayJoinPool, misplacedNames } from "../core/relocation.ts";
 import { withCopyProgress } from "./progress.ts";
-import { guardsPoints } from "../../../manager/volumes/core/history.ts";
 
 const STALLS: Backoff = { firstMs: STALL_MS, maxMs: 32 * STALL_MS };
 
@@ -86,9 +85,7 @@ export function turnsOf(step: Step, { homeId, services }: StandbyGroup): readonl
 function changePool(call: StepCall, group: StandbyGroup): Promise<void> {
   const { move, others } = call.store.view((tx) => {
     const view = volumeView(tx);
-    // A pool in use accepts no points from its own lifetime.
-    const mayJoin = group.poolId === "" && group.mode !== undefined && !guardsPoints(view, group);
-    const found = mayJoin ? hostGroupOf(view, group) : undefined;
+    const found = mayJoinPool(view, group) ? hostGroupOf(view, group) : undefined;
     const host = found?.ok ? found.value : undefined;
     const id = group.mode === undefined ? "" : (host ?? group).poolId || newId(call.entropy);
     return {

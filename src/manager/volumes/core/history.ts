@@ -5,6 +5,7 @@ import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { pointsText } from "../../../model/status/history-status.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { historyMsOf } from "../../../model/task/history.ts";
 
 export function historyRecordOf(view: VolumeView, name: string): HistoryStatus | undefined {
   const nodeId = currentHome(view, name)?.nodeId ?? "";
@@ -17,15 +18,23 @@ export function historyKey(nodeId: string, poolId: string): string {
   return `${nodeId}.${poolId}`;
 }
 
-/** True if the volumes have points, in any pool, that settings which a deployer may have chosen must not end. */
+/** True if an admin has set `history: off`. A missing key may be a mistake, as on an old branch. */
+export function endsPoints(services: readonly Service[]): boolean {
+  const all = services.flatMap(({ spec }) => (spec.replicated ? [spec.annotations.labels] : []));
+  return (
+    all.some((labels) => LABELS.history.isSet(labels)) &&
+    all.every((labels) => historyMsOf(labels) === 0 && !LABELS.confined.isSet(labels))
+  );
+}
+
+/** True if the volumes have points, in any pool, that must last their lifetime. */
 export function guardsPoints(
   view: VolumeView,
   { names, services }: { readonly names: readonly string[]; readonly services: readonly Service[] },
 ): boolean {
   return (
-    services.some(
-      ({ spec }) => spec.replicated && LABELS.confined.isSet(spec.annotations.labels),
-    ) &&
+    services.some(({ spec }) => spec.replicated) &&
+    !endsPoints(services) &&
     (view.histories?.() ?? []).some(
       (each) => each.count > 0 && names.some((name) => each.names.includes(name)),
     )

@@ -18,11 +18,13 @@ export function projectOf({ spec: { annotations } }: Service): string | undefine
   return isOfProject(annotations) ? annotations.labels[STACK_LABEL] : undefined;
 }
 
-/** Returns the project of all those services that want a pool, if they have one in common. */
+/**
+ * Returns the project of all those services that want a pool, if they have one in common. If none wants one,
+ * all count, so that volumes which stay in a pool only for their points stay together.
+ */
 export function commonProjectOf(services: readonly Service[]): string | undefined {
-  const [first, ...others] = services
-    .filter(({ spec }) => wantsPool(spec.annotations.labels))
-    .map(projectOf);
+  const wanting = services.filter(({ spec }) => wantsPool(spec.annotations.labels));
+  const [first, ...others] = (wanting.length > 0 ? wanting : services).map(projectOf);
   return others.every((each) => each === first) ? first : undefined;
 }
 

@@ -70,7 +70,12 @@ export function decideCover(input: CoverInput): Cover {
   const omissions: Omission[] = [];
   for (const { services } of groupsBy(model, namesOf)) {
     const group = all.filter(({ key }) => services.includes(key));
-    if (!group.some(isAsked)) continue;
+    if (!group.some(isAsked)) {
+      // Only an explicit `history: off` ends the points that the volumes still have.
+      if (LABELS.history.isSet(model.settings))
+        for (const { key } of carriersOf(group)) labels.set(key, { [LABELS.history.key]: "off" });
+      continue;
+    }
     const exclusion = exclusionOf(group, all, input);
     for (const member of group) {
       const { key, places } = member;

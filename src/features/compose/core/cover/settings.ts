@@ -21,7 +21,10 @@ export function wantsCover(service: ProjectService, model: ProjectModel): boolea
 }
 
 export function hasCover(model: ProjectModel): boolean {
-  return [...model.services.values()].some((service) => wantsCover(service, model));
+  return (
+    LABELS.history.isSet(model.settings) ||
+    [...model.services.values()].some((service) => wantsCover(service, model))
+  );
 }
 
 /** For checks of the files alone: a service's volumes are known only with its image and its paths. */

@@ -92,7 +92,7 @@ async function measureUnused(
     const tasks = await mounts.checkOnlyTasks(name, signal);
     if (tasks.some((each) => each.at("State").text() === "running"))
       throw refusal(
-        `a task uses volume ${name}: remove its service or its standby, or run "skein leave"`,
+        `a task uses volume ${name}: remove its service, replace its standby by "history: off", or run "skein leave"`,
       );
     sizes.set(name, (await volumes.measure(name, signal)).bytes);
   }

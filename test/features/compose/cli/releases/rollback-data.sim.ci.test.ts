@@ -246,13 +246,13 @@ for (const [pool, others] of [
 }
 
 test.serial(
-  "history: the points that a deployer has left end with their lifetime, or with an admin's up",
+  "history: the points that a deployer has left end with their lifetime, or with an admin's history: off",
   async (t) => {
     for (const isEnded of [true, false]) {
       const db = plain({ volumes: ["db:/db"] });
       await using shop = await openShop({ db: { ...db, "x-skein": { history: "1h" } } });
       const { pools } = shop.cluster.machine(shop.scene.hostOf("shop_db")).engine;
-      write(shop, "2", { more: { db } });
+      write(shop, "2", { more: { db: isEnded ? { ...db, "x-skein": { history: "off" } } : db } });
       await shop.must("deployer", "up");
       await shop.cluster.sim.advance(100_000);
       t.is(pools.byId.size, 1);

@@ -1,0 +1,53 @@
+import test from "ava";
+import { IMAGES, SharedCluster, plain } from "../../../manager/access/shared-cluster.ts";
+import { LINE } from "./cover-scene.ts";
+
+const SERVICES = {
+  db: plain({ volumes: ["db:/data"] }),
+  files: plain({ image: IMAGES.later, volumes: ["files:/data"] }),
+};
+
+function write(shop: SharedCluster, top: object, more: object = {}): void {
+  shop.write({ ...SERVICES, ...more }, { volumes: { db: {}, files: {}, more: {} }, ...top });
+}
+
+async function openShop(more: object = {}): Promise<SharedCluster> {
+  const shop = await SharedCluster.up();
+  write(shop, LINE, more);
+  await shop.must("admin", "up");
+  await shop.cluster.sim.advance(20_000);
+  return shop;
+}
+
+test.serial("old branch: it ends the standby with a warning, and can be undone", async (t) => {
+  await using shop = await openShop();
+  const home = shop.scene.volumesOn(shop.scene.hostOf("shop_db"));
+  home.write("shop_db", "orders");
+  write(shop, {});
+
+  t.regex(await shop.must("admin", "up"), /WARNING: this release ends the standby of db, files/);
+  home.write("shop_db", "damaged");
+  await shop.cluster.sim.advance(130_000);
+  t.like((await shop.scene.volume("shop_db"))?.standby, { state: "local", problem: "" });
+  await shop.must("admin", "rollback --data --yes");
+  await shop.cluster.sim.advance(30_000);
+
+  t.is(home.get("shop_db")?.data, "orders");
+  t.like((await shop.scene.volume("shop_db"))?.standby, {
+    state: "current",
+    volumes: ["shop_db", "shop_files"],
+  });
+});
+
+test.serial("history: off at the top level ends the points and their pool", async (t) => {
+  await using shop = await openShop();
+  write(shop, { "x-skein": { history: "off" } });
+
+  await shop.must("admin", "up");
+  await shop.cluster.sim.advance(130_000);
+
+  t.deepEqual(
+    shop.cluster.machines.flatMap(({ engine }) => [...engine.pools.byId.keys()]),
+    [],
+  );
+});
