@@ -68,6 +68,7 @@ for (const [title, top, services, covered, omitted] of [
       model,
       specs,
       existing: new Set(),
+      covered: new Set(),
       withFiles: new Set(),
       obstacles: new Map(),
     });

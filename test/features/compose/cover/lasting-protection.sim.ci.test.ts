@@ -51,3 +51,29 @@ test.serial("history: off at the top level ends the points and their pool", asyn
     [],
   );
 });
+
+test.serial("cover: a database that gets a read replica still fails over", async (t) => {
+  await using shop = await openShop();
+  const home = shop.scene.hostOf("shop_db");
+  write(shop, LINE, {
+    reports: plain({ volumes: ["more:/data"], environment: { PRIMARY_HOST: "db" } }),
+  });
+
+  t.notRegex(await shop.must("admin", "up"), /no copy of shop_db/);
+  await shop.scene.lose(home);
+
+  t.not(shop.scene.hostOf("shop_db"), home);
+});
+
+test.serial("cover: a reader that links a database to unprotected data is refused", async (t) => {
+  const cache = plain({
+    image: IMAGES.tool,
+    volumes: ["more:/data"],
+    "x-skein": { standby: "off" },
+  });
+  await using shop = await openShop({ cache });
+  write(shop, LINE, { cache, backup: plain({ volumes: ["db:/a:ro", "more:/b:ro"] }) });
+
+  t.regex((await shop.run("admin", "up")).text, /services.db: .* cache has standby: off/);
+  t.is(shop.container("shop_backup"), undefined);
+});

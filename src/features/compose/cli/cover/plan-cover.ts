@@ -48,6 +48,11 @@ export async function planCover(
     model,
     specs: wantedSpecs(context, project),
     existing: cluster.data,
+    covered: new Set(
+      existing.flatMap((each) =>
+        wantsPool(each.Spec.Labels) ? composeNameOf(project.name, each) : [],
+      ),
+    ),
     withFiles,
     obstacles,
   };

@@ -24,6 +24,8 @@ export interface CoverInput {
   readonly specs: ReadonlyMap<string, TaskSpec>;
   /** The cluster's local volumes. */
   readonly existing: Pick<ReadonlySet<string>, "has">;
+  /** The services that are deployed with a standby or history. */
+  readonly covered: ReadonlySet<string>;
   /** The directories that are still at their paths, and not empty. */
   readonly withFiles: ReadonlySet<string>;
   /** For each directory that must stay at its path: the reason. */
@@ -132,8 +134,15 @@ function exclusionOf(
   const isExplicit = group.some(
     ({ service, isJob }) => !isJob && wantsPool(serviceLabelsOf(service)),
   );
-  const needless = isExplicit ? undefined : needlessReason(group, all, input.model);
-  if (needless !== undefined) return { reason: needless, isObstacle: false };
+  const covered = carriersOf(group).filter(({ key }) => input.covered.has(key));
+  // Protection that exists ends neither by a guess, nor by another service's setting.
+  const needless = isExplicit
+    ? undefined
+    : (unwantedReason(group, input.model) ??
+      (covered.length > 0 ? undefined : replicationGuess(group, all)));
+  const isKept =
+    covered.length > 0 && covered.every(({ service }) => wantsCover(service, input.model));
+  if (needless !== undefined) return { reason: needless, isObstacle: isKept };
   for (const { directory } of group.flatMap(({ places }) => places)) {
     const obstacle = directory && directoryObstacle(directory, all, input);
     if (obstacle)
@@ -152,18 +161,18 @@ function startsFirst({ service }: Member): boolean {
   );
 }
 
-function needlessReason(
-  group: readonly Member[],
-  all: readonly Member[],
-  model: ProjectModel,
-): string | undefined {
+function unwantedReason(group: readonly Member[], model: ProjectModel): string | undefined {
   const carriers = carriersOf(group);
   if (carriers.length === 0) return "only jobs mount it";
   const exempt = carriers.find(({ service }) => optsOut(service));
   if (exempt) return `${exempt.key} has standby: off`;
   if (!carriers.some(({ service }) => wantsCover(service, model)))
     return "its services ask for none";
-  for (const { key, service } of carriers) {
+  return undefined;
+}
+
+function replicationGuess(group: readonly Member[], all: readonly Member[]): string | undefined {
+  for (const { key, service } of carriersOf(group)) {
     const peers = all
       .filter((each) => each.writes && !each.isJob && !group.includes(each))
       .flatMap((each) =>
