@@ -77,3 +77,19 @@ test.serial("cover: a reader that links a database to unprotected data is refuse
   t.regex((await shop.run("admin", "up")).text, /services.db: .* cache has standby: off/);
   t.is(shop.container("shop_backup"), undefined);
 });
+
+test.serial("up: without a point, it changes only services without data", async (t) => {
+  await using shop = await openShop({ web: plain() });
+  const environment = { FIXED: "yes" };
+  const { pools } = shop.cluster.machine(shop.scene.hostOf("shop_db")).engine;
+  write(shop, LINE, { web: plain({ environment }), db: { ...SERVICES.db, environment } });
+  pools.isHung = true;
+
+  t.regex((await shop.run("admin", "up")).text, /cannot take a point[^]*--no-point/);
+  t.regex(await shop.must("admin", "up web"), /WARNING: cannot take a point/);
+
+  t.deepEqual(
+    ["shop_web", "shop_db"].map((name) => shop.container(name)?.env.includes("FIXED=yes")),
+    [true, false],
+  );
+});

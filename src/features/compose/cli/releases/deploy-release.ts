@@ -74,7 +74,9 @@ export async function deployRelease(
   const lists = { pending: plan.pending, ...kinds };
   warnOfEndedStandbys(context, plan);
   const hasPoint =
-    isNew && !noPoint && (await takePoint(context, { stack, plan, isRollback: restored > 0 }));
+    isNew &&
+    !noPoint &&
+    (await takePoint(context, { stack, plan, removed, isRollback: restored > 0 }));
   await (isNew ? report(RESULTS.running, lists) : held.update(lists));
   let unfinished: ReadonlySet<string>;
   try {

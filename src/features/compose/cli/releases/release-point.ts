@@ -1,18 +1,21 @@
 import { errorCodeOf, messageOf } from "../../../../base/errors.ts";
 import { listNames } from "../../../../base/text.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
 import { EXIT, ExitError } from "../../../../cli/exit.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import { awaitsPoint, hasSucceeded } from "../../../../model/projects/releases.ts";
 import { wantsPool } from "../../../../model/task/history.ts";
 import { projectData } from "../../json/project-json.ts";
 import type { ProjectPlan } from "../plan/plan-project.ts";
+import { writtenBy } from "../up/claims.ts";
 import type { HeldProject } from "./held-project.ts";
 import { projectPath } from "./project-client.ts";
 
 interface PointOptions {
   readonly stack: string;
   readonly plan: ProjectPlan;
+  readonly removed: readonly Service[];
   /** A rollback may be the repair of an outage, so it continues without a point. */
   readonly isRollback: boolean;
 }
@@ -20,7 +23,7 @@ interface PointOptions {
 /** Has the leader keep the project's present data. Returns false if there is no point. */
 export async function takePoint(
   { client, stdout, stderr, interrupt }: CommandContext,
-  { stack, plan, isRollback }: PointOptions,
+  { stack, plan, removed, isRollback }: PointOptions,
 ): Promise<boolean> {
   const specs = [
     ...plan.steps.map(({ change }) => change.spec),
@@ -39,13 +42,24 @@ export async function takePoint(
     // An older daemon takes it for a request to the engine, which only an admin may make.
     if (["notFound", "permissionDenied"].includes(errorCodeOf(error))) return false;
     const message = `cannot take a point of the data: ${messageOf(error)}`;
-    if (!isRollback)
+    if (!isRollback && touchesData(plan, removed))
       refuse(
         `${message}\nNo service was changed. To deploy without a way back for the data, add --no-point`,
       );
     stderr.write(`WARNING: ${escapeForTerminal(stderr, message)}\n`);
     return false;
   }
+}
+
+/** True if the release runs a job, or changes a service that writes to a volume or path. */
+function touchesData({ steps }: ProjectPlan, removed: readonly Service[]): boolean {
+  const changed = steps.filter(({ action }) => action !== "keep");
+  const specs = [
+    ...changed.flatMap(({ change }) => [change.spec, change.current?.Spec]),
+    ...removed.map(({ Spec: spec }) => spec),
+  ];
+  const mounts = specs.flatMap((spec) => spec?.TaskTemplate.ContainerSpec?.Mounts ?? []);
+  return changed.some(({ kind }) => kind === "job") || mounts.flatMap(writtenBy).length > 0;
 }
 
 /** Names `rollback --data` in the error of a failed release, if that command would work. */

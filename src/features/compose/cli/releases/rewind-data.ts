@@ -93,7 +93,7 @@ export async function rewindData(
     await stopProject(context, deployment, data);
     // One more point could displace that of an older release.
     if (held.releases.at(-2)?.number === restored)
-      await takePoint(context, { stack, plan, isRollback: true });
+      await takePoint(context, { stack, plan, removed: [], isRollback: true });
     await record(await observer.all());
     context.stdout.write(`Rewinding ${listNames(data.point?.names ?? [])}\n`);
     const { kept } = await postRewind(context, stack, restored, false);
