@@ -83,6 +83,9 @@ for (const [title, top, services, covered, omitted] of [
 
 for (const [top, service, code, message] of [
   ["x-skein: {standby: always}", A, 1, /x-skein.standby: .*auto/],
+  ["x-skien: {standby: auto}", A, 0, /x-skien.* did you mean x-skein/],
+  ["x-skein: {standby:auto}", A, 0, /did you mean standby: auto/],
+  ["x-skin: {colour: red}", A, 0, /^$/],
   ["x-skein: {stanby: auto}", A, 0, /did you mean standby/],
   ["", `image: db, ${LINE}`, 0, /^$/],
   ["", `image: db, volumes: ['./data:/data'], ${LINE}`, 0, /^$/],

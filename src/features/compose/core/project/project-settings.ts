@@ -13,6 +13,12 @@ const PROJECT_KEYS = ["standby", "history", "history_size", "pool_size"];
 /** Reads the top-level `x-skein` as service labels. */
 export function readProjectSettings(document: LocatedMap, report: Report): Labels {
   const path = "x-skein";
+  // Compose ignores every key that begins with "x-".
+  for (const [key, { keyAt, value }] of document.entries) {
+    const hasSetting = PROJECT_KEYS.some((each) => fieldOf(value, each));
+    if (hasSetting && !document.entries.has(path) && nearest(key, [path]))
+      report.warn(keyAt, key, `is ignored: did you mean ${path}?`);
+  }
   const node = fieldOf(document, path);
   if (!node || isAnchor(node, fieldOf(document, "services"))) return {};
   if (node.kind !== "map") {
@@ -21,7 +27,8 @@ export function readProjectSettings(document: LocatedMap, report: Report): Label
   }
   const known = mapValues(node, (value, key) => {
     if (PROJECT_KEYS.includes(key)) return value;
-    const closest = nearest(key, PROJECT_KEYS);
+    // YAML reads `{standby:auto}` as one key.
+    const closest = key.includes(":") ? key.replace(":", ": ") : nearest(key, PROJECT_KEYS);
     const message = closest ? `is ignored: did you mean ${closest}?` : MISPLACED_SETTINGS;
     report.warn(value.at, `${path}.${key}`, message);
     return undefined;
