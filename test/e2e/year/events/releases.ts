@@ -22,6 +22,7 @@ export const RELEASE_EVENTS: Readonly<Record<string, YearEvent>> = {
   },
   "old-branch": { allowance: { outageSeconds: 30, alerts: true }, run: deployOldBranch },
   preview: { allowance: {}, run: preview },
+  "preview-on-same-data": { allowance: {}, run: previewOnSameData },
   "killed-up": { allowance: {}, run: killDeployment },
 };
 
@@ -46,6 +47,18 @@ async function preview({ shop, laptop, previews }: Step): Promise<void> {
   previews.push(commit.web.version);
   await shop.checkOut(commit);
   await laptop.must("up -p pr-2", "PREFIX=pr-2.").finally(() => laptop.must("down -p pr-2 -v"));
+}
+
+/** A volume with a fixed name is the same in every project. */
+async function previewOnSameData({ shop, laptop, prng }: Step): Promise<void> {
+  for (const key of prng.shuffle(["data", "files"])) {
+    const edit = (text: string): string => text.replace(`\n  ${key}:`, `$& { name: shop_${key} }`);
+    await shop.checkOut({ ...shop.main, edit });
+    const { stdout } = await laptop.attempt("up -p pr-3", "PREFIX=pr-3.");
+    if (stdout.includes("has the data of service")) continue;
+    await laptop.must("down -p pr-3");
+    throw new Error(`a preview on shop_${key} was not refused`);
+  }
 }
 
 /** A pipeline is cancelled, and the next push deploys. */
