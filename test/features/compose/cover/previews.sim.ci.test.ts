@@ -35,5 +35,28 @@ test.serial("preview: an external volume can be shared, but not by two databases
 
   // The owner's files declare no sharing.
   await shop.must("admin", "down");
+  await shop.must("admin", "up web");
+  await shop.must("admin", "up db", PREVIEW);
+  t.regex((await shop.run("admin", "up")).text, /has the data of service preview_db/);
+});
+
+test.serial("preview: the same path on another host is other data", async (t) => {
+  await using shop = await SharedCluster.up();
+  await shop.scene.setAvailability("m1", NodeSpec_Availability.ACTIVE);
+  shop.scene.volumesOn("m1").setPath("/srv/data", "rows");
+  shop.write({ db: plain({ volumes: ["/srv/data:/data"] }) });
   await shop.must("admin", "up");
+  const name = (await shop.must("admin", "volume ls -q")).trim();
+  await shop.must("admin", `volume move ${name} w1`);
+  // While m1 has the old copy, a new mount follows the moved directory.
+  t.regex((await shop.run("admin", "up -p pr-2")).text, REFUSED);
+
+  shop.scene.volumesOn("m1").setPath("/srv/data", undefined);
+  await shop.cluster.sim.advance(60_000);
+  await shop.must("admin", "up -p pr-2");
+
+  t.deepEqual(
+    ["shop_db", "pr-2_db"].map((each) => shop.scene.hostOf(each)),
+    ["w1", "m1"],
+  );
 });

@@ -3,11 +3,13 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { ProjectState } from "../../../../model/generated/types.ts";
 import { isDatabaseImage } from "../../../../model/images/databases.ts";
 import { isStoredImage, splitReference } from "../../../../model/images/reference.ts";
+import type { Labels } from "../../../../model/labels/schema/label.ts";
 import { IMAGE_LABEL, STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { isInside } from "../../../../model/task/directories.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import type { ProjectService } from "../../core/project/project-service.ts";
+import type { PathCluster } from "../../core/up/host-path.ts";
 import { parseRecords } from "../../core/up/path-records.ts";
 import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
@@ -21,6 +23,7 @@ interface Scope {
   readonly selected: ReadonlySet<string>;
   readonly existing: readonly Service[];
   readonly record: ProjectState | undefined;
+  readonly cluster?: PathCluster;
 }
 
 /** A volume or path that a service is about to write for the first time. */
@@ -51,14 +54,15 @@ export async function checkOtherStacks(
     const other = rival.Spec.Name ?? "";
     for (const write of writes) {
       const shared = findOverlap(write.storage, storageOf(rival));
-      if (shared === undefined) continue;
+      if (shared === undefined || isOnOtherHost(scope, write, rival, shared)) continue;
       const name = write.service.container_name;
       if (name !== undefined && claimsOf(rival, []).aliases.includes(name))
         refuse(
           `services.${write.key}.container_name: ${name} is taken by service ${other}, which also writes ${shared}: ` +
             `run 'skein service rm ${other}' first, or give this service another container_name and its own data`,
         );
-      if (!recorded.includes(shared)) checkWriter(write, rival, shared);
+      const isShared = write.isShared || recorded.includes(shared);
+      checkWriter({ ...write, isShared }, rival, shared);
     }
   }
 }
@@ -87,6 +91,22 @@ function storageOf({ Spec: { TaskTemplate: task } }: Service): readonly string[]
   const written = (task.ContainerSpec?.Mounts ?? []).flatMap(writtenBy);
   const origins = LABELS.origins.read(task.ContainerSpec?.Labels) ?? [];
   return [...written, ...origins.flatMap(({ name, path }) => (written.includes(name) ? path : []))];
+}
+
+/** One path can be two directories, each with its own home. */
+function isOnOtherHost(
+  { cluster }: Scope,
+  { service }: NewWrite,
+  rival: Service,
+  shared: string,
+): boolean {
+  const homesOf = (labels: Labels | undefined): readonly string[] =>
+    (LABELS.directories.read(labels) ?? [])
+      .filter(({ path }) => findOverlap([path], [shared]) !== undefined)
+      .flatMap(({ name }) => cluster?.data.get(name)?.nodeIds ?? []);
+  const own = homesOf(Object.fromEntries(service.labels ?? []));
+  const others = homesOf(rival.Spec.TaskTemplate.ContainerSpec?.Labels);
+  return own.length > 0 && others.length > 0 && !own.some((id) => others.includes(id));
 }
 
 function checkWriter(

@@ -272,8 +272,8 @@ async function resolveProject(
   );
   if (options.yes !== true) await paths.confirm();
   await checkOrphans(context, paths.project, existing, options);
-  await checkOtherStacks(context, paths.project, { selected, existing, record: held.record });
-  const { trust } = held;
+  const { trust, record } = held;
+  await checkOtherStacks(context, paths.project, { ...paths, selected, existing, record });
   const withJobs = withServices(paths.project, withPreStartJobs(paths.project.model.services));
   const reviewed = withServices(withJobs, withoutCover(withSteps(withJobs, selected)));
   const inputs = trust && (await readInputs(context, written.name, reviewed));
