@@ -1,4 +1,5 @@
 import test from "ava";
+import { LABELS } from "../../../src/model/labels/table.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { copiedWith, deploy, member, poolOf, watchStarts } from "./projects.ts";
 
@@ -33,7 +34,7 @@ test.serial(
     t.deepEqual([starts.splice(0).sort(), await copiedWith(scene, "shop_db")], [names, names]);
     t.notRegex(await scene.explain("shop_db"), /paused/);
 
-    await deploy(scene, member("shop_db", {}));
+    await deploy(scene, member("shop_db", { [LABELS.history.key]: "off" }));
     await scene.cluster.sim.advance(30_000);
 
     t.deepEqual(
