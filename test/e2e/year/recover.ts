@@ -6,7 +6,7 @@ import type { Server } from "./server.ts";
 import type { Step } from "./step.ts";
 
 const PATIENCE_SECONDS = 120;
-/** The operator who has just typed a command is still watching. */
+/** Wait for the sites after a failed command or a repair, before the next repair. */
 const WATCHING_SECONDS = 20;
 
 /** Tries ever coarser repairs until the sites answer through all hosts. Adds their failures to `errors`. */

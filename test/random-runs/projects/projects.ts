@@ -12,7 +12,7 @@ import { runSteps } from "./steps.ts";
 
 const DIRECTORY = "/srv/simulated/uploads";
 const DIRECTORY_SHARE = 0.3;
-/** A whole copy takes up to 8 s. */
+/** At the default speed, a full copy of the largest size needs 8 s. */
 const SIZES_BYTES = [10e6, 100e6, 800e6];
 const SETTLE_MS = 300_000;
 const STEADY_MS = 3000;
