@@ -107,6 +107,7 @@ export const FEATURES = {
   origins: sinceLevel(1, "standbys of directories"),
   keptImages: sinceLevel(1, "kept images"),
   volumeCopies: sinceLevel(1, "copies between volumes"),
+  contentChecks: sinceLevel(2, "comparisons of the contents of standbys"),
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */
