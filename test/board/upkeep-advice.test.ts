@@ -1,5 +1,5 @@
 import test from "ava";
-import { withUpkeepAdvice } from "../../src/manager/board/risks/upkeep-advice.ts";
+import { upkeepAdvice } from "../../src/manager/board/risks/upkeep-advice.ts";
 import {
   makeAnnotations,
   makeContainerSpec,
@@ -15,6 +15,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { rebootTimeIn } from "../../src/node/engine/reboot-time.ts";
 import { node } from "../support/build.ts";
+import { classifyRisks } from "../../src/manager/board/risks/risk-kinds.ts";
 
 function keysOf(
   engines: readonly Record<string, string>[],
@@ -25,11 +26,10 @@ function keysOf(
     description: makeNodeDescription({ engine: makeEngineDescription({ labels }) }),
   }));
   const view = {
-    clusters: { all: () => [] },
     nodes: { all: () => nodes },
     services: { all: () => services },
   };
-  const { advice = [] } = withUpkeepAdvice(view, { risks: [] });
+  const { advice = [] } = classifyRisks(upkeepAdvice(view), [], 1);
   return advice.map(({ key }) => key).join();
 }
 

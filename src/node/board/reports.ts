@@ -4,9 +4,9 @@ import { backupsText, shownVolumes, volumeRow } from "../../manager/board/data/v
 import { findRisks } from "../../manager/board/risks/find-risks.ts";
 import { Forecast, type Fate } from "../../manager/board/risks/forecast.ts";
 import { nodeFailure } from "../../manager/board/risks/node-failure.ts";
-import type { RiskView } from "../../manager/board/risks/risk-view.ts";
+import type { FoundRisk, RiskView } from "../../manager/board/risks/risk-view.ts";
 import { oldCopyAdvice } from "../../manager/board/risks/old-copy-advice.ts";
-import { withUpkeepAdvice } from "../../manager/board/risks/upkeep-advice.ts";
+import { upkeepAdvice } from "../../manager/board/risks/upkeep-advice.ts";
 import { readEntryStatus } from "../../manager/control-api/services/entry.ts";
 import { dependenciesOf } from "../../manager/orchestrator/health/dependencies.ts";
 import { isJob } from "../../manager/orchestrator/mode.ts";
@@ -24,9 +24,11 @@ import type { BoardDeps } from "./board-deps.ts";
 import { readManagers } from "./live-facts.ts";
 import { VolumeSizes } from "./volume-sizes.ts";
 import { keptView } from "../../manager/replicated-store/records/kept-images.ts";
-import { withAlertRisk, type AlertFacts } from "../../manager/board/risks/alert-risks.ts";
+import { alertRisks, type AlertFacts } from "../../manager/board/risks/alert-risks.ts";
 import { alertsOf } from "../../manager/replicated-store/records/alert-records.ts";
 import { ORIGIN } from "../../manager/replicated-store/records/origin-record.ts";
+import { classifyRisks } from "../../manager/board/risks/risk-kinds.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 const MAX_VOLUMES = 500;
 const VOLUMES_PER_TURN = 20;
@@ -121,15 +123,14 @@ export class Reports {
       });
     }
     await slice.renew();
-    const risks = read((view) => findRisks(view, fates.flat(), forecast.stuckJobs));
+    const found = read((view) => [
+      ...findRisks(view, fates.flat(), forecast.stuckJobs),
+      ...alertRisks(view, alertFacts(view.tx)),
+      ...oldCopyAdvice(view),
+      ...upkeepAdvice(view.tx),
+    ]);
     return {
-      ...read((view) =>
-        withUpkeepAdvice(
-          view.tx,
-          withAlertRisk(risks, view, alertFacts(view.tx)),
-          oldCopyAdvice(view),
-        ),
-      ),
+      ...store.view((tx) => classified(tx, found)),
       nodes: failures.sort((left, right) => compareNames(left.name, right.name)),
     };
   }
@@ -137,5 +138,10 @@ export class Reports {
 
 function alertFacts(tx: ReadTx): AlertFacts {
   const { url, postError } = alertsOf(tx);
-  return { hasUrl: url !== "", hasFailed: postError !== "", isUpgraded: !ORIGIN.get(tx, "") };
+  return { hasUrl: url !== "", hasFailed: postError !== "" };
+}
+
+function classified(tx: ReadTx, found: readonly FoundRisk[]): Pick<RiskReport, "risks" | "advice"> {
+  const accepted = LABELS.acceptedRisks.read(tx.clusters.all()[0]?.spec.annotations.labels) ?? [];
+  return classifyRisks(found, accepted, ORIGIN.get(tx, "")?.protocolLevel ?? 0);
 }

@@ -1,6 +1,4 @@
 import { listNames } from "../../../base/text.ts";
-import { isAccepted, type Risk, type RiskReport } from "../../../model/board/risks.ts";
-import { LABELS } from "../../../model/labels/table.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { SET_ALERTS, hasLocalWebhook } from "../../../model/status/alert-targets.ts";
@@ -9,22 +7,14 @@ import type { FoundRisk, RiskView } from "./risk-view.ts";
 export interface AlertFacts {
   readonly hasUrl: boolean;
   readonly hasFailed: boolean;
-  /** True if the cluster is older than this risk. */
-  readonly isUpgraded: boolean;
 }
 
-/** Adds the risk that no alert arrives. An upgrade must not fail a pipeline, so there it is only advice. */
-export function withAlertRisk(
-  risks: readonly Risk[],
+export function alertRisks(
   view: RiskView,
-  { hasUrl, hasFailed, isUpgraded }: AlertFacts,
-): Pick<RiskReport, "risks" | "advice"> {
+  { hasUrl, hasFailed }: AlertFacts,
+): readonly FoundRisk[] {
   const found = hasUrl ? (hasFailed ? UNDELIVERED : undefined) : missingUrl(view);
-  if (!found) return { risks };
-  const accepted = LABELS.acceptedRisks.read(view.tx.clusters.all()[0]?.spec.annotations.labels);
-  const risk = { ...found, isAccepted: isAccepted(accepted ?? [], found.key) };
-  const isAdvice = isUpgraded && !hasUrl && !risk.isAccepted;
-  return isAdvice ? { risks, advice: [risk] } : { risks: [...risks, risk] };
+  return found ? [found] : [];
 }
 
 /** Omits the error, because viewers read this and it names the receiver. */

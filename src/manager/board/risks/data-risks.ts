@@ -60,7 +60,7 @@ function standbyRisk(view: RiskView, group: readonly Fate[]): FoundRisk | undefi
       ...change("To fail over without a command"),
     };
   }
-  const risk = {
+  const risk: Omit<FoundRisk, "advice"> = {
     key: `standby:${name}`,
     title: `${name} has no standby`,
     detail: `If ${host} fails, ${users} must wait for it. ${volume} ${lossOf(view, task.nodeId, volume).text}.`,

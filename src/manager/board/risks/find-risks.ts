@@ -1,6 +1,5 @@
 import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
-import { isAccepted, type Risk } from "../../../model/board/risks.ts";
 import { compareNames, spelled } from "../../../model/board/text.ts";
 import { TURN_ON_REBALANCING } from "../../../model/labels/rows/balancing.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -25,12 +24,11 @@ export function findRisks(
   view: RiskView,
   all: readonly Fate[],
   stuckJobs: readonly Fate[] = [],
-): readonly Risk[] {
+): readonly FoundRisk[] {
   const { tx } = view;
   const fates = all.toSorted((a, b) =>
     compareNames(serviceName(a.service), serviceName(b.service)),
   );
-  const accepted = LABELS.acceptedRisks.read(tx.clusters.all()[0]?.spec.annotations.labels) ?? [];
   return [
     ...backupRisks(view),
     ...homelessRisks(view, fates),
@@ -42,7 +40,7 @@ export function findRisks(
     ...(tx.nodes.size > 1 ? [...outageRisks(view, fates), ...entryRisks(view, stuckJobs)] : []),
     ...refusedNameRisks(view),
     ...settingRisks(view),
-  ].map((risk) => ({ ...risk, isAccepted: isAccepted(accepted, risk.key) }));
+  ];
 }
 
 function outageRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
@@ -100,14 +98,14 @@ function unreachableManagerRisks({ tx, managers }: RiskView): readonly FoundRisk
 /** New clusters have both settings. A value that the operator has chosen is no risk. */
 function settingRisks({ tx }: RiskView): readonly FoundRisk[] {
   const labels = tx.clusters.all()[0]?.spec.annotations.labels;
-  const cleanup = {
+  const cleanup: FoundRisk = {
     key: "cleanup",
     title: "Old images and logs are never removed",
     detail: "They fill the nodes' disks in time.",
     advice: "To limit them:",
     command: "skein swarm update --cleanup on",
   };
-  const rebalancing = {
+  const rebalancing: FoundRisk = {
     key: "rebalancing",
     title: "Replicas do not spread again after an outage",
     detail: "They stay where they were moved, so the next failure can stop all of them.",

@@ -54,7 +54,7 @@ function replicaRisks(
   if (!fates.every((fate) => isReplaced(fate) && fate.task.nodeId === first.task.nodeId)) return [];
   const [name, host] = [serviceName(service), nodeName(tx, first.task.nodeId)];
   const risk = {
-    key: `replicas:${name}`,
+    key: `replicas:${name}` as const,
     title: `${name} runs only on ${host}`,
     detail: `If ${host} fails, its requests fail for about ${durationText(roundedDelayMs(fates))}, plus its start.`,
   };

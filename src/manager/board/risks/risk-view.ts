@@ -6,6 +6,7 @@ import { isOfProject } from "../../../model/task/project-habits.ts";
 import type { ReadTx } from "../../store/store.ts";
 import type { DataView } from "../data/copies.ts";
 import type { KeptView } from "../../../model/images/kept.ts";
+import type { RiskKey } from "./risk-kinds.ts";
 
 /** Input of the functions that find risks. */
 export interface RiskView extends DataView {
@@ -16,7 +17,7 @@ export interface RiskView extends DataView {
 }
 
 /** A risk before the accepted ones are marked. */
-export type FoundRisk = Omit<Risk, "isAccepted">;
+export type FoundRisk = Omit<Risk, "isAccepted"> & { readonly key: RiskKey };
 
 /** One change to a service, in both spellings. */
 interface ServiceChange {

@@ -3,7 +3,6 @@
 
 import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
-import { isAccepted, type RiskReport } from "../../../model/board/risks.ts";
 import { compareNames } from "../../../model/board/text.ts";
 import type { Node, Service } from "../../../model/generated/types.ts";
 import { isDatabaseImage } from "../../../model/images/databases.ts";
@@ -17,20 +16,14 @@ import { publishedPorts } from "../published-ports.ts";
 import { serviceName } from "../rows.ts";
 import { changeOf, type FoundRisk } from "./risk-view.ts";
 
-type Tables = { readonly [Name in "clusters" | "nodes" | "services"]: Pick<ReadTx[Name], "all"> };
-type Findings = Pick<RiskReport, "risks" | "advice">;
+type Tables = { readonly [Name in "nodes" | "services"]: Pick<ReadTx[Name], "all"> };
 
 const DEFAULT_GRACE_MS = 10_000;
 /** Enough for a host to stop its tasks, boot and start them. */
 const REBOOT_GAP_MINUTES = 15;
 const DAY_MINUTES = 24 * 60;
 
-export function withUpkeepAdvice(
-  tx: Tables,
-  { risks, advice = [] }: Findings,
-  ofData: readonly FoundRisk[] = [],
-): Findings {
-  const accepted = LABELS.acceptedRisks.read(tx.clusters.all()[0]?.spec.annotations.labels) ?? [];
+export function upkeepAdvice(tx: Tables): readonly FoundRisk[] {
   const nodes = tx.nodes
     .all()
     .filter(isUp)
@@ -39,18 +32,12 @@ export function withUpkeepAdvice(
     .all()
     .filter(({ spec }) => (spec.global ?? spec.replicated?.replicas) && !isProxy(spec.annotations))
     .sort((a, b) => compareNames(serviceName(a), serviceName(b)));
-  const found = [
-    ...ofData,
+  return [
     ...services.flatMap(graceAdvice),
     ...rebootAdvice(nodes),
     ...liveRestoreAdvice(nodes),
     ...services.flatMap(healthAdvice),
-  ].map((each) => ({ ...each, isAccepted: isAccepted(accepted, each.key) }));
-  const shown = [...advice, ...found.filter((each) => !each.isAccepted)];
-  return {
-    risks: [...risks, ...found.filter((each) => each.isAccepted)],
-    ...(shown.length > 0 && { advice: shown }),
-  };
+  ];
 }
 
 function liveRestoreAdvice(all: readonly Node[]): readonly FoundRisk[] {
