@@ -50,6 +50,15 @@ export function parseNonNegativeDuration(text: string): Result<number, string> {
   return parsed;
 }
 
+/** Compose adds days and weeks to Go's units. An invalid text stays, so that its error quotes it. */
+export function withoutDays(text: string): string {
+  const hours = text.replace(
+    /(?<![\d.])(\d+(?:\.\d+)?)([dw])/g,
+    (_, count: string, unit) => `${Number(count) * (unit === "d" ? 24 : 168)}h`,
+  );
+  return parseDuration(hours).ok ? hours : text;
+}
+
 const UNITS = [
   ["ns", 1],
   ["µs", 1e3],

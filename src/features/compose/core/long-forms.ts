@@ -1,5 +1,5 @@
 import { parseComposeCommand } from "./project/compose-command.ts";
-import { parseDuration } from "../../../base/notation/duration.ts";
+import { withoutDays } from "../../../base/notation/duration.ts";
 import { cut } from "../../../cli/notation/key-value.ts";
 import { ports } from "./fields/read-port.ts";
 import { extraHosts } from "./fields/read-service.ts";
@@ -92,15 +92,6 @@ export function withLongForms(
 export const STARTED = { condition: "service_started", required: true };
 
 const asList: Edit = (node) => (node.kind === "scalar" ? listAt(node.at, [node]) : node);
-
-/** Compose adds days and weeks to Go's units. An invalid text stays, so that its error quotes it. */
-function withoutDays(text: string): string {
-  const hours = text.replace(
-    /(?<![\d.])(\d+(?:\.\d+)?)([dw])/g,
-    (_, count: string, unit) => `${Number(count) * (unit === "d" ? 24 : 168)}h`,
-  );
-  return parseDuration(hours).ok ? hours : text;
-}
 
 const octalIfQuoted: Edit = (node) =>
   node.kind === "scalar" && typeof node.value === "string" && /^[1-7][0-7]*$/.test(node.text)

@@ -2,6 +2,8 @@ import { err, ok } from "../../../base/result.ts";
 import { sizeBetween } from "../schema/container-types.ts";
 import { label } from "../schema/label.ts";
 import type { ValueType } from "../schema/value-types.ts";
+import { withoutDays } from "../../../base/notation/duration.ts";
+import { parseDurationMs } from "../../duration-text.ts";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -18,7 +20,14 @@ const PERIOD: ValueType<number> = {
       : err(`it must be off, or from 1h to ${MAX_DAYS}d, such as 12h or 7d`);
   },
   format: (ms) => (ms === 0 ? "off" : ms % DAY_MS === 0 ? `${ms / DAY_MS}d` : `${ms / HOUR_MS}h`),
-  normalize: (text) => (/^(?:false|0[hd]?)$/i.test(text) ? "off" : text.toLowerCase()),
+  // Managers of 0.5.0 read only whole hours or days.
+  normalize: (input) => {
+    const text = input.toLowerCase();
+    if (PERIOD.parse(text).ok) return text;
+    const ms = text === "false" ? 0 : parseDurationMs(withoutDays(text));
+    if (ms === undefined || (ms > 0 && ms < HOUR_MS)) return text;
+    return PERIOD.format(Math.ceil(ms / HOUR_MS) * HOUR_MS);
+  },
 };
 
 /** The rows of `LABELS` for the points that pools keep. */

@@ -38,6 +38,14 @@ for (const [title, top, services, covered, omitted] of [
     "b",
     /a has standby: off/,
   ],
+  [
+    "no service with standby: false",
+    LINE,
+    `a: {${A}, x-skein: {standby: false}}, b: {${B}}`,
+    "b",
+    /a has standby: off/,
+  ],
+  ["nothing with standby: false", "x-skein: {standby: false}", `a: {${A}}`, "", /^$/],
   ["no numbered members", LINE, `db1: {${A}}, db2: {${B}}`, "", /db1 seems to replicate with db2/],
   ["no replica", LINE, `a: {${A}}, b: {${B}, command: --replicaof a}`, "", /seems to replicate/],
   ["a member that asks itself", LINE, `db1: {${A}, ${LINE}}, db2: {${B}}`, "db1", /db2 seems/],
@@ -83,6 +91,7 @@ for (const [title, top, services, covered, omitted] of [
 
 for (const [top, service, code, message] of [
   ["x-skein: {standby: always}", A, 1, /x-skein.standby: .*auto/],
+  ["x-skein: {standby: false, history: 1w}", A, 0, /^$/],
   ["x-skien: {standby: auto}", A, 0, /x-skien.* did you mean x-skein/],
   ["x-skein: {standby:auto}", A, 0, /did you mean standby: auto/],
   ["x-skin: {colour: red}", A, 0, /^$/],

@@ -29,7 +29,9 @@ export const NO_STANDBY = "off";
 const SETTINGS = settingsOf("service").flatMap(({ key, type, setting }) => {
   const composeKey = setting.option?.composeKey;
   const read = notation((text) =>
-    key === LABELS.standby.key && text === NO_STANDBY ? ok(text) : labelValue(type, text),
+    key === LABELS.standby.key && /^(?:off|false)$/i.test(text)
+      ? ok(NO_STANDBY)
+      : labelValue(type, text),
   );
   return composeKey === undefined ? [] : { key, composeKey, read };
 });
