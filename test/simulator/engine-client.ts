@@ -83,7 +83,7 @@ export class SimEngine implements Engine {
     return this.#request(0, signal, () =>
       makeNodeDescription({
         hostname: name,
-        platform: makePlatform({ architecture: "x86_64", os: "linux" }),
+        platform: makePlatform({ architecture: this.#host.architecture, os: "linux" }),
         resources: makeResources({ nanoCpus: options.nanoCpus, memoryBytes: options.memoryBytes }),
         engine: makeEngineDescription({ engineVersion: "29.0.0", labels: options.labels, plugins }),
       }),

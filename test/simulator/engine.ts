@@ -81,6 +81,7 @@ interface ContainerState {
 export class SimEngineHost {
   readonly name: string;
   readonly options: EngineOptions;
+  architecture = "x86_64";
   /** Decides how a task's container behaves. Tests may replace it. */
   fateOf: (task: Task) => Fate = fateByCommand;
   /** Called just before a container starts. */

@@ -70,6 +70,7 @@ export const NAMED_KINDS = [
   "backup",
   "files",
   "unsaved",
+  "architecture",
   "port",
   "peers",
   "standby",

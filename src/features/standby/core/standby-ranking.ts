@@ -3,6 +3,7 @@ import { hasCopy, type VolumeView } from "../../../manager/volumes/core/volume-v
 import type { Node } from "../../../model/generated/types.ts";
 import { zoneOf } from "../../../model/node/node-name.ts";
 import type { StandbyGroup } from "./groups.ts";
+import { differInArchitecture } from "../../../model/node/architecture.ts";
 
 /** With this much left after the copy, more space is no reason to prefer a node. */
 const AMPLE_BYTES = 20 * 2 ** 30;
@@ -27,8 +28,8 @@ export function failoverLoads(view: VolumeView, { homeId, record }: StandbyGroup
 }
 
 /**
- * Orders the candidates: another zone, enough space, few pools after a failover, no old copy that a failover would
- * have to rename, few standbys. A node is short of space if another has twice as much left.
+ * Orders the candidates: the home's architecture, another zone, enough space, few pools after a failover, no old copy
+ * that a failover would have to rename, few standbys. A node is short of space if another has twice as much left.
  */
 export function rankOffers(
   view: VolumeView,
@@ -43,6 +44,7 @@ export function rankOffers(
     Math.max(...offers.map(({ leftBytes }) => leftBytes)) / 2,
   );
   const costsOf = ({ node, leftBytes }: Offer): readonly number[] => [
+    Number(differInArchitecture(home, node)),
     Number(home !== undefined && zoneOf(node) === zoneOf(home)),
     Number(node.id === record?.nodeId && !!record.copyCheck?.damage),
     Math.max(0, enoughBytes - leftBytes),

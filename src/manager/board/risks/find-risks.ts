@@ -18,6 +18,7 @@ import { portRisks } from "./port-risks.ts";
 import { redisRisks } from "./redis-risks.ts";
 import type { FoundRisk, RiskView } from "./risk-view.ts";
 import { imageRisks } from "./image-risks.ts";
+import { architectureRisks } from "./architecture-risks.ts";
 
 /** Lists the risks: to data first, then to isolation, then to availability. `all` covers every node. */
 export function findRisks(
@@ -33,6 +34,7 @@ export function findRisks(
     ...backupRisks(view),
     ...homelessRisks(view, fates),
     ...tx.services.all().flatMap(redisRisks),
+    ...architectureRisks(view),
     ...tx.services.all().flatMap((service) => portRisks(view, service)),
     ...managerRisks(view),
     ...unreachableManagerRisks(view),

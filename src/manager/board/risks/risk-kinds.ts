@@ -34,6 +34,7 @@ const COUNTS_FROM = {
   rebalancing: ALWAYS,
   "undelivered-alerts": ALWAYS,
   alerts: 1,
+  architecture: 2,
   "old-copy": NEVER,
   grace: NEVER,
   reboots: NEVER,

@@ -13,6 +13,7 @@ import { isMovingVolumes } from "./drain.ts";
 import { peerHomesOf } from "./peer-homes.ts";
 import { isRecreated } from "./identity.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
+import { differInArchitecture } from "../../../model/node/architecture.ts";
 
 export interface TargetRequest {
   readonly names: readonly string[];
@@ -30,7 +31,7 @@ export interface TargetRequest {
 /** Each candidate is asked for its free space. */
 const MAX_CANDIDATES = 8;
 
-/** Returns the nodes that may receive the volumes, first those with the fewest peers, then tasks. */
+/** Returns the nodes that may receive the volumes, first those of the source's architecture, with the fewest peers, then tasks. */
 export function targetsOf(
   view: VolumeView,
   request: TargetRequest,
@@ -54,6 +55,7 @@ export function targetsOf(
     const crowding = rankings.reduce((sum, crowdingOf) => sum + crowdingOf(info), 0);
     return {
       node: each,
+      mismatch: Number(differInArchitecture(view.nodes.get(sourceId), each)),
       crowding,
       rank: request.rank?.(each) ?? 0,
       load: tasks.length,
@@ -64,7 +66,10 @@ export function targetsOf(
     .filter(({ problem }) => problem === undefined)
     .sort(
       (left, right) =>
-        left.crowding - right.crowding || left.rank - right.rank || left.load - right.load,
+        left.mismatch - right.mismatch ||
+        left.crowding - right.crowding ||
+        left.rank - right.rank ||
+        left.load - right.load,
     );
   if (fitting.length > 0) return ok(fitting.slice(0, MAX_CANDIDATES).map((each) => each.node));
   const problem = candidates[0]?.problem ?? "no other node is active";
