@@ -56,6 +56,8 @@ export class SimPools {
   spaceWarning = "";
   /** Makes every use of the disk wait. */
   isHung = false;
+  /** The volumes in which the last round of a move finds a subvolume. */
+  nestedNames: readonly string[] = [];
   checkMs = 1_000;
   /** The space that each point takes, beyond its data. */
   pointBytes = 0;
@@ -161,6 +163,7 @@ export class SimPools {
         step(signal, () => this.#addSnapshot(id, snapshot, this.#snapshot(id, base))),
       isUnchanged: (id, snapshot, signal) =>
         request(signal, () => deepEqual(this.#filesIn(id), this.#snapshot(id, snapshot))),
+      nestedNames: () => Promise.resolve(this.nestedNames),
       reserve: (id, bytes, signal) => step(signal, () => void this.#reserve(id, bytes)),
       discard: (id, signal) => step(signal, () => void this.byId.delete(id)),
       takeSnapshot: (id, snapshot, signal) =>

@@ -56,7 +56,13 @@ export function inventoryCalls({ store }: { readonly store: Store }): readonly R
         invalid("poolCopies: an ID, name or time is invalid");
       const copied = inventory.poolCopies.flatMap(({ names }) => names);
       const lists = [otherNames, supersededNames, fullNames, guardedNames, copied];
-      for (const names of [inventory.names, ...keys, ...lists]) {
+      for (const names of [
+        inventory.names,
+        inventory.sqliteNames,
+        inventory.nestedNames,
+        ...keys,
+        ...lists,
+      ]) {
         if (
           names.length > MAX_INVENTORY_NAMES ||
           names.some((each) => each.length > MAX_VOLUME_NAME_CHARS)

@@ -70,6 +70,8 @@ export const NAMED_KINDS = [
   "backup",
   "files",
   "unsaved",
+  "sqlite",
+  "subvolumes",
   "architecture",
   "port",
   "peers",

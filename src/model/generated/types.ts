@@ -2011,6 +2011,7 @@ export interface VolumeSummary {
   readonly history?: HistoryStatus | undefined;
   readonly failover?: Failover | undefined;
   readonly openFailovers: readonly Failover[];
+  readonly omissions: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2026,6 +2027,7 @@ export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSu
     identity: "",
     survivors: NOTHING,
     openFailovers: NOTHING,
+    omissions: NOTHING,
     ...fields,
   };
 }
@@ -2727,6 +2729,7 @@ export interface VolumeFacts {
   readonly otherContainers: readonly string[];
   readonly identity: string;
   readonly keptAs: string;
+  readonly hasSubvolumes: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2740,6 +2743,7 @@ export function makeVolumeFacts(fields: Partial<VolumeFacts> = {}): VolumeFacts 
     otherContainers: NOTHING,
     identity: "",
     keptAs: "",
+    hasSubvolumes: false,
     ...fields,
   };
 }
@@ -2829,6 +2833,8 @@ export interface VolumeInventory {
   readonly listsDirectories: boolean;
   readonly pools: Readonly<Record<string, string>>;
   readonly poolCopies: readonly PoolCopy[];
+  readonly sqliteNames: readonly string[];
+  readonly nestedNames: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2847,6 +2853,8 @@ export function makeVolumeInventory(fields: Partial<VolumeInventory> = {}): Volu
     listsDirectories: false,
     pools: NO_ENTRIES,
     poolCopies: NOTHING,
+    sqliteNames: NOTHING,
+    nestedNames: NOTHING,
     ...fields,
   };
 }

@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import type { HostPools } from "../../features/standby/node/btrfs/host-pools.ts";
-import type { Task, VolumeReply, PoolCopy } from "../../model/generated/types.ts";
+import type { Task, VolumeReply } from "../../model/generated/types.ts";
 import { mountsNamedVolume } from "../../model/task/named-volumes.ts";
 import { POOL_FILE_PREFIX, POOL_MOUNTS } from "../../model/task/pools.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -12,6 +12,7 @@ import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.t
 import type { InstantCopy, VolumePools } from "../../worker/engine/volumes/volume-pools.ts";
 import { readFileIfExists, writeFileAtomically } from "../../system/real/files.ts";
 import { createsInPool } from "../../model/task/pool-mode.ts";
+import type { PoolReport } from "../../worker/agent/volumes/copy-reader.ts";
 
 /** Names the engine's directory of volumes for the next daemon of this boot. */
 const ROOT_FILE = `${POOL_MOUNTS}.root`;
@@ -67,8 +68,8 @@ export class LazyPools implements AgentPools, VolumePools {
     await (await this.#openIf(false, signal))?.recover(signal);
   }
 
-  async copies(signal: AbortSignal): Promise<readonly PoolCopy[]> {
-    return (await (await this.#openIf(false, signal))?.local.reports()) ?? [];
+  async copies(signal: AbortSignal): Promise<readonly PoolReport[]> {
+    return (await (await this.#openIf(false, signal))?.local.reports(signal)) ?? [];
   }
 
   /** Returns undefined if the host has no pool. */
@@ -102,8 +103,8 @@ export class LazyPools implements AgentPools, VolumePools {
     name: string,
     staging: string,
     signal: AbortSignal,
-  ): Promise<InstantCopy> {
-    return (await this.#open(signal)).snapshotOf(poolId, name, staging);
+  ): Promise<InstantCopy | undefined> {
+    return (await this.#open(signal)).snapshotOf(poolId, name, staging, signal);
   }
 
   /** Returns undefined if this daemon cannot see the engine's files, as in a container. */

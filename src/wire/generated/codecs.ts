@@ -6586,6 +6586,10 @@ export function writeVolumeSummary(w: Writer, m: model.VolumeSummary): Writer {
     w.uint32(402);
     writeFailover(w.fork(), item).ldelim();
   }
+  for (const item of m.omissions) {
+    w.uint32(482);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6604,6 +6608,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
   let history: model.VolumeSummary["history"] = undefined;
   let failover: model.VolumeSummary["failover"] = undefined;
   let openFailovers: model.VolumeSummary["openFailovers"] = rt.NOTHING;
+  let omissions: model.VolumeSummary["omissions"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6669,6 +6674,11 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
         (openFailovers = rt.grown(openFailovers)).push(readFailover(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 60: {
+        rt.checkWire(tag, 2);
+        (omissions = rt.grown(omissions)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6688,6 +6698,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
     history,
     failover,
     openFailovers,
+    omissions,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -9369,6 +9380,10 @@ export function writeVolumeFacts(w: Writer, m: model.VolumeFacts): Writer {
     w.uint32(162);
     w.string(m.keptAs);
   }
+  if (m.hasSubvolumes) {
+    w.uint32(480);
+    w.bool(m.hasSubvolumes);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9381,6 +9396,7 @@ export function readVolumeFacts(r: Reader, end: number, depth: number): model.Vo
   let otherContainers: model.VolumeFacts["otherContainers"] = rt.NOTHING;
   let identity: model.VolumeFacts["identity"] = "";
   let keptAs: model.VolumeFacts["keptAs"] = "";
+  let hasSubvolumes: model.VolumeFacts["hasSubvolumes"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9416,6 +9432,11 @@ export function readVolumeFacts(r: Reader, end: number, depth: number): model.Vo
         keptAs = r.string();
         break;
       }
+      case 60: {
+        rt.checkWire(tag, 0);
+        hasSubvolumes = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9429,6 +9450,7 @@ export function readVolumeFacts(r: Reader, end: number, depth: number): model.Vo
     otherContainers,
     identity,
     keptAs,
+    hasSubvolumes,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -9684,6 +9706,14 @@ export function writeVolumeInventory(w: Writer, m: model.VolumeInventory): Write
     w.uint32(322);
     writePoolCopy(w.fork(), item).ldelim();
   }
+  for (const item of m.sqliteNames) {
+    w.uint32(482);
+    w.string(item);
+  }
+  for (const item of m.nestedNames) {
+    w.uint32(490);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9701,6 +9731,8 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
   let listsDirectories: model.VolumeInventory["listsDirectories"] = false;
   let pools: model.VolumeInventory["pools"] = rt.NO_ENTRIES;
   let poolCopies: model.VolumeInventory["poolCopies"] = rt.NOTHING;
+  let sqliteNames: model.VolumeInventory["sqliteNames"] = rt.NOTHING;
+  let nestedNames: model.VolumeInventory["nestedNames"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9761,6 +9793,16 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
         (poolCopies = rt.grown(poolCopies)).push(readPoolCopy(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 60: {
+        rt.checkWire(tag, 2);
+        (sqliteNames = rt.grown(sqliteNames)).push(r.string());
+        break;
+      }
+      case 61: {
+        rt.checkWire(tag, 2);
+        (nestedNames = rt.grown(nestedNames)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9779,6 +9821,8 @@ export function readVolumeInventory(r: Reader, end: number, depth: number): mode
     listsDirectories,
     pools,
     poolCopies,
+    sqliteNames,
+    nestedNames,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

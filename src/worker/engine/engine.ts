@@ -286,6 +286,8 @@ export interface EngineVolume {
   readonly isFull?: boolean;
   /** Set only by `watch`. */
   readonly isGuarded?: boolean;
+  /** Set only by `watch`. */
+  readonly isSqliteFile?: boolean;
   /** ID of the pool that holds the files, if any. */
   readonly poolId?: string | undefined;
   /** When its files were copied into or out of a pool. */

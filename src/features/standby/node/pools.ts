@@ -36,6 +36,8 @@ export interface Pools {
   takeSnapshot(id: string, snapshot: string, signal: AbortSignal): Promise<void>;
   /** True only if the volumes have no write that the snapshot lacks. */
   isUnchanged(id: string, snapshot: string, signal: AbortSignal): Promise<boolean>;
+  /** Returns the volumes that contain a subvolume, which snapshots omit. */
+  nestedNames(id: string, signal: AbortSignal): Promise<readonly string[]>;
   /** Takes a snapshot with the same files as `base`. */
   repeatSnapshot(id: string, snapshot: string, base: string, signal: AbortSignal): Promise<void>;
   /** Also writes this node's cluster into the mark. */

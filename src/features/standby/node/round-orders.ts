@@ -1,4 +1,5 @@
 import { makePoolFacts } from "../../../model/generated/types.ts";
+import { subvolumeRefusal } from "../../../model/status/omissions.ts";
 import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
 import { archiveIn, checkSource, partOf } from "../../../worker/agent/volumes/carry-out.ts";
 import { isTemporary } from "../../../worker/engine/engine.ts";
@@ -112,7 +113,11 @@ async function checkVolumes(call: PoolCall, { names, mark }: PoolState): Promise
       if (volume?.poolId !== pool.id || volume.isSuperseded) changed(name);
     }
   };
-  if (pool.isFinal) return askEngine(call.signal);
+  if (pool.isFinal) {
+    for (const name of await call.host.nestedNames(pool.id, call.signal))
+      if (order.names.includes(name)) refuse(subvolumeRefusal(name));
+    return askEngine(call.signal);
+  }
   try {
     await withDeadline(clock, ENGINE_MS, call.signal, (signal) =>
       unlessAborted(askEngine(signal), signal),

@@ -110,6 +110,7 @@ export const volumeSummary = named(
     history: omitEmpty("History", historyStatus),
     failover: omitEmpty("Failover", failover),
     openFailovers: omitEmpty("OpenFailovers", listOf(failover)),
+    omissions: omitEmpty("Omissions", listOf(text)),
   }),
 );
 

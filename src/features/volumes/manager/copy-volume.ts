@@ -25,7 +25,7 @@ import { untilInventory, untilListed, untilStopped, type CommandCall } from "./c
 import { removeCopies } from "./copies.ts";
 import { isCopied, isVacant } from "./copy-target.ts";
 import { moveReporter } from "./move-progress.ts";
-import { measure } from "./move.ts";
+import { measureFiles } from "./move.ts";
 import { copyInOnePass } from "./transfers.ts";
 
 interface Copy extends CopyVolumeRequest {
@@ -60,7 +60,7 @@ export async function copyVolume(
     return;
   }
   const source = store.view((tx) => orPrecondition(sourceOf(volumeView(tx), name, uses)));
-  const volumes = await measure(call, { source, names: [name] });
+  const volumes = await measureFiles(call, { source, names: [name] });
   const [room] = await relay.call(node, { action: "space", path }, signal);
   checkSpace(node, room?.freeBytes ?? 0, volumes);
   const totalBytes = volumes[0]?.bytes ?? 0;

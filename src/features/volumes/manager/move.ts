@@ -40,6 +40,7 @@ import {
 } from "./transfers.ts";
 import { planPoolMove } from "../../../manager/volumes/core/pool-move.ts";
 import { leftPointsText } from "../../../manager/volumes/core/history.ts";
+import { subvolumeRefusal } from "../../../model/status/omissions.ts";
 
 /** Each keeps one of a node's 32 orders open. Further volumes of a group are copied after the stop. */
 const MAX_FIRST_PASSES = 8;
@@ -68,7 +69,7 @@ export async function moveVolume(
   await locks.whileLocked(names, signal, async () => {
     await createMissing(call, plan);
     const outer = store.view((tx) => outermost(volumeView(tx), names));
-    const volumes = await measure(call, { ...plan, names: outer });
+    const volumes = await measureFiles(call, { ...plan, names: outer });
     const bytes = volumes.reduce((sum, each) => sum + each.bytes, 0);
     const needs = { ...request, ...plan, sourceId: source.id, copies: volumes };
     const target = await chooseTarget(call, needs, async (node) => {
@@ -164,8 +165,18 @@ async function createMissing(call: CommandCall, { names, source }: MovePlan): Pr
   }
 }
 
-/** Also throws if a container that is not a task uses a volume. */
+/** Measures for a move by snapshots, and throws if those would omit files. */
 export async function measure(
+  call: CommandCall,
+  plan: Pick<MovePlan, "source" | "names">,
+): Promise<readonly VolumeFacts[]> {
+  const volumes = await measureFiles(call, plan);
+  const nested = volumes.find(({ hasSubvolumes }) => hasSubvolumes);
+  return nested ? precondition(subvolumeRefusal(nested.name)) : volumes;
+}
+
+/** Also throws if a container that is not a task uses a volume. */
+export async function measureFiles(
   { relay, signal }: CommandCall,
   plan: Pick<MovePlan, "source" | "names">,
 ): Promise<readonly VolumeFacts[]> {

@@ -19,6 +19,7 @@ import { redisRisks } from "./redis-risks.ts";
 import type { FoundRisk, RiskView } from "./risk-view.ts";
 import { imageRisks } from "./image-risks.ts";
 import { architectureRisks } from "./architecture-risks.ts";
+import { omissionRisks } from "./omission-risks.ts";
 
 /** Lists the risks: to data first, then to isolation, then to availability. `all` covers every node. */
 export function findRisks(
@@ -34,6 +35,7 @@ export function findRisks(
     ...backupRisks(view),
     ...homelessRisks(view, fates),
     ...tx.services.all().flatMap(redisRisks),
+    ...omissionRisks(view, fates),
     ...architectureRisks(view),
     ...tx.services.all().flatMap((service) => portRisks(view, service)),
     ...managerRisks(view),

@@ -22,6 +22,7 @@ import { patienceNotes } from "./patience-notes.ts";
 import { withUnsavedWrites } from "./redis-risks.ts";
 import type { RiskView } from "./risk-view.ts";
 import { uncopiedNotes } from "./uncopied-notes.ts";
+import { withOmissions } from "./omission-risks.ts";
 
 const EFFECTS = ["away", "degraded", "interrupted"];
 /** Times are estimates, so they are rounded up to this. */
@@ -172,7 +173,8 @@ function dataLosses(view: RiskView, nodeId: string, fates: readonly Fate[]): rea
     .all()
     .filter((home) => home.nodeId === nodeId && !isAnchor(home.name))
     .filter(({ name }) => hasCopy(volumes, nodeId, name) !== false)
-    .map(({ name }) => withUnsavedWrites(lossOf(view, nodeId, name), fates));
+    .map(({ name }) => withUnsavedWrites(lossOf(view, nodeId, name), fates))
+    .map((loss) => withOmissions(view, loss, fates));
   const homeless = [...new Set(fates.flatMap((fate) => homelessFiles(volumes, fate)))].map(
     (name): DataLoss => ({
       name,

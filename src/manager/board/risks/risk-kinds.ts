@@ -34,6 +34,8 @@ const COUNTS_FROM = {
   rebalancing: ALWAYS,
   "undelivered-alerts": ALWAYS,
   alerts: 1,
+  sqlite: 2,
+  subvolumes: 2,
   architecture: 2,
   "old-copy": NEVER,
   grace: NEVER,

@@ -22,6 +22,7 @@ import { isRecreated, recordedIdentity } from "./identity.ts";
 import { openFailoversOf } from "./failovers.ts";
 import { allSurvivors, survivorChoice, survivorsOf } from "./survivors.ts";
 import { historyRecordOf } from "./history.ts";
+import { omissionsOf } from "./omissions.ts";
 
 /** Returns the uses of every volume that is mounted, has a home or is on a node. */
 export function usesByName(view: VolumeView): ReadonlyMap<string, readonly VolumeUse[]> {
@@ -78,6 +79,7 @@ export function summaryOf(
     standby: standbyStatusOf(view, name),
     failover: home?.failover,
     openFailovers: openFailoversOf(view, name),
+    omissions: omissionsOf(view, name, users).map(({ kind }) => kind),
     identity: home?.path ? recordedIdentity(home) : "",
     copies: home ? [homeCopy(view, home), ...others] : others,
     services: [...new Set(services.map(({ spec }) => spec.annotations.name))].sort(),

@@ -6,9 +6,14 @@ import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
 import type { Wake } from "../../../system/async/wake.ts";
 import type { Clock } from "../../../system/clock.ts";
 
+export interface PoolReport extends PoolCopy {
+  /** The volumes that contain a Btrfs subvolume. */
+  readonly nestedNames?: readonly string[];
+}
+
 export interface PoolCopies {
   /** Describes every pool that can be read, also those without a snapshot. */
-  copies(signal: AbortSignal): Promise<readonly PoolCopy[]>;
+  copies(signal: AbortSignal): Promise<readonly PoolReport[]>;
   /** Set after any change of a pool, except for a round. */
   readonly copiesChanged: Wake;
 }
@@ -27,6 +32,8 @@ interface Seen {
 
 /** Reads the host's pools for the inventories of one session. */
 export class CopyReader {
+  /** Of all pools, at the latest read. */
+  nestedNames: ReadonlySet<string> = new Set();
   readonly #source: PoolCopies;
   readonly #clock: Clock;
   #seen: ReadonlyMap<string, Seen> | undefined;
@@ -64,10 +71,11 @@ export class CopyReader {
   async #refresh(signal: AbortSignal): Promise<void> {
     this.#isReading = true;
     const copies = await this.#source.copies(signal).finally(() => (this.#isReading = false));
+    this.nestedNames = new Set(copies.flatMap(({ nestedNames = [] }) => nestedNames));
     this.#seen = new Map(copies.map((copy) => [copy.poolId, this.#next(copy)]));
   }
 
-  #next(copy: PoolCopy): Seen {
+  #next({ nestedNames: _nested, ...copy }: PoolReport): Seen {
     const [before, nowMs] = [this.#seen?.get(copy.poolId), this.#clock.monotonicMs()];
     // Another node has written the names.
     const names = copy.names.filter((name) => volumeNameProblem(name) === undefined);

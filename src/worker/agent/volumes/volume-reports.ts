@@ -34,7 +34,11 @@ export async function reportVolumes(deps: VolumeReportDeps, signal: AbortSignal)
   let reported: VolumeInventory | undefined;
   const report = async (): Promise<void> => {
     if (!listed) return;
-    const inventory = { ...listed, poolCopies: (await copies?.read(signal)) ?? [] };
+    const base = { ...listed, poolCopies: (await copies?.read(signal)) ?? [] };
+    const inventory = {
+      ...base,
+      nestedNames: base.names.filter((name) => copies?.nestedNames.has(name)),
+    };
     if (deepEqual(inventory, reported)) return;
     reported = undefined; // A failed call may still take effect.
     await withDeadline(clock, TIMEOUT_MS, signal, (deadline) =>
@@ -79,7 +83,9 @@ function inventoryOf(volumes: readonly EngineVolume[]): VolumeInventory {
   const namesOf = (isPlain: boolean): readonly string[] =>
     listed.flatMap((each) => (each.isPlain === isPlain ? each.name : [])).sort();
   const [names, otherNames] = [namesOf(true), namesOf(false)];
-  const flagged = (flag: "isSuperseded" | "isFull" | "isGuarded"): readonly string[] =>
+  const flagged = (
+    flag: "isSuperseded" | "isFull" | "isGuarded" | "isSqliteFile",
+  ): readonly string[] =>
     listed
       .flatMap((each) => (each[flag] === true ? each.name : []))
       .sort()
@@ -98,6 +104,7 @@ function inventoryOf(volumes: readonly EngineVolume[]): VolumeInventory {
     supersededNames: flagged("isSuperseded"),
     fullNames: flagged("isFull"),
     guardedNames: flagged("isGuarded"),
+    sqliteNames: flagged("isSqliteFile"),
     identities: Object.fromEntries(identities),
     pools: Object.fromEntries(pools),
     isPartial: names.length > MAX_INVENTORY_NAMES,

@@ -31,7 +31,7 @@ export interface BackupCopyDeps {
   pathOf(name: string): Promise<string>;
   /** Returns the running and paused containers that can write the volume. */
   writersOf(name: string): Promise<readonly JsonView[]>;
-  /** Returns undefined unless the volume is in a pool. */
+  /** Returns undefined unless the volume is in a pool, and a snapshot would have all its files. */
   snapshotOf(index: number, name: string): Promise<InstantCopy | undefined>;
   /** Creates a staging volume, if possible on the file system of `path`. */
   createScratch(index: number, path: string): Promise<JsonView>;

@@ -55,6 +55,7 @@ import { fillStaging, swapFiles } from "./restored-files.ts";
 import { writeMark } from "./marks.ts";
 import { VolumeMounts, checkNone, containerName } from "./volume-mounts.ts";
 import type { SavedLogs } from "../saved-logs.ts";
+import { hasSubvolumes } from "./omissions.ts";
 
 /** Deleting many files takes long. */
 const REMOVE_MS = 3_600_000;
@@ -109,6 +110,7 @@ export class DockerVolumes implements EngineVolumes {
       name,
       bytes: await diskUsage(await directoryOf(volume), signal),
       labels: labelsOf(volume),
+      hasSubvolumes: await hasSubvolumes(volume, signal),
       otherContainers: containers
         .filter((each) => each.at("Labels", LABELS.owner.key).text() !== this.#owner)
         .map(containerName),

@@ -8,13 +8,13 @@ export interface VolumePools {
   setAside(name: string, kept: string, signal: AbortSignal): Promise<void>;
   /** Notes in the pool whether the volume is superseded. */
   mark(poolId: string, name: string, isSuperseded: boolean, signal: AbortSignal): Promise<void>;
-  /** Prepares a snapshot, which lasts as long as the volume `staging`. */
+  /** Prepares a snapshot, which lasts as long as the volume `staging`. Returns undefined if it would omit files. */
   snapshotOf(
     poolId: string,
     name: string,
     staging: string,
     signal: AbortSignal,
-  ): Promise<InstantCopy>;
+  ): Promise<InstantCopy | undefined>;
 }
 
 /** A copy of a volume at one instant. Call the methods in order, and `capture` while nothing writes. */

@@ -9,6 +9,7 @@ import type { SharedStats } from "./identity.ts";
 import type { PruneGuard } from "./prune-guard.ts";
 import { describe, isStaging, nameOf, stagingOf, isPlain, filesOf } from "./volume-fields.ts";
 import { measureDisks, type MeasuredDisk } from "../disks/measure.ts";
+import { isSqliteFile } from "./omissions.ts";
 
 const EVENT_FILTERS = JSON.stringify({ type: ["volume"], event: ["create", "destroy", "prune"] });
 /** No event reports a disk that fills up or is mounted. A node with many volumes polls less often. */
@@ -72,6 +73,7 @@ export class VolumeWatch {
       for (const volume of volumes)
         described.push({
           ...(await describe(volume, this.#deps.owner, shared)),
+          ...((await isSqliteFile(volume)) && { isSqliteFile: true }),
           isGuarded: guarded.has(nameOf(volume)),
         });
       yield described;

@@ -3,6 +3,7 @@ import { open, readdir, readlink, stat } from "node:fs/promises";
 import { basename, dirname, relative, resolve } from "node:path";
 import { errnoOf } from "../../../../base/errors.ts";
 import type { CliEnvironment } from "../../../../cli/cli-environment.ts";
+import { SQLITE_HEADER } from "../../../../model/status/omissions.ts";
 import { MOVED_LINK } from "../../../../model/task/origins.ts";
 import { hostSourceOf, type Ancestor, type HostPath } from "../../core/up/host-path.ts";
 import { PLACEHOLDER } from "../../../../model/task/data-identity.ts";
@@ -10,7 +11,6 @@ import { isInside } from "../../../../model/task/directories.ts";
 import { expandHome } from "../files/stack-data.ts";
 import type { Project } from "../files/read-project.ts";
 
-const SQLITE_HEADER = "SQLite format 3\0";
 /** Files that programs rewrite, but that can also be read-only input. */
 const LIVE_NAME = /^acme.*\.json$|\.(?:db|sqlite3?|log|state)$/;
 

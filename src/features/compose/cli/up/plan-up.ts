@@ -20,6 +20,7 @@ import { reportRunningScripts } from "./report-scripts.ts";
 import { StackObserver } from "./stack-observer.ts";
 import { reportUnsavedWrites } from "./redis-logs.ts";
 import { reportFailedHooks } from "./report-hooks.ts";
+import { reportOmissions } from "./report-omissions.ts";
 import { reportRoutes } from "./report-routes.ts";
 import { reportSharedNodes } from "./report-shared-nodes.ts";
 
@@ -91,6 +92,7 @@ export async function executeUp(
   await reportFailedHooks(context, project.name, replaced);
   await reportRoutes(context, plan.steps);
   reportUnsavedWrites(context, plan.steps);
+  await reportOmissions(context, plan.steps);
   await reportRunningScripts(context, plan.steps, observer);
   await reportSharedNodes(context, observer);
 }

@@ -35,10 +35,12 @@ export function splitNote(volumes: readonly VolumeSummary[]): string | undefined
   );
 }
 
-function fateOf({ standby, backup }: VolumeSummary): string {
+function fateOf({ standby, backup, omissions }: VolumeSummary): string {
   if (!standby?.copiedMs)
     return backup?.last ? "would need a restore from the last backup" : "would be lost with it";
   const { mode, problem, hostname, failoverMs, lagMs } = standby;
+  if (omissions.length > 0)
+    return `would have only an incomplete copy on ${hostname} (see "skein risks")`;
   const loss = `without about the last ${wholeSeconds(Math.max(USUAL_LOSS_MS, lagMs))} of writes`;
   if (problem !== "") return `would have a copy on ${hostname}, ${loss}, but see the warning`;
   if (mode !== "auto") return `would wait for "skein volume failover" to ${hostname}, ${loss}`;

@@ -6,6 +6,7 @@ import type { Clock } from "../../../../system/clock.ts";
 import type { DirectoryTarget } from "../../../../worker/engine/engine.ts";
 import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
 import { syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
+import { nestedNamesIn } from "../../../../worker/engine/volumes/omissions.ts";
 import { labelsOf, poolOf } from "../../../../worker/engine/volumes/volume-fields.ts";
 import { isCritical } from "../../core/space.ts";
 import type { Pools, PoolState } from "../pools.ts";
@@ -41,6 +42,7 @@ interface Pool {
 /** The pools beside one engine's volumes. */
 export class BtrfsPools implements Pools, AdoptionDeps {
   readonly volumes: PooledVolumes;
+  readonly nestedNames = nestedNamesIn;
   readonly rewinds: BtrfsRewinds = new BtrfsRewinds(this);
   readonly points = new PoolPoints(new BtrfsPoints((id) => this.pool(id), this.rewinds));
   /** The pools in which this daemon has left a journal. */

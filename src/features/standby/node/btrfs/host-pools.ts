@@ -124,13 +124,28 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
     return this.#pools.markVolume(poolId, name, isSuperseded);
   }
 
-  async snapshotOf(poolId: string, name: string, staging: string): Promise<InstantCopy> {
+  async snapshotOf(
+    poolId: string,
+    name: string,
+    staging: string,
+    outer: AbortSignal,
+  ): Promise<InstantCopy | undefined> {
+    const isNested = async (): Promise<boolean> =>
+      (await this.#pools.nestedNames(poolId, outer)).includes(name);
+    if (await isNested().catch(() => true)) return undefined;
     const { subvolumes, file } = this.#pools.pool(poolId);
     return {
       path: join(subvolumes.backupPath(staging), name, "data"),
       // Shortens the pause, in which a snapshot first writes what is still in memory.
       prepare: (signal) => syncFileSystem(file.mountPoint, signal),
       capture: (signal) => subvolumes.takeForBackup(staging, signal),
+      finish: async () => {
+        if (await isNested())
+          throw new OperationalError(
+            "aborted",
+            `volume ${name} got a Btrfs subvolume during the copy: try again`,
+          );
+      },
     };
   }
 

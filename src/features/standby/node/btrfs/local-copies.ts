@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { OperationalError, messageOf } from "../../../../base/errors.ts";
-import type { PoolCopy } from "../../../../model/generated/types.ts";
+import type { PoolReport } from "../../../../worker/agent/volumes/copy-reader.ts";
 import { NO_COPY, type LocalCopy } from "../../../../model/task/local-copy.ts";
 import { POOL_FILE_PREFIX, isPoolId } from "../../../../model/task/pools.ts";
 import { checkTar, pack } from "../../../../worker/engine/volumes/archives.ts";
@@ -21,17 +21,20 @@ export class LocalCopies {
   }
 
   /** A pool that cannot be read has no names. */
-  async reports(): Promise<readonly PoolCopy[]> {
-    const reports: PoolCopy[] = [];
+  async reports(signal: AbortSignal): Promise<readonly PoolReport[]> {
+    const reports: PoolReport[] = [];
     for (const poolId of await this.#ids()) {
       const {
+        role,
         volumes = [],
         snapshot = "",
         copiedMs = 0,
         damage = "",
       } = (await this.#read(poolId).catch(() => undefined)) ?? {};
       const names = volumes.flatMap(({ name, isSuperseded }) => (isSuperseded ? [] : name));
-      reports.push({ poolId, names, snapshot, copiedMs, isDamaged: damage !== "" });
+      const nestedNames =
+        role === "home" ? await this.#pools.nestedNames(poolId, signal).catch(() => []) : [];
+      reports.push({ poolId, names, nestedNames, snapshot, copiedMs, isDamaged: damage !== "" });
     }
     return reports;
   }
