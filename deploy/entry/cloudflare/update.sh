@@ -15,18 +15,31 @@ list() {
   api --get --data-urlencode "name=$1" --data per_page=500 "$records"
 }
 
-# Prints lines of NAME TYPE VALUE.
-read_records() {
+# Lists the records that serve a name: its own, or without any those of the nearest wildcard.
+list_serving() {
   list "$1"
-  printf %s "$reply" | jq -r --arg name "$1" \
-    '.result[] | select(IN(.type; "A", "AAAA", "CNAME")) | "\($name) \(.type) \(.content)"'
+  wildcard= parent=${1#\*.}
+  while [ "$(printf %s "$reply" | jq '.result | length')" = 0 ]; do
+    case $parent in *.*.*) parent=${parent#*.} ;; *) break ;; esac
+    wildcard=true
+    list "*.$parent"
+  done
+}
+
+# Prints lines of NAME TYPE VALUE. A value that comes from a wildcard has the type "wildcard".
+read_records() {
+  list_serving "$1"
+  printf %s "$reply" | jq -r --arg name "$1" --argjson wildcard "${wildcard:-false}" \
+    '.result[] | select(IN(.type; "A", "AAAA", "CNAME")) | "\($name) \(if $wildcard then "wildcard" else .type end) \(.content)"'
 }
 
 write_records() {
-  list "$1"
+  list_serving "$1"
+  proxied=${PROXIED:-$(printf %s "$reply" | jq '.result | any(.proxied)')}
   found=$(printf %s "$reply" | jq '[.result[] | select(.type == "A" or .type == "AAAA")]')
+  # The wildcard still serves other names.
+  [ -z "$wildcard" ] || found=[]
   present=$(printf %s "$found" | jq -r '.[] | "\(.content)=\(.id)"')
-  proxied=${PROXIED:-$(printf %s "$found" | jq 'any(.proxied)')}
   # A proxied record always has the TTL 1, which means automatic.
   if [ "$proxied" = true ]; then ttl=1; else ttl=$TTL; fi
   settings="{\"ttl\": $ttl, \"proxied\": $proxied}"

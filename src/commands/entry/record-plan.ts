@@ -22,14 +22,14 @@ export function refusedText(name: string): string {
   return `${name} is left out, because a deployer has routed it. To allow it: skein entry add '${name}'`;
 }
 
-/** `printed` has a recipe's lines of NAME TYPE VALUE. A floating IP has the type `server`. */
+/** `printed` has a recipe's lines of NAME TYPE VALUE. A floating IP has the type `server`, and an inherited value `wildcard`. */
 export function planRecords(
   printed: string,
   wanted: readonly string[],
   addresses: readonly string[],
 ): RecordPlan {
   const records = Array.from(
-    printed.matchAll(/^(\S+) (A|AAAA|CNAME|server) (\S+)$/gm),
+    printed.matchAll(/^(\S+) (A|AAAA|CNAME|server|wildcard) (\S+)$/gm),
     ([, name = "", type = "", value = ""]) => ({ name, type, value }),
   );
   const aliases = records.filter(({ type }) => type === "CNAME");
@@ -39,7 +39,9 @@ export function planRecords(
   );
   const written = names.flatMap((name) =>
     addresses.map((address) => {
-      const exists = records.some((each) => each.name === name && each.value === address);
+      const exists = records.some(
+        (each) => each.name === name && each.value === address && each.type !== "wildcard",
+      );
       return `${exists ? "keep  " : "add   "} ${name} ${address.includes(":") ? "AAAA" : "A"} ${address}`;
     }),
   );
@@ -48,7 +50,7 @@ export function planRecords(
   return {
     lines: [
       ...deleted.map(({ name, type, value }) =>
-        type === "server"
+        ["server", "wildcard"].includes(type)
           ? `take   ${name} from server ${value}`
           : `delete ${name} ${type} ${value}`,
       ),

@@ -7,6 +7,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { ExecutionContext } from "ava";
+import { planRecords } from "../../../src/commands/entry/record-plan.ts";
 import { temporaryFolder } from "../../node/state-backup/support.ts";
 import { rigTests } from "../rig/guard.ts";
 import { installPackages, onPath } from "../rig/prerequisites.ts";
@@ -22,6 +23,7 @@ async function runRecipe(
   script: string,
   api: Api,
   variables: Readonly<Record<string, string>>,
+  onOutput?: (stdout: string) => void,
 ): Promise<string> {
   if (!(await onPath("curl")) || !(await onPath("jq"))) await installPackages(["curl", "jq"]);
   const server = createServer((request, response) => {
@@ -41,9 +43,10 @@ async function runRecipe(
   const API = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const env = { PATH: process.env["PATH"], API, TOKEN_FILE, ...variables };
   return new Promise((resolve) => {
-    execFile("sh", [`deploy/entry/${script}`], { env }, (error, _stdout, stderr) =>
-      resolve(error ? stderr || error.message : ""),
-    );
+    execFile("sh", [`deploy/entry/${script}`], { env }, (error, stdout, stderr) => {
+      onOutput?.(stdout);
+      resolve(error ? stderr || error.message : "");
+    });
   });
 }
 
@@ -147,6 +150,51 @@ rigTest("cloudflare recipe: private addresses replace public ones only on reques
   t.is((await cloudflare(t, "172.31.0.5", false, record, { ALLOW_PRIVATE: "true" })).error, "");
   t.is((await cloudflare(t, "172.32.0.5", false, record)).error, "");
 });
+
+for (const [type, content] of [
+  ["A", "192.0.2.1"],
+  ["CNAME", "old.test"],
+] as const) {
+  rigTest(
+    `cloudflare recipe: takes a name from a wildcard's ${type} only on request`,
+    async (t) => {
+      const name = "blog.eu.shop.test";
+      const wildcard = { id: "w", name: "*.shop.test", type, content, ttl: 1, proxied: true };
+      const written: Record<string, unknown>[] = [];
+      const api: Api = (method, { searchParams }, body) => {
+        if (method !== "GET") written.push(body);
+        return [
+          200,
+          {
+            result: [wildcard, ...written].filter((each) => each.name === searchParams.get("name")),
+          },
+        ];
+      };
+      const run = async (more: Readonly<Record<string, string>>): Promise<string> => {
+        const variables = { SKEIN_ENTRY: "192.0.2.2", ZONE_ID: "z", TTL: "60", ...more };
+        let output = "";
+        const error = await runRecipe(
+          t,
+          "cloudflare/update.sh",
+          api,
+          variables,
+          (stdout) => (output = stdout),
+        );
+        return output + error;
+      };
+
+      t.regex(await run({ SKEIN_NAMES: name }), /is left alone/);
+      t.like(planRecords(await run({ NAMES: name, PLAN: "true" }), [name], ["192.0.2.2"]), {
+        lines: [`take   ${name} from server ${content}`, `add    ${name} A 192.0.2.2`],
+        deletes: true,
+      });
+      t.deepEqual(written, []);
+
+      t.is(await run({ NAMES: name, ALLOW_PRIVATE: "true" }), `${name}: 192.0.2.2\n`);
+      t.deepEqual(written, [{ type: "A", name, content: "192.0.2.2", ttl: 1, proxied: true }]);
+    },
+  );
+}
 
 rigTest("hetzner recipe: a plan assigns nothing", async (t) => {
   t.deepEqual(await hetzner(t, "10.0.0.2", "success", "true"), { error: "", assigned: [] });
