@@ -33,7 +33,7 @@ export async function rememberContext(name: string, cli: ContextEnvironment): Pr
   await writeFile(choicePath(cli), `${name}\n`).catch(() => undefined);
 }
 
-async function isPlainEngine(name: string, cli: ContextEnvironment): Promise<boolean> {
+export async function isPlainEngine(name: string, cli: ContextEnvironment): Promise<boolean> {
   if (name === "default") return true;
   const host = (await readContext(name, cli).catch(() => undefined))?.host ?? "";
   return PLAIN_ENGINES.some((pattern) => pattern.test(host));

@@ -12,10 +12,11 @@ import {
 } from "../../../cli/client/context.ts";
 import { configFolder } from "../../../cli/client/docker-config.ts";
 import { DEFAULT_HOST } from "../../../cli/client/host.ts";
-import { ownContext, rememberContext } from "../../../cli/client/own-context.ts";
+import { isPlainEngine, ownContext, rememberContext } from "../../../cli/client/own-context.ts";
 import { readKnownManagers } from "../../../cli/client/remote/known-managers.ts";
 import { refuse, type CommandContext } from "../../../cli/command.ts";
 import type { Info } from "../../../cli/engine-api/system.ts";
+import { confirm } from "../../../cli/prompts/confirm.ts";
 
 export const DEFAULT_CONTEXT = "skein";
 
@@ -85,7 +86,21 @@ export async function planContext(
       `The context "${name}" leads to ${former}. To extend that cluster, use 'skein --context ${name} node add'. Otherwise, choose another name with --new NAME`,
     );
   }
-  return `Select the context "${name}" (${host}${former === host ? "" : ` instead of ${former}`}), also for docker`;
+  return `Select the context "${name}" (${host}${former === host ? "" : ` instead of ${former}`})`;
+}
+
+/** False if `docker` has a remote context: `skein` follows that, so the two can only change together. */
+export async function canOfferDocker(context: CommandContext): Promise<boolean> {
+  return context.ask !== undefined && isPlainEngine(await currentContext(context), context);
+}
+
+/** Returns true if `docker` should use the context too. */
+export async function offerDocker(context: CommandContext, name: string): Promise<boolean> {
+  context.stderr.write(
+    `'docker --context ${name}' reaches the cluster. As docker's default, it would also get every ` +
+      `'docker compose up' and 'docker system prune', until 'docker context use ${await currentContext(context)}'.\n`,
+  );
+  return (await confirm(context, "Make the cluster docker's default?")) === true;
 }
 
 /**
@@ -114,6 +129,7 @@ export async function selectContext(
   context: CommandContext,
   name: string,
   host: string,
+  { movesDocker } = { movesDocker: true },
 ): Promise<void> {
   const { meta, managers } = contextPaths(name, context);
   await rm(managers, { force: true }); // They may be those of another cluster.
@@ -123,7 +139,8 @@ export async function selectContext(
     Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
   });
   const path = join(configFolder(context.env), "config.json");
-  await replaceJson(path, { ...((await readJson(path, context)) ?? {}), currentContext: name });
+  if (movesDocker)
+    await replaceJson(path, { ...((await readJson(path, context)) ?? {}), currentContext: name });
   await rememberContext(name, context);
   if ((await contextName({}, context)) === name) return;
   context.stderr.write(

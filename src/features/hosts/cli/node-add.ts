@@ -18,9 +18,11 @@ import {
 import { awaitSpread } from "./await-spread.ts";
 import {
   DEFAULT_CONTEXT,
+  canOfferDocker,
   contextHost,
   hasSelectedCluster,
   parseContextName,
+  offerDocker,
   planContext,
   selectContext,
 } from "./cluster-context.ts";
@@ -92,15 +94,19 @@ async function run(
   });
   const name = flags.new ?? DEFAULT_CONTEXT;
   const host = isSelected ? client.host : await contextHost(context, client.host);
-  const target = isSelected ? `Cluster: ${host}` : await planContext(context, flags.new, host);
+  const offersDocker = !isSelected && flags.yes !== true && (await canOfferDocker(context));
+  const target = isSelected
+    ? `Cluster: ${host}`
+    : `${await planContext(context, flags.new, host)}${offersDocker ? "" : ", also for docker"}`;
   context.stdout.write(`\n${[...addPlanLines(plan), target].join("\n")}\n`);
   if (flags.plan === true) return;
   // Nothing goes down, so a script needs no --yes.
   if (flags.yes !== true && (await confirm(context, "Continue?")) === false) refuse(UNCHANGED);
+  const movesDocker = !offersDocker || (await offerDocker(context, name));
 
   const contentsOf = await loadPackagesOf(context, plan, { needsRestic: false });
   const afterHost = async (login: string): Promise<void> => {
-    if (!isSelected && login === entry) await selectContext(context, name, host);
+    if (!isSelected && login === entry) await selectContext(context, name, host, { movesDocker });
   };
   await addHosts({ ...context, client }, open, { ...flags, plan, contentsOf, afterHost });
   if (!isSelected) await learnManagers(client, contextPaths(name, context).managers, host);
