@@ -50,6 +50,8 @@ export interface Result {
 
 interface RunOptions {
   readonly project?: string;
+  /** Runs the command on a terminal, with this answer to every question. */
+  readonly answer?: string;
   /** Runs before each request to the leader. */
   readonly onCall?: (path: string) => Promise<void>;
   readonly onRead?: (path: string) => void;
@@ -101,7 +103,7 @@ export class SharedCluster implements AsyncDisposable {
   async run(
     role: "admin" | "deployer",
     line: string,
-    { project = "shop", onCall = () => Promise.resolve(), onRead }: RunOptions = {},
+    { project = "shop", onCall = () => Promise.resolve(), onRead, answer }: RunOptions = {},
   ): Promise<Result> {
     const options = role === "deployer" ? ",role=deployer,stack=shop" : "";
     await using api = await ApiScene.open(
@@ -126,6 +128,12 @@ export class SharedCluster implements AsyncDisposable {
     };
     const code = await runSkein(line.split(" "), {
       ...cli,
+      ...(answer !== undefined && {
+        ask: (prompt: string) => {
+          cli.stderr.write(prompt);
+          return Promise.resolve(answer);
+        },
+      }),
       readFile: read,
       readTextFile: async (path) => (await read(path)).toString(),
       exists: (path) => existsSync(resolve(folder, path)),

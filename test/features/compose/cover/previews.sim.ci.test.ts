@@ -1,5 +1,6 @@
 import test from "ava";
-import { NodeSpec_Availability } from "../../../../src/model/generated/types.ts";
+import { storageSpecOf } from "../../../../src/features/compose/cli/up/changed-sources.ts";
+import { NodeSpec_Availability, makeProjectVolume } from "../../../../src/model/generated/types.ts";
 import { SharedCluster, plain } from "../../../manager/access/shared-cluster.ts";
 import { LINE } from "./cover-scene.ts";
 
@@ -14,6 +15,8 @@ test.serial("preview: a directory is refused, before and after its conversion", 
   for (const top of [{}, LINE]) {
     shop.write({ db: plain({ volumes: ["/srv/data:/data"] }) }, top);
     await shop.must("admin", "up --yes");
+    t.regex((await shop.run("admin", "up --yes -p pr-2")).text, REFUSED);
+    await shop.must("admin", "down");
     t.regex((await shop.run("admin", "up --yes -p pr-2")).text, REFUSED);
   }
 });
@@ -59,4 +62,35 @@ test.serial("preview: the same path on another host is other data", async (t) =>
     ["shop_db", "pr-2_db"].map((each) => shop.scene.hostOf(each)),
     ["w1", "m1"],
   );
+});
+
+test.serial("preview: a project that is down keeps its volume until that is deleted", async (t) => {
+  await using shop = await SharedCluster.up();
+  shop.write({ db: plain({ volumes: ["db:/data"] }) }, { volumes: { db: { name: "shop_db" } } });
+  await shop.must("deployer", "up");
+  await shop.must("deployer", "down");
+
+  t.regex((await shop.run("admin", "up --yes -p pr-2")).text, /shop_db, whose project is down/);
+  await shop.must("admin", "volume rm --yes shop_db");
+  await shop.must("admin", "up -p pr-2");
+  await shop.must("admin", "down -p pr-2");
+
+  t.regex((await shop.run("admin", "up -p pr-3", { answer: "n" })).text, /Nothing was changed/);
+  t.regex(await shop.must("admin", "up -p pr-3", { answer: "y" }), /Let pr-3 write the data of/);
+});
+
+test.serial("preview: a deployer's record neither permits nor blocks an admin's up", async (t) => {
+  await using shop = await SharedCluster.up();
+  shop.write({ db: plain({ volumes: ["db:/data"] }) }, { volumes: { db: { name: "shop_db" } } });
+  const storage = storageSpecOf({
+    ContainerSpec: { Mounts: [{ Type: "volume", Source: "shop_db", Target: "/data" }] },
+  });
+  await shop.record({
+    volumes: [makeProjectVolume({ name: "shop_db" })],
+    removed: [{ service: "db", storage, release: 1 }],
+  });
+
+  await shop.must("admin", "up -p live");
+
+  t.regex((await shop.run("admin", "up")).text, /has the data of service live_db/);
 });

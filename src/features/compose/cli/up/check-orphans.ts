@@ -2,10 +2,11 @@ import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Task } from "../../../../cli/engine-api/task.ts";
 import { IMAGE_LABEL } from "../../../../model/labels/stack-labels.ts";
+import { findOverlap } from "../../../../model/task/second-writer.ts";
 import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { claimsOf, findOverlap, writtenBy } from "./claims.ts";
+import { claimsOf, writtenBy } from "./claims.ts";
 import { isDisabled, isOrphan, composeNameOf } from "./project-services.ts";
 
 /** A renamed service stays as an orphan, and two databases on the same files corrupt them. */

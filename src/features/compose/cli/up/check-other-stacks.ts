@@ -1,23 +1,35 @@
+import { ignoreNotFound } from "../../../../base/errors.ts";
+import type { EngineClient } from "../../../../cli/client/client.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import type { ProjectState } from "../../../../model/generated/types.ts";
-import { isDatabaseImage } from "../../../../model/images/databases.ts";
-import { isStoredImage, splitReference } from "../../../../model/images/reference.ts";
-import type { Labels } from "../../../../model/labels/schema/label.ts";
-import { IMAGE_LABEL, STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
-import { LABELS } from "../../../../model/labels/table.ts";
+import { askOnTerminal } from "../../../../cli/prompts/confirm.ts";
+import {
+  makeContainerSpec,
+  type ProjectRecord,
+  type ProjectState,
+  type ServiceSpec,
+} from "../../../../model/generated/types.ts";
+import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
+import { hasSucceeded } from "../../../../model/projects/releases.ts";
 import { isInside } from "../../../../model/task/directories.ts";
+import { writerOf, writtenStorageOf } from "../../../../model/task/second-writer.ts";
+import { listVolumes } from "../../../volumes/cli/volume-client.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
-import type { ProjectService } from "../../core/project/project-service.ts";
+import { formerWriters, removedKeysNear } from "../../core/up/former-writers.ts";
 import type { PathCluster } from "../../core/up/host-path.ts";
-import { parseRecords } from "../../core/up/path-records.ts";
+import {
+  conflictOf,
+  findOverlaps,
+  type NewWrite,
+  type Rival,
+} from "../../core/up/write-conflicts.ts";
 import type { Project } from "../files/read-project.ts";
+import { listProjects, readRelease } from "../releases/project-client.ts";
 import { mountOf } from "../stack/container-spec.ts";
-import { claimsOf, findOverlap, writtenBy } from "./claims.ts";
+import { storageSpecOf } from "./changed-sources.ts";
+import { claimsOf, writtenBy } from "./claims.ts";
 import { composeNameOf } from "./project-services.ts";
-
-/** Tells a database's own files from its other mounts, such as a folder for dumps. */
-const DATA_TARGET = /^\/(var\/lib|bitnami)\/|data/;
+import { isAmong } from "./project-volumes.ts";
 
 interface Scope {
   readonly selected: ReadonlySet<string>;
@@ -26,45 +38,40 @@ interface Scope {
   readonly cluster?: PathCluster;
 }
 
-/** A volume or path that a service is about to write for the first time. */
-interface NewWrite {
-  readonly key: string;
-  readonly service: ProjectService;
-  readonly storage: readonly string[];
-  readonly target: string;
-  /** The files declare that others use the volume. */
-  readonly isShared: boolean;
-}
-
 /** Refuses to start a second copy of a service on the files of the first, as a preview or a renamed project would. */
 export async function checkOtherStacks(
   cli: CommandContext,
   project: Project,
   scope: Scope,
 ): Promise<void> {
+  const { client } = cli;
   const writes = newWrites(cli, project, scope);
   if (writes.length === 0) return;
-  // `down` and `up` must bring back a project that shared its data before.
-  const recorded = [
-    ...(scope.record?.volumes ?? []).map(({ name }) => name),
-    ...parseRecords(scope.record?.paths ?? {}).map(({ source }) => source),
-  ];
-  const all = await cli.client.get<readonly Service[]>("/services");
-  for (const rival of all.filter(({ Spec: spec }) => spec.Labels?.[STACK_LABEL] !== project.name)) {
-    const other = rival.Spec.Name ?? "";
-    for (const write of writes) {
-      const shared = findOverlap(write.storage, storageOf(rival));
-      if (shared === undefined || isOnOtherHost(scope, write, rival, shared)) continue;
-      const name = write.service.container_name;
-      if (name !== undefined && claimsOf(rival, []).aliases.includes(name))
-        refuse(
-          `services.${write.key}.container_name: ${name} is taken by service ${other}, which also writes ${shared}: ` +
-            `run 'skein service rm ${other}' first, or give this service another container_name and its own data`,
-        );
-      const isShared = write.isShared || recorded.includes(shared);
-      checkWriter({ ...write, isShared }, rival, shared);
-    }
-  }
+  const [services, records = []] = await Promise.all([
+    client.get<readonly Service[]>("/services"),
+    listProjects(client),
+  ]);
+  const own = records.find(({ name }) => name === project.name);
+  const rivals = services.map(rivalOf).filter((each) => each.project !== project.name);
+  const deployed = new Set(rivals.map(({ name }) => name));
+  for (const record of records.filter((each) => each !== own))
+    rivals.push(...(await removedRivals(client, record, writes, deployed)));
+  const overlaps = findOverlaps(writes, rivals, scope.cluster);
+  if (overlaps.length === 0) return;
+
+  const former = formerWriters(
+    project.name,
+    own ? await releasedSpecs(client, own) : [],
+    scope.record?.removed,
+  );
+  const volumes = overlaps.some(({ rival }) => rival.isDown) ? await listVolumes(client) : [];
+  const exists = (source: string): boolean =>
+    volumes.some(({ name }) => isAmong(new Set([source]), name));
+  const conflicts = overlaps.flatMap((each) => conflictOf(each, former, exists) ?? []);
+  for (const { problem, remedy, question } of conflicts)
+    if (question === undefined || !cli.ask) refuse(`${problem} Nothing was changed.\n${remedy}`);
+  const problems = new Set(conflicts.map(({ problem }) => problem));
+  if (conflicts[0]?.question) await askOnTerminal(cli, [...problems], conflicts[0].question);
 }
 
 function newWrites(
@@ -75,61 +82,57 @@ function newWrites(
   return [...model.services]
     .filter(([key]) => selected.has(key))
     .flatMap(([key, service]) => {
-      const own = existing.filter((each) => composeNameOf(stack, each) === key).flatMap(storageOf);
-      return (service.volumes ?? []).flatMap((use) => {
-        const storage = writtenBy(mountOf(use, { stack, model, folder, cli })).filter(
+      const own = existing
+        .filter((each) => composeNameOf(stack, each) === key)
+        .flatMap(({ Spec: spec }) => writtenStorageOf(storageSpecOf(spec.TaskTemplate)));
+      return (service.volumes ?? []).map((use) => ({
+        project: stack,
+        key,
+        service,
+        image: service.image ?? "",
+        isBuilt: service.build !== undefined,
+        storage: writtenBy(mountOf(use, { stack, model, folder, cli })).filter(
           (each) => !own.some((written) => isInside(each, written)),
-        );
-        const isShared = isExternal(model.volumes.get(use.source ?? "") ?? {});
-        return storage.length > 0 ? { key, service, storage, target: use.target, isShared } : [];
-      });
-    });
+        ),
+        target: use.target,
+        isExternal: isExternal(model.volumes.get(use.source ?? "") ?? {}),
+      }));
+    })
+    .filter(({ storage }) => storage.length > 0);
 }
 
-/** A stopped service keeps its claim. A converted directory also counts under its path. */
-function storageOf({ Spec: { TaskTemplate: task } }: Service): readonly string[] {
-  const written = (task.ContainerSpec?.Mounts ?? []).flatMap(writtenBy);
-  const origins = LABELS.origins.read(task.ContainerSpec?.Labels) ?? [];
-  return [...written, ...origins.flatMap(({ name, path }) => (written.includes(name) ? path : []))];
+function rivalOf(service: Service): Rival {
+  const { Name: name = "", Labels: labels = {}, TaskTemplate: template } = service.Spec;
+  const task = storageSpecOf(template);
+  const container = makeContainerSpec({
+    ...task.container,
+    image: template.ContainerSpec?.Image ?? "",
+  });
+  const { aliases } = claimsOf(service, []);
+  return { ...writerOf({ name, labels }, { ...task, container }), aliases, isDown: false };
 }
 
-/** One path can be two directories, each with its own home. */
-function isOnOtherHost(
-  { cluster }: Scope,
-  { service }: NewWrite,
-  rival: Service,
-  shared: string,
-): boolean {
-  const homesOf = (labels: Labels | undefined): readonly string[] =>
-    (LABELS.directories.read(labels) ?? [])
-      .filter(({ path }) => findOverlap([path], [shared]) !== undefined)
-      .flatMap(({ name }) => cluster?.data.get(name)?.nodeIds ?? []);
-  const own = homesOf(Object.fromEntries(service.labels ?? []));
-  const others = homesOf(rival.Spec.TaskTemplate.ContainerSpec?.Labels);
-  return own.length > 0 && others.length > 0 && !own.some((id) => others.includes(id));
-}
-
-function checkWriter(
-  { key, service, target, isShared }: NewWrite,
-  rival: Service,
-  shared: string,
-): void {
-  const { Name: other = "", Labels: labels = {}, TaskTemplate: task } = rival.Spec;
-  const image = service.image ?? "";
-  const otherImage = labels[IMAGE_LABEL] ?? task.ContainerSpec?.Image ?? "";
-  const areDatabases = [image, otherImage].every(isDatabaseImage) && DATA_TARGET.test(target);
-  // A built image is named after its project.
-  const isSameProgram =
-    (service.build !== undefined && isStoredImage(task.ContainerSpec?.Image ?? "")) ||
-    splitReference(image).name === splitReference(otherImage).name;
-  const isCopy = isSameProgram && composeNameOf(labels[STACK_LABEL] ?? "", rival) === key;
-  if (!areDatabases && (!isCopy || isShared)) return;
-  const sharing = areDatabases
-    ? ""
-    : " If both may write there, mount a volume with external: true.";
-  refuse(
-    `services.${key}.volumes: ${shared} has the data of service ${other}, and a second ${key} could destroy it. Nothing was changed.\n` +
-      "For separate data, give only this project another volume name or path, as with a variable. " +
-      `If this project replaces that one, run 'skein service rm ${other}' first.${sharing}`,
+async function removedRivals(
+  client: EngineClient,
+  record: ProjectRecord,
+  writes: readonly NewWrite[],
+  deployed: ReadonlySet<string>,
+): Promise<readonly Rival[]> {
+  const { name, state, adminState = state } = record;
+  const keys = removedKeysNear(record, writes).filter(
+    (key) => !deployed.has(serviceNameOf(name, key)),
   );
+  if (keys.length === 0) return [];
+  return formerWriters(name, await releasedSpecs(client, record), adminState?.removed)
+    .filter(({ key }) => keys.includes(key))
+    .map((each) => ({ ...each, aliases: [], isDown: true }));
+}
+
+async function releasedSpecs(
+  client: EngineClient,
+  { name, releases }: ProjectRecord,
+): Promise<readonly ServiceSpec[]> {
+  const last = releases.findLast(hasSucceeded);
+  const contents = last && (await readRelease(client, name, last.number).catch(ignoreNotFound));
+  return contents?.specs ?? [];
 }

@@ -1,0 +1,48 @@
+import type {
+  ProjectRecord,
+  RemovedService,
+  ServiceSpec,
+} from "../../../../model/generated/types.ts";
+import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
+import {
+  findOverlap,
+  writerOf,
+  writtenStorageOf,
+  type Writer,
+} from "../../../../model/task/second-writer.ts";
+import type { NewWrite } from "./write-conflicts.ts";
+
+/** Returns the removed services whose data `writes` may touch. Only a hint, because deployers write these entries too. */
+export function removedKeysNear(
+  { state, adminState }: ProjectRecord,
+  writes: readonly NewWrite[],
+): readonly string[] {
+  const isNear = ({ service, storage: task }: RemovedService): boolean =>
+    writes.some(
+      ({ key, storage }) =>
+        task !== undefined &&
+        (findOverlap(storage, writtenStorageOf(task)) !== undefined ||
+          // An entry lacks the path of a converted directory.
+          (key === service && storage.some((each) => each.startsWith("/")))),
+    );
+  return [...(state?.removed ?? []), ...(adminState?.removed ?? [])]
+    .filter(isNear)
+    .map(({ service }) => service);
+}
+
+/**
+ * Returns a project's earlier services. The leader has stored `released` from the real services.
+ * `removed` adds the mounts of failed releases, and must not come from a deployer.
+ */
+export function formerWriters(
+  project: string,
+  released: readonly ServiceSpec[],
+  removed: readonly RemovedService[] = [],
+): readonly Writer[] {
+  const writers = released.map(({ annotations, task }) => writerOf(annotations, task));
+  const later = removed.flatMap(({ service: key, storage: task }) => {
+    const { image, isBuilt = false } = writers.find((each) => each.key === key) ?? {};
+    return task ? { project, key, name: serviceNameOf(project, key), image, isBuilt, task } : [];
+  });
+  return [...writers, ...later];
+}

@@ -1,0 +1,126 @@
+import type { Labels } from "../../../../model/labels/schema/label.ts";
+import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { isNamedVolume } from "../../../../model/task/mount-kind.ts";
+import {
+  findOverlap,
+  rivalryOf,
+  writtenStorageOf,
+  type Program,
+  type Writer,
+} from "../../../../model/task/second-writer.ts";
+import type { ProjectService } from "../project/project-service.ts";
+import type { PathCluster } from "./host-path.ts";
+
+const SEPARATE =
+  "For separate data, give only this project another volume name or path, as with a variable.";
+
+/** A volume or path that a service is about to write, and does not write now. */
+export interface NewWrite extends Program {
+  readonly service: ProjectService;
+  readonly storage: readonly string[];
+  readonly target: string;
+  /** The files declare that others use the volume. */
+  readonly isExternal: boolean;
+}
+
+/** A service of another project. A stopped one keeps its claim. */
+export interface Rival extends Writer {
+  readonly aliases: readonly string[];
+  /** `down` has removed it. */
+  readonly isDown: boolean;
+}
+
+export interface Overlap {
+  readonly write: NewWrite;
+  readonly rival: Rival;
+  readonly shared: string;
+}
+
+export interface WriteConflict {
+  readonly problem: string;
+  readonly remedy: string;
+  /** Set if the user may overrule it. */
+  readonly question?: string;
+}
+
+export function findOverlaps(
+  writes: readonly NewWrite[],
+  rivals: readonly Rival[],
+  cluster: PathCluster | undefined,
+): readonly Overlap[] {
+  return rivals
+    .flatMap((rival) => {
+      const storage = writtenStorageOf(rival.task);
+      return writes.flatMap((write) => {
+        const shared = findOverlap(write.storage, storage);
+        return shared === undefined ? [] : { write, rival, shared };
+      });
+    })
+    .filter((each) => !isOnOtherHost(each, cluster));
+}
+
+/** `former` has the project's own earlier services: `down` and `up` must bring back one that shared its data. */
+export function conflictOf(
+  overlap: Overlap,
+  former: readonly Writer[],
+  exists: (volume: string) => boolean,
+): WriteConflict | undefined {
+  const { write, rival, shared } = overlap;
+  const { key, service, isExternal } = write;
+  const removal = `run 'skein service rm ${rival.name}' first`;
+  if (service.container_name !== undefined && rival.aliases.includes(service.container_name))
+    return {
+      problem: `services.${key}.container_name: ${service.container_name} is taken by service ${rival.name}, which also writes ${shared}: ${removal}.`,
+      remedy: "To run both, give this service another container_name and its own data.",
+    };
+  const rivalry = rivalryOf(rival, write, write.target);
+  const wasWritten = former.some(({ task }) => writtenStorageOf(task).includes(shared));
+  if (!rivalry || (rivalry === "copy" && (isExternal || wasWritten))) return undefined;
+  const problem = `services.${key}.volumes: ${shared} has the data of service ${rival.name}`;
+  const sharing =
+    rivalry === "copy" ? " If both may write there, mount a volume with external: true." : "";
+  if (!rival.isDown)
+    return {
+      problem: `${problem}, and a second ${key} could destroy it.`,
+      remedy: `${SEPARATE} If this project replaces that one, ${removal}.${sharing}`,
+    };
+  if (wasWritten || isReleased(overlap, exists)) return undefined;
+  return {
+    problem: `${problem}, whose project is down.`,
+    remedy: `${SEPARATE} If this project replaces that one, run 'skein up' on a terminal, which asks.${sharing}`,
+    question: `Let ${write.project} write the data of ${rival.project}?`,
+  };
+}
+
+/** True if the data is deleted, or only the new files call the volume external. A preview has the same files. */
+function isReleased(
+  { write, rival, shared }: Overlap,
+  exists: (volume: string) => boolean,
+): boolean {
+  const { mounts = [], labels } = rival.task.container ?? {};
+  const mount = mounts.find(({ source }) => source === shared);
+  const isOwned = mount?.volumeOptions?.labels[STACK_LABEL] !== undefined;
+  if (isOwned && write.isExternal) return true;
+  // The cluster lists no volume with a driver, which an external one may have.
+  const names = isOwned && isNamedVolume(mount) ? [shared] : directoriesAt(shared, labels);
+  return names.length > 0 && !names.some(exists);
+}
+
+/** One path can be two directories, each with its own home. */
+function isOnOtherHost(
+  { write, rival, shared }: Overlap,
+  cluster: PathCluster | undefined,
+): boolean {
+  const homesOf = (labels: Labels | undefined): readonly string[] =>
+    directoriesAt(shared, labels).flatMap((name) => cluster?.data.get(name)?.nodeIds ?? []);
+  const own = homesOf(Object.fromEntries(write.service.labels ?? []));
+  const others = homesOf(rival.task.container?.labels);
+  return own.length > 0 && others.length > 0 && !own.some((id) => others.includes(id));
+}
+
+function directoriesAt(shared: string, labels: Labels | undefined): readonly string[] {
+  return (LABELS.directories.read(labels) ?? [])
+    .filter(({ path }) => findOverlap([path], [shared]) !== undefined)
+    .map(({ name }) => name);
+}

@@ -1,0 +1,75 @@
+// Different programs may share files. A second copy of a service, or a second database, would destroy them.
+
+import type { Annotations, Mount, TaskSpec } from "../generated/types.ts";
+import { isDatabaseImage } from "../images/databases.ts";
+import { isStoredImage, splitReference } from "../images/reference.ts";
+import { IMAGE_LABEL, STACK_LABEL, serviceKeyOf } from "../labels/stack-labels.ts";
+import { LABELS } from "../labels/table.ts";
+import { isInside } from "./directories.ts";
+import { isOnEveryNode } from "./system-paths.ts";
+
+/** Tells a database's own files from its other mounts, such as a folder for dumps. */
+const DATA_TARGET = /^\/(var\/lib|bitnami)\/|data/;
+
+export interface Program {
+  readonly project: string;
+  /** The service's name in the Compose files. */
+  readonly key: string;
+  /** Undefined if it is unknown, and then matches any other. */
+  readonly image: string | undefined;
+  /** A built image is named after its project. */
+  readonly isBuilt: boolean;
+}
+
+export interface Writer extends Program {
+  /** The service's name in the cluster. */
+  readonly name: string;
+  readonly task: TaskSpec;
+}
+
+export function writerOf(
+  { name, labels }: Pick<Annotations, "name" | "labels">,
+  task: TaskSpec,
+): Writer {
+  const project = labels[STACK_LABEL] ?? "";
+  const deployed = task.container?.image ?? "";
+  const key = serviceKeyOf(project, name, labels);
+  const image = labels[IMAGE_LABEL] ?? deployed;
+  return { name, task, project, key, image, isBuilt: isStoredImage(deployed) };
+}
+
+/** Returns the reason why `second` must not write the files of `first`, which it mounts at `target`. */
+export function rivalryOf(
+  first: Program,
+  second: Program,
+  target: string,
+): "databases" | "copy" | undefined {
+  const images = [first.image ?? [], second.image ?? []].flat();
+  if (images.every(isDatabaseImage) && DATA_TARGET.test(target)) return "databases";
+  const isSameProgram =
+    first.project === second.project ||
+    (first.isBuilt && second.isBuilt) ||
+    new Set(images.map((each) => splitReference(each).name)).size === 1;
+  return isSameProgram && first.key === second.key ? "copy" : undefined;
+}
+
+/** Returns the volumes and paths that a task writes. A converted directory also counts under its path. */
+export function writtenStorageOf({ container }: TaskSpec): readonly string[] {
+  const written = (container?.mounts ?? []).flatMap(writtenBy);
+  const origins = LABELS.origins.read(container?.labels) ?? [];
+  return [...written, ...origins.flatMap(({ name, path }) => (written.includes(name) ? path : []))];
+}
+
+/** Volumes of different names can have the same device. */
+function writtenBy({ source, readonly, volumeOptions }: Mount): readonly string[] {
+  if (readonly || source === "" || isOnEveryNode(source, "write")) return [];
+  const device = volumeOptions?.driverConfig?.options["device"] ?? "";
+  return device.includes("/") ? [source, device] : [source];
+}
+
+export function findOverlap(
+  some: readonly string[],
+  others: readonly string[],
+): string | undefined {
+  return some.find((a) => others.some((b) => isInside(a, b) || isInside(b, a)));
+}
