@@ -1,15 +1,16 @@
 import { ApiError } from "../api-error.ts";
 import type { ControlCall } from "../control-client.ts";
-import { fieldOf, membersOf, textOf, type Json } from "../networks/networked-container.ts";
+import type { Json } from "../networks/networked-container.ts";
 import type { NodeControl } from "../node-control.ts";
 import { errorCodeOf } from "../../base/errors.ts";
-import { listNames, textBefore } from "../../base/text.ts";
+import { listNames } from "../../base/text.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Clock } from "../../system/clock.ts";
 import { VolumesService } from "../../wire/generated/services.ts";
+import { requestedMounts } from "./container-mounts.ts";
 
 /** A standalone container must start without a leader too. */
-const LIST_MS = 3_000;
+export const LIST_MS = 3_000;
 
 interface Deps {
   readonly node: Pick<NodeControl, "status" | "sessionChannel">;
@@ -26,7 +27,9 @@ export async function checkContainerVolumes(
   body: Json,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const names = volumeNamesIn(body);
+  const names = requestedMounts(body).flatMap(({ source }) =>
+    source.startsWith("/") ? [] : source,
+  );
   const { controlAvailable, nodeId } = node.status();
   if (names.length === 0) return [];
   const listed = await withDeadline(clock, LIST_MS, signal, async (inner) =>
@@ -51,16 +54,4 @@ export async function checkContainerVolumes(
       );
   }
   return [];
-}
-
-function volumeNamesIn(body: Json): readonly string[] {
-  const host = membersOf(fieldOf(body, "hostconfig"));
-  const itemsOf = (field: string): readonly unknown[] => [fieldOf(host, field) ?? []].flat();
-  const bound = itemsOf("binds").flatMap((each) =>
-    textOf(each).includes(":") ? textBefore(textOf(each), ":") : [],
-  );
-  const mounted = itemsOf("mounts")
-    .map(membersOf)
-    .flatMap((each) => (fieldOf(each, "type") === "volume" ? textOf(fieldOf(each, "source")) : []));
-  return [...bound, ...mounted].filter((name) => name !== "" && !name.startsWith("/"));
 }

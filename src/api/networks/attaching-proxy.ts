@@ -25,6 +25,7 @@ import { waitUntilAttached } from "./await-attachment.ts";
 import type { LocalEngine } from "../engine/local-engine.ts";
 import type { ControlCall } from "../control-client.ts";
 import type { Clock } from "../../system/clock.ts";
+import { checkComposeCreate, checkComposeStart } from "../engine/compose-containers.ts";
 import { checkContainerVolumes } from "../engine/container-volumes.ts";
 
 interface AttachingProxyDeps {
@@ -41,7 +42,7 @@ const REMOVE = /^DELETE \/containers\/([^/]+)$/;
 const CONNECT = /^POST \/networks\/([^/]+)\/(connect|disconnect)$/;
 const SWARM_ID = /^[0-9a-z]{12,25}$/;
 
-/** Intercepts the engine requests that create a standalone container, or put it on an overlay or take it off. */
+/** Intercepts the engine requests that create or start a standalone container, or put it on an overlay or take it off. */
 export class AttachingProxy {
   readonly #deps: AttachingProxyDeps;
   readonly #local: LocalNetworks;
@@ -68,8 +69,10 @@ export class AttachingProxy {
       await this.#create(attachments, incoming, response, signal);
       return true;
     }
-    if (attachments === undefined) return false;
     const [, started] = START.exec(line) ?? [];
+    if (started !== undefined && node.status().nodeId !== "")
+      await checkComposeStart(this.#deps, started, signal);
+    if (attachments === undefined) return false;
     const [, stopped] = STOP.exec(line) ?? REMOVE.exec(line) ?? [];
     const [, network, action = ""] = CONNECT.exec(line) ?? [];
     const forward = (): Promise<IncomingMessage> => forwardRequest(engine, incoming, signal);
@@ -98,6 +101,7 @@ export class AttachingProxy {
     const { engine } = this.#deps;
     const bytes = await readBody(incoming, CONTAINERS.bytes);
     const json = jsonIn(bytes);
+    await checkComposeCreate(this.#deps, json, signal);
     const doubts = await checkContainerVolumes(this.#deps, json, signal);
     const networked = attachments && (await this.#withNetworks(attachments, json, signal));
     const warnings = [...doubts, ...(networked?.warnings ?? [])];
