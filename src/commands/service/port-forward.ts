@@ -1,5 +1,11 @@
 import { once } from "node:events";
-import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import {
+  createConnection,
+  createServer,
+  type AddressInfo,
+  type Server,
+  type Socket,
+} from "node:net";
 import { pipeline } from "node:stream/promises";
 import { errnoOf, messageOf } from "../../base/errors.ts";
 import { parsePortNumber } from "../../base/notation/host-port.ts";
@@ -15,6 +21,8 @@ import {
 } from "../../features/compose/cli/commands/containers.ts";
 
 const POLL_MS = 2_000;
+/** A firewall may drop the packets to a closed port. */
+const PROBE_MS = 1_000;
 /** Half of what a node accepts, so that `exec` still works. */
 const MAX_CONNECTIONS = 64;
 
@@ -36,8 +44,8 @@ export const portForward = defineCommand({
     "port, and does not restart. After a failover or an update, new connections reach the new task. " +
     "Needs the rights of 'skein exec', and 0.5.0 on the manager and the task's node.",
   examples: [
-    ["skein port-forward db 5432", "Use the database at 127.0.0.1:5432"],
-    ["skein port-forward db 15432:5432", "Use another local port"],
+    ["skein port-forward db 15432:5432", "Use the database at 127.0.0.1:15432"],
+    ["skein port-forward web 8080", "Use the same port on this machine"],
     ["skein port-forward db :5432", "Use any free local port"],
   ],
   seeAlso: ["skein exec   run a command in a task"],
@@ -46,6 +54,7 @@ export const portForward = defineCommand({
   flags: { index: INDEX_FLAG },
   run: async (context, { index }, [name = "", ports = ""]) => {
     const [localPort, port] = parsePorts(ports);
+    if (localPort !== 0) await checkUnused(localPort, port);
     const service = await context.client.get<Service>(servicePath(name));
     const forward: Forward = { context, service, port, index, open: new Map() };
     // Reports a wrong port or a missing right before any client waits for it.
@@ -72,6 +81,23 @@ function parsePorts(text: string): readonly [local: number, remote: number] {
   return refuse(
     `invalid port ${JSON.stringify(text)}: write PORT or LOCAL:PORT, each from 1 to 65535`,
   );
+}
+
+/** On macOS, a listener on 127.0.0.1 starts beside one on all addresses, and takes its connections. */
+async function checkUnused(localPort: number, port: number): Promise<void> {
+  for (const host of ["::1", "127.0.0.1"]) {
+    const socket = createConnection({ host, port: localPort, timeout: PROBE_MS });
+    socket.on("timeout", () => socket.destroy(new Error("no answer")));
+    const isUsed = await once(socket, "connect").then(
+      () => true,
+      () => false,
+    );
+    socket.destroy();
+    if (isUsed)
+      refuse(
+        `a program of this machine listens on port ${localPort}, and its clients could reach the cluster instead: write :${port} for a free local port`,
+      );
+  }
 }
 
 async function listen(localPort: number, port: number): Promise<Server> {
