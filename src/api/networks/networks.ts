@@ -59,6 +59,7 @@ import {
   created,
 } from "../description/operation.ts";
 import { type SchemaBuilder, TEXT } from "../json/codec/schema.ts";
+import { CHECK_PORTS_ROUTE } from "../objects/port-conflicts.ts";
 import { checkRoute } from "./check-route.ts";
 
 interface Deps {
@@ -111,6 +112,7 @@ export function networkRoutes({ engine, node }: Deps): readonly ApiRoute[] {
       handle: (request) => createNetwork(local, request),
     },
     checkRoute(local),
+    CHECK_PORTS_ROUTE,
     ...(local ? [pruneRoute(local)] : []),
     {
       method: "GET",

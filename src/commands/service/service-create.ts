@@ -4,6 +4,7 @@ import { InvalidTextError } from "../../cli/format/decode-text.ts";
 import { CREATE_FLAGS } from "../../cli/flags/service-create-flags.ts";
 import { pinImage } from "../../features/images/cli/image-digest.ts";
 import { waitForService } from "../../cli/progress/wait.ts";
+import { confirmTakenPorts } from "../../cli/prompts/taken-ports.ts";
 import { confirmTwoWriters } from "../../cli/prompts/two-writers.ts";
 import { addReferences } from "../../cli/spec/references.ts";
 import { withCredentialSpec } from "../../cli/spec/credential-spec.ts";
@@ -92,6 +93,7 @@ export const create = defineCommand({
       for (const warning of pinned.warnings) stderr.write(`${warning}\n`);
       return showPlan(context, { Services: [{ Action: "create", Spec: pinned.spec }] });
     }
+    await confirmTakenPorts(context, [pinned.spec]);
     await confirmTwoWriters(context, [{ spec: pinned.spec }]);
     const created = await client.post<CreateResponse>("/services/create", pinned.spec, { headers });
     for (const warning of [...pinned.warnings, ...(created.Warnings ?? [])])

@@ -12,6 +12,7 @@ import { UPDATE_FLAGS } from "../../cli/flags/service-update-flags.ts";
 import { labelExamples } from "../../cli/flags/label-flags.ts";
 import { pinImage } from "../../features/images/cli/image-digest.ts";
 import { waitForService } from "../../cli/progress/wait.ts";
+import { confirmTakenPorts } from "../../cli/prompts/taken-ports.ts";
 import { confirmTwoWriters } from "../../cli/prompts/two-writers.ts";
 import { changeReferences } from "../../cli/spec/references.ts";
 import { withCredentialSpec } from "../../cli/spec/credential-spec.ts";
@@ -150,6 +151,7 @@ async function apply(
     );
     await askOnTerminal(context, [], "Run it now?");
   }
+  await confirmTakenPorts(context, [spec]);
   await confirmTwoWriters(context, [{ spec, before: current.Spec }]);
   // Without an auth header, the update keeps the service's current registry credentials.
   const query = { registryAuthFrom: "spec", ...(rollbackAsked && { rollback: "previous" }) };

@@ -101,6 +101,7 @@ test("access: every route declares it, and GET and HEAD only read", (t) => {
     routes.filter((r) => r.method === "POST" && r.access.startsWith("read ")).map((r) => r.path),
     [
       "/networks/{id}/check",
+      "/swarm/check-ports",
       "/swarm/check-stack",
       "/swarm/plan",
       "/swarm/review-stack",

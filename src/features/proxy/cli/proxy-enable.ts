@@ -7,11 +7,13 @@ import { durationFlag, switchFlag, valueFlag } from "../../../cli/flags/flag.ts"
 import { labelFlag } from "../../../cli/flags/label-flags.ts";
 import type { FlagTable } from "../../../cli/flags/parse-flags.ts";
 import { showPlan } from "../../../cli/plan/show-plan.ts";
+import { requireConsent } from "../../../cli/prompts/confirm.ts";
 import { readProxyStatus } from "./proxy-status.ts";
 import {
   PROXY_ON,
   PROXY_TIMEOUT_NS,
   changeLabels,
+  describeDisplaced,
   labelsAfter,
   pause,
   untilRunning,
@@ -38,6 +40,7 @@ const FLAGS = {
   detach: switchFlag("detach", "Exit at once instead of waiting for the proxy", { short: "d" }),
   timeout: durationFlag("timeout", "Stop waiting after this time and exit with 1 (default: 10m)"),
   plan: PLAN_FLAG,
+  yes: switchFlag("yes", "Take ports 80 and 443 even from a program of a host", { short: "y" }),
   ...SETTING_FLAGS,
 } as const;
 
@@ -64,14 +67,24 @@ export const enable = defineCommand({
   arity: { least: 0, most: 0 },
   flags: FLAGS,
   run: async (context, flags) => {
-    const { acmeCa, detach = false, timeout = PROXY_TIMEOUT_NS, plan = false, ...settings } = flags;
+    const {
+      acmeCa,
+      detach = false,
+      timeout = PROXY_TIMEOUT_NS,
+      plan = false,
+      yes = false,
+      ...settings
+    } = flags;
     await readProxyStatus(context); // An older manager would store the labels and ignore them.
     const changes = {
       ...settings,
       ...(acmeCa !== undefined && { [LABELS.acmeCa.key]: await readRoots(context, acmeCa) }),
       ...PROXY_ON,
     };
+    const displaced = await describeDisplaced(context);
+    if (displaced && plan) context.stderr.write(`WARNING: ${displaced}\n`);
     if (plan) return planLabels(context, changes);
+    if (displaced && !yes) await requireConsent(context, `${displaced} Enable the proxy anyway?`);
     await changeLabels(context, changes);
     const summary = detach ? "The proxy is enabled." : await untilRunning(context, timeout / 1e6);
     context.stdout.write(`${summary}\n`);

@@ -1,9 +1,11 @@
 import { LABELS } from "../../../model/labels/table.ts";
 import { clusterGatesFor } from "../../../model/node/feature-gate.ts";
+import { PUBLISHED_PORTS } from "../../../model/proxy/proxy-service.ts";
 import { hasRefusedContact } from "../../../model/proxy/settings.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import type { Swarm } from "../../../cli/engine-api/swarm.ts";
 import { ExitError } from "../../../cli/exit.ts";
+import { findTakenPorts } from "../../../cli/prompts/taken-ports.ts";
 import { checkGateSupport } from "../../../cli/spec/feature-support.ts";
 import { updateSwarm } from "../../../cli/client/update-swarm.ts";
 import { readProxyStatus } from "./proxy-status.ts";
@@ -11,6 +13,16 @@ import { readProxyStatus } from "./proxy-status.ts";
 const POLL_MS = 250;
 export const PROXY_TIMEOUT_NS = 600e9;
 export const PROXY_ON = { [LABELS.proxy.key]: "on" };
+
+/** Describes the hosts' programs whose ports the proxy would take. Returns "" if there are none. */
+export async function describeDisplaced(context: CommandContext): Promise<string> {
+  const Ports = Object.values(PUBLISHED_PORTS).map(
+    (port) =>
+      ({ Protocol: "tcp", PublishMode: "ingress", PublishedPort: port, TargetPort: port }) as const,
+  );
+  const taken = await findTakenPorts(context, { EndpointSpec: { Ports } });
+  return taken.map((text) => `The proxy's ${text}.`).join(" ");
+}
 
 export async function changeLabels(context: CommandContext, changes: object): Promise<void> {
   const swarm = await context.client.get<Swarm>("/swarm");

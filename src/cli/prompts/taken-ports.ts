@@ -1,0 +1,37 @@
+import { errorCodeOf, reasonOf } from "../../base/errors.ts";
+import type { CommandContext } from "../command.ts";
+import type { ServiceSpec } from "../engine-api/service.ts";
+import { askOnTerminal } from "./confirm.ts";
+
+type Publisher = Pick<ServiceSpec, "Labels" | "EndpointSpec">;
+
+/** Describes the ports that the routing mesh would take from the hosts' programs. The texts begin with "port". */
+export async function findTakenPorts(
+  { client }: CommandContext,
+  { Labels, EndpointSpec }: Publisher,
+): Promise<readonly string[]> {
+  if (!EndpointSpec?.Ports?.length) return [];
+  const spec = { Labels, EndpointSpec, TaskTemplate: { ContainerSpec: {} } };
+  try {
+    return await client.post<string[]>("/swarm/check-ports", spec);
+  } catch (error) {
+    // Docker and earlier releases cannot tell.
+    if (
+      reasonOf(error) === "unknownRoute" ||
+      ["notFound", "permissionDenied"].includes(errorCodeOf(error))
+    )
+      return [];
+    throw error;
+  }
+}
+
+/** Asks on a terminal. A script gets the daemon's warning when it writes the service. */
+export async function confirmTakenPorts(
+  context: CommandContext,
+  specs: readonly Publisher[],
+): Promise<void> {
+  if (!context.ask) return;
+  const taken = (await Promise.all(specs.map((spec) => findTakenPorts(context, spec)))).flat();
+  const lines = taken.map((text) => `WARNING: ${text}`);
+  if (lines.length > 0) await askOnTerminal(context, lines, "Take these ports?");
+}
