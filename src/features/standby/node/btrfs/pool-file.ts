@@ -136,9 +136,10 @@ export class PoolFile {
       await extend(draft, bytes, UNCANCELLED);
       await checkReserved(draft);
       // A second copy of the metadata would be on the same disk, and slow down every commit.
+      // Before 6.7, the default sector is the host's page. Clones between pools need equal sectors.
       await run(
         "mkfs.btrfs",
-        ["--quiet", "--nodiscard", "--metadata", "single", draft],
+        ["--quiet", "--nodiscard", "--metadata", "single", "--sectorsize", "4096", draft],
         UNCANCELLED,
       );
       await rename(draft, this.path);
