@@ -7,7 +7,7 @@ import { readCopy } from "./read-copy.ts";
 import { Subvolumes } from "./subvolumes.ts";
 
 /** Most I/O schedulers ignore priorities. At a lower rate, a commit would wait longer for the scrub to pause. */
-const BYTES_PER_SECOND = 64 << 20;
+export const BYTES_PER_SECOND = 64 << 20;
 /** The status of `btrfs scrub` after errors that it could not correct. */
 const UNCORRECTABLE = 3;
 const UNCANCELLED = new AbortController().signal;
@@ -56,10 +56,9 @@ async function scrub(
   const cancel = (): Promise<unknown> =>
     runToEnd("btrfs", ["scrub", "cancel", mountPoint], UNCANCELLED).catch(() => undefined);
   await cancel();
-  const limit = await deviceFile(mountPoint, "scrub_speed_max");
-  if (limit !== undefined) await writeFile(limit, String(isUrgent ? 0 : BYTES_PER_SECOND));
+  const flags = await limitRate(mountPoint, isUrgent ? 0 : BYTES_PER_SECOND, signal);
   // Without -f, the status file of a killed scrub can block the next.
-  const args = ["scrub", "start", "-B", "-f", mountPoint];
+  const args = ["scrub", "start", "-B", "-f", ...flags, mountPoint];
   const program = await startPiped("btrfs", args, signal, { isBackground: !isUrgent });
   let cancelled: Promise<unknown> | undefined;
   const onAbort = (): void => void (cancelled = cancel());
@@ -70,6 +69,19 @@ async function scrub(
   signal.throwIfAborted();
   if (end.status !== UNCORRECTABLE) checkEnd("btrfs", end);
   return end.status === 0;
+}
+
+/** Sets the kernel's limit, and returns the flags that keep it: from 6.13, `scrub start` overwrites it. */
+async function limitRate(
+  mountPoint: string,
+  bytesPerSecond: number,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const path = await deviceFile(mountPoint, "scrub_speed_max");
+  if (path === undefined) return [];
+  await writeFile(path, String(bytesPerSecond));
+  const { printed } = await runToEnd("btrfs", ["scrub", "start", "--help"], signal);
+  return printed.includes("--limit") ? ["--limit", String(bytesPerSecond)] : [];
 }
 
 /** Returns the first few, as `VOLUME/PATH`. A scrub names them only in the kernel's log, with a rate limit. */
