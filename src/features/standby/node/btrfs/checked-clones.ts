@@ -11,16 +11,18 @@ import {
   command,
   parseCommand,
   partsOf,
+  textOf,
   writeCommand,
+  type Attributes,
 } from "./stream-format.ts";
+import { LostModes } from "./lost-modes.ts";
+import { StreamPaths } from "./stream-paths.ts";
 
 const CHUNK_BYTES = 64 << 10;
 /** A command has at most 64 KiB, with its path. */
 const WRITE_BYTES = 32 << 10;
 const COMPARED_BYTES = 1 << 20;
 const ZEROS = Buffer.alloc(BLOCK_BYTES);
-
-type Attributes = ReadonlyMap<number, Buffer>;
 
 interface Clone {
   readonly offset: number;
@@ -35,7 +37,7 @@ interface DoubtfulFile {
   times?: Attributes;
 }
 
-/** `stream` is this host's difference of `snapshot` from `base`. */
+/** `stream` is this host's difference of `snapshot` from `base`. Lost modes are corrected in the same pass. */
 export async function* withCheckedClones(
   stream: AsyncIterable<Uint8Array>,
   snapshot: string,
@@ -43,14 +45,18 @@ export async function* withCheckedClones(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   const check = new CloneCheck(snapshot, base);
+  const modes = new LostModes(snapshot);
   let [batch, bytes]: [Buffer[], number] = [[], 0];
   try {
     for await (const part of partsOf(stream)) {
       const parsed = part === HEADER ? undefined : parseCommand(part);
-      if (parsed?.type === COMMAND.end)
-        for await (const each of check.corrections(signal))
+      if (parsed) {
+        modes.see(parsed.type, parsed.attributes);
+        await check.see(parsed.type, parsed.attributes);
+      }
+      for (const source of parsed?.type === COMMAND.end ? [check, modes] : [])
+        for await (const each of source.corrections(signal))
           yield Buffer.concat([...batch.splice(0), each]);
-      else if (parsed) await check.see(parsed.type, parsed.attributes);
       batch.push(part);
       if ((bytes += part.length) < CHUNK_BYTES) continue;
       yield Buffer.concat(batch);
@@ -66,10 +72,7 @@ class CloneCheck {
   readonly #snapshot: StreamFiles;
   readonly #base: StreamFiles;
   #baseUuid = "";
-  /** By their present paths on the receiver. */
-  readonly #files = new Map<string, DoubtfulFile>();
-  /** Those paths and their parents, so that most renames need no search. */
-  readonly #prefixes = new Set<string>();
+  readonly #files = new StreamPaths<DoubtfulFile>();
 
   constructor(snapshot: string, base: string) {
     this.#snapshot = new StreamFiles(snapshot);
@@ -79,7 +82,7 @@ class CloneCheck {
   async see(type: number, attributes: Attributes): Promise<void> {
     const path = textOf(attributes, ATTRIBUTE.path);
     if (type === COMMAND.snapshot) this.#baseUuid = textOf(attributes, ATTRIBUTE.parentUuid);
-    if (type === COMMAND.rename) this.#rename(path, textOf(attributes, ATTRIBUTE.newPath));
+    if (type === COMMAND.rename) this.#files.rename(path, textOf(attributes, ATTRIBUTE.newPath));
     if (type === COMMAND.clone) await this.#seeClone(path, attributes);
     const file = type === COMMAND.utimes ? this.#files.get(path) : undefined;
     // Copied, because each value is a view of a whole chunk.
@@ -88,7 +91,7 @@ class CloneCheck {
   }
 
   async *corrections(signal: AbortSignal): AsyncGenerator<Buffer> {
-    for (const [path, { clones, times }] of this.#files) {
+    for (const [path, { clones, times }] of this.#files.entries()) {
       for (const clone of clones) yield* this.#writesFor(path, clone, signal);
       if (!times) continue;
       const renamed = new Map(times).set(ATTRIBUTE.path, Buffer.from(path, "latin1"));
@@ -113,28 +116,11 @@ class CloneCheck {
     const isOfBase = textOf(attributes, ATTRIBUTE.parentUuid) === this.#baseUuid;
     const isDoubtful = isOfBase
       ? isZeros(await this.#base.read(source.path, source.offset, BLOCK_BYTES))
-      : this.#files.has(source.path);
+      : this.#files.get(source.path) !== undefined;
     if (!isDoubtful) return;
-    const file = this.#files.get(path) ?? this.#put(path, { clones: [] });
+    const file = this.#files.get(path) ?? this.#files.put(path, { clones: [] });
     const [offset, length] = [numberOf(ATTRIBUTE.offset), numberOf(ATTRIBUTE.length)];
     file.clones.push({ offset, length, source: isOfBase ? source : undefined });
-  }
-
-  #rename(from: string, to: string): void {
-    if (!this.#prefixes.has(from)) return;
-    for (const [path, file] of [...this.#files].filter(([each]) =>
-      `${each}/`.startsWith(`${from}/`),
-    )) {
-      this.#files.delete(path);
-      this.#put(to + path.slice(from.length), file);
-    }
-  }
-
-  #put(path: string, file: DoubtfulFile): DoubtfulFile {
-    this.#files.set(path, file);
-    for (let end = path.length; end > 0; end = path.lastIndexOf("/", end - 1))
-      this.#prefixes.add(path.slice(0, end));
-    return file;
   }
 
   async *#writesFor(
@@ -155,10 +141,6 @@ class CloneCheck {
         }
     }
   }
-}
-
-function textOf(attributes: Attributes, key: number): string {
-  return attributes.get(key)?.toString("latin1") ?? "";
 }
 
 function isZeros(block: Buffer): boolean {

@@ -14,12 +14,15 @@ export const COMMAND = {
   write: 15,
   clone: 16,
   truncate: 17,
+  chmod: 18,
+  chown: 19,
   utimes: 20,
   end: 21,
 };
 export const ATTRIBUTE = {
   uuid: 1,
   transaction: 2,
+  mode: 5,
   path: 15,
   newPath: 16,
   offset: 18,
@@ -30,6 +33,8 @@ export const ATTRIBUTE = {
   sourceOffset: 23,
   length: 24,
 };
+
+export type Attributes = ReadonlyMap<number, Buffer>;
 
 /** Returns a stream without changes, which creates `name` from the local subvolume `parentUuid`, as if received from `uuid`. */
 export function aliasStream(name: string, uuid: Uint8Array, parentUuid: Uint8Array): Uint8Array {
@@ -79,7 +84,7 @@ export async function* partsOf(stream: AsyncIterable<Uint8Array>): AsyncGenerato
 
 export function parseCommand(bytes: Buffer): {
   readonly type: number;
-  readonly attributes: ReadonlyMap<number, Buffer>;
+  readonly attributes: Attributes;
 } {
   const attributes = new Map<number, Buffer>();
   for (let at = PREFIX_BYTES; at < bytes.length;) {
@@ -98,4 +103,8 @@ export function writeCommand(path: string, offset: bigint, data: Buffer): Buffer
     attribute(ATTRIBUTE.offset, position),
     attribute(ATTRIBUTE.data, data),
   ]);
+}
+
+export function textOf(attributes: Attributes, key: number): string {
+  return attributes.get(key)?.toString("latin1") ?? "";
 }
