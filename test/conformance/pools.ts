@@ -61,6 +61,9 @@ export function roundChecks(check: DataCheck): void {
     await snapshotWith(a, "2-2", "one two");
     t.false(await a.pools.isUnchanged(a.poolId, "1-1", signal));
     await copy(a, b, "2-2", "1-1");
+    const digests = await a.pools.digest(a.poolId, "2-2", true, signal);
+    t.deepEqual(await b.pools.digest(b.poolId, "2-2", false, signal), digests);
+    t.notDeepEqual(await b.pools.digest(b.poolId, "1-1", true, signal), digests);
 
     await t.throwsAsync(a.pools.demote(a.poolId, "1-1", ["db"], signal), {
       message: /have changed/,

@@ -21,6 +21,7 @@ import { refuse } from "./refuse.ts";
 import { parseStream, type SnapshotStream } from "./differences.ts";
 import {
   addSnapshot,
+  digestsOf,
   filesOf,
   keepSnapshots,
   receiveSnapshot,
@@ -59,6 +60,7 @@ export class SimPools {
   /** The volumes in which the last round of a move finds a subvolume. */
   nestedNames: readonly string[] = [];
   checkMs = 1_000;
+  digestMs = 1_000;
   /** The space that each point takes, beyond its data. */
   pointBytes = 0;
   /** The time to send a point to another pool, beyond that for its data. */
@@ -158,6 +160,11 @@ export class SimPools {
           return damage;
         };
         return request(signal, read, this.checkMs);
+      },
+      digest: async (id, snapshot, _isUrgent, signal) => {
+        const digests = await step(signal, () => digestsOf(this.#pool(id), snapshot));
+        const read = () => (this.#pool(id).rot ? refuse("EIO: i/o error, read") : digests);
+        return request(signal, read, this.digestMs);
       },
       repeatSnapshot: (id, snapshot, base, signal) =>
         step(signal, () => this.#addSnapshot(id, snapshot, this.#snapshot(id, base))),

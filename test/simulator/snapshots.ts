@@ -1,3 +1,5 @@
+import { createHash } from "node:crypto";
+import type { Digests } from "../../src/features/standby/core/content-check.ts";
 import { deepEqual } from "../../src/base/object/deep-equal.ts";
 import { applied, differenceOf, type SnapshotStream } from "./differences.ts";
 import { refuse } from "./refuse.ts";
@@ -8,6 +10,8 @@ export interface SimSnapshots {
   readonly snapshots: Map<string, Files>;
   /** By snapshot. A received one has the sender's. Btrfs finds a base by this, not by its name. */
   uuids?: Map<string, string>;
+  /** Overrides the digests of every snapshot, for a fault that no fresh copy repairs. */
+  wrongDigests?: Partial<Digests>;
 }
 
 export function addSnapshot(pool: SimSnapshots, name: string, files: Files, uuid: string): void {
@@ -26,6 +30,13 @@ export function keepSnapshots({ snapshots, uuids }: SimSnapshots, kept: readonly
 /** A whole copy has an undefined base, without files. */
 export function filesOf({ snapshots }: SimSnapshots, name: string | undefined): Files {
   return name === undefined ? {} : (snapshots.get(name) ?? refuse(`cannot find snapshot ${name}`));
+}
+
+export function digestsOf(pool: SimSnapshots, name: string): Digests {
+  const files = filesOf(pool, name);
+  const text = JSON.stringify(files, Object.keys(files).sort());
+  const contentsDigest = createHash("sha256").update(text).digest("hex");
+  return { contentsDigest, metadataDigest: "none", ...pool.wrongDigests };
 }
 
 export function streamOf(

@@ -2045,6 +2045,8 @@ export interface StandbyStatus {
   readonly damage: string;
   readonly homeDamage: string;
   readonly checkedMs: number;
+  readonly comparedMs: number;
+  readonly difference: string;
   readonly progress?: StandbyProgress | undefined;
   readonly failoverMs: number;
   readonly awaitsGate: boolean;
@@ -2067,6 +2069,8 @@ export function makeStandbyStatus(fields: Partial<StandbyStatus> = {}): StandbyS
     damage: "",
     homeDamage: "",
     checkedMs: 0,
+    comparedMs: 0,
+    difference: "",
     failoverMs: 0,
     awaitsGate: false,
     ...fields,
@@ -2628,6 +2632,8 @@ export interface PoolFacts {
   readonly history: readonly SnapshotSpan[];
   readonly names: readonly string[];
   readonly damage: string;
+  readonly contentsDigest: string;
+  readonly metadataDigest: string;
   readonly hasNewErrors: boolean;
   readonly relocatedMs: number;
   readonly isUnused: boolean;
@@ -2651,6 +2657,8 @@ export function makePoolFacts(fields: Partial<PoolFacts> = {}): PoolFacts {
     history: NOTHING,
     names: NOTHING,
     damage: "",
+    contentsDigest: "",
+    metadataDigest: "",
     hasNewErrors: false,
     relocatedMs: 0,
     isUnused: false,
@@ -2949,6 +2957,7 @@ export interface Standby {
   readonly awaitsGate: boolean;
   readonly ungatedSinceMs: number;
   readonly isExact: boolean;
+  readonly contentCheck?: ContentCheck | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2977,6 +2986,24 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     awaitsGate: false,
     ungatedSinceMs: 0,
     isExact: false,
+    ...fields,
+  };
+}
+
+export interface ContentCheck {
+  readonly atMs: number;
+  readonly difference: string;
+  readonly followsRenewal: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ContentCheck. Omitted fields are absent or zero. */
+export function makeContentCheck(fields: Partial<ContentCheck> = {}): ContentCheck {
+  return {
+    atMs: 0,
+    difference: "",
+    followsRenewal: false,
     ...fields,
   };
 }

@@ -8,18 +8,19 @@ export const LAST_WRITES_MS = 20_000;
 
 /** Names the standby's node and the age of its copy, as in "host2 (4s old)". */
 export function standbyText(status: StandbyStatus, nowMs: number): string {
-  const { state, hostname, copiedMs, damage, isAhead } = status;
+  const { state, hostname, copiedMs, damage, difference, isAhead } = status;
   if (state === "missing" || state === "local") return "none";
   if (state === "copying") return `${hostname} (first copy)`;
   if (damage !== "") return `${hostname} (damaged)`;
   if (isAhead) return `${hostname} (ahead of the home)`;
+  if (difference === "contents") return `${hostname} (differs)`;
   return `${hostname} (${wholeSeconds(nowMs - copiedMs)} old)`;
 }
 
 /** Describes a standby that has no problem. */
 export function standbySentence(
   name: string,
-  { state, mode, hostname, copiedMs, progress }: StandbyStatus,
+  { state, mode, hostname, copiedMs, comparedMs, progress }: StandbyStatus,
 ): string {
   if (progress?.step === "pooling") return `volume ${name} is being copied into or out of its pool`;
   if (state === "local") return `volume ${name} has a pool for its history, and no standby`;
@@ -29,7 +30,9 @@ export function standbySentence(
     return `volume ${name} is being copied to its standby on ${hostname} for the first time`;
   const way =
     mode === "auto" ? "takes over by itself" : `takes over with "skein volume failover ${name}"`;
-  return `volume ${name} has a standby on ${hostname} with the writes until ${instantText(copiedMs)}, which ${way}`;
+  const match =
+    comparedMs > 0 ? `. Its files matched the home's at ${instantText(comparedMs)}` : "";
+  return `volume ${name} has a standby on ${hostname} with the writes until ${instantText(copiedMs)}, which ${way}${match}`;
 }
 
 export function failoverText(name: string, failover: Failover): string {

@@ -5,6 +5,7 @@ import { gauge, type MetricFamily, type Sample } from "../../system/metrics.ts";
 import { openFailoversOf } from "../../manager/volumes/core/failovers.ts";
 import { allSurvivors } from "../../manager/volumes/core/survivors.ts";
 import { isRewinding } from "../../manager/volumes/core/rewinding.ts";
+import type { StandbyStatus } from "../../model/generated/types.ts";
 
 export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFamily[] {
   const view = volumeView(tx);
@@ -32,22 +33,10 @@ export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFa
     ),
     gauge(
       "skein_volume_standby_problem",
-      "1 if the standby is missing, behind or damaged, cannot take over alone, or its home is outdated, damaged or out of space.",
+      "1 if the standby is missing, behind, damaged or different, cannot take over alone, or its home is outdated, damaged or out of space.",
       statuses.map(([volume, { problem }]): Sample => [{ volume }, Number(problem !== "")]),
     ),
-    gauge(
-      "skein_volume_standby_damaged",
-      "1 if the latest check could not read all of this copy.",
-      statuses.flatMap(([volume, { damage, homeDamage }]): Sample[] => [
-        [{ volume, copy: "home" }, Number(homeDamage !== "")],
-        [{ volume, copy: "standby" }, Number(damage !== "")],
-      ]),
-    ),
-    gauge(
-      "skein_volume_standby_check_timestamp_seconds",
-      "The home and the standby have both been checked since this time, or 0.",
-      statuses.map(([volume, { checkedMs }]): Sample => [{ volume }, checkedMs / 1000]),
-    ),
+    ...checkMetrics(statuses),
     gauge(
       "skein_volume_failover_timestamp_seconds",
       "Time of the failover that made the home.",
@@ -62,6 +51,41 @@ export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFa
       "skein_volume_failover_copies",
       "Copies on former homes that have the writes which a failover lost.",
       open.slice(0, maxSeries),
+    ),
+  ];
+}
+
+function checkMetrics(
+  statuses: readonly (readonly [string, StandbyStatus])[],
+): readonly MetricFamily[] {
+  return [
+    gauge(
+      "skein_volume_standby_damaged",
+      "1 if the latest check could not read all of this copy.",
+      statuses.flatMap(([volume, { damage, homeDamage }]): Sample[] => [
+        [{ volume, copy: "home" }, Number(homeDamage !== "")],
+        [{ volume, copy: "standby" }, Number(damage !== "")],
+      ]),
+    ),
+    gauge(
+      "skein_volume_standby_check_timestamp_seconds",
+      "The home and the standby have both been checked since this time, or 0.",
+      statuses.map(([volume, { checkedMs }]): Sample => [{ volume }, checkedMs / 1000]),
+    ),
+    gauge(
+      "skein_volume_standby_differs",
+      "1 if the latest comparison with the home found this kind of difference.",
+      statuses.flatMap(([volume, { difference }]) =>
+        ["contents", "metadata"].map((kind): Sample => [
+          { volume, kind },
+          Number(difference === kind),
+        ]),
+      ),
+    ),
+    gauge(
+      "skein_volume_standby_comparison_timestamp_seconds",
+      "Time of the latest comparison of the standby's files with the home's, or 0.",
+      statuses.map(([volume, { comparedMs }]): Sample => [{ volume }, comparedMs / 1000]),
     ),
   ];
 }

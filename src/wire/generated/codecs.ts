@@ -6754,6 +6754,14 @@ export function writeStandbyStatus(w: Writer, m: model.StandbyStatus): Writer {
     w.uint32(184);
     rt.writeInt64(w, m.checkedMs);
   }
+  if (m.comparedMs !== 0) {
+    w.uint32(960);
+    rt.writeInt64(w, m.comparedMs);
+  }
+  if (m.difference !== "") {
+    w.uint32(970);
+    w.string(m.difference);
+  }
   if (m.progress !== undefined) {
     w.uint32(642);
     writeStandbyProgress(w.fork(), m.progress).ldelim();
@@ -6784,6 +6792,8 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
   let damage: model.StandbyStatus["damage"] = "";
   let homeDamage: model.StandbyStatus["homeDamage"] = "";
   let checkedMs: model.StandbyStatus["checkedMs"] = 0;
+  let comparedMs: model.StandbyStatus["comparedMs"] = 0;
+  let difference: model.StandbyStatus["difference"] = "";
   let progress: model.StandbyStatus["progress"] = undefined;
   let failoverMs: model.StandbyStatus["failoverMs"] = 0;
   let awaitsGate: model.StandbyStatus["awaitsGate"] = false;
@@ -6852,6 +6862,16 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
         checkedMs = rt.readUint64(r);
         break;
       }
+      case 120: {
+        rt.checkWire(tag, 0);
+        comparedMs = rt.readUint64(r);
+        break;
+      }
+      case 121: {
+        rt.checkWire(tag, 2);
+        difference = r.string();
+        break;
+      }
       case 80: {
         rt.checkWire(tag, 2);
         progress = readStandbyProgress(r, rt.readEnd(r), depth + 1);
@@ -6886,6 +6906,8 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
     damage,
     homeDamage,
     checkedMs,
+    comparedMs,
+    difference,
     progress,
     failoverMs,
     awaitsGate,
@@ -8949,6 +8971,14 @@ export function writePoolFacts(w: Writer, m: model.PoolFacts): Writer {
     w.uint32(178);
     w.string(m.damage);
   }
+  if (m.contentsDigest !== "") {
+    w.uint32(962);
+    w.string(m.contentsDigest);
+  }
+  if (m.metadataDigest !== "") {
+    w.uint32(970);
+    w.string(m.metadataDigest);
+  }
   if (m.hasNewErrors) {
     w.uint32(184);
     w.bool(m.hasNewErrors);
@@ -8983,6 +9013,8 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
   let history: model.PoolFacts["history"] = rt.NOTHING;
   let names: model.PoolFacts["names"] = rt.NOTHING;
   let damage: model.PoolFacts["damage"] = "";
+  let contentsDigest: model.PoolFacts["contentsDigest"] = "";
+  let metadataDigest: model.PoolFacts["metadataDigest"] = "";
   let hasNewErrors: model.PoolFacts["hasNewErrors"] = false;
   let relocatedMs: model.PoolFacts["relocatedMs"] = 0;
   let isUnused: model.PoolFacts["isUnused"] = false;
@@ -9052,6 +9084,16 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
         damage = r.string();
         break;
       }
+      case 120: {
+        rt.checkWire(tag, 2);
+        contentsDigest = r.string();
+        break;
+      }
+      case 121: {
+        rt.checkWire(tag, 2);
+        metadataDigest = r.string();
+        break;
+      }
       case 23: {
         rt.checkWire(tag, 0);
         hasNewErrors = r.bool();
@@ -9091,6 +9133,8 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
     history,
     names,
     damage,
+    contentsDigest,
+    metadataDigest,
     hasNewErrors,
     relocatedMs,
     isUnused,
@@ -10221,6 +10265,10 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(896);
     w.bool(m.isExact);
   }
+  if (m.contentCheck !== undefined) {
+    w.uint32(962);
+    writeContentCheck(w.fork(), m.contentCheck).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10251,6 +10299,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let awaitsGate: model.Standby["awaitsGate"] = false;
   let ungatedSinceMs: model.Standby["ungatedSinceMs"] = 0;
   let isExact: model.Standby["isExact"] = false;
+  let contentCheck: model.Standby["contentCheck"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10376,6 +10425,11 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
         isExact = r.bool();
         break;
       }
+      case 120: {
+        rt.checkWire(tag, 2);
+        contentCheck = readContentCheck(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10407,11 +10461,70 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     awaitsGate,
     ungatedSinceMs,
     isExact,
+    contentCheck,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const StandbyCodec: Codec<model.Standby> = rt.codec("Standby", writeStandby, readStandby);
+
+export function writeContentCheck(w: Writer, m: model.ContentCheck): Writer {
+  if (m.atMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.atMs);
+  }
+  if (m.difference !== "") {
+    w.uint32(18);
+    w.string(m.difference);
+  }
+  if (m.followsRenewal) {
+    w.uint32(24);
+    w.bool(m.followsRenewal);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readContentCheck(r: Reader, end: number, depth: number): model.ContentCheck {
+  rt.checkDepth(depth);
+  let atMs: model.ContentCheck["atMs"] = 0;
+  let difference: model.ContentCheck["difference"] = "";
+  let followsRenewal: model.ContentCheck["followsRenewal"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        atMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        difference = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        followsRenewal = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    atMs,
+    difference,
+    followsRenewal,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ContentCheckCodec: Codec<model.ContentCheck> = rt.codec("ContentCheck", writeContentCheck, readContentCheck);
 
 export function writeStandbyProgress(w: Writer, m: model.StandbyProgress): Writer {
   if (m.step !== "") {

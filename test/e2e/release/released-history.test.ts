@@ -64,6 +64,7 @@ rigTest("state of bfc91230: the API reports every record as that release did", a
   const changing = [
     "CopiedAt",
     "CheckedAt",
+    "ComparedAt",
     "LagMs",
     "NewestAt",
     "Points",

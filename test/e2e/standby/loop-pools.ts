@@ -6,6 +6,8 @@ import { buffer } from "node:stream/consumers";
 import type { ExecutionContext } from "ava";
 import { Subvolumes } from "../../../src/features/standby/node/btrfs/subvolumes.ts";
 import { run } from "../rig/shell.ts";
+import { differenceOf } from "../../../src/features/standby/core/content-check.ts";
+import { digestSnapshot } from "../../../src/features/standby/node/btrfs/digests.ts";
 
 const { signal } = new AbortController();
 
@@ -40,4 +42,15 @@ export async function copy(
   base?: string,
 ): Promise<void> {
   await to.receive(snapshot, Readable.from([await streamOf(from, snapshot, base)]), signal);
+}
+
+export async function compare(
+  home: Subvolumes,
+  standby: Subvolumes,
+  snapshot: string,
+): Promise<string> {
+  return differenceOf(
+    await digestSnapshot(home, snapshot, signal),
+    await digestSnapshot(standby, snapshot, signal),
+  );
 }

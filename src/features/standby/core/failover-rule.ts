@@ -30,6 +30,7 @@ import { imageObstacle, startObstacle } from "./start-obstacle.ts";
 import { mayWriteOn } from "./write-times.ts";
 import { isAwaitedHome } from "../../../manager/volumes/core/awaited-homes.ts";
 import { outlastsLease } from "../../../manager/volumes/core/lease-waivers.ts";
+import { hasOtherContents } from "../../../manager/volumes/core/copy-faults.ts";
 
 /** What the leader has timed about a group's home. */
 export interface HomeSilence {
@@ -68,6 +69,7 @@ export function autoObstacle(view: VolumeView, group: StandbyGroup): string | un
   const problem = promotionProblem(view, group);
   if (problem !== undefined || !node || !group.record) return problem;
   if (group.record.copyCheck?.damage) return "its copy is damaged";
+  if (hasOtherContents(group.record)) return "its copy differs from its home";
   // A node that may not hold this data must not be able to block the failover.
   const newer = group.names
     .flatMap((name) => view.nodes.get(offeredCopy(view, name)?.nodeId ?? "") ?? [])

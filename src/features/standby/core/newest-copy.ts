@@ -25,6 +25,7 @@ export function newestCopyOf(
   if (!standby || standby.copiedMs === 0) return "it has no standby";
   if (!upIds.includes(standby.nodeId)) return `its standby ${standby.hostname} is down too`;
   if (standby.damage !== "") return "its standby is damaged";
+  if (standby.difference === "contents") return "its standby differs from its home";
   if ((backup?.last?.timeMs ?? 0) > standby.copiedMs) return "its backup is newer than its standby";
   return { ...standby, survivor: undefined };
 }

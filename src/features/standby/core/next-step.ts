@@ -1,5 +1,5 @@
 import { isInUse } from "../../../manager/volumes/core/copies.ts";
-import { mayLackPages } from "../../../manager/volumes/core/copy-faults.ts";
+import { hasOtherContents, mayLackPages } from "../../../manager/volumes/core/copy-faults.ts";
 import { dataProblem, unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { isPromotedOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
@@ -32,6 +32,7 @@ import { startObstacle } from "./start-obstacle.ts";
 import { isStandbyMode } from "../../../model/task/pool-mode.ts";
 import { isDeploying } from "../../../manager/volumes/core/pool-waits.ts";
 import { isRelocationAwaited, misplacedNames, needsRecord } from "./relocation.ts";
+import { awaitsFreshCopy } from "./content-check.ts";
 
 /** A move into or out of a pool restarts the services, so it waits for the end of a deployment. */
 const SETTLE_MS = 20_000;
@@ -61,7 +62,7 @@ export type Step =
   | "choose"
   /** Moves the standby to a node that a failover would load less. */
   | "spread"
-  /** Replaces a copy that may lack pages. */
+  /** Replaces a copy that differs from its home, or may lack pages. */
   | "renew"
   | "copy"
   /** Compares the home with its standby while no round does. */
@@ -127,18 +128,21 @@ export function neededSteps(
     relocate: isReady(home) && isRelocationDue(view, group, history),
     spread: isWanted && isUp(node) && Math.min(history.steadyMs, history.settledMs) >= SPREAD_MS,
     choose: isWanted && isPooled && (!node || needsSuccessor(view, group, node, history)),
-    renew: isWanted && isUp(node) && history.steadyMs >= RENEWAL_MS && needsRenewal(view, group),
+    renew: isWanted && isUp(node) && isRenewalDue(view, group, history),
     copy: isPooled && group.refusal === undefined && takesRounds(node),
     measure: isPooled && record !== undefined,
   };
   return URGENCY.filter((step) => isNeeded[step]);
 }
 
+function isRenewalDue(view: VolumeView, group: StandbyGroup, { steadyMs }: GroupHistory): boolean {
+  return needsRenewal(view, group) && (steadyMs >= RENEWAL_MS || awaitsFreshCopy(group.record));
+}
+
 /** A damaged home cannot send all its data. */
 export function needsRenewal(view: VolumeView, { record, homeId, poolId }: StandbyGroup): boolean {
-  return (
-    poolId !== "" && mayLackPages(record, view.nodes.get(homeId)) && !record?.homeCheck?.damage
-  );
+  const isFaulty = awaitsFreshCopy(record) || mayLackPages(record, view.nodes.get(homeId));
+  return poolId !== "" && isFaulty && !record?.homeCheck?.damage;
 }
 
 function isRelocationDue(
@@ -248,7 +252,7 @@ function mustLeave(
   const isUseless =
     home.spec.availability === NodeSpec_Availability.DRAIN || isTooSick(group, home);
   if (!isUseless || !wantsTasks(group) || blocksSwitch(view, group)) return false;
-  if (group.record?.copyCheck?.damage) return false;
+  if (group.record?.copyCheck?.damage || hasOtherContents(group.record)) return false;
   return !!node && !standbyObstacle(view, group, node) && !promotionProblem(view, group);
 }
 

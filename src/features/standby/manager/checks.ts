@@ -10,6 +10,9 @@ import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { MAX_TEXT_CHARS, changeRecord, sameGroup } from "./records.ts";
 import { noFacts, poolOrder, type StandbyCall } from "./standby-call.ts";
+import { volumeView } from "../../../manager/volumes/volume-records.ts";
+import { canCheckContents, isContentCheckDue } from "../core/content-check.ts";
+import { checkContents } from "./check-contents.ts";
 
 const CHECK_MS = 24 * 3_600_000;
 /** The user may have replaced the damaged file since. */
@@ -25,13 +28,21 @@ export interface Side {
   readonly poolId: string;
 }
 
-/** Has every pool read regularly, beside its rounds, and one at a time on each node. */
+interface Check {
+  readonly key: string;
+  /** The nodes whose disks it reads. */
+  readonly nodeIds: readonly string[];
+  readonly isDue: boolean;
+  readonly run: (call: CommandCall) => Promise<void>;
+}
+
+/** Has every pool scrubbed and compared regularly, beside its rounds, and one at a time on each node. */
 export class Checks {
   readonly #term: StandbyCall;
   readonly #background: WaitGroup;
   /** By node ID. */
   readonly #running = new Map<string, { key: string; controller: AbortController }>();
-  /** Monotonic times, by record and pool. */
+  /** Monotonic times, by the key of a check. */
   #notBeforeMs = new Map<string, number>();
 
   constructor(term: StandbyCall, background: WaitGroup) {
@@ -46,13 +57,12 @@ export class Checks {
     for (const group of groups) {
       // A new check would cancel that of a move.
       const isLocked = group.names.some((name) => locks.has(name));
-      for (const side of sidesOf(tx, group)) {
-        const key = `${group.record?.id} ${side.poolId}`;
-        const notBeforeMs = earlier.get(key) ?? nowMs + FIRST_CHECK_MS;
-        this.#notBeforeMs.set(key, notBeforeMs);
-        if (isLocked || nowMs < notBeforeMs || this.#running.has(side.node.id)) continue;
-        if (isDue(group.record?.[side.field], clock.wallMs()))
-          this.#background.start(this.#run(key, group, side));
+      for (const check of checksOf(tx, group, clock.wallMs())) {
+        const notBeforeMs = earlier.get(check.key) ?? nowMs + FIRST_CHECK_MS;
+        this.#notBeforeMs.set(check.key, notBeforeMs);
+        if (isLocked || nowMs < notBeforeMs || !check.isDue) continue;
+        if (!check.nodeIds.some((id) => this.#running.has(id)))
+          this.#background.start(this.#run(check));
       }
     }
     for (const { key, controller } of this.#running.values())
@@ -60,22 +70,40 @@ export class Checks {
         controller.abort(new OperationalError("cancelled", "The check is no longer needed"));
   }
 
-  async #run(key: string, group: StandbyGroup, side: Side): Promise<void> {
+  async #run({ key, nodeIds, run }: Check): Promise<void> {
     const { clock, log, signal } = this.#term;
     const { controller, release } = childController(signal);
-    this.#running.set(side.node.id, { key, controller });
+    for (const id of nodeIds) this.#running.set(id, { key, controller });
     try {
-      await checkPool({ ...this.#term, signal: controller.signal }, group, side, false);
+      await run({ ...this.#term, signal: controller.signal });
     } catch (error) {
       if (controller.signal.aborted) return;
       this.#notBeforeMs.set(key, clock.monotonicMs() + RETRY_MS);
-      log.warn("a pool was not checked", { nodeId: side.node.id, reason: messageOf(error) });
+      log.warn("a pool was not checked", { nodeId: nodeIds.join(), reason: messageOf(error) });
       throw error;
     } finally {
-      this.#running.delete(side.node.id);
+      for (const id of nodeIds) this.#running.delete(id);
       release();
     }
   }
+}
+
+function checksOf(tx: ReadTx, group: StandbyGroup, nowMs: number): readonly Check[] {
+  const { record, homeId } = group;
+  if (!record) return [];
+  const scrubs = sidesOf(tx, group).map((side): Check => ({
+    key: `${record.id} ${side.poolId}`,
+    nodeIds: [side.node.id],
+    isDue: isDue(record[side.field], nowMs),
+    run: (call) => checkPool(call, group, side, false),
+  }));
+  const comparison: Check = {
+    key: `${record.id} contents`,
+    nodeIds: [homeId, record.nodeId],
+    isDue: isContentCheckDue(record.contentCheck, nowMs),
+    run: (call) => checkContents(call, group, false),
+  };
+  return canCheckContents(volumeView(tx), group) ? [...scrubs, comparison] : scrubs;
 }
 
 /** Returns the pools that can be checked now. */

@@ -8,7 +8,7 @@ import { isFailing } from "../core/sick-home.ts";
 import { copyOnce } from "./round.ts";
 import { homeNodeOf, standbyOf, type StandbyCall } from "./standby-call.ts";
 
-/** Throws if the copy may lack pages and cannot be replaced, because a switch would make their loss permanent. */
+/** Throws if the copy needs a renewal that fails, because a switch would make its faults permanent. */
 export async function renewBeforeSwitch(
   call: StandbyCall,
   group: StandbyGroup,
@@ -22,12 +22,15 @@ export async function renewBeforeSwitch(
     const [volume, reason] = [group.names[0] ?? "", messageOf(error)];
     // On a failing host, all of the data is at risk.
     if (isFailing(homeNodeOf(call, group))) {
-      call.log.warn("cannot renew a standby copy of an earlier release", { volume, reason });
+      call.log.warn("cannot renew a standby copy", { volume, reason });
       return;
     }
     const host = displayName(standbyOf(call, group).node);
+    const fault = group.record?.contentCheck?.difference
+      ? "differs from its home"
+      : "is from 0.4.0 and may lack pages";
     precondition(
-      `the copy on ${host} is from 0.4.0 and may lack pages, and a new one has failed (${reason}): ` +
+      `the copy on ${host} ${fault}, and a new one has failed (${reason}): ` +
         `make room there for a second copy, or run "skein volume move ${volume} NODE" with another node`,
     );
   }

@@ -17,6 +17,7 @@ import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { compareCopies, describePool, withoutConflict } from "./compare.ts";
 import { transfer, type RoundOptions, type Transfer } from "./transfer.ts";
 import { endWaivers } from "./end-waivers.ts";
+import { afterWholeCopy, awaitsFreshCopy } from "../core/content-check.ts";
 
 /** Sends a snapshot to the standby, and records it once it is on that disk. Returns the bytes sent. */
 export async function copyOnce(
@@ -100,6 +101,7 @@ export function recordCopy(
   const staysExact = hasFeature(tx.nodes.get(group.homeId), FEATURES.exactCopies);
   changeRecord(tx, id, {
     ...((isWhole || !staysExact) && { isExact: staysExact }),
+    ...(isWhole && { contentCheck: afterWholeCopy(STANDBYS.get(tx, id)?.contentCheck) }),
     snapshot,
     names: unchanged(tx, group, names),
     copiedMs,
@@ -109,9 +111,10 @@ export function recordCopy(
     hasUncheckedStart: false,
     awaitsLeases: false,
     isFrozen: false,
-    // The error may say why a volume cannot enter or leave the pool, or why a damaged copy stays.
+    // The error may say why a volume cannot enter or leave the pool, or why a faulty copy stays.
     ...(group.strays.length === 0 &&
       !group.record?.copyCheck?.damage &&
+      (isWhole || !awaitsFreshCopy(group.record)) &&
       group.mode !== undefined && { error: "" }),
   });
 }

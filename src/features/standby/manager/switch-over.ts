@@ -27,10 +27,12 @@ import { renewBeforeSwitch } from "./renew-copy.ts";
 import { copyOnce } from "./round.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
 import { poolOrder, standbyOf, type StandbyCall } from "./standby-call.ts";
-import { damageProblem } from "../../../manager/volumes/core/copy-faults.ts";
-import { runConcurrently } from "../../../system/async/run-concurrently.ts";
-import { checkPool, sidesOf } from "./checks.ts";
-import { ROUND_MS } from "./pacing.ts";
+import {
+  damageProblem,
+  differenceProblem,
+  hasOtherContents,
+} from "../../../manager/volumes/core/copy-faults.ts";
+import { verifyCopy } from "./verify-copy.ts";
 
 /** The last round carries what was written during the one before it, so those repeat until one is this short. */
 const SHORT_ROUND_MS = 1_500;
@@ -66,8 +68,7 @@ export async function switchOver(
   const onBytes = (count: number): void => report("copying", count);
   report("pulling");
   await relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
-  if (!urgency) await verifyCopy(call, group, () => report("checking"));
-  if (!urgency) await renewBeforeSwitch(call, group, onBytes);
+  if (!urgency) await requireSoundCopy(call, group, () => report("checking"), onBytes);
   await evictReplaced(call, group, () => report("evicting"));
   await makeWay(call, group);
   await catchUp(call, group, urgency ? 1 : MAX_LIVE_ROUNDS, onBytes);
@@ -116,33 +117,25 @@ async function catchUp(
   }
 }
 
-/** Throws if the standby cannot read its copy. Rounds continue meanwhile, because that can take long. */
-async function verifyCopy(
+/** Throws if the copy is damaged, or its contents differ from the home's even after a fresh copy. */
+async function requireSoundCopy(
   call: StandbyCall,
   group: StandbyGroup,
-  onStart: () => void,
+  onCheck: () => void,
+  onBytes: (count: number) => void,
 ): Promise<void> {
-  const side = call.store
-    .view((tx) => sidesOf(tx, group))
-    .find(({ field }) => field === "copyCheck");
-  if (!side) return;
-  onStart();
-  const keepCopying = async (signal: AbortSignal): Promise<void> => {
-    for (;;) {
-      await call.clock.sleep(ROUND_MS, signal);
-      if (signal.aborted) return;
-      await copyOnce({ ...call, signal }, group).catch((error: unknown) => {
-        if (!signal.aborted) throw error;
-      });
-    }
+  const verified = async (): Promise<StandbyGroup> => {
+    await verifyCopy(call, group, onCheck);
+    return call.store.view((tx) => checked(tx, group));
   };
-  await runConcurrently(
-    call.signal,
-    [(signal) => checkPool({ ...call, signal }, group, side, true), keepCopying],
-    { untilFirst: true },
+  const before = await verified();
+  await renewBeforeSwitch(call, before, onBytes);
+  const { record, names } = before.record?.contentCheck?.difference ? await verified() : before;
+  if (!record || !hasOtherContents(record)) return;
+  const problem = call.store.view((tx) =>
+    differenceProblem(volumeView(tx), names[0] ?? "", record),
   );
-  call.signal.throwIfAborted();
-  call.store.view((tx) => checked(tx, group));
+  precondition(`cannot move to the standby: ${problem}`);
 }
 
 function reversedRecord(record: Standby, { homeId, poolId }: StandbyGroup, id: string): Standby {

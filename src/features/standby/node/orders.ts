@@ -100,10 +100,7 @@ async function* repliesTo(call: PoolCall): Replies {
     case "pool-describe":
       return yield* describe(call);
     case "pool-check":
-      await existing(call);
-      return yield {
-        pool: makePoolFacts({ damage: await host.check(pool.id, pool.isUrgent, signal) }),
-      };
+      return yield* check(call);
     case "pool-points":
       return yield* keepPoints(call);
     case "pool-send-point":
@@ -142,6 +139,16 @@ async function* repliesTo(call: PoolCall): Replies {
     default:
       throw new OperationalError("unimplemented", `it does not know ${order.action}: upgrade it`);
   }
+}
+
+async function* check(call: PoolCall): Replies {
+  const { host, signal } = call;
+  const { id, snapshot, isUrgent } = call.pool;
+  const { snapshots } = await existing(call);
+  if (snapshot === "")
+    return yield { pool: makePoolFacts({ damage: await host.check(id, isUrgent, signal) }) };
+  if (!snapshots.includes(snapshot)) refuse(`it no longer has snapshot ${snapshot}`);
+  yield { pool: makePoolFacts(await host.digest(id, snapshot, isUrgent, signal)) };
 }
 
 /** Renames the volumes that have the names of those to promote. */

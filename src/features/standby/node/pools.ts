@@ -4,6 +4,7 @@ import type { PoolContents } from "../core/snapshots.ts";
 import type { CopyMark } from "../core/copy.ts";
 import type { PoolPoints } from "./pool-points.ts";
 import type { PoolRewinds } from "./pool-rewinds.ts";
+import type { Digests } from "../core/content-check.ts";
 
 /** The error of `reserve` on a full disk. */
 export class DiskFull extends OperationalError {}
@@ -21,7 +22,7 @@ export interface PoolState extends PoolContents {
 
 /**
  * The pools of one host. Implemented with Btrfs, and in the simulator. Calls for one pool are sequential,
- * except `inspect`, `changeMark` and `check`. A snapshot is complete only once it is on the disk, and `inspect` lists no others.
+ * except `inspect`, `changeMark`, `check` and `digest`. A snapshot is complete only once it is on the disk, and `inspect` lists no others.
  */
 export interface Pools {
   readonly rewinds: PoolRewinds;
@@ -44,6 +45,8 @@ export interface Pools {
   changeMark(id: string, change: Partial<CopyMark>, signal: AbortSignal): Promise<void>;
   /** Reads the whole pool from the disk. Returns what is damaged, or "", and writes that into the mark. */
   check(id: string, isUrgent: boolean, signal: AbortSignal): Promise<string>;
+  /** Reads the snapshot's files from the disk. Once it has begun, a round may delete the snapshot. */
+  digest(id: string, snapshot: string, isUrgent: boolean, signal: AbortSignal): Promise<Digests>;
   /** Deletes all other snapshots, also incomplete ones. */
   keepSnapshots(id: string, snapshots: readonly string[], signal: AbortSignal): Promise<void>;
   /** Streams the snapshot, or only its difference from `base`. */

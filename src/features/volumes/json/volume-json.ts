@@ -48,6 +48,8 @@ const standbyStatus = record(makeStandbyStatus, {
   damage: omitEmpty("Damage", text),
   homeDamage: omitEmpty("HomeDamage", text),
   checkedMs: omitEmpty("CheckedAt", epochTime),
+  comparedMs: omitEmpty("ComparedAt", epochTime),
+  difference: omitEmpty("Difference", text),
   progress: omitEmpty("Progress", standbyProgress),
   failoverMs: omitEmpty("FailoverMs", count),
   awaitsGate: omitEmpty("AwaitsGate", flag),

@@ -37,7 +37,13 @@ function isResuming(task: Task): boolean {
 
 /** A sound standby cannot take over while `up` is adding the leases, or while it leaves a drained node. */
 export function isBeingRearranged(view: VolumeView, name: string, status: StandbyStatus): boolean {
-  if (status.isAhead || status.damage !== "" || status.homeDamage !== "") return false;
+  if (
+    status.isAhead ||
+    status.damage !== "" ||
+    status.homeDamage !== "" ||
+    status.difference !== ""
+  )
+    return false;
   const [home, node] = [view.homes.get(name), view.nodes.get(status.nodeId)];
   if (home?.hold !== undefined || (node && isDrainedByUser(node))) return true;
   return view.tasks

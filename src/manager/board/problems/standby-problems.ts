@@ -111,13 +111,14 @@ export function failoverProblems({ tx, facts, nowMs }: Situation): readonly Find
 
 function titleOf(
   name: string,
-  { mode, state, isAhead, damage, homeDamage }: StandbyStatus,
+  { mode, state, isAhead, damage, homeDamage, difference }: StandbyStatus,
 ): string {
   if (isAhead) return `Volume ${name} lacks writes that its standby has`;
   if (homeDamage !== "") return `Volume ${name} is damaged`;
   if (mode === "history") return `The pool of ${name} needs attention`;
   if (damage !== "") return `The standby of ${name} is damaged`;
   if (state === "behind") return `The standby of ${name} is behind`;
+  if (difference !== "") return `The standby of ${name} differs from its home`;
   if (state !== "current") return `Volume ${name} has no copy on a standby`;
   return `The standby of ${name} needs attention`;
 }

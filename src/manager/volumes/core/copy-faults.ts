@@ -1,4 +1,4 @@
-// Texts for a home that lacks writes of its standby, and for damaged copies.
+// Texts for a home that lacks writes of its standby, and for damaged or differing copies.
 
 import type { Node, Standby } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
@@ -37,11 +37,32 @@ export function damageProblem(view: VolumeView, name: string, record: Standby): 
   if (!atHome)
     return `the copy of volume ${name} on ${standby} is damaged (cannot read ${inCopy}): ${record.error || `check that disk. It is copied again while ${home} is up`}`;
   const way =
-    !inCopy && record.names.includes(name)
+    !inCopy && !hasOtherContents(record) && record.names.includes(name)
       ? `run "skein volume move ${name}" to use the copy on ${standby}`
       : `replace what is damaged, or run ${restoreCommandOf(view, name) ?? `"skein volume import --replace ${name}" with an archive`}`;
   const both = inCopy ? `, and so is its copy on ${standby} (cannot read ${inCopy})` : "";
   return `volume ${name} on ${home} is damaged (cannot read ${atHome})${both}: check the disk, and ${way}`;
+}
+
+/** Unlike other metadata, other contents block a move and an automatic failover. */
+export function hasOtherContents(record: Standby | undefined): boolean {
+  return record?.contentCheck?.difference === "contents";
+}
+
+export function differenceProblem(
+  view: VolumeView,
+  name: string,
+  record: Standby,
+): string | undefined {
+  if (!record.contentCheck?.difference) return undefined;
+  const [home, standby] = hostsOf(view, name, record);
+  const what = hasOtherContents(record)
+    ? "the contents of files, and cannot fail over without a command"
+    : "metadata, such as owners or modes";
+  const way = record.contentCheck.followsRenewal
+    ? `a fresh copy has not helped. Check the memory and disks of both hosts, or drain ${standby} to get another standby`
+    : record.error || `it is copied again while ${home} is up`;
+  return `the copy of volume ${name} on ${standby} differs from ${home} in ${what}: ${way}`;
 }
 
 /**

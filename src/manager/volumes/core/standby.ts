@@ -16,7 +16,13 @@ import { ownValue } from "../../../base/object/own-value.ts";
 import { isRecreated } from "./identity.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
 import { homeWaitText } from "./awaited-homes.ts";
-import { conflictProblem, damageProblem, standbyAheadOf } from "./copy-faults.ts";
+import {
+  conflictProblem,
+  damageProblem,
+  differenceProblem,
+  hasOtherContents,
+  standbyAheadOf,
+} from "./copy-faults.ts";
 
 /** A copy that lags more is reported, and not promoted without a command. */
 export const MAX_LAG_MS = 60_000;
@@ -76,8 +82,13 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     problem:
       conflictProblem(view, name) ??
       damageProblem(view, name, record) ??
-      cutOffProblem(view, name, record) ??
-      (spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state]),
+      withDifference(
+        view,
+        name,
+        record,
+        cutOffProblem(view, name, record) ??
+          (spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state]),
+      ),
     volumes,
     progress: record.progress,
     failoverMs: record.failoverMs,
@@ -87,6 +98,12 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
   });
 }
 
+/** A difference in metadata must not hide a problem that is more urgent. */
+function withDifference(view: VolumeView, name: string, record: Standby, other: string): string {
+  const difference = differenceProblem(view, name, record) ?? "";
+  return hasOtherContents(record) ? difference : other || difference;
+}
+
 /** With `auto`, the lease ends the home's writes. */
 function cutOffProblem(view: VolumeView, name: string, { mode }: Standby): string | undefined {
   const home = view.nodes.get(currentHome(view, name)?.nodeId ?? "");
@@ -94,11 +111,13 @@ function cutOffProblem(view: VolumeView, name: string, { mode }: Standby): strin
   return `${displayName(home)} is still running, and its writes to volume ${name} are not copied: to keep them, restore its connection to the managers instead of failing over`;
 }
 
-function faultsOf({ homeCheck, copyCheck }: Standby): Partial<StandbyStatus> {
+function faultsOf({ homeCheck, copyCheck, contentCheck }: Standby): Partial<StandbyStatus> {
   return {
     damage: copyCheck?.damage ?? "",
     homeDamage: homeCheck?.damage ?? "",
     checkedMs: Math.min(homeCheck?.atMs ?? 0, copyCheck?.atMs ?? 0),
+    comparedMs: contentCheck?.atMs ?? 0,
+    difference: contentCheck?.difference ?? "",
   };
 }
 

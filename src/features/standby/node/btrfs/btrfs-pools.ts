@@ -26,6 +26,8 @@ import { errorCountOf, findDamage } from "./scrub.ts";
 import { PoolPoints } from "../pool-points.ts";
 import { BtrfsPoints } from "./btrfs-points.ts";
 import { BtrfsRewinds } from "./rewinds.ts";
+import type { Digests } from "../../core/content-check.ts";
+import { digestSnapshot, readThrottle } from "./digests.ts";
 
 interface Pool {
   readonly file: PoolFile;
@@ -37,6 +39,8 @@ interface Pool {
   readonly undeleted: Set<string>;
   /** Ends the `send` in progress. */
   sending?: AbortController | undefined;
+  /** Ends the `digest` in progress, and waits until it has freed its snapshot. */
+  stopDigest?: ((reason: string) => Promise<unknown>) | undefined;
 }
 
 /** The pools beside one engine's volumes. */
@@ -133,6 +137,28 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     return damage;
   }
 
+  async digest(
+    id: string,
+    snapshot: string,
+    isUrgent: boolean,
+    signal: AbortSignal,
+  ): Promise<Digests> {
+    const pool = this.pool(id);
+    const { controller, release } = childController(signal);
+    const throttle = isUrgent ? undefined : readThrottle(this.#clock, controller.signal);
+    const digests = digestSnapshot(pool.subvolumes, snapshot, controller.signal, throttle);
+    pool.stopDigest = (reason) => {
+      controller.abort(refusal(reason));
+      return Promise.allSettled([digests]);
+    };
+    try {
+      return await digests;
+    } finally {
+      pool.stopDigest = undefined;
+      release();
+    }
+  }
+
   /** Gives the space of the snapshots to the services. The next round then sends all data again. */
   async dropSnapshots(id: string, signal: AbortSignal): Promise<void> {
     const { file, subvolumes, sending } = this.pool(id);
@@ -158,6 +184,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   }
 
   async discard(id: string): Promise<void> {
+    await this.pool(id).stopDigest?.("its pool is being deleted");
     await this.pool(id).room.stopShrinking();
     await this.pool(id).file.discard();
     this.#pools.delete(id);

@@ -240,6 +240,9 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
       if (!(await exists(join(this.#deps.root, staging)))) finished.push(staging);
     if (finished.length > 0) await subvolumes.deleteBackups(finished, signal);
     const left = async (): Promise<Space> => (await file.usage()) ?? space;
+    // The snapshot of a comparison gives way before any point does.
+    if (warning !== "" && isScarce(await left()))
+      await this.#pools.pool(id).stopDigest?.("its pool is low on space");
     while (warning !== "" && isScarce(await left()))
       if (!(await this.#pools.points.thin(id, signal))) break;
     if (warning !== "" && isCritical(await left())) await this.#pools.dropSnapshots(id, signal);

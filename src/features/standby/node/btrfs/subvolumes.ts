@@ -7,7 +7,7 @@
 //   points/ID          read-only snapshots that are kept as history, and described in points.json
 //   transfer/          a point that is being sent or received, and its base
 //   backups/STAGING    a snapshot that a backup reads
-//   checks/files       a snapshot in which a check looks for damaged files
+//   checks/files       a snapshot in which a check looks for damaged files, or computes digests
 //   rewind.json        the journal of a rewind in progress
 //   copy.json          the pool's `CopyMark`
 
@@ -84,6 +84,14 @@ export class Subvolumes {
   /** Returns the path of a snapshot of `source`. None of its files is in the page cache. */
   takeForCheck(source: string, signal: AbortSignal): Promise<string> {
     return this.#snapshotInto("checks", "files", signal, source);
+  }
+
+  /** Like `takeForCheck`, but a round can never take the result for its base. */
+  async duplicateForCheck(snapshot: string, signal: AbortSignal): Promise<string> {
+    const path = join(this.#root, "checks", "files");
+    await this.deleteChecks(signal);
+    await duplicate(await ownPath(this.#pathOf(snapshot)), path, signal);
+    return path;
   }
 
   transferPath(name: string): string {
