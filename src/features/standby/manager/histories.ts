@@ -17,6 +17,7 @@ import type { WaitGroup } from "../../../system/async/wait-group.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { policyOf, pooledNames } from "../core/history-policy.ts";
 import { pointId } from "../core/points.ts";
+import { SteadyTime } from "../core/steady-time.ts";
 import { takenMsOf } from "../core/snapshots.ts";
 import {
   formerHolders,
@@ -56,11 +57,18 @@ export class Histories {
   /** By the keys of a group's pools, so that a new standby soon has a point in common with its home. */
   #pairs = new Map<string, Pair>();
   readonly #copyingNodeIds = new Set<string>();
+  readonly #time: SteadyTime;
   #sweepMs = 0;
 
   constructor(term: StandbyCall, background: WaitGroup) {
     this.#term = term;
     this.#background = background;
+    this.#time = new SteadyTime(term.clock.wallMs(), term.clock.monotonicMs());
+  }
+
+  #steadyMs(): number {
+    const { clock } = this.#term;
+    return this.#time.read(Math.floor(clock.wallMs()), clock.monotonicMs());
   }
 
   startDue(tx: ReadTx, groups: readonly StandbyGroup[]): void {
@@ -81,7 +89,7 @@ export class Histories {
     if (nowMs < this.#sweepMs || HISTORIES.keys(tx).length === 0) return;
     this.#sweepMs = nowMs + POINT_MS;
     void this.#run("sweep", "", () =>
-      this.#term.update((inner) => sweepHistories(inner, Math.floor(clock.wallMs()))),
+      this.#term.update((inner) => sweepHistories(inner, this.#steadyMs())),
     );
   }
 
@@ -124,7 +132,7 @@ export class Histories {
       );
     void this.#run(`backfill ${keysOf(group).join()}`, "", async () => {
       await Promise.all([atHome, onStandby]);
-      await backfill.run(group, listings);
+      await backfill.run(group, listings, this.#steadyMs());
     });
   }
 

@@ -22,9 +22,11 @@ export async function* sendPoint(call: PoolCall): Replies {
 /** Replies with a `refusal` if the point does not fit the budget. */
 export async function* receivePoint(call: PoolCall): Replies {
   const { host, pool, signal } = call;
-  const [{ id, isSpared, nowMs }, { point, baseId }] = [pool, transferOf(call)];
+  const { id, isSpared } = pool;
+  const { point, baseId } = transferOf(call);
   const policy = pool.policy ?? refuse("the order has no policy");
   await existing(call);
+  const nowMs = await host.points.steadyMs(id, pool.nowMs, call.clock, signal);
   const points = await host.points.store.list(id, signal);
   const usage = await host.points.store.usage(id, false, signal);
   const maxBytes = roomForPoint(points, usage, policy.budgetBytes, { point, isSpared });

@@ -8,8 +8,9 @@ import { existing, refuse, type PoolCall, type Replies } from "./pool-call.ts";
 /** Adds the order's point and applies its policy, if it has them. Replies with the pool's points. */
 export async function* keepPoints(call: PoolCall): Replies {
   const { host, pool, signal } = call;
-  const { id, point, policy, snapshot, nowMs } = pool;
+  const { id, point, policy, snapshot } = pool;
   await existing(call);
+  const nowMs = policy ? await host.points.steadyMs(id, pool.nowMs, call.clock, signal) : 0;
   // A pool that is too full for a point needs its trim all the more.
   const pointError =
     point && (await host.points.add(id, point, snapshot, signal).then(() => "", messageOf));

@@ -10,6 +10,8 @@ import {
 } from "../core/budget.ts";
 import { MAX_POINTS } from "../core/points.ts";
 import { expiredPoints, leastNeededPoint, sparePoint, withSeries } from "../core/retention.ts";
+import { SteadyTime } from "../core/steady-time.ts";
+import type { Clock } from "../../../system/clock.ts";
 import { childController } from "../../../system/async/deadline.ts";
 
 /** The copy of a point to another pool. */
@@ -57,6 +59,8 @@ export class PoolPoints {
   readonly #bytes = new Map<string, number>();
   /** By pool. A transfer keeps the space of its points in use. */
   readonly #transfers = new Map<string, AbortController>();
+  /** By pool. */
+  readonly #times = new Map<string, SteadyTime>();
 
   constructor(store: PointStore) {
     this.store = store;
@@ -105,6 +109,23 @@ export class PoolPoints {
     return { signal: controller.signal, release };
   }
 
+  /** Returns the time for `trim`. Call it before adding a point: after a start, it counts from the newest one. */
+  async steadyMs(
+    poolId: string,
+    leaderMs: number,
+    clock: Clock,
+    signal: AbortSignal,
+  ): Promise<number> {
+    const wallMs = Math.min(leaderMs, clock.wallMs());
+    let time = this.#times.get(poolId);
+    if (!time) {
+      const newest = (await this.store.list(poolId, signal)).at(-1);
+      time = new SteadyTime(newest?.takenMs ?? wallMs, clock.monotonicMs());
+      this.#times.set(poolId, time);
+    }
+    return time.read(wallMs, clock.monotonicMs());
+  }
+
   /** Deletes the points that have expired, and then those that exceed the budget. */
   async trim(
     poolId: string,
@@ -150,6 +171,7 @@ export class PoolPoints {
 
   forget(poolId: string): void {
     this.#bytes.delete(poolId);
+    this.#times.delete(poolId);
     this.#deletions.delete(poolId);
     this.#endTransfer(poolId);
   }

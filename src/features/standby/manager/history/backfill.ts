@@ -53,14 +53,14 @@ export class Backfill {
   }
 
   /** Returns when nothing can be copied now. `known` saves the first orders. */
-  async run(planned: StandbyGroup, known: Listings): Promise<void> {
+  async run(planned: StandbyGroup, known: Listings, nowMs: number): Promise<void> {
     const { store, clock, signal } = this.#call;
     for (let listings = known, mayCopy = true; !signal.aborted; listings = new Map()) {
       const group = store.view((tx) => unchanged(tx, planned));
       if (!group) return;
       const pools = await this.#list(group, listings);
       const policy = store.view((tx) => policyOf(volumeView(tx), group));
-      const copies = store.view((tx) => this.#missing(tx, group, pools, policy));
+      const copies = store.view((tx) => this.#missing(tx, group, pools, policy, nowMs));
       await this.#record(group, pools, copies);
       const isDue = (each: Copy): boolean =>
         !awaitsBase(each, policy) &&
@@ -108,6 +108,7 @@ export class Backfill {
     group: StandbyGroup,
     pools: readonly Pool[],
     policy: HistoryPolicy,
+    nowMs: number,
   ): readonly Copy[] {
     const all = pools.flatMap(({ points }) => points);
     this.#settled = new Set(
@@ -122,7 +123,7 @@ export class Backfill {
       point.takenMs < homeSinceMs && point.names.some((name) => isAncestor(tx, name, point));
     const isWanted = (point: Point, target: Pool): boolean =>
       !this.#settled.has(placeOf(point, target)) && (target.role !== "home" || isEarlier(point));
-    return missingCopies(pools, policy, this.#call.clock.wallMs(), isWanted);
+    return missingCopies(pools, policy, nowMs, isWanted);
   }
 
   #record(group: StandbyGroup, pools: readonly Pool[], copies: readonly Copy[]): Promise<void> {
