@@ -6,6 +6,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { pointsText } from "../../../model/status/history-status.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { historyMsOf } from "../../../model/task/history.ts";
+import { mountsOf } from "../../../model/task/named-volumes.ts";
 
 export function historyRecordOf(view: VolumeView, name: string): HistoryStatus | undefined {
   const nodeId = currentHome(view, name)?.nodeId ?? "";
@@ -18,12 +19,18 @@ export function historyKey(nodeId: string, poolId: string): string {
   return `${nodeId}.${poolId}`;
 }
 
-/** True if an admin has set `history: off`. A missing key may be a mistake, as on an old branch. */
+/** True if an admin has set `history: off` on every writer. A missing key may be a mistake, as on an old branch. */
 export function endsPoints(services: readonly Service[]): boolean {
-  const all = services.flatMap(({ spec }) => (spec.replicated ? [spec.annotations.labels] : []));
-  return (
+  const specs = services.flatMap(({ spec }) => (spec.replicated ? spec : []));
+  const all = specs.map(({ annotations }) => annotations.labels);
+  const writers = specs.filter(({ task }) =>
+    mountsOf(task).some(({ readonly, source }) => !readonly && source !== ""),
+  );
+  const isOrdered =
     all.some((labels) => LABELS.history.isSet(labels)) &&
-    all.every((labels) => historyMsOf(labels) === 0 && !LABELS.confined.isSet(labels))
+    writers.every(({ annotations }) => LABELS.history.isSet(annotations.labels));
+  return (
+    isOrdered && all.every((labels) => historyMsOf(labels) === 0 && !LABELS.confined.isSet(labels))
   );
 }
 
