@@ -39,6 +39,48 @@ test.serial("old branch: it ends the standby with a warning, and can be undone",
   });
 });
 
+test.serial("effects: a plan prints them, and a terminal asks once for all", async (t) => {
+  await using shop = await openShop();
+  write(shop, { "x-skein": { history: "off" } });
+  const effects =
+    /ends the standby of db, files \(costs protection\)\n.*deletes any points of db, files \(costs history\)/;
+
+  const plan = await shop.run("admin", "up --plan", { answer: "n" });
+  const declined = await shop.run("admin", "up", { answer: "n" });
+  await shop.cluster.sim.advance(10_000);
+
+  t.regex(plan.text, effects);
+  t.notRegex(plan.text, /y\/N/);
+  t.regex(declined.text, effects);
+  t.regex(declined.text, /Nothing was changed/);
+  t.like((await shop.scene.volume("shop_db"))?.standby, { state: "current" });
+  t.is((await shop.run("admin", "up", { answer: "y" })).text.match(/y\/N/g)?.length, 1);
+});
+
+test.serial("rollback: past the line, it names the standby that ends", async (t) => {
+  await using shop = await SharedCluster.up();
+  for (const top of [{}, LINE]) {
+    write(shop, top);
+    await shop.must("admin", "up");
+  }
+
+  t.regex(
+    (await shop.run("admin", "rollback", { answer: "n" })).text,
+    /ends the standby of db, files[^]*Nothing was changed/,
+  );
+  t.regex(await shop.must("admin", "rollback"), /WARNING: this release ends the standby/);
+});
+
+test.serial("history: off on one of two writers keeps the points", async (t) => {
+  await using shop = await openShop({ cron: SERVICES.db });
+  write(shop, {}, { cron: { ...SERVICES.db, "x-skein": { history: "off" } } });
+
+  await shop.must("admin", "up");
+  await shop.cluster.sim.advance(70_000);
+
+  t.like((await shop.scene.volume("shop_db"))?.standby, { state: "local" });
+});
+
 test.serial("history: off at the top level ends the points and their pool", async (t) => {
   await using shop = await openShop();
   write(shop, { "x-skein": { history: "off" } });

@@ -8,13 +8,18 @@ import {
   type CopyScope,
 } from "../up/offer-carry-over.ts";
 import { makeConversions } from "./make-conversions.ts";
-import { confirmConversions, planConversions } from "./plan-conversions.ts";
+import { listConversions, planConversions } from "./plan-conversions.ts";
 import type { CoverPlan } from "./plan-cover.ts";
+import type { EffectList } from "../releases/effect-list.ts";
 
 /** Asks about all data that `up` must move before its rollout. Returns the function that moves it. */
 export async function offerDataMoves(
   context: CommandContext,
-  scope: CopyScope & { readonly cover: CoverPlan; readonly removed: readonly Service[] },
+  scope: CopyScope & {
+    readonly cover: CoverPlan;
+    readonly removed: readonly Service[];
+    readonly effects: EffectList;
+  },
   options: CopyOptions,
 ): Promise<() => Promise<void>> {
   const { held, project, paths, cover, deployed, removed } = scope;
@@ -31,7 +36,7 @@ export async function offerDataMoves(
     planned: paths.cluster,
     checks: cover.checks,
   });
-  if (options.yes !== true && options.plan !== true) await confirmConversions(context, conversions);
+  listConversions(context, conversions, scope.effects);
   return async () => {
     await carryOver();
     const {

@@ -1,9 +1,9 @@
 import { OperationalError } from "../../../../base/errors.ts";
+import { listNames } from "../../../../base/text.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { formatBytes } from "../../../../cli/format/quantity.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
-import { askOnTerminal, confirm } from "../../../../cli/prompts/confirm.ts";
 import {
   NodeRole,
   NodeSpec_Availability,
@@ -22,6 +22,7 @@ import type { PathCluster } from "../../core/up/host-path.ts";
 import { parseRecords } from "../../core/up/path-records.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { readPathCluster } from "../up/path-cluster.ts";
+import type { EffectList } from "../releases/effect-list.ts";
 
 interface Source extends Directory {
   readonly nodeId: string;
@@ -167,16 +168,28 @@ function describe({
 }
 
 /** A new path has nothing to take away. */
-export async function confirmConversions(
-  context: CommandContext,
+export function listConversions(
+  { stderr }: CommandContext,
   planned: readonly PlannedConversion[],
-): Promise<void> {
-  if (planned.some(({ isBack, found }) => isBack && found.step === "possible"))
-    await askOnTerminal(context, [], "Return the data, and delete its history?");
-  if (!planned.some(({ isBack, found }) => !isBack && found.step === "possible")) return;
-  context.stderr.write(
+  effects: EffectList,
+): void {
+  const possible = planned.filter(({ found }) => found.step === "possible");
+  const returned = possible.flatMap(({ isBack, path }) => (isBack ? path : []));
+  const moved = possible.flatMap(({ isBack, path }) => (isBack ? [] : path));
+  if (returned.length > 0)
+    effects.add({
+      cost: "history",
+      text: `deletes the points of ${listNames(returned)}`,
+      question: "Return the data, and delete its history?",
+    });
+  if (moved.length === 0) return;
+  stderr.write(
     "Programs on the host lose access to these files. If containers only read a path, add :ro to its mount instead.\n",
   );
-  if ((await confirm(context, "Move the data?")) !== true)
-    refuse("Nothing was changed. To move the data, repeat the command with --yes");
+  effects.add({
+    cost: "an interruption",
+    text: `stops the services that use ${listNames(moved)}`,
+    question: "Move the data?",
+    refusal: "Nothing was changed. To move the data, repeat the command with --yes",
+  });
 }

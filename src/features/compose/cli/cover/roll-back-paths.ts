@@ -4,15 +4,15 @@ import type { Deployment } from "../releases/deploy-release.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { storageSpecOf } from "../up/changed-sources.ts";
 import { makeConversions } from "./make-conversions.ts";
-import { confirmConversions, planConversions } from "./plan-conversions.ts";
+import { listConversions, planConversions } from "./plan-conversions.ts";
+import type { EffectList } from "../releases/effect-list.ts";
 
 interface PathOptions {
-  readonly plan: boolean;
-  readonly yes?: boolean;
+  readonly effects: EffectList;
   readonly withData?: boolean;
 }
 
-/** Converts the directories that the release mounts in their other form. Returns the plan that holds after that. */
+/** Finds the directories that the release mounts in their other form. The result converts them, and returns the plan that then holds. */
 export async function rollBackPaths(
   context: CommandContext,
   held: HeldProject,
@@ -25,7 +25,7 @@ export async function rollBackPaths(
     readonly wanted: readonly WantedService[];
   },
   options: PathOptions,
-): Promise<ProjectPlan> {
+): Promise<() => Promise<ProjectPlan>> {
   const specs = wanted.map(({ change }) => storageSpecOf(change.spec.TaskTemplate));
   const stoppable = [...plan.observed.values()].map(({ service }) => service);
   const conversions = await planConversions(context, { held, specs, stoppable });
@@ -34,26 +34,31 @@ export async function rollBackPaths(
       `--data: ${conversions[0].path} has gained or lost its history since that release. ` +
         'First return the data with "skein volume restore --at", and then roll back without --data',
     );
-  if (conversions.length === 0 || options.plan) return plan;
-  if (options.yes !== true) await confirmConversions(context, conversions);
-  await makeConversions(context, conversions, {
-    held,
-    stack: observer.stack,
-    graph: new Map(),
-    stoppable,
-    timeout,
-  });
-  const observed = await observer.all();
-  const stopped = conversions.flatMap(({ found }) => found.services);
-  const refreshed = wanted.map((each) => {
-    const {
-      change,
-      change: {
-        spec: { Name: name = "" },
-      },
-    } = each;
-    if (!change.current || !stopped.includes(name)) return each;
-    return { ...each, change: { ...change, current: observed.get(name)?.service, isSame: false } };
-  });
-  return planProject(refreshed, held.record, observed);
+  listConversions(context, conversions, options.effects);
+  return async () => {
+    if (conversions.length === 0) return plan;
+    await makeConversions(context, conversions, {
+      held,
+      stack: observer.stack,
+      graph: new Map(),
+      stoppable,
+      timeout,
+    });
+    const observed = await observer.all();
+    const stopped = conversions.flatMap(({ found }) => found.services);
+    const refreshed = wanted.map((each) => {
+      const {
+        change,
+        change: {
+          spec: { Name: name = "" },
+        },
+      } = each;
+      if (!change.current || !stopped.includes(name)) return each;
+      return {
+        ...each,
+        change: { ...change, current: observed.get(name)?.service, isSame: false },
+      };
+    });
+    return planProject(refreshed, held.record, observed);
+  };
 }

@@ -15,7 +15,6 @@ import {
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import type { ProjectPlan } from "../plan/plan-project.ts";
 import { RESULTS } from "../../../../model/projects/releases.ts";
-import { warnOfEndedStandbys } from "./ended-standbys.ts";
 import type { HeldProject } from "./held-project.ts";
 import { kindsBefore } from "./release-services.ts";
 import { handOverRoutes, handsOverRoute } from "./hand-over-routes.ts";
@@ -72,7 +71,6 @@ export async function deployRelease(
   const isNew = isRelease && changed.length > 0;
   const kinds = restored === 0 && { kinds: kindsBefore(stack, plan, held.record?.kinds) };
   const lists = { pending: plan.pending, ...kinds };
-  warnOfEndedStandbys(context, plan);
   const hasPoint =
     isNew &&
     !noPoint &&

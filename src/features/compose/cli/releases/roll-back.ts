@@ -26,13 +26,14 @@ import { showPlan } from "../../../../cli/plan/show-plan.ts";
 import { chooseRelease } from "./choose-release.ts";
 import { isStopped } from "../commands/stopped-spec.ts";
 import { deployRelease } from "./deploy-release.ts";
+import { EffectList } from "./effect-list.ts";
+import type { Effect } from "../../core/up/effects.ts";
 import type { HeldProject } from "./held-project.ts";
 import { readRelease } from "./project-client.ts";
 import { sentFilesNote } from "../../core/up/path-records.ts";
 import { inheritedServices, inOrder, isScript } from "./release-services.ts";
 import { reviewRelease } from "./review-release.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
-import { requireConsent } from "../../../../cli/prompts/confirm.ts";
 import { checkRewind, rewindData, rewindNotes } from "./rewind-data.ts";
 
 export interface RollbackOptions {
@@ -58,6 +59,13 @@ interface Comparison {
   readonly skipped: readonly string[];
 }
 
+const REWIND: Effect = {
+  cost: "data",
+  text: "gives up the writes since the point",
+  question: "Give up these writes?",
+  refusal: "Give up these writes? To confirm, add --yes",
+};
+
 /** Returns a project's services to the specs of a release. Reads no file. */
 export async function rollBack(
   context: CommandContext,
@@ -71,13 +79,8 @@ export async function rollBack(
   const chosen = await chooseRelease(client, held, observed, options);
   const { number: restored, commit, inherited } = chosen;
   const contents = await readRelease(client, name, restored);
-  const { missing, dependencies } = contents;
-  if (missing.length > 0) {
-    refuse(
-      `release ${restored} needs what was removed: ${missing.join(", ")}. ` +
-        `Run '${context.program} up' with its files, or choose another release`,
-    );
-  }
+  const { dependencies } = contents;
+  checkComplete(context, restored, contents);
   await reviewRelease(context, held, { ...options, chosen, contents, observed });
   const { wanted, removed, skipped } = await compare(context, contents, observed, {
     ...options,
@@ -85,12 +88,14 @@ export async function rollBack(
     kinds: held.record?.kinds,
     trust: held.trust,
   });
-  let plan = planProject(wanted, held.record, observed);
+  const plan = planProject(wanted, held.record, observed);
   const changes = projectChanges(plan);
   const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
   await checkChanges(context, { ...Stack, Services: changes.map(({ spec }) => spec) });
   warnOfFormerSources(context, name, wanted);
-  plan = await rollBackPaths(context, held, { observer, plan, timeout, wanted }, options);
+  const effects = effectsOf(context, options, wanted);
+  const scope = { observer, plan, timeout, wanted };
+  const convert = await rollBackPaths(context, held, scope, { ...options, effects });
   const prepare = (): Promise<void> => held.update({ images: imagesAfter(held, contents, wanted) });
   const release = {
     commit,
@@ -108,16 +113,41 @@ export async function rollBack(
     : [
         `A rollback to release ${restored} undoes no migration: data stays as it is.${jobs}${files}${offer}`,
       ];
+  if (!options.plan) stdout.write(`${notes.join("\n")}\n`);
+  if (data) effects.add(REWIND);
+  await effects.confirm();
   if (options.plan) {
     // With dependencies, the leader would predict a stop at each canary.
     const Services = changes.map((each) => plannedService({ ...each, dependsOn: [] }));
     return showPlan(context, { Stack, Services }, { notes });
   }
-  stdout.write(`${notes.join("\n")}\n`);
-  if (!data) return deployRelease(context, held, deployment);
-  if (options.yes !== true) await requireConsent(context, "Give up these writes?");
+  if (!data) return deployRelease(context, held, { ...deployment, plan: await convert() });
   const start = await rewindData(context, held, deployment, data);
   await deployRelease(context, held, { ...deployment, ...start, withData: true, noPoint: true });
+}
+
+function checkComplete(
+  { program }: CommandContext,
+  number: number,
+  { missing }: ReleaseContents,
+): void {
+  if (missing.length === 0) return;
+  refuse(
+    `release ${number} needs what was removed: ${missing.join(", ")}. ` +
+      `Run '${program} up' with its files, or choose another release`,
+  );
+}
+
+function effectsOf(
+  context: CommandContext,
+  options: RollbackOptions,
+  wanted: readonly WantedService[],
+): EffectList {
+  const effects = new EffectList(context, options);
+  const labels = new Map(wanted.map(({ key, change }) => [key, change.spec.Labels ?? {}]));
+  const existing = wanted.flatMap(({ change }) => change.current ?? []);
+  effects.addProtection(options.name, existing, (key) => labels.get(key));
+  return effects;
 }
 
 async function compare(

@@ -1,5 +1,4 @@
-import { refuse, type CommandContext } from "../../../../cli/command.ts";
-import { confirm } from "../../../../cli/prompts/confirm.ts";
+import { type CommandContext } from "../../../../cli/command.ts";
 import type { Comparisons, PathDecision } from "../../core/up/decide-paths.ts";
 import type { Traces } from "../../core/up/path-history.ts";
 import {
@@ -10,18 +9,25 @@ import {
 } from "../../core/up/substitutes.ts";
 import { findComposeFolder } from "./docker-compose.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import type { EffectList } from "../releases/effect-list.ts";
 
-/** Stops before edits are left out, or other files take the place of data that may exist, unless the user agrees. */
+/** Adds effects if edits are left out, or other files take the place of data that may exist. */
 export async function confirmPaths(
   context: CommandContext,
   decision: PathDecision,
   compared: Comparisons,
   traces: Traces,
+  effects: EffectList,
 ): Promise<void> {
   const unsent = unsentChanges(decision, compared);
   for (const text of unsent) context.stderr.write(`${escapeForTerminal(context.stderr, text)}.\n`);
-  if (unsent.length > 0 && (await confirm(context, "Continue without these changes?")) !== true)
-    refuse('Nothing was changed. To continue without these changes, run "skein up --yes"');
+  if (unsent.length > 0)
+    effects.add({
+      cost: "data",
+      text: "omits local edits",
+      question: "Continue without these changes?",
+      refusal: 'Nothing was changed. To continue without these changes, run "skein up --yes"',
+    });
   const unseen = unseenPaths(decision, compared, traces);
   const folder = unseen.length > 0 ? await findComposeFolder(context, decision.project) : undefined;
   const all = missingSubstitutions(decision, compared).concat(
@@ -29,7 +35,12 @@ export async function confirmPaths(
   );
   if (all.length === 0) return;
   for (const { text } of all) context.stderr.write(escapeForTerminal(context.stderr, `${text}.\n`));
-  const agrees = await confirm(context, "Continue without that data?");
-  if (!(agrees ?? all.every(({ needsConsent }) => !needsConsent)))
-    refuse('Nothing was changed. To continue without that data, run "skein up --yes"');
+  const refusal = 'Nothing was changed. To continue without that data, run "skein up --yes"';
+  effects.add({
+    cost: "data",
+    text: "starts without files that may exist",
+    question: "Continue without that data?",
+    refusal,
+    sparesScripts: all.every(({ needsConsent }) => !needsConsent),
+  });
 }

@@ -1,23 +1,29 @@
 import { listNames } from "../../../../base/text.ts";
-import { refuse, type CommandContext } from "../../../../cli/command.ts";
-import { confirm, askOnTerminal } from "../../../../cli/prompts/confirm.ts";
+import { type CommandContext } from "../../../../cli/command.ts";
+import { askOnTerminal } from "../../../../cli/prompts/confirm.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { serviceLabelsOf } from "../../core/up/service-labels.ts";
 import type { Project } from "../files/read-project.ts";
 import { composeNameOf } from "./project-services.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
+import type { EffectList } from "../releases/effect-list.ts";
 
 const QUESTION = "Run it now?";
 
 /** A job that loses its schedule runs at once, although the user may have meant to stop it. */
-export async function confirmSchedules(
+export function listLostSchedules(
   context: CommandContext,
   { name: stack, model }: Project,
   existing: readonly Service[],
-): Promise<void> {
+  effects: EffectList,
+): void {
   if (!warnOfLostSchedules(context, stack, model, existing)) return;
-  if ((await confirm(context, QUESTION)) !== true)
-    refuse('Nothing was changed. To run it now, run "skein up --yes"');
+  effects.add({
+    cost: "data",
+    text: "runs a job outside its schedule",
+    question: QUESTION,
+    refusal: 'Nothing was changed. To run it now, run "skein up --yes"',
+  });
 }
 
 /** Without a terminal, `stack deploy` only warns: scripts continue, as with Docker's. */

@@ -43,6 +43,7 @@ import { chooseOwners, type PathOwners } from "./path-owners.ts";
 import { readCopy } from "./read-copy.ts";
 import { confirmPaths } from "./confirm-paths.ts";
 import { requireOwnHost } from "./own-host.ts";
+import type { EffectList } from "../releases/effect-list.ts";
 
 export interface PathPlan {
   /** The project with secrets, configs and volumes in place of its paths. */
@@ -58,7 +59,7 @@ export interface PathPlan {
   /** Labels the services that share data, once the project has all its services. */
   readonly withSharing: (project: Project) => Project;
   /** Asks before a path starts without data that may exist. */
-  readonly confirm: () => Promise<void>;
+  readonly confirm: (effects: EffectList) => Promise<void>;
   /** The paths to record before `apply`. */
   readonly pending: RecordedPaths;
   /** Creates directories and volumes, and prints a line for each path. Returns the paths to record. */
@@ -132,7 +133,7 @@ async function planBindMounts(
     filled: new Set(filled),
     project: { ...project, model: rewritePaths(model, decision) },
     withSharing: (whole) => withSharing(whole, { ...cluster, data }),
-    confirm: () => confirmPaths(context, decision, compared, traces),
+    confirm: (effects) => confirmPaths(context, decision, compared, traces, effects),
     pending: { ...stored, ...formatRecords(pendingRecords(decision, compared)) },
     localPathOf: (key) => {
       const root = rootsOf(decision).find(([, each]) => each.name === key);

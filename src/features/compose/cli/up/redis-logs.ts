@@ -1,7 +1,6 @@
 import { serviceSpec } from "../../../../api/json/service-spec/service-spec-json.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
-import { askOnTerminal } from "../../../../cli/prompts/confirm.ts";
 import type { ServiceSpec as ModelSpec } from "../../../../model/generated/types.ts";
 import {
   isCache,
@@ -14,6 +13,7 @@ import {
 import type { Step } from "../plan/plan-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { composeNameOf } from "./project-services.ts";
+import type { EffectList } from "../releases/effect-list.ts";
 
 /** A server with a configuration file may well have a log, so it is named only when it changes. */
 export function reportUnsavedWrites({ stderr }: CommandContext, steps: readonly Step[]): void {
@@ -29,14 +29,15 @@ export function reportUnsavedWrites({ stderr }: CommandContext, steps: readonly 
 }
 
 /** Warns before a deployed server is restarted with a log, which makes it ignore its saved data. */
-export async function confirmNewLogs(
+export function listNewLogs(
   context: CommandContext,
   checked: CheckedStack,
-  { yes, plan }: { readonly yes?: boolean; readonly plan?: boolean },
-): Promise<void> {
+  effects: EffectList,
+): void {
   const warnings = checked.existing.flatMap((service) => newLogWarning(checked, service) ?? []);
   for (const text of warnings) context.stderr.write(`WARNING: ${text}\n`);
-  if (!yes && !plan && warnings.length > 0) await askOnTerminal(context, [], "Continue?");
+  if (warnings.length > 0)
+    effects.add({ cost: "data", text: "starts a server without its saved data" });
 }
 
 function newLogWarning(

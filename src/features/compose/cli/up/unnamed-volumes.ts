@@ -7,7 +7,6 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Task } from "../../../../cli/engine-api/task.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
-import { confirm } from "../../../../cli/prompts/confirm.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { isAnonymousVolume } from "../../../../model/task/named-volumes.ts";
@@ -21,6 +20,7 @@ import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { isPathName } from "./host-paths.ts";
 import { composeNameOf, isJobService } from "./project-services.ts";
+import type { EffectList } from "../releases/effect-list.ts";
 
 /** `Config` includes the volumes that the image declares. */
 interface Container extends ImageInspection {
@@ -87,23 +87,24 @@ interface Replacement {
   readonly mount: Mount;
 }
 
-/** Asks before a new mount hides the files that a running task has in an unnamed volume. */
-export async function confirmNewMounts(
+/** Adds an effect if a new mount hides the files that a running task has in an unnamed volume. */
+export async function listNewMounts(
   context: CommandContext,
   project: Project,
   existing: readonly Service[],
-  needsConsent: boolean,
+  effects: EffectList,
 ): Promise<void> {
   const found = await Promise.all(existing.map((each) => replacementsIn(context, project, each)));
   if (found.flat().length === 0) return;
   const volumes = new Set((await listVolumes(context.client)).map(({ name }) => name));
   for (const line of found.flat().flatMap((each) => describe(each, volumes)))
     context.stderr.write(`${escapeForTerminal(context.stderr, line)}\n`);
-  if (
-    needsConsent &&
-    (await confirm(context, "Continue, and leave the unnamed volumes behind?")) !== true
-  )
-    refuse('Nothing was changed. Once the files are copied or not needed, run "skein up --yes"');
+  effects.add({
+    cost: "data",
+    text: "leaves unnamed volumes behind",
+    question: "Continue, and leave the unnamed volumes behind?",
+    refusal: 'Nothing was changed. Once the files are copied or not needed, run "skein up --yes"',
+  });
 }
 
 async function replacementsIn(

@@ -35,7 +35,7 @@ import { checkOtherStacks } from "./check-other-stacks.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { keepEarlierSteps } from "./earlier-steps.ts";
 import { readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
-import { confirmNewLogs } from "./redis-logs.ts";
+import { listNewLogs } from "./redis-logs.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { isJobService, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
 import {
@@ -49,14 +49,16 @@ import { executeUp, planUp, type UpRequest } from "./plan-up.ts";
 import { removalOf } from "../plan/plan-removal.ts";
 import { planStack } from "../plan/plan-stack.ts";
 import { projectChanges } from "../plan/plan-project.ts";
+import { EffectList } from "../releases/effect-list.ts";
+import { serviceLabelsOf } from "../../core/up/service-labels.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { withProject } from "../releases/project-lock.ts";
 import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
 import { keepSpreadTraefik } from "./spread-traefik.ts";
-import { confirmSchedules } from "./confirm-schedules.ts";
+import { listLostSchedules } from "./confirm-schedules.ts";
 import { nameJobVolumes } from "./job-volumes.ts";
-import { confirmNewMounts } from "./unnamed-volumes.ts";
-import { confirmOwnImages } from "./privileged-services.ts";
+import { listNewMounts } from "./unnamed-volumes.ts";
+import { listOwnImages } from "./privileged-services.ts";
 import { offerCopies } from "./offer-copies.ts";
 import { checkUnclaimedVolumes } from "./own-host.ts";
 import { reportProtection } from "./report-protection.ts";
@@ -141,7 +143,7 @@ async function deployProject(
   const targets = options.services.length > 0 ? new Set(options.services) : selected;
   const renewing = new Set(options.renewAnonVolumes ? targets : []);
   const resolved = await resolveProject(context, held, written, { ...options, selected, renewing });
-  const { project, paths, images, existing, inputs: read } = resolved;
+  const { project, paths, images, existing, effects, inputs: read } = resolved;
   const deployed = withSteps(project, selected);
   const named = withSteps(project, targets);
   const renewed = renewedVolumes(written, project, renewing);
@@ -159,11 +161,12 @@ async function deployProject(
   const isForced = options.forceRecreate || options.renewAnonVolumes;
   const recreated = new Set(isForced ? named.keys() : options.repeated);
   const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
-  await confirmNewLogs(context, checked, options);
+  listNewLogs(context, checked, effects);
   await offerCopies(context, withServices(project, deployed), options);
   const copyData = await offerDataMoves(context, { ...resolved, ...scope, ...request }, options);
   const fill = await offerFill?.(project);
-  if (options.plan === true) {
+  await effects.confirm();
+  if (options.plan === true)
     return planStack(context, checked, {
       changesOf: async (inputs) => projectChanges(await planUp(context, inputs, request)),
       isRelease: true,
@@ -172,7 +175,6 @@ async function deployProject(
       nodes: await paths.nodeChanges(project),
       objects: volumes.map(({ name }) => removalOf("volume", name)),
     });
-  }
   if (options.yes !== true)
     await confirmStackWriters(context, checked, options.runInstead && options.services);
   await held.confirm();
@@ -234,6 +236,7 @@ interface ResolvedProject {
   readonly paths: PathPlan;
   readonly images: PreparedImages;
   readonly cover: CoverPlan;
+  readonly effects: EffectList;
   readonly existing: readonly Service[];
   /** Set if the leader had to review the files. */
   readonly inputs: StackInputs | undefined;
@@ -258,8 +261,8 @@ async function resolveProject(
     [...selected].filter((key) => !options.runInstead || !options.services.includes(key)),
   );
   const asks = options.yes !== true && options.plan !== true;
-  if (asks)
-    await confirmSchedules(context, withServices(written, withSteps(written, deployed)), existing);
+  const effects = new EffectList(context, options);
+  listLostSchedules(context, subProject(written, deployed), existing, effects);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
   const joined = await keepSpreadTraefik(context, written, options);
@@ -270,7 +273,7 @@ async function resolveProject(
     await withSeccompProfiles(context, named),
     held.record?.paths,
   );
-  if (options.yes !== true) await paths.confirm();
+  if (options.yes !== true) await paths.confirm(effects);
   await checkOrphans(context, paths.project, existing, options);
   const { trust, record } = held;
   await checkOtherStacks(context, paths.project, { ...paths, selected, existing, record });
@@ -285,16 +288,32 @@ async function resolveProject(
     ...known,
     asks,
   });
-  if (asks) await confirmOwnImages(context, held, images, { existing, selected });
+  listOwnImages(context, held, images, { existing, selected }, effects);
   const kept = new Set([...deployed].filter((key) => !options.renewing.has(key)));
-  const next = withServices(images.project, withSteps(images.project, kept));
-  await confirmNewMounts(context, next, existing, asks);
+  await listNewMounts(context, subProject(images.project, kept), existing, effects);
   const owned =
     (await paths.withOwners?.(images.project, serviceUsers(context, images))) ?? images.project;
   const completed = await completeServices(context, owned, { paths, existing, trust });
+  if (!options.noRecreate)
+    listProtection(subProject(completed.project, deployed), existing, effects);
   // Copies with other owners have other data.
   const read = owned === images.project ? inputs : undefined;
-  return { ...completed, paths, images, existing, inputs: read };
+  return { ...completed, paths, images, existing, effects, inputs: read };
+}
+
+function listProtection(
+  { name, model }: Project,
+  existing: readonly Service[],
+  effects: EffectList,
+): void {
+  effects.addProtection(name, existing, (key) => {
+    const service = model.services.get(key);
+    return service && serviceLabelsOf(service);
+  });
+}
+
+function subProject(project: Project, keys: ReadonlySet<string>): Project {
+  return withServices(project, withSteps(project, keys));
 }
 
 /** Adds the steps, and the settings that depend on other services. */

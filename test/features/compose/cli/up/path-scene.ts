@@ -24,6 +24,7 @@ import { RELEASE_FEATURES, featureLabels } from "../../../../../src/model/node/f
 import { realClock } from "../../../../../src/system/real/clock.ts";
 import { ApiScene } from "../../../../api/support/api-scene.ts";
 import { node } from "../../../../support/build.ts";
+import { EffectList } from "../../../../../src/features/compose/cli/releases/effect-list.ts";
 
 const SKEIN = { [LABELS.version.key]: "0.1.0", ...featureLabels(RELEASE_FEATURES) };
 
@@ -98,7 +99,9 @@ export class PathScene implements AsyncDisposable {
   async up(services: Readonly<Record<string, object>>, options: RunOptions = {}): Promise<void> {
     this.output = "";
     const plan = await this.plan(services, options);
-    await plan.confirm();
+    const effects = new EffectList(this.#context(options), {});
+    await plan.confirm(effects);
+    await effects.confirm();
     const project = plan.withSharing(plan.project);
     this.#recorded = await plan.apply();
     const deploy = { prune: false, resolveImage: "never", withRegistryAuth: false } as const;

@@ -1,0 +1,51 @@
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { confirm, DECLINED } from "../../../../cli/prompts/confirm.ts";
+import type { Labels } from "../../../../model/labels/schema/label.ts";
+import { effectLine, protectionEffects, type Effect } from "../../core/up/effects.ts";
+import { composeNameOf, isJobService } from "../up/project-services.ts";
+
+/** Collects the effects of `up` or `rollback`, for one question before the first change. */
+export class EffectList {
+  readonly #context: CommandContext;
+  readonly #asks: boolean;
+  readonly #effects: Effect[] = [];
+
+  constructor(context: CommandContext, flags: { readonly yes?: boolean; readonly plan?: boolean }) {
+    this.#context = context;
+    this.#asks = flags.yes !== true && flags.plan !== true;
+  }
+
+  /** Refuses at once if a script lacks `--yes`, so that it waits for no build. */
+  add(effect: Effect): void {
+    const isUnasked = this.#asks && !this.#context.ask && effect.sparesScripts !== true;
+    if (isUnasked && effect.refusal !== undefined) refuse(effect.refusal);
+    this.#effects.push(effect);
+  }
+
+  /** `labelsOf` returns a service's next labels, or undefined if it stays as it is. */
+  addProtection(
+    stack: string,
+    existing: readonly Service[],
+    labelsOf: (key: string) => Labels | undefined,
+  ): void {
+    const changes = existing.flatMap((service) => {
+      const key = composeNameOf(stack, service);
+      const after = labelsOf(key);
+      return after && !isJobService(service) ? { key, before: service.Spec.Labels, after } : [];
+    });
+    this.#effects.push(...protectionEffects(changes));
+  }
+
+  /** Prints the list, and asks on a terminal. */
+  async confirm(): Promise<void> {
+    const { stderr } = this.#context;
+    for (const effect of this.#effects)
+      stderr.write(`WARNING: ${escapeForTerminal(stderr, effectLine(effect))}\n`);
+    if (!this.#asks || this.#effects.length === 0) return;
+    const only = this.#effects.length === 1 ? this.#effects[0] : undefined;
+    if ((await confirm(this.#context, only?.question ?? "Continue?")) === false)
+      refuse(only?.refusal?.startsWith(DECLINED) === true ? only.refusal : DECLINED);
+  }
+}

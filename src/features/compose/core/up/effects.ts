@@ -1,0 +1,55 @@
+import { groupBy } from "../../../../base/object/group-by.ts";
+import { listNames } from "../../../../base/text.ts";
+import type { Labels } from "../../../../model/labels/schema/label.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { historyMsOf, wantsPool } from "../../../../model/task/history.ts";
+
+/** Something that a deployment does beyond replacing containers. A terminal asks first. */
+export interface Effect {
+  readonly cost: "data" | "history" | "protection" | "an interruption";
+  /** Continues "this release". */
+  readonly text: string;
+  /** The question if this is the only effect. */
+  readonly question?: string;
+  /** The error without consent. Without it, a script continues. */
+  readonly refusal?: string;
+  /** A script continues despite `refusal`. */
+  readonly sparesScripts?: boolean;
+}
+
+export interface LabelChange {
+  readonly key: string;
+  readonly before: Labels | undefined;
+  readonly after: Labels | undefined;
+}
+
+export function effectLine({ cost, text }: Effect): string {
+  return `this release ${text} (costs ${cost})`;
+}
+
+/** An old branch, or a forgotten file, ends a protection as a deliberate change does. */
+export function protectionEffects(changes: readonly LabelChange[]): readonly Effect[] {
+  const losses = changes.flatMap((change) => lossesOf(change).map((loss) => ({ ...change, loss })));
+  return [...groupBy(losses, ({ loss }) => loss.text).values()].flatMap((group) => {
+    const loss = group[0]?.loss;
+    return loss
+      ? { ...loss, text: `${loss.text} ${listNames(group.map(({ key }) => key).sort())}` }
+      : [];
+  });
+}
+
+function lossesOf({ before, after }: LabelChange): readonly Effect[] {
+  const losses: Effect[] = [];
+  const isOff = (labels: Labels | undefined): boolean => LABELS.history.read(labels) === 0;
+  const isAuto = (labels: Labels | undefined): boolean => LABELS.standby.read(labels) === "auto";
+  if (LABELS.standby.isSet(before) && !LABELS.standby.isSet(after))
+    losses.push({ cost: "protection", text: "ends the standby of" });
+  else if (isAuto(before) && !isAuto(after))
+    losses.push({ cost: "protection", text: "ends the automatic failover of" });
+  else if (historyMsOf(before) > 0 && !wantsPool(after) && !isOff(after))
+    losses.push({ cost: "protection", text: "takes no more points of" });
+  // Points outlast the label that asked for them.
+  if (isOff(after) && !isOff(before))
+    losses.push({ cost: "history", text: "deletes any points of" });
+  return losses;
+}
