@@ -5,6 +5,7 @@ import { MIXED_MUTANTS } from "./mixed.ts";
 import { NETWORK_MUTANTS } from "./networks.ts";
 import { ORCHESTRATION_MUTANTS } from "./orchestration.ts";
 import { RECOVERY_MUTANTS } from "./recovery.ts";
+import { PROTECTION_MUTANTS } from "./protections.ts";
 import { REWIND_MUTANTS } from "./rewinds.ts";
 import { SCHEDULE_MUTANTS } from "./schedules.ts";
 import { SICK_HOST_MUTANTS } from "./sick-hosts.ts";
@@ -40,6 +41,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...MIXED_MUTANTS,
   ...LEASE_MUTANTS,
   ...STANDBY_MUTANTS,
+  ...PROTECTION_MUTANTS,
   ...REWIND_MUTANTS,
   ...SICK_HOST_MUTANTS,
   ...TAKEOVER_MUTANTS,

@@ -1,3 +1,5 @@
+import type { Point } from "../../../src/model/generated/types.ts";
+import type { CommandRecord } from "./laptop.ts";
 import type { Write } from "./ledger.ts";
 import type { Undo } from "./losses.ts";
 import type { Project, Scene } from "./scene.ts";
@@ -70,6 +72,31 @@ const INVARIANTS: readonly Invariant[] = [
     },
   },
   {
+    name: "a point lasts its lifetime",
+    when: "always",
+    violations: ({ ledgers }, { protections, laptop }) =>
+      ledgers
+        .flatMap(({ sources }) => [...sources])
+        .flatMap((volume) => {
+          const { all, gone } = protections.pointsOf(volume);
+          return gone
+            .filter((point) => !isThinned(point, all) && !isGivenUp(point, volume, laptop.commands))
+            .map(({ id }) => `no disk has point ${id} of ${volume}`);
+        }),
+  },
+  {
+    name: "protection ends only by an effect that was printed",
+    when: "always",
+    violations: ({ ledgers }, { protections }) =>
+      protections.endings
+        .filter(({ service }) => ledgers.some((ledger) => ledger.service === service))
+        .filter(
+          ({ service, output }) =>
+            !new RegExp(`ends the standby of .*${service.split("_")[1]}`).test(output),
+        )
+        .map(({ service }) => `${service} has lost its standby`),
+  },
+  {
     name: "the project runs",
     when: "settled",
     violations: ({ ledgers }) =>
@@ -106,6 +133,27 @@ export function firstViolation(scene: Scene, when: Invariant["when"]): string | 
     if (first !== undefined) return `Violated "${name}": ${first}`;
   }
   return undefined;
+}
+
+/** A run lasts under an hour, so retention only thins the points before the last five releases. */
+function isThinned({ release, takenMs }: Point, all: readonly Point[]): boolean {
+  return (
+    release !== 0 && all.filter((each) => each.release !== 0 && each.takenMs > takenMs).length >= 5
+  );
+}
+
+/** True if a command has said that it gives up the volume's points, and the next began after this point. */
+function isGivenUp(
+  { takenMs }: Point,
+  volume: string,
+  commands: readonly CommandRecord[],
+): boolean {
+  const index = commands.findLastIndex(
+    ({ line, output }) =>
+      line.startsWith(`volume move --join ${volume} `) ||
+      output.includes(`Volume ${volume} is then deleted, with its history`),
+  );
+  return index >= 0 && takenMs <= (commands[index + 1]?.startMs ?? Infinity);
 }
 
 /** True if the user has named one volume, or was told that another stays. */

@@ -7,6 +7,7 @@ import { WRITERS, type Checkout } from "./checkout.ts";
 import type { Laptop } from "./laptop.ts";
 import { Ledger } from "./ledger.ts";
 import { Losses } from "./losses.ts";
+import { Protections } from "./protections.ts";
 
 const ORDER_MS = 1000;
 
@@ -24,6 +25,7 @@ export class Scene {
   readonly cluster: SimCluster;
   readonly laptop: Laptop;
   readonly losses: Losses;
+  readonly protections: Protections;
   readonly projects: Project[] = [];
   /** Called after the ledgers have read the data: every second, and when a container starts to answer. */
   onRead: () => void = () => undefined;
@@ -33,6 +35,7 @@ export class Scene {
     this.cluster = cluster;
     this.laptop = laptop;
     this.losses = new Losses(cluster, laptop.commands);
+    this.protections = new Protections(cluster, laptop.commands);
     for (const { engine } of cluster.machines) {
       const { onStart } = engine;
       engine.onStart = (task) => {
