@@ -11,6 +11,7 @@ import type { Operator } from "../../simulator/operator.ts";
 import { Ledger, VOLUMES, databaseSpec } from "./ledger.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { standbyGroups } from "../../../src/features/standby/core/groups.ts";
+import { guardsPoints } from "../../../src/manager/volumes/core/history.ts";
 
 /** Leaves out a hung engine, which leases cannot stop, and clock faults, which shift the reported instant. */
 const FAULTS: readonly FaultKind[] = [
@@ -126,7 +127,7 @@ async function gatherVolumes(cluster: SimCluster): Promise<void> {
   await sim.finish(operator.read(VolumesService.Move, request, CONVERGE_MS).catch(() => undefined));
 }
 
-/** Describes the difference from one current standby, or from none if it was turned off. */
+/** Describes the difference from one current standby, or from none if it was turned off. Points keep their pool. */
 function standbyProblem(cluster: SimCluster): string | undefined {
   if (!cluster.leader) return "no leader";
   const copies = cluster.machines.flatMap(({ name, engine }) =>
@@ -135,13 +136,16 @@ function standbyProblem(cluster: SimCluster): string | undefined {
     ),
   );
   return cluster.view((tx) => {
-    const count = LABELS.standby.isSet(tx.services.byName("db")?.spec.annotations.labels) ? 1 : 0;
+    const services = tx.services.all();
+    const isOn = LABELS.standby.isSet(tx.services.byName("db")?.spec.annotations.labels);
+    const hasPoints = guardsPoints(volumeView(tx), { names: VOLUMES, services });
+    const state = isOn ? "current" : hasPoints ? "local" : undefined;
     // A volume that the service no longer mounts may have a standby of its own.
-    const total = standbyGroups(volumeView(tx)).filter(({ record }) => record).length;
+    const records = standbyGroups(volumeView(tx)).flatMap(({ record }) => record ?? []);
     const statuses = VOLUMES.map((name) => standbyStatusOf(volumeView(tx), name));
-    if (statuses.some((each) => each?.state !== (count ? "current" : undefined)))
-      return JSON.stringify(statuses);
-    if (STANDBYS.keys(tx).length !== total) return `${STANDBYS.keys(tx).length} records`;
-    return copies.length === total ? undefined : `copies on ${copies.join(", ")}`;
+    if (statuses.some((each) => each?.state !== state)) return JSON.stringify(statuses);
+    if (STANDBYS.keys(tx).length !== records.length) return `${STANDBYS.keys(tx).length} records`;
+    const standbys = records.filter(({ mode }) => mode !== "history");
+    return copies.length === standbys.length ? undefined : `copies on ${copies.join(", ")}`;
   });
 }
