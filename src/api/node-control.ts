@@ -218,7 +218,9 @@ interface EventObjects {
   readonly network: Network;
 }
 
-export type ClusterChange = {
+export type ClusterChange = ObjectChange | PoolDeletion;
+
+export type ObjectChange = {
   readonly [K in keyof EventObjects]: {
     readonly kind: K;
     /** Current state, or the last state of a removed object. */
@@ -230,6 +232,12 @@ export type ClusterChange = {
     readonly reason?: string | undefined;
   };
 }[keyof EventObjects];
+
+interface PoolDeletion {
+  readonly kind: "pool";
+  readonly id: string;
+  readonly attributes: Readonly<Record<string, string>>;
+}
 
 export type NetworkMembers = Pick<OverlayChange, "peers" | "services" | "endpoints">;
 

@@ -77,6 +77,9 @@ export class SimPools {
     this.#hostname = hostname;
     this.#host = host;
     this.#volumes = volumes;
+    volumes.onLeftPool = (id) => {
+      if (this.byId.has(id)) this.#dropIfEmpty(id);
+    };
   }
 
   /** One name for each pool with live volumes. */

@@ -37,6 +37,8 @@ export interface VolumesImage {
 
 /** The named volumes of one host's engine. They survive a power loss. */
 export class SimVolumes {
+  /** Called when an order has removed a volume from this pool. */
+  onLeftPool: (poolId: string) => void = () => undefined;
   /** The free space of the disk without any volumes, paths and pools. */
   freeBytes = 2 ** 39;
   /** The speed of each copy that this host reads. */
@@ -244,7 +246,9 @@ export class SimVolumes {
       remove: (name, signal) =>
         request(signal, () => {
           this.checkUnused(name);
+          const poolId = this.get(name)?.poolId;
           this.remove(name);
+          if (poolId !== undefined) this.onLeftPool(poolId);
         }),
     };
     return volumes;

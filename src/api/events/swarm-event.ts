@@ -1,4 +1,4 @@
-import type { ClusterChange } from "../node-control.ts";
+import type { ClusterChange, ObjectChange } from "../node-control.ts";
 import {
   NodeRole,
   NodeSpec_Availability,
@@ -18,6 +18,14 @@ export type { SwarmEvent };
 
 /** Source: moby daemon/events.go, generateClusterEvent. */
 export function eventOf(change: ClusterChange, now: Timestamp): SwarmEvent {
+  if (change.kind === "pool")
+    return {
+      type: "pool",
+      action: "remove",
+      id: change.id,
+      time: now,
+      attributes: change.attributes,
+    };
   const { kind, action, object, reason } = change;
   const { createdAt, updatedAt } = object.meta;
   const at = { create: createdAt, update: updatedAt, remove: undefined }[action];
@@ -44,13 +52,13 @@ export function eventLine({ type, action, id, attributes, time }: SwarmEvent): s
   return `{"Type":"${type}","Action":"${action}","Actor":${actor},"scope":"swarm","time":${time.seconds},"timeNano":${nanos}}\n`;
 }
 
-function nameOf(change: ClusterChange): string {
+function nameOf(change: ObjectChange): string {
   const name = change.object.spec.annotations.name;
   if (change.kind !== "node" || name !== "") return name;
   return change.object.description?.hostname ?? "";
 }
 
-function differences(change: ClusterChange): Readonly<Record<string, string>> {
+function differences(change: ObjectChange): Readonly<Record<string, string>> {
   if (change.previous === undefined) return {};
   if (change.kind === "service") return serviceDifferences(change.previous, change.object);
   return change.kind === "node" ? nodeDifferences(change.previous, change.object) : {};

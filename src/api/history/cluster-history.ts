@@ -4,7 +4,7 @@ import { ApiError } from "../api-error.ts";
 
 /** An event as `docker events` shows it. */
 export interface SwarmEvent {
-  readonly type: "service" | "node" | "secret" | "config" | "network" | "task";
+  readonly type: "service" | "node" | "secret" | "config" | "network" | "task" | "pool";
   readonly action: string;
   readonly id: string;
   readonly attributes: Readonly<Record<string, string>>;

@@ -9,7 +9,7 @@ import {
 } from "../../wire/generated/codecs.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
 import { ResourceKind } from "../replicated-store/resources.ts";
-import type { VolumeHome } from "../../model/generated/types.ts";
+import type { StoreSnapshot, VolumeHome } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { BACKUP_RECORDS } from "./backup-records.ts";
 import { STANDBY_KIND } from "../../model/status/standby-status.ts";
@@ -71,6 +71,25 @@ export function removeHome(tx: WriteTx, name: string): void {
   const home = VOLUME_HOMES.get(tx, name);
   if (home) moveLabel(tx, { ...home, nodeId: "" });
   VOLUME_HOMES.remove(tx, name);
+  releaseStandby(tx, home?.standbyId ?? "", "its volumes were removed");
+}
+
+/** Records a user's order to give up the copy, unless a home still names it. */
+export function releaseStandby(tx: WriteTx, id: string, releaseReason: string): void {
+  const record = STANDBYS.get(tx, id);
+  if (
+    record &&
+    volumeView(tx)
+      .homes.all()
+      .every(({ standbyId }) => standbyId !== id)
+  )
+    STANDBYS.put(tx, id, { ...record, releaseReason });
+}
+
+/** A home may have had other standbys since the backup. */
+export function withRestoredStandbys(store: StoreSnapshot): StoreSnapshot {
+  const resources = STANDBYS.mapIn(store.resources, (each) => ({ ...each, isRestored: true }));
+  return { ...store, resources };
 }
 
 function moveLabel(tx: WriteTx, { name, nodeId, path }: VolumeHome): void {

@@ -2958,6 +2958,10 @@ export interface Standby {
   readonly ungatedSinceMs: number;
   readonly isExact: boolean;
   readonly contentCheck?: ContentCheck | undefined;
+  readonly releaseReason: string;
+  readonly deletionReason: string;
+  readonly awaySinceMs: number;
+  readonly isRestored: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2986,6 +2990,10 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     awaitsGate: false,
     ungatedSinceMs: 0,
     isExact: false,
+    releaseReason: "",
+    deletionReason: "",
+    awaySinceMs: 0,
+    isRestored: false,
     ...fields,
   };
 }

@@ -1,5 +1,6 @@
-import type { ClusterChange, TaskChange } from "../../api/node-control.ts";
+import type { ClusterChange, ObjectChange, TaskChange } from "../../api/node-control.ts";
 import type { Change, ChangeOf, Commit, Store } from "../../manager/store/store.ts";
+import { STANDBYS } from "../../manager/volumes/volume-records.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 import { SCALING_RECORDS } from "../../manager/replicated-store/records/balancing-records.ts";
 
@@ -37,8 +38,10 @@ export class ChangeFeed {
       if (!caughtUp) return;
       for (const change of commit.changes) {
         if (change.kind === "task") this.#publishTask(manager, change);
-        if (!isPublished(change)) continue;
-        const published = withReason(manager, change);
+        const published = isPublished(change)
+          ? withReason(manager, change)
+          : poolDeletionOf(manager, change);
+        if (!published) continue;
         for (const listener of this.#listeners) listener(published);
       }
     });
@@ -60,16 +63,29 @@ function isNew(manager: ChangeSource, { version, changes }: Commit): boolean {
   return leaderId !== undefined && version >= commitIndex;
 }
 
-function isPublished(change: Change): change is Change & ClusterChange {
+function isPublished(change: Change): change is Change & ObjectChange {
   return ["service", "node", "secret", "config", "network"].includes(change.kind);
 }
 
 /** Only the autoscaler changes a replica count without changing the spec's version. */
-function withReason({ store }: ChangeSource, change: ClusterChange): ClusterChange {
+function withReason({ store }: ChangeSource, change: ObjectChange): ClusterChange {
   if (change.kind !== "service" || !change.previous) return change;
   const { object: after, previous: before } = change;
   if (after.spec.replicated?.replicas === before.spec.replicated?.replicas) return change;
   if (after.specVersion?.index !== before.specVersion?.index) return change;
   const last = store.view?.((tx) => SCALING_RECORDS.get(tx, after.id))?.changes.at(-1);
   return last ? { ...change, reason: `autoscaled, because ${last.reason}` } : change;
+}
+
+function poolDeletionOf({ store }: ChangeSource, change: Change): ClusterChange | undefined {
+  if (change.kind !== "resource" || change.action !== "remove") return undefined;
+  const [record] = STANDBYS.valuesIn([change.object]);
+  if (!record?.deletionReason) return undefined;
+  const attributes = {
+    volumes: record.names.join(),
+    "node.id": record.nodeId,
+    "node.name": store.view?.((tx) => tx.nodes.get(record.nodeId)?.description?.hostname) ?? "",
+    reason: record.deletionReason,
+  };
+  return { kind: "pool", id: record.poolId, attributes };
 }

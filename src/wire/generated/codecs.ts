@@ -10269,6 +10269,22 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(962);
     writeContentCheck(w.fork(), m.contentCheck).ldelim();
   }
+  if (m.releaseReason !== "") {
+    w.uint32(970);
+    w.string(m.releaseReason);
+  }
+  if (m.deletionReason !== "") {
+    w.uint32(978);
+    w.string(m.deletionReason);
+  }
+  if (m.awaySinceMs !== 0) {
+    w.uint32(984);
+    rt.writeInt64(w, m.awaySinceMs);
+  }
+  if (m.isRestored) {
+    w.uint32(992);
+    w.bool(m.isRestored);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10300,6 +10316,10 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let ungatedSinceMs: model.Standby["ungatedSinceMs"] = 0;
   let isExact: model.Standby["isExact"] = false;
   let contentCheck: model.Standby["contentCheck"] = undefined;
+  let releaseReason: model.Standby["releaseReason"] = "";
+  let deletionReason: model.Standby["deletionReason"] = "";
+  let awaySinceMs: model.Standby["awaySinceMs"] = 0;
+  let isRestored: model.Standby["isRestored"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10430,6 +10450,26 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
         contentCheck = readContentCheck(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 121: {
+        rt.checkWire(tag, 2);
+        releaseReason = r.string();
+        break;
+      }
+      case 122: {
+        rt.checkWire(tag, 2);
+        deletionReason = r.string();
+        break;
+      }
+      case 123: {
+        rt.checkWire(tag, 0);
+        awaySinceMs = rt.readUint64(r);
+        break;
+      }
+      case 124: {
+        rt.checkWire(tag, 0);
+        isRestored = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10462,6 +10502,10 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     ungatedSinceMs,
     isExact,
     contentCheck,
+    releaseReason,
+    deletionReason,
+    awaySinceMs,
+    isRestored,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -2,7 +2,7 @@ import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { PoolFacts, Standby } from "../../../model/generated/types.ts";
 import type { StandbyGroup } from "./groups.ts";
-import { includes, latestIn, type History } from "./history.ts";
+import { includes, latestIn } from "./history.ts";
 import { roundOf, takenMsOf } from "./snapshots.ts";
 
 /** What the two disks say. A side is undefined if it was not asked, as in release 0.4, or has not answered. */
@@ -34,16 +34,6 @@ export function comparedRecord(
     group.names.includes(name) && poolOn(view, group.homeId, name) === group.poolId;
   if (!found.names.some(isOfHome)) return undefined;
   return { ...found, conflict: isOnlyOlder(found, { home, copy }) ? "older" : "diverged" };
-}
-
-/** True if an abandoned copy has writes that neither its record nor the home's `history` accounts for. */
-export function hasUnknownWrites(
-  { snapshot: recorded }: Standby,
-  snapshot: string,
-  history: History,
-): boolean {
-  const lead = roundOf(snapshot) - roundOf(recorded);
-  return !includes(history, snapshot) && (lead > 1 || (lead === 1 && includes(history, recorded)));
 }
 
 function withSnapshot(

@@ -1,5 +1,7 @@
+import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { Standby } from "../../../model/generated/types.ts";
+import { isUp } from "../../../model/node/condition.ts";
 import { autoObstacle } from "./failover-rule.ts";
 import { failoverWait } from "./failover-wait.ts";
 import type { StandbyGroup } from "./groups.ts";
@@ -17,6 +19,8 @@ export function currentRecord(
   const mode = group.mode ?? (record.mode === "history" ? "history" : "manual");
   // Without a standby, no round clears the error.
   const isComplete = group.mode === "history" && group.strays.length === 0;
+  const isAway =
+    !isUp(view.nodes.get(group.homeId)) || group.names.some((name) => isLost(view, name));
   const next = {
     ...record,
     mode,
@@ -27,6 +31,7 @@ export function currentRecord(
       group.refusal ??
       pauseOf(view, group.strays.length > 0 ? group : record) ??
       (isComplete ? "" : record.error),
+    awaySinceMs: isAway ? record.awaySinceMs || Math.floor(contact.wallMs) : 0,
     progress: contact.progress,
     ...failoverWait(view, record, contact),
   };

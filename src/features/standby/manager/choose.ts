@@ -1,13 +1,12 @@
-import { orPrecondition, precondition } from "../../../manager/validation/refuse.ts";
-import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
-import { HISTORIES, STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
-import { makeStandby, type Node, type Standby } from "../../../model/generated/types.ts";
+import { orPrecondition } from "../../../manager/validation/refuse.ts";
+import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
+import { makeStandby, type Node } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
 import { followerTasks } from "../../volumes/manager/choose-target.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { candidatesOf } from "../core/candidates.ts";
-import { groupWith, type StandbyGroup } from "../core/groups.ts";
+import { type StandbyGroup } from "../core/groups.ts";
 import { changeRecord, linkRecord, sameGroup } from "./records.ts";
 import { copyToSuccessor } from "./round.ts";
 import {
@@ -17,14 +16,11 @@ import {
   ignoreOperational,
   standbyOf,
 } from "./standby-call.ts";
-import { hasUnknownWrites } from "../core/comparison.ts";
-import { describePool, requireCurrentHome } from "./compare.ts";
+import { requireCurrentHome } from "./compare.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
 import { must } from "../../../base/assert.ts";
 import { failoverLoads, rankOffers, type Offer } from "../core/standby-ranking.ts";
 import { keepCommonPoint } from "./points.ts";
-import { hasAwaitedPoints } from "./history/former-pools.ts";
-import { historyKey } from "../../../manager/volumes/core/history.ts";
 
 /** Creating a large pool shows no progress until it ends. */
 const RESERVE_MS = 4 * STALL_MS;
@@ -156,35 +152,4 @@ export async function appoint(
   } finally {
     call.pending.delete(id);
   }
-}
-
-/** Deletes a copy that no home names. The record stays while its node is away, or has points to hand over. */
-export async function discardCopy(call: CommandCall, record: Standby): Promise<void> {
-  const { id, nodeId, poolId } = record;
-  const node = call.store.view((tx) => tx.nodes.get(nodeId));
-  if (node && call.store.view((tx) => unreachableProblem(volumeView(tx), node))) return;
-  if (await hasAwaitedPoints(call, record)) precondition("its points are not copied yet");
-  if (node && (await mayBeLastCopy(call, node, record)))
-    call.log.warn("kept a former standby's copy, which has writes that the cluster does not know", {
-      volume: record.names.join(", "),
-      nodeId,
-    });
-  else if (node) await call.relay.call(node, poolOrder("discard", { id: poolId }), call.signal);
-  await call.update((tx) => {
-    STANDBYS.remove(tx, id);
-    // A pool with volumes stays, and so do its points.
-    if (!Object.values(volumeView(tx).inventoryOf(nodeId)?.pools ?? {}).includes(poolId))
-      HISTORIES.remove(tx, historyKey(nodeId, poolId));
-  });
-}
-
-/** A store that has gone back in time may have replaced a standby that was away. */
-async function mayBeLastCopy(call: CommandCall, node: Node, record: Standby): Promise<boolean> {
-  const copy = await describePool(call, node, record.poolId);
-  // A pool with a history has volumes, and the node keeps it anyway.
-  if (!copy?.snapshot || copy.snapshot === record.snapshot || copy.history.length > 0) return false;
-  const group = call.store.view((tx) => groupWith(volumeView(tx), record.names[0] ?? ""));
-  const home = call.store.view((tx) => tx.nodes.get(group?.homeId ?? ""));
-  const facts = home && group?.poolId ? await describePool(call, home, group.poolId) : undefined;
-  return hasUnknownWrites(record, copy.snapshot, facts?.history ?? []);
 }

@@ -75,7 +75,7 @@ export async function compareCopies(
     const now = sameGroup(tx, group);
     if (now.poolId !== poolId || now.record?.snapshot !== record.snapshot)
       throw new OperationalError("aborted", "the pool has changed during the comparison");
-    if (!next) return releaseCopy(tx, call, record.id);
+    if (!next) return releaseCopy(tx, call, record.id, "the home's data has replaced it");
     const { snapshot, copiedMs, conflict, hasUncheckedStart } = next;
     const names = next.names === record.names ? now.record.names : next.names;
     changeRecord(tx, record.id, { snapshot, copiedMs, names, conflict, hasUncheckedStart });

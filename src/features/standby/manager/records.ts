@@ -76,7 +76,7 @@ export function refreshRecord(tx: WriteTx, deps: Deps, name: string): void {
   linkRecord(tx, group, currentRecord(volumeView(tx), group, record, contactOf(tx, deps, group)));
 }
 
-/** Makes `record` the group's standby. Without one, the group has none. The former copy is then deleted. */
+/** Makes `record` the group's standby. Without one, the group has none. `disposalOf` then decides on the former copy. */
 export function linkRecord(tx: WriteTx, group: StandbyGroup, record: Standby | undefined): void {
   if (record) STANDBYS.put(tx, record.id, record);
   const [node, standbyId] = [tx.nodes.get(group.homeId), record?.id ?? ""];
@@ -101,10 +101,15 @@ export function changeRecord(tx: WriteTx, id: string, change: Partial<Standby>):
 }
 
 /** Leaves the record without a copy. That moves to a record which no home names, and is then deleted. */
-export function releaseCopy(tx: WriteTx, { entropy }: Pick<Deps, "entropy">, id: string): void {
+export function releaseCopy(
+  tx: WriteTx,
+  { entropy }: Pick<Deps, "entropy">,
+  id: string,
+  releaseReason: string,
+): void {
   const record = STANDBYS.get(tx, id);
   if (!record || record.nodeId === "") return;
-  const abandoned = { ...record, id: newId(entropy) };
+  const abandoned = { ...record, id: newId(entropy), releaseReason };
   STANDBYS.put(tx, abandoned.id, abandoned);
   STANDBYS.put(tx, id, makeStandby({ id, mode: record.mode }));
 }

@@ -16,6 +16,9 @@ import { releaseCopy, sameGroup, changeRecord } from "./records.ts";
 import { homeNodeOf, poolOrder, type StandbyCall } from "./standby-call.ts";
 import { requireCurrentHome } from "./compare.ts";
 import { withProgress } from "./progress.ts";
+import { watchPools } from "../../volumes/manager/emptied-pools.ts";
+
+const LEFT = "its volumes have left their pool";
 
 /**
  * Moves volumes of the group into the pool `id`, or with "" out of theirs. The caller must have their locks. The home copies
@@ -51,7 +54,7 @@ export async function relocate(
     await call.update((tx) => {
       const running = runningIn(tx);
       // The copy belongs to the history of the pool that the volumes leave.
-      if (id !== group.poolId) releaseCopy(tx, call, group.record?.id ?? "");
+      if (id !== group.poolId) releaseCopy(tx, call, group.record?.id ?? "", LEFT);
       for (const name of names) putLock(tx, name, lock);
       interruptUses(tx, call, running, `volume ${names.join(", ")} is being ${activity}`);
     });
@@ -61,6 +64,7 @@ export async function relocate(
   }
   store.view((tx) => checkRestartable(tx, runningIn(tx)));
   await requireCurrentHome(call, group);
+  const reportPools = watchPools(call, home.id, names);
   await withProgress(call, group, "pooling", 0, async () => {
     await relay.call(home, poolOrder("relocate", { id }, names), signal, permission());
     await untilInventory(call, home, (view) =>
@@ -71,5 +75,6 @@ export async function relocate(
     );
   });
   await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { error: "" }));
+  await reportPools(LEFT);
   log.info("moved volumes into or out of a pool", { volume: names.join(", "), nodeId: home.id });
 }

@@ -111,6 +111,7 @@ export function recordCopy(
     hasUncheckedStart: false,
     awaitsLeases: false,
     isFrozen: false,
+    isRestored: false,
     // The error may say why a volume cannot enter or leave the pool, or why a faulty copy stays.
     ...(group.strays.length === 0 &&
       !group.record?.copyCheck?.damage &&

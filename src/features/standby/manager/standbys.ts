@@ -11,7 +11,7 @@ import { isFailoverDue, type HomeSilence } from "../core/failover-rule.ts";
 import { standbyGroups, type StandbyGroup } from "../core/groups.ts";
 import { neededSteps, settledStateOf, type Step } from "../core/next-step.ts";
 import { blocksSwitch, isFailing } from "../core/sick-home.ts";
-import { discardCopy } from "./choose.ts";
+import { disposeOfCopy } from "./dispose.ts";
 import { StandbyPulls } from "./image-pulls.ts";
 import { Pacing } from "./pacing.ts";
 import {
@@ -168,7 +168,7 @@ export class Standbys {
       this.#term.matching.delete(record.id);
       if (this.#work.has(record.id) || this.#term.pending.has(record.id)) continue;
       this.#start([record.id], (signal) =>
-        discardCopy({ ...this.#term, signal }, record).catch(() =>
+        disposeOfCopy({ ...this.#term, signal }, record).catch(() =>
           this.#term.clock.sleep(DISCARD_RETRY_MS, signal),
         ),
       );

@@ -56,9 +56,9 @@ export const STEPS: Readonly<Record<Step, StepWork>> = {
   drop: (call, group) =>
     call.update((tx) => {
       const now = sameGroup(tx, group);
+      releaseCopy(tx, call, now.record?.id ?? "", "no service asks for a standby");
       // Without services, only the record says that the volumes keep a history.
-      if (now.mode === "history") releaseCopy(tx, call, now.record?.id ?? "");
-      else linkRecord(tx, now, undefined);
+      if (now.mode !== "history") linkRecord(tx, now, undefined);
     }),
   relocate: locked(changePool),
   spread: spreadStandby,

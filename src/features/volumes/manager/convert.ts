@@ -10,6 +10,7 @@ import { currentHome, type VolumeView } from "../../../manager/volumes/core/volu
 import { changeHome, checkLock, putLock } from "../../../manager/volumes/locks.ts";
 import {
   putHome,
+  releaseStandby,
   removeHome,
   setNodeLabel,
   VOLUME_HOMES,
@@ -32,6 +33,9 @@ import { mountsOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.
 import { convertedName, convertedNames, directoryNameOf } from "../../../model/task/origins.ts";
 import { newId } from "../../../system/entropy.ts";
 import { untilListed, untilStopped, type CommandCall } from "./command-call.ts";
+import { watchPools } from "./emptied-pools.ts";
+
+const RETURNED = "its data has returned to its path";
 
 interface Convert extends ConvertRequest {
   readonly node: Node;
@@ -230,12 +234,15 @@ async function recordDirectory(
   await update((tx) => {
     putHome(tx, makeVolumeHome({ name: directory, path }));
     changeHome(tx, call, directory, node);
+    const standbyId = VOLUME_HOMES.get(tx, name)?.standbyId ?? "";
     changeHome(tx, call, name, undefined);
+    releaseStandby(tx, standbyId, RETURNED);
   });
 }
 
 async function removeConverted(call: CommandCall, { node, name }: Convert): Promise<void> {
   const { relay, log, signal } = call;
+  const reportPools = watchPools(call, node.id, [name]);
   try {
     await relay.call(node, { action: "remove", names: [name] }, signal);
     await untilListed(call, node, [name], "gone");
@@ -249,4 +256,5 @@ async function removeConverted(call: CommandCall, { node, name }: Convert): Prom
     if (VOLUME_HOMES.get(tx, name)?.supersededNodeIds.every((id) => id === node.id))
       removeHome(tx, name);
   });
+  await reportPools(RETURNED);
 }

@@ -10,7 +10,12 @@ import { planRemoval } from "../../../manager/volumes/core/removal.ts";
 import { isMarked, hasCopy } from "../../../manager/volumes/core/volume-view.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import { Semaphore } from "../../../system/async/semaphore.ts";
-import { VOLUME_HOMES, volumeView, removeHome } from "../../../manager/volumes/volume-records.ts";
+import {
+  VOLUME_HOMES,
+  volumeView,
+  releaseStandby,
+  removeHome,
+} from "../../../manager/volumes/volume-records.ts";
 import { precondition, orPrecondition } from "../../../manager/validation/refuse.ts";
 import { untilInventory, untilListed, type CommandCall, untilStopped } from "./command-call.ts";
 import { changeHome } from "../../../manager/volumes/locks.ts";
@@ -24,6 +29,7 @@ import {
 import { isPromotedOn } from "../../../manager/volumes/core/standby.ts";
 import { standbyAheadOf } from "../../../manager/volumes/core/copy-faults.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
+import { watchPools } from "./emptied-pools.ts";
 
 /** Time for the sizes of all volumes, and for those of one. Counting many files is slow. */
 const MEASURE_ALL_MS = 3_000;
@@ -36,8 +42,10 @@ export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeReques
   return locks.whileLocked([name], signal, async () => {
     if (store.view((tx) => outdatedGroup(tx, name, nodeId)).length > 0)
       return call.update((tx) => {
+        const standbyId = VOLUME_HOMES.get(tx, name)?.standbyId ?? "";
         for (const each of outdatedGroup(tx, name, nodeId))
           changeHome(tx, call, each, optionalNode(tx, nodeId));
+        releaseStandby(tx, standbyId, "volume choose has given up its writes");
       });
     const chosen = store.view((tx) => optionalNode(tx, nodeId));
     // A node that has just joined has not told yet whether it has a copy, or a marked one.
@@ -105,9 +113,11 @@ export function removeCopies(
       if (!node) continue;
       await untilStopped(call, node, [name]);
       plan(); // A new service may mount the volume by now.
+      const reportPools = watchPools(call, nodeId, [name]);
       await relay.call(node, { action: "remove", names: [name] }, signal);
       log.info("removed a volume", { volume: name, nodeId });
       await untilListed(call, node, [name], "gone");
+      await reportPools("its volumes were removed");
     }
     await unlinkDirectory(call, name, isComplete);
     await call.update((tx) => {

@@ -8,7 +8,7 @@ import { survivorText, useCommand } from "../../../model/status/survivor-text.ts
 import { isReplacedName } from "../../../model/task/replaced-name.ts";
 import { instantText } from "../../../model/time.ts";
 import { backupWith, isLost } from "./backup-advice.ts";
-import { poolOn, standbyRecordOf } from "./standby.ts";
+import { MAX_LAG_MS, poolOn, standbyRecordOf } from "./standby.ts";
 import { currentHome, type VolumeView } from "./volume-view.ts";
 
 /** Returns the volume's surviving copies, the newest first. */
@@ -116,6 +116,9 @@ function isBetter(
   const node = standby?.names.includes(name) === true ? view.nodes.get(standby.nodeId) : undefined;
   if (!standby || !node) return true;
   if (!isUp(node)) return copiedMs >= standby.copiedMs;
+  // The standby had its rounds until the home went away, so no claim overrules it.
+  if (!standby.isRestored && Math.abs(standby.awaySinceMs - standby.copiedMs) <= MAX_LAG_MS)
+    return false;
   // A restored record is older than the pool, and its standby may have been replaced since.
   const pool = view
     .inventoryOf(node.id)
