@@ -2,6 +2,7 @@ import { ignoreNotFound } from "../../../../base/errors.ts";
 import type { EngineClient } from "../../../../cli/client/client.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
+import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import { askOnTerminal } from "../../../../cli/prompts/confirm.ts";
 import {
   makeContainerSpec,
@@ -36,6 +37,7 @@ interface Scope {
   readonly existing: readonly Service[];
   readonly record: ProjectState | undefined;
   readonly cluster?: PathCluster;
+  readonly plan?: boolean;
 }
 
 /** Refuses to start a second copy of a service on the files of the first, as a preview or a renamed project would. */
@@ -71,7 +73,10 @@ export async function checkOtherStacks(
   for (const { problem, remedy, question } of conflicts)
     if (question === undefined || !cli.ask) refuse(`${problem} Nothing was changed.\n${remedy}`);
   const problems = new Set(conflicts.map(({ problem }) => problem));
-  if (conflicts[0]?.question) await askOnTerminal(cli, [...problems], conflicts[0].question);
+  if (scope.plan === true)
+    for (const text of problems)
+      cli.stderr.write(`WARNING: ${escapeForTerminal(cli.stderr, text)}\n`);
+  else if (conflicts[0]?.question) await askOnTerminal(cli, [...problems], conflicts[0].question);
 }
 
 function newWrites(

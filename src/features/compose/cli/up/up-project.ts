@@ -276,7 +276,7 @@ async function resolveProject(
   if (options.yes !== true) await paths.confirm(effects);
   await checkOrphans(context, paths.project, existing, options);
   const { trust, record } = held;
-  await checkOtherStacks(context, paths.project, { ...paths, selected, existing, record });
+  await checkOtherStacks(context, paths.project, { ...options, ...paths, existing, record });
   const withJobs = withServices(paths.project, withPreStartJobs(paths.project.model.services));
   const reviewed = withServices(withJobs, withoutCover(withSteps(withJobs, selected)));
   const inputs = trust && (await readInputs(context, written.name, reviewed));
