@@ -21,6 +21,7 @@ export const RELEASE_EVENTS: Readonly<Record<string, YearEvent>> = {
     run: badRelease("uploads", "crashes"),
   },
   "old-branch": { allowance: { outageSeconds: 30, alerts: true }, run: deployOldBranch },
+  "read-replica": { allowance: {}, run: tryReadReplica },
   preview: { allowance: {}, run: preview },
   "preview-on-same-data": { allowance: {}, run: previewOnSameData },
   "killed-up": { allowance: {}, run: killDeployment },
@@ -40,6 +41,23 @@ async function deployOldBranch(step: Step): Promise<void> {
   await step.deploy({ ...shop.change("web"), edit: (text) => text.replace(/^x-skein: .*/, "") });
   await step.sleep(30); // Until the mistake is noticed.
   await step.release(shop.main);
+}
+
+/** The new service looks like a member of a replicated database, which would get no standby. */
+async function tryReadReplica(step: Step): Promise<void> {
+  const { shop, laptop } = step;
+  const replica = `
+  reports:
+    image: postgres:18
+    env_file: db.env
+    environment: { PRIMARY_HOST: db }
+    volumes: ["reports:/var/lib/postgresql"]
+volumes:
+  reports:`;
+  await step.deploy({ ...shop.main, edit: (text) => text.replace("\nvolumes:", replica) });
+  await shop.checkOut(shop.main);
+  await laptop.must("up --remove-orphans");
+  await laptop.must("volume rm --yes shop_reports");
 }
 
 async function preview({ shop, laptop, previews }: Step): Promise<void> {
