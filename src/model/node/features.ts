@@ -108,6 +108,7 @@ export const FEATURES = {
   keptImages: sinceLevel(1, "kept images"),
   volumeCopies: sinceLevel(1, "copies between volumes"),
   contentChecks: sinceLevel(2, "comparisons of the contents of standbys"),
+  probes: sinceLevel(2, "probes of sites and releases"),
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

@@ -14,6 +14,7 @@ import {
   SECRET_NAME,
   SUBNETS,
   URL_PATH,
+  PROBED_PATH,
 } from "../schema/proxy-types.ts";
 import { choice } from "../schema/value-types.ts";
 
@@ -143,6 +144,25 @@ export const PROXY_LABELS = {
     },
   }),
   ...ROUTE_SETTINGS,
+  probe: label({
+    key: "skein.probe",
+    scopes: ["service"],
+    type: PROBED_PATH,
+    default: "/",
+    description:
+      "Page that Skein requests below each route; `off` also ends readiness checks and automatic rollbacks",
+    setting: {
+      title: "Probe",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: "managers",
+      option: {
+        flag: "probe",
+        composeKey: "probe",
+        example: ["/healthz", "Check the site with this page"],
+      },
+    },
+  }),
   proxy: label({
     ...proxySetting("skein.proxy", "Proxy", ""),
     type: choice("on", "off"),

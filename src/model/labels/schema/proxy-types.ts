@@ -163,6 +163,12 @@ export const URL_PATH = matching(
   "a path of at most 255 characters, such as /healthz",
 );
 
+export const PROBED_PATH = matching(
+  "path",
+  /^(?:off|\/[\w./~@+=&?%-]{0,254})$/,
+  "off, or a path of at most 255 characters, such as /healthz",
+);
+
 export const IMAGE = matching(
   "image",
   /^[a-z0-9[][\w.:/@[\]-]{0,511}$/i,
