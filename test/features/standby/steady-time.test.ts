@@ -1,5 +1,5 @@
 import test from "ava";
-import { SteadyTime } from "../../../src/features/standby/core/steady-time.ts";
+import { SteadyTime, lastSteadyMs } from "../../../src/features/standby/core/steady-time.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -17,4 +17,14 @@ test("steady time: after a correction, the next jump waits a day again", (t) => 
 
   t.is(time.read(2 * DAY_MS, DAY_MS), 2 * DAY_MS);
   t.is(time.read(9 * DAY_MS, DAY_MS), 2 * DAY_MS);
+});
+
+test("steady time: a start ignores the points that follow a recent jump", (t) => {
+  const daysOf = (...days: number[]): number =>
+    lastSteadyMs(days.map((each) => each * 86_400_000))! / 86_400_000;
+
+  t.is(daysOf(1, 2, 10, 10.5), 2);
+  t.is(daysOf(1, 2, 10, 10.5, 11.25), 11.25);
+  t.is(daysOf(1, 1.5), 1.5);
+  t.is(lastSteadyMs([]), undefined);
 });

@@ -24,3 +24,11 @@ export class SteadyTime {
     return wallMs;
   }
 }
+
+/** Returns the newest of the ascending times, or the one before a gap that may be a recent jump of the clock. */
+export function lastSteadyMs(timesMs: readonly number[]): number | undefined {
+  const newestMs = timesMs.at(-1) ?? 0;
+  const recent = timesMs.findIndex((ms) => ms > newestMs - TRUST_MS);
+  const gapMs = (timesMs[recent] ?? 0) - (timesMs[recent - 1] ?? Infinity);
+  return gapMs > TRUST_MS ? timesMs[recent - 1] : timesMs.at(-1);
+}

@@ -10,7 +10,7 @@ import {
 } from "../core/budget.ts";
 import { MAX_POINTS } from "../core/points.ts";
 import { expiredPoints, leastNeededPoint, sparePoint, withSeries } from "../core/retention.ts";
-import { SteadyTime } from "../core/steady-time.ts";
+import { SteadyTime, lastSteadyMs } from "../core/steady-time.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { childController } from "../../../system/async/deadline.ts";
 
@@ -119,8 +119,8 @@ export class PoolPoints {
     const wallMs = Math.min(leaderMs, clock.wallMs());
     let time = this.#times.get(poolId);
     if (!time) {
-      const newest = (await this.store.list(poolId, signal)).at(-1);
-      time = new SteadyTime(newest?.takenMs ?? wallMs, clock.monotonicMs());
+      const timesMs = (await this.store.list(poolId, signal)).map(({ takenMs }) => takenMs);
+      time = new SteadyTime(lastSteadyMs(timesMs) ?? wallMs, clock.monotonicMs());
       this.#times.set(poolId, time);
     }
     return time.read(wallMs, clock.monotonicMs());
