@@ -135,3 +135,31 @@ test.serial("up: without a point, it changes only services without data", async 
     [true, false],
   );
 });
+
+test.serial(
+  "effects: a renamed service or a project that is down ends no standby unasked",
+  async (t) => {
+    await using shop = await openShop();
+    const refusal = /ends the standby of volume shop_db [^]*Nothing was changed/;
+    shop.write({ pg: SERVICES.db }, { volumes: { db: {} } });
+
+    t.regex((await shop.run("admin", "up --remove-orphans", { answer: "n" })).text, refusal);
+    await shop.must("admin", "down --remove-orphans");
+    t.regex((await shop.run("admin", "up", { answer: "n" })).text, refusal);
+  },
+);
+
+test.serial("second copy: neither a rollback nor a stack writes a project's files", async (t) => {
+  await using shop = await SharedCluster.up();
+  for (const [name, project] of [
+    ["data", "pr"],
+    ["own", "pr"],
+    ["data", "shop"],
+  ]) {
+    shop.write({ db: SERVICES.db }, { volumes: { db: { name } } });
+    await shop.must("admin", `up --yes -p ${project}`);
+  }
+
+  for (const line of ["rollback -p pr", "stack deploy -c compose.yaml other"])
+    t.regex((await shop.run("admin", line)).text, /has the data of service shop_db/);
+});

@@ -9,6 +9,7 @@ import { rollBackPaths } from "../cover/roll-back-paths.ts";
 import { isSameSpec } from "../stack/same-spec.ts";
 import { keepAutoscaledCount, keepTasks } from "../stack/service-change.ts";
 import { networkNames } from "../stack/stack-networks.ts";
+import { checkReturningWriters } from "../up/check-other-stacks.ts";
 import { isJobService } from "../up/project-services.ts";
 import { StackObserver } from "../up/stack-observer.ts";
 import { warnOfFormerSources } from "../up/changed-sources.ts";
@@ -92,6 +93,7 @@ export async function rollBack(
   const changes = projectChanges(plan);
   const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
   await checkChanges(context, { ...Stack, Services: changes.map(({ spec }) => spec) });
+  await checkReturningWriters(context, name, wanted, { ...options, record: held.record });
   warnOfFormerSources(context, name, wanted);
   const effects = effectsOf(context, options, wanted);
   const scope = { observer, plan, timeout, wanted };

@@ -1,4 +1,5 @@
 import type { CommandContext } from "../../../../cli/command.ts";
+import { checkOtherStacks } from "../up/check-other-stacks.ts";
 import { checkStack } from "./check-stack.ts";
 import { confirmStackWriters } from "./confirm-writers.ts";
 import { stackTrust } from "./review-stack.ts";
@@ -42,6 +43,14 @@ export async function deployStack(
     isRemoved: ({ Spec: spec }) => prune && !names.has(spec.Name ?? ""),
     sendsLogin: () => withRegistryAuth,
   });
+  const scope = {
+    ...checked,
+    selected: new Set(keys),
+    record: undefined,
+    plan,
+    onlyProjects: true,
+  };
+  await checkOtherStacks(context, { ...files, name: stack }, scope);
   const trust = resolveImage === "always" ? undefined : await stackTrust(context.client, checked);
   const changeOf = (inputs: SpecInputs, key: string): Promise<ServiceChange> => {
     const current = checked.existing.find(({ Spec: spec }) => spec.Name === `${stack}_${key}`);

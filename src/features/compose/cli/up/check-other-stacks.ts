@@ -10,10 +10,11 @@ import {
   type ProjectState,
   type ServiceSpec,
 } from "../../../../model/generated/types.ts";
-import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
+import { serviceNameOf, STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
 import { hasSucceeded } from "../../../../model/projects/releases.ts";
 import { isInside } from "../../../../model/task/directories.ts";
-import { writerOf, writtenStorageOf } from "../../../../model/task/second-writer.ts";
+import { writerOf, writtenStorageOf, type Writer } from "../../../../model/task/second-writer.ts";
 import { listVolumes } from "../../../volumes/cli/volume-client.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import { formerWriters, removedKeysNear } from "../../core/up/former-writers.ts";
@@ -24,7 +25,8 @@ import {
   type NewWrite,
   type Rival,
 } from "../../core/up/write-conflicts.ts";
-import type { Project } from "../files/read-project.ts";
+import type { StackFiles } from "../files/stack-files.ts";
+import type { WantedService } from "../plan/plan-project.ts";
 import { listProjects, readRelease } from "../releases/project-client.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { storageSpecOf } from "./changed-sources.ts";
@@ -38,23 +40,60 @@ interface Scope {
   readonly record: ProjectState | undefined;
   readonly cluster?: PathCluster;
   readonly plan?: boolean;
+  /** Plain stacks may share data with each other, as in Swarm. */
+  readonly onlyProjects?: boolean;
 }
 
+type StackProject = StackFiles & { readonly name: string };
+
 /** Refuses to start a second copy of a service on the files of the first, as a preview or a renamed project would. */
-export async function checkOtherStacks(
+export function checkOtherStacks(
   cli: CommandContext,
-  project: Project,
+  project: StackProject,
   scope: Scope,
 ): Promise<void> {
+  return checkWrites(cli, project.name, newWrites(cli, project, scope), scope);
+}
+
+/** Another project may have taken over the data that an earlier release wrote. */
+export function checkReturningWriters(
+  cli: CommandContext,
+  stack: string,
+  wanted: readonly WantedService[],
+  scope: Pick<Scope, "record" | "plan">,
+): Promise<void> {
+  const writes = wanted.flatMap(({ change: { spec, current } }) => {
+    const { Mounts: mounts = [], Labels: labels = {} } = spec.TaskTemplate.ContainerSpec ?? {};
+    const own = current ? writtenStorageOf(storageSpecOf(current.Spec.TaskTemplate)) : [];
+    return mounts.map((mount) => ({
+      ...writerOfSpec(spec),
+      service: { labels: new Map(Object.entries(labels)) },
+      storage: writtenBy(mount).filter((each) => !own.some((path) => isInside(each, path))),
+      target: mount.Target ?? "",
+      isExternal: mount.Type === "volume" && !mount.VolumeOptions?.Labels?.[STACK_LABEL],
+    }));
+  });
+  return checkWrites(cli, stack, writes, scope);
+}
+
+async function checkWrites(
+  cli: CommandContext,
+  stack: string,
+  all: readonly NewWrite[],
+  scope: Omit<Scope, "selected" | "existing">,
+): Promise<void> {
   const { client } = cli;
-  const writes = newWrites(cli, project, scope);
+  const writes = all.filter(({ storage }) => storage.length > 0);
   if (writes.length === 0) return;
   const [services, records = []] = await Promise.all([
     client.get<readonly Service[]>("/services"),
     listProjects(client),
   ]);
-  const own = records.find(({ name }) => name === project.name);
-  const rivals = services.map(rivalOf).filter((each) => each.project !== project.name);
+  const own = records.find(({ name }) => name === stack);
+  const rivals = services
+    .filter(({ Spec }) => !scope.onlyProjects || LABELS.composeService.isSet(Spec.Labels))
+    .map(rivalOf)
+    .filter((each) => each.project !== stack);
   const deployed = new Set(rivals.map(({ name }) => name));
   for (const record of records.filter((each) => each !== own))
     rivals.push(...(await removedRivals(client, record, writes, deployed)));
@@ -62,7 +101,7 @@ export async function checkOtherStacks(
   if (overlaps.length === 0) return;
 
   const former = formerWriters(
-    project.name,
+    stack,
     own ? await releasedSpecs(client, own) : [],
     scope.record?.removed,
   );
@@ -81,7 +120,7 @@ export async function checkOtherStacks(
 
 function newWrites(
   cli: CommandContext,
-  { name: stack, model, folder }: Project,
+  { name: stack, model, folder }: StackProject,
   { selected, existing }: Scope,
 ): readonly NewWrite[] {
   return [...model.services]
@@ -95,26 +134,28 @@ function newWrites(
         key,
         service,
         image: service.image ?? "",
-        isBuilt: service.build !== undefined,
+        isBuilt: "build" in service && service.build !== undefined,
         storage: writtenBy(mountOf(use, { stack, model, folder, cli })).filter(
           (each) => !own.some((written) => isInside(each, written)),
         ),
         target: use.target,
         isExternal: isExternal(model.volumes.get(use.source ?? "") ?? {}),
       }));
-    })
-    .filter(({ storage }) => storage.length > 0);
+    });
 }
 
 function rivalOf(service: Service): Rival {
-  const { Name: name = "", Labels: labels = {}, TaskTemplate: template } = service.Spec;
+  return { ...writerOfSpec(service.Spec), aliases: claimsOf(service, []).aliases, isDown: false };
+}
+
+function writerOfSpec(spec: Service["Spec"]): Writer {
+  const { Name: name = "", Labels: labels = {}, TaskTemplate: template } = spec;
   const task = storageSpecOf(template);
   const container = makeContainerSpec({
     ...task.container,
     image: template.ContainerSpec?.Image ?? "",
   });
-  const { aliases } = claimsOf(service, []);
-  return { ...writerOf({ name, labels }, { ...task, container }), aliases, isDown: false };
+  return writerOf({ name, labels }, { ...task, container });
 }
 
 async function removedRivals(

@@ -24,6 +24,7 @@ import { confirmStackWriters } from "../stack/confirm-writers.ts";
 import { reviewFiles } from "../stack/review-stack.ts";
 import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
 import { prepareImages, type PreparedImages } from "../images/project-images.ts";
+import { listProtection } from "./list-protection.ts";
 import { nameCluster } from "./name-cluster.ts";
 import { serviceUsers } from "../images/service-users.ts";
 import { planPaths, type PathPlan } from "./plan-paths.ts";
@@ -50,7 +51,6 @@ import { removalOf } from "../plan/plan-removal.ts";
 import { planStack } from "../plan/plan-stack.ts";
 import { projectChanges } from "../plan/plan-project.ts";
 import { EffectList } from "../releases/effect-list.ts";
-import { serviceLabelsOf } from "../../core/up/service-labels.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { withProject } from "../releases/project-lock.ts";
 import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
@@ -295,21 +295,10 @@ async function resolveProject(
     (await paths.withOwners?.(images.project, serviceUsers(context, images))) ?? images.project;
   const completed = await completeServices(context, owned, { paths, existing, trust });
   if (!options.noRecreate)
-    listProtection(subProject(completed.project, deployed), existing, effects);
+    await listProtection(context, subProject(completed.project, deployed), existing, effects);
   // Copies with other owners have other data.
   const read = owned === images.project ? inputs : undefined;
   return { ...completed, paths, images, existing, effects, inputs: read };
-}
-
-function listProtection(
-  { name, model }: Project,
-  existing: readonly Service[],
-  effects: EffectList,
-): void {
-  effects.addProtection(name, existing, (key) => {
-    const service = model.services.get(key);
-    return service && serviceLabelsOf(service);
-  });
 }
 
 function subProject(project: Project, keys: ReadonlySet<string>): Project {

@@ -17,7 +17,7 @@ const SEPARATE =
 
 /** A volume or path that a service is about to write, and does not write now. */
 export interface NewWrite extends Program {
-  readonly service: ProjectService;
+  readonly service: Pick<ProjectService, "container_name" | "labels">;
   readonly storage: readonly string[];
   readonly target: string;
   /** The files declare that others use the volume. */
