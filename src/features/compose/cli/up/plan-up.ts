@@ -23,6 +23,7 @@ import { reportFailedHooks } from "./report-hooks.ts";
 import { reportOmissions } from "./report-omissions.ts";
 import { reportRoutes } from "./report-routes.ts";
 import { reportSharedNodes } from "./report-shared-nodes.ts";
+import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
 
 export interface UpRequest
   extends Pick<CheckedStack, "removed">, Pick<Deployment, "timeout" | "isRelease" | "noPoint"> {
@@ -65,7 +66,18 @@ export async function planUp(
     wanted.push({ key, change, dependencies, isRecreated });
   }
   const plan = planProject(noRecreate ? wanted.map(keepDeployed) : wanted, held.record, observed);
+  warnOfPasswords(context, plan);
   return withDueJobs(plan, project.name, allDependencies(project.model.services));
+}
+
+function warnOfPasswords({ stderr }: CommandContext, { steps }: ProjectPlan): void {
+  for (const { name, kind, action, change } of steps) {
+    if (kind !== "server" || action === "keep") continue;
+    const before = change.current?.Spec.TaskTemplate.ContainerSpec;
+    const after = change.spec.TaskTemplate.ContainerSpec;
+    const warning = before && after && initialPasswordWarning(name, before, after);
+    if (warning) stderr.write(`WARNING: ${warning}\n`);
+  }
 }
 
 export async function executeUp(
