@@ -168,6 +168,14 @@ test.serial(
     t.is(await status(new URL(link.origin), "/board/api/overview"), 401);
     for (const path of ["/swarm", "/board/../swarm", "/board/api/%2e%2e/%2e%2e/swarm"])
       t.is(await status(link, path), 404);
+    const site = encodeURIComponent("*.shop.test/~api");
+    t.is(await status(link, `/board/api/traffic/hour/${site}`), 200);
+    for (const { method, path } of BOARD_ROUTES) {
+      const body = method === "POST" ? {} : undefined;
+      const { headers } = (await send(link, path.replace(/\{\w+\}/g, site), {}, body)).destroy();
+      // Only the daemon sets this header.
+      t.is("content-security-policy" in headers, path !== "/board/api/link", path);
+    }
     const drain = { kind: "drain", id: machine.nodeId };
     for (const body of [
       [],

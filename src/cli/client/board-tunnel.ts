@@ -9,7 +9,8 @@ import type { EngineClient } from "./client.ts";
 
 /** Scripts and styles contain no data, and the browser requests them without the token. */
 const PUBLIC_PATH = /^\/board\/[\w-]+\.(js|css)$/;
-const PRIVATE_PATH = /^\/board(\/|\/api\/(?!link)[\w/-]+)?$/;
+/** A parameter, such as the name of a site, can have any character that `encodeURIComponent` returns. */
+const PRIVATE_PATH = /^\/board(\/|\/api\/(?!link)[\w/.%*!~'()-]+)?$/;
 
 /**
  * Forwards the board's routes, and no others, from a loopback port to the daemon. A random token
