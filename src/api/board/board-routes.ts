@@ -19,6 +19,7 @@ import {
   UPDATE,
   type BoardAction,
 } from "../../model/board/messages.ts";
+import { HOST_LIST } from "../../model/board/hosts.ts";
 import { RISK_REPORT } from "../../model/board/risks.ts";
 import { TIMELINE } from "../../model/board/timeline.ts";
 import { PERIOD_NAMES, TRAFFIC } from "../../model/board/traffic.ts";
@@ -70,6 +71,14 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     summary: "Stream the state of the cluster, then its changes",
     answers: events("Update", UPDATE),
     handle: async ({ signal }, { source }) => eventStream(source().events(signal)),
+  },
+  {
+    method: "GET",
+    path: "/board/api/hosts",
+    access: "read node",
+    summary: "List each host's memory, load and disk, with their largest users",
+    answers: success("Hosts", HOST_LIST),
+    handle: async (_, { source }) => json(await source().hosts()),
   },
   {
     method: "GET",

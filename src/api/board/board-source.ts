@@ -13,6 +13,7 @@ import type { ControlCall } from "../control-client.ts";
 import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
 import type { ClusterHistory } from "../history/cluster-history.ts";
+import type { HostGauges } from "../../model/board/hosts.ts";
 
 /** The board's view of this node's manager. Reads work without a leader. */
 export interface BoardSource {
@@ -27,6 +28,7 @@ export interface BoardSource {
   service(id: string): Omit<ServiceDetails, "routes">;
   routes(serviceId: string): Promise<ServiceDetails["routes"]>;
   node(id: string, signal: AbortSignal): Promise<NodeDetails>;
+  hosts(): Promise<readonly HostGauges[]>;
   volumes(signal: AbortSignal, stacks?: readonly string[]): Promise<BoardVolumes>;
   sites(): Promise<BoardSites>;
   traffic(site: string, period: Period): Promise<BoardTraffic>;

@@ -59,7 +59,7 @@ function ZoneHeading({ nodes }: { nodes: readonly BoardNode[] }): VNode {
     <h2 class="zone">
       {nodes[0]?.zone && <b>zone {nodes[0].zone}</b>}
       {counted(nodes.length, "node")}, {counted(running, "task")},{" "}
-      {bytesText(free.reduce((sum, bytes) => sum + bytes, 0))} free, at most{" "}
+      {bytesText(free.reduce((sum, bytes) => sum + bytes, 0))} unreserved, at most{" "}
       {bytesText(Math.max(...free))} on one node
     </h2>
   );

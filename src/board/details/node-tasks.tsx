@@ -68,7 +68,7 @@ function Memory({ node, tasks }: { node: BoardNode; tasks: readonly BoardTask[] 
       <small>{bytesText(node.memory)} of memory</small>
       <div class="vessel">
         {tasks.toReversed().map((task) => block("block", task.memory, taskLabel(task)))}
-        {block("block free", free, `${bytesText(free)} free`)}
+        {block("block free", free, "unreserved")}
       </div>
       <svg width={52} height={VESSEL_PX}>
         {ribbons}

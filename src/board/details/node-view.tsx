@@ -14,6 +14,7 @@ import { PeriodPicker } from "../parts/period-picker.tsx";
 import { AxisLabels, Chart, axisOf } from "./charts.tsx";
 import { Facts } from "./facts.tsx";
 import { NodeTasks } from "./node-tasks.tsx";
+import { HostTable } from "../overview/host-usage.tsx";
 
 const POLL_MS = 3000;
 /** A plan reads every task, so larger clusters are planned less often. */
@@ -40,7 +41,7 @@ export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNod
   return (
     <main>
       <section class="words" aria-label="Summary" tabIndex={0}>
-        <h1>{headline(node)}</h1>
+        <h1>{headline(node, details)}</h1>
         <p class="lead">
           {error ?? (isReady ? roomText(state, node) : "It receives no new tasks.")}
         </p>
@@ -49,6 +50,7 @@ export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNod
         <Facts title="The machine" rows={details.facts} />
       </section>
       <section class="picture timeline" aria-label="Tasks" tabIndex={0}>
+        {details.host && <HostTable hosts={[details.host]} />}
         <div class="bar">
           <h2>What runs here</h2>
         </div>
@@ -60,8 +62,9 @@ export function NodeView({ scene, node }: ViewProps & { node: BoardNode }): VNod
   );
 }
 
-function headline({ name, state, memory, reservedMemory }: BoardNode): string {
-  if (state === "ready") return `${name} has room for ${bytesText(memory - reservedMemory)}`;
+function headline({ name, state }: BoardNode, { host }: NodeDetails): string {
+  if (state === "ready" && host?.memory)
+    return `${name} uses ${bytesText(host.memory.used)} of memory`;
   return `${name} is ${state === "unknown" ? "not connected" : state}`;
 }
 
@@ -71,9 +74,9 @@ function roomText({ services }: BoardState, node: BoardNode): string {
     .filter(({ mode, memory }) => mode === "replicated" && memory > 0 && memory <= free)
     .sort((left, right) => right.memory - left.memory);
   const example = largest
-    ? `Enough memory for ${spelled(Math.floor(free / largest.memory), `more ${largest.name} task`)}. `
+    ? ` That is enough memory for ${spelled(Math.floor(free / largest.memory), `more ${largest.name} task`)}.`
     : "";
-  return `${example}${cpusText(node.cpus - node.reservedCpus)} of ${cpusText(node.cpus)} CPUs are free.`;
+  return `${bytesText(free)} and ${cpusText(node.cpus - node.reservedCpus)} of ${cpusText(node.cpus)} CPUs are not reserved.${example}`;
 }
 
 function drainItem(id: string, { moves, effect, command }: BoardPlan): Problem {

@@ -7,6 +7,7 @@ import { NodeGrid } from "../cluster/node-grid.tsx";
 import { NO_TASKS, type ViewProps } from "../data/scene.ts";
 import { PeriodPicker } from "../parts/period-picker.tsx";
 import { Legend, WaitingStrip } from "../parts/strips.tsx";
+import { HostUsage } from "./host-usage.tsx";
 import { ProjectCards } from "./project-cards.tsx";
 import { SiteCards } from "./site-cards.tsx";
 import { TimelineStrip, type TimelineProps } from "./timeline.tsx";
@@ -39,6 +40,7 @@ export function Overview({ scene, nodes, area, timeline }: OverviewProps): VNode
       </div>
       {(byNode.get("") ?? NO_TASKS).length > 0 && <WaitingStrip scene={scene} />}
       <NodeGrid scene={scene} nodes={nodes} area={{ ...area, height: HOSTS_PX }} />
+      <HostUsage />
     </>
   );
 }

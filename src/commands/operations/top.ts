@@ -14,25 +14,30 @@ import { switchFlag } from "../../cli/flags/flag.ts";
 import { alignColumns } from "../../cli/format/table.ts";
 import { escapeForTerminal, wrapForTerminal } from "../../cli/format/terminal-text.ts";
 import { watchOutput } from "../../cli/progress/watch-output.ts";
+import { RESOURCES, gaugeText, userTexts, type HostGauges } from "../../model/board/hosts.ts";
 
 /** After this long without a response, the output is marked as stale. */
 export const OVERVIEW_TIMEOUT_MS = 10_000;
 
 /** A report of risks tries the failure of every node, so it is refreshed less often. */
 const RISKS_MS = 30_000;
-const RISKS_TIMEOUT_MS = 3000;
+/** Half the interval at which nodes report their usage. */
+const HOSTS_MS = 10_000;
+const REPORT_TIMEOUT_MS = 3000;
 const MAX_RISKS = 3;
 
 interface TopView extends Overview {
   /** The open ones. */
   readonly risks?: readonly Risk[];
+  readonly hosts?: readonly HostGauges[];
 }
 
 export const top = defineCommand({
   name: "top",
   usage: "[OPTIONS]",
   summary: "Show the cluster's problems and nodes, live",
-  details: "Refreshes until Ctrl-C. Prints once if the output is not a terminal.",
+  details:
+    "Also shows each host's memory, load and disk, with their largest users. Refreshes until Ctrl-C. Prints once if the output is not a terminal.",
   examples: [["skein top", "Watch the cluster"]],
   seeAlso: [
     "skein status   print once, with an exit status",
@@ -47,12 +52,14 @@ export const top = defineCommand({
       );
     const { client, clock, interrupt, stdout } = context;
     const isLive = stdout.isTerminal && !noStream;
-    const openRisksOf = riskReader(context);
+    const latestRisks = reportReader(context, RISKS_MS, readRisks);
+    const latestHosts = reportReader(context, HOSTS_MS, readHosts);
     const print = async (output: TextOutput): Promise<void> => {
       const found = await withDeadline(clock, OVERVIEW_TIMEOUT_MS, interrupt, (signal) =>
         readOverview(client, signal),
       );
-      const overview = { ...found, risks: await openRisksOf() };
+      const [report, hosts = []] = await Promise.all([latestRisks(), latestHosts()]);
+      const overview = { ...found, hosts, risks: report ? openRisks(report) : [] };
       const room = isLive ? Math.max(1, (stdout.rows ?? Infinity) - 3) : Infinity;
       const escaped = escapeForTerminal({ ...output, isTerminal: true }, overview);
       const lines = topLines(output, escaped, room);
@@ -88,13 +95,14 @@ export function topLines(output: TextOutput, overview: TopView, room: number): r
     return wrapForTerminal(output, paragraphs.filter(Boolean).join("\n\n")).split("\n");
   };
   const table = ["", ...nodeTable(overview)];
-  const all = [...describe(problems.length), ...table];
+  const usage = usageTable(overview.hosts ?? []);
+  const all = [...describe(problems.length), ...table, ...usage];
   if (height(output, all) <= room) return all;
   const textRoom = room - Math.min(height(output, table), Math.floor(room / 2));
   // The worst problems come first, and keep their details longest.
   let expanded = Math.min(problems.length, textRoom);
   while (expanded > 0 && height(output, describe(expanded)) > textRoom) expanded--;
-  const shown = [...clip(output, describe(expanded), textRoom), ...table];
+  const shown = [...clip(output, describe(expanded), textRoom), ...table, ...usage];
   return [...clip(output, shown, room), "More: skein top --no-stream"];
 }
 
@@ -118,7 +126,32 @@ function nodeTable({ summary, nodes }: Overview): readonly string[] {
     `${bytesText(node.reservedMemory)} of ${bytesText(node.memory)}`,
     `${cpusText(node.reservedCpus)} of ${cpusText(node.cpus)}`,
   ]);
-  const table = [["NODE", "ROLE", "STATE", "TASKS", "MEMORY RESERVED", "CPUS RESERVED"], ...rows];
+  return tableLines([
+    ["NODE", "ROLE", "STATE", "TASKS", "MEMORY RESERVED", "CPUS RESERVED"],
+    ...rows,
+  ]);
+}
+
+function usageTable(hosts: readonly HostGauges[]): readonly string[] {
+  const rows = hosts.flatMap((host) =>
+    RESOURCES.flatMap((resource) => {
+      const gauge = host[resource];
+      if (!gauge) return [];
+      return [
+        [
+          host.name,
+          resource,
+          gaugeText(resource, gauge),
+          userTexts(resource, gauge).join(", ") || "-",
+        ],
+      ];
+    }),
+  );
+  if (rows.length === 0) return [];
+  return ["", ...tableLines([["NODE", "RESOURCE", "IN USE", "LARGEST USERS"], ...rows])];
+}
+
+function tableLines(table: readonly (readonly (string | number)[])[]): readonly string[] {
   const aligned = alignColumns(table.map((row) => `${row.join("\t")}\n`).join(""));
   return aligned.trimEnd().split("\n");
 }
@@ -134,19 +167,29 @@ export function problemText(problem: Problem): string {
   return lines.filter(Boolean).join("\n");
 }
 
-/** Returns a function that reads the open risks. A report that is late or fails must not hide the problems. */
-function riskReader({ client, clock, interrupt }: CommandContext): () => Promise<readonly Risk[]> {
-  let open: readonly Risk[] = [];
+/** Returns a function that reads a report at most once per interval. One that is late or fails must not hide the problems. */
+function reportReader<T>(
+  { client, clock, interrupt }: CommandContext,
+  intervalMs: number,
+  read: (client: EngineClient, signal: AbortSignal) => Promise<T>,
+): () => Promise<T | undefined> {
+  let last: T | undefined;
   let dueMs = -Infinity;
   return async () => {
-    if (clock.monotonicMs() < dueMs) return open;
-    dueMs = clock.monotonicMs() + RISKS_MS;
-    const report = await withDeadline(clock, RISKS_TIMEOUT_MS, interrupt, (signal) =>
-      readRisks(client, signal),
-    ).catch(() => undefined);
-    if (report) open = openRisks(report);
-    return open;
+    if (clock.monotonicMs() < dueMs) return last;
+    dueMs = clock.monotonicMs() + intervalMs;
+    last = await withDeadline(clock, REPORT_TIMEOUT_MS, interrupt, (signal) =>
+      read(client, signal),
+    ).catch(() => last);
+    return last;
   };
+}
+
+async function readHosts(
+  client: EngineClient,
+  signal: AbortSignal,
+): Promise<readonly HostGauges[]> {
+  return JSON.parse(await text(client.stream("/board/api/hosts", {}, signal))) as HostGauges[];
 }
 
 function risksText(risks: readonly Risk[]): string {

@@ -1,4 +1,5 @@
 // Responses that the board requests for one service, node or action.
+import { HOST } from "./hosts.ts";
 import { HEALTH } from "./messages.ts";
 import { described, flag, list, number, object, oneOf, text, type TypeOf } from "./shape.ts";
 
@@ -103,11 +104,14 @@ export const SITE_LIST = object({
 });
 export type BoardSites = TypeOf<typeof SITE_LIST>;
 
-export const NODE_DETAILS = object({
-  facts: list(SPEC_ROW),
-  tasks: list(object({ id: text, image: text }, { usedMemory: number })),
-  usage: list(SAMPLE),
-});
+export const NODE_DETAILS = object(
+  {
+    facts: list(SPEC_ROW),
+    tasks: list(object({ id: text, image: text }, { usedMemory: number })),
+    usage: list(SAMPLE),
+  },
+  { host: HOST },
+);
 export type NodeDetails = TypeOf<typeof NODE_DETAILS>;
 
 const MOVE = object(

@@ -944,6 +944,7 @@ export interface UsageReport {
   readonly disk?: DiskUsage | undefined;
   readonly disks?: DiskList | undefined;
   readonly traffic?: TrafficList | undefined;
+  readonly host?: HostUsage | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -988,6 +989,44 @@ export function makeSiteTraffic(fields: Partial<SiteTraffic> = {}): SiteTraffic 
     requests: 0,
     errors: 0,
     waitMs: 0,
+    ...fields,
+  };
+}
+
+export interface HostUsage {
+  readonly usedMemory: number;
+  readonly totalMemory: number;
+  readonly load: number;
+  readonly services: readonly ServiceUsage[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a HostUsage. Omitted fields are absent or zero. */
+export function makeHostUsage(fields: Partial<HostUsage> = {}): HostUsage {
+  return {
+    usedMemory: 0,
+    totalMemory: 0,
+    load: 0,
+    services: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ServiceUsage {
+  readonly id: string;
+  readonly memory: number;
+  readonly cpus: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ServiceUsage. Omitted fields are absent or zero. */
+export function makeServiceUsage(fields: Partial<ServiceUsage> = {}): ServiceUsage {
+  return {
+    id: "",
+    memory: 0,
+    cpus: 0,
     ...fields,
   };
 }
@@ -1091,6 +1130,7 @@ export interface UsageTotal {
   readonly maxCpus: number;
   readonly disk?: DiskUsage | undefined;
   readonly disks?: DiskList | undefined;
+  readonly host?: HostUsage | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }

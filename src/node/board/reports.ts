@@ -29,6 +29,8 @@ import { alertsOf } from "../../manager/replicated-store/records/alert-records.t
 import { ORIGIN } from "../../manager/replicated-store/records/origin-record.ts";
 import { classifyRisks } from "../../manager/board/risks/risk-kinds.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { hostRows } from "../../manager/board/host-usage.ts";
+import type { HostGauges } from "../../model/board/hosts.ts";
 
 const MAX_VOLUMES = 500;
 const VOLUMES_PER_TURN = 20;
@@ -57,6 +59,14 @@ export class Reports {
 
   refreshSizes(): Promise<void> {
     return this.#sizes.refresh();
+  }
+
+  /** Describes all hosts, or only one. */
+  async hosts(nodeId?: string): Promise<readonly HostGauges[]> {
+    const { manager, clock } = this.#deps;
+    await this.refreshSizes();
+    const totals = manager.usage.nodes(clock.wallMs()).filter(({ id }) => id === (nodeId ?? id));
+    return manager.store.view((tx) => hostRows(tx, this.dataView(tx), totals));
   }
 
   async volumes(signal: AbortSignal): Promise<BoardVolumes> {

@@ -70,7 +70,8 @@ export function boardSource(deps: BoardDeps): BoardSource {
     events: (signal) => feed().events(signal),
     plan: (action, signal) => planAction(deps, action, signal),
     run: (action, signal, control) => runAction(deps, action, signal, control),
-    node: (id, signal) => nodeDetails(deps, id, signal),
+    node: (id, signal) => nodeDetails(deps, reports, id, signal),
+    hosts: () => reports.hosts(),
     service: (id) => serviceDetails(deps, reports, id),
     usage: (id) => withKeptUsage(history?.samples, id, usage.samples(id)),
     keptLogs: history?.logs,
@@ -139,6 +140,7 @@ async function routeRows({ manager: { store }, clock }: BoardDeps, id: string): 
 
 async function nodeDetails(
   { manager, clock }: BoardDeps,
+  reports: Reports,
   nodeId: string,
   signal: AbortSignal,
 ): Promise<NodeDetails> {
@@ -167,7 +169,9 @@ async function nodeDetails(
       .join(", "),
     Certificate: validity && expiryText(validity.toMs - clock.wallMs()),
   };
+  const [host] = await reports.hosts(nodeId);
   return {
+    ...(host && { host }),
     facts: Object.entries(facts).flatMap(([name, value = ""]) =>
       value === "" ? [] : { name, value },
     ),

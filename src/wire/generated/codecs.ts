@@ -3190,6 +3190,10 @@ export function writeUsageReport(w: Writer, m: model.UsageReport): Writer {
     w.uint32(34);
     writeTrafficList(w.fork(), m.traffic).ldelim();
   }
+  if (m.host !== undefined) {
+    w.uint32(42);
+    writeHostUsage(w.fork(), m.host).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3200,6 +3204,7 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
   let disk: model.UsageReport["disk"] = undefined;
   let disks: model.UsageReport["disks"] = undefined;
   let traffic: model.UsageReport["traffic"] = undefined;
+  let host: model.UsageReport["host"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3225,6 +3230,11 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
         traffic = readTrafficList(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        host = readHostUsage(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3236,6 +3246,7 @@ export function readUsageReport(r: Reader, end: number, depth: number): model.Us
     disk,
     disks,
     traffic,
+    host,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -3357,6 +3368,133 @@ export function readSiteTraffic(r: Reader, end: number, depth: number): model.Si
 }
 
 export const SiteTrafficCodec: Codec<model.SiteTraffic> = rt.codec("SiteTraffic", writeSiteTraffic, readSiteTraffic);
+
+export function writeHostUsage(w: Writer, m: model.HostUsage): Writer {
+  if (m.usedMemory !== 0) {
+    w.uint32(13);
+    w.float(m.usedMemory);
+  }
+  if (m.totalMemory !== 0) {
+    w.uint32(21);
+    w.float(m.totalMemory);
+  }
+  if (m.load !== 0) {
+    w.uint32(29);
+    w.float(m.load);
+  }
+  for (const item of m.services) {
+    w.uint32(34);
+    writeServiceUsage(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readHostUsage(r: Reader, end: number, depth: number): model.HostUsage {
+  rt.checkDepth(depth);
+  let usedMemory: model.HostUsage["usedMemory"] = 0;
+  let totalMemory: model.HostUsage["totalMemory"] = 0;
+  let load: model.HostUsage["load"] = 0;
+  let services: model.HostUsage["services"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 5);
+        usedMemory = r.float();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 5);
+        totalMemory = r.float();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 5);
+        load = r.float();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(readServiceUsage(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    usedMemory,
+    totalMemory,
+    load,
+    services,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const HostUsageCodec: Codec<model.HostUsage> = rt.codec("HostUsage", writeHostUsage, readHostUsage);
+
+export function writeServiceUsage(w: Writer, m: model.ServiceUsage): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.memory !== 0) {
+    w.uint32(21);
+    w.float(m.memory);
+  }
+  if (m.cpus !== 0) {
+    w.uint32(29);
+    w.float(m.cpus);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readServiceUsage(r: Reader, end: number, depth: number): model.ServiceUsage {
+  rt.checkDepth(depth);
+  let id: model.ServiceUsage["id"] = "";
+  let memory: model.ServiceUsage["memory"] = 0;
+  let cpus: model.ServiceUsage["cpus"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 5);
+        memory = r.float();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 5);
+        cpus = r.float();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    memory,
+    cpus,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ServiceUsageCodec: Codec<model.ServiceUsage> = rt.codec("ServiceUsage", writeServiceUsage, readServiceUsage);
 
 export function writeTaskUsage(w: Writer, m: model.TaskUsage): Writer {
   if (m.taskId !== "") {
@@ -3681,6 +3819,10 @@ export function writeUsageTotal(w: Writer, m: model.UsageTotal): Writer {
     w.uint32(66);
     writeDiskList(w.fork(), m.disks).ldelim();
   }
+  if (m.host !== undefined) {
+    w.uint32(74);
+    writeHostUsage(w.fork(), m.host).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3695,6 +3837,7 @@ export function readUsageTotal(r: Reader, end: number, depth: number): model.Usa
   let maxCpus: model.UsageTotal["maxCpus"] = 0;
   let disk: model.UsageTotal["disk"] = undefined;
   let disks: model.UsageTotal["disks"] = undefined;
+  let host: model.UsageTotal["host"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3740,6 +3883,11 @@ export function readUsageTotal(r: Reader, end: number, depth: number): model.Usa
         disks = readDiskList(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 9: {
+        rt.checkWire(tag, 2);
+        host = readHostUsage(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3755,6 +3903,7 @@ export function readUsageTotal(r: Reader, end: number, depth: number): model.Usa
     maxCpus,
     disk,
     disks,
+    host,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -1,5 +1,10 @@
 import { readFile } from "node:fs/promises";
-import type { ContainerStatus } from "../../model/generated/types.ts";
+import { freemem, loadavg, totalmem } from "node:os";
+import {
+  makeHostUsage,
+  type ContainerStatus,
+  type HostUsage,
+} from "../../model/generated/types.ts";
 import type { DockerHttp } from "../engine/docker/docker-http.ts";
 
 export interface Counters {
@@ -95,4 +100,11 @@ export async function processCounters(pid: number): Promise<Counters | undefined
     memory += child?.memory ?? 0;
   }
   return { memory, cpuMs };
+}
+
+/** On Linux, `freemem` returns MemAvailable, which includes reclaimable caches. */
+export function hostUsage(): HostUsage {
+  const totalMemory = totalmem();
+  const [load = 0] = loadavg();
+  return makeHostUsage({ usedMemory: totalMemory - freemem(), totalMemory, load });
 }

@@ -22,6 +22,7 @@ import {
   type Readings,
 } from "./readings.ts";
 import { measureDisks } from "../engine/disks/measure.ts";
+import { hostUsage } from "./counters.ts";
 
 /** Keeps sampling out of the busy seconds after a leader change. */
 const FIRST_DELAY_MS = 5000;
@@ -79,11 +80,12 @@ async function reportAllTasks(
       deps.onReadings?.(readings);
       const [state] = await measureDisks([{ use: "state", path: deps.stateDirectory }]);
       const disk = state && { free: state.free, total: state.total };
+      const host = hostUsage();
       const disks = { items: await deps.disks() };
       const items = (await deps.readTraffic?.(running))?.slice(-MAX_TRAFFIC_ROWS) ?? [];
       const traffic = items.length > 0 ? { items } : undefined;
       const response = await withDeadline(clock, TIMEOUT_MS, signal, (deadline) =>
-        channel.unary(UsageService.Report, makeUsageReport({ tasks, disk, disks, traffic }), {
+        channel.unary(UsageService.Report, makeUsageReport({ tasks, host, disk, disks, traffic }), {
           signal: deadline,
         }),
       );

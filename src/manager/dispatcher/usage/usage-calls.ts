@@ -7,6 +7,7 @@ import {
   type UsageTotal,
   type Disk,
   type Node,
+  type ServiceUsage,
 } from "../../../model/generated/types.ts";
 import { isDownOrRemoved } from "../../../model/node/condition.ts";
 import type { Clock } from "../../../system/clock.ts";
@@ -18,9 +19,8 @@ import { autoscaledIds } from "../../../model/labels/autoscaling.ts";
 import { MAX_DISKS, disksOf, judgeDisks, withFullDisk } from "../../../model/disks/space.ts";
 import { shortened } from "../../../base/text.ts";
 import { TrafficRelay } from "./traffic-relay.ts";
-
-/** More than twice the longest interval between an agent's reports. */
-const MAX_AGE_MS = 150_000;
+import { largestUsers } from "../../../model/board/hosts.ts";
+import { MAX_AGE_MS } from "./usage-history.ts";
 
 const MAX_PATH_CHARS = 200;
 
@@ -112,10 +112,25 @@ function accept(tx: ReadTx, nodeId: string, report: UsageReport): NodeUsage {
       makeUsageTotal({ id, tasks: 1, memory, cpus, maxMemory: memory, maxCpus: cpus }),
     ),
   );
+  const sums = sumById(parts);
+  const host =
+    report.host && areValid(report.host.usedMemory, report.host.totalMemory - 1, report.host.load)
+      ? { ...report.host, services: largestServices(sums.filter(({ id }) => id !== nodeId)) }
+      : undefined;
   return {
     report: makeUsageReport({ tasks, disk, disks }),
-    totals: sumById([makeUsageTotal({ id: nodeId, disk, disks }), ...parts]),
+    totals: sumById([makeUsageTotal({ id: nodeId, disk, disks, host }), ...sums]),
   };
+}
+
+function largestServices(all: readonly UsageTotal[]): readonly ServiceUsage[] {
+  const byMemory = largestUsers(all, ({ memory }) => memory);
+  const byCpus = largestUsers(all, ({ cpus }) => cpus);
+  return [...new Set([...byMemory, ...byCpus])].map(({ id, memory, cpus }) => ({
+    id,
+    memory,
+    cpus,
+  }));
 }
 
 function sumById(parts: readonly UsageTotal[]): readonly UsageTotal[] {

@@ -3,6 +3,8 @@ import type { DiskUsage, UsageTotal, Disk } from "../../../model/generated/types
 import { disksOf } from "../../../model/disks/space.ts";
 import { TrafficHistory } from "./traffic-history.ts";
 
+/** More than twice the longest interval between an agent's reports. */
+export const MAX_AGE_MS = 150_000;
 const RETENTION_MS = 2 * 3_600_000;
 /** Bounds the memory if the clock jumps back or sessions restart often. */
 const MAX_ROUNDS = 400;
@@ -53,6 +55,12 @@ export class UsageHistory {
       );
       return { atMs, tasks, memory, cpus, maxMemory, maxCpus };
     });
+  }
+
+  /** Returns the latest totals of the nodes, unless they are outdated, as without a leader. */
+  nodes(nowMs: number): readonly UsageTotal[] {
+    const ageMs = nowMs - (this.#rounds.at(-1)?.atMs ?? -Infinity);
+    return ageMs > MAX_AGE_MS ? [] : [...this.#nodes.values()];
   }
 
   /** Returns the file system of the node's state directory. */
