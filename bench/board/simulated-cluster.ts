@@ -1,3 +1,8 @@
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { BoardServer } from "../../src/api/board/board-server.ts";
 import type { BoardSource } from "../../src/api/board/board-source.ts";
 import { mutualTls } from "../../src/api/http/tls.ts";
@@ -52,6 +57,7 @@ export class SimulatedCluster implements Disposable {
   taskChanges = 0;
   /** Set by `start`. */
   source: BoardSource | undefined;
+  #server: BoardServer | undefined;
   #members = [member("m1", { leader: true }), member("m2"), member("m3")];
   readonly #lifetime = new AbortController();
 
@@ -101,6 +107,18 @@ export class SimulatedCluster implements Disposable {
       everyMs: 500,
     });
     return this.#serve();
+  }
+
+  /** Also serves the started board on a socket, for `skein board`. Returns its path. */
+  async openSocket(): Promise<string> {
+    const { signal } = this.#lifetime;
+    const path = join(tmpdir(), `${randomUUID()}.sock`);
+    const server = createServer((request, response) => {
+      if (request.url === "/_ping") response.end("OK");
+      else this.#server!.serve(request, response, signal).catch(() => response.destroy());
+    });
+    await once(server.listen({ path, signal }), "listening");
+    return path;
   }
 
   takeDown(nodeId: string): Promise<void> {
@@ -190,6 +208,7 @@ export class SimulatedCluster implements Disposable {
       isWritable: false,
       nodeAddress: () => "127.0.0.1",
     });
+    this.#server = server;
     using ca = await TestCa.create();
     await server.listen("127.0.0.1:0", await mutualTls(await ca.issue("board")), signal);
     return server.createLink().url;

@@ -1,12 +1,14 @@
 import type { ExecutionContext } from "ava";
 import type { Page } from "playwright-core";
 import { ProjectScene, script, server } from "../../features/compose/cli/releases/scene.ts";
-import { audit, see } from "./page.ts";
+import { audit, failedRequests, see } from "./page.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
 import { until } from "../rig/shell.ts";
 import { DESKTOP, find, launchBrowser, runTunnel } from "../skein/browser.ts";
 import { Cluster } from "../skein/cluster.ts";
+import { SimulatedCluster } from "../../../bench/board/simulated-cluster.ts";
+import { startSites } from "../../../bench/board/simulated-failover.ts";
 
 const rigTest = await rigTests();
 const MARKUP = "<img src=x onerror=alert(1)>";
@@ -35,6 +37,7 @@ rigTest("board: shows, explains and changes a real cluster in Chromium", async (
   page.on("request", (request) => {
     if (!request.url().startsWith(tunnel.url.split("?")[0]!)) incidents.push(request.url());
   });
+  const failures = failedRequests(page);
   await page.goto(tunnel.url);
 
   for (const step of [
@@ -43,14 +46,16 @@ rigTest("board: shows, explains and changes a real cluster in Chromium", async (
     opensShell,
     showsUsage,
     changesService,
+    showsHosts,
     losesWorker,
     turnsStale,
   ]) {
     const startMs = performance.now();
     await step({ t, page, cluster }).catch(async (error: unknown) => {
-      t.log(incidents, await page.locator("body").innerText());
+      t.log(incidents, failures, await page.locator("body").innerText());
       throw error;
     });
+    if (step !== turnsStale) t.deepEqual(failures, [], step.name);
     t.log(`${step.name}: ${Math.round(performance.now() - startMs)} ms`);
   }
   t.deepEqual(incidents, []);
@@ -62,6 +67,7 @@ rigTest("board: shows a project's services and releases, and offers a rollback",
   using tunnel = await runTunnel(project.roles.adminSocket);
   const page = await browser.newPage({ viewport: DESKTOP });
   page.setDefaultTimeout(90_000);
+  const failures = failedRequests(page);
   await page.goto(tunnel.url);
   await page.getByRole("link", { name: "Projects" }).click();
   await see(page, ".picture", "No projects yet");
@@ -80,6 +86,22 @@ rigTest("board: shows a project's services and releases, and offers a rollback",
   await see(page, ".project tr", "3succeededrollback to 1");
   await page.locator(".project a", { hasText: "api" }).click();
   await see(page, "h1", "shop_api runs 1 of 1");
+  t.deepEqual(failures, []);
+});
+
+rigTest("board: shows a site's charts through skein board", async (t) => {
+  using cluster = new SimulatedCluster();
+  await startSites(cluster);
+  await using browser = await launchBrowser();
+  using tunnel = await runTunnel(await cluster.openSocket());
+  const page = await browser.newPage({ viewport: DESKTOP });
+  page.setDefaultTimeout(90_000);
+  const failures = failedRequests(page);
+
+  await page.goto(tunnel.url);
+
+  await see(page, ".site", /shop\.example\.org.*Requests [\d,]+.*Errors 0 %.*Latency \d+ ms/);
+  t.deepEqual(failures, []);
 });
 
 async function deploy(cluster: Cluster): Promise<void> {
@@ -236,6 +258,18 @@ async function changesService({ t, page, cluster }: Scene): Promise<void> {
   await see(page, ".effect", "One task would stop.");
   await press(page, "Confirm");
   await see(page, "h1", "web runs 2 of 2 replicas");
+}
+
+async function showsHosts(scene: Scene): Promise<void> {
+  const { t, page, cluster } = scene;
+  await find(page, "h2");
+  await see(page, "h1", /h2 uses [\d.]+ .iB of/);
+  // Pointing at a problem dims the other tasks.
+  await page.mouse.move(0, 0);
+  await page.keyboard.press("0");
+  await see(page, ".host-usage tr", /h2.*iB of .*web [\d.]+ [KM]iB.* on \d+ CPU.*iB of /);
+  await audit(scene);
+  t.regex(await cluster.daemon(1).must("top"), /h2 +memory .* web [\d.]+ [KM]iB.*\nh2 +load/);
 }
 
 async function losesWorker({ t, page, cluster }: Scene): Promise<void> {

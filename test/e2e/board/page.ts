@@ -6,6 +6,19 @@ export function see(page: Page, selector: string, hasText: string | RegExp): Pro
   return page.locator(selector, { hasText }).first().waitFor();
 }
 
+/** Returns a list that collects the page's failed requests. Leaving a view aborts its own, which is no failure. */
+export function failedRequests(page: Page): readonly string[] {
+  const failures: string[] = [];
+  page.on("response", (response) => {
+    if (!response.ok()) failures.push(`${response.status()} ${response.url()}`);
+  });
+  page.on("requestfailed", (request) => {
+    const reason = request.failure()?.errorText ?? "";
+    if (reason !== "net::ERR_ABORTED") failures.push(`${reason} ${request.url()}`);
+  });
+  return failures;
+}
+
 /** Checks the current view on a phone at night and on a desktop. */
 export async function audit({
   t,
