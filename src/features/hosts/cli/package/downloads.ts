@@ -7,6 +7,7 @@ import type { CliEnvironment } from "../../../../cli/cli-environment.ts";
 import { runProgram } from "../../../../cli/client/run-program.ts";
 import { refuse } from "../../../../cli/command.ts";
 import { TransferBar } from "../../../../cli/progress/transfer-bar.ts";
+import { requestUrl } from "../../../../rpc/outgoing/request.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import type { Architecture } from "../../core/packages.ts";
 import { NODE_VERSION, PINS, RESTIC_VERSION, resticFileName, resticUrls } from "../../core/pins.ts";
@@ -20,7 +21,7 @@ const DOWNLOAD_MS = 5 * 60_000;
 const MAX_DOWNLOAD_BYTES = 16 << 20;
 /** The snapshot archive throttles its clients. */
 const RETRY_DELAYS_MS = [1_000, 5_000, 20_000];
-const DROPPED = ["ECONNRESET", "UND_ERR_SOCKET"];
+const MAX_REDIRECTS = 10;
 
 type Download = Result<Buffer, { readonly cause: string; readonly isTemporary?: boolean }>;
 
@@ -113,17 +114,20 @@ async function downloadWithRetries(laptop: Laptop, url: string): Promise<Downloa
   return download(laptop, url);
 }
 
-async function download({ stderr, clock, interrupt }: Laptop, url: string): Promise<Download> {
+async function download({ env, stderr, clock, interrupt }: Laptop, url: string): Promise<Download> {
   if (/\/\/[^/]*@/.test(url)) return err({ cause: "a user and password are not supported" });
   try {
     return await withDeadline(clock, DOWNLOAD_MS, interrupt, async (signal): Promise<Download> => {
-      const { ok: isFound, status, headers, body } = await fetch(url, { signal });
-      if (!isFound || !body)
+      const body = await requestUrl(new URL(url), { signal, env, redirects: MAX_REDIRECTS });
+      const { statusCode: status = 0, headers } = body;
+      if (status !== 200) {
+        body.destroy();
         return err({
           cause: `HTTP status ${status}`,
           isTemporary: status === 429 || status >= 500,
         });
-      const totalBytes = Number(headers.get("content-length")) || undefined;
+      }
+      const totalBytes = Number(headers["content-length"]) || undefined;
       const chunks: Uint8Array[] = [];
       let size = 0;
       for await (const chunk of new TransferBar(stderr, clock).follow(body, totalBytes)) {
@@ -136,7 +140,7 @@ async function download({ stderr, clock, interrupt }: Laptop, url: string): Prom
   } catch (error) {
     interrupt.throwIfAborted();
     const cause = (error instanceof Error ? error.cause : undefined) ?? error;
-    return err({ cause: messageOf(cause), isTemporary: DROPPED.includes(errnoOf(cause)) });
+    return err({ cause: messageOf(error), isTemporary: errnoOf(cause) === "ECONNRESET" });
   }
 }
 

@@ -3,11 +3,8 @@
 import { lookup } from "node:dns/promises";
 import { readFile, readdir } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
-import { Agent } from "node:https";
 import { BlockList } from "node:net";
 import { join } from "node:path";
-import { rootCertificates } from "node:tls";
-import { urlToHttpOptions } from "node:url";
 import { OperationalError, messageOf } from "../../../../base/errors.ts";
 import {
   DEFAULT_REGISTRY,
@@ -15,7 +12,7 @@ import {
   registryOf,
   splitReference,
 } from "../../../../model/images/reference.ts";
-import { send, transportTo } from "../../../../rpc/engine-api/http-client.ts";
+import { requestUrl } from "../../../../rpc/outgoing/request.ts";
 import { JsonView } from "../../../../worker/engine/json-view.ts";
 import { OCI_INDEX, OCI_MANIFEST, readDocument } from "../manifest.ts";
 
@@ -113,13 +110,11 @@ export class RegistryClient {
     const { allowsHttp, authorities } = this.#repository;
     if (url.protocol !== "https:" && !allowsHttp)
       throw new OperationalError("unknown", "the registry refers to an address without HTTPS");
-    const trust = authorities.length > 0 ? { ca: [...rootCertificates, ...authorities] } : {};
-    const agent = url.protocol === "https:" && new Agent(trust);
-    const response = await send(transportTo({ ...urlToHttpOptions(url), agent }), {
-      path: url.pathname + url.search,
+    const response = await requestUrl(url, {
+      authorities,
       signal: this.#signal,
-      idleTimeout: { ms: SILENCE_MS, message: "it does not answer" },
-      headers: { accept: ACCEPT, "user-agent": "skein", ...(authorization && { authorization }) },
+      silenceMs: SILENCE_MS,
+      headers: { accept: ACCEPT, ...(authorization && { authorization }) },
     }).catch((cause: unknown) => {
       throw new OperationalError("unknown", `cannot reach the registry: ${messageOf(cause)}`);
     });
