@@ -8,11 +8,13 @@ import { judgeSites, type SiteFacts, type SiteVerdict } from "../board/outages/j
 import { maintenanceOf } from "../board/outages/maintenance.ts";
 import { dependenciesOf } from "../orchestrator/health/dependencies.ts";
 import { INCIDENTS, incidentsOf } from "../replicated-store/records/incident-records.ts";
+import { TASK_LEASES } from "../replicated-store/records/lease-records.ts";
 import { declaredDependencies } from "../replicated-store/records/project-records.ts";
 import type { Change, ReadTx, Store } from "../store/store.ts";
 import { VOLUME_HOMES, volumeView } from "../volumes/volume-records.ts";
 import { endIncidents, reviewHome, reviewHost } from "./core/host-incidents.ts";
 import { IncidentBook } from "./core/incident-book.ts";
+import { recordLeaderless } from "./core/leaderless-incident.ts";
 import { reviewRewind } from "./core/maintenance-incidents.ts";
 import type { Review } from "./core/review.ts";
 import { ServiceIncidents } from "./core/service-incidents.ts";
@@ -98,10 +100,8 @@ export class IncidentRecorder {
     const { lostLeader, electedMs, isForced = false } = this.#deps;
     if (!lostLeader || electedMs - lostLeader.atMs < LEADERLESS_MS) return;
     this.#leaderlessSinceMs = lostLeader.atMs;
-    const cause = "The cluster had no leader: too many managers were off or unreachable";
-    const incident = this.#book.open("managers", "", lostLeader.atMs, cause);
-    const step = isForced ? "Recovered by force, with a single manager" : "Elected a leader";
-    if (incident) this.#book.note(incident.id, electedMs, step);
+    const time = { startMs: lostLeader.atMs, electedMs, isForced };
+    recordLeaderless(this.#reviewOf(tx), time, (id) => TASK_LEASES.get(tx, id));
   }
 
   #onNode(node: Node): void {

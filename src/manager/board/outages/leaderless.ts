@@ -1,8 +1,9 @@
 import { listNames } from "../../../base/text.ts";
 import type { BoardSite, Summary } from "../../../model/board/messages.ts";
-import type { Service } from "../../../model/generated/types.ts";
+import type { Service, TaskLease } from "../../../model/generated/types.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import { isServing } from "../../orchestrator/task-order.ts";
+import type { ReadTx } from "../../store/store.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
 import { judgeSites } from "./judge-sites.ts";
@@ -13,11 +14,9 @@ export function leaderlessLead({
   tx,
   facts,
 }: Situation): Pick<Summary, "headline" | "outlook" | "detail" | "sites"> {
+  const view = facts.volumes(tx);
   const leased = new Set(
-    tx.services.all().filter(({ id }) => {
-      const task = tx.tasks.ofService(id).find(isServing);
-      return task !== undefined && needsLease(task);
-    }),
+    tx.services.all().filter((each) => enforcedLease(tx, each, (id) => view.leaseOf?.(id))),
   );
   const sites = judgeSites(tx, facts).map((verdict): BoardSite => {
     const own = [verdict.service, ...verdict.needed].filter((each) => leased.has(each));
@@ -31,6 +30,17 @@ export function leaderlessLead({
     detail: `${leased.size > 0 ? "Other" : "Running"} tasks keep running, but nothing can be changed or replaced. This is the last known state.`,
     sites,
   };
+}
+
+/** Returns the lease whose end stops the service. A waived one stops nothing. */
+export function enforcedLease(
+  tx: ReadTx,
+  { id }: Service,
+  leaseOf: (taskId: string) => TaskLease | undefined,
+): TaskLease | undefined {
+  const task = tx.tasks.ofService(id).find(isServing);
+  const lease = task && needsLease(task) ? leaseOf(task.id) : undefined;
+  return lease?.waiver === 0 ? lease : undefined;
 }
 
 function stopText(services: readonly Service[]): string {

@@ -185,10 +185,13 @@ function beginOutage(
       ? openPlanned(review, outage, maintenance, noticedMs)
       : (relatedIncident(review, service) ?? openOwn(review, outage, noticedMs)));
   if (!incident) return false;
-  const hasBegunWithIt = ofHost?.endMs === 0 || incident.kind === "managers";
+  const hasBegunWithIt = ofHost?.endMs === 0;
   review.book.change(incident.id, ({ outages, sites, startMs: firstMs }) => {
     const earlier = outages.find(({ serviceId }) => serviceId === service.id);
-    const startMs = earlier?.startMs ?? (hasBegunWithIt ? incident.startMs : noticedMs);
+    const startMs =
+      incident.kind === "managers"
+        ? firstMs
+        : (earlier?.startMs ?? (hasBegunWithIt ? firstMs : noticedMs));
     const own = { serviceId: service.id, name: serviceName(service), startMs, endMs: 0 };
     return {
       startMs: incident.kind === "maintenance" ? Math.min(firstMs, startMs) : firstMs,
