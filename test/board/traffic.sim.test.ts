@@ -102,7 +102,7 @@ test.serial(
   "traffic: errors after a release show at once, and then name the rollback",
   async (t) => {
     const scene = await start();
-    const two = [{ number: 1 }, { number: 2 }];
+    const two = [{ number: 1 }, { number: 2, changed: ["web"] }];
     const advice = (afterMs: number, history: readonly Partial<Release>[]) =>
       leadWith(scene, 20, afterMs, history).problems[0]!.advice!;
 
@@ -110,8 +110,11 @@ test.serial(
     t.is(leadWith(scene, 1, 0, two).outlook, "Nothing is wrong.");
     t.regex(advice(60_000, two), /release 2, run "skein compose rollback/);
     t.notRegex(advice(7_200_000, two), /rollback/);
-    t.notRegex(advice(60_000, [{ number: 1 }]), /rollback/);
-    t.notRegex(advice(60_000, [...two, { number: 3 }, { number: 4, restored: 2 }]), /rollback/);
+    t.notRegex(advice(60_000, [{ number: 1, changed: ["web"] }]), /rollback/);
+    t.notRegex(
+      advice(60_000, [...two, { number: 3 }, { number: 4, restored: 2, changed: ["web"] }]),
+      /rollback/,
+    );
   },
 );
 

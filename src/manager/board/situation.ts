@@ -5,6 +5,7 @@ import type {
   RebalanceState,
   ScalingRecord,
   BackupRecord,
+  Incident,
   JobHistory,
   Service,
   StoredImage,
@@ -47,6 +48,7 @@ export interface Facts extends SiteFacts {
   /** In the store, but encoded. */
   volumes(tx: ReadTx): VolumeView;
   backups(tx: ReadTx): readonly BackupRecord[];
+  incidents?(tx: ReadTx): readonly Incident[];
   writerPause(tx: ReadTx): WriterPause | undefined;
   image(tx: ReadTx, key: string): StoredImage | undefined;
   scaling(tx: ReadTx, serviceId: string): ScalingRecord | undefined;

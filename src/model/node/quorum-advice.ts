@@ -17,7 +17,7 @@ export function quorumAdvice(
   const [they, them, are] = isOne ? ["it", "it", "is"] : ["they", "them", "are"];
   const start = `Start ${isOne ? "it" : `at least ${missing} of them`}, or restore the network. Do not reboot the other hosts.`;
   const force = {
-    text: `Make sure that nothing can start ${them} again. Then run:`,
+    text: `Make sure that ${they} ${are} off, not only cut off from here, and that nothing can start ${them} again. Then run:`,
     command: "skein swarm recover",
   };
   return {

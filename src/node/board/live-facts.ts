@@ -27,6 +27,7 @@ import {
   SCALING_RECORDS,
   rebalanceStateOf,
 } from "../../manager/replicated-store/records/balancing-records.ts";
+import { incidentsOf } from "../../manager/replicated-store/records/incident-records.ts";
 import { JOB_HISTORIES } from "../../manager/replicated-store/records/job-histories.ts";
 import { declaredDependencies } from "../../manager/replicated-store/records/project-records.ts";
 import { backupRecords } from "../../manager/volumes/backup-records.ts";
@@ -87,6 +88,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
     proxy: () => proxy("", (deadline) => observeProxy(deps, deadline)) ?? firstProxy,
     volumes: volumeView,
     backups: backupRecords,
+    incidents: incidentsOf,
     writerPause,
     jobHistory: (tx, serviceId) => JOB_HISTORIES.get(tx, serviceId),
     image: (tx, key) => IMAGES.get(tx, key),

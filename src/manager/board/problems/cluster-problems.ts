@@ -1,5 +1,6 @@
 import { must } from "../../../base/assert.ts";
 import { hostOf } from "../../../base/notation/host-port.ts";
+import { listNames } from "../../../base/text.ts";
 import type { BoardManager, BoardNode, Problem } from "../../../model/board/messages.ts";
 import { ageText, counted, figure } from "../../../model/board/text.ts";
 import { canonicalIp } from "../../../model/ip-address.ts";
@@ -50,13 +51,14 @@ export function quorumProblems(
 function noLeaderProblem({ tx }: Situation, managers: readonly BoardManager[]): Problem {
   const namesOf = (isReachable: boolean): readonly string[] =>
     managers.flatMap((each) => (each.isReachable === isReachable ? nodeName(tx, each.nodeId) : []));
-  const advice = quorumAdvice(namesOf(true), namesOf(false));
+  const answering = namesOf(true).toSorted();
+  const advice = quorumAdvice(answering, namesOf(false));
   const cause =
     advice?.cause ?? "If none ends soon, check their disks and the network between them.";
   return {
     key: NO_LEADER_KEY,
     tone: "failed",
-    title: "This manager has no quorum",
+    title: `${listNames(answering) || "This manager"} ${answering.length > 1 ? "have" : "has"} no quorum`,
     detail: `An election needs ${Math.floor(managers.length / 2) + 1} of ${counted(managers.length, "manager")}. ${cause}`,
     ...(advice && { procedures: advice.procedures }),
   };
@@ -84,7 +86,7 @@ function addressProblem(
   };
 }
 
-/** A restart does not help the managers in `movedIds`, or those that are down or sick. */
+/** The managers in `movedIds`, and those that are down or sick, have their own advice. */
 function spareProblems(
   { tx }: Situation,
   managers: readonly BoardManager[],
@@ -118,8 +120,8 @@ function spareProblems(
     .filter((id) => (findingOf(tx.nodes.get(id))?.verdict ?? "minor") === "minor")
     .map((id) => nodeName(tx, id));
   if (silent.length === 0) return [{ ...problem, detail, nodeIds }];
-  const advice = `On ${silent.join(", ")}, unless "skein doctor" finds a fault there:`;
-  return [{ ...problem, detail, nodeIds, advice, command: "systemctl restart skeind" }];
+  const advice = `A restart of skeind also causes this. If it lasts, run on ${silent.join(", ")}:`;
+  return [{ ...problem, detail, nodeIds, advice, command: "skein doctor" }];
 }
 
 export function nodeProblems(situation: Situation, node: BoardNode): readonly Problem[] {

@@ -1,5 +1,10 @@
 import type { Problem } from "../../../model/board/messages.ts";
-import type { Release, Service } from "../../../model/generated/types.ts";
+import {
+  UpdateStatus_UpdateState,
+  type Release,
+  type Service,
+} from "../../../model/generated/types.ts";
+import { serviceKeyOf } from "../../../model/labels/stack-labels.ts";
 import { RESULTS, hasSucceeded, rollbackTargets } from "../../../model/projects/releases.ts";
 import { isStoppedByDeployment, projectOf, unfinishedRewind } from "../outages/maintenance.ts";
 import type { Remedy, Situation } from "../situation.ts";
@@ -8,6 +13,12 @@ import { timestampMs } from "../../../model/time.ts";
 
 /** For this long, a release counts as a likely cause of errors. */
 const RECENT_RELEASE_MS = 3_600_000;
+/** For this long after its end, the fault of a host is a likelier cause. */
+const RECENT_FAULT_MS = 5 * 60_000;
+const HOST_FAULTS = ["host", "sick-host", "managers"];
+
+const { ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
+const ROLLBACKS = [ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED];
 
 /** A command that is killed while it moves or rewinds data leaves services stopped. */
 export function unfinishedProblems(situation: Situation): readonly Problem[] {
@@ -57,13 +68,29 @@ export function undoRemedy(situation: Situation, service: Service): Remedy | und
   };
 }
 
-/** Returns the newest release of the service's project if it is recent, can be undone, and is no rollback. */
+/** Returns the newest release of the service's project if it may be why the service fails, and can be undone. */
 export function recentRelease(situation: Situation, service: Service): Release | undefined {
   const releases = releasesOf(situation, projectOf(service));
   const newest = releases.at(-1);
   if (!newest?.at || newest.restored > 0 || rollbackTargets(releases).length === 0)
     return undefined;
-  return situation.nowMs - timestampMs(newest.at) < RECENT_RELEASE_MS ? newest : undefined;
+  const { name, labels } = service.spec.annotations;
+  const atMs = timestampMs(newest.at);
+  const isSuspect =
+    situation.nowMs - atMs < RECENT_RELEASE_MS &&
+    newest.changed.includes(serviceKeyOf(projectOf(service), name, labels)) &&
+    !ROLLBACKS.some((state) => state === service.updateStatus?.state) &&
+    !hasHostFaultSince(situation, atMs);
+  return isSuspect ? newest : undefined;
+}
+
+function hasHostFaultSince({ tx, facts, nowMs }: Situation, sinceMs: number): boolean {
+  return (facts.incidents?.(tx) ?? []).some(
+    ({ kind, startMs, endMs }) =>
+      HOST_FAULTS.includes(kind) &&
+      startMs > sinceMs &&
+      (endMs === 0 || nowMs - endMs < RECENT_FAULT_MS),
+  );
 }
 
 export function releaseAdvice(situation: Situation, service: Service): string {

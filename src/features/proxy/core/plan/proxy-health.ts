@@ -70,11 +70,19 @@ function healthOfTasks(tx: ReadTx, proxy: Service): ProxyHealth {
   );
   const lagging = nodes.filter(({ id }) => !ready.has(id));
   if (nodes.length === 0 && ready.size === 0) {
+    const hasMatch = tx.nodes.all().some((node) => satisfiesAll(node, constraints));
     return failed({
       title: "No node can run the proxy",
       detail: ["It needs a node that is up and active", ...constraints].join(", with ") + ".",
-      advice: "To run it on all nodes:",
-      command: "skein proxy enable --constraint default",
+      ...(hasMatch
+        ? {
+            advice: "It starts when such a node returns. To see their states:",
+            command: "skein node ls",
+          }
+        : {
+            advice: "To run it on all nodes:",
+            command: "skein proxy enable --constraint default",
+          }),
       isUrgent: serving.length === 0,
     });
   }
