@@ -66,7 +66,10 @@ export class AlertsScene {
         await untilAborted(signal);
         return makeAlertOutcome({ error: "no answer" });
       }
-      const { title = "ping" } = JSON.parse(body || "{}") as { title?: string };
+      const { text = "ping", title = text } = JSON.parse(body || "{}") as {
+        text?: string;
+        title?: string;
+      };
       this.#requests.set(url, [...(this.#requests.get(url) ?? []), `${name}: ${title}`]);
       return makeAlertOutcome({ status: 200, ...this.refusals.get(url) });
     };

@@ -23,7 +23,7 @@ test.serial("alerts: bad input or a failed test changes nothing, and quotes no U
   for (const [targets, message] of [
     [{}, /URL: give one/],
     [{ url: "chat.test/SECRET" }, /URL: use http/],
-    [{ url: "https://me:SECRET@chat.test/" }, /no user name/],
+    [{ url: "ftp://me:SECRET@chat.test/" }, /URL: use http/],
     [{ pingUrl: CHAT + "x".repeat(2048) }, /ping URL: .* 2048/],
     [{ pingUrl: CHAT, pingSeconds: 9 }, /between 10 seconds/],
     [{ pingSeconds: 60 }, /give a ping URL too/],
@@ -125,4 +125,17 @@ test.serial("alerts: an upgraded cluster gets only advice, once no manager is ol
 
   t.regex(await scene.set({ url: CHAT }), /not supported by manager m3/);
   t.deepEqual([await scene.received(CHAT), await scene.risks("advice")], [[], []]);
+});
+
+test.serial("alerts: a login or a new format waits for the last manager of 0.5.0", async (t) => {
+  const scene = await AlertsScene.up();
+  const machine = scene.cluster.machine("m3");
+  machine.features = featuresOf("0.5.0");
+  machine.kill();
+  machine.start();
+  await scene.cluster.sim.advance(15_000);
+
+  for (const url of [`${CHAT}#receiver=teams`, "https://me:SECRET@chat.test/"])
+    t.regex(await scene.set({ url }), /not supported by manager m3/);
+  t.is(await scene.set({ url: `${CHAT}#receiver=slack` }), "");
 });

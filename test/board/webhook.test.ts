@@ -1,18 +1,9 @@
-import { once } from "node:events";
-import { createServer, type RequestListener } from "node:http";
-import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
-import test, { type ExecutionContext } from "ava";
+import test from "ava";
 import { WebhookRefusal, postJson } from "../../src/node/board/webhook.ts";
+import { listen } from "../support/http-server.ts";
 import { never } from "./scene.ts";
 import { webhookBody } from "./webhook-body.ts";
-
-async function listen(t: ExecutionContext, listener: RequestListener): Promise<string> {
-  const server = createServer(listener);
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  t.teardown(() => server.close().closeAllConnections());
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
 
 test("webhook: an error names the cause and the host, but not the path", async (t) => {
   const closing = await listen(t, (request) => request.socket.destroy());
@@ -56,4 +47,14 @@ test("webhook: a long problem fits Slack's and Discord's formats, and mentions n
 
   t.is(texts.length, 2);
   for (const text of texts) t.regex(text, /^eu: w1 is down\. (?!.*(<|@everyone|@here))/s);
+});
+
+test("webhook: a refusal has the receiver's reason, without any part of the URL", async (t) => {
+  const host = await listen(t, ({ url, headers }, response) =>
+    response.writeHead(400).end(`no channel\nat ${url} for ${headers.authorization}`),
+  );
+
+  await t.throwsAsync(postJson(`http://me:pass@${host}/v1/secret?key=token#end`, {}, never), {
+    message: `${host} responded with status 400 (no channel at /v1/…?key=… for Basic …)`,
+  });
 });

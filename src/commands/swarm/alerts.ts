@@ -1,7 +1,7 @@
 import { ALERTS_PATH, type AlertStatusJson } from "../../api/json/alerts-json.ts";
 import { formatDuration, parseDuration } from "../../base/notation/duration.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import { listNames } from "../../base/text.ts";
+import { listNames, textBefore } from "../../base/text.ts";
 import {
   defineCommand,
   entryOf,
@@ -10,22 +10,28 @@ import {
   type CommandContext,
   type CommandGroup,
 } from "../../cli/command.ts";
-import { switchFlag, textFlag, valueFlag } from "../../cli/flags/flag.ts";
+import { choiceFlag, switchFlag, textFlag, valueFlag } from "../../cli/flags/flag.ts";
 import { renderValue } from "../../cli/format/inspect.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
-import { PING_SECONDS, SET_ALERTS } from "../../model/status/alert-targets.ts";
+import {
+  PING_SECONDS,
+  RECEIVERS,
+  RECEIVER_MARK,
+  SET_ALERTS,
+} from "../../model/status/alert-targets.ts";
 
-const ARRIVED = "The test has arrived.\n";
+/** Some chats accept a post, and then drop it. */
+const ACCEPTED = "The test was accepted: check that it has arrived.\n";
 
 const set = defineCommand({
   name: "set",
   usage: "[OPTIONS] [URL|-]",
   summary: "Post the cluster's problems to a URL, after a test post",
   details:
-    "The URLs are stored as a secret, and only if their tests arrive. '-' reads one from a hidden " +
+    "The URLs are stored as a secret, and only if their tests are accepted. '-' reads one from a hidden " +
     "prompt or from stdin. A setting that you omit keeps its value.",
   examples: [
-    ["skein swarm alerts set https://chat.example.org/hooks/KEY", "Post problems to a chat"],
+    ["skein swarm alerts set https://ntfy.example.org/TOPIC", "Post outages to a chat"],
     [
       "skein swarm alerts set --ping https://monitor.example.org/KEY",
       "Let a monitor notice a dead cluster",
@@ -34,6 +40,7 @@ const set = defineCommand({
   seeAlso: ["skein swarm alerts ls   show whether alerts arrive"],
   arity: { least: 0, most: 1 },
   flags: {
+    receiver: choiceFlag("receiver", "Kind of receiver, if the URL does not show it", RECEIVERS),
     ping: valueFlag(
       "ping",
       "Request this URL regularly while the cluster has a leader",
@@ -47,16 +54,18 @@ const set = defineCommand({
       { takes: "duration" },
     ),
   },
-  run: async (context, { ping, every }, [url]) => {
+  run: async (context, { receiver, ping, every }, [url]) => {
+    if (receiver !== undefined && url === undefined) refuse("--receiver needs the URL too");
     if ((url ?? ping ?? every) === undefined) refuse("give a URL, or --ping URL");
     if (url === "-" && ping === "-") refuse('only one URL can be "-": set them one at a time');
+    const given = await readUrl(context, "URL", url);
     const body = {
-      URL: await readUrl(context, "URL", url),
+      URL: given && receiver ? textBefore(given, "#") + RECEIVER_MARK + receiver : given,
       PingURL: await readUrl(context, "ping URL", ping),
       PingSeconds: every,
     };
     const status = await context.client.post<AlertStatusJson>(ALERTS_PATH, body);
-    if ((url ?? ping) !== undefined) context.stdout.write(ARRIVED);
+    if ((url ?? ping) !== undefined) context.stdout.write(ACCEPTED);
     print(context, status);
   },
 });
@@ -82,14 +91,14 @@ const test = defineCommand({
   name: "test",
   usage: "",
   summary: "Send a test post and a ping",
-  details: "Fails with the cause unless both arrive.",
+  details: "Fails with the cause unless both are accepted.",
   examples: [["skein swarm alerts test", "Check a receiver that you have repaired"]],
   seeAlso: ["skein swarm alerts set URL   change the receiver"],
   arity: { least: 0, most: 0 },
   flags: {},
   run: async ({ client, stdout }) => {
     await client.post(`${ALERTS_PATH}/test`, undefined);
-    stdout.write(ARRIVED);
+    stdout.write(ACCEPTED);
   },
 });
 

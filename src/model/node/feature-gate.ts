@@ -179,6 +179,8 @@ export const GATES = {
   backups: { feature: FEATURES.backups, includesWorkers: false, isAddedBy: () => false },
   // An older leader would neither post nor ping.
   alerts: { feature: FEATURES.alerts, includesWorkers: false, isAddedBy: () => false },
+  // The posts of an older leader would not arrive.
+  chatFormats: { feature: FEATURES.chatFormats, includesWorkers: false, isAddedBy: () => false },
   // Under an older leader, no token could be revoked.
   tokens: { feature: FEATURES.tokens, includesWorkers: false, isAddedBy: () => false },
   deployers: {

@@ -107,6 +107,7 @@ export const FEATURES = {
   origins: sinceLevel(1, "standbys of directories"),
   keptImages: sinceLevel(1, "kept images"),
   volumeCopies: sinceLevel(1, "copies between volumes"),
+  chatFormats: sinceLevel(2, "chat formats and logins for alerts"),
   contentChecks: sinceLevel(2, "comparisons of the contents of standbys"),
   probes: sinceLevel(2, "probes of sites and releases"),
 } as const satisfies Readonly<Record<string, Feature>>;

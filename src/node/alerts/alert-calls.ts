@@ -1,3 +1,4 @@
+import { clusterTitle } from "../../manager/board/summary.ts";
 import { onBehalfOf } from "../../manager/control-api/control-deps.ts";
 import {
   alertsOf,
@@ -20,8 +21,9 @@ import { serve, type CallContext, type Route } from "../../system/rpc.ts";
 import { AlertsService } from "../../wire/generated/services.ts";
 import type { ManagerDeps } from "../manager/manager-deps.ts";
 import type { AlertSender } from "./alert-sender.ts";
+import { makePost, type Post } from "./posts.ts";
+import { bodyFor, needsChatFormats } from "./receivers.ts";
 import { isWebhookUrl } from "./send-request.ts";
-import { LABELS } from "../../model/labels/table.ts";
 
 const MAX_URL_LENGTH = 2048;
 /** All attempts must end within the API's 20 s. */
@@ -77,14 +79,13 @@ function withTargets(tx: ReadTx, { url, pingUrl, pingSeconds }: AlertTargets): A
   if (url === "" && pingUrl === "" && pingSeconds === 0) invalid("URL: give one, or a ping URL");
   for (const [field, text] of Object.entries({ URL: url, "ping URL": pingUrl }))
     if (text !== "" && (text.length > MAX_URL_LENGTH || !isWebhookUrl(text)))
-      invalid(
-        `${field}: use http:// or https://, no user name, and at most ${MAX_URL_LENGTH} characters`,
-      );
+      invalid(`${field}: use http:// or https://, and at most ${MAX_URL_LENGTH} characters`);
   if (pingSeconds !== 0 && (pingSeconds < least || pingSeconds > most))
     invalid(`ping interval: use between ${least} seconds and ${most / 3600} hours`);
   const hasPing = pingUrl !== "" || former.pingUrl !== "";
   if (pingSeconds !== 0 && !hasPing) invalid("ping interval: give a ping URL too");
   checkGates(tx, [GATES.alerts]);
+  if ([url, pingUrl].filter(Boolean).some(needsChatFormats)) checkGates(tx, [GATES.chatFormats]);
   return {
     ...former,
     ...(url !== "" && { url, postError: "" }),
@@ -93,24 +94,22 @@ function withTargets(tx: ReadTx, { url, pingUrl, pingSeconds }: AlertTargets): A
   };
 }
 
-function testPost(tx: ReadTx): string {
-  const cluster = LABELS.boardTitle.read(tx.clusters.all()[0]?.spec.annotations.labels);
-  const [title, detail] = ["This is a test", "The cluster's problems will be posted here."];
-  const text = `${cluster}: ${title}. ${detail}`;
-  return JSON.stringify({ text, cluster, key: "test", state: "test", title, detail });
+function testPost(tx: ReadTx): Post {
+  const detail = "The cluster's problems will be posted here.";
+  return makePost(clusterTitle(tx), "test", { key: "test", title: "This is a test", detail });
 }
 
 async function test(
   sender: AlertSender,
   targets: AlertTargets,
-  post: string,
+  post: Post,
   { signal }: CallContext,
 ): Promise<AlertErrors> {
   const { timeoutMs, attempts } = TEST;
   const errorOf = async (url: string, body: string): Promise<string> =>
     url === "" ? "" : (await sender.send({ url, body, timeoutMs }, signal, attempts)).error;
   const [postError, pingError] = await Promise.all([
-    errorOf(targets.url, post),
+    errorOf(targets.url, targets.url && bodyFor(targets.url, post)),
     errorOf(targets.pingUrl, ""),
   ]);
   return { postError, pingError };

@@ -5,6 +5,7 @@ import {
   putAlertError,
   type AlertErrors,
 } from "../../manager/replicated-store/records/alert-records.ts";
+import { incidentsOf } from "../../manager/replicated-store/records/incident-records.ts";
 import { writerPause } from "../../manager/volumes/writer-records.ts";
 import { makeAlertOutcome, type AlertOutcome } from "../../model/generated/types.ts";
 import { NO_TARGETS } from "../../model/status/alert-targets.ts";
@@ -13,14 +14,9 @@ import type { Context } from "../../system/context.ts";
 import type { BoardHost } from "../board/board-deps.ts";
 import { RETRY_MS } from "../board/notices.ts";
 import { readForWebhook } from "../board/webhook-reading.ts";
-import {
-  TIMEOUT_MS,
-  checkOutcome,
-  postJson,
-  runWebhook,
-  type WebhookDeps,
-} from "../board/webhook.ts";
+import { TIMEOUT_MS, checkOutcome, runWebhook, type WebhookDeps } from "../board/webhook.ts";
 import { DETOUR_MS, MAX_ATTEMPTS, type AlertSender } from "./alert-sender.ts";
+import { bodyFor, receiverOf } from "./receivers.ts";
 
 const POLL_MS = 2000;
 
@@ -37,6 +33,7 @@ export interface AlertsDeps extends Pick<Context, "clock" | "log"> {
 export function runAlerts(deps: AlertsDeps, parent: AbortSignal): Promise<void> {
   const { localUrl = "" } = deps;
   const targets = () => deps.manager()?.store.view(alertsOf) ?? NO_TARGETS;
+  let formerUrl = "";
   const follow =
     (read: () => string, run: (url: string, signal: AbortSignal) => Promise<void>) =>
     async (outer: AbortSignal): Promise<void> => {
@@ -52,11 +49,15 @@ export function runAlerts(deps: AlertsDeps, parent: AbortSignal): Promise<void> 
   return runConcurrently(parent, [
     follow(
       () => targets().url,
-      (url, signal) => postProblems(deps, url, CLUSTER_LIST, signal),
+      (url, signal) => {
+        const isNew = formerUrl !== "" && formerUrl !== url;
+        formerUrl = url;
+        return postProblems(deps, { url, list: CLUSTER_LIST, isNew }, signal);
+      },
     ),
     follow(
       () => (localUrl === targets().url ? "" : localUrl),
-      (url, signal) => postProblems(deps, url, "", signal),
+      (url, signal) => postProblems(deps, { url, list: "", isNew: false }, signal),
     ),
     follow(
       () => targets().pingUrl,
@@ -67,8 +68,7 @@ export function runAlerts(deps: AlertsDeps, parent: AbortSignal): Promise<void> 
 
 function postProblems(
   deps: AlertsDeps,
-  url: string,
-  list: string,
+  { url, list, isNew }: { url: string; list: string; isNew: boolean },
   parent: AbortSignal,
 ): Promise<void> {
   const read: WebhookDeps["read"] = async (signal) => {
@@ -76,10 +76,12 @@ function postProblems(
     if (!manager) return { cluster: "", problems: [], covers: () => false };
     return readForWebhook(manager, deps.sourceOf(manager), signal, list);
   };
-  const send: WebhookDeps["send"] = (body, signal) =>
-    postJson(url, body, signal, (request) => deliver(deps.manager(), url, request.body, signal));
+  const send: WebhookDeps["send"] = async (post, signal) =>
+    checkOutcome(await deliver(deps.manager(), url, bodyFor(url, post), signal));
   const timeoutMs = MAX_ATTEMPTS * (TIMEOUT_MS + DETOUR_MS);
-  return runWebhook({ ...deps, read, send, timeoutMs }, parent);
+  const incidents = () => deps.manager()?.store.view(incidentsOf) ?? [];
+  const chat = receiverOf(url) === "json" ? undefined : { isNew, incidents };
+  return runWebhook({ ...deps, read, send, timeoutMs, chat }, parent);
 }
 
 /** Only a leader pings, so a lost quorum is silence too. A clone's ping would hide the original's silence. */

@@ -1,15 +1,23 @@
+import type { IncomingMessage } from "node:http";
+import { unescape } from "node:querystring";
 import { messageOf } from "../../base/errors.ts";
+import { objectIn } from "../../base/json.ts";
 import { shortened } from "../../base/text.ts";
 import {
   makeAlertOutcome,
   type AlertOutcome,
   type AlertRequest,
 } from "../../model/generated/types.ts";
+import { readText } from "../../rpc/engine-api/http-client.ts";
+import { requestUrl } from "../../rpc/outgoing/request.ts";
 
 const MAX_ERROR_LENGTH = 400;
+const MAX_REASON_BYTES = 8192;
+/** Shorter parts of a URL, such as "v1", also occur in ordinary words. */
+const MIN_SECRET_LENGTH = 4;
 
 export function isWebhookUrl(text: string): boolean {
-  return URL.canParse(text) && /^https?:\/\/[^/@]+(\/|$)/.test(text);
+  return URL.canParse(text) && /^https?:\/\/[^/]/.test(text);
 }
 
 /** Errors name only the host, because the rest of a webhook's URL is a secret. */
@@ -18,27 +26,35 @@ export async function sendRequest(
   signal: AbortSignal,
 ): Promise<AlertOutcome> {
   if (!isWebhookUrl(url)) return makeAlertOutcome({ error: "the URL is invalid" });
-  const { host } = new URL(url);
-  const post = { method: "POST", headers: { "Content-Type": "application/json" }, body };
+  const target = new URL(url);
+  const errorOf = (text: string): string => shortened(`${target.host} ${text}`, MAX_ERROR_LENGTH);
+  const type = objectIn(body) ? "application/json" : "text/plain; charset=utf-8";
+  const post = { method: "POST", headers: { "Content-Type": type }, body };
   try {
-    const response = await fetch(url, { redirect: "manual", signal, ...(body !== "" && post) });
-    await response.body?.cancel().catch(() => undefined);
-    const { ok, status, headers } = response;
-    const error = ok ? "" : `${host} responded with status ${status}`;
-    return { error, status, retryAfter: headers.get("Retry-After") ?? "" };
+    const response = await requestUrl(target, { signal, ...(body !== "" && post) });
+    const { statusCode: status = 0, headers } = response;
+    const reason = status >= 400 ? await readReason(response, target) : "";
+    response.destroy();
+    const error =
+      status < 300 ? "" : errorOf(`responded with status ${status}${reason && ` (${reason})`}`);
+    return { error, status, retryAfter: headers["retry-after"] ?? "" };
   } catch (error) {
     const outcome = signal.aborted
       ? "did not answer in time"
-      : `cannot be reached: ${causeOf(error)}`;
-    return makeAlertOutcome({ error: shortened(`${host} ${outcome}`, MAX_ERROR_LENGTH) });
+      : `cannot be reached: ${messageOf(error)}`;
+    return makeAlertOutcome({ error: errorOf(outcome) });
   }
 }
 
-/** `fetch` says only "fetch failed". Its cause is the error of DNS, TCP or TLS, which never sees the path. */
-function causeOf(error: unknown): string {
-  const cause = error instanceof Error ? error.cause : undefined;
-  if (cause === undefined) return "the request is invalid";
-  // A name with several addresses fails once for each.
-  const causes: readonly unknown[] = cause instanceof AggregateError ? cause.errors : [cause];
-  return causes.map((each) => messageOf(each).trim()).join("; ");
+/** Returns the body of a refusal as one line, without the parts of the URL that it may quote. */
+async function readReason(response: IncomingMessage, url: URL): Promise<string> {
+  const text = (await readText(response, MAX_REASON_BYTES).catch(() => "")).trim();
+  if (text.startsWith("<")) return "";
+  const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString("base64");
+  return [url.username, url.password, login, ...(url.pathname + url.search).split(/[/?&=]/)]
+    .flatMap((part) => [part, unescape(part), encodeURIComponent(part)])
+    .filter(({ length }) => length >= MIN_SECRET_LENGTH)
+    .sort((left, right) => right.length - left.length)
+    .reduce((rest, secret) => rest.replaceAll(secret, "…"), text.replaceAll("\\/", "/"))
+    .replace(/[\s\p{C}]+/gu, " ");
 }

@@ -33,7 +33,7 @@ export function readBoardOptions(command: Command, hasTls: boolean): BoardOption
       );
   }
   if (boardWebhook !== undefined && !isWebhookUrl(boardWebhook)) {
-    command.error("error: --board-webhook must be an http:// or https:// URL without a user name");
+    command.error("error: --board-webhook must be an http:// or https:// URL");
   }
   return {
     ...(boardListen !== undefined && { boardListen }),

@@ -2,6 +2,7 @@ import { shortened } from "../../base/text.ts";
 import { isSickHostKey } from "../../manager/board/problems/sick-host-problems.ts";
 import type { Problem } from "../../model/board/messages.ts";
 import type { AnnouncedProblem } from "../../model/generated/types.ts";
+import { LASTING_MS, siteIn, type Topic } from "../alerts/chat-topics.ts";
 
 /** Shorter problems, such as an election, are not sent. */
 const SETTLE_MS = 5000;
@@ -11,6 +12,9 @@ const PLANNED_MS = 120_000;
 const END_MS = 30_000;
 /** A problem that returns within this time must then be absent for as long, so it cannot flood the receiver. */
 const RELAPSE_MS = 5 * 60_000;
+/** A new stage is posted once it has lasted this long. */
+const STAGE_MS = 30_000;
+const DAY_MS = 86_400_000;
 export const RETRY_MS = 15_000;
 /** The announced problems must fit into one transaction. */
 const MAX_ANNOUNCED = 200;
@@ -18,12 +22,15 @@ const MAX_TITLE_LENGTH = 200;
 
 export interface Notice {
   readonly problem: Problem;
+  /** Further sites that have failed or returned at about the same time. */
+  readonly others: readonly Problem[];
+  readonly isReminder?: boolean;
   /** Present if the problem has ended. */
   readonly lastedMs?: number;
 }
 
 interface Entry {
-  problem: Problem;
+  problem: Topic;
   sinceMs: number;
   seenMs: number;
   /** Like `seenMs`, but not as the consequence of another problem. */
@@ -34,6 +41,12 @@ interface Entry {
   /** Sent only by an earlier leader, which may have had another receiver. */
   isInherited?: boolean;
   readonly endAfterMs: number;
+  /** Its age at the latest post, in whole days. A new leader can derive that. */
+  sentDay: number;
+  readonly sentStages: Set<string | undefined>;
+  stageSinceMs: number;
+  /** The latest time at which the post of another topic covered it. */
+  coveredMs?: number;
 }
 
 /** Decides which problems the webhook has to announce, and which it has to call ended. */
@@ -42,12 +55,17 @@ export class Notices {
   /** Times of the ends within `RELAPSE_MS`, by key. */
   readonly #endedMs = new Map<string, number>();
 
-  /** Takes over the problems that earlier leaders have announced, so that their ends are sent. */
-  inherit(announced: readonly AnnouncedProblem[], nowMs: number, wallMs: number): void {
+  /** Takes over the problems that earlier leaders have announced, so that their ends are sent. `repeats` also sends the open ones again. */
+  inherit(
+    announced: readonly AnnouncedProblem[],
+    nowMs: number,
+    wallMs: number,
+    repeats: boolean,
+  ): void {
     for (const { key, title, sinceMs } of announced) {
       const entry = this.#add({ key, title, tone: "waiting", detail: "" }, nowMs);
       entry.sinceMs -= Math.max(0, wallMs - sinceMs);
-      entry.isSent = entry.isInherited = true;
+      Object.assign(entry, { isSent: true, isInherited: repeats, sentDay: dayOf(entry, nowMs) });
     }
   }
 
@@ -64,11 +82,14 @@ export class Notices {
   }
 
   /** `covers` is true for the keys that `problems` would have if they were open. */
-  observe(problems: readonly Problem[], covers: (key: string) => boolean, nowMs: number): void {
+  observe(problems: readonly Topic[], covers: (key: string) => boolean, nowMs: number): void {
     for (const [key, atMs] of this.#endedMs)
       if (nowMs - atMs > RELAPSE_MS) this.#endedMs.delete(key);
     for (const problem of problems) {
       const entry = this.#entries.get(problem.key) ?? this.#add(problem, nowMs);
+      if (problem.stage !== entry.problem.stage) entry.stageSinceMs = nowMs;
+      if (entry.isSent && entry.openMs === undefined) entry.sentStages.add(problem.stage);
+      if (problem.coveredBy?.some((key) => this.#entries.get(key)?.isSent)) entry.coveredMs = nowMs;
       Object.assign(entry, { problem, seenMs: nowMs, openMs: nowMs });
       if (problem.isPlanned && nowMs + SETTLE_MS <= entry.sinceMs + PLANNED_MS)
         entry.dueMs = Math.max(entry.dueMs, nowMs + SETTLE_MS);
@@ -84,31 +105,66 @@ export class Notices {
 
   /** Returns the next notice to send. Unless it is confirmed, it is due again after `RETRY_MS`. */
   take(nowMs: number): Notice | undefined {
-    const due = [...this.#entries.values()].filter(({ dueMs }) => dueMs <= nowMs);
-    const open = due.find(
-      ({ isSent, isInherited, openMs }) => !isSent || (isInherited === true && openMs === nowMs),
-    );
+    const entries = [...this.#entries.values()];
+    const due = entries.filter(({ dueMs }) => dueMs <= nowMs);
+    const open = due.find((each) => reasonToPost(each, nowMs));
     const entry = open ?? due.find(({ seenMs, endAfterMs }) => nowMs - seenMs >= endAfterMs);
     if (!entry) return undefined;
-    entry.dueMs = nowMs + RETRY_MS;
-    const { problem, sinceMs, seenMs } = entry;
-    return open ? { problem } : { problem, lastedMs: seenMs - sinceMs };
+    const reason = reasonToPost(entry, nowMs);
+    const joins = (other: Entry): boolean => {
+      if (!open) return nowMs - other.seenMs >= other.endAfterMs / 2;
+      return (
+        reasonToPost(other, nowMs) === reason && (!other.problem.isPlanned || other.dueMs <= nowMs)
+      );
+    };
+    const joined = entries.filter(
+      (each) => each !== entry && isSite(entry) && isSite(each) && joins(each),
+    );
+    for (const each of [entry, ...joined]) each.dueMs = nowMs + RETRY_MS;
+    const notice = { problem: entry.problem, others: joined.map(({ problem }) => problem) };
+    if (open) return { ...notice, isReminder: reason === "reminder" };
+    const times = [entry, ...joined].map(({ sinceMs, seenMs }) => seenMs - sinceMs);
+    return { ...notice, lastedMs: Math.max(...times) };
   }
 
-  confirm({ problem: { key }, lastedMs }: Notice, nowMs: number): void {
-    const entry = this.#entries.get(key);
-    if (entry) Object.assign(entry, { isSent: true, isInherited: false });
-    if (lastedMs === undefined) return;
-    this.#entries.delete(key);
-    this.#endedMs.set(key, nowMs);
+  confirm({ problem, others, lastedMs }: Notice, nowMs: number): void {
+    for (const { key } of [problem, ...others]) {
+      const entry = this.#entries.get(key);
+      if (lastedMs !== undefined) {
+        this.#entries.delete(key);
+        this.#endedMs.set(key, nowMs);
+      } else if (entry) {
+        Object.assign(entry, { isSent: true, isInherited: false, sentDay: dayOf(entry, nowMs) });
+        entry.sentStages.add(entry.problem.stage);
+      }
+    }
   }
 
   #add(problem: Problem, nowMs: number): Entry {
     const endAfterMs = this.#endedMs.has(problem.key) ? RELAPSE_MS : END_MS;
     const dueMs = nowMs + (isSickHostKey(problem.key) ? 0 : SETTLE_MS);
-    const times = { sinceMs: nowMs, seenMs: nowMs, dueMs };
-    const entry = { problem, isSent: false, endAfterMs, ...times };
+    const times = { sinceMs: nowMs, seenMs: nowMs, stageSinceMs: nowMs, dueMs };
+    const sentStages = new Set([undefined]);
+    const entry = { problem, isSent: false, sentDay: 0, sentStages, endAfterMs, ...times };
     this.#entries.set(problem.key, entry);
     return entry;
   }
+}
+
+function reasonToPost(entry: Entry, nowMs: number): "new" | "worse" | "reminder" | undefined {
+  const { problem, openMs, coveredMs = -Infinity } = entry;
+  if (openMs !== nowMs || nowMs - coveredMs < LASTING_MS) return undefined;
+  if (!entry.isSent) return nowMs - entry.sinceMs >= (problem.waitMs ?? 0) ? "new" : undefined;
+  if (entry.isInherited) return "new";
+  if (!entry.sentStages.has(problem.stage) && nowMs - entry.stageSinceMs >= STAGE_MS)
+    return "worse";
+  return problem.isDaily && dayOf(entry, nowMs) > entry.sentDay ? "reminder" : undefined;
+}
+
+function dayOf({ sinceMs }: Entry, nowMs: number): number {
+  return Math.floor((nowMs - sinceMs) / DAY_MS);
+}
+
+function isSite({ problem }: Entry): boolean {
+  return siteIn(problem.key) !== undefined;
 }

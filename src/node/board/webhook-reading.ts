@@ -18,10 +18,12 @@ export async function readForWebhook(
   const covers = (key: string): boolean => leading || key === NO_LEADER_KEY;
   if (!leading && members.some(({ leader }) => leader))
     return { cluster: manager.store.view(clusterTitle), problems: [], covers };
-  const { cluster, problems } = (await source.overview(signal)).summary;
+  const { cluster, problems, sites = [], outages = [] } = (await source.overview(signal)).summary;
   return {
     cluster,
     problems: problems.flatMap(withFailovers).filter(({ key }) => covers(key)),
+    sites: leading ? sites : sites.filter(({ state }) => state === "unknown"),
+    outages,
     covers,
     ...(leading && { shared: sharedList(manager, list) }),
   };

@@ -1,21 +1,17 @@
 import { OperationalError } from "../../base/errors.ts";
 import { retryAfterMs } from "../../base/notation/retry-after.ts";
-import { shortened } from "../../base/text.ts";
-import type { Summary } from "../../model/board/messages.ts";
-import { adviceLines } from "../../model/board/problem-text.ts";
-import { ageText } from "../../model/board/text.ts";
-import type { AlertOutcome, AnnouncedProblem } from "../../model/generated/types.ts";
+import type { AlertOutcome, AnnouncedProblem, Incident } from "../../model/generated/types.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
-import { Notices, RETRY_MS, type Notice } from "./notices.ts";
+import { Notices, RETRY_MS } from "./notices.ts";
+import { chatTopics, pastOutages, type Findings } from "../alerts/chat-topics.ts";
+import { chatPost, problemPost, type Post } from "../alerts/posts.ts";
 import { sendRequest } from "../alerts/send-request.ts";
 
 const POLL_MS = 1000;
 export const TIMEOUT_MS = 10_000;
 /** A mistaken `Retry-After` must not silence the webhook permanently. */
 const MAX_PAUSE_MS = 3_600_000;
-/** Discord refuses more than 2,000 characters. */
-const MAX_TEXT_LENGTH = 1900;
 
 /** The receiver answered with an error status. */
 export class WebhookRefusal extends OperationalError {
@@ -28,7 +24,8 @@ export class WebhookRefusal extends OperationalError {
   }
 }
 
-export interface Reading extends Pick<Summary, "cluster" | "problems"> {
+export interface Reading extends Findings {
+  readonly cluster: string;
   /** True for the problems that this manager is responsible for. Only their absence means an end. */
   readonly covers: (key: string) => boolean;
   /** Only the leader has it. */
@@ -44,31 +41,41 @@ export interface SharedList {
 export interface WebhookDeps extends Pick<Context, "clock" | "log"> {
   /** Returns the problems that this manager is responsible for sending. */
   readonly read: (signal: AbortSignal) => Promise<Reading>;
-  readonly send: (body: object, signal: AbortSignal) => Promise<void>;
+  readonly send: (post: Post, signal: AbortSignal) => Promise<void>;
   /** For a `send` that makes several attempts. */
   readonly timeoutMs?: number;
+  /** Present if the receiver is a chat. */
+  readonly chat?: Chat | undefined;
+}
+
+interface Chat {
+  /** It has just replaced another receiver, and so lacks the open problems. */
+  readonly isNew: boolean;
+  readonly incidents: () => readonly Incident[];
 }
 
 /** Sends the beginning and the end of each problem, at most one per second, and retries failures. */
 export async function runWebhook(
-  { clock, log, read, send, timeoutMs = TIMEOUT_MS }: WebhookDeps,
+  { clock, log, read, send, chat, timeoutMs = TIMEOUT_MS }: WebhookDeps,
   signal: AbortSignal,
 ): Promise<void> {
   const notices = new Notices();
-  let wasLeading = false;
+  let wasLeading: boolean | undefined;
   while (!signal.aborted) {
     let pauseMs = 0;
     try {
-      const { cluster, problems, covers, shared } = await read(signal);
+      const reading = await read(signal);
+      const { cluster, problems, sites = [], covers, shared } = reading;
       const nowMs = clock.monotonicMs();
-      if (shared && !wasLeading) notices.inherit(shared.problems, nowMs, clock.wallMs());
+      const repeats = !chat || (chat.isNew && wasLeading === undefined);
+      if (shared && !wasLeading) notices.inherit(shared.problems, nowMs, clock.wallMs(), repeats);
       wasLeading = shared !== undefined;
-      notices.observe(problems, covers, nowMs);
+      const past = chat && shared ? pastOutages(chat.incidents(), clock.wallMs()) : [];
+      notices.observe(chat ? [...chatTopics(reading), ...past] : problems, covers, nowMs);
       const next = notices.take(nowMs);
       if (next) {
-        await withDeadline(clock, timeoutMs, signal, (deadline) =>
-          send(bodyOf(cluster, next), deadline),
-        );
+        const post = chat ? chatPost(cluster, next, sites) : problemPost(cluster, next);
+        if (post) await withDeadline(clock, timeoutMs, signal, (deadline) => send(post, deadline));
         notices.confirm(next, nowMs);
       }
       if (shared) await saveChanges(shared, notices.announced(clock.monotonicMs(), clock.wallMs()));
@@ -91,35 +98,8 @@ async function saveChanges(
   if (stored !== wanted) await save(announced);
 }
 
-/** Leaves out the task's output, which may contain secrets. */
-function bodyOf(cluster: string, { problem, lastedMs }: Notice): object {
-  const { key, command, consequences, procedures } = problem;
-  if (lastedMs !== undefined) {
-    const [title, detail] = [`Ended: ${problem.title}`, `It lasted ${ageText(lastedMs)}.`];
-    const text = chatText([`${cluster}: ${title}. ${detail}`]);
-    return { text, cluster, key, state: "ended", title, detail };
-  }
-  const { title, detail } = problem;
-  const text = chatText([`${cluster}: ${title}. ${detail}`, ...adviceLines(problem, "")]);
-  return { text, cluster, key, state: "open", title, detail, command, consequences, procedures };
-}
-
-function chatText(lines: readonly string[]): string {
-  const text = lines.filter(Boolean).join("\n");
-  // Chats read angle brackets as mentions and links.
-  const escaped = text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
-  // Discord notifies everybody for these words, which a task's error could contain.
-  const quiet = escaped.replace(/@(?=everyone|here)/g, "@ ");
-  return shortened(quiet, MAX_TEXT_LENGTH);
-}
-
-export async function postJson(
-  url: string,
-  body: object,
-  signal: AbortSignal,
-  send = sendRequest,
-): Promise<void> {
-  checkOutcome(await send({ url, body: JSON.stringify(body) }, signal));
+export async function postJson(url: string, body: object, signal: AbortSignal): Promise<void> {
+  checkOutcome(await sendRequest({ url, body: JSON.stringify(body) }, signal));
 }
 
 /** Throws unless the request has arrived. */

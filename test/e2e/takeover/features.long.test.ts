@@ -58,6 +58,7 @@ function usesOf(
     imageStore: [create("", stored), REMOVE, "image store"],
     backups: [`backups enable ${location}`, "backups disable", "no backups"],
     alerts: [`alerts set ${chatUrl}`, "alerts off", "no alerts"],
+    chatFormats: [`alerts set --receiver teams ${chatUrl}`, "alerts off", "no alerts"],
     tokens: ["token create --role viewer ci", "token revoke ci"],
     deployers: [`-H ${deployer} ${create(`--label ${STACK} --container-label ${STACK}`)}`, REMOVE],
     routeSettings: [create("--route-allow 192.0.2.1"), REMOVE],
