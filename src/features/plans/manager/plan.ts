@@ -1,3 +1,7 @@
+import {
+  TASK_LEASES,
+  removeLease,
+} from "../../../manager/replicated-store/records/lease-records.ts";
 import type { Move } from "../../../model/board/details.ts";
 import { TaskState, type Service, type Task } from "../../../model/generated/types.ts";
 import { isHeld } from "../../../model/node/hold.ts";
@@ -175,6 +179,8 @@ function rollOut(tx: WriteTx, deps: LoopDeps, service: Service): readonly Wave[]
   const changes = order.slice(0, MAX_PLANNED_WRITES).map(({ stopped, spec }) => {
     const isStartFirst = spec === "current" && updatesStartFirst(service);
     deps.allocator.onTaskChange({ before: stopped, after: undefined });
+    const lease = TASK_LEASES.get(tx, stopped.id);
+    if (lease) removeLease(tx, lease);
     const target = { slot: stopped.slot, nodeId: isPerNode(service) ? stopped.nodeId : "" };
     const created = createTask(tx, deps, service, { ...target, spec }, TaskState.RUNNING);
     return { serviceId: service.id, name: slotName(tx, stopped), stopped, created, isStartFirst };

@@ -50,7 +50,7 @@ test.serial("effects: a plan prints them, and a terminal asks once for all", asy
   await shop.cluster.sim.advance(10_000);
 
   t.regex(plan.text, effects);
-  t.notRegex(plan.text, /y\/N/);
+  t.notRegex(plan.text, /y\/N|would not fit/);
   t.regex(declined.text, effects);
   t.regex(declined.text, /Nothing was changed/);
   t.like((await shop.scene.volume("shop_db"))?.standby, { state: "current" });
