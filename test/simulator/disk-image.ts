@@ -1,7 +1,8 @@
 import type { Member } from "../../src/node/membership/member.ts";
 import { blobsOf } from "./blobs.ts";
 import type { SimDisk } from "./disk.ts";
-import type { EngineOptions, SimContainer } from "./engine.ts";
+import type { EngineOptions } from "./engine-options.ts";
+import type { SimContainer } from "./engine.ts";
 import { SimMachine, type Daemon } from "./machine.ts";
 import { SimNetwork } from "./network.ts";
 import { runNode } from "./node.ts";

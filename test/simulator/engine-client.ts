@@ -14,6 +14,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { compareTimes } from "../../src/model/log-position.ts";
 import { needsLease } from "../../src/model/node/leases.ts";
+import { ANSWERS, type TaskProbe } from "../../src/model/task/readiness.ts";
 import type { TaskFile } from "../../src/model/task/task-file.ts";
 import { untilAborted } from "../../src/system/async/deadline.ts";
 import { Wake } from "../../src/system/async/wake.ts";
@@ -31,6 +32,7 @@ import {
   type RunStatus,
   type TroubleListener,
   type Watchdog,
+  type ProbeAnswer,
 } from "../../src/worker/engine/engine.ts";
 import { linesOfTail } from "../../src/worker/engine/docker-logs.ts";
 import type { SimProcess } from "./process.ts";
@@ -218,6 +220,25 @@ export class SimEngine implements Engine {
     notify();
     await untilAborted(signal);
     container?.watchers.delete(notify);
+  }
+
+  async probe(
+    task: Task,
+    probe: TaskProbe,
+    limitMs: number,
+    signal: AbortSignal,
+  ): Promise<ProbeAnswer> {
+    const status = this.#host.statusOf(task.id, probe.port);
+    if (status === undefined) return { answer: ANSWERS.none };
+    if (probe.request && status > 0)
+      return { answer: status < 500 ? ANSWERS.works : ANSWERS.responds, status };
+    if (probe.request) await this.#process.clock.sleep(limitMs, signal);
+    return { answer: ANSWERS.listens };
+  }
+
+  hasWritten(task: Task, _sinceMs: number, signal: AbortSignal): Promise<boolean> {
+    const data = this.#host.dataOf(task);
+    return this.#request(0, signal, () => (this.#host.get(task.id).firstData ?? data) !== data);
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {

@@ -3,10 +3,12 @@ import { OperationalError } from "../../src/base/errors.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import { makeContainerSpec, LogStream, type Task } from "../../src/model/generated/types.ts";
 import type { Trouble } from "../../src/model/status/stored-texts.ts";
+import { mountsWith } from "../../src/model/task/mount-policies.ts";
 import type { RestartPermit } from "../../src/model/task/restart-policy.ts";
 import { fileMounts, type TaskFile } from "../../src/model/task/task-file.ts";
 import { durationMs, timestampOf } from "../../src/model/time.ts";
 import type { LogLine } from "../../src/worker/engine/engine.ts";
+import { ENGINE_DEFAULTS, type EngineOptions } from "./engine-options.ts";
 import { fateByCommand, type Fate } from "./fate.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
@@ -16,30 +18,6 @@ import { SimWatchdog } from "./watchdog.ts";
 import { SimPools } from "./pools.ts";
 import { HostState } from "./host-state.ts";
 import { Stall } from "./stall.ts";
-
-/** Maximum latencies of the engine, and the resources and labels that it reports. */
-export interface EngineOptions {
-  readonly answerMs: number;
-  readonly prepareMs: number;
-  readonly startMs: number;
-  readonly stopMs: number;
-  readonly nanoCpus: number;
-  readonly memoryBytes: number;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly networkDrivers?: readonly string[];
-  /** CPU usage of a running task. Without it, the node reports no load. */
-  readonly cpusOf?: (task: Task) => number;
-}
-
-const DEFAULTS: EngineOptions = {
-  answerMs: 2,
-  prepareMs: 50,
-  startMs: 100,
-  stopMs: 200,
-  nanoCpus: 4e9,
-  memoryBytes: 8 * 2 ** 30,
-  labels: {},
-};
 
 /** Source: Docker's stop timeout. */
 const DEFAULT_GRACE_MS = 10_000;
@@ -69,6 +47,8 @@ interface ContainerState {
   trouble?: Trouble | undefined;
   /** Simulation time, unaffected by clock skew. */
   beganMs: number;
+  /** The contents of its volumes before its first start. */
+  firstData?: string;
   readonly lines: LogLine[];
   readonly watchers: Set<() => void>;
   cancelEnd: () => void;
@@ -118,7 +98,7 @@ export class SimEngineHost {
   constructor(sim: Simulation, name: string, options: Partial<EngineOptions> = {}) {
     this.#sim = sim;
     this.name = name;
-    this.options = { ...DEFAULTS, ...options };
+    this.options = { ...ENGINE_DEFAULTS, ...options };
     this.#prng = sim.fork(`engine ${name}`);
     this.volumes = new SimVolumes(
       sim.sizes,
@@ -284,6 +264,7 @@ export class SimEngineHost {
     if (startError !== undefined) throw new OperationalError("failedPrecondition", startError);
     this.state.checkStart();
     if (from === "ended") this.onRestart(container);
+    container.firstData ??= this.dataOf(task);
     this.onStart(task);
     Object.assign(container, {
       phase: "running",
@@ -320,6 +301,23 @@ export class SimEngineHost {
       attrs: [],
     });
     for (const notify of container.watchers) notify();
+  }
+
+  dataOf({ spec }: Task): string {
+    const { volumes } = this;
+    return mountsWith("data", spec)
+      .map(({ source }) => volumes.get(source)?.data ?? volumes.paths.get(source))
+      .join();
+  }
+
+  /** Returns the status of a request, 0 if it hangs, or undefined if nothing listens. */
+  statusOf(taskId: string, port: number): number | undefined {
+    const container = this.#containers.get(taskId);
+    if (container?.phase !== "running") return undefined;
+    const { server } = this.fateOf(container.task);
+    if (server?.port !== port || this.#sim.nowMs < container.beganMs + server.afterMs)
+      return undefined;
+    return container.trouble === "silent" ? 0 : server.status;
   }
 
   /** Returns the time left until the task's health check passes. */

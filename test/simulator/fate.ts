@@ -16,6 +16,8 @@ export interface Fate {
   readonly healthyAfterMs?: number;
   /** Time until the health check fails, which kills the container. */
   readonly unhealthyAfterMs?: number;
+  /** Its web server. With the status 0, that accepts requests and never answers. */
+  readonly server?: { readonly port: number; readonly afterMs: number; readonly status: number };
   /** Lines printed at startup, each with its stream. */
   readonly prints?: readonly (readonly ["stdout" | "stderr", string])[];
   /** Ignores the stop signal and is killed after the grace period. */
@@ -31,6 +33,7 @@ export interface Fate {
  * - `exit` exits immediately with $EXIT_CODE;
  * - `talk` prints one line to each stream;
  * - `healthy MS` and `unhealthy MS` reach that health state after MS;
+ * - `serve MS [STATUS]` listens on port 80 after MS;
  * - `stubborn` ignores the stop signal;
  * - `unpullable` and `unstartable` fail in `prepare` and `start`.
  *
@@ -58,6 +61,11 @@ export function fateByCommand({ id, spec }: Task): Fate {
       return { healthyAfterMs: Number(ms) };
     case "unhealthy":
       return { healthyAfterMs: Number(code ?? ms), unhealthyAfterMs: Number(ms) };
+    case "serve":
+      return {
+        server: { port: 80, afterMs: Number(ms), status: Number(code ?? 200) },
+        prints: [["stdout", `listening in ${ms} ms\n`]],
+      };
     case "stubborn":
       return { stubborn: true };
     case "unpullable":

@@ -1,7 +1,8 @@
 import { assert } from "../../src/base/assert.ts";
 import { RELEASE_FEATURES } from "../../src/model/node/features.ts";
 import { SimDisk } from "./disk.ts";
-import { SimEngineHost, type EngineOptions } from "./engine.ts";
+import type { EngineOptions } from "./engine-options.ts";
+import { SimEngineHost } from "./engine.ts";
 import type { Links } from "./links.ts";
 import type { SimProcess } from "./process.ts";
 import type { Simulation } from "./simulation.ts";

@@ -22,12 +22,12 @@ export interface LastOutput {
  */
 export async function lastOutput(
   { client, clock, interrupt }: CommandContext,
-  kind: "service" | "task",
+  kind: "service" | "task" | "anyTask",
   id: string,
   lines = LINES,
 ): Promise<LastOutput | undefined> {
   const filters = filterQuery(
-    kind === "task"
+    kind !== "service"
       ? [["id", id]]
       : [
           ["service", id],
@@ -36,7 +36,9 @@ export async function lastOutput(
   );
   try {
     const tasks = await client.get<Task[]>("/tasks", { filters });
-    const task = lastFailure(tasks.filter(({ Status: status }) => status.State !== "rejected"));
+    const started = tasks.filter(({ Status: status }) => status.State !== "rejected");
+    // A task that never answered has no failure.
+    const task = kind === "anyTask" ? started[0] : lastFailure(started);
     if (task === undefined) return undefined;
     const text = (
       await withDeadline(clock, TIMEOUT_MS, interrupt, (signal) =>

@@ -1,3 +1,4 @@
+import { hasDataAdvice } from "../../model/status/stored-texts.ts";
 import { ExitError } from "../exit.ts";
 import { describeDownNodes } from "./assess.ts";
 import type { Observation } from "./stall-detector.ts";
@@ -37,7 +38,8 @@ export function pausedError({ service, tasks }: Observation): ExitError {
   const isUpdate = state === "paused";
   const headline = `service ${isUpdate ? "update" : "rollback"} paused: ${message}`;
   const causes = describeCauses(tasks, service.Spec.Labels);
-  if (causes.length === 0) return new ExitError(headline);
+  if (causes.length === 0 || hasDataAdvice(message))
+    return new ExitError([headline, ...causes].join("\n"));
   return new ExitError(
     [
       headline,

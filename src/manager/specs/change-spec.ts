@@ -29,6 +29,11 @@ import { isJob } from "../orchestrator/mode.ts";
 import { iterationOf } from "../orchestrator/schedules/runs.ts";
 import { isWanted } from "../orchestrator/task-order.ts";
 import {
+  isUnproven,
+  returnsByDefault,
+  withProtectionsOf,
+} from "../orchestrator/update/bad-release.ts";
+import {
   hasCanary,
   replacesTasks,
   updatingSince,
@@ -89,7 +94,10 @@ function applyChange(tx: ReadTx, service: Service, change: SpecChange, now: Time
       return rolledBack(tx, service, "manually requested rollback", now);
     case "automaticRollback": {
       const next = rolledBack(tx, service, change.message, now);
-      return { ...next, previousSpec: undefined, previousSpecVersion: undefined };
+      const spec = returnsByDefault(service.spec)
+        ? withProtectionsOf(service.spec, next.spec)
+        : next.spec;
+      return { ...next, spec, previousSpec: undefined, previousSpecVersion: undefined };
     }
     case "autoscale":
       // The spec's version stays, so that updates, rollbacks and revisions do not notice.
@@ -115,7 +123,11 @@ function updated(tx: ReadTx, service: Service, requested: ServiceSpec, now: Time
   }
   if (needsMonitor(service, spec)) return { ...next, updateStatus: updatingSince(now) };
   const keepsPrevious =
-    (isRepeated && service.previousSpec !== undefined) || onlyScalesAutoscaled(service.spec, spec);
+    (isRepeated && service.previousSpec !== undefined) ||
+    onlyScalesAutoscaled(service.spec, spec) ||
+    (returnsByDefault(service.spec) &&
+      !hasCanary(service) &&
+      isUnproven(service, tx.tasks.ofService(service.id)));
   return withCanary(tx, service, keepsPrevious ? withPreviousOf(service, next, now) : next, now);
 }
 

@@ -7,6 +7,7 @@ import {
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { withTaskLabel } from "../../model/labels/task-cause.ts";
+import { readinessText } from "../../model/task/readiness.ts";
 import { startsFirst } from "../../model/task/start-order.ts";
 import { networksOf } from "../allocator/attachments.ts";
 import { serviceAsRun, isDirty } from "../orchestrator/dirty.ts";
@@ -14,6 +15,7 @@ import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { newTask, type NewTask, type TaskSlot } from "../orchestrator/new-task.ts";
 import { byAge, newestOf, isServing } from "../orchestrator/task-order.ts";
 import { hasCanary, isHalted, stableService } from "../orchestrator/update/canary-specs.ts";
+import { firstReadiness } from "../orchestrator/update/readiness.ts";
 import type { ReadTx } from "../store/store.ts";
 
 export interface TaskTarget extends TaskSlot {
@@ -38,8 +40,9 @@ export function successorTask(
   const { slot, nodeId } = target;
   const defaultLogDriver = tx.clusters.all()[0]?.spec.taskDefaults?.logDriver;
   const options = { id, at, desiredState, slot, nodeId, defaultLogDriver };
-  const task = newTask(serviceFor(tx, service, target), options);
-  return withTaskLabel(task, LABELS.createdBecause.key, reason);
+  const asRun = serviceFor(tx, service, target);
+  const task = withTaskLabel(newTask(asRun, options), LABELS.createdBecause.key, reason);
+  return withTaskLabel(task, LABELS.readiness.key, readinessText(firstReadiness(tx, asRun, task)));
 }
 
 function serviceFor(tx: ReadTx, service: Service, { spec, slot, nodeId }: TaskTarget): Service {

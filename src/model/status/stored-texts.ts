@@ -196,3 +196,25 @@ export const needsManagers = (problem: string): boolean => problem.endsWith(NEED
 
 /** True for EIO. LevelDB's own "IO error" also covers a full disk. */
 export const isDeviceError = (fault: string): boolean => /\bEIO\b|input\/output error/i.test(fault);
+
+/** Begins the cause of a failed update. The text is Swarm's. */
+export const TASK_FAILURE = "failure or early termination of task";
+
+/** Returns the failed task that an update's status message names, and the whole cause. */
+export function taskFailureIn(
+  message = "",
+): { readonly taskId: string; readonly cause: string } | undefined {
+  const [cause, taskId] = new RegExp(`${TASK_FAILURE} (\\w+).*`).exec(message) ?? [];
+  return cause === undefined || taskId === undefined ? undefined : { taskId, cause };
+}
+
+/** Ends the message of an update that pauses for the sake of its data. */
+export const DATA_ADVICE = {
+  withHistory: '"skein rollback --data" returns to the old version and its data',
+  withoutHistory:
+    'It has no history for "skein rollback --data". If the old version can read the data, run "skein rollback"',
+};
+
+export function hasDataAdvice(message = ""): boolean {
+  return Object.values(DATA_ADVICE).some((each) => message.endsWith(each));
+}

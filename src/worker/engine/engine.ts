@@ -16,6 +16,7 @@ import type {
 
 import { needsLease, type Deadline } from "../../model/node/leases.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
+import type { Answer, TaskProbe } from "../../model/task/readiness.ts";
 import type { RestartPermit } from "../../model/task/restart-policy.ts";
 import type { TaskFile } from "../../model/task/task-file.ts";
 import type { MeasuredDisk } from "./disks/measure.ts";
@@ -78,6 +79,15 @@ export interface Engine {
   wait(task: Task, signal: AbortSignal, onUnhealthy?: TroubleListener): Promise<Exit>;
   /** Reports whether a running task leaves requests on its watched ports unanswered. */
   watchAnswers?(task: Task, onSilence: TroubleListener, signal: AbortSignal): Promise<void>;
+  /** Asks a started container from its host, so the image needs no program. */
+  probe?(
+    task: Task,
+    probe: TaskProbe,
+    limitMs: number,
+    signal: AbortSignal,
+  ): Promise<ProbeAnswer | undefined>;
+  /** False only if no file that the task could write has changed since the wall time. */
+  hasWritten?(task: Task, sinceMs: number, signal: AbortSignal): Promise<boolean>;
   /**
    * Sends the stop signal, then kills the task after its grace period. Succeeds if the task is not
    * running.
@@ -319,6 +329,11 @@ export interface RunStatus {
   readonly ports?: PortStatus | undefined;
   /** The failure of a `pre_stop` hook, which does not keep the container from stopping. */
   readonly stopError?: string;
+}
+
+export interface ProbeAnswer {
+  readonly answer: Answer;
+  readonly status?: number;
 }
 
 export type RunListener = (status: RunStatus) => void;

@@ -94,6 +94,11 @@ const RECIPES = {
     files: PYTHON_FILES,
     config: { Cmd: ["python3"] },
   },
+  django: {
+    packages: ["python3", "python3-django"],
+    files: PYTHON_FILES,
+    config: { Cmd: ["python3", "/shop.py", "runserver", "--noreload", "0.0.0.0:8000"] },
+  },
   etcd: {
     packages: ["etcd-server", "etcd-client"],
     files: "usr/bin/etcd usr/bin/etcdctl",

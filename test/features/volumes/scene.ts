@@ -19,9 +19,9 @@ import {
 } from "../../../src/wire/generated/services.ts";
 import { isWanted } from "../../simulator/checkers/tasks.ts";
 import { SimCluster } from "../../simulator/cluster.ts";
+import type { EngineOptions } from "../../simulator/engine-options.ts";
 import type { SimVolumes } from "../../simulator/volumes.ts";
 import { mounting } from "../../support/volumes.ts";
-import type { EngineOptions } from "../../simulator/engine.ts";
 
 /** Longer than the default patience and a restart delay. */
 const SETTLE_MS = 45_000;

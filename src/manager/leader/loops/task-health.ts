@@ -4,10 +4,22 @@ import { withTaskLabel } from "../../../model/labels/task-cause.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { routesOf } from "../../../model/proxy/routes.ts";
 import { troubleOf, verdictText } from "../../../model/task/health.ts";
+import { isOfProject, isProjectServer } from "../../../model/task/project-habits.ts";
+import { awaitsAnswers, hasReadiness, readinessText } from "../../../model/task/readiness.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
+import type { Clock } from "../../../system/clock.ts";
 import { dependenciesOf } from "../../orchestrator/health/dependencies.ts";
-import { OUTAGE_MARGIN_MS, excuseOf, mayBeExcused } from "../../orchestrator/health/outages.ts";
+import {
+  OUTAGE_MARGIN_MS,
+  excuseOf,
+  mayBeExcused,
+  lacksDependency,
+} from "../../orchestrator/health/outages.ts";
 import { judgeHealth } from "../../orchestrator/health/verdicts.ts";
-import { isServing, reachedAtMs } from "../../orchestrator/task-order.ts";
+import { isServing, reachedAtMs, isWanted, stateOf } from "../../orchestrator/task-order.ts";
+import type { PullsView } from "../../orchestrator/update/early-pulls.ts";
+import { nextReadiness } from "../../orchestrator/update/readiness.ts";
+import type { UpdateView } from "../../orchestrator/update/update.ts";
 import { declaredDependencies } from "../../replicated-store/records/project-records.ts";
 import { MAX_WRITES, type ReadTx, type WriteTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
@@ -17,6 +29,8 @@ import { storedAges } from "../stored-ages.ts";
 
 /** A verdict also depends on nodes, other services and the time. */
 const POLL_MS = 1000;
+/** Time for a returning host to report its tasks. */
+const REPORT_MS = 10_000;
 
 /** Judges running tasks that fail their checks or do not answer, and excuses exits during an outage. */
 export function taskHealth({ clock }: LoopDeps): Reconciler {
@@ -24,9 +38,12 @@ export function taskHealth({ clock }: LoopDeps): Reconciler {
   const polled = new Set<string>();
   const isRecentExit = (task: Task): boolean =>
     mayBeExcused(task) && ageMs(task, reachedAtMs(task)) < OUTAGE_MARGIN_MS;
-  const isOpen = (task: Task): boolean => troubleOf(task) !== undefined || isRecentExit(task);
+  const isOpen = (task: Task): boolean =>
+    troubleOf(task) !== undefined || isRecentExit(task) || (isWanted(task) && awaitsAnswers(task));
+  const labelled = (tx: ReadTx, task: Task, verdict?: string): Task =>
+    withReadiness(tx, withLabels(tx, task, verdict), ageMs);
   const keyOf = (task: Task, tx: ReadTx): string | undefined =>
-    polled.has(task.serviceId) || isOpen(task) || withLabels(tx, task, undefined) !== task
+    polled.has(task.serviceId) || isOpen(task) || labelled(tx, task) !== task
       ? task.serviceId
       : undefined;
   return {
@@ -36,7 +53,10 @@ export function taskHealth({ clock }: LoopDeps): Reconciler {
 
     keysFor(change, tx) {
       if (change.kind === "service")
-        return routedPorts(change.object) === undefined ? [] : [change.object.id];
+        return routedPorts(change.object) === undefined &&
+          !isOfProject(change.object.spec.annotations)
+          ? []
+          : [change.object.id];
       const key = change.kind === "task" ? keyOf(change.object, tx) : undefined;
       return key === undefined ? [] : [key];
     },
@@ -54,7 +74,7 @@ export function taskHealth({ clock }: LoopDeps): Reconciler {
         const verdict = verdicts.get(task.id);
         const next = isRecentExit(task)
           ? withExcuse(tx, task, dependencies)
-          : withLabels(tx, task, verdict && verdictText(verdict));
+          : labelled(tx, task, verdict && verdictText(verdict));
         return next === task ? [] : next;
       });
       for (const task of changed.slice(0, MAX_WRITES)) updateTask(tx, task);
@@ -73,6 +93,28 @@ export function excuseExit(tx: WriteTx, taskId: string): void {
   if (excused !== task) updateTask(tx, excused);
 }
 
+/** Call it before an update judges its tasks. The restart policy has seen those that are no longer wanted. */
+export function excuseTrials(tx: WriteTx, { id, spec }: Service): void {
+  if (!hasReadiness(spec)) return;
+  for (const task of tx.tasks.ofService(id).filter(isWanted)) excuseExit(tx, task.id);
+}
+
+/** Remembers an outage briefly: a returning host's tasks seem to run until it has reported them. */
+export function outageWatch(
+  clock: Clock,
+): (tx: ReadTx, service: Service) => Pick<UpdateView, "lacksDependency"> {
+  const ageMs = storedAges(clock);
+  const seenMs = new WeakMap<Service["spec"], number>();
+  return (tx, service) => ({
+    lacksDependency(task) {
+      const nowMs = clock.monotonicMs();
+      if (lacksDependency(tx, task, storedDependencies(tx, service), ageMs))
+        seenMs.set(service.spec, nowMs);
+      return nowMs - (seenMs.get(service.spec) ?? -Infinity) < REPORT_MS;
+    },
+  });
+}
+
 function storedDependencies(tx: ReadTx, service: Service): readonly Service[] {
   return dependenciesOf(tx, service, declaredDependencies(tx, service));
 }
@@ -89,6 +131,14 @@ function withLabels(tx: ReadTx, task: Task, verdict: string | undefined): Task {
     ports !== undefined && hasFeature(tx.nodes.get(task.nodeId), FEATURES.taskHealth);
   const judged = withValue(task, LABELS.healthVerdict.key, verdict);
   return withValue(judged, LABELS.watchedPorts.key, isWatched ? ports : undefined);
+}
+
+function withReadiness(tx: ReadTx, task: Task, ageMs: PullsView["ageMs"]): Task {
+  const isLive = isProjectServer(task) && isWanted(task) && !isTerminal(stateOf(task));
+  const service = isLive ? tx.services.get(task.serviceId) : undefined;
+  if (!service) return task;
+  const text = readinessText(nextReadiness(tx, service, task, ageMs));
+  return withValue(task, LABELS.readiness.key, text);
 }
 
 /** Returns undefined unless the proxy can choose among replicas. */

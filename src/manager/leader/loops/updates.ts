@@ -7,8 +7,11 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { specVersionOf, withEarlyPull } from "../../../model/labels/early-pull.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { withTaskLabel } from "../../../model/labels/task-cause.ts";
 import { troubleOf } from "../../../model/task/health.ts";
 import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
+import { readinessOf, readinessText } from "../../../model/task/readiness.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { timestampMs, timestampOf } from "../../../model/time.ts";
 import { isHeld } from "../../../model/node/hold.ts";
@@ -20,7 +23,6 @@ import {
   isUpdating,
   planUpdate,
   type UpdateStep,
-  type UpdateVerdict,
   type UpdateView,
 } from "../../orchestrator/update/update.ts";
 import { START_TOLERANCE_MS, UpdateSlots } from "../../orchestrator/update/update-slots.ts";
@@ -32,14 +34,12 @@ import { storedAges } from "../stored-ages.ts";
 import { startIfDue } from "./replacements.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 import { completedOrFailed } from "../../orchestrator/restart.ts";
-import { hasCanary, promoted } from "../../orchestrator/update/canary-specs.ts";
-import { planCanary, refusedRollback } from "../../orchestrator/update/canary.ts";
-import { recordRevision } from "../../replicated-store/records/revision-records.ts";
-import { changeSpec } from "../../specs/change-spec.ts";
-import { OperationalError } from "../../../base/errors.ts";
-import { pullFailureIn } from "../../../model/status/stored-texts.ts";
+import { hasCanary } from "../../orchestrator/update/canary-specs.ts";
+import { planCanary } from "../../orchestrator/update/canary.ts";
 import { defersUpdate } from "../../volumes/core/pool-waits.ts";
 import { volumeView } from "../../volumes/volume-records.ts";
+import { excuseTrials, outageWatch } from "./task-health.ts";
+import { setUpdateStatus, writeUpdateStatus } from "./update-status.ts";
 
 /** Each step writes the old task and the new one. */
 const MAX_STEPS = MAX_WRITES / 2;
@@ -58,13 +58,13 @@ export function updates(deps: LoopDeps): Reconciler {
   // Start times of ended tasks. The store records only their end time.
   const startTimesMs = new Map<string, number>();
   const ageMs = storedAges(deps.clock);
+  const outages = outageWatch(deps.clock);
   const backlogs = new Map<string, Backlog>();
   const slotCaches = new Map<string, UpdateSlots>();
   return {
     name: "updates",
     // Tasks change often during an update, and each pass compares all tasks of the service.
     batchDelayMs: 20,
-
     allKeys: (tx) => tx.services.all().map(({ id }) => id),
 
     keysFor(change, tx) {
@@ -103,10 +103,11 @@ export function updates(deps: LoopDeps): Reconciler {
       }
       if (service && writeOutcome(tx, deps, service)) return 0;
       if (!service || !(service.spec.replicated ?? service.spec.global)) return undefined;
+      if (isUpdating(service)) excuseTrials(tx, service);
       const tasks = tx.tasks.ofService(serviceId);
       const isCurrent = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
       if (!isUpdating(service) && !hasCanary(service) && tasks.every(isCurrent)) return undefined;
-      const view = viewOf(tx, ageMs, service, tasks, startTimesMs);
+      const view = { ...viewOf(tx, ageMs, service, tasks, startTimesMs), ...outages(tx, service) };
       const slots = cached?.service === service ? cached : new UpdateSlots(service);
       const isPrepared = slots.prepare(view, SLOTS_PER_PASS);
       if (!isPrepared || isUpdating(service)) slotCaches.set(serviceId, slots);
@@ -206,7 +207,7 @@ function correctStart(tx: WriteTx, { clock }: LoopDeps, service: Service): boole
   const nowMs = clock.wallMs();
   const isAhead = timestampMs(service.updateStatus?.startedAt) > nowMs + START_TOLERANCE_MS;
   if (!isAhead || !isUpdating(service)) return false;
-  write(tx, service, { ...service.updateStatus, startedAt: timestampOf(nowMs) });
+  setUpdateStatus(tx, service, { ...service.updateStatus, startedAt: timestampOf(nowMs) });
   return true;
 }
 
@@ -244,6 +245,13 @@ function applyStep(tx: WriteTx, deps: LoopDeps, service: Service, step: UpdateSt
     case "stopTask":
       stop(tx, deps, step.taskId, updateCause(service));
       break;
+    case "probe": {
+      const task = must(tx.tasks.get(step.taskId), "a plan names stored tasks");
+      const asked = { round: specVersionOf(service), askedMs: Math.floor(deps.clock.wallMs()) };
+      const text = readinessText({ ...readinessOf(task), ...asked });
+      updateTask(tx, withTaskLabel(task, LABELS.readiness.key, text));
+      break;
+    }
     case "startPull":
     case "forgetPull": {
       const task = must(tx.tasks.get(step.taskId), "a plan names stored tasks");
@@ -266,88 +274,4 @@ function updateCause(service: Service): string {
   const isRollback = updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_STARTED;
   if (isRollback) return `the service is rolled back (${updateStatus.message})`;
   return `the service was updated to version ${specVersionOf(service)} of its spec`;
-}
-
-/** The status messages are Swarm's: clients match on them. */
-function writeUpdateStatus(
-  tx: WriteTx,
-  deps: LoopDeps,
-  service: Service,
-  verdict: UpdateVerdict,
-): void {
-  const { clock, log } = deps;
-  const now = timestampOf(clock.wallMs());
-  const status = service.updateStatus;
-  const { ROLLBACK_STARTED, UPDATING } = UpdateStatus_UpdateState;
-  const { ROLLBACK_PAUSED, PAUSED, ROLLBACK_COMPLETED, COMPLETED } = UpdateStatus_UpdateState;
-  const rollback = status?.state === ROLLBACK_STARTED;
-  switch (verdict.kind) {
-    case "goOn":
-      break;
-    case "start":
-      write(tx, service, { state: UPDATING, startedAt: now, message: "update in progress" });
-      break;
-    case "canary":
-      if (verdict.status.message !== status?.message)
-        write(tx, service, { ...status, ...verdict.status });
-      break;
-    case "promote":
-      tx.update("service", promoted(service, now));
-      break;
-    case "complete":
-      write(tx, service, {
-        ...status,
-        state: rollback ? ROLLBACK_COMPLETED : COMPLETED,
-        completedAt: now,
-        message: rollback ? rollbackCompleted(status.message) : "update completed",
-      });
-      break;
-    case "pause":
-      log.warn("update paused", { serviceId: service.id, reason: verdict.message });
-      write(tx, service, {
-        ...status,
-        state: rollback ? ROLLBACK_PAUSED : PAUSED,
-        message: verdict.message,
-      });
-      break;
-    case "rollBack":
-      rollBack(tx, deps, service, verdict);
-      break;
-    default:
-      unreachable(verdict);
-  }
-}
-
-/** Pauses the update instead if the previous spec is no longer valid, as after a secret's removal. */
-function rollBack(
-  tx: WriteTx,
-  deps: LoopDeps,
-  service: Service,
-  { message, cause }: Extract<UpdateVerdict, { kind: "rollBack" }>,
-): void {
-  const at = timestampOf(deps.clock.wallMs());
-  let next: Service;
-  try {
-    next = changeSpec(tx, service, { kind: "automaticRollback", message }, at);
-  } catch (error) {
-    if (!(error instanceof OperationalError)) throw error;
-    return writeUpdateStatus(tx, deps, service, refusedRollback(service, cause, error.message));
-  }
-  deps.log.warn("update rolled back", { serviceId: service.id, reason: message });
-  tx.update("service", next);
-  recordRevision(tx, service.id, service, { at, author: "leader", cause: "automatic rollback" });
-}
-
-/** A failed pull leaves no failed task behind, so only this message can show the cause. */
-function rollbackCompleted(startMessage: string): string {
-  const failure = pullFailureIn(startMessage);
-  return failure === undefined ? "rollback completed" : `rollback completed after ${failure}`;
-}
-
-function write(
-  tx: WriteTx,
-  service: Service,
-  status: Parameters<typeof makeUpdateStatus>[0],
-): void {
-  tx.update("service", { ...service, updateStatus: makeUpdateStatus(status) });
 }

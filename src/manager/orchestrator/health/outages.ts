@@ -5,6 +5,7 @@ import { needsLease } from "../../../model/node/leases.ts";
 import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { isExcused, troubleOf, verdictOf } from "../../../model/task/health.ts";
 import { isProjectServer } from "../../../model/task/project-habits.ts";
+import { isTrial } from "../../../model/task/readiness.ts";
 import { tasksInSlotOf, type ClusterView } from "../explain/cluster-view.ts";
 import { createdAtMs, isServing, isWanted, newestOf, reachedAtMs, stateOf } from "../task-order.ts";
 
@@ -33,11 +34,11 @@ export function isAway(view: ClusterView, { id }: Service): boolean {
   return last?.status.state !== TaskState.COMPLETE || last.desiredState === TaskState.REMOVE;
 }
 
-/** True for an exit that would use one of a limited number of attempts. */
+/** True for an exit that would use one of a limited number of attempts, or fail a release. */
 export function mayBeExcused(task: Task): boolean {
   const hasExited = stateOf(task) === TaskState.FAILED || stateOf(task) === TaskState.COMPLETE;
   const isLimited = (task.spec.restart?.maxAttempts ?? 0) > 0;
-  return hasExited && isLimited && isProjectServer(task) && !isExcused(task);
+  return hasExited && (isLimited || isTrial(task)) && isProjectServer(task) && !isExcused(task);
 }
 
 /** Describes the outage that explains the task's recent exit, if any. */
@@ -60,4 +61,19 @@ function isJustBack(view: ClusterView, { id }: Service, task: Task): boolean {
   const sinceMs = working.reduce((ms, each) => Math.min(ms, reachedAtMs(each)), Infinity);
   if (Math.abs(reachedAtMs(task) - sinceMs) > OUTAGE_MARGIN_MS) return false;
   return createdAtMs(task) < sinceMs || tasksInSlotOf(view, task).some(isExcused);
+}
+
+/** True if a dependency is away, or has just returned during the task's start. */
+export function lacksDependency(
+  view: ClusterView,
+  task: Task,
+  dependencies: readonly Service[],
+  ageMs: (task: Task, sinceMs: number) => number,
+): boolean {
+  const isLate = (other: Task): boolean =>
+    reachedAtMs(other) > createdAtMs(task) && ageMs(other, reachedAtMs(other)) < OUTAGE_MARGIN_MS;
+  return dependencies.some((each) => {
+    const working = view.tasks.ofService(each.id).filter((other) => answers(view, other));
+    return working.length === 0 ? isAway(view, each) : working.every(isLate);
+  });
 }

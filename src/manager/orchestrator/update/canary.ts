@@ -39,7 +39,7 @@ import {
 } from "./update.ts";
 import { DEFAULT_MONITOR_MS, DEFAULT_UPDATE } from "../../../model/task/update-defaults.ts";
 import { canaryFields } from "../../../model/status/reasons.ts";
-import type { CanaryPhase } from "../../../model/status/stored-texts.ts";
+import { type CanaryPhase, TASK_FAILURE } from "../../../model/status/stored-texts.ts";
 
 const { UPDATING, PAUSED } = UpdateStatus_UpdateState;
 
@@ -132,7 +132,7 @@ function failedCanary({ service, tasks }: UpdateView): Task | undefined {
 }
 
 function failure({ spec }: Service, { id }: Task): UpdateVerdict {
-  const cause = `failure or early termination of task ${id}`;
+  const cause = `${TASK_FAILURE} ${id}`;
   return spec.update?.failureAction === UpdateConfig_FailureAction.ROLLBACK
     ? { kind: "rollBack", message: `update rolled back due to ${cause}`, cause }
     : status(PAUSED, "failed", `update paused due to ${cause}`);

@@ -7,7 +7,9 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { earlyPullOf, hasOtherImage } from "../../../model/labels/early-pull.ts";
+import { isExcused } from "../../../model/task/health.ts";
 import { isOfProject } from "../../../model/task/project-habits.ts";
+import { isTrial } from "../../../model/task/readiness.ts";
 import { hasStop } from "../../../model/task/stopped.ts";
 import { timestampMs } from "../../../model/time.ts";
 import { heldTaskOf } from "../../../model/node/hold.ts";
@@ -164,7 +166,10 @@ function slotOf(
     isDirty(service, task, dependsOnNode(service, task) ? findNode(task.nodeId) : undefined),
   );
   const clean = currentTasks.filter((task) => !dirty.includes(task));
-  const fresh = firstUpdatedTask(group, service);
+  // A change of labels or replicas gives the spec another version, and ends no trial.
+  const fresh =
+    firstUpdatedTask(group, service) ??
+    clean.find((task) => isTrial(task) && stateOf(task) < TaskState.RUNNING);
   const moved = fresh && !isWanted(fresh) && stateOf(fresh) < TaskState.RUNNING;
   // A hold may last longer than the update limit.
   const awaited = moved ? newestOf(clean.filter(isNotFromHold)) : fresh;
@@ -205,9 +210,12 @@ function firstUpdatedTask(group: readonly Task[], service: Service): Task | unde
     ? timestampMs(service.updateStatus?.startedAt) - START_TOLERANCE_MS
     : 0;
   const hasCurrentSpec = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
-  const [first] = group
+  const created = group
     .filter((task) => hasCurrentSpec(task) && isNotFromHold(task) && createdAtMs(task) >= sinceMs)
     .sort(byAge);
+  const [first] = created;
+  // A crash during an outage says nothing about the release.
+  if (first && isTrial(first)) return created.find((task) => !isExcused(task)) ?? created.at(-1);
   if (first === undefined || updatesFromStop(service)) return first;
   return group.some((other) => !hasCurrentSpec(other) && byAge(other, first) < 0)
     ? first

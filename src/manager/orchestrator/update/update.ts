@@ -11,13 +11,18 @@ import {
 } from "../../../model/generated/types.ts";
 import { updateLimitMs } from "../../../model/labels/service-options.ts";
 import { durationText } from "../../../model/duration-text.ts";
+import { TASK_FAILURE } from "../../../model/status/stored-texts.ts";
+import { isExcused } from "../../../model/task/health.ts";
+import { isTrial, awaitsAnswers } from "../../../model/task/readiness.ts";
 import { taskStateName } from "../../../model/task/task-state.ts";
 import { durationMs } from "../../../model/time.ts";
 import { isHeld, isWaitingSuccessor } from "../../../model/node/hold.ts";
 import { currentUpdateConfig } from "../moves/replacement.ts";
 import { completedOrFailed } from "../restart.ts";
 import { isServing, createdAtMs, isWanted, reachedAtMs, stateOf } from "../task-order.ts";
+import { breaksSite, returnObstacle } from "./bad-release.ts";
 import { cancelPulls, planPulls, type PullStep, type PullsView } from "./early-pulls.ts";
+import { awaitsOldAnswers, unaskedTasks } from "./readiness.ts";
 import {
   isUpdating,
   updatesFromStop,
@@ -48,7 +53,7 @@ export type UpdateStep =
       /** Set if a surplus canary returns to the stable spec. */
       readonly spec?: "stable";
     }
-  | { readonly kind: "stopTask"; readonly taskId: string }
+  | { readonly kind: "stopTask" | "probe"; readonly taskId: string }
   | PullStep;
 
 /** The state transition of the overall update. */
@@ -70,6 +75,8 @@ export interface UpdateView extends PullsView {
   readonly runningSinceMs: (taskId: string) => number | undefined;
   /** True for an outdated task that must keep running for now. */
   readonly isDeferred?: (task: Task) => boolean;
+  /** True if the outage of a dependency may keep a new task from answering. */
+  readonly lacksDependency?: (task: Task) => boolean;
 }
 
 const EMPTY_PLAN: UpdatePlan = { verdict: { kind: "goOn" }, steps: [] };
@@ -118,18 +125,21 @@ export function planSlots(
   const pulls = planPulls(view, slots, pending, parallelism);
 
   const failure = failureOf(slots, pulls.failures, config, view);
+  if (isUpdating(service) && slots.some((slot) => isUndecided(slot, view)))
+    return { ...EMPTY_PLAN, lookAgainInMs: PULL_POLL_MS };
   if (isUpdating(service) && failure !== undefined) return { verdict: failure, steps: [] };
 
   const delayMs = durationMs(config.delay, 0);
   const awaited = slots.map((slot) => slot.awaited).filter((task) => task !== undefined);
   const delaysLeftMs = awaited.map((task) => busyForMs(task, delayMs, view)).filter((ms) => ms > 0);
   const ready = pulls.ready.filter(({ dirty }) => !dirty.some((task) => view.isDeferred?.(task)));
-  const next = ready
-    .filter((slot) => !waitsForRelease(slot, view))
-    .slice(0, Math.max(0, parallelism - delaysLeftMs.length));
+  const due = ready.filter((slot) => !waitsForRelease(slot, view)).slice(0, parallelism);
+  const unanswered = new Set(due.filter((slot) => awaitsOldAnswers(slot, view)));
+  const next = due.slice(0, Math.max(0, parallelism - delaysLeftMs.length));
   const steps = [
     ...mixed.flatMap((slot) => stopOldTasks(slot, config)),
-    ...next.map((slot) => replacement(slot, config)),
+    ...next.flatMap((slot) => (unanswered.has(slot) ? [] : replacement(slot, config))),
+    ...[...unanswered].flatMap((slot) => probeSteps(slot, view)),
     ...pulls.steps,
   ];
   // Even if failures are tolerated, the update cannot complete while old tasks remain.
@@ -140,20 +150,38 @@ export function planSlots(
   if (pending.length > 0 || mixed.length > 0) {
     const kind = isUpdating(service) ? "goOn" : "start";
     const waitsMs =
-      pulls.isPulling || ready.length < pulls.ready.length
+      pulls.isPulling || unanswered.size > 0 || ready.length < pulls.ready.length
         ? [...delaysLeftMs, PULL_POLL_MS]
         : delaysLeftMs;
     return { verdict: { kind }, steps, lookAgainInMs: minOf(waitsMs) };
   }
   const awaitsTasks = updatesFromStop(service) && slots.length < (replicas ?? 1);
   if (!isUpdating(service) || awaitsTasks) return { ...EMPTY_PLAN, steps };
+  return { ...monitor(awaited, config, view), steps };
+}
 
+function monitor(
+  awaited: readonly Task[],
+  config: UpdateConfig,
+  view: UpdateView,
+): Omit<UpdatePlan, "steps"> {
   const monitorMs = durationMs(config.monitor, DEFAULT_MONITOR_MS);
   const monitorLeftMs = awaited
     .map((task) => busyForMs(task, monitorMs, view))
     .filter((ms) => ms > 0);
-  if (monitorLeftMs.length === 0) return { verdict: { kind: "complete" }, steps };
-  return { ...EMPTY_PLAN, steps, lookAgainInMs: minOf(monitorLeftMs) };
+  if (monitorLeftMs.length === 0) return { verdict: { kind: "complete" } };
+  return { ...EMPTY_PLAN, lookAgainInMs: minOf(monitorLeftMs) };
+}
+
+function probeSteps(slot: UpdateSlot, view: SlotsView): readonly UpdateStep[] {
+  return unaskedTasks(slot, view).map(({ id }) => ({ kind: "probe", taskId: id }));
+}
+
+/** True while an outage explains a trial's failure. The next attempt or answer decides. */
+function isUndecided({ awaited: task }: UpdateSlot, view: UpdateView): boolean {
+  if (!task || !isWanted(task) || !isTrial(task)) return false;
+  const isOverdue = awaitsAnswers(task) && busyForMs(task, 0, view) === 0;
+  return isExcused(task) || (isOverdue && view.lacksDependency?.(task) === true);
 }
 
 /** The slot's new task could not start on the held node, and would leave its volumes behind. */
@@ -190,21 +218,27 @@ function failureOf(
     ({ fresh, clean }) =>
       fresh !== undefined || clean.every(({ status }) => reloadReportOf(status)),
   ).length;
-  const failures = slots
-    .map((slot) => failureAt(slot, monitorMs, view))
-    .filter((id) => id !== undefined)
-    .map((id) => `failure or early termination of task ${id}`)
-    .concat(pullFailures);
+  const failed = slots.flatMap((slot) => failureAt(slot, monitorMs, view) ?? []);
+  const failures = failed.map(({ cause }) => cause).concat(pullFailures);
   const [cause] = failures;
   if (cause === undefined || failures.length / total <= config.maxFailureRatio) return undefined;
   const { CONTINUE, ROLLBACK } = UpdateConfig_FailureAction;
   if (config.failureAction === CONTINUE) return undefined;
   const { service } = view;
   // A failed rollback is never rolled back again.
-  const mayRollBack = service.previousSpec !== undefined && !isRollback(service);
-  return config.failureAction === ROLLBACK && mayRollBack
-    ? { kind: "rollBack", message: `update rolled back due to ${cause}`, cause }
-    : pause(service, cause);
+  const previous = isRollback(service) ? undefined : service.previousSpec;
+  const rollBack = {
+    kind: "rollBack",
+    message: `update rolled back due to ${cause}`,
+    cause,
+  } as const;
+  if (previous && config.failureAction === ROLLBACK) return rollBack;
+  const task = failed[0]?.task;
+  if (!previous || !task || !breaksSite(service, task)) return pause(service, cause);
+  const obstacle = returnObstacle(view, previous, task);
+  return obstacle === undefined
+    ? rollBack
+    : pause(service, `${cause}; it is not rolled back: ${obstacle}`);
 }
 
 function pause(service: Service, cause: string): UpdateVerdict {
@@ -212,22 +246,23 @@ function pause(service: Service, cause: string): UpdateVerdict {
   return { kind: "pause", message: `${subject} paused due to ${cause}` };
 }
 
-/** Returns the id of the slot's failed task, with the cause appended if it timed out. */
 function failureAt(
   { fresh, hasFinished, awaited }: UpdateSlot,
   monitorMs: number,
   view: UpdateView,
-): string | undefined {
+): { readonly task: Task; readonly cause: string } | undefined {
   if (fresh !== undefined && completedOrFailed(fresh) && !hasFinished) {
     const sinceMs = view.runningSinceMs(fresh.id);
-    if (sinceMs === undefined || reachedAtMs(fresh) - sinceMs <= monitorMs) return fresh.id;
+    if (sinceMs === undefined || reachedAtMs(fresh) - sinceMs <= monitorMs)
+      return { task: fresh, cause: `${TASK_FAILURE} ${fresh.id}` };
   }
   if (awaited === undefined || stateOf(awaited) >= TaskState.RUNNING) return undefined;
   if (busyForMs(awaited, 0, view) > 0) return undefined;
   const limit = durationText(updateLimitMs(view.service));
   const err = awaited.status.err;
   const reason = err === "" ? `it is ${taskStateName(stateOf(awaited))}` : err;
-  return `${awaited.id}: it did not run within ${limit}: ${reason}`;
+  const cause = `${TASK_FAILURE} ${awaited.id}: it did not run within ${limit}: ${reason}`;
+  return { task: awaited, cause };
 }
 
 /** In a start-first update, the old tasks stop only once a new task is running. */

@@ -20,6 +20,11 @@ export const INTERNAL_LABELS = {
     "task",
     "Routed ports on which the node notices unanswered requests",
   ),
+  readiness: internalLabel(
+    "skein.readiness",
+    "task",
+    "Requests that the node sends to a project's task, and the answers that let it run",
+  ),
   excused: internalLabel("skein.excused", "task", "Why the task's exit uses no restart attempt"),
   startFirst: internalLabel(
     "skein.start-first",
@@ -181,6 +186,11 @@ export const INTERNAL_LABELS = {
     "app.skein-compose.oom-score-zero",
     "service",
     "Present if a service of `skein up` has `oom_score_adj: 0`, which a spec cannot tell from no value",
+  ),
+  composePause: internalLabel(
+    "app.skein-compose.pause",
+    "service",
+    "Present if a service of `skein up` has `failure_action: pause`, which a spec cannot tell from no value",
   ),
   composeVirtualIp: internalLabel(
     "app.skein-compose.virtual-ip",

@@ -10,7 +10,7 @@ import { needsLease } from "../../../model/node/leases.ts";
 import type { AgentPools } from "../volumes/carry-out.ts";
 import { checkConvertedExist, checkVolumes } from "../volumes/check-volumes.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
-import { holdsLease, isTemporary } from "../../engine/engine.ts";
+import { holdsLease, isTemporary, type ProbeAnswer } from "../../engine/engine.ts";
 import type {
   Engine,
   Exit,
@@ -186,6 +186,15 @@ export class ExpandingEngine implements Engine {
 
   async watchAnswers(task: Task, onSilence: TroubleListener, signal: AbortSignal): Promise<void> {
     await this.#engine.watchAnswers?.(task, onSilence, signal);
+  }
+
+  async probe(...args: Parameters<NonNullable<Engine["probe"]>>): Promise<ProbeAnswer | undefined> {
+    return this.#engine.probe?.(...args);
+  }
+
+  async hasWritten(task: Task, sinceMs: number, signal: AbortSignal): Promise<boolean> {
+    const expanded = expandTask(task, await this.#readNode(signal), new TemplateBudget());
+    return this.#engine.hasWritten?.(valueOrThrow(expanded), sinceMs, signal) ?? true;
   }
 
   watchStops(listener: StopListener): () => void {

@@ -64,6 +64,8 @@ export class RunningTasks {
       (inner) => this.#watchAnswers(watch, inner),
     ];
     if (isKept) operations.push((inner) => this.#stopWhenDue(watch, inner));
+    const probes = isKept ? this.#deps.runners.get(task.id)?.probes : undefined;
+    if (probes) operations.push((inner) => probes.follow(inner));
     this.#watches.set(task.id, watch);
     try {
       await runConcurrently(signal, operations, { untilFirst: true });

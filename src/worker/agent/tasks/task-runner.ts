@@ -1,16 +1,15 @@
 import { assert, InvariantError } from "../../../base/assert.ts";
 import { messageOf } from "../../../base/errors.ts";
+import { awaitsAnswers } from "../../../model/task/readiness.ts";
 import { isTerminal, taskStateName } from "../../../model/task/task-state.ts";
 import { TaskState, type Task, type TaskStatus } from "../../../model/generated/types.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import type { Log } from "../../../system/log.ts";
 import { Wake } from "../../../system/async/wake.ts";
-import { isTemporary, type Engine, type Exit, type RunListener } from "../../engine/engine.ts";
+import { isTemporary, type Exit, type RunListener } from "../../engine/engine.ts";
 import { nextStep, type Step, type Work } from "../../task/next-step.ts";
 import { statusAfter, type Observation, type StepOutcome } from "../../task/task-status.ts";
 import { stepRetryMs } from "../../../system/async/retry.ts";
-import type { Semaphore } from "../../../system/async/semaphore.ts";
-import type { Context } from "../../../system/context.ts";
 import { hasClient } from "../../../model/task/one-off.ts";
 import { CONTAINER_STOPPED, hasStopped, isRestarting } from "../../../model/status/stored-texts.ts";
 import {
@@ -29,24 +28,8 @@ import {
 import { isOfProject } from "../../../model/task/project-habits.ts";
 import { isProxy } from "../../../model/proxy/proxy-service.ts";
 import { observe, observeCached } from "./observe.ts";
-
-export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
-  readonly engine: Engine;
-  readonly permits: Semaphore;
-  readonly stopPermits: Semaphore;
-  /** Throws if the task must not start on this node. */
-  readonly checkStart: (task: Task) => void;
-  /** Returns false while the task must wait for secrets, configs or registry credentials. */
-  readonly isProvided: (task: Task) => boolean;
-  /** Returns false while another container must end first. Call `wake` when that changes. */
-  readonly mayStart: (task: Task) => boolean;
-  readonly reload: (task: Task, signal: AbortSignal) => Promise<Observation["reload"]>;
-  readonly wait: (task: Task, signal: AbortSignal) => Promise<Exit>;
-  /** Persists the task with its local status. */
-  readonly keep: (task: Task) => void;
-  /** Sends the task's status to the manager. */
-  readonly report: (task: Task) => void;
-}
+import { TaskProbes } from "./task-probes.ts";
+import type { TaskRunnerDeps } from "./task-runner-deps.ts";
 
 /**
  * Drives one task towards its desired state, one step at a time, from assignment to removal. A new
@@ -54,6 +37,7 @@ export interface TaskRunnerDeps extends Pick<Context, "clock" | "log"> {
  */
 export class TaskRunner {
   readonly taskId: string;
+  readonly probes: TaskProbes;
   readonly #deps: TaskRunnerDeps;
   readonly #log: Log;
   readonly #wake = new Wake();
@@ -78,6 +62,7 @@ export class TaskRunner {
     this.#deps = deps;
     this.taskId = taskId;
     this.#log = deps.log.child("task", { taskId });
+    this.probes = new TaskProbes(deps, this);
   }
 
   /** Undefined if this runner only removes an unknown container. */
@@ -115,10 +100,15 @@ export class TaskRunner {
   /** Resumes a task that has ended. Only here does its local state decrease. */
   restart(status: TaskStatus): void {
     assert(this.#task !== undefined && this.isWanted, "only a wanted task restarts");
+    this.setStatus(status);
+    this.#replan();
+  }
+
+  setStatus(status: TaskStatus): void {
+    if (!this.#task || this.#dropped) return;
     this.#task = { ...this.#task, status };
     this.#deps.keep(this.#task);
     this.#deps.report(this.#task);
-    this.#replan();
   }
 
   /** Adopts the manager's version of the task, but keeps the local status. */
@@ -131,6 +121,7 @@ export class TaskRunner {
     if (local === undefined) this.#mustPrepareAgain = status.state === TaskState.READY;
     const desiredState = Math.max(local?.desiredState ?? 0, task.desiredState) as TaskState; // Both operands are task states.
     this.#task = { ...task, desiredState, status };
+    this.probes.onAssigned(local, this.#task);
     if (hasEnded(managerStatus) && !hasEnded(status)) this.#managerFinalStatus = managerStatus;
     this.#deps.keep(this.#task);
     // Report again if the manager's copy of the status is out of date.
@@ -251,6 +242,8 @@ export class TaskRunner {
     const mayWarn = work === "start" || (work === "prepare" && outcome.kind === "failed");
     const warnings = (mayWarn ? await this.#deps.engine.warnings?.(task, signal) : undefined) ?? [];
     for (const reason of warnings) this.#log.warn("task setting has no effect", { reason });
+    const isExit = outcome.kind === "failed" || (work === "wait" && outcome.kind === "done");
+    if (isExit && this.probes.watchesData) await this.probes.afterEnd(signal);
     this.#recordOutcome(step, { ...outcome, warnings });
     if (outcome.kind === "postponed") await this.#backOff(outcome.error, signal);
     else this.#failures = 0;
@@ -307,8 +300,9 @@ export class TaskRunner {
       case "start":
         if (this.#mustPrepareAgain) await permits.run(signal, () => engine.prepare(task, signal));
         this.#mustPrepareAgain = false;
+        this.probes.beforeStart();
         await permits.run(signal, () => engine.start(task, signal, this.#uncheckedListener(task)));
-        return undefined;
+        return awaitsAnswers(task) ? this.probes.untilReady(signal) : undefined;
       case "restart":
         await permits.run(signal, async () => engine.restart?.(task, signal));
         return undefined;

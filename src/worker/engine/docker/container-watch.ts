@@ -7,7 +7,6 @@ import { childController } from "../../../system/async/deadline.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { Wake } from "../../../system/async/wake.ts";
 import { hasProcess, needsPromptExit } from "../container-process.ts";
-import { watchAnswers } from "../health/answer-watch.ts";
 import { passesEarly } from "../health/early-checks.ts";
 import { type ContainerEvent, type DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
 import { type DockerHttp, pathOf } from "./docker-http.ts";
@@ -214,10 +213,6 @@ export class ContainerWatch {
       return false;
     };
     return this.observe(task, report, signal, onUnhealthy !== undefined);
-  }
-
-  watchAnswers(task: Task, onSilence: TroubleListener, signal: AbortSignal): Promise<void> {
-    return watchAnswers(this.#deps.clock, task, onSilence, signal);
   }
 
   async #awaitEngineCheck(task: Task, signal: AbortSignal): Promise<ContainerView> {

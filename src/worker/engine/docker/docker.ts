@@ -1,19 +1,23 @@
-import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
+import { OperationalError } from "../../../base/errors.ts";
 import type {
   ImagePull,
   LogSubscriptionOptions,
   NodeDescription,
   Task,
 } from "../../../model/generated/types.ts";
+import type { TaskProbe } from "../../../model/task/readiness.ts";
 import { mountedPaths, type TaskFile } from "../../../model/task/task-file.ts";
+import type { Clock } from "../../../system/clock.ts";
 import type { Log } from "../../../system/log.ts";
+import { probeTask } from "../health/task-probe.ts";
 import { AttachedContainers } from "./attached-containers.ts";
 import { stopTimeoutOf } from "../../../model/task/stopped.ts";
 import { containerConfig, graceSeconds } from "./container-config.ts";
 import { DockerEvents, TASK_ID_LABEL } from "./docker-events.ts";
+import { stopContainer } from "./stop-container.ts";
 import { TaskLogs } from "./task-logs.ts";
 import { engineSecurity, type EngineSecurity } from "../create/docker-security.ts";
-import { DockerHttp, pathOf } from "./docker-http.ts";
+import { DockerHttp } from "./docker-http.ts";
 import { DockerNetworks } from "./docker-networks.ts";
 import { nodeDescription } from "./docker-views.ts";
 import {
@@ -31,6 +35,7 @@ import {
   type StopListener,
   type TroubleListener,
   type Watchdog,
+  type ProbeAnswer,
 } from "../engine.ts";
 import { ImagePulls } from "../create/image-pulls.ts";
 import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./joined-networks.ts";
@@ -47,6 +52,8 @@ import { discardContainer } from "./discard-container.ts";
 import { ContainerHooks } from "./container-hooks.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { createContainer, pullEarly, type CreateDeps } from "../create/create-container.ts";
+import { hasWritten } from "../volumes/changed-files.ts";
+import { watchAnswers } from "../health/answer-watch.ts";
 import { volumeWarnings } from "../volumes/volume-warnings.ts";
 import { LoopbackGuard } from "../create/host-ports.ts";
 import { INTERRUPTED } from "../../../model/status/stored-texts.ts";
@@ -55,10 +62,6 @@ import type { DockerOptions } from "./docker-options.ts";
 
 export type { DockerOptions };
 
-/** Added to the grace period for the timeout of a stop request, to allow for the final SIGKILL. */
-const STOP_SLACK_MS = 30_000;
-/** Assumed grace period when the container's own stop timeout is unknown. */
-const UNKNOWN_GRACE_MS = 600_000;
 /** Create accepts all networks from this version on. Connect ignores MAC addresses before 1.54. */
 const SEVERAL_NETWORKS_API = "1.44";
 
@@ -68,6 +71,7 @@ const SEVERAL_NETWORKS_API = "1.44";
  */
 export class DockerEngine implements Engine {
   readonly #owner: string;
+  readonly #clock: Clock;
   readonly #log: Log;
   readonly #http: DockerHttp;
   readonly #events: DockerEvents;
@@ -96,6 +100,7 @@ export class DockerEngine implements Engine {
   constructor(options: DockerOptions) {
     const { socketPath, owner, memoryDirectory, clock, log, runRules, cleanup } = options;
     this.#owner = owner;
+    this.#clock = clock;
     this.watchdog = options.watchdog;
     this.restartPermits = options.restartPermits;
     this.#onStarted = options.onStarted;
@@ -289,7 +294,7 @@ export class DockerEngine implements Engine {
     // Stop a created container too: a crashed daemon may have left a start request in flight.
     if (container !== undefined && container.phase !== "ended") {
       const seconds = stopTimeoutOf(task.annotations.labels) ?? graceSeconds(containerSpecOf(task));
-      await this.#stop(container.id, seconds, signal);
+      await stopContainer(this.#http, container.id, seconds, signal);
     }
   }
 
@@ -311,7 +316,7 @@ export class DockerEngine implements Engine {
         const containers = await this.#containers.listOwn([`${TASK_ID_LABEL}=${taskId}`], signal);
         let allGone = true;
         for (const { id, running, labels } of containers) {
-          if (running) await this.#stop(id, undefined, signal);
+          if (running) await stopContainer(this.#http, id, undefined, signal);
           allGone = (await discardContainer(this.#http, id, signal)) && allGone;
           await this.#nodeLocal.release(createdNetworksOf(labels), signal);
         }
@@ -352,7 +357,15 @@ export class DockerEngine implements Engine {
   }
 
   watchAnswers(task: Task, onSilence: TroubleListener, signal: AbortSignal): Promise<void> {
-    return this.#containers.watchAnswers(task, onSilence, signal);
+    return watchAnswers(this.#clock, task, onSilence, signal);
+  }
+
+  probe(task: Task, probe: TaskProbe, limitMs: number, signal: AbortSignal): Promise<ProbeAnswer> {
+    return probeTask(this.#clock, task, { ...probe, limitMs }, signal);
+  }
+
+  hasWritten(task: Task, sinceMs: number, signal: AbortSignal): Promise<boolean> {
+    return hasWritten(this.volumes, task, sinceMs, signal);
   }
 
   watchStops(listener: StopListener): () => void {
@@ -377,14 +390,5 @@ export class DockerEngine implements Engine {
   #filePathsOf(task: Task): readonly string[] {
     const mounts = mountedPaths(containerSpecOf(task));
     return mounts.map(({ index }) => this.#files.pathOf(task.id, String(index)));
-  }
-
-  /**
-   * Resolves when the container has stopped. The engine completes the stop even if `signal` aborts.
-   */
-  async #stop(id: string, seconds: number | undefined, signal: AbortSignal): Promise<void> {
-    const path = pathOf(`/containers/${id}/stop`, { t: seconds?.toString() });
-    const extraMs = seconds === undefined ? UNKNOWN_GRACE_MS : seconds * 1000 + STOP_SLACK_MS;
-    await this.#http.call({ method: "POST", path, extraMs }, signal).catch(ignoreNotFound);
   }
 }

@@ -3,10 +3,10 @@
 import type { Task } from "../../../model/generated/types.ts";
 import { troubleOf, watchedPortsOf } from "../../../model/task/health.ts";
 import type { Clock } from "../../../system/clock.ts";
-import { bareAddress } from "../../overlay/addresses.ts";
 import type { TroubleListener } from "../engine.ts";
 import { probeHttp } from "./http-probe.ts";
 import { countSegments, readSockets } from "./server-sockets.ts";
+import { taskAddresses } from "./task-probe.ts";
 
 const POLL_MS = 2000;
 /** One connection may be a slow page on a server with one thread, for which no other visitor waits. */
@@ -27,9 +27,7 @@ export async function watchAnswers(
 ): Promise<void> {
   const pid = task.status.container?.pid ?? 0;
   const ports = watchedPortsOf(task);
-  const hosts = task.networks
-    .filter(({ network }) => !network.spec.ingress)
-    .flatMap(({ addresses }) => addresses.slice(0, 1).map(bareAddress));
+  const hosts = taskAddresses(task);
   const isSilentOn = async (port: number): Promise<boolean> => {
     const results = await Promise.all(hosts.map((host) => probeHttp(clock, host, port, signal)));
     if (results.includes("answered")) return false;

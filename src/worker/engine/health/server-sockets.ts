@@ -4,7 +4,9 @@ import { text } from "node:stream/consumers";
 
 /** About 1,500 sockets per address family, listeners first. */
 const MAX_BYTES = 256 * 1024;
-const ROW = /: \w+:(\w{4}) (\w+:\w{4}) (\w\w) \w+:(\w+) /g;
+const ROW = /: (\w+):(\w{4}) (\w+:\w{4}) (\w\w) \w+:(\w+) /g;
+/** 127.0.0.0/8, also mapped to IPv6, and ::1, as little-endian words. */
+const LOOPBACK = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
 const STATES = { established: "01", closeWait: "08", listen: "0A" };
 
 export interface ServerSockets {
@@ -12,15 +14,18 @@ export interface ServerSockets {
   readonly connections: readonly { readonly id: string; readonly port: number }[];
   /** True if connections wait to be accepted. */
   readonly hasBacklog: boolean;
+  /** True if others than the container itself can connect. */
+  readonly isListening: boolean;
 }
 
 export async function readSockets(pid: number, ports: readonly number[]): Promise<ServerSockets> {
   const read = (name: string): Promise<string> =>
     text(createReadStream(`/proc/${pid}/net/${name}`, { end: MAX_BYTES })).catch(() => "");
   const rows = [...`${await read("tcp")}\n${await read("tcp6")}`.matchAll(ROW)]
-    .map(([, port = "", peer = "", state, queued = ""]) => ({
+    .map(([, address = "", port = "", peer = "", state, queued = ""]) => ({
       id: `${port} ${peer}`,
       port: Number.parseInt(port, 16),
+      address,
       state,
       queued: Number.parseInt(queued, 16),
     }))
@@ -28,6 +33,7 @@ export async function readSockets(pid: number, ports: readonly number[]): Promis
   const { established, closeWait, listen } = STATES;
   return {
     connections: rows.filter(({ state }) => state === established || state === closeWait),
+    isListening: rows.some(({ state, address }) => state === listen && !LOOPBACK.test(address)),
     hasBacklog: rows.some(({ state, queued }) => state === listen && queued > 0),
   };
 }

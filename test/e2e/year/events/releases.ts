@@ -30,7 +30,9 @@ export const RELEASE_EVENTS: Readonly<Record<string, YearEvent>> = {
 /** The operator rolls back only if the site stays away, once Skein has had time to notice. */
 function badRelease(service: Service, defect: Defect): YearEvent["run"] {
   return async (step) => {
-    await step.deploy(step.shop.change(service, { defect }), service);
+    const edit = (text: string): string =>
+      text.replace('shop.internal:8000"', service === "web" ? "$&, update_limit: 20s" : "$&");
+    await step.deploy({ ...step.shop.change(service, { defect }), edit }, service);
     if (!(await step.isServedWithin(NOTICE_MS / 1000))) await step.repair("rollback");
   };
 }

@@ -2,7 +2,10 @@ import { createHash } from "node:crypto";
 import { stringifyJson } from "../../../../base/json.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
+import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
 import { isStopped } from "../commands/stopped-spec.ts";
+import { hasSameContainer } from "../stack/same-spec.ts";
 import type { ServiceChange } from "../stack/service-change.ts";
 import { isJobService } from "../up/project-services.ts";
 import { hasExited, needsRetry } from "../up/service-state.ts";
@@ -20,7 +23,7 @@ import type {
   ReleaseDependency,
 } from "../../../../model/generated/types.ts";
 import type { OrderedChange } from "./plan-stack.ts";
-import { routeKeysOf } from "../../../../model/proxy/routes.ts";
+import { routeKeysOf, routeKey } from "../../../../model/proxy/routes.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
 import { poolNeedsOf } from "./pool-needs.ts";
 
@@ -117,13 +120,25 @@ function compare(wanted: WantedService, all: ReadonlyMap<string, Observation>): 
     before,
     kind,
     // The tasks that a stop has ended still count on their nodes, unless the restart policy replaces them.
-    isRecreated: wanted.isRecreated || (isStoppedGlobal && !isStopped(spec)),
+    isRecreated:
+      wanted.isRecreated || (isStoppedGlobal && !isStopped(spec)) || changesOnlyPort(wanted.change),
     routes: routeKeysOf(spec.Labels),
     pool: poolNeedsOf(spec),
     state: before ? stateOf(before) : "absent",
     generation: current ? generationOf(current) : "",
     fingerprint: hash.digest("base64url"),
   };
+}
+
+/** Without new tasks, nothing would check a route's new port before visitors get there. */
+function changesOnlyPort({ spec, current }: ServiceChange): boolean {
+  if (!current || LABELS.probe.read(spec.Labels) === "off") return false;
+  const before = LABELS.route.read(current.Spec.Labels) ?? [];
+  const isMoved = (route: Route): boolean =>
+    before.some((each) => routeKey(each) === routeKey(route) && each.port !== route.port);
+  return (
+    LABELS.route.read(spec.Labels)?.some(isMoved) === true && hasSameContainer(spec, current.Spec)
+  );
 }
 
 function generationOf({ ID: id, JobStatus: job, Spec: spec }: Service): string {

@@ -22,6 +22,7 @@ export function asEarlierRelease(
   const absent = [
     ...(LABELS.composeService.isSet(current.Labels) ? [] : MARKS),
     ...(isPinned ? GROUPING : []),
+    LABELS.composePause,
   ].flatMap((label) => (label.isSet(current.Labels) ? [] : label.key));
   const Labels = Object.fromEntries(
     Object.entries(spec.Labels ?? {}).filter(([key]) => !absent.includes(key)),

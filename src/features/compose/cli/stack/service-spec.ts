@@ -38,6 +38,8 @@ export function stackServiceSpec(
       ...(isProject && { [LABELS.composeService.key]: name }),
       ...(isProject && choosesVirtualIp(deploy) && { [LABELS.composeVirtualIp.key]: "true" }),
       ...(isProject && service.oom_score_adj === 0 && { [LABELS.composeOomZero.key]: "true" }),
+      ...(isProject &&
+        deploy?.update_config?.failure_action === "pause" && { [LABELS.composePause.key]: "true" }),
     },
     TaskTemplate: taskSpec(name, service, context),
     Mode: serviceMode(deploy),

@@ -159,11 +159,11 @@ class Rollout {
       onProgress: (observation, isHealthy) => {
         const { converged } = observation.assessment;
         const text = unchanged && converged ? undefined : describeProgress(observation);
-        if (text !== undefined) this.#say(key, text);
         const status = observation.service.UpdateStatus;
+        const isRollback = !unchanged && status?.State?.startsWith("rollback") === true;
+        if (text !== undefined) this.#say(key, isRollback ? "returning to the old version" : text);
         // The old tasks of a service that rolls back must not admit its dependents.
-        if (!unchanged && status?.State?.startsWith("rollback") === true)
-          this.#advance(key, "deployed");
+        if (isRollback) this.#advance(key, "deployed");
         else if (canaryOf(status) !== undefined) this.#advance(key, "trying");
         // Without a health check, only the monitor period shows that a task does not exit at once.
         else if (isHealthy) this.#advance(key, "ready");

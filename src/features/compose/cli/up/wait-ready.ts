@@ -1,12 +1,12 @@
-import { messageOf } from "../../../../base/errors.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
-import { lastOutput } from "../../../../cli/logs/last-output.ts";
-import { EXIT, ExitError, exitCodeOf } from "../../../../cli/exit.ts";
+import { ExitError } from "../../../../cli/exit.ts";
 import { MonitorPeriod } from "../../../../cli/progress/monitor-period.ts";
 import { pollPauseMs } from "../../../../cli/progress/poll.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { describeCauses, hasFailed } from "../../../../cli/progress/task-failure.ts";
 import { waitForService, type WaitOptions } from "../../../../cli/progress/wait.ts";
+import { failureOutput, withOutput } from "./failure-output.ts";
+import { checkReturned, isRolledBack, overdueCheck } from "./trial-watch.ts";
 import { checkImageVolumes } from "./unnamed-volumes.ts";
 import { HealthWatch } from "./health-watch.ts";
 import { alwaysRestarts, hasExited, hasPartlyExited } from "./service-state.ts";
@@ -14,8 +14,6 @@ import { canaryOf } from "../../../../cli/engine-api/service.ts";
 import { failureIn } from "../../../../model/status/stored-texts.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 
-/** Enough for a stack trace and the message above it. */
-const OUTPUT_LINES = 50;
 /** Failures per replica after which a service is given up, unless waiting may help. */
 const MAX_FAILURES = 3;
 
@@ -44,6 +42,7 @@ export async function waitUntilReady(
   let firstOutput: Promise<void> | undefined;
   const health = new HealthWatch(context);
   const hasSettled = partialExitTracker(context, options);
+  const checkOverdue = overdueCheck(context, name);
   const observe = async (mustBeNew: boolean): Promise<Observation> => {
     const observation = await options.observe(mustBeNew);
     // Otherwise the wait ends at once.
@@ -53,7 +52,13 @@ export async function waitUntilReady(
   };
   const isDone = (observation: Observation): boolean => {
     last = observation;
+    if (isRolledBack(observation, options)) {
+      options.onProgress(observation, false);
+      checkReturned(name, observation);
+      return false;
+    }
     if (hasExited(observation) || hasSettled(observation)) return true;
+    if (options.timeout === undefined) checkOverdue(observation);
     failures.record(observation, options.mayRecover());
     checkFailures(name, observation, failures);
     const { service, assessment } = observation;
@@ -61,7 +66,7 @@ export async function waitUntilReady(
     options.onProgress(observation, health.isHealthy(observation));
     // The wait may continue for minutes, so the cause is shown at once.
     if (failures.crashCount > 0 && !assessment.isJob && !isPaused) {
-      firstOutput ??= outputOf(context, observation).then(
+      firstOutput ??= failureOutput(context, observation).then(
         (lines) => context.stderr.write(lines.map((line) => `${line}\n`).join("")),
         () => undefined, // The wait reports an interruption.
       );
@@ -72,21 +77,14 @@ export async function waitUntilReady(
     return options.promotes && canaryOf(service.UpdateStatus) === "ready";
   };
   try {
-    await waitForService(context, name, {
-      ...options,
-      quiet: true,
-      observe,
-      isDone,
-      pauseMs: pollPauseMs,
-    });
+    const polling = { quiet: true, observe, isDone, pauseMs: pollPauseMs };
+    await waitForService(context, name, { ...options, ...polling });
     if (!last) return "scheduled"; // Only the wait for a scheduled job ends without a look at its tasks.
     const state = finalState(name, last);
     if (options.isStable !== true) await checkImageVolumes(context, last);
     return state;
   } catch (error) {
-    if (exitCodeOf(error) === EXIT.interrupted || !last) throw error;
-    const lines = [messageOf(error), ...(await outputOf(context, last))];
-    throw new ExitError(lines.join("\n"), EXIT.failed, { cause: error });
+    throw await withOutput(context, error, last);
   } finally {
     await firstOutput;
   }
@@ -153,18 +151,6 @@ class TaskFailures {
     const isComplete = assessment.isJob && assessment.converged;
     return !isComplete && count >= MAX_FAILURES * Math.max(1, assessment.wanted ?? 1);
   }
-}
-
-async function outputOf(
-  context: CommandContext,
-  { service }: Observation,
-): Promise<readonly string[]> {
-  const output = await lastOutput(context, "service", service.ID, OUTPUT_LINES);
-  if (!output) return [];
-  return [
-    `Last output of ${service.Spec.Name ?? service.ID}:`,
-    ...output.Lines.map((line) => `  ${line}`),
-  ];
 }
 
 function finalState(name: string, observation: Observation): string {

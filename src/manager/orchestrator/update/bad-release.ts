@@ -1,0 +1,99 @@
+import {
+  type Service,
+  type ServiceSpec,
+  type Task,
+  TaskState,
+  UpdateConfig_FailureAction,
+  UpdateStatus_UpdateState,
+} from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { DATA_ADVICE, wasInterrupted } from "../../../model/status/stored-texts.ts";
+import { isExcused } from "../../../model/task/health.ts";
+import { wantsPool } from "../../../model/task/history.ts";
+import {
+  hasReadiness,
+  isTrial,
+  probeReportOf,
+  readinessOf,
+} from "../../../model/task/readiness.ts";
+import { sharedStorageOf, writesStorage } from "../../../model/task/shared-storage.ts";
+import { isDirty } from "../dirty.ts";
+import { completedOrFailed } from "../restart.ts";
+import { hasSpecVersion, isServing, stateOf } from "../task-order.ts";
+import { hasCanary } from "./canary-specs.ts";
+import type { SlotsView } from "./update-slots.ts";
+
+/** A rollback that nobody ordered removes none of these. */
+const PROTECTIONS = [LABELS.routeAuth, LABELS.routeAllow, LABELS.standby, LABELS.history];
+
+/** True unless the files choose what follows a failed update. */
+export function returnsByDefault(spec: ServiceSpec): boolean {
+  const { PAUSE } = UpdateConfig_FailureAction;
+  return (
+    hasReadiness(spec) &&
+    (spec.update?.failureAction ?? PAUSE) === PAUSE &&
+    !LABELS.composePause.isSet(spec.annotations.labels)
+  );
+}
+
+/** True if the failed task shows that the release breaks a working site. */
+export function breaksSite(service: Service, task: Task): boolean {
+  if (!isTrial(task) || !returnsByDefault(service.spec) || hasCanary(service)) return false;
+  if (!completedOrFailed(task)) return stateOf(task) === TaskState.STARTING;
+  // Without visitors, it may be a script that has done its work.
+  if (stateOf(task) === TaskState.COMPLETE) return readinessOf(task).probes.length > 0;
+  return !wasInterrupted(task.status) && !isExcused(task);
+}
+
+/** Returns why the service must not return to `previous` by itself. */
+export function returnObstacle(
+  view: SlotsView,
+  previous: ServiceSpec,
+  failed: Task,
+): string | undefined {
+  const { service, tasks } = view;
+  const { task: wanted, annotations } = service.spec;
+  const storage = sharedStorageOf(wanted);
+  const advice = wantsPool(annotations.labels)
+    ? DATA_ADVICE.withHistory
+    : DATA_ADVICE.withoutHistory;
+  if (sharedStorageOf(previous.task).some((each) => !storage.includes(each)) && storage.length > 0)
+    return `its data is in another place now. ${advice}`;
+  if (!writesStorage(wanted)) return undefined;
+  if (!completedOrFailed(failed))
+    return `it keeps running, because it may be migrating its data. ${advice}`;
+  if (wanted.container?.image === previous.task.container?.image) return undefined;
+  const isNew = (task: Task): boolean =>
+    hasSpecVersion(task, service.specVersion) ||
+    (completedOrFailed(task) && !isDirty(service, task, undefined));
+  return tasks.filter(isNew).every(wroteNothing)
+    ? undefined
+    : `the new image may have changed its data. ${advice}`;
+}
+
+function wroteNothing(task: Task): boolean {
+  if (stateOf(task) < TaskState.STARTING || stateOf(task) === TaskState.REJECTED) return true;
+  return completedOrFailed(task) && probeReportOf(task.status).wroteNothing === true;
+}
+
+export function withProtectionsOf(current: ServiceSpec, restored: ServiceSpec): ServiceSpec {
+  // `history: off` would delete the points that were taken since.
+  const { [LABELS.history.key]: _off, ...others } = restored.annotations.labels;
+  const endsPoints = LABELS.history.read(restored.annotations.labels) === 0;
+  const labels = { ...(endsPoints ? others : restored.annotations.labels) };
+  for (const { key } of PROTECTIONS) {
+    const value = current.annotations.labels[key];
+    if (value !== undefined) labels[key] = value;
+  }
+  return { ...restored, annotations: { ...restored.annotations, labels } };
+}
+
+/** True if the service's spec is on trial and has never served. No rollback should return to it. */
+export function isUnproven(service: Service, tasks: readonly Task[]): boolean {
+  const own = tasks.filter((task) => !isDirty(service, task, undefined));
+  return (
+    service.updateStatus?.state === UpdateStatus_UpdateState.UPDATING &&
+    own.some(isTrial) &&
+    !own.some(isServing)
+  );
+}

@@ -1,0 +1,139 @@
+import {
+  type Service,
+  type Task,
+  TaskState,
+  UpdateConfig_FailureAction,
+} from "../../../model/generated/types.ts";
+import { specVersionOf } from "../../../model/labels/early-pull.ts";
+import { updateLimitMs } from "../../../model/labels/service-options.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { isUp } from "../../../model/node/condition.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
+import {
+  ANSWERS,
+  type Answer,
+  type Readiness,
+  type TaskProbe,
+  answerOf,
+  awaitsAnswers,
+  bestAnswerTo,
+  hasReadiness,
+  isTrial,
+  lesserAnswer,
+  probeReportOf,
+  probesOf,
+  readinessOf,
+} from "../../../model/task/readiness.ts";
+import { isDirty } from "../dirty.ts";
+import { type ClusterView, tasksInSlotOf } from "../explain/cluster-view.ts";
+import { works } from "../health/outages.ts";
+import { currentUpdateConfig } from "../moves/replacement.ts";
+import { createdAtMs, isServing, isWanted, newestOf, stateOf } from "../task-order.ts";
+import type { PullsView } from "./early-pulls.ts";
+import { type SlotsView, type UpdateSlot, isUpdating } from "./update-slots.ts";
+
+/** Covers a probe that gets no answer. After it, the task's earlier answers count. */
+const REPORT_LIMIT_MS = 10_000;
+
+interface ProjectView extends ClusterView {
+  readonly services: ClusterView["services"] & { all(): readonly Service[] };
+}
+
+/** A new task must answer as well as the one that it replaces. `service` has the new task's spec. */
+export function firstReadiness(view: ProjectView, service: Service, task: Task): Readiness {
+  const probes = probesOf(service.spec);
+  if (!hasReadiness(service.spec)) return { probes };
+  const slotTasks = tasksInSlotOf(view, task);
+  const isOutdated = (other: Task): boolean => isDirty(service, other, undefined);
+  const old = slotTasks.find((each) => stateOf(each) === TaskState.RUNNING && isOutdated(each));
+  if (old) {
+    const worked = probes.length > 0 ? hasWorked(old) : hasWorkingSite(view, service);
+    const needed = withNeeds(probes, old, (probe) => answerOf(old, probe));
+    return { probes: needed, isTrial: worked || undefined };
+  }
+  const last = newestOf(slotTasks);
+  if (last && isTrial(last) && !isOutdated(last))
+    return { probes: withNeeds(probes, last, ({ needs }) => needs), isTrial: true };
+  // Without another replica, a wait would help no visitor.
+  const replica = probes[0] && view.tasks.ofService(service.id).find((each) => works(view, each));
+  if (!replica) return { probes };
+  // Errors of the same code come from elsewhere, as from its database.
+  const needsOf = (probe: TaskProbe): Answer =>
+    lesserAnswer(answerOf(replica, probe), ANSWERS.responds);
+  return { probes: withNeeds(probes, replica, needsOf) };
+}
+
+/** Follows changes of routes, ends a trial with its update, and ends the wait for answers at the update limit. */
+export function nextReadiness(
+  view: ClusterView,
+  service: Service,
+  task: Task,
+  ageMs: PullsView["ageMs"],
+): Readiness {
+  const before = readinessOf(task);
+  const isOutdated = (other: Task): boolean => isDirty(service, other, undefined);
+  if (isOutdated(task)) return before;
+  const isOverdue =
+    awaitsAnswers(task) &&
+    ageMs(task, createdAtMs(task)) >= updateLimitMs(service) &&
+    (currentUpdateConfig(service)?.failureAction === UpdateConfig_FailureAction.CONTINUE ||
+      (!isUpdating(service) &&
+        !tasksInSlotOf(view, task).some((each) => isWanted(each) && isOutdated(each))));
+  const probes = probesOf(service.spec);
+  const isOver = !hasReadiness(service.spec) || (isServing(task) && !isUpdating(service));
+  return {
+    ...before,
+    probes: isOverdue ? probes : withNeeds(probes, task, ({ needs }) => needs),
+    isTrial: isOver ? undefined : before.isTrial,
+  };
+}
+
+/** Returns the slot's old tasks that the update has yet to ask whether they still work. */
+export function unaskedTasks({ dirty }: UpdateSlot, view: SlotsView): readonly Task[] {
+  const round = specVersionOf(view.service);
+  return dirty.filter((task) => canAnswer(task, view) && readinessOf(task).round !== round);
+}
+
+export function awaitsOldAnswers({ dirty }: UpdateSlot, view: PullsView): boolean {
+  const wanted = specVersionOf(view.service);
+  return dirty.some((task) => {
+    if (!canAnswer(task, view) || probeReportOf(task.status).round === wanted) return false;
+    const { round, askedMs = 0 } = readinessOf(task);
+    return round !== wanted || view.ageMs(task, askedMs) < REPORT_LIMIT_MS;
+  });
+}
+
+function canAnswer(task: Task, { service, findNode }: SlotsView): boolean {
+  if (!hasReadiness(service.spec) || !isServing(task)) return false;
+  const node = findNode(task.nodeId);
+  return readinessOf(task).probes.length > 0 && isUp(node) && hasFeature(node, FEATURES.probes);
+}
+
+function withNeeds(
+  probes: readonly TaskProbe[],
+  other: Task,
+  needsOf: (counterpart: TaskProbe) => Answer,
+): readonly TaskProbe[] {
+  const known = readinessOf(other).probes;
+  return probes.map((probe) => {
+    const counterpart =
+      known.find(({ name }) => name === probe.name) ??
+      known.find(({ port }) => port === probe.port);
+    return counterpart
+      ? { ...probe, needs: lesserAnswer(needsOf(counterpart), bestAnswerTo(probe)) }
+      : probe;
+  });
+}
+
+function hasWorked(task: Task): boolean {
+  return readinessOf(task).probes.some((probe) => answerOf(task, probe) >= bestAnswerTo(probe));
+}
+
+/** An application may name the services that it needs only in its code, so all of its project count. */
+function hasWorkingSite(view: ProjectView, service: Service): boolean {
+  const stackOf = ({ spec }: Service): string | undefined => spec.annotations.labels[STACK_LABEL];
+  return view.services
+    .all()
+    .filter((each) => stackOf(each) === stackOf(service) && probesOf(each.spec).length > 0)
+    .some(({ id }) => view.tasks.ofService(id).some((task) => isServing(task) && hasWorked(task)));
+}

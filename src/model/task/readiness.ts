@@ -1,0 +1,144 @@
+// The leader lists a project's probes in a label of each task, and the node reports the answers in the
+// task's status. Neither is part of the spec, so a new route or an upgrade replaces no task.
+import {
+  PortConfig_Protocol,
+  type ServiceSpec,
+  type Task,
+  TaskState,
+  type TaskStatus,
+} from "../generated/types.ts";
+import type { Route } from "../labels/schema/proxy-types.ts";
+import { LABELS } from "../labels/table.ts";
+import { isProbed, probedPage } from "../proxy/probes.ts";
+import { redirectOf, routeName, routesOf } from "../proxy/routes.ts";
+import { encodeReason, reasonIn } from "../status/reasons.ts";
+import { isOfProject } from "./project-habits.ts";
+
+/** Each includes the ones before it. `works` is a status below 500. */
+export const ANSWERS = { none: 0, listens: 1, responds: 2, works: 3 } as const;
+export type Answer = (typeof ANSWERS)[keyof typeof ANSWERS];
+
+/** A report has room for 127 bytes. */
+const MAX_PROBES = 8;
+
+export interface ProbeRequest {
+  readonly host: string;
+  readonly path: string;
+  /** As the visitor uses it. The container gets no TLS. */
+  readonly protocol: "http" | "https" | "grpc";
+}
+
+export interface TaskProbe {
+  /** The route or the published port, which stays when the container's port changes. */
+  readonly name: string;
+  readonly port: number;
+  /** Absent for a published port, which needs only a listener. */
+  readonly request?: ProbeRequest;
+  /** The task runs once it has given this answer. */
+  readonly needs: Answer;
+}
+
+export interface Readiness {
+  readonly probes: readonly TaskProbe[];
+  /** Set if the task replaces one of a working site, until its update is over. */
+  readonly isTrial?: true | undefined;
+  /** The version of the spec whose update asks for new answers, and when it did. */
+  readonly round?: number;
+  readonly askedMs?: number;
+}
+
+export interface ProbeReport {
+  readonly round: number;
+  /** By port. */
+  readonly answers: Readonly<Record<number, number>>;
+  /** True if a trial has ended without a write to its volumes. */
+  readonly wroteNothing?: boolean;
+}
+
+const NO_READINESS: Readiness = { probes: [] };
+
+/** Returns one probe for each port of the container that visitors use. */
+export function probesOf(spec: ServiceSpec): readonly TaskProbe[] {
+  if (!hasReadiness(spec)) return [];
+  const routed = routesOf(spec)
+    .filter(({ host }) => redirectOf(spec, host) === undefined)
+    .map((route) => ({
+      name: routeName(route),
+      port: route.port,
+      request: requestOf(spec, route),
+    }));
+  const published = (spec.endpoint?.ports ?? [])
+    .filter(({ protocol }) => protocol === PortConfig_Protocol.TCP)
+    .slice(0, MAX_PROBES)
+    .map(({ publishedPort, targetPort: port }) => ({ name: `:${publishedPort || port}`, port }));
+  return [...routed, ...published]
+    .filter(({ port }, index, all) => all.findIndex((each) => each.port === port) === index)
+    .slice(0, MAX_PROBES)
+    .map((probe) => ({ ...probe, needs: ANSWERS.none }));
+}
+
+export function hasReadiness(spec: ServiceSpec): boolean {
+  return isOfProject(spec.annotations) && !!(spec.replicated ?? spec.global) && isProbed(spec);
+}
+
+function requestOf(spec: ServiceSpec, route: Route): ProbeRequest {
+  const { labels } = spec.annotations;
+  const { host, path } = probedPage(spec, route);
+  const scheme = LABELS.routeHttp.read(labels) === "only" ? "http" : "https";
+  return {
+    host,
+    path: LABELS.routeStripPrefix.read(labels) ? path.slice(route.path.length) || "/" : path,
+    protocol: LABELS.routeGrpc.read(labels) ? "grpc" : scheme,
+  };
+}
+
+export function bestAnswerTo({ request }: TaskProbe): Answer {
+  return request ? ANSWERS.works : ANSWERS.listens;
+}
+
+export function readinessOf({ annotations }: Task): Readiness {
+  const text = LABELS.readiness.read(annotations.labels);
+  return text === undefined ? NO_READINESS : (JSON.parse(text) as Readiness); // Only `readinessText` writes it.
+}
+
+/** Returns undefined if the task needs no label. */
+export function readinessText(readiness: Readiness): string | undefined {
+  return readiness.probes.length > 0 || readiness.isTrial ? JSON.stringify(readiness) : undefined;
+}
+
+export function isTrial(task: Task): boolean {
+  return readinessOf(task).isTrial === true;
+}
+
+/** True if the task has yet to give the answers that let it run. */
+export function awaitsAnswers(task: Task): boolean {
+  return (
+    task.status.state === TaskState.STARTING &&
+    readinessOf(task).probes.some(({ needs }) => needs > ANSWERS.none)
+  );
+}
+
+export function probeReportOf({ unknownFields }: TaskStatus): ProbeReport {
+  const [kind, round, list = "", writes] = reasonIn(unknownFields, "")?.split(":") ?? [];
+  if (kind !== "probes") return { round: 0, answers: {} };
+  const pairs = [...list.matchAll(/(\d+)=(\d)/g)].map(
+    ([, port, answer]) => [Number(port), Number(answer)] as const,
+  );
+  return { round: Number(round), answers: Object.fromEntries(pairs), wroteNothing: writes === "0" };
+}
+
+/** Keeps the status's time, which counts as that of the task's start. */
+export function withProbeReport(status: TaskStatus, report: ProbeReport): TaskStatus {
+  const list = Object.entries(report.answers).map((pair) => pair.join("="));
+  const reason = `probes:${report.round}:${list.join()}:${report.wroteNothing ? "0" : ""}` as const;
+  return { ...status, unknownFields: encodeReason(reason, "") };
+}
+
+export function answerOf({ status }: Task, { port }: TaskProbe): Answer {
+  const reported = probeReportOf(status).answers[port];
+  return Object.values(ANSWERS).find((each) => each === reported) ?? ANSWERS.none;
+}
+
+export function lesserAnswer(left: Answer, right: Answer): Answer {
+  return left < right ? left : right;
+}

@@ -1,0 +1,207 @@
+import { must } from "../../../base/assert.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
+import { type Task, TaskState, type TaskStatus } from "../../../model/generated/types.ts";
+import {
+  ANSWERS,
+  type Answer,
+  type ProbeReport,
+  type Readiness,
+  type TaskProbe,
+  answerOf,
+  bestAnswerTo,
+  isTrial,
+  probeReportOf,
+  readinessOf,
+  withProbeReport,
+} from "../../../model/task/readiness.ts";
+import { writesStorage } from "../../../model/task/shared-storage.ts";
+import { childController, withDeadline } from "../../../system/async/deadline.ts";
+import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import { Wake } from "../../../system/async/wake.ts";
+import type { Context } from "../../../system/context.ts";
+import { type Engine, type Exit, type ProbeAnswer, exitOf } from "../../engine/engine.ts";
+import type { Observation } from "../../task/task-status.ts";
+import { observeCached } from "./observe.ts";
+
+interface Deps extends Pick<Context, "clock"> {
+  readonly engine: Engine;
+}
+
+interface Runner {
+  readonly task: Task | undefined;
+  setStatus(status: TaskStatus): void;
+  reportWait(error: string, observation?: Observation): void;
+}
+
+/** A new program may compile its first page. */
+const FIRST_PAGE_MS = 60_000;
+/** An update waits for this answer of the old task. */
+const PAGE_MS = 5000;
+/** A shorter wait is not worth a message. */
+const QUIET_MS = 2000;
+/** A running task that does not work is asked again after pauses that double up to this one. */
+const LAST_RETRY_MS = 256_000;
+/** The report of a crash waits for the search for changed files. */
+const SEARCH_MS = 15_000;
+
+/** Asks one task's container what the leader wants to know. */
+export class TaskProbes {
+  readonly #deps: Deps;
+  readonly #runner: Runner;
+  readonly #changed = new Wake();
+  /** Wall time before the container's first start. Unknown after a restart of the daemon. */
+  #startMs: number | undefined;
+  #isUnstarted = false;
+
+  constructor(deps: Deps, runner: Runner) {
+    this.#deps = deps;
+    this.#runner = runner;
+  }
+
+  /** True if the report of an exit needs `afterEnd`. */
+  get watchesData(): boolean {
+    return isTrial(this.#task) && writesStorage(this.#task.spec);
+  }
+
+  get #task(): Task {
+    return must(this.#runner.task, "only an assigned task is probed");
+  }
+
+  onAssigned(before: Task | undefined, task: Task): void {
+    if (!before) this.#isUnstarted = task.status.state <= TaskState.ASSIGNED;
+    else if (!deepEqual(questionOf(before), questionOf(task))) this.#changed.set();
+  }
+
+  beforeStart(): void {
+    if (this.#isUnstarted) this.#startMs ??= this.#deps.clock.wallMs();
+  }
+
+  /** Waits for the answers that let the task run. Returns a failure if the container exits first. */
+  async untilReady(signal: AbortSignal): Promise<Exit | undefined> {
+    const { engine } = this.#deps;
+    // With the process, peers can reach the task while no other serves.
+    this.#runner.reportWait("", await observeCached(engine, this.#task, signal));
+    let exit: Exit | undefined;
+    let isReady = false;
+    const operations = [
+      async (inner: AbortSignal): Promise<void> => {
+        exit = await engine.wait(this.#task, inner, () => undefined);
+      },
+      async (inner: AbortSignal): Promise<void> => {
+        await this.#awaitAnswers(inner);
+        isReady = true;
+      },
+    ];
+    await runConcurrently(signal, operations, { untilFirst: true }).catch((error: unknown) => {
+      if (!exit && !isReady) throw error; // Otherwise one operation has interrupted the other.
+    });
+    signal.throwIfAborted();
+    return exit && (exit.error === undefined ? exitOf(0, "exited before it answered") : exit);
+  }
+
+  /** Keeps the report of a running task up to date, until `signal` aborts. */
+  async follow(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#deps;
+    for (let retryMs = 500; !signal.aborted; retryMs *= 2) {
+      const { probes, round = 0 } = readinessOf(this.#task);
+      const allWork = (): boolean =>
+        probes.every((each) => answerOf(this.#task, each) >= bestAnswerTo(each));
+      if (!allWork() || (probes.length > 0 && probeReportOf(this.#task.status).round !== round)) {
+        const answers: Record<number, Answer> = {};
+        const ask = async (probe: TaskProbe): Promise<void> => {
+          answers[probe.port] = (await this.#ask(probe, PAGE_MS, signal)).answer;
+        };
+        await Promise.all(probes.map(ask));
+        this.#report({ round, answers });
+      }
+      const isSettled = allWork() || retryMs > LAST_RETRY_MS;
+      await this.#changed.wait(signal, isSettled ? undefined : { clock, ms: retryMs });
+    }
+  }
+
+  /** Reports whether a trial has written to its volumes. Call it before reporting the task's end. */
+  async afterEnd(signal: AbortSignal): Promise<void> {
+    const { engine, clock } = this.#deps;
+    const task = this.#task;
+    const sinceMs = this.#startMs;
+    const hasWritten =
+      sinceMs === undefined ||
+      (await withDeadline(clock, SEARCH_MS, signal, async (inner) =>
+        engine.hasWritten?.(task, sinceMs, inner),
+      ).catch(() => true));
+    this.#report({ ...probeReportOf(task.status), wroteNothing: hasWritten === false });
+  }
+
+  #report(report: ProbeReport): void {
+    const status = withProbeReport(this.#task.status, report);
+    if (!deepEqual(status, this.#task.status)) this.#runner.setStatus(status);
+  }
+
+  async #awaitAnswers(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#deps;
+    const startMs = clock.monotonicMs();
+    const answers = new Map<number, Answer>();
+    const answerTo = ({ port }: TaskProbe): Answer => answers.get(port) ?? ANSWERS.none;
+    for (;;) {
+      const { probes } = readinessOf(this.#task);
+      const probe = probes.find((each) => answerTo(each) < each.needs);
+      if (!probe) {
+        const pairs = probes.map((each) => [each.port, answerTo(each)] as const);
+        this.#report({ round: 0, answers: Object.fromEntries(pairs) });
+        return;
+      }
+      const onSlow = (): void =>
+        this.#runner.reportWait(waitText(probe, { answer: ANSWERS.listens }));
+      const result = await this.#askPatiently(probe, onSlow, signal);
+      answers.set(probe.port, result.answer);
+      if (result.answer >= probe.needs) continue;
+      const ageMs = clock.monotonicMs() - startMs;
+      if (ageMs >= QUIET_MS) this.#runner.reportWait(waitText(probe, result));
+      // The application logs each request, but no refused connection.
+      const factor = result.answer === ANSWERS.none ? 1 : 10;
+      await clock.sleep(factor * Math.min(500, 50 + ageMs / 50), signal);
+    }
+  }
+
+  async #askPatiently(
+    probe: TaskProbe,
+    onSlow: () => void,
+    signal: AbortSignal,
+  ): Promise<ProbeAnswer> {
+    const { controller, release } = childController(signal);
+    const notice = this.#deps.clock.sleep(QUIET_MS, controller.signal).then(() => {
+      if (!controller.signal.aborted) onSlow();
+    });
+    try {
+      return await this.#ask(
+        probe,
+        probe.needs > ANSWERS.listens ? FIRST_PAGE_MS : QUIET_MS,
+        signal,
+      );
+    } finally {
+      controller.abort();
+      await notice;
+      release();
+    }
+  }
+
+  async #ask(probe: TaskProbe, limitMs: number, signal: AbortSignal): Promise<ProbeAnswer> {
+    const { engine } = this.#deps;
+    const result = await engine.probe?.(this.#task, probe, limitMs, signal);
+    signal.throwIfAborted();
+    // A task of an engine without probes waits for nothing.
+    return result ?? { answer: probe.needs };
+  }
+}
+
+function questionOf(task: Task): Readiness {
+  return { ...readinessOf(task), isTrial: undefined };
+}
+
+function waitText({ port, request }: TaskProbe, { answer, status }: ProbeAnswer): string {
+  if (!request || answer === ANSWERS.none) return `waiting for it to listen on port ${port}`;
+  const page = `${request.host}${request.path}`;
+  return status === undefined
+    ? `waiting for an answer to ${page} on port ${port}`
+    : `waiting for a status below 500: ${page} answers ${status}`;
+}
