@@ -96,7 +96,7 @@ const RECIPES = {
   },
   django: {
     packages: ["python3", "python3-django"],
-    files: PYTHON_FILES,
+    files: `${PYTHON_FILES} usr/share/zoneinfo`,
     config: { Cmd: ["python3", "/shop.py", "runserver", "--noreload", "0.0.0.0:8000"] },
   },
   etcd: {
