@@ -3,6 +3,7 @@
 
 import { INCIDENTS } from "../../src/manager/replicated-store/records/incident-records.ts";
 import { PROJECTS } from "../../src/manager/replicated-store/records/project-records.ts";
+import { SITE_CHECKS } from "../../src/manager/replicated-store/records/site-checks.ts";
 import type { WriteTx } from "../../src/manager/store/store.ts";
 import {
   STANDBYS,
@@ -49,6 +50,7 @@ export async function startSites(cluster: SimulatedCluster): Promise<string> {
     for (const [id, replicas] of Object.entries(SERVICES))
       tx.create("service", webService(replicas, { id, spec: specOf(id, replicas) }));
     placeData(tx, 3, 1);
+    for (const name of [SHOP, DOCS]) SITE_CHECKS.put(tx, name, model.makeSiteCheck());
     release(tx, "shop", [
       [41, 1500, "api"],
       [42, 38, "web"],
@@ -155,6 +157,6 @@ function count(
   usage.traffic.add(
     atMs,
     [SHOP, DOCS],
-    [{ name, atMs, requests, errors, waitMs: requests * meanMs }],
+    [{ name, atMs, requests, errors, visits: [], waitMs: requests * meanMs }],
   );
 }

@@ -76,7 +76,10 @@ test.serial(
     t.true(Math.abs(clock.monotonicMs() - dueMs) < 6000);
     t.is(scene.hostOf("shop_db"), target!);
     t.is(outcome.code, 2);
-    t.regex(outcome.stdout, /data failed over from.*shop_web:80 +working.*skein node replace/s);
+    t.regex(
+      outcome.stdout,
+      /data failed over from.*shop_web:80 +running, not checked.*skein node replace/s,
+    );
   },
 );
 

@@ -46,22 +46,16 @@ test.serial("traffic: each manager gets the valid counts of the proxies once", a
   t.deepEqual(relay.take("n1"), []);
 });
 
-test.serial("traffic: a site with running tasks fails while most of its requests do", async (t) => {
+test.serial("traffic: the charts keep the counts of the last hour", async (t) => {
   const { store, process } = await start();
   const host = { store, usage: new UsageHistory() };
-  const facts = {
-    dependencies: () => [],
-    traffic: (site: string) => host.usage.traffic.latest(site),
-  };
   let atMs = process.clock.wallMs() - 60_000;
   const report = (requests: number, errors: number) => {
     atMs += 60_000;
     keepTraffic(host, atMs, [makeSiteTraffic({ name, atMs, requests, errors })]);
-    return host.store.view((tx) => judgeSites(tx, facts))[0]?.state;
   };
 
-  t.is(report(9, 9), "working", "these errors may precede the start of its tasks");
-  t.deepEqual([report(2, 2), report(20, 15), report(20, 5)], ["working", "failing", "working"]);
+  for (const errors of [9, 2, 15, 5]) report(20, errors);
   const { samples } = await readTraffic(host, name, "hour", atMs);
   t.deepEqual(
     samples.map(({ errors }) => errors),
@@ -71,10 +65,10 @@ test.serial("traffic: a site with running tasks fails while most of its requests
   t.is(host.usage.traffic.samples(name).length, 61);
 });
 
-/** The proxy has counted 20 requests, `afterMs` after the tasks started and the project was released. */
+/** The site has this fault, `afterMs` after the tasks started and the project was released. */
 function leadWith(
   { store, process }: RolloutScene,
-  errors: number,
+  fault: string,
   afterMs: number,
   history: readonly Partial<Release>[] = [],
 ) {
@@ -83,7 +77,7 @@ function leadWith(
   const facts = {
     dependencies: () => [],
     proxy: () => undefined,
-    traffic: () => ({ atMs: nowMs, requests: 20, errors }),
+    check: () => ({ fault }),
     volumes: () => ({ projectOf: () => ({ releases }) }),
   };
   const projection = { services: new Map() };
@@ -92,10 +86,10 @@ function leadWith(
 
 test.serial("traffic: a site's errors are a problem, so that alerts post them", async (t) => {
   const scene = await start();
-  const titlesWith = (errors: number) =>
-    leadWith(scene, errors, 60_000).problems.map(({ title }) => title);
+  const titlesWith = (fault: string) =>
+    leadWith(scene, fault, 60_000).problems.map(({ title }) => title);
 
-  t.deepEqual([titlesWith(15), titlesWith(5)], [[`${name} answers with errors`], []]);
+  t.deepEqual([titlesWith("it hangs"), titlesWith("")], [[`Requests to ${name} fail`], []]);
 });
 
 test.serial(
@@ -104,10 +98,10 @@ test.serial(
     const scene = await start();
     const two = [{ number: 1 }, { number: 2, changed: ["web"] }];
     const advice = (afterMs: number, history: readonly Partial<Release>[]) =>
-      leadWith(scene, 20, afterMs, history).problems[0]!.advice!;
+      leadWith(scene, "it hangs", afterMs, history).problems[0]!.advice!;
 
-    t.regex(leadWith(scene, 20, 0, two).outlook!, /requests to shop.example.org have just failed/);
-    t.is(leadWith(scene, 1, 0, two).outlook, "Nothing is wrong.");
+    t.regex(leadWith(scene, "it hangs", 0, two).outlook!, /web runs, but it hangs/);
+    t.is(leadWith(scene, "", 0, two).outlook, "Nothing is wrong.");
     t.regex(advice(60_000, two), /release 2, run "skein compose rollback/);
     t.notRegex(advice(7_200_000, two), /rollback/);
     t.notRegex(advice(60_000, [{ number: 1, changed: ["web"] }]), /rollback/);

@@ -1,5 +1,6 @@
 import type { VNode } from "preact";
 import type { BoardSite } from "../../model/board/messages.ts";
+import { siteStateText } from "../../model/board/site-state.ts";
 import { counted, figure } from "../../model/board/text.ts";
 import {
   NO_TRAFFIC,
@@ -56,13 +57,13 @@ export function SiteCards({
   const shown = sites.toSorted((left, right) => rank(left) - rank(right)).slice(0, MAX_CARDS);
   return (
     <ul class="site-cards">
-      {shown.map(({ name, state, detail, isRoute, serviceIds: [id = ""] }) => (
+      {shown.map(({ name, state, isChecked, detail, isRoute, serviceIds: [id = ""] }) => (
         <li key={name} class={`card site is-${state}`}>
           <p>
             <a href={`#/services/${id}`}>
               <b>{name}</b>
             </a>
-            <span class="state">{state}</span>
+            <span class="state">{siteStateText({ state, isChecked })}</span>
           </p>
           {isRoute ? (
             <Charts name={name} period={period} />

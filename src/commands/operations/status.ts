@@ -6,6 +6,7 @@ import { alignColumns } from "../../cli/format/table.ts";
 import { escapeForTerminal, wrapForTerminal } from "../../cli/format/terminal-text.ts";
 import type { Overview, Summary } from "../../model/board/messages.ts";
 import { projectsOf, projectText } from "../../model/board/projects.ts";
+import { NOT_CHECKED, siteStateText } from "../../model/board/site-state.ts";
 import { nodeRoleOf, nodeStateOf } from "../../model/board/state.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { OVERVIEW_TIMEOUT_MS, problemText, readOverview } from "./top.ts";
@@ -80,7 +81,7 @@ function stateOf({ managers, problems, sites = [] }: Summary): keyof typeof EXIT
 }
 
 function tables({ summary, nodes, services = [] }: Overview): readonly string[] {
-  const sites = summary.sites?.map(({ name, state }) => [name, state]) ?? [];
+  const sites = summary.sites?.map((site) => [site.name, siteStateText(site)]) ?? [];
   const projects = projectsOf(services).map(([name, own]) => [
     name || "(none)",
     projectText(summary, own),
@@ -91,17 +92,20 @@ function tables({ summary, nodes, services = [] }: Overview): readonly string[] 
     nodeRoleOf(summary, node),
   ]);
   return [
-    table(["SITE", "STATE"], sites, "working"),
+    table(["SITE", "STATE"], sites, "working", NOT_CHECKED),
     table(["PROJECT", "STATE"], projects, "running"),
     table(["NODE", "STATE", "ROLE"], hosts, "ready"),
   ];
 }
 
-function table(heading: string[], rows: readonly string[][], usualState: string): string {
+function table(heading: string[], rows: readonly string[][], ...usualStates: string[]): string {
   if (rows.length === 0) return "";
-  const shown = rows.length > MAX_ROWS ? rows.filter(([, state]) => state !== usualState) : rows;
-  const rest = rows.length - shown.length;
-  const last = rest > 0 ? [[shown.length > 0 ? `${rest} others` : `all ${rest}`, usualState]] : [];
+  const omitted = rows.length > MAX_ROWS ? usualStates : [];
+  const shown = rows.filter(([, state = ""]) => !omitted.includes(state));
+  const last = omitted.flatMap((usual) => {
+    const { length } = rows.filter(([, state]) => state === usual);
+    return length > 0 ? [[length < rows.length ? `${length} others` : `all ${length}`, usual]] : [];
+  });
   return alignColumns(
     [heading, ...shown, ...last].map((row) => `${row.join("\t")}\n`).join(""),
   ).trimEnd();

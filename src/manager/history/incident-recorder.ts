@@ -2,14 +2,16 @@ import { memoize } from "../../base/object/memoize.ts";
 import type { Node, Service, VolumeHome } from "../../model/generated/types.ts";
 import { conditionOf } from "../../model/node/condition.ts";
 import { isProxy } from "../../model/proxy/proxy-service.ts";
+import { routeNames } from "../../model/proxy/routes.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Clock } from "../../system/clock.ts";
-import { judgeSites, type SiteFacts, type SiteVerdict } from "../board/outages/judge-sites.ts";
+import { judgeSites, type SiteVerdict } from "../board/outages/judge-sites.ts";
 import { maintenanceOf } from "../board/outages/maintenance.ts";
 import { dependenciesOf } from "../orchestrator/health/dependencies.ts";
 import { INCIDENTS, incidentsOf } from "../replicated-store/records/incident-records.ts";
 import { TASK_LEASES } from "../replicated-store/records/lease-records.ts";
 import { declaredDependencies } from "../replicated-store/records/project-records.ts";
+import { SITE_CHECKS, SITE_FACTS } from "../replicated-store/records/site-checks.ts";
 import type { Change, ReadTx, Store } from "../store/store.ts";
 import { VOLUME_HOMES, volumeView } from "../volumes/volume-records.ts";
 import { endIncidents, reviewHome, reviewHost } from "./core/host-incidents.ts";
@@ -60,11 +62,14 @@ export class IncidentRecorder {
     this.#book = new IncidentBook(deps.store.view(incidentsOf));
   }
 
-  /** Takes the proxy's latest counts, or undefined if they contain no errors. */
-  onTraffic(traffic: SiteFacts["traffic"]): void {
-    const sites = this.#deps.store.view((tx) =>
-      traffic ? judgeSites(tx, { dependencies: declaredDependencies, traffic }) : [],
-    );
+  /** Call it regularly: a site may keep failing after the incident that explained it. */
+  reviewSites(): void {
+    const sites = this.#deps.store.view((tx) => {
+      const hasFault = routeNames(tx.services.all()).some(
+        (name) => SITE_CHECKS.get(tx, name)?.fault,
+      );
+      return hasFault ? judgeSites(tx, SITE_FACTS) : [];
+    });
     const ids = sites.flatMap(({ service, outages }) =>
       outages[0]?.cause === "errors" ? service.id : [],
     );
@@ -76,9 +81,11 @@ export class IncidentRecorder {
     const { store, clock } = this.#deps;
     const stop = store.onCommit(({ changes }) => {
       for (const change of changes) this.#onChange(change);
+      if (changes.some((change) => SITE_CHECKS.isChangedBy(change))) this.reviewSites();
     });
     try {
       store.view((tx) => this.#begin(tx));
+      this.reviewSites();
       while (!signal.aborted) {
         store.view((tx) => this.#review(this.#reviewOf(tx)));
         await this.#write();

@@ -5,6 +5,7 @@ import { instantText } from "../time.ts";
 import type { BoardVolume } from "./details.ts";
 import type { BoardNode, BoardService, BoardSite, Overview, Problem } from "./messages.ts";
 import { adviceLines, affects, isAboutProject } from "./problem-text.ts";
+import { siteStateText } from "./site-state.ts";
 import { nodeRoleOf, nodeStateOf } from "./state.ts";
 import { ageText, bytesText, counted, serviceHeadline } from "./text.ts";
 import type { TimelineEntry } from "./timeline.ts";
@@ -67,8 +68,9 @@ function sitesAt(sites: readonly BoardSite[], input: string): readonly BoardSite
     .slice(-1);
 }
 
-function siteText({ name, state, detail }: BoardSite): string {
-  return `${state === "unknown" ? "The state of " : ""}${name} is ${state}. ${detail}`.trimEnd();
+function siteText(site: BoardSite): string {
+  const { name, state, detail } = site;
+  return `${state === "unknown" ? "The state of " : ""}${name} is ${siteStateText(site)}. ${detail}`.trimEnd();
 }
 
 function explainSite(facts: BoardFacts, site: BoardSite): readonly string[] {

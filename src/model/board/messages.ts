@@ -106,13 +106,21 @@ export type Problem = TypeOf<typeof PROBLEM>;
 const MANAGER = object({ nodeId: text, address: text, isLeader: flag, isReachable: flag });
 export type BoardManager = TypeOf<typeof MANAGER>;
 
-const SITE = object({
-  name: described(text, "A route, or SERVICE:PORT for a service that only publishes a port."),
-  isRoute: flag,
-  serviceIds: described(list(text), "Its service, then those which that one needs."),
-  state: oneOf("working", "failing", "starting", "stopped", "unknown"),
-  detail: described(text, "Sentences on the cause and on what Skein does."),
-});
+const SITE = object(
+  {
+    name: described(text, "A route, or SERVICE:PORT for a service that only publishes a port."),
+    isRoute: flag,
+    serviceIds: described(list(text), "Its service, then those which that one needs."),
+    state: oneOf("working", "failing", "starting", "stopped", "unknown"),
+    detail: described(text, "Sentences on the cause and on what Skein does."),
+  },
+  {
+    isChecked: described(
+      flag,
+      'False without evidence from requests: "working" then means that its tasks run.',
+    ),
+  },
+);
 export type BoardSite = TypeOf<typeof SITE>;
 
 const OUTAGE = object(

@@ -1,10 +1,11 @@
+import type { Visits } from "../generated/types.ts";
 import { described, list, number, object, type TypeOf } from "./shape.ts";
 
 /** Every field but `atMs` is a sum, so samples merge by addition. */
 const SAMPLE = object({
   atMs: described(number, "End of its step."),
   requests: number,
-  errors: described(number, "Responses with a status from 500."),
+  errors: described(number, "Responses with a status from 500, and unanswered requests."),
   waitMs: described(number, "Sum of the requests' durations."),
 });
 export type TrafficSample = TypeOf<typeof SAMPLE>;
@@ -42,5 +43,13 @@ export function addTraffic<T extends TrafficSample>(sample: T, other = NO_TRAFFI
     requests: sample.requests + other.requests,
     errors: sample.errors + other.errors,
     waitMs: Math.round(sample.waitMs + other.waitMs),
+  };
+}
+
+export function addVisits(visits: Visits, other: Visits | undefined): Visits {
+  return {
+    atMs: visits.atMs,
+    answers: visits.answers + (other?.answers ?? 0),
+    failures: visits.failures + (other?.failures ?? 0),
   };
 }

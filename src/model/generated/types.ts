@@ -977,6 +977,7 @@ export interface SiteTraffic {
   readonly requests: number;
   readonly errors: number;
   readonly waitMs: number;
+  readonly visits: readonly Visits[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -989,6 +990,25 @@ export function makeSiteTraffic(fields: Partial<SiteTraffic> = {}): SiteTraffic 
     requests: 0,
     errors: 0,
     waitMs: 0,
+    visits: NOTHING,
+    ...fields,
+  };
+}
+
+export interface Visits {
+  readonly atMs: number;
+  readonly answers: number;
+  readonly failures: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Visits. Omitted fields are absent or zero. */
+export function makeVisits(fields: Partial<Visits> = {}): Visits {
+  return {
+    atMs: 0,
+    answers: 0,
+    failures: 0,
     ...fields,
   };
 }
@@ -3305,6 +3325,22 @@ export function makeRecoveryAge(fields: Partial<RecoveryAge> = {}): RecoveryAge 
   };
 }
 
+export interface SiteCheck {
+  readonly fault: string;
+  readonly isFromVisitors: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SiteCheck. Omitted fields are absent or zero. */
+export function makeSiteCheck(fields: Partial<SiteCheck> = {}): SiteCheck {
+  return {
+    fault: "",
+    isFromVisitors: false,
+    ...fields,
+  };
+}
+
 export interface EntryList {
   readonly nodes: readonly EntryNode[];
   readonly isCopy: boolean;
@@ -5458,6 +5494,7 @@ export interface RouteStatus {
   readonly settings: readonly string[];
   readonly redirect: string;
   readonly isHttpOnly: boolean;
+  readonly hasAnswered: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -5477,6 +5514,7 @@ export function makeRouteStatus(fields: Partial<RouteStatus> = {}): RouteStatus 
     settings: NOTHING,
     redirect: "",
     isHttpOnly: false,
+    hasAnswered: false,
     ...fields,
   };
 }

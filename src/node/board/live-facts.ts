@@ -6,6 +6,7 @@ import { NetworkPool } from "../../manager/allocator/network-pool.ts";
 import type { Capacity, Facts, Validity } from "../../manager/board/situation.ts";
 import { watchAddresses } from "../../manager/leader/watch-addresses.ts";
 import { IMAGES } from "../../manager/images/image-records.ts";
+import { SITE_FACTS } from "../../manager/replicated-store/records/site-checks.ts";
 import { volumeView } from "../../manager/volumes/volume-records.ts";
 import type { BoardManager } from "../../model/board/messages.ts";
 import {
@@ -29,7 +30,6 @@ import {
 } from "../../manager/replicated-store/records/balancing-records.ts";
 import { incidentsOf } from "../../manager/replicated-store/records/incident-records.ts";
 import { JOB_HISTORIES } from "../../manager/replicated-store/records/job-histories.ts";
-import { declaredDependencies } from "../../manager/replicated-store/records/project-records.ts";
 import { backupRecords } from "../../manager/volumes/backup-records.ts";
 import { writerPause } from "../../manager/volumes/writer-records.ts";
 
@@ -98,8 +98,7 @@ export function liveFacts(deps: BoardDeps, signal: AbortSignal): LiveFacts {
       free: allocator.freeCount(network.id),
       total: sizeOf(network),
     }),
-    dependencies: declaredDependencies,
-    traffic: (name) => manager.usage.traffic.latest(name),
+    ...SITE_FACTS,
     ...outputFacts(deps, signal),
     previousSpecFits: ({ id, specVersion }: Service) =>
       fits(`${id}/${specVersion?.index ?? 0}`, async (deadline) => {
@@ -135,12 +134,14 @@ function outputFacts(
   };
 }
 
-/** Includes closed and taken ports if the nodes answer in time. */
+/** Includes the hosts' taken ports if the nodes answer in time. A site's verdict covers its own port. */
 function observeProxy(deps: BoardDeps, signal: AbortSignal): Promise<ProxyStatus> {
   const { manager, clock } = deps;
   return readProxyStatus({ store: manager.store, clock }, (request) =>
     lookUpBriefly(deps, signal, (deadline) =>
-      manager.control().unary(OverlaysService.FindListeners, request, { signal: deadline }),
+      manager
+        .control()
+        .unary(OverlaysService.FindListeners, { ...request, taskIds: [] }, { signal: deadline }),
     ),
   );
 }

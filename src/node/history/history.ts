@@ -33,8 +33,6 @@ import type { ManagerDeps } from "../manager/manager-deps.ts";
 import { KeptEvents } from "./kept-events.ts";
 import { LeaderContact } from "./leader-contact.ts";
 import { keepUsage } from "../../manager/history/kept-usage.ts";
-import type { TrafficHistory } from "../../manager/dispatcher/usage/traffic-history.ts";
-import { routeNames } from "../../model/proxy/routes.ts";
 
 /** A hung disk delays the end of a term, or of the manager, by no more than this. */
 const LAST_WRITES_MS = 2000;
@@ -76,12 +74,9 @@ export class History implements ClusterHistory {
   }
 
   /** Takes the cluster's usage, which arrives a few times a minute. */
-  onUsage(totals: readonly UsageTotal[], traffic: TrafficHistory): void {
+  onUsage(totals: readonly UsageTotal[]): void {
     keepUsage(this.samples, this.#deps.clock.wallMs(), totals);
-    if (!this.#recorder) return;
-    const names = this.#deps.store.view((tx) => [...routeNames(tx.services.all())]);
-    const hasErrors = names.some((name) => (traffic.latest(name)?.errors ?? 0) > 0);
-    this.#recorder.onTraffic(hasErrors ? (name) => traffic.latest(name) : undefined);
+    this.#recorder?.reviewSites();
   }
 
   metrics(): readonly MetricFamily[] {

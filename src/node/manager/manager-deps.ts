@@ -1,3 +1,4 @@
+import type { SiteProbeDeps } from "../../features/proxy/manager/checks/probe-site.ts";
 import type { ReplicatedStore } from "../../manager/replicated-store/replicated-store.ts";
 import type { RaftNode } from "../../raft/node.ts";
 import type { RaftLimits, RaftTiming } from "../../raft/options.ts";
@@ -32,6 +33,7 @@ export interface ManagerContext extends Context {
   readonly gossip?: GossipSeams | undefined;
   /** If absent, this manager obtains no certificates for the proxy. */
   readonly loadIssuance?: ProxyDeps["loadIssuance"];
+  readonly requestSite?: SiteProbeDeps["requestSite"] | undefined;
   /** Takes the advertised IP address. If absent, this manager does not notice a move. */
   readonly identifyMachine?: (address: string) => MachineIdentity;
   /** If absent, this manager keeps no incidents, events, samples or logs. */

@@ -1,3 +1,4 @@
+import type { SiteWatch } from "../../features/proxy/manager/checks/site-watch.ts";
 import { must } from "../../base/assert.ts";
 import { OperationalError } from "../../base/errors.ts";
 import {
@@ -42,6 +43,7 @@ import { steerToLeader } from "../../manager/dispatcher/steer-to-leader.ts";
 import { ManagerAddresses } from "../lifecycle/manager-addresses.ts";
 import { Leadership } from "../lifecycle/leadership.ts";
 import { proxyCalls, runLazyProxy } from "../proxy/lazy-proxy.ts";
+import type { ProxyDeps } from "../proxy/proxy-deps.ts";
 import { takeoverCalls } from "../takeover/worker-calls.ts";
 import { runDeadManagers } from "./dead-managers.ts";
 import { healthCalls } from "./health.ts";
@@ -99,6 +101,7 @@ export class ManagerServices {
   readonly #autoscaler: Autoscaler;
   readonly #addresses: ManagerAddresses;
   readonly #deps: ManagerDeps;
+  #siteWatch: SiteWatch | undefined;
 
   constructor(deps: ManagerDeps, link: LeaderLink) {
     this.#deps = deps;
@@ -128,7 +131,7 @@ export class ManagerServices {
     control.push(...deployerCalls(fenced, [...control, ...volumeRoutes]));
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
     const clientRoutes = [
-      ...usageCalls(deps),
+      ...usageCalls(deps, (parts) => this.#siteWatch?.addTraffic(parts)),
       ...this.#logs.readerRoutes,
       ...this.#passages.openerRoutes,
       ...volumeRoutes,
@@ -202,11 +205,20 @@ export class ManagerServices {
         runLearnerPromotion({ ...deps, refusal: (id) => this.#checkManagerRole(id) }, signal),
       ),
       loop("dead-managers", (signal) => runDeadManagers(deps, signal)),
-      loop("proxy", (signal) =>
-        runLazyProxy({ ...deps, onCollector: (collect) => (this.proxyMetrics = collect) }, signal),
-      ),
+      loop("proxy", (signal) => runLazyProxy(this.#proxyDeps(), signal)),
       loop("stalls", (signal) => this.stalls.run(signal)),
     ];
+  }
+
+  #proxyDeps(): ProxyDeps {
+    const { requestSite, nodeId } = this.#deps;
+    const { findListeners } = this.#overlays;
+    return {
+      ...this.#deps,
+      siteProbes: requestSite && { requestSite, nodeId, findListeners },
+      onSiteWatch: (watch) => (this.#siteWatch = watch),
+      onCollector: (collect) => (this.proxyMetrics = collect),
+    };
   }
 
   #controlRoutes(fenced: ReturnType<typeof fencingStore>): Route[] {
@@ -219,7 +231,7 @@ export class ManagerServices {
       ...controlCalls(confined),
       ...featureCalls(confined),
       ...changeCalls({ ...deps, members }),
-      ...proxyCalls(deps, this.#overlays.findListeners),
+      ...proxyCalls(deps, this.#overlays.findListeners, () => this.#siteWatch),
       ...tokenCalls(deps),
       ...alertCalls(deps, this.alerts),
       ...(this.history?.leaderRoutes ?? []),

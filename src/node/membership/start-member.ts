@@ -188,6 +188,7 @@ function hostSeams(
   | "transport"
   | "gossip"
   | "loadIssuance"
+  | "requestSite"
   | "openBackups"
   | "openStandby"
   | "sendAlert"
@@ -212,8 +213,17 @@ function hostSeams(
     historyFiles: new HistoryDirectory(join(path, HISTORY)),
     identifyMachine,
     gossip: { network: gossipSockets, cipher: gossipCipher },
+    // Other engines run no proxy, so another program would get the requests.
+    requestSite: deps.engineKind === "docker" ? lazyRequestSite(deps) : undefined,
     loadIssuance: async () =>
       (await import("../../features/proxy/node/site-crypto.ts")).realSeams(clock),
+  };
+}
+
+function lazyRequestSite({ clock }: DaemonDeps): MemberDeps["requestSite"] {
+  return async (request, signal) => {
+    const { requestSite } = await import("../../features/proxy/node/request-site.ts");
+    return requestSite(request, clock.wallMs(), signal);
   };
 }
 
@@ -289,7 +299,7 @@ function usageDeps({ clock, log, options, engineKind }: DaemonDeps, member: Memb
     onTotals: (totals, traffic) => {
       member.manager?.usage.add(clock.wallMs(), totals);
       if (member.manager) keepTraffic(member.manager, clock.wallMs(), traffic);
-      member.manager?.history?.onUsage(totals, member.manager.usage.traffic);
+      member.manager?.history?.onUsage(totals);
     },
   };
 }

@@ -1,9 +1,12 @@
+import type { SiteWatch } from "../../features/proxy/manager/checks/site-watch.ts";
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
+import { SITE_FACTS } from "../../manager/replicated-store/records/site-checks.ts";
 import {
   makeProxyStatus,
   type ProxyStatus,
   type FindListenersRequest,
   type FindListenersResponse,
+  type SiteCheck,
 } from "../../model/generated/types.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
@@ -37,12 +40,25 @@ export async function runLazyProxy(deps: ProxyDeps, signal: AbortSignal): Promis
   await runProxy(deps, signal);
 }
 
+type CheckLookup = (name: string) => SiteCheck | undefined;
 type StatusDeps = Pick<LeaderDeps, "store" | "clock">;
 
-export function proxyCalls(deps: ProxyDeps, find?: Overlays["findListeners"]): readonly Route[] {
-  const status = serve(ProxyService.GetStatus, ({ serviceNames }, { signal }) =>
-    readProxyStatus(deps, find && ((request) => find(request, signal)), serviceNames),
-  );
+export function proxyCalls(
+  deps: ProxyDeps,
+  find?: Overlays["findListeners"],
+  watch?: () => SiteWatch | undefined,
+): readonly Route[] {
+  const stored: CheckLookup = (name) => deps.store.view((tx) => SITE_FACTS.check(tx, name));
+  const status = serve(ProxyService.GetStatus, ({ serviceNames }, { signal }) => {
+    // Only a deployment names services.
+    const first = serviceNames.length > 0 ? watch?.()?.firstVerdicts(signal) : undefined;
+    return readProxyStatus(
+      deps,
+      find && ((request) => find(request, signal)),
+      serviceNames,
+      first ?? stored,
+    );
+  });
   return [status, ...certificateCalls(deps)];
 }
 
@@ -51,13 +67,17 @@ export async function readProxyStatus(
   { store, clock }: StatusDeps,
   observe?: (request: FindListenersRequest) => Promise<FindListenersResponse | undefined>,
   serviceNames: readonly string[] = [],
+  checks?: CheckLookup | Promise<CheckLookup>,
 ): Promise<ProxyStatus> {
   const settings = store.view((tx) => proxySettings(tx.clusters.all()[0]));
   if (settings) {
     const { listenerRequest, proxyStatus } =
       await import("../../features/proxy/manager/rollout/status.ts");
     const observed = await observe?.(store.view((tx) => listenerRequest(tx, serviceNames)));
-    return store.view((tx) => proxyStatus(tx, settings, clock.wallMs(), observed?.namespaces));
+    const checkOf = await checks;
+    return store.view((tx) =>
+      proxyStatus(tx, settings, clock.wallMs(), observed?.namespaces, checkOf),
+    );
   }
   return store.view((tx) => findProxy(tx.services))
     ? makeProxyStatus({ state: "updating", summary: "The proxy is being removed." })

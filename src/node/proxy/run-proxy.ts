@@ -1,3 +1,4 @@
+import { SiteWatch } from "../../features/proxy/manager/checks/site-watch.ts";
 import { runReconciler } from "../../manager/leader/reconciler.ts";
 import { runIssuance } from "../../features/proxy/manager/issuance/issuance.ts";
 import { certificateMetrics } from "../../features/proxy/manager/issuance/metrics.ts";
@@ -11,12 +12,16 @@ export async function runProxy(proxyDeps: ProxyDeps, leaderSignal: AbortSignal):
   const deps = { ...proxyDeps, log: proxyDeps.log.child("proxy") };
   const seams = await deps.loadIssuance?.();
   deps.onCollector?.(() => [...certificateMetrics(deps), ...rolloutMetrics(deps)]);
+  const watch = deps.siteProbes && new SiteWatch({ ...deps, ...deps.siteProbes });
+  deps.onSiteWatch?.(watch);
   try {
     await runConcurrently(leaderSignal, [
       (signal) => runReconciler(proxyRollout(deps), deps, signal, 0),
       async (signal) => seams && runIssuance({ ...deps, ...seams }, signal),
+      async (signal) => watch?.run(signal),
     ]);
   } finally {
+    deps.onSiteWatch?.(undefined);
     deps.onCollector?.(undefined);
   }
 }

@@ -3310,6 +3310,10 @@ export function writeSiteTraffic(w: Writer, m: model.SiteTraffic): Writer {
     w.uint32(41);
     w.double(m.waitMs);
   }
+  for (const item of m.visits) {
+    w.uint32(50);
+    writeVisits(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3321,6 +3325,7 @@ export function readSiteTraffic(r: Reader, end: number, depth: number): model.Si
   let requests: model.SiteTraffic["requests"] = 0;
   let errors: model.SiteTraffic["errors"] = 0;
   let waitMs: model.SiteTraffic["waitMs"] = 0;
+  let visits: model.SiteTraffic["visits"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3351,6 +3356,11 @@ export function readSiteTraffic(r: Reader, end: number, depth: number): model.Si
         waitMs = r.double();
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 2);
+        (visits = rt.grown(visits)).push(readVisits(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3363,11 +3373,70 @@ export function readSiteTraffic(r: Reader, end: number, depth: number): model.Si
     requests,
     errors,
     waitMs,
+    visits,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const SiteTrafficCodec: Codec<model.SiteTraffic> = rt.codec("SiteTraffic", writeSiteTraffic, readSiteTraffic);
+
+export function writeVisits(w: Writer, m: model.Visits): Writer {
+  if (m.atMs !== 0) {
+    w.uint32(9);
+    w.double(m.atMs);
+  }
+  if (m.answers !== 0) {
+    w.uint32(17);
+    w.double(m.answers);
+  }
+  if (m.failures !== 0) {
+    w.uint32(25);
+    w.double(m.failures);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readVisits(r: Reader, end: number, depth: number): model.Visits {
+  rt.checkDepth(depth);
+  let atMs: model.Visits["atMs"] = 0;
+  let answers: model.Visits["answers"] = 0;
+  let failures: model.Visits["failures"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 1);
+        atMs = r.double();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 1);
+        answers = r.double();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 1);
+        failures = r.double();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    atMs,
+    answers,
+    failures,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const VisitsCodec: Codec<model.Visits> = rt.codec("Visits", writeVisits, readVisits);
 
 export function writeHostUsage(w: Writer, m: model.HostUsage): Writer {
   if (m.usedMemory !== 0) {
@@ -11602,6 +11671,53 @@ export function readRecoveryAge(r: Reader, end: number, depth: number): model.Re
 
 export const RecoveryAgeCodec: Codec<model.RecoveryAge> = rt.codec("RecoveryAge", writeRecoveryAge, readRecoveryAge);
 
+export function writeSiteCheck(w: Writer, m: model.SiteCheck): Writer {
+  if (m.fault !== "") {
+    w.uint32(10);
+    w.string(m.fault);
+  }
+  if (m.isFromVisitors) {
+    w.uint32(16);
+    w.bool(m.isFromVisitors);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSiteCheck(r: Reader, end: number, depth: number): model.SiteCheck {
+  rt.checkDepth(depth);
+  let fault: model.SiteCheck["fault"] = "";
+  let isFromVisitors: model.SiteCheck["isFromVisitors"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        fault = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        isFromVisitors = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    fault,
+    isFromVisitors,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SiteCheckCodec: Codec<model.SiteCheck> = rt.codec("SiteCheck", writeSiteCheck, readSiteCheck);
+
 export function writeEntryList(w: Writer, m: model.EntryList): Writer {
   for (const item of m.nodes) {
     w.uint32(10);
@@ -18869,6 +18985,10 @@ export function writeRouteStatus(w: Writer, m: model.RouteStatus): Writer {
     w.uint32(96);
     w.bool(m.isHttpOnly);
   }
+  if (m.hasAnswered) {
+    w.uint32(104);
+    w.bool(m.hasAnswered);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -18887,6 +19007,7 @@ export function readRouteStatus(r: Reader, end: number, depth: number): model.Ro
   let settings: model.RouteStatus["settings"] = rt.NOTHING;
   let redirect: model.RouteStatus["redirect"] = "";
   let isHttpOnly: model.RouteStatus["isHttpOnly"] = false;
+  let hasAnswered: model.RouteStatus["hasAnswered"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -18952,6 +19073,11 @@ export function readRouteStatus(r: Reader, end: number, depth: number): model.Ro
         isHttpOnly = r.bool();
         break;
       }
+      case 13: {
+        rt.checkWire(tag, 0);
+        hasAnswered = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -18971,6 +19097,7 @@ export function readRouteStatus(r: Reader, end: number, depth: number): model.Ro
     settings,
     redirect,
     isHttpOnly,
+    hasAnswered,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

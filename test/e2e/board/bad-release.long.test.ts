@@ -19,7 +19,7 @@ rigTest("status: its advice undoes a release that answers with errors", async (t
     image: IMAGE,
     init: true,
     command: ["sh", "-c", SERVER],
-    "x-skein": { route: `${SITE}:8000` },
+    "x-skein": { route: `${SITE}:8000`, probe: "off" },
   };
   const visit = async () => (await send(scene.target(SITE, 1)).catch(() => undefined))?.status;
   const untilServed = () => until("the site works", async () => (await visit()) === 200, PATIENCE);
@@ -37,7 +37,7 @@ rigTest("status: its advice undoes a release that answers with errors", async (t
   };
   await until("status reports the errors", isFailing, PATIENCE);
 
-  t.regex(printed, /Check again in a minute: many requests to shop\.test/);
+  t.regex(printed, /shop_web runs, but its visitors get only errors/);
   await folder.run(/release 2, run "(.+?)"/.exec(printed)![1]!);
   await untilServed();
 });

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
+import { until } from "../rig/shell.ts";
 import { describeLoad, underLoad } from "./load.ts";
 import { ProxyScene } from "./scene.ts";
 import { IMAGE } from "../rig/engine-image.ts";
@@ -70,7 +71,9 @@ rigTest("routes: up, proxy ls, explain and top report a port without a listener"
   t.regex(await up({ app: routed(`${SITE}:3000`) }), problem);
   t.regex(await scene.skein("explain blog_app"), problem);
   t.regex(await scene.skein("proxy ls"), /broken/);
-  t.regex((await scene.manager.skein("top")).stdout, /Nothing listens on port 3000/);
+  const isInTop = async () =>
+    /Nothing\s+listens\s+on\s+port\s+3000/.test((await scene.manager.skein("top")).stdout);
+  await until("top reports the port", isInTop, { withinMs: 120_000, everyMs: 1000 });
 
   t.notRegex(await up({ app: routed() }), /Nothing listens/);
   await scene.untilServed("app", SITE);

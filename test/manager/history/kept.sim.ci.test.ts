@@ -1,5 +1,4 @@
 import test from "ava";
-import { TrafficHistory } from "../../../src/manager/dispatcher/usage/traffic-history.ts";
 import { endIncidents } from "../../../src/manager/history/core/host-incidents.ts";
 import { IncidentBook } from "../../../src/manager/history/core/incident-book.ts";
 import { ServiceIncidents } from "../../../src/manager/history/core/service-incidents.ts";
@@ -50,7 +49,7 @@ test.serial(
 test.serial("history: the charts' samples outlast a restart", async (t) => {
   const scene = await HistoryScene.boot(1, 1);
   const { sim } = scene.cluster;
-  scene.history().onUsage([makeUsageTotal({ id: "s", tasks: 1, memory: 5 })], new TrafficHistory());
+  scene.history().onUsage([makeUsageTotal({ id: "s", tasks: 1, memory: 5 })]);
   await sim.finish(scene.history().samples.flush());
   await scene.restartAll();
   t.like(await sim.finish(withKeptUsage(scene.history().samples, "s", [])), [{ memory: 5 }]);
@@ -78,7 +77,7 @@ test.serial(
       });
     t.deepEqual(
       book.filter(() => true).map(({ cause, startMs, endMs }) => [cause, endMs - startMs]),
-      [["web answered most requests with errors", 40_000]],
+      [["web ran, but its requests failed", 40_000]],
     );
   },
 );

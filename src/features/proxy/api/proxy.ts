@@ -1,6 +1,11 @@
 import { isRecord } from "../../../base/object/is-record.ts";
 import type { CertificateSummary, ProxyStatus } from "../../../model/generated/types.ts";
-import { isBroken, problemText, brokenRouteKey } from "../../../model/proxy/status-text.ts";
+import {
+  isBroken,
+  problemText,
+  brokenRouteKey,
+  routeUrl,
+} from "../../../model/proxy/status-text.ts";
 import {
   ProxyService,
   SiteCertificatesService as Certificates,
@@ -56,6 +61,8 @@ function statusJson(status: ProxyStatus): ProxyStatusJson {
       Port: route.port,
       ServiceID: route.serviceId,
       ServiceName: route.serviceName,
+      URL: routeUrl(route),
+      Answered: route.hasAnswered,
       Broken: isBroken(status, route),
       Problem: problems
         .filter(({ key }) => key === brokenRouteKey(route.serviceId, route))

@@ -15,6 +15,8 @@ const ROUTE = objectOf({
   Port: COUNT,
   ServiceID: TEXT,
   ServiceName: TEXT,
+  URL: TEXT,
+  Answered: BOOLEAN,
   Broken: BOOLEAN,
   Problem: TEXT,
   HealthyTasks: COUNT,
@@ -23,10 +25,10 @@ const ROUTE = objectOf({
   Certificate: TEXT,
   ExpiresAt: TEXT,
 });
-/** An earlier release omits `Problem` and `Settings`. */
+/** An earlier release omits the fields in `Added`. */
 export type RouteJson = Omit<JsonOf<typeof ROUTE>, Added> &
   Partial<Pick<JsonOf<typeof ROUTE>, Added>>;
-type Added = "Problem" | "Settings";
+type Added = "Problem" | "Settings" | "URL" | "Answered";
 
 export const PROXY_STATUS = objectOf({
   State: enumSchema<string>("disabled", "updating", "running", "failed"),

@@ -1,26 +1,19 @@
 import { groupBy } from "../../../base/object/group-by.ts";
 import { memoize } from "../../../base/object/memoize.ts";
-import { compareNames, figure } from "../../../model/board/text.ts";
-import type { TrafficSample } from "../../../model/board/traffic.ts";
-import type { ReleaseDependency, Service } from "../../../model/generated/types.ts";
+import { compareNames } from "../../../model/board/text.ts";
+import type { ReleaseDependency, Service, SiteCheck } from "../../../model/generated/types.ts";
 import { findProxy } from "../../../model/proxy/proxy-service.ts";
 import { redirectOf, routeName, routesOf } from "../../../model/proxy/routes.ts";
 import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { isOfProject } from "../../../model/task/project-habits.ts";
 import { dependenciesOf } from "../../orchestrator/health/dependencies.ts";
 import { isJob } from "../../orchestrator/mode.ts";
-import { reachedAtMs } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { publishedPorts } from "../published-ports.ts";
 import { serviceName } from "../rows.ts";
 import { projectOf } from "./maintenance.ts";
-import { outageOf, works, type Outage, type OutageCause } from "./service-outage.ts";
+import { outageOf, type Outage, type OutageCause } from "./service-outage.ts";
 
-/** Fewer errors may all come from one visitor of one broken page. */
-const MIN_ERRORS = 5;
-const FAILING_SHARE = 0.5;
-/** A count waits for the report of its node, and then for that of the manager. */
-const COUNT_DELAY_MS = 45_000;
 /** A web server also exits, or fails its check, while its database's host is down. */
 const ROOT_FIRST: readonly OutageCause[] = [
   "hostDown",
@@ -36,8 +29,8 @@ const ROOT_FIRST: readonly OutageCause[] = [
 
 export interface SiteFacts {
   dependencies(tx: ReadTx, service: Service): readonly ReleaseDependency[];
-  /** Returns the proxy's latest counts for a route, with the time of their arrival. */
-  traffic?(name: string): TrafficSample | undefined;
+  /** Returns the result of the requests to a route. Without it, only the tasks count. */
+  check?(tx: ReadTx, name: string): SiteCheck | undefined;
 }
 
 /** A route, or the first published port of a service without one. */
@@ -49,6 +42,8 @@ export interface SiteVerdict {
   readonly service: Service;
   readonly needed: readonly Service[];
   readonly state: "working" | "failing" | "starting" | "stopped";
+  /** False without evidence from requests. "working" then means only that its tasks run. */
+  readonly isChecked: boolean;
   /** Of its service, of those that it needs, and of the proxy. The likely root cause is first. */
   readonly outages: readonly Outage[];
 }
@@ -74,13 +69,22 @@ export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[]
       const found = [...needed, service, ...(proxy && host ? [proxy] : [])]
         .flatMap((each) => outagesOf(each))
         .sort((left, right) => ROOT_FIRST.indexOf(left.cause) - ROOT_FIRST.indexOf(right.cause));
-      const errors = countedErrors(tx, facts.traffic?.(name), service, needed);
+      const check = facts.check?.(tx, name);
+      const errors = failedRequests(service, check);
       // The operator may know that the site works without a service.
       const isDoubtful = found.every(
         (each) => each.cause === "stopped" && each.service !== service,
       );
       const outages = !isDoubtful ? found : errors.length > 0 ? [...found, ...errors] : [];
-      return { name, host, service, needed, state: stateOf(service, outages), outages };
+      return {
+        name,
+        host,
+        service,
+        needed,
+        state: stateOf(service, outages),
+        isChecked: check !== undefined,
+        outages,
+      };
     });
   });
   // Two services have the same route while it moves between them.
@@ -107,25 +111,9 @@ function namesOf(service: Service, hasProxy: boolean): readonly { name: string; 
     .map(({ port }) => ({ name: `${serviceName(service)}:${port.publishedPort}`, host: "" }));
 }
 
-export function hasManyErrors(counts: TrafficSample | undefined): counts is TrafficSample {
-  return !!counts && counts.errors >= Math.max(MIN_ERRORS, counts.requests * FAILING_SHARE);
-}
-
-function countedErrors(
-  tx: ReadTx,
-  counts: TrafficSample | undefined,
-  service: Service,
-  needed: readonly Service[],
-): readonly Outage[] {
-  if (!hasManyErrors(counts)) return [];
-  const { requests, errors, atMs } = counts;
-  // The errors may be those of an outage that has ended.
-  const isJustBack = ({ id }: Service): boolean => {
-    const working = tx.tasks.ofService(id).filter((task) => works(tx, task));
-    return working.length > 0 && working.every((task) => atMs - reachedAtMs(task) < COUNT_DELAY_MS);
-  };
-  if ([service, ...needed].some(isJustBack)) return [];
-  const text = `${serviceName(service)} runs, but ${figure(errors)} of the last ${figure(requests)} requests failed`;
+function failedRequests(service: Service, check: SiteCheck | undefined): readonly Outage[] {
+  if (!check?.fault) return [];
+  const text = `${serviceName(service)} runs, but ${check.fault}`;
   return [{ cause: "errors", service, nodeId: "", text }];
 }
 

@@ -2,17 +2,18 @@
 
 import { listNames } from "../../../base/text.ts";
 import type { BoardOutage, BoardSite, Problem, Summary } from "../../../model/board/messages.ts";
+import { NOT_CHECKED, siteStateText } from "../../../model/board/site-state.ts";
 import { capitalized, compareNames, counted, spelled } from "../../../model/board/text.ts";
 import { presenceOf } from "../../../model/node/condition.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { routeName } from "../../../model/proxy/routes.ts";
 import { brokenRouteKey } from "../../../model/proxy/status-text.ts";
 import { isServing } from "../../orchestrator/task-order.ts";
-import { recentRelease, releaseAdvice } from "../problems/release-problems.ts";
+import { releaseAdvice } from "../problems/release-problems.ts";
 import { isFailoverKey } from "../problems/standby-problems.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
-import { hasManyErrors, judgeSites, type SiteVerdict } from "./judge-sites.ts";
+import { judgeSites, type SiteVerdict } from "./judge-sites.ts";
 import { outlookOf } from "./outlook.ts";
 import { outageOf, type Outage } from "./service-outage.ts";
 
@@ -36,14 +37,14 @@ export function leadOf(situation: Situation, problems: readonly Problem[]): Lead
   const canWait = ({ key, serviceId = "" }: Problem): boolean =>
     causes.some(({ nodeId }) => key === `down/${nodeId}`) ||
     sites.some(({ state, serviceIds }) => state === "failing" && serviceIds.includes(serviceId));
-  const errors = verdicts.flatMap((each) => errorProblems(situation, each));
+  const errors = verdicts
+    .filter(({ name }) => !broken.has(name))
+    .flatMap((each) => errorProblems(situation, each));
   const marked = [...errors, ...problems].map((each) =>
     isAutomatic && canWait(each) ? { ...each, canWait: true } : each,
   );
   const text = leadText(sites, outages, marked, isAutomatic);
-  const outlook = [text.outlook, awaitedText(situation), earlyErrorsText(situation, verdicts)]
-    .filter(Boolean)
-    .join(" ");
+  const outlook = [text.outlook, awaitedText(situation)].filter(Boolean).join(" ");
   return { ...text, outlook, sites, outages, problems: marked };
 }
 
@@ -57,17 +58,6 @@ function awaitedText({ tx }: Situation): string {
   return `This may be out of date: the leader has no report from ${names} yet.`;
 }
 
-/** Errors do not count in a task's first minute, which is when users check a release. */
-function earlyErrorsText(situation: Situation, verdicts: readonly SiteVerdict[]): string {
-  const names = verdicts
-    .filter(
-      ({ name, state }) => state === "working" && hasManyErrors(situation.facts.traffic?.(name)),
-    )
-    .flatMap(({ name, service }) => (recentRelease(situation, service) ? name : []));
-  if (names.length === 0) return "";
-  return `Check again in a minute: many requests to ${listNames(names)} have just failed, and the latest release may be the cause.`;
-}
-
 /** No task or node explains such a failure, and alerts post only problems. */
 function errorProblems(
   situation: Situation,
@@ -78,7 +68,7 @@ function errorProblems(
     {
       key: `errors/${name}`,
       tone: "failed",
-      title: `${name} answers with errors`,
+      title: `Requests to ${name} fail`,
       detail: outages.map(({ text }) => `${text}.`).join(" "),
       advice: `${releaseAdvice(situation, service)} The log may name the cause:`.trim(),
       command: `skein logs ${serviceName(service)}`,
@@ -151,14 +141,14 @@ function brokenRoutes({ facts }: Situation): ReadonlyMap<string, string> {
   return new Map([...broken].filter(([name]) => !served.has(name)));
 }
 
-export function siteRow({ name, host, service, needed, state }: SiteVerdict): BoardSite {
+export function siteRow({ name, host, service, needed, state, isChecked }: SiteVerdict): BoardSite {
   const serviceIds = [service, ...needed].map(({ id }) => id);
-  return { name, isRoute: host !== "", serviceIds, state, detail: "" };
+  return { name, isRoute: host !== "", serviceIds, state, isChecked, detail: "" };
 }
 
 function siteOf(situation: Situation, verdict: SiteVerdict, fault: string | undefined): BoardSite {
   const row = siteRow(verdict);
-  if (fault !== undefined && row.state === "working")
+  if (fault !== undefined && (row.state === "working" || verdict.outages[0]?.cause === "errors"))
     return { ...row, state: "failing", detail: fault };
   const outages = rootCauses(verdict).map((each) => describe(situation, each));
   return { ...row, detail: outageSentences(outages).join(" ") };
@@ -182,9 +172,9 @@ function failovers(problems: readonly Problem[]): readonly string[] {
 
 /** A published port need not have visitors, so it is named only if it fails. */
 function sitesHeadline(sites: readonly BoardSite[]): string | undefined {
-  for (const state of ["failing", "starting", "working"]) {
+  for (const state of ["failing", "starting", "working", NOT_CHECKED]) {
     const names = sites.flatMap((site) =>
-      site.state === state && (site.isRoute || state === "failing") ? site.name : [],
+      siteStateText(site) === state && (site.isRoute || state === "failing") ? site.name : [],
     );
     if (names.length > MAX_NAMED)
       return `${capitalized(spelled(names.length, "site"))} are ${state}`;

@@ -27,7 +27,7 @@ export type OutageCause =
   | "new"
   /** The operator has stopped it. */
   | "stopped"
-  /** Its tasks run, but the proxy counts mostly errors. */
+  /** Its tasks run, but the requests to its site fail. */
   | "errors";
 
 /** The reason why no task of a service works. */

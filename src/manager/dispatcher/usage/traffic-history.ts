@@ -15,7 +15,6 @@ const MIN_ROUND_MS = 20_000;
 /** The last hour of each route's requests, by the minute. */
 export class TrafficHistory {
   #sites = new Map<string, Map<number, TrafficSample>>();
-  readonly #latest = new Map<string, TrafficSample>();
   #firstMs = Infinity;
   #lastMs = Infinity;
 
@@ -34,8 +33,8 @@ export class TrafficHistory {
     this.#sites = new Map(
       names.map((name) => [name, this.#sites.get(name) ?? new Map<number, TrafficSample>()]),
     );
-    this.#latest.clear();
-    for (const { name, ...counts } of parts) {
+    const latest = new Map<string, TrafficSample>();
+    for (const { name, visits: _, ...counts } of parts) {
       const samples = this.#sites.get(name);
       if (!samples) continue;
       // A node's clock may be ahead.
@@ -44,10 +43,10 @@ export class TrafficHistory {
       if (samples.size > MAX_SAMPLES) samples.delete(Math.min(...samples.keys()));
       // A manager that was away also gets older counts.
       if (nowMs - atMs < 2 * TRAFFIC_STEP_MS)
-        this.#latest.set(name, addTraffic({ ...counts, atMs: nowMs }, this.#latest.get(name)));
+        latest.set(name, addTraffic({ ...counts, atMs: nowMs }, latest.get(name)));
     }
     return [...this.#sites.keys()].map((name) => {
-      const { requests, errors, waitMs } = this.latest(name) ?? NO_TRAFFIC;
+      const { requests, errors, waitMs } = latest.get(name) ?? NO_TRAFFIC;
       return [name, [requests, errors, waitMs].map((sum) => sum / minutes)];
     });
   }
@@ -55,11 +54,6 @@ export class TrafficHistory {
   /** The samples are complete from this time. */
   get sinceMs(): number {
     return Math.max(this.#firstMs, this.#lastMs - PERIODS.hour.lengthMs);
-  }
-
-  /** Returns the route's requests in the last round of reports. */
-  latest(name: string): TrafficSample | undefined {
-    return this.#latest.get(name);
   }
 
   samples(name: string): readonly TrafficSample[] {

@@ -9,10 +9,10 @@ export class TrafficRelay {
   /** By manager, and then by minute and site. */
   #pending = new Map<string, Map<string, SiteTraffic>>();
 
-  /** Accepts only existing routes, from a node that has a proxy. */
-  add(tx: ReadTx, nodeId: string, reported: readonly SiteTraffic[]): void {
-    if (reported.length === 0) return;
-    if (!tx.tasks.onNode(nodeId).some((task) => isProxy(task.serviceAnnotations))) return;
+  /** Accepts only existing routes, from a node that has a proxy. Returns the accepted counts. */
+  add(tx: ReadTx, nodeId: string, reported: readonly SiteTraffic[]): readonly SiteTraffic[] {
+    if (reported.length === 0) return [];
+    if (!tx.tasks.onNode(nodeId).some((task) => isProxy(task.serviceAnnotations))) return [];
     const names = new Set(routeNames(tx.services.all()));
     const parts = reported
       .slice(0, MAX_TRAFFIC_ROWS)
@@ -24,9 +24,11 @@ export class TrafficRelay {
     for (const sums of this.#pending.values()) {
       for (const part of parts) {
         const key = `${part.atMs} ${part.name}`;
-        if (sums.size < MAX_TRAFFIC_ROWS) sums.set(key, addTraffic(part, sums.get(key)));
+        if (sums.size < MAX_TRAFFIC_ROWS)
+          sums.set(key, addTraffic({ ...part, visits: [] }, sums.get(key)));
       }
     }
+    return parts;
   }
 
   take(managerId: string): readonly SiteTraffic[] {
@@ -36,6 +38,9 @@ export class TrafficRelay {
   }
 }
 
-function isValid({ atMs, requests, errors, waitMs }: SiteTraffic): boolean {
-  return [atMs, requests - errors, errors, waitMs].every((value) => value >= 0 && value < 2 ** 50);
+function isValid({ atMs, requests, errors, waitMs, visits }: SiteTraffic): boolean {
+  const ofVisits = visits.flatMap((each) => [each.atMs, each.answers, each.failures]);
+  return [atMs, requests - errors, errors, waitMs, ...ofVisits].every(
+    (value) => value >= 0 && value < 2 ** 50,
+  );
 }

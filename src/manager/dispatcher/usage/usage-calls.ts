@@ -8,6 +8,7 @@ import {
   type Disk,
   type Node,
   type ServiceUsage,
+  type SiteTraffic,
 } from "../../../model/generated/types.ts";
 import { isDownOrRemoved } from "../../../model/node/condition.ts";
 import type { Clock } from "../../../system/clock.ts";
@@ -30,13 +31,16 @@ interface NodeUsage {
 }
 
 /** Collects the latest report of each node on the leader. */
-export function usageCalls({
-  store,
-  clock,
-}: {
-  readonly store: Store;
-  readonly clock: Clock;
-}): readonly Route[] {
+export function usageCalls(
+  {
+    store,
+    clock,
+  }: {
+    readonly store: Store;
+    readonly clock: Clock;
+  },
+  onTraffic?: (parts: readonly SiteTraffic[]) => void,
+): readonly Route[] {
   const latest = new Map<string, NodeUsage & { readonly atMs: number }>();
   const relay = new TrafficRelay();
   const dropStale = (tx: ReadTx): void => {
@@ -51,7 +55,8 @@ export function usageCalls({
       const usage = store.view((tx) => accept(tx, nodeId, report));
       latest.set(nodeId, { ...usage, atMs: clock.monotonicMs() });
       await markFullDisk(store, nodeId, disksOf(usage.report));
-      store.view((tx) => relay.add(tx, nodeId, report.traffic?.items ?? []));
+      const counted = store.view((tx) => relay.add(tx, nodeId, report.traffic?.items ?? []));
+      onTraffic?.(counted);
       const autoscaledServiceIds = store.view((tx) => autoscaledIds(tx.services.all()));
       if (context.caller?.role !== NodeRole.MANAGER)
         return makeUsageTotals({ autoscaledServiceIds });

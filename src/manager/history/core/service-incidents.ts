@@ -47,7 +47,7 @@ const FAILURES: Partial<Record<OutageCause, string>> = {
   release: "failed",
   crash: "failed",
   unhealthy: "stopped answering, or failed its health check",
-  errors: "answered most requests with errors",
+  errors: "ran, but its requests failed",
 };
 
 interface Gap {
@@ -69,7 +69,7 @@ interface Seen {
 export class ServiceIncidents {
   readonly #seen = new Map<string, Seen>();
 
-  /** `isErring`: the proxy counts mostly errors. Returns true if the service needs another review soon. */
+  /** `isErring`: its tasks run, but its site fails. Returns true if the service needs another review soon. */
   review(review: Review, id: string, isErring: boolean): boolean {
     const { tx, book, nowMs } = review;
     const service = tx.services.get(id);

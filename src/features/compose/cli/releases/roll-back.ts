@@ -11,6 +11,7 @@ import { keepAutoscaledCount, keepTasks } from "../stack/service-change.ts";
 import { networkNames } from "../stack/stack-networks.ts";
 import { checkReturningWriters } from "../up/check-other-stacks.ts";
 import { isJobService } from "../up/project-services.ts";
+import { reportRelease } from "../up/report-routes.ts";
 import { StackObserver } from "../up/stack-observer.ts";
 import { warnOfFormerSources } from "../up/changed-sources.ts";
 import { restoredPins } from "../../core/up/release-rules.ts";
@@ -123,9 +124,11 @@ export async function rollBack(
     const Services = changes.map((each) => plannedService({ ...each, dependsOn: [] }));
     return showPlan(context, { Stack, Services }, { notes });
   }
-  if (!data) return deployRelease(context, held, { ...deployment, plan: await convert() });
-  const start = await rewindData(context, held, deployment, data);
-  await deployRelease(context, held, { ...deployment, ...start, withData: true, noPoint: true });
+  const start = data
+    ? { ...(await rewindData(context, held, deployment, data)), withData: true, noPoint: true }
+    : { plan: await convert() };
+  await deployRelease(context, held, { ...deployment, ...start });
+  await reportRelease(context, name, plan.steps);
 }
 
 function checkComplete(

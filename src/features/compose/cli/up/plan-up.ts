@@ -21,7 +21,6 @@ import { StackObserver } from "./stack-observer.ts";
 import { reportUnsavedWrites } from "./redis-logs.ts";
 import { reportFailedHooks } from "./report-hooks.ts";
 import { reportOmissions } from "./report-omissions.ts";
-import { reportRoutes } from "./report-routes.ts";
 import { reportSharedNodes } from "./report-shared-nodes.ts";
 import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
 
@@ -37,6 +36,7 @@ export interface UpRequest
   readonly noRecreate?: boolean;
   /** Called before the rollout of a release in which a service wants a pool. */
   readonly onPools?: () => void;
+  readonly onReleased?: (plan: ProjectPlan) => void;
 }
 
 /** Reads the cluster's state once, and plans the services of the files. */
@@ -98,11 +98,11 @@ export async function executeUp(
   if (request.isRelease !== false && plan.steps.some(({ pool }) => pool)) request.onPools?.();
   await deployRelease(context, held, { ...request, ...release, observer, plan, prepare });
   if (request.isRelease === false) return;
+  request.onReleased?.(plan);
   const replaced = plan.steps.flatMap(({ name, action, before }) =>
     action === "keep" || !before ? [] : { name, tasks: before.tasks },
   );
   await reportFailedHooks(context, project.name, replaced);
-  await reportRoutes(context, plan.steps);
   reportUnsavedWrites(context, plan.steps);
   await reportOmissions(context, plan.steps);
   await reportRunningScripts(context, plan.steps, observer);

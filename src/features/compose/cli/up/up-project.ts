@@ -49,11 +49,12 @@ import {
 import { executeUp, planUp, type UpRequest } from "./plan-up.ts";
 import { removalOf } from "../plan/plan-removal.ts";
 import { planStack } from "../plan/plan-stack.ts";
-import { projectChanges } from "../plan/plan-project.ts";
+import { projectChanges, type ProjectPlan } from "../plan/plan-project.ts";
 import { EffectList } from "../releases/effect-list.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { withProject } from "../releases/project-lock.ts";
 import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
+import { reportRelease } from "./report-routes.ts";
 import { keepSpreadTraefik } from "./spread-traefik.ts";
 import { listLostSchedules } from "./confirm-schedules.ts";
 import { nameJobVolumes } from "./job-volumes.ts";
@@ -72,7 +73,7 @@ const NO_RECORD =
 export interface UpOptions
   extends
     DataFromOptions,
-    Pick<UpRequest, "timeout" | "isRelease" | "noRecreate" | "noPoint" | "onPools"> {
+    Pick<UpRequest, "timeout" | "isRelease" | "noRecreate" | "noPoint" | "onPools" | "onReleased"> {
   /** Overrides each service's `pull_policy`. */
   readonly pull: string | undefined;
   readonly withRegistryAuth: boolean;
@@ -109,6 +110,8 @@ export async function upProject(
   let endMs: number | undefined;
   const onPools = (): void =>
     void (endMs = context.clock.monotonicMs() + ((options.timeout ?? 0) || Infinity) / 1e6);
+  let released: ProjectPlan | undefined;
+  const onReleased = (plan: ProjectPlan): void => void (released = plan);
   const awaitsProxy = await withProject(
     context,
     written.name,
@@ -119,7 +122,7 @@ export async function upProject(
       const opened = await openCopy(locked, held, written, options);
       const services = withSteps(opened.project, selectServices(opened.project, options));
       const enablesProxy = await mustEnableProxy(locked, services, options.proxy);
-      await deployProject(locked, held, opened, { ...options, onPools, enablesProxy });
+      await deployProject(locked, held, opened, { ...options, onPools, onReleased, enablesProxy });
       return options.plan !== true && (enablesProxy || options.proxy === "enable");
     },
   ).catch(async (error: unknown) => {
@@ -130,6 +133,7 @@ export async function upProject(
     context.stdout.write(`${await untilRunning(context, timeoutMs)}\n`);
   }
   if (endMs !== undefined) await reportProtection(context, written.name, endMs);
+  if (released) await reportRelease(context, written.name, released.steps);
 }
 
 async function deployProject(

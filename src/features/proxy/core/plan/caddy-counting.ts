@@ -1,10 +1,16 @@
 // Caddy's own metrics per host keep a series for every Host header that arrives over HTTPS, so any
 // client could fill the proxy's memory. The proxy writes a sampled tally to its tmpfs instead: a log
-// with only the time, the route's name, the status and the duration.
+// with only the time, the route's name, the status, the durations, and a mark on Skein's probes.
 
 import { objectIn } from "../../../../base/json.ts";
-import { TRAFFIC_STEP_MS, addTraffic, stepEndMs } from "../../../../model/board/traffic.ts";
-import type { SiteTraffic } from "../../../../model/generated/types.ts";
+import {
+  TRAFFIC_STEP_MS,
+  addTraffic,
+  stepEndMs,
+  addVisits,
+} from "../../../../model/board/traffic.ts";
+import type { SiteTraffic, Visits } from "../../../../model/generated/types.ts";
+import { PROBE_AGENT } from "../../../../model/proxy/probes.ts";
 
 export const TALLY_PATH = "/tmp/skein-tally.log";
 export const MAX_TALLY_MIB = 2;
@@ -12,11 +18,31 @@ export const MAX_TALLY_MIB = 2;
 const SAMPLING = { windowMs: 10_000, first: 200, thereafter: 50 };
 /** Keeps one download or stream from dominating the average. */
 const MAX_DURATION_MS = 10_000;
+/** Caddy logs these if the client leaves before the response. */
+const ABANDONED = [0, 499];
+/** A client that leaves sooner has only changed its mind. */
+const PATIENCE_MS = 3000;
 const ACCESS_LOG = "http.log.access";
 const OMITTED = ["request", "resp_headers", "user_id", "bytes_read", "size"];
 
+const MARKS = [
+  // Null unless the application has answered.
+  {
+    handle: [{ handler: "log_append", key: "app", value: "{http.reverse_proxy.upstream.latency}" }],
+  },
+  // Any client can send this header, so it must affect only the counts.
+  {
+    match: [{ header: { "User-Agent": [PROBE_AGENT] } }],
+    handle: [{ handler: "log_append", key: "probe", value: "yes" }],
+  },
+];
+
 interface RenderedRoute {
-  readonly match?: readonly { readonly host?: string[]; readonly path?: string[] }[];
+  readonly match?: readonly {
+    readonly host?: string[];
+    readonly path?: string[];
+    readonly header?: object;
+  }[];
   readonly handle: object[];
 }
 
@@ -43,6 +69,7 @@ export function countingConfig(config: string, filename: string): string {
         value: host.join() + (path?.[0] ?? ""),
       });
   }
+  https.routes.unshift(...MARKS);
   if (!https.logs) {
     https.logs = {};
     logs.default.exclude = [ACCESS_LOG];
@@ -85,25 +112,38 @@ export class Tally {
     for (const line of lines) {
       const part = this.#read(line);
       const key = `${part?.atMs} ${part?.name}`;
-      if (part) sums.set(key, addTraffic(part, sums.get(key)));
+      if (!part) continue;
+      const sum = sums.get(key);
+      sums.set(key, { ...addTraffic(part, sum), visits: withVisit(sum?.visits ?? [], part) });
     }
     return [...sums.values()];
   }
 
   #read(line: string): SiteTraffic | undefined {
-    const { ts, status, duration, site: name } = objectIn(line) ?? {};
+    const { ts, status, duration, site: name, app, probe } = objectIn(line) ?? {};
     if (typeof ts !== "number" || typeof status !== "number" || typeof duration !== "number")
       return undefined;
     const [timeMs, isError] = [ts * 1000, status >= 500];
     const window = isError ? this.#errors : this.#others;
     if (timeMs >= window.endMs) [window.endMs, window.lines] = [timeMs + SAMPLING.windowMs, 0];
     const requests = weightOf(++window.lines);
-    if (typeof name !== "string" || timeMs < this.#sinceMs) return undefined;
+    if (typeof name !== "string" || probe !== undefined || timeMs < this.#sinceMs) return undefined;
     // The duration of a WebSocket is that of the visit.
     const durationMs = status === 101 ? 0 : Math.min(duration * 1000, MAX_DURATION_MS);
     const atMs = stepEndMs(timeMs, TRAFFIC_STEP_MS);
-    return { name, atMs, requests, errors: isError ? requests : 0, waitMs: requests * durationMs };
+    const isAbandoned = ABANDONED.includes(status);
+    const errors = isError || (isAbandoned && durationMs >= PATIENCE_MS) ? requests : 0;
+    const answers = isError || isAbandoned || app === null ? 0 : requests;
+    const visits =
+      answers + errors > 0 ? [{ atMs: Math.floor(ts) * 1000, answers, failures: errors }] : [];
+    return { name, atMs, requests, errors, waitMs: requests * durationMs, visits };
   }
+}
+
+function withVisit(earlier: readonly Visits[], { visits: [next] }: SiteTraffic): readonly Visits[] {
+  if (!next) return earlier;
+  const index = earlier.findLastIndex(({ atMs }) => atMs === next.atMs);
+  return index < 0 ? [...earlier, next] : earlier.with(index, addVisits(next, earlier[index]));
 }
 
 /** The last exact line also stands for the unwritten rest at the end of its window, at its average. */

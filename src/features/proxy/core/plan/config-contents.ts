@@ -12,7 +12,7 @@ export interface Backend {
 
 export interface ConfigContents {
   /** Compares the name and path. */
-  hasRoute(route: ServedRoute): boolean;
+  hasRoute(route: Route): boolean;
   /** The earlier one comes last. */
   backendsOf(route: Route): readonly Backend[];
   /** True if the route's requests go to this service, or get its redirect. */

@@ -44,7 +44,12 @@ function sampleOf(tx: ReadTx, service: Service): readonly Task[] {
 /** Returns undefined unless every sampled task is known not to listen. */
 export function closedPortProblem(
   tx: ReadTx,
-  { service, port, earlierPort, redirect }: PlannedRoute,
+  {
+    service,
+    port,
+    earlierPort,
+    redirect,
+  }: Pick<PlannedRoute, "service" | "port" | "earlierPort" | "redirect">,
   observed: readonly NamespaceListeners[],
 ): string | undefined {
   const containers = observed.filter(({ containerId }) => containerId !== "");

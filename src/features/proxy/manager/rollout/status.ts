@@ -10,6 +10,7 @@ import {
   type Service,
   type Task,
   type NamespaceListeners,
+  type SiteCheck,
 } from "../../../../model/generated/types.ts";
 import { PROXY_NAME } from "../../../../model/proxy/proxy-service.ts";
 import { hasMisplacedRoute, routeName } from "../../../../model/proxy/routes.ts";
@@ -44,6 +45,7 @@ export function proxyStatus(
   settings: ProxySettings,
   nowMs: number,
   observed: readonly NamespaceListeners[] = [],
+  checkOf?: (name: string) => SiteCheck | undefined,
 ): ProxyStatus {
   const wanted = readWanted(tx, settings, nowMs);
   const { problem, ...health } = proxyHealth(tx, findRevision(tx, wanted), nowMs);
@@ -53,7 +55,10 @@ export function proxyStatus(
   const routes = wanted.routes
     .map((route) => ({
       ...route,
-      problem: problemOf(tx, route, loaded) ?? closedPortProblem(tx, route, observed),
+      problem:
+        problemOf(tx, route, loaded) ??
+        closedPortProblem(tx, route, observed) ??
+        faultOf(tx, route, checkOf?.(routeName(route))),
     }))
     .toSorted((a, b) => (routeName(a) < routeName(b) ? -1 : 1));
   const stranded = strandedConfigs(tx);
@@ -63,6 +68,7 @@ export function proxyStatus(
     ...health,
     routes: routes.map((route) => ({
       ...routeStatus(tx, route, reports.get(route.host), loaded),
+      hasAnswered: checkOf?.(routeName(route))?.fault === "",
       settings: describeSettings(route, [...all, ...stranded.map(({ config }) => config)]),
     })),
     problems: [
@@ -151,6 +157,15 @@ function problemOf(
     `No healthy task is on the network ${network.spec.annotations.name} yet. ` +
     `Wait for the update, or run "skein service rollback ${service.spec.annotations.name}".`
   );
+}
+
+function faultOf(
+  tx: ReadTx,
+  { service }: PlannedRoute,
+  check: SiteCheck | undefined,
+): string | undefined {
+  if (!check?.fault || servingTasks(tx, service).length === 0) return undefined;
+  return `${service.spec.annotations.name} runs, but ${check.fault}.`;
 }
 
 function routeProblem(route: PlannedRoute): ProxyProblem | undefined {
