@@ -148,6 +148,7 @@ rigTest("readiness: good releases of other people's servers pass", async (t) => 
     grpc: 3,
   })) {
     const id = await folder.run(`skein service ps -q -f desired-state=running good_${name}`);
-    t.regex(await folder.run(`skein inspect ${id.trim()}`), new RegExp(`needs\\W+${needs}`), name);
+    const task = await (await sharedCluster()).daemon(1).read(`/tasks/${id.trim()}`);
+    t.regex(JSON.stringify(task), new RegExp(`needs\\W+${needs}`), name);
   }
 });
