@@ -8,6 +8,7 @@ import { Cluster } from "../test/e2e/skein/cluster.ts";
 import { Daemon } from "../test/e2e/skein/daemon.ts";
 import { profileCommand, type CommandProfile } from "./swarm/command-profile.ts";
 import { compare } from "./swarm/statistics.ts";
+import { compareReleases } from "./good-release.ts";
 
 const ROUND_TRIP_MS = 50;
 /** The first services depend on each other in a chain. The last of them gets the change. */
@@ -29,7 +30,8 @@ export async function benchProjects(
   rounds: number,
   print: (text: string) => void,
 ): Promise<unknown> {
-  const { argv } = process;
+  const { argv, env } = process;
+  if (env["BASE"]) return compareReleases(env["BASE"], rounds);
   const sizes = argv.includes("--services") ? (argv[argv.indexOf("--services") + 1] ?? "") : "5,50";
   const hosts = [{ engine: "newer" }, { engine: "newer" }] as const;
   await using cluster = await Cluster.up({ hosts }, { managers: 1, nodes: 1 });
