@@ -16,7 +16,6 @@ import { stateOf } from "../orchestrator/task-order.ts";
 import { adoptGateways, type WorkerSurvey } from "./adopt-gateways.ts";
 import { adoptTasks, byId, slotKey, type RejectedTask } from "./adopt-tasks.ts";
 import { AWAITING_ADOPTION } from "../../model/status/stored-texts.ts";
-import { withRestoredStandbys } from "../volumes/volume-records.ts";
 
 const ID_RADIX = 36;
 
@@ -61,7 +60,7 @@ export function adoptingStore(
   const running = [...surveys].flatMap(([id, { tasks }]) =>
     tasks.filter(({ nodeId }) => nodeId === id),
   );
-  const current = withRestoredStandbys(adoptGateways(backup, surveys));
+  const current = adoptGateways(backup, surveys);
   const { tasks: merged, rejected } = adoptTasks(current, running);
   // The lost cluster may have placed these tasks since the backup, and an id must never run twice.
   const tasks = merged.map((task) =>

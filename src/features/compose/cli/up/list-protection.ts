@@ -9,7 +9,7 @@ import { protectionEffects } from "../../core/up/effects.ts";
 import { isJob } from "../../core/up/lifecycle.ts";
 import { serviceLabelsOf } from "../../core/up/service-labels.ts";
 import type { Project } from "../files/read-project.ts";
-import { EffectList } from "../releases/effect-list.ts";
+import type { EffectList } from "../releases/effect-list.ts";
 import { wantedSpecs } from "./changed-sources.ts";
 import { composeNameOf } from "./project-services.ts";
 
