@@ -6,6 +6,8 @@ import {
   recordIncident,
   startSites,
 } from "../../../bench/board/simulated-failover.ts";
+import { putLease } from "../../../src/manager/replicated-store/records/lease-records.ts";
+import { makeTaskLease } from "../../../src/model/generated/types.ts";
 import { find } from "../skein/browser.ts";
 import { see } from "./page.ts";
 
@@ -54,6 +56,10 @@ export async function visitFailover(
   await page.locator(".marks .incident").nth(1).waitFor();
   await visit("hostile");
 
+  await cluster.store.update((tx) => {
+    for (const { id: taskId, nodeId } of tx.tasks.ofService("shop_db"))
+      putLease(tx, makeTaskLease({ taskId, nodeId, serviceName: "shop_db", leaseMs: 20_000 }));
+  });
   cluster.loseQuorum();
   await see(page, ".headline", /no leader.*Expect shop\.example\.org to fail/);
   await see(page, ".problem", /host2 and host3 do not answer.*swarm recover/);
