@@ -8,6 +8,7 @@ import {
   copiedStore,
   type RestoredStore,
 } from "../../manager/restore/restored-store.ts";
+import { withRestoredStandbys } from "../../manager/volumes/volume-records.ts";
 import {
   NodeRole,
   type StoreSnapshot,
@@ -102,7 +103,11 @@ export async function planRestore(
   if (signal.aborted) throw new OperationalError("cancelled", "The restore was interrupted");
   const adoption = { id: node.id, adoptedMs: Math.floor(clock.wallMs()) };
   const restored = survey
-    ? adoptingStore(withAdoption(backup.store, adoption), node, survey.responses)
+    ? adoptingStore(
+        withAdoption(withRestoredStandbys(backup.store), adoption),
+        node,
+        survey.responses,
+      )
     : copiedStore(withCopiedEntryList(backup.store), node, clusterId);
   const store = hooks?.amend(restored.store) ?? restored.store;
   const term = survey ? adoptingTerm(backup, survey, context) : 1;
