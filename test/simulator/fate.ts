@@ -64,7 +64,6 @@ export function fateByCommand({ id, spec }: Task): Fate {
     case "serve":
       return {
         server: { port: 80, afterMs: Number(ms), status: Number(code ?? 200) },
-        prints: [["stdout", `listening in ${ms} ms\n`]],
       };
     case "stubborn":
       return { stubborn: true };

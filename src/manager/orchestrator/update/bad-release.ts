@@ -1,3 +1,4 @@
+import { deepEqual } from "../../../base/object/deep-equal.ts";
 import {
   type Service,
   type ServiceSpec,
@@ -6,6 +7,7 @@ import {
   UpdateConfig_FailureAction,
   UpdateStatus_UpdateState,
 } from "../../../model/generated/types.ts";
+import { type IpSubnet, containsIp, parseIpSubnet } from "../../../model/ip-address.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { DATA_ADVICE, wasInterrupted } from "../../../model/status/stored-texts.ts";
 import { isExcused } from "../../../model/task/health.ts";
@@ -15,6 +17,7 @@ import {
   isTrial,
   probeReportOf,
   readinessOf,
+  probesOf,
 } from "../../../model/task/readiness.ts";
 import { sharedStorageOf, writesStorage } from "../../../model/task/shared-storage.ts";
 import { isDirty } from "../dirty.ts";
@@ -59,7 +62,15 @@ export function returnObstacle(
     : DATA_ADVICE.withoutHistory;
   if (sharedStorageOf(previous.task).some((each) => !storage.includes(each)) && storage.length > 0)
     return `its data is in another place now. ${advice}`;
-  if (!writesStorage(wanted)) return undefined;
+  const portsOf = (spec: ServiceSpec): string =>
+    probesOf(spec)
+      .map(({ port }) => port)
+      .join();
+  // The same program on another port is not slow: the port is wrong.
+  const isMisrouted =
+    deepEqual(wanted.container, previous.task.container) &&
+    portsOf(previous) !== portsOf(service.spec);
+  if (!writesStorage(wanted) || isMisrouted) return undefined;
   if (!completedOrFailed(failed))
     return `it keeps running, because it may be migrating its data. ${advice}`;
   if (wanted.container?.image === previous.task.container?.image) return undefined;
@@ -83,9 +94,20 @@ export function withProtectionsOf(current: ServiceSpec, restored: ServiceSpec): 
   const labels = { ...(endsPoints ? others : restored.annotations.labels) };
   for (const { key } of PROTECTIONS) {
     const value = current.annotations.labels[key];
-    if (value !== undefined) labels[key] = value;
+    const isWider = key === LABELS.routeAllow.key && allowsAllOf(current, restored);
+    if (value !== undefined && !isWider) labels[key] = value;
   }
   return { ...restored, annotations: { ...restored.annotations, labels } };
+}
+
+function allowsAllOf(wide: ServiceSpec, narrow: ServiceSpec): boolean {
+  const subnetsOf = ({ annotations }: ServiceSpec): readonly IpSubnet[] =>
+    LABELS.routeAllow.read(annotations.labels)?.flatMap((each) => parseIpSubnet(each) ?? []) ?? [];
+  const isCovered = (inner: IpSubnet): boolean =>
+    subnetsOf(wide).some(
+      (outer) => outer.prefixBits <= inner.prefixBits && containsIp(outer, inner.address),
+    );
+  return subnetsOf(narrow).length > 0 && subnetsOf(narrow).every(isCovered);
 }
 
 /** True if the service's spec is on trial and has never served. No rollback should return to it. */

@@ -3,6 +3,7 @@ import {
   type Task,
   TaskState,
   UpdateConfig_FailureAction,
+  UpdateStatus_UpdateState,
 } from "../../../model/generated/types.ts";
 import { specVersionOf } from "../../../model/labels/early-pull.ts";
 import { updateLimitMs } from "../../../model/labels/service-options.ts";
@@ -24,6 +25,7 @@ import {
   probesOf,
   readinessOf,
 } from "../../../model/task/readiness.ts";
+import { writesStorage } from "../../../model/task/shared-storage.ts";
 import { isDirty } from "../dirty.ts";
 import { type ClusterView, tasksInSlotOf } from "../explain/cluster-view.ts";
 import { works } from "../health/outages.ts";
@@ -52,14 +54,24 @@ export function firstReadiness(view: ProjectView, service: Service, task: Task):
     return { probes: needed, isTrial: worked || undefined };
   }
   const last = newestOf(slotTasks);
-  if (last && isTrial(last) && !isOutdated(last))
-    return { probes: withNeeds(probes, last, ({ needs }) => needs), isTrial: true };
+  if (
+    last &&
+    isTrial(last) &&
+    service.updateStatus?.state !== UpdateStatus_UpdateState.ROLLBACK_STARTED
+  ) {
+    // Nothing returns by itself past an earlier trial that may have changed the data.
+    const mayReturn = !isOutdated(last) || !writesStorage(last.spec);
+    return {
+      probes: withNeeds(probes, last, ({ needs }) => needs),
+      isTrial: mayReturn || undefined,
+    };
+  }
   // Without another replica, a wait would help no visitor.
   const replica = probes[0] && view.tasks.ofService(service.id).find((each) => works(view, each));
   if (!replica) return { probes };
   // Errors of the same code come from elsewhere, as from its database.
-  const needsOf = (probe: TaskProbe): Answer =>
-    lesserAnswer(answerOf(replica, probe), ANSWERS.responds);
+  const limit = isOutdated(replica) ? ANSWERS.works : ANSWERS.responds;
+  const needsOf = (probe: TaskProbe): Answer => lesserAnswer(answerOf(replica, probe), limit);
   return { probes: withNeeds(probes, replica, needsOf) };
 }
 
@@ -78,7 +90,7 @@ export function nextReadiness(
     ageMs(task, createdAtMs(task)) >= updateLimitMs(service) &&
     (currentUpdateConfig(service)?.failureAction === UpdateConfig_FailureAction.CONTINUE ||
       (!isUpdating(service) &&
-        !tasksInSlotOf(view, task).some((each) => isWanted(each) && isOutdated(each))));
+        !view.tasks.ofService(service.id).some((each) => isWanted(each) && isOutdated(each))));
   const probes = probesOf(service.spec);
   const isOver = !hasReadiness(service.spec) || (isServing(task) && !isUpdating(service));
   return {
@@ -115,10 +127,13 @@ function withNeeds(
   needsOf: (counterpart: TaskProbe) => Answer,
 ): readonly TaskProbe[] {
   const known = readinessOf(other).probes;
+  const isGone = (old: TaskProbe): boolean =>
+    probes.every(({ name, port }) => name !== old.name && port !== old.port);
   return probes.map((probe) => {
     const counterpart =
       known.find(({ name }) => name === probe.name) ??
-      known.find(({ port }) => port === probe.port);
+      known.find(({ port }) => port === probe.port) ??
+      known.find((old) => old.request && probe.request && isGone(old));
     return counterpart
       ? { ...probe, needs: lesserAnswer(needsOf(counterpart), bestAnswerTo(probe)) }
       : probe;

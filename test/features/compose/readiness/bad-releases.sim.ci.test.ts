@@ -63,6 +63,7 @@ test.serial("bad release: a rollback keeps a new restriction of the route", asyn
   await using site = await Site.open({ web: web(GOOD) });
 
   await site.up({ web: web(CRASH, {}, { route_allow: "192.0.2.0/24" }) });
+  await site.up({ web: web(CRASH, {}, { route_allow: "0.0.0.0/0" }) });
 
   t.deepEqual(site.running(), [GOOD]);
   t.is(site.service.spec.annotations.labels["skein.route.allow"], "192.0.2.0/24");
@@ -118,3 +119,40 @@ for (const [title, next, running] of [
     t.deepEqual(site.running(), running);
   });
 }
+
+for (const [title, next] of [
+  ["adds replicas", web("serve 0 500", { deploy: { replicas: 3 } })],
+  ["changes a route's name and port", web(GOOD, {}, { route: "new.internal:81" })],
+] as const) {
+  test.serial(`bad release: one that also ${title} fails no request`, async (t) => {
+    await using site = await Site.open({ web: web(GOOD) });
+
+    t.regex((await site.up({ web: next })).text, /was rolled back/);
+    t.is(site.failedMs, 0);
+  });
+}
+
+test.serial(
+  "bad release: a second one that stops first returns to the working version",
+  async (t) => {
+    const stopsFirst = { deploy: { update_config: { order: "stop-first" } } };
+    await using site = await Site.open({ web: web(GOOD, stopsFirst) });
+
+    for (const command of ["talk", "serve 0 500"]) {
+      await site.upAndLeave({ web: web(command, stopsFirst) });
+      await site.advance(5);
+    }
+    await site.advance(30);
+
+    t.deepEqual(site.running(), [GOOD]);
+  },
+);
+
+test.serial("bad release: with data, a route's wrong port is rolled back", async (t) => {
+  await using site = await Site.open({ web: web(GOOD, DATA) });
+
+  t.regex(
+    (await site.up({ web: web(GOOD, DATA, { route: "shop.internal:81" }) })).text,
+    /was rolled back/,
+  );
+});

@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import { stringifyJson } from "../../../../base/json.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
-import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { isStopped } from "../commands/stopped-spec.ts";
 import { hasSameContainer } from "../stack/same-spec.ts";
@@ -23,7 +22,7 @@ import type {
   ReleaseDependency,
 } from "../../../../model/generated/types.ts";
 import type { OrderedChange } from "./plan-stack.ts";
-import { routeKeysOf, routeKey } from "../../../../model/proxy/routes.ts";
+import { routeKeysOf } from "../../../../model/proxy/routes.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
 import { poolNeedsOf } from "./pool-needs.ts";
 
@@ -133,12 +132,13 @@ function compare(wanted: WantedService, all: ReadonlyMap<string, Observation>): 
 /** Without new tasks, nothing would check a route's new port before visitors get there. */
 function changesOnlyPort({ spec, current }: ServiceChange): boolean {
   if (!current || LABELS.probe.read(spec.Labels) === "off") return false;
-  const before = LABELS.route.read(current.Spec.Labels) ?? [];
-  const isMoved = (route: Route): boolean =>
-    before.some((each) => routeKey(each) === routeKey(route) && each.port !== route.port);
-  return (
-    LABELS.route.read(spec.Labels)?.some(isMoved) === true && hasSameContainer(spec, current.Spec)
-  );
+  const portsOf = ({ Labels: labels }: Service["Spec"]): readonly number[] =>
+    LABELS.route.read(labels)?.map(({ port }) => port) ?? [];
+  const before = portsOf(current.Spec);
+  const after = portsOf(spec);
+  const isMoved =
+    before.some((port) => !after.includes(port)) && after.some((port) => !before.includes(port));
+  return isMoved && hasSameContainer(spec, current.Spec);
 }
 
 function generationOf({ ID: id, JobStatus: job, Spec: spec }: Service): string {
