@@ -3,6 +3,7 @@ import type { ApiRoute } from "../api/http/request.ts";
 import type { NodeControl } from "../api/node-control.ts";
 import { scheduledBackupRoutes } from "../features/backups/api/backups.ts";
 import { restoreRoutes } from "../features/backups/api/restore.ts";
+import { CUTOVER_ROUTES } from "../features/compose/api/cutovers.ts";
 import { imageRoutes } from "../features/images/api/images.ts";
 import { checkStackRoute } from "../features/plans/api/check-stack.ts";
 import { planRoute } from "../features/plans/api/plan.ts";
@@ -44,6 +45,7 @@ export function featureRoutes({ node, clock, hostSwitch, copies }: RouteDeps): r
     ...ROLLOUT_ROUTES,
     ...projectRoutes(clock),
     ...projectDataRoutes(node),
+    ...CUTOVER_ROUTES,
     ...switchRoutes(hostSwitch),
   ];
 }

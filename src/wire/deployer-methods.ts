@@ -28,7 +28,7 @@ const METHODS = new Map<string, unknown>(
     ],
     ...[ImagesService.BeginPush, ImagesService.CommitPush, ImagesService.AbortPush],
     ...[ProjectsService.Lock, ProjectsService.Update],
-    ...[ProjectsService.TakePoint, ProjectsService.Rewind],
+    ...[ProjectsService.TakePoint, ProjectsService.Rewind, ProjectsService.BeginCutover],
   ].map((method) => [
     method.path,
     { ...method, path: method.path.replace(/^.*\./, "/skein.v1.deployer.") },

@@ -8,8 +8,8 @@ export const REWIND_MUTANTS: readonly Mutant[] = [
     name: "rewind of a project omits a volume",
     bug: "After `rollback --data`, the database is older than its uploads.",
     file: "src/features/standby/manager/rewind/project-calls.ts",
-    find: "rewindVolumes(call, targets, check)",
-    replace: "rewindVolumes(call, targets.slice(0, 1), check)",
+    find: "rewindVolumes(call, targets, check, id)",
+    replace: "rewindVolumes(call, targets.slice(0, 1), check, id)",
     ...SIMULATED,
   },
   {

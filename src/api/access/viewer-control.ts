@@ -5,6 +5,7 @@ import {
   type Config,
   type Secret,
   type Service,
+  makeCutover,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import { redactCluster, redactData, redactService } from "../../model/access/rules/redact.ts";
@@ -78,6 +79,9 @@ const VIEWS = new Map<unknown, View>([
       stacks.includes(each.name) ? each : { ...each, state: undefined, adminState: undefined },
     ),
   })),
+  view(ProjectsService.GetCutover, (cutover, stacks) =>
+    stacks.includes(cutover.name) ? cutover : makeCutover({ phase: cutover.phase }),
+  ),
   view(ProjectsService.GetRelease, (release, stacks) => ({
     ...release,
     specs: release.specs.map((spec) => serviceFor(stacks, makeService({ spec })).spec),

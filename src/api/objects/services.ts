@@ -309,7 +309,7 @@ function containerToCopyFrom(current: Service, from: string): ContainerSpec {
   return container ?? badRequest("service does not use container tasks");
 }
 
-function withRegistryAuth(spec: ServiceSpec, auth: string): ServiceSpec {
+export function withRegistryAuth(spec: ServiceSpec, auth: string): ServiceSpec {
   if (!spec.task?.container) return spec;
   const pullOptions = makeContainerSpec_PullOptions({ registryAuth: auth });
   return {

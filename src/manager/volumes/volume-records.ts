@@ -14,7 +14,7 @@ import { LABELS } from "../../model/labels/table.ts";
 import { BACKUP_RECORDS } from "./backup-records.ts";
 import { STANDBY_KIND } from "../../model/status/standby-status.ts";
 import { MISSING_IMAGES } from "../replicated-store/records/kept-images.ts";
-import { PROJECTS } from "../replicated-store/records/project-records.ts";
+import { PROJECTS, CUTOVERS } from "../replicated-store/records/project-records.ts";
 
 /** By volume name. */
 export const VOLUME_HOMES = new ResourceKind("skein.v1.VolumeHome", VolumeHomeCodec);
@@ -49,6 +49,7 @@ export function volumeView(tx: ReadTx): VolumeView {
     historyOf: (key) => HISTORIES.get(tx, key),
     standbyOf: (id) => STANDBYS.get(tx, id),
     missingImagesOn: (nodeId) => MISSING_IMAGES.get(tx, nodeId),
+    cutoverOf: (name) => CUTOVERS.get(tx, name),
     projectOf: (name) => PROJECTS.get(tx, name),
     leaseOf: (taskId) => TASK_LEASES.get(tx, taskId),
     awaitedHomeOf: (nodeId) => AWAITED_HOMES.get(tx, nodeId),

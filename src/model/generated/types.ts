@@ -4939,6 +4939,95 @@ export function makePassageEnd(fields: Partial<PassageEnd> = {}): PassageEnd {
   };
 }
 
+export interface Cutover {
+  readonly name: string;
+  readonly steps: readonly CutoverStep[];
+  readonly services: readonly CutoverService[];
+  readonly dependencies: readonly ReleaseDependency[];
+  readonly id: string;
+  readonly caller: Readonly<Record<string, string>>;
+  readonly phase: string;
+  readonly updatedMs: number;
+  readonly obstacle: string;
+  readonly error: string;
+  readonly copiedBytes: number;
+  readonly totalBytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Cutover. Omitted fields are absent or zero. */
+export function makeCutover(fields: Partial<Cutover> = {}): Cutover {
+  return {
+    name: "",
+    steps: NOTHING,
+    services: NOTHING,
+    dependencies: NOTHING,
+    id: "",
+    caller: NO_ENTRIES,
+    phase: "",
+    updatedMs: 0,
+    obstacle: "",
+    error: "",
+    copiedBytes: 0,
+    totalBytes: 0,
+    ...fields,
+  };
+}
+
+export interface CutoverStep {
+  readonly release: number;
+  readonly copy?: CopyVolumeRequest | undefined;
+  readonly convert?: ConvertRequest | undefined;
+  readonly services: readonly string[];
+  readonly isDone: boolean;
+  readonly kept: Readonly<Record<string, string>>;
+  readonly fingerprint: string;
+  readonly keptAs: string;
+  readonly hasDiverged: boolean;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CutoverStep. Omitted fields are absent or zero. */
+export function makeCutoverStep(fields: Partial<CutoverStep> = {}): CutoverStep {
+  return {
+    release: 0,
+    services: NOTHING,
+    isDone: false,
+    kept: NO_ENTRIES,
+    fingerprint: "",
+    keptAs: "",
+    hasDiverged: false,
+    ...fields,
+  };
+}
+
+export interface CutoverService {
+  readonly name: string;
+  readonly stopRank: number;
+  readonly isRemoved: boolean;
+  readonly spec?: ServiceSpec | undefined;
+  readonly wasStopped: boolean;
+  readonly isFinished: boolean;
+  readonly registryAuth: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a CutoverService. Omitted fields are absent or zero. */
+export function makeCutoverService(fields: Partial<CutoverService> = {}): CutoverService {
+  return {
+    name: "",
+    stopRank: 0,
+    isRemoved: false,
+    wasStopped: false,
+    isFinished: false,
+    registryAuth: "",
+    ...fields,
+  };
+}
+
 export interface ProjectRecord {
   readonly name: string;
   readonly state?: ProjectState | undefined;
@@ -5127,6 +5216,7 @@ export interface ProjectLock {
   readonly release: number;
   readonly isTaken: boolean;
   readonly point?: ReleasePoint | undefined;
+  readonly cutover: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -5142,6 +5232,7 @@ export function makeProjectLock(fields: Partial<ProjectLock> = {}): ProjectLock 
     isReleased: false,
     release: 0,
     isTaken: false,
+    cutover: "",
     ...fields,
   };
 }
@@ -5160,6 +5251,8 @@ export interface Release {
   readonly isByDeployer: boolean;
   readonly point?: ReleasePoint | undefined;
   readonly withData: boolean;
+  readonly isRewound: boolean;
+  readonly isUnreported: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -5178,6 +5271,8 @@ export function makeRelease(fields: Partial<Release> = {}): Release {
     deferred: NOTHING,
     isByDeployer: false,
     withData: false,
+    isRewound: false,
+    isUnreported: false,
     ...fields,
   };
 }

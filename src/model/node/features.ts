@@ -110,6 +110,7 @@ export const FEATURES = {
   chatFormats: sinceLevel(2, "chat formats and logins for alerts"),
   contentChecks: sinceLevel(2, "comparisons of the contents of standbys"),
   probes: sinceLevel(2, "probes of sites and releases"),
+  cutovers: sinceLevel(2, "cutovers by the leader"),
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

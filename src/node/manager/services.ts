@@ -1,3 +1,4 @@
+import { Cutovers } from "../../features/compose/manager/cutover/cutovers.ts";
 import type { SiteWatch } from "../../features/proxy/manager/checks/site-watch.ts";
 import { must } from "../../base/assert.ts";
 import { OperationalError } from "../../base/errors.ts";
@@ -96,6 +97,7 @@ export class ManagerServices {
   readonly #passages: Passages;
   readonly #volumes: VolumeCommands;
   readonly #backups: LazyBackups;
+  readonly #cutovers: Cutovers;
   readonly #leases: Leases;
   readonly #standbys: LazyStandbys;
   readonly #autoscaler: Autoscaler;
@@ -126,6 +128,7 @@ export class ManagerServices {
     this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
     this.alerts = new AlertSender(deps);
     this.rebalancer = new Rebalancer(deps);
+    this.#cutovers = new Cutovers({ store, clock, log, channel: () => this.local });
     const control = this.#controlRoutes(fenced);
     const volumeRoutes = [...this.#volumes.clientRoutes, ...this.#standbys.routes(this.#volumes)];
     control.push(...deployerCalls(fenced, [...control, ...volumeRoutes]));
@@ -192,6 +195,7 @@ export class ManagerServices {
             loop("standby", (inner) => this.#standbys.run({ ...term, signal: inner }))(term.signal),
         ),
       ),
+      loop("cutovers", (signal) => this.#cutovers.run(signal)),
       loop("ca", (signal) => this.#authority.run(signal)),
       loop("autoscaling", (signal) => this.#autoscaler.run(signal)),
       loop("ca", (signal) => runRootRotation({ ...deps, log: deps.log.child("ca") }, signal)),
@@ -230,6 +234,7 @@ export class ManagerServices {
     return [
       ...controlCalls(confined),
       ...featureCalls(confined),
+      ...this.#cutovers.routes(confined),
       ...changeCalls({ ...deps, members }),
       ...proxyCalls(deps, this.#overlays.findListeners, () => this.#siteWatch),
       ...tokenCalls(deps),

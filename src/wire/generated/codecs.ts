@@ -16977,6 +16977,395 @@ export function readPassageEnd(r: Reader, end: number, depth: number): model.Pas
 
 export const PassageEndCodec: Codec<model.PassageEnd> = rt.codec("PassageEnd", writePassageEnd, readPassageEnd);
 
+export function writeCutover(w: Writer, m: model.Cutover): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  for (const item of m.steps) {
+    w.uint32(18);
+    writeCutoverStep(w.fork(), item).ldelim();
+  }
+  for (const item of m.services) {
+    w.uint32(26);
+    writeCutoverService(w.fork(), item).ldelim();
+  }
+  for (const item of m.dependencies) {
+    w.uint32(34);
+    writeReleaseDependency(w.fork(), item).ldelim();
+  }
+  if (m.id !== "") {
+    w.uint32(42);
+    w.string(m.id);
+  }
+  for (const key of Object.keys(m.caller).sort()) {
+    const item = m.caller[key];
+    if (item === undefined) continue;
+    w.uint32(50).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.phase !== "") {
+    w.uint32(58);
+    w.string(m.phase);
+  }
+  if (m.updatedMs !== 0) {
+    w.uint32(64);
+    rt.writeInt64(w, m.updatedMs);
+  }
+  if (m.obstacle !== "") {
+    w.uint32(74);
+    w.string(m.obstacle);
+  }
+  if (m.error !== "") {
+    w.uint32(82);
+    w.string(m.error);
+  }
+  if (m.copiedBytes !== 0) {
+    w.uint32(88);
+    rt.writeInt64(w, m.copiedBytes);
+  }
+  if (m.totalBytes !== 0) {
+    w.uint32(96);
+    rt.writeInt64(w, m.totalBytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCutover(r: Reader, end: number, depth: number): model.Cutover {
+  rt.checkDepth(depth);
+  let name: model.Cutover["name"] = "";
+  let steps: model.Cutover["steps"] = rt.NOTHING;
+  let services: model.Cutover["services"] = rt.NOTHING;
+  let dependencies: model.Cutover["dependencies"] = rt.NOTHING;
+  let id: model.Cutover["id"] = "";
+  let caller: model.Cutover["caller"] = rt.NO_ENTRIES;
+  let phase: model.Cutover["phase"] = "";
+  let updatedMs: model.Cutover["updatedMs"] = 0;
+  let obstacle: model.Cutover["obstacle"] = "";
+  let error: model.Cutover["error"] = "";
+  let copiedBytes: model.Cutover["copiedBytes"] = 0;
+  let totalBytes: model.Cutover["totalBytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (steps = rt.grown(steps)).push(readCutoverStep(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(readCutoverService(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (dependencies = rt.grown(dependencies)).push(readReleaseDependency(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        caller = rt.readEntry(r, caller, () => "", () => r.string());
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        phase = r.string();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 0);
+        updatedMs = rt.readUint64(r);
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 2);
+        obstacle = r.string();
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 2);
+        error = r.string();
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 0);
+        copiedBytes = rt.readUint64(r);
+        break;
+      }
+      case 12: {
+        rt.checkWire(tag, 0);
+        totalBytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    steps,
+    services,
+    dependencies,
+    id,
+    caller,
+    phase,
+    updatedMs,
+    obstacle,
+    error,
+    copiedBytes,
+    totalBytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CutoverCodec: Codec<model.Cutover> = rt.codec("Cutover", writeCutover, readCutover);
+
+export function writeCutoverStep(w: Writer, m: model.CutoverStep): Writer {
+  if (m.release !== 0) {
+    w.uint32(8);
+    w.uint32(m.release);
+  }
+  if (m.copy !== undefined) {
+    w.uint32(18);
+    writeCopyVolumeRequest(w.fork(), m.copy).ldelim();
+  }
+  if (m.convert !== undefined) {
+    w.uint32(26);
+    writeConvertRequest(w.fork(), m.convert).ldelim();
+  }
+  for (const item of m.services) {
+    w.uint32(34);
+    w.string(item);
+  }
+  if (m.isDone) {
+    w.uint32(40);
+    w.bool(m.isDone);
+  }
+  for (const key of Object.keys(m.kept).sort()) {
+    const item = m.kept[key];
+    if (item === undefined) continue;
+    w.uint32(50).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.fingerprint !== "") {
+    w.uint32(58);
+    w.string(m.fingerprint);
+  }
+  if (m.keptAs !== "") {
+    w.uint32(66);
+    w.string(m.keptAs);
+  }
+  if (m.hasDiverged) {
+    w.uint32(72);
+    w.bool(m.hasDiverged);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCutoverStep(r: Reader, end: number, depth: number): model.CutoverStep {
+  rt.checkDepth(depth);
+  let release: model.CutoverStep["release"] = 0;
+  let copy: model.CutoverStep["copy"] = undefined;
+  let convert: model.CutoverStep["convert"] = undefined;
+  let services: model.CutoverStep["services"] = rt.NOTHING;
+  let isDone: model.CutoverStep["isDone"] = false;
+  let kept: model.CutoverStep["kept"] = rt.NO_ENTRIES;
+  let fingerprint: model.CutoverStep["fingerprint"] = "";
+  let keptAs: model.CutoverStep["keptAs"] = "";
+  let hasDiverged: model.CutoverStep["hasDiverged"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        release = r.uint32();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        copy = readCopyVolumeRequest(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        convert = readConvertRequest(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (services = rt.grown(services)).push(r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        isDone = r.bool();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        kept = rt.readEntry(r, kept, () => "", () => r.string());
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        fingerprint = r.string();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        keptAs = r.string();
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 0);
+        hasDiverged = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    release,
+    copy,
+    convert,
+    services,
+    isDone,
+    kept,
+    fingerprint,
+    keptAs,
+    hasDiverged,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CutoverStepCodec: Codec<model.CutoverStep> = rt.codec("CutoverStep", writeCutoverStep, readCutoverStep);
+
+export function writeCutoverService(w: Writer, m: model.CutoverService): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.stopRank !== 0) {
+    w.uint32(16);
+    w.uint32(m.stopRank);
+  }
+  if (m.isRemoved) {
+    w.uint32(24);
+    w.bool(m.isRemoved);
+  }
+  if (m.spec !== undefined) {
+    w.uint32(34);
+    writeServiceSpec(w.fork(), m.spec).ldelim();
+  }
+  if (m.wasStopped) {
+    w.uint32(40);
+    w.bool(m.wasStopped);
+  }
+  if (m.isFinished) {
+    w.uint32(48);
+    w.bool(m.isFinished);
+  }
+  if (m.registryAuth !== "") {
+    w.uint32(58);
+    w.string(m.registryAuth);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readCutoverService(r: Reader, end: number, depth: number): model.CutoverService {
+  rt.checkDepth(depth);
+  let name: model.CutoverService["name"] = "";
+  let stopRank: model.CutoverService["stopRank"] = 0;
+  let isRemoved: model.CutoverService["isRemoved"] = false;
+  let spec: model.CutoverService["spec"] = undefined;
+  let wasStopped: model.CutoverService["wasStopped"] = false;
+  let isFinished: model.CutoverService["isFinished"] = false;
+  let registryAuth: model.CutoverService["registryAuth"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        stopRank = r.uint32();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        isRemoved = r.bool();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        spec = readServiceSpec(r, rt.readEnd(r), depth + 1);
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 0);
+        wasStopped = r.bool();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        isFinished = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        registryAuth = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    stopRank,
+    isRemoved,
+    spec,
+    wasStopped,
+    isFinished,
+    registryAuth,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const CutoverServiceCodec: Codec<model.CutoverService> = rt.codec("CutoverService", writeCutoverService, readCutoverService);
+
 export function writeProjectRecord(w: Writer, m: model.ProjectRecord): Writer {
   if (m.name !== "") {
     w.uint32(10);
@@ -17700,6 +18089,10 @@ export function writeProjectLock(w: Writer, m: model.ProjectLock): Writer {
     w.uint32(722);
     writeReleasePoint(w.fork(), m.point).ldelim();
   }
+  if (m.cutover !== "") {
+    w.uint32(730);
+    w.string(m.cutover);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -17716,6 +18109,7 @@ export function readProjectLock(r: Reader, end: number, depth: number): model.Pr
   let release: model.ProjectLock["release"] = 0;
   let isTaken: model.ProjectLock["isTaken"] = false;
   let point: model.ProjectLock["point"] = undefined;
+  let cutover: model.ProjectLock["cutover"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -17771,6 +18165,11 @@ export function readProjectLock(r: Reader, end: number, depth: number): model.Pr
         point = readReleasePoint(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 91: {
+        rt.checkWire(tag, 2);
+        cutover = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -17788,6 +18187,7 @@ export function readProjectLock(r: Reader, end: number, depth: number): model.Pr
     release,
     isTaken,
     point,
+    cutover,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -17847,6 +18247,14 @@ export function writeRelease(w: Writer, m: model.Release): Writer {
     w.uint32(728);
     w.bool(m.withData);
   }
+  if (m.isRewound) {
+    w.uint32(736);
+    w.bool(m.isRewound);
+  }
+  if (m.isUnreported) {
+    w.uint32(744);
+    w.bool(m.isUnreported);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -17866,6 +18274,8 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
   let isByDeployer: model.Release["isByDeployer"] = false;
   let point: model.Release["point"] = undefined;
   let withData: model.Release["withData"] = false;
+  let isRewound: model.Release["isRewound"] = false;
+  let isUnreported: model.Release["isUnreported"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -17936,6 +18346,16 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
         withData = r.bool();
         break;
       }
+      case 92: {
+        rt.checkWire(tag, 0);
+        isRewound = r.bool();
+        break;
+      }
+      case 93: {
+        rt.checkWire(tag, 0);
+        isUnreported = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -17956,6 +18376,8 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
     isByDeployer,
     point,
     withData,
+    isRewound,
+    isUnreported,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

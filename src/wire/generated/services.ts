@@ -753,6 +753,20 @@ export const ProjectsService = {
     response: codecs.ProjectDataCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.RewindProjectRequest, model.ProjectData>,
+  BeginCutover: {
+    path: "/skein.v1.Projects/BeginCutover",
+    kind: "unary",
+    request: codecs.CutoverCodec,
+    response: codecs.UpdateProjectResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.Cutover, model.UpdateProjectResponse>,
+  GetCutover: {
+    path: "/skein.v1.Projects/GetCutover",
+    kind: "unary",
+    request: codecs.ListProjectsRequestCodec,
+    response: codecs.CutoverCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListProjectsRequest, model.Cutover>,
 } as const;
 
 export const ProxyService = {

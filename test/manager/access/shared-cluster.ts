@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { OperationalError } from "../../../src/base/errors.ts";
 import { callerMetadata } from "../../../src/model/access/caller.ts";
 import { runSkein } from "../../../src/commands/program.ts";
 import {
@@ -154,9 +155,11 @@ export class SharedCluster implements AsyncDisposable {
     role: "admin" | "deployer",
     method: UnaryMethod<Request, Response>,
     request: Request,
+    lock?: string,
   ): Promise<Response> {
     const isAdmin = role === "admin";
-    const metadata = callerMetadata(isAdmin ? { kind: "local", name: "socket" } : DEPLOYER);
+    const caller = isAdmin ? ({ kind: "local", name: "socket" } as const) : DEPLOYER;
+    const metadata = callerMetadata({ ...caller, ...(lock && { lock }) });
     return steppingChannel(this.cluster, this.#queue).unary(
       isAdmin ? method : deployerMethod(method)!,
       request,
@@ -210,4 +213,13 @@ export class SharedCluster implements AsyncDisposable {
     await this.#engine[Symbol.asyncDispose]();
     rmSync(this.#root, { recursive: true });
   }
+}
+
+/** Returns an `onCall` that fails every request after the first one with this path. */
+export function killedAfter(ending: string): (path: string) => Promise<void> {
+  let isKilled = false;
+  return async (path) => {
+    if (isKilled) throw new OperationalError("failedPrecondition", "killed");
+    isKilled = path.endsWith(ending);
+  };
 }

@@ -1,12 +1,11 @@
 // Load: busy
 import test, { type ExecutionContext } from "ava";
-import { OperationalError } from "../../../src/base/errors.ts";
 import { incidentsOf } from "../../../src/manager/replicated-store/records/incident-records.ts";
 import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
 import { AlertsScene, CHAT } from "../../board/alerts-scene.ts";
 import { boardOf } from "../../board/cluster-board.ts";
 import { never } from "../../board/scene.ts";
-import { SharedCluster, plain } from "../access/shared-cluster.ts";
+import { SharedCluster, plain, killedAfter } from "../access/shared-cluster.ts";
 
 const ROLLBACK = "rollback --data --yes --take-lock";
 const { ACTIVE, DRAIN } = NodeSpec_Availability;
@@ -60,22 +59,24 @@ test.serial(
 );
 
 test.serial(
-  "maintenance: a killed rollback is posted, and lasts until it is repeated",
+  "maintenance: a rollback that hangs is posted, and lasts until the leader has finished it",
   async (t) => {
     const { shop, deploy, posts, incidents } = await openShop(t, "auto");
     await deploy("2");
-    let isKilled = false;
-    const onCall = async (path: string): Promise<void> => {
-      isKilled ||= path.endsWith("/Rewind") && shop.scene.hostsOf("shop_db").length === 0;
-      if (isKilled) throw new OperationalError("failedPrecondition", "killed");
+    const { engine } = shop.cluster.machine(shop.scene.hostOf("shop_db"));
+    const stop = engine.stop.bind(engine);
+    engine.stop = (taskId) => {
+      stop(taskId);
+      engine.pools.isHung = true;
     };
 
-    await shop.run("admin", ROLLBACK, { onCall });
+    await shop.run("admin", ROLLBACK, { onCall: killedAfter("/BeginCutover") });
     t.deepEqual(await posts(120), ["m1: The rollback of shop has not finished"]);
     t.like(incidents(), [{ endMs: 0 }]);
 
-    await shop.must("admin", ROLLBACK);
-    t.deepEqual(await posts(40), ["m1: Ended: The rollback of shop has not finished"]);
+    engine.stop = stop;
+    engine.pools.isHung = false;
+    t.deepEqual(await posts(120), ["m1: Ended: The rollback of shop has not finished"]);
     t.deepEqual(
       incidents().map(({ startMs, endMs }) => endMs - startMs > 120_000),
       [true],

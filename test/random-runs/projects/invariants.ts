@@ -1,13 +1,13 @@
 import type { Point } from "../../../src/model/generated/types.ts";
 import type { CommandRecord } from "./laptop.ts";
-import type { Write } from "./ledger.ts";
+import type { Write, Ledger } from "./ledger.ts";
 import type { Undo } from "./losses.ts";
 import type { Project, Scene } from "./scene.ts";
 
 export interface Invariant {
   readonly name: string;
-  /** A "settled" one must come to hold after the set-up, and after the last repair. */
-  readonly when: "always" | "settled";
+  /** An "unattended" one must come to hold without a further command, and a "settled" one after `up` of the main branch. */
+  readonly when: "always" | "unattended" | "settled";
   readonly violations: (project: Project, scene: Scene) => readonly string[];
 }
 
@@ -95,6 +95,31 @@ const INVARIANTS: readonly Invariant[] = [
             !new RegExp(`ends the standby of .*${service.split("_")[1]}`).test(output),
         )
         .map(({ service }) => `${service} has lost its standby`),
+  },
+  {
+    name: "rewound data runs with the code of its time",
+    when: "always",
+    violations({ main, ledgers }, { losses, laptop, versions }) {
+      const [db, web] = ledgers as [Ledger, Ledger];
+      const undo = losses.undosOf(db).at(-1);
+      const last = laptop.commands.findLast(
+        ({ line, checkout }) => checkout.project === main.project && /^(up|rollback)/.test(line),
+      );
+      if (!undo || undo.command !== last) return [];
+      const wanted = versions.at(web.service, undo.sinceMs) ?? "";
+      return web.writers.flatMap(({ version }) =>
+        wanted === "" || version === wanted ? [] : `${version} runs on the data of ${wanted}`,
+      );
+    },
+  },
+  {
+    name: "a killed command leaves no service stopped",
+    when: "unattended",
+    violations: ({ ledgers }, { cluster }) =>
+      ledgers.flatMap(({ service, writers }) => {
+        const isRemoved = cluster.leader && !cluster.view((tx) => tx.services.byName(service));
+        return writers.length > 0 || isRemoved ? [] : `${service} is down`;
+      }),
   },
   {
     name: "the project runs",

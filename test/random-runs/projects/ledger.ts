@@ -3,6 +3,7 @@ import { Mount_Type } from "../../../src/model/generated/types.ts";
 import { mountsOf } from "../../../src/model/task/named-volumes.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
+import { versionOf } from "./versions.ts";
 
 export interface Write {
   /** Such as "order 7" or "migration VERSION=2". An order has the same text in all volumes. */
@@ -17,6 +18,7 @@ interface Writer {
   readonly machine: SimMachine;
   readonly source: string;
   readonly isPath: boolean;
+  readonly version: string;
 }
 
 /** The confirmed writes of one service. Its volume stores only the key of the last one, which implies the others. */
@@ -39,8 +41,14 @@ export class Ledger {
     return this.#cluster.machines.flatMap((machine) =>
       machine.engine.answering
         .filter(({ task }) => task.serviceAnnotations.name === this.service)
-        .flatMap(({ task }) => mountsOf(task.spec))
-        .map(({ source, type }) => ({ machine, source, isPath: type === Mount_Type.BIND })),
+        .flatMap(({ task }) =>
+          mountsOf(task.spec).map(({ source, type }) => ({
+            machine,
+            source,
+            isPath: type === Mount_Type.BIND,
+            version: versionOf(task.spec),
+          })),
+        ),
     );
   }
 

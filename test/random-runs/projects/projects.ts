@@ -5,7 +5,7 @@ import { UP } from "./actions.ts";
 import { API_HOST, SimApi } from "./api.ts";
 import type { Checkout } from "./checkout.ts";
 import { COUNTERS } from "./counters.ts";
-import { firstViolation } from "./invariants.ts";
+import { firstViolation, type Invariant } from "./invariants.ts";
 import { Laptop } from "./laptop.ts";
 import { Scene } from "./scene.ts";
 import { runSteps } from "./steps.ts";
@@ -38,6 +38,8 @@ export async function projects(run: SimRun): Promise<void> {
   await setUp(scene);
   await runSteps(scene, run);
   await activateNodes(scene);
+  await settle(scene, "unattended");
+  // Ends what the user has ordered, such as a `down` or an old branch.
   for (const { main } of scene.projects) await insist(scene, main, UP);
   await settle(scene);
   for (const [name, count] of Object.entries(COUNTERS)) run.count(name, count(scene));
@@ -83,13 +85,13 @@ async function insist(
   }
 }
 
-async function settle(scene: Scene): Promise<void> {
+async function settle(scene: Scene, when: Invariant["when"] = "settled"): Promise<void> {
   const { sim } = scene.cluster;
   const endMs = sim.nowMs + SETTLE_MS;
   let sinceMs = sim.nowMs;
   while (sim.nowMs - sinceMs < STEADY_MS) {
     await sim.advance(500);
-    const violation = firstViolation(scene, "settled");
+    const violation = firstViolation(scene, when);
     if (violation === undefined) continue;
     sinceMs = sim.nowMs;
     if (sim.nowMs > endMs) sim.fail(new Error(violation));

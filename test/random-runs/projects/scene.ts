@@ -8,6 +8,7 @@ import type { Laptop } from "./laptop.ts";
 import { Ledger } from "./ledger.ts";
 import { Losses } from "./losses.ts";
 import { Protections } from "./protections.ts";
+import { Versions } from "./versions.ts";
 
 const ORDER_MS = 1000;
 
@@ -26,6 +27,7 @@ export class Scene {
   readonly laptop: Laptop;
   readonly losses: Losses;
   readonly protections: Protections;
+  readonly versions: Versions;
   readonly projects: Project[] = [];
   /** Called after the ledgers have read the data: every second, and when a container starts to answer. */
   onRead: () => void = () => undefined;
@@ -35,6 +37,7 @@ export class Scene {
     this.cluster = cluster;
     this.laptop = laptop;
     this.losses = new Losses(cluster, laptop.commands);
+    this.versions = new Versions(cluster);
     this.protections = new Protections(cluster, laptop.commands);
     for (const { engine } of cluster.machines) {
       const { onStart } = engine;

@@ -119,6 +119,7 @@ const lock = record(makeProjectLock, {
   release: HIDDEN,
   point: HIDDEN,
   isTaken: HIDDEN,
+  cutover: omitEmpty("Cutover", text),
 });
 
 const releasePoint = record(makeReleasePoint, {
@@ -143,10 +144,12 @@ const release = named(
     isByDeployer: omitEmpty("ByDeployer", flag),
     point: omitEmpty("Point", releasePoint),
     withData: omitEmpty("WithData", flag),
+    isRewound: omitEmpty("Rewound", flag),
+    isUnreported: omitEmpty("Unreported", flag),
   }),
 );
 
-const dependency = record(makeReleaseDependency, {
+export const releaseDependency = record(makeReleaseDependency, {
   service: always("Service", text),
   on: always("On", text),
   condition: always("Condition", text),
@@ -184,7 +187,7 @@ export const projectUpdate = record(makeUpdateProjectRequest, {
   lockId: always("LockID", text),
   state: always("State", state),
   release: always("Release", release),
-  dependencies: always("Dependencies", listOf(dependency)),
+  dependencies: always("Dependencies", listOf(releaseDependency)),
   clear: always("Clear", flag),
   unlock: always("Unlock", flag),
   adminState: always("AdminState", state),
@@ -193,7 +196,7 @@ export const projectUpdate = record(makeUpdateProjectRequest, {
 export const releaseContents = record(makeReleaseContents, {
   specs: always("Specs", listOf(serviceSpec)),
   images: always("Images", listOf(image)),
-  dependencies: always("Dependencies", listOf(dependency)),
+  dependencies: always("Dependencies", listOf(releaseDependency)),
   missing: always("Missing", listOf(text)),
 });
 

@@ -4,6 +4,7 @@ import {
   PROJECTS,
   ROLLBACK_POINTS,
   STACK_DEPLOYERS,
+  CUTOVERS,
 } from "../../../manager/replicated-store/records/project-records.ts";
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { invalid, notFound, precondition } from "../../../manager/validation/refuse.ts";
@@ -99,6 +100,7 @@ class ProjectLocks {
   }
 
   isHeld(project: ProjectRecord | undefined): boolean {
+    if (project?.lock?.cutover) return true;
     if (!project?.lock || project.lock.isReleased) return false;
     const nowMs = this.#clock.monotonicMs();
     const seenAtMs = this.#seenAtMs.get(project) ?? nowMs;
@@ -117,7 +119,10 @@ class ProjectLocks {
       invalid("name: use lowercase letters, digits, dashes and underscores");
     const stored = PROJECTS.get(tx, name);
     const isTaken = stored?.lock?.id !== id && this.isHeld(stored);
-    if (stored && isTaken && !request.take)
+    const cutover = CUTOVERS.get(tx, name);
+    // Until the data has changed, no command can know which specs match it.
+    const isMoving = cutover?.phase === "moving" && cutover.obstacle === "";
+    if (stored && (isMoving || (isTaken && !request.take)))
       return { isGranted: false, project: makeProjectRecord({ name, lock: stored.lock }) };
     if (!stored && PROJECTS.keys(tx).length >= MAX_PROJECTS)
       precondition(
@@ -128,6 +133,7 @@ class ProjectLocks {
     const lock = makeProjectLock({ id, command, author, caller, at, isTaken });
     const locked = { ...withPromotion(tx, stored ?? makeProjectRecord({ name })), lock };
     const project = withAdminState(tx, by.stacks ? { ...locked, deployer: caller } : locked);
+    if (cutover) CUTOVERS.remove(tx, name);
     PROJECTS.put(tx, name, project);
     return { isGranted: true, project: reportedRecord(project, true) };
   }

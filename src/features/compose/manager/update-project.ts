@@ -1,4 +1,4 @@
-import { PROJECTS } from "../../../manager/replicated-store/records/project-records.ts";
+import { PROJECTS, CUTOVERS } from "../../../manager/replicated-store/records/project-records.ts";
 import type { WriteTx } from "../../../manager/store/store.ts";
 import { invalid, precondition } from "../../../manager/validation/refuse.ts";
 import {
@@ -62,7 +62,7 @@ export function updateProject(tx: WriteTx, request: UpdateProjectRequest, caller
       next = withEarlierDeployment(tx, next, request.dependencies);
     next = withRelease(tx, next, release, request.dependencies);
   }
-  if (unlock && isEmpty(next)) PROJECTS.remove(tx, name);
+  if (unlock && isEmpty(next) && !CUTOVERS.get(tx, name)) PROJECTS.remove(tx, name);
   else PROJECTS.put(tx, name, next);
   pruneRollbackPoints(tx, stored, next);
 }
@@ -97,13 +97,18 @@ function withRelease(
   const { lock, releases } = project;
   const own = releases.find(({ number }) => number === lock.release);
   // A command that changed nothing still records what an older client or `service update` has deployed.
-  if (own ? hasSucceeded(own) : hasSucceeded(reported) && isAtLastRelease(tx, project, reported))
+  if (
+    own
+      ? hasSucceeded(own) && !own.isUnreported
+      : hasSucceeded(reported) && isAtLastRelease(tx, project, reported)
+  )
     return project;
   const number = own?.number ?? (releases.at(-1)?.number ?? 0) + 1;
   if (hasSucceeded(reported) || awaitsPromotion(reported))
     writeRollbackPoint(tx, project, { ...reported, number }, dependencies);
   const replaced = own ?? nextToExpire(releases, reported);
-  const release = { ...reported, number, at: lock.at, author: lock.author, caller: lock.caller };
+  const { at, author, caller } = lock;
+  const release = { ...reported, number, at, author, caller, isRewound: own?.isRewound ?? false };
   const earlier = releases
     .filter((each) => each !== replaced)
     .map((each) =>

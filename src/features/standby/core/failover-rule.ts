@@ -1,3 +1,4 @@
+import { projectOf } from "../../../manager/volumes/core/pool-sharing.ts";
 import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { MAX_LAG_MS, contactLagMsOf } from "../../../manager/volumes/core/standby.ts";
@@ -97,10 +98,13 @@ export function isFailoverDue(
   silence: HomeSilence,
 ): boolean {
   if (group.record?.conflict || predatesMove(view, group))
-    return group.mode === "auto" && wantsTasks(group) && autoObstacle(view, group) === undefined;
+    return (
+      group.mode === "auto" && wantsTasks(view, group) && autoObstacle(view, group) === undefined
+    );
   const home = view.nodes.get(group.homeId);
   if (group.mode !== "auto" || !isFailing(home)) return false;
-  if (!wantsTasks(group) || (isRebootAnnounced(home) && silence.downMs < REBOOT_MS)) return false;
+  if (!wantsTasks(view, group) || (isRebootAnnounced(home) && silence.downMs < REBOOT_MS))
+    return false;
   if (isAwaitedHome(view, group.homeId)) return false;
   return hasWaited(home, silence) && autoObstacle(view, group) === undefined;
 }
@@ -173,8 +177,13 @@ export function hasWaivedLease(view: VolumeView, { uses }: StandbyGroup): boolea
   return uses.some(({ task }) => outlastsLease(view, task));
 }
 
-export function wantsTasks({ services }: StandbyGroup): boolean {
-  return services.some(({ spec }) => (spec.replicated?.replicas ?? 0) > 0);
+/** A service that the leader has stopped for a cutover is about to start again. */
+export function wantsTasks(view: VolumeView, { services }: StandbyGroup): boolean {
+  return services.some(
+    (each) =>
+      (each.spec.replicated?.replicas ?? 0) > 0 ||
+      !!view.projectOf?.(projectOf(each) ?? "")?.lock?.cutover,
+  );
 }
 
 /** A job's run is exempt: it is not continued on the new home. */

@@ -251,7 +251,7 @@ function mustLeave(
 ): boolean {
   const isUseless =
     home.spec.availability === NodeSpec_Availability.DRAIN || isTooSick(group, home);
-  if (!isUseless || !wantsTasks(group) || blocksSwitch(view, group)) return false;
+  if (!isUseless || !wantsTasks(view, group) || blocksSwitch(view, group)) return false;
   if (group.record?.copyCheck?.damage || hasOtherContents(group.record)) return false;
   return !!node && !standbyObstacle(view, group, node) && !promotionProblem(view, group);
 }

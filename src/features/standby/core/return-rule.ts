@@ -31,7 +31,7 @@ export function reversibleFailover(
 export function formerHomeOf(view: VolumeView, group: StandbyGroup): FormerHome | undefined {
   const failover = reversibleFailover(view, group);
   const node = view.nodes.get(failover?.nodeId ?? "");
-  if (!failover || !node || group.mode !== "auto" || !wantsTasks(group)) return undefined;
+  if (!failover || !node || group.mode !== "auto" || !wantsTasks(view, group)) return undefined;
   if (unreachableProblem(view, node) ?? placementObstacle(view, group, node)) return undefined;
   const [poolId, ...others] = new Set(group.names.map((name) => poolOn(view, node.id, name)));
   if (!poolId || others.length > 0 || group.strays.length > 0) return undefined;

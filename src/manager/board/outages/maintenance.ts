@@ -78,6 +78,8 @@ export function unfinishedRewind(view: VolumeView, project: string): Release | u
 
 export function isStoppedByDeployment(view: VolumeView, service: Service): boolean {
   const lock = hasStop(service.spec) ? view.projectOf?.(projectOf(service))?.lock : undefined;
+  if (lock?.cutover) return true;
+  // A command of release 0.5 stops services itself.
   if (!lock || lock.isReleased || !["up", "rollback"].includes(lock.command)) return false;
   return timestampMs(service.meta.updatedAt) >= timestampMs(lock.at);
 }

@@ -3,6 +3,7 @@ import {
   UpdateStatus_UpdateState,
   type Release,
   type Service,
+  type Cutover,
 } from "../../../model/generated/types.ts";
 import { serviceKeyOf } from "../../../model/labels/stack-labels.ts";
 import { RESULTS, hasSucceeded, rollbackTargets } from "../../../model/projects/releases.ts";
@@ -20,9 +21,11 @@ const HOST_FAULTS = ["host", "sick-host", "managers"];
 const { ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
 const ROLLBACKS = [ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED];
 
-/** A command that is killed while it moves or rewinds data leaves services stopped. */
+/** Reports services that are stopped for their data. */
 export function unfinishedProblems(situation: Situation): readonly Problem[] {
   return [...new Set(situation.tx.services.all().map(projectOf))].flatMap((project) => {
+    const cutover = situation.facts.volumes(situation.tx).cutoverOf?.(project);
+    if (cutover && cutover.phase !== "done") return cutoverProblem(cutover);
     const newest = unfinishedRewind(situation.facts.volumes(situation.tx), project);
     if (!newest) return stopProblem(situation, project) ?? [];
     return {
@@ -30,11 +33,26 @@ export function unfinishedProblems(situation: Situation): readonly Problem[] {
       isPlanned: newest.result === RESULTS.running,
       tone: "waiting",
       title: `The rollback of ${project} has not finished`,
-      detail: `Its services stop until release ${newest.restored} has its data back.`,
+      detail: newest.isRewound
+        ? `Release ${newest.restored} has its data back, but not all its services have started.`
+        : `Release ${newest.restored} does not have its data back yet. ${cutover?.error ?? ""}`.trim(),
       advice: "If that command has ended, repeat it:",
       command: undoCommand(project),
     };
   });
+}
+
+function cutoverProblem({ name, phase, steps, obstacle }: Cutover): Problem {
+  const kind = steps.some(({ release }) => release > 0) ? "rollback" : "deployment";
+  const object = phase === "stopping" || phase === "starting" ? "services" : "data";
+  return {
+    key: `${kind}/${name}`,
+    isPlanned: true,
+    tone: "waiting",
+    title: `The ${kind} of ${name} has not finished`,
+    detail: obstacle === "" ? `The leader is ${phase} its ${object}.` : `It waits: ${obstacle}.`,
+    advice: "The cluster finishes it, also if the command has ended.",
+  };
 }
 
 function stopProblem({ tx, facts }: Situation, project: string): Problem | undefined {

@@ -10,6 +10,7 @@ import {
   RollbackPointCodec,
   ServiceSpecCodec,
   StackDeployerCodec,
+  CutoverCodec,
 } from "../../../wire/generated/codecs.ts";
 import type { Change, ReadTx } from "../../store/store.ts";
 import { ResourceKind } from "../resources.ts";
@@ -20,6 +21,8 @@ export const PROJECTS = new ResourceKind("skein.v1.ProjectRecord", ProjectRecord
 export const ROLLBACK_POINTS = new ResourceKind("skein.v1.ReleaseSnapshot", RollbackPointCodec);
 /** By project, number of the first release with the spec, and service name. */
 export const RELEASE_SPECS = new ResourceKind("skein.v1.ReleaseSpec", ServiceSpecCodec);
+/** By project. It lasts until the next command takes the lock. */
+export const CUTOVERS = new ResourceKind("skein.v1.Cutover", CutoverCodec);
 
 /** By stack. Never removed: an admin's deployment removes the services' labels, but may keep their images. */
 export const STACK_DEPLOYERS = new ResourceKind("skein.v1.StackDeployer", StackDeployerCodec);
@@ -52,6 +55,6 @@ export function declaredDependencies(tx: ReadTx, { spec }: Service): readonly Re
 
 /** Returns undefined for a change of another kind. */
 export function projectChangedBy(change: Change): string | undefined {
-  const kinds = [PROJECTS, ROLLBACK_POINTS, RELEASE_SPECS];
+  const kinds = [PROJECTS, ROLLBACK_POINTS, RELEASE_SPECS, CUTOVERS];
   return kinds.flatMap((kind) => kind.keyChangedBy(change) ?? [])[0]?.split(".")[0];
 }

@@ -12,6 +12,7 @@ import type {
   HistoryStatus,
   MissingImages,
   ProjectRecord,
+  Cutover,
 } from "../../../model/generated/types.ts";
 import { volumeSetting } from "../../../model/task/named-volumes.ts";
 
@@ -40,6 +41,7 @@ export interface VolumeView {
   readonly missingImagesOn?: (nodeId: string) => MissingImages | undefined;
   /** Deployers write the records of their own projects. */
   readonly projectOf?: (name: string) => ProjectRecord | undefined;
+  readonly cutoverOf?: (project: string) => Cutover | undefined;
   readonly leaseOf?: (taskId: string) => TaskLease | undefined;
   readonly awaitedHomeOf?: (nodeId: string) => AwaitedHome | undefined;
 }

@@ -29,8 +29,11 @@ function undoMigration(step: Step, undo: () => Promise<unknown>): Promise<void> 
 }
 
 async function killUndo(step: Step): Promise<void> {
-  await step.laptop.kill(UNDO, "Rewound", 0);
-  if (!(await step.isServedWithin(30))) await step.repair(UNDO);
+  await step.laptop.kill(UNDO, "Stopping service", step.prng.below(2000));
+  const isDone = async (): Promise<boolean> =>
+    !(await step.laptop.status()).problems.some(({ title }) => title.includes("rollback"));
+  if (!(await step.within(60, isDone, 1)) || !(await step.isServedWithin(30)))
+    await step.repair(UNDO);
 }
 
 async function returnToPoint(step: Step): Promise<void> {

@@ -3,10 +3,9 @@ import { clusterName } from "../../../../src/features/compose/cli/up/host-paths.
 import { LABELS } from "../../../../src/model/labels/table.ts";
 import { MOVED_LINK } from "../../../../src/model/task/origins.ts";
 import { VolumesService } from "../../../../src/wire/generated/services.ts";
-import { plain, type SharedCluster } from "../../../manager/access/shared-cluster.ts";
+import { plain, type SharedCluster, killedAfter } from "../../../manager/access/shared-cluster.ts";
 import { featuresOf } from "../../../simulator/releases.ts";
 import { awayIn, LINE, openCluster, reportOf } from "./cover-scene.ts";
-import { OperationalError } from "../../../../src/base/errors.ts";
 import { problemsOf } from "../../../board/cluster-board.ts";
 
 const PATH = "/srv/data";
@@ -192,22 +191,23 @@ test.serial(
   },
 );
 
-test.serial("cover: the board names the services that a killed up has stopped", async (t) => {
-  await using shop = await withDirectory();
-  let isKilled = false;
-  const onCall = async (path: string): Promise<void> => {
-    if (isKilled) throw new OperationalError("failedPrecondition", "killed");
-    isKilled = path.endsWith("/UpdateService");
-  };
+test.serial(
+  "cover: the board names the conversion of a killed up, and the leader finishes it",
+  async (t) => {
+    await using shop = await withDirectory();
+    const { engine } = shop.cluster.machine("m1");
+    engine.fateOf = () => ({ stubborn: true });
 
-  await shop.run("admin", "up --yes", { onCall });
-  await shop.cluster.sim.advance(40_000);
-  t.like(await problemsOf(shop.cluster), [{ detail: "It has stopped shop_db." }]);
+    await shop.run("admin", "up --yes", { onCall: killedAfter("/BeginCutover") });
+    t.like(await problemsOf(shop.cluster), [{ title: "The deployment of shop has not finished" }]);
+    await shop.cluster.sim.advance(40_000);
+    t.deepEqual([shop.scene.hostsOf("shop_db"), engine.volumes.get(VOLUME)?.data], [["m1"], "old"]);
 
-  await shop.must("admin", "up --yes --take-lock");
-  await shop.must("admin", "compose stop");
-  t.deepEqual(await problemsOf(shop.cluster), []);
-});
+    await shop.must("admin", "up --yes --take-lock");
+    await shop.must("admin", "compose stop");
+    t.deepEqual(await problemsOf(shop.cluster), []);
+  },
+);
 
 test.serial("cover: a restore names the backups from before a conversion", async (t) => {
   await using shop = await withDirectory();

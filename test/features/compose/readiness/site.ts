@@ -1,7 +1,6 @@
-import { OperationalError } from "../../../../src/base/errors.ts";
 import { isServing } from "../../../../src/manager/orchestrator/task-order.ts";
 import type { Service, Task } from "../../../../src/model/generated/types.ts";
-import { SharedCluster, plain } from "../../../manager/access/shared-cluster.ts";
+import { SharedCluster, plain, killedAfter } from "../../../manager/access/shared-cluster.ts";
 import type { SimEngineHost } from "../../../simulator/engine.ts";
 
 export const DATA = { volumes: ["files:/files"] };
@@ -56,11 +55,7 @@ export class Site implements AsyncDisposable {
   /** The laptop closes as soon as the leader has the new spec. */
   async upAndLeave(services: object): Promise<void> {
     this.shop.write(services, { volumes: { files: {} } });
-    let hasUpdated = false;
-    const onCall = async (path: string): Promise<void> => {
-      if (hasUpdated) throw new OperationalError("failedPrecondition", "the laptop is closed");
-      hasUpdated = path.endsWith("UpdateService");
-    };
+    const onCall = killedAfter("/UpdateService");
     await this.shop.run("admin", "up --take-lock", { onCall });
   }
 

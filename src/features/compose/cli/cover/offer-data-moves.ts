@@ -1,5 +1,7 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
+import { conversionSteps } from "../cutover/conversion-steps.ts";
+import type { DataStep } from "../cutover/watch-cutover.ts";
 import { wantedSpecs } from "../up/changed-sources.ts";
 import {
   offerCarryOver,
@@ -7,12 +9,11 @@ import {
   type CopyOptions,
   type CopyScope,
 } from "../up/offer-carry-over.ts";
-import { makeConversions } from "./make-conversions.ts";
 import { listConversions, planConversions } from "./plan-conversions.ts";
 import type { CoverPlan } from "./plan-cover.ts";
 import type { EffectList } from "../releases/effect-list.ts";
 
-/** Asks about all data that `up` must move before its rollout. Returns the function that moves it. */
+/** Asks about all data that `up` must move before its rollout. The result lists the moves. */
 export async function offerDataMoves(
   context: CommandContext,
   scope: CopyScope & {
@@ -21,7 +22,7 @@ export async function offerDataMoves(
     readonly effects: EffectList;
   },
   options: CopyOptions,
-): Promise<() => Promise<void>> {
+): Promise<() => Promise<readonly DataStep[]>> {
   const { held, project, paths, cover, deployed, removed } = scope;
   const carryOver = await offerCarryOver(context, { ...scope, project: cover.unmoved }, options);
   const specs = [...wantedSpecs(context, project)].flatMap(([key, spec]) =>
@@ -37,18 +38,8 @@ export async function offerDataMoves(
     checks: cover.checks,
   });
   listConversions(context, conversions, scope.effects);
-  return async () => {
-    await carryOver();
-    const {
-      name: stack,
-      model: { services: graph },
-    } = project;
-    await makeConversions(context, conversions, {
-      held,
-      stack,
-      graph,
-      stoppable,
-      timeout: options.timeout,
-    });
-  };
+  return async () => [
+    ...(await carryOver()),
+    ...(await conversionSteps(context, conversions, held)),
+  ];
 }

@@ -20,6 +20,7 @@ import { convertVolume } from "../../../volumes/cli/volume-client.ts";
 import { convertedVolumeOf, enclosureProblem } from "../../core/cover/converted-data.ts";
 import type { PathCluster } from "../../core/up/host-path.ts";
 import { parseRecords } from "../../core/up/path-records.ts";
+import { requireCutovers } from "../cutover/watch-cutover.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { readPathCluster } from "../up/path-cluster.ts";
 import type { EffectList } from "../releases/effect-list.ts";
@@ -88,6 +89,7 @@ export async function planConversions(
       );
     planned.push(withHosts(context, { source, found }, cluster, held));
   }
+  if (planned.length > 0) await requireCutovers(context);
   for (const each of planned)
     context.stderr.write(`${escapeForTerminal(context.stderr, describe(each))}\n`);
   return planned;

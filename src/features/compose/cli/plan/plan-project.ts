@@ -34,6 +34,8 @@ export interface WantedService extends Pick<ServiceFacts, "key" | "dependencies"
 interface ComparedService extends WantedService, ServiceFacts {
   readonly name: string;
   readonly before: Observation | undefined;
+  /** True once the leader has written the spec. */
+  readonly isApplied?: boolean;
 }
 
 export type Step = ComparedService & Decision;

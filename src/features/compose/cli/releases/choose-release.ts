@@ -41,7 +41,7 @@ export async function chooseRelease(
   if (!newest || !hasSucceeded(newest)) return targets[0] ?? refuse(none);
   // The services may have gone back first, or the client may have missed the end of its own rollback.
   if (withData === true && newest.restored > 0) {
-    if (newest.withData)
+    if (newest.withData && !newest.isUnreported)
       refuse(
         `project ${name} is already rolled back to release ${newest.restored} with its data: to go elsewhere, choose from 'skein compose history' with --to`,
       );

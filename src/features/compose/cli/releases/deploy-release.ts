@@ -32,7 +32,9 @@ export interface Deployment extends Pick<Release, "commit" | "restored" | "inher
   readonly isRelease?: boolean;
   /** Takes no point of the data first. */
   readonly noPoint?: boolean;
-  /** True after the rewind of a rollback. */
+  /** Precedes all other changes of services. Returns the rest of the deployment. */
+  readonly cutOver?: ((deployment: Deployment) => Promise<Deployment>) | undefined;
+  /** True for a rollback that also rewinds the data. */
   readonly withData?: boolean;
   /** In nanoseconds. */
   readonly timeout: number | undefined;
@@ -53,7 +55,8 @@ export async function deployRelease(
     (key) => plan.observed.get(serviceNameOf(stack, key)) ?? [],
   );
   const deadlineMs = context.clock.monotonicMs() + (timeout ?? Infinity) / NS_PER_MS;
-  await waitForJobs(context, observer, disturbed, deadlineMs);
+  // A rewind undoes the work of a running job.
+  if (deployment.withData !== true) await waitForJobs(context, observer, disturbed, deadlineMs);
 
   const written = plan.steps.filter(({ action }) => action === "create" || action === "update");
   const changed = [...new Set([...written.map(({ key }) => key), ...removedKeys])];
@@ -68,7 +71,7 @@ export async function deployRelease(
       lists,
       dependencies,
     );
-  const isNew = isRelease && changed.length > 0;
+  const isNew = isRelease && (changed.length > 0 || withData);
   const kinds = restored === 0 && { kinds: kindsBefore(stack, plan, held.record?.kinds) };
   const lists = { pending: plan.pending, ...kinds };
   const hasPoint =
@@ -81,7 +84,11 @@ export async function deployRelease(
     // A successor on another node would not wait for these tasks to leave shared storage.
     // A timeout here would leave the services removed.
     if (changed.length > 0) await waitForRemoved(context, stack);
-    unfinished = await execute(context, held, deployment);
+    unfinished = await execute(
+      context,
+      held,
+      (await deployment.cutOver?.(deployment)) ?? deployment,
+    );
   } catch (error) {
     // Without this report, the release counts as interrupted.
     if (isNew) await report(RESULTS.failed, {}).catch(() => undefined);

@@ -150,7 +150,7 @@ class LockClient implements RecordWriter {
       const words = lock.command.startsWith("stack ") ? lock.command : `compose ${lock.command}`;
       const holder = `'${program} ${words}' by ${authorOf(lock)}`;
       if (holder !== shown) stderr.write(`Waiting for ${holder} to finish with ${this.#name}\n`);
-      if (holder !== shown && !(await client.isDeployer()))
+      if (holder !== shown && takeLock !== true && !(await client.isDeployer()))
         stderr.write("To end that command, repeat this one with --take-lock\n");
       shown = holder;
       if (clock.monotonicMs() >= deadlineMs)

@@ -5,7 +5,9 @@ import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { registryAuthHeader } from "../../../../cli/spec/registry-auth.ts";
+import { isAlreadyRewound } from "../../core/up/cutover-rules.ts";
 import { rollBackPaths } from "../cover/roll-back-paths.ts";
+import { dataMover } from "../cutover/move-data.ts";
 import { isSameSpec } from "../stack/same-spec.ts";
 import { keepAutoscaledCount, keepTasks } from "../stack/service-change.ts";
 import { networkNames } from "../stack/stack-networks.ts";
@@ -36,7 +38,7 @@ import { sentFilesNote } from "../../core/up/path-records.ts";
 import { inheritedServices, inOrder, isScript } from "./release-services.ts";
 import { reviewRelease } from "./review-release.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
-import { checkRewind, rewindData, rewindNotes } from "./rewind-data.ts";
+import { checkRewind, withRewind, rewindNotes } from "./rewind-data.ts";
 
 export interface RollbackOptions {
   readonly name: string;
@@ -68,6 +70,9 @@ const REWIND: Effect = {
   refusal: "Give up these writes? To confirm, add --yes",
 };
 
+const REWOUND =
+  'The data is already rewound, and keeps the writes since then. To give those up too, use "skein volume restore --at".';
+
 /** Returns a project's services to the specs of a release. Reads no file. */
 export async function rollBack(
   context: CommandContext,
@@ -75,7 +80,7 @@ export async function rollBack(
   options: RollbackOptions,
 ): Promise<void> {
   const { client, stdout } = context;
-  const { name, timeout } = options;
+  const { name, timeout, withData = false } = options;
   const observer = new StackObserver(client, name);
   const observed = await observer.all();
   const chosen = await chooseRelease(client, held, observed, options);
@@ -97,8 +102,7 @@ export async function rollBack(
   await checkReturningWriters(context, name, wanted, { ...options, record: held.record });
   warnOfFormerSources(context, name, wanted);
   const effects = effectsOf(context, options, wanted);
-  const scope = { observer, plan, timeout, wanted };
-  const convert = await rollBackPaths(context, held, scope, { ...options, effects });
+  const listMoves = await rollBackPaths(context, held, { plan, wanted }, { ...options, effects });
   const prepare = (): Promise<void> => held.update({ images: imagesAfter(held, contents, wanted) });
   const release = {
     commit,
@@ -106,16 +110,13 @@ export async function rollBack(
     dependencies,
     inherited: inheritedServices(name, plan, inherited),
   };
-  const deployment = { ...release, observer, plan, removed, timeout, prepare };
-  const data = options.withData === true ? await checkRewind(context, name, restored) : undefined;
-  const jobs = skipped.length > 0 ? ` Not run again: ${skipped.join(", ")}.` : "";
+  const deployment = { ...release, observer, plan, removed, timeout, prepare, withData };
+  const rewinds = withData && !isAlreadyRewound(held.releases, restored);
+  const data = rewinds ? await checkRewind(context, name, restored) : undefined;
   const files = sentFilesNote(contents.specs, held.record?.paths);
-  const offer = chosen.point ? ` '${context.program} rollback --data' also returns the data.` : "";
   const notes = data
     ? rewindNotes(data, deployment, context.clock.wallMs())
-    : [
-        `A rollback to release ${restored} undoes no migration: data stays as it is.${jobs}${files}${offer}`,
-      ];
+    : [withData ? REWOUND : plainNote(context, chosen, skipped, files)];
   if (!options.plan) stdout.write(`${notes.join("\n")}\n`);
   if (data) effects.add(REWIND);
   await effects.confirm();
@@ -124,11 +125,20 @@ export async function rollBack(
     const Services = changes.map((each) => plannedService({ ...each, dependsOn: [] }));
     return showPlan(context, { Stack, Services }, { notes });
   }
-  const start = data
-    ? { ...(await rewindData(context, held, deployment, data)), withData: true, noPoint: true }
-    : { plan: await convert() };
-  await deployRelease(context, held, { ...deployment, ...start });
+  const moving = { ...deployment, cutOver: dataMover(context, await listMoves()) };
+  await deployRelease(context, held, data ? withRewind(context, held, deployment, data) : moving);
   await reportRelease(context, name, plan.steps);
+}
+
+function plainNote(
+  { program }: CommandContext,
+  { number, point }: Release,
+  skipped: readonly string[],
+  files: string,
+): string {
+  const jobs = skipped.length > 0 ? ` Not run again: ${skipped.join(", ")}.` : "";
+  const offer = point ? ` '${program} rollback --data' also returns the data.` : "";
+  return `A rollback to release ${number} undoes no migration: data stays as it is.${jobs}${files}${offer}`;
 }
 
 function checkComplete(

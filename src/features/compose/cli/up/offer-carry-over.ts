@@ -16,13 +16,14 @@ import {
   type DataSource,
 } from "../../core/up/source-changes.ts";
 import type { Services } from "../../core/up/order.ts";
+import { copySteps } from "../cutover/copy-steps.ts";
+import { type DataStep, requireCutovers } from "../cutover/watch-cutover.ts";
 import type { Project } from "../files/read-project.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { formerSpecs, warnOfUnknownSpecs } from "./former-specs.ts";
 import { wantedSpecs } from "./changed-sources.ts";
 import { checkCopy, type CheckInput, type CopyCheck } from "./check-copy.ts";
 import { isPathName } from "./host-paths.ts";
-import { makeCopies } from "./make-copies.ts";
 import { readPathCluster } from "./path-cluster.ts";
 import type { PathPlan } from "./plan-paths.ts";
 import { composeNameOf, isJobService } from "./project-services.ts";
@@ -51,12 +52,12 @@ export interface CopyScope {
   readonly renewing: ReadonlySet<string>;
 }
 
-/** Reports each path whose source changes, and asks about its data. Returns the function that copies it. */
+/** Reports each path whose source changes, and asks about its data. The result lists the copies. */
 export async function offerCarryOver(
   context: CommandContext,
   scope: CopyScope,
   options: CopyOptions,
-): Promise<() => Promise<void>> {
+): Promise<() => Promise<readonly DataStep[]>> {
   const { held, project, paths } = scope;
   const stack = project.name;
   const wanted = wantedSpecs(context, project);
@@ -67,7 +68,7 @@ export async function offerCarryOver(
         context,
         `No mount changes its source, so --copy-data copies nothing. For an earlier change, ${COPY_LATER}`,
       );
-    return () => Promise.resolve();
+    return () => Promise.resolve([]);
   }
   const { cluster = await readPathCluster(context.client), filled = new Set<string>() } = paths;
   const mounted = new Map(
@@ -91,15 +92,10 @@ export async function offerCarryOver(
     if (change?.copy.ok && choice !== "copied")
       (choice === "copy" ? copies : declined).push(change.copy.value);
   }
+  if (copies.length > 0) await requireCutovers(context);
   return async () => {
     await held.update({ copies: withoutDeclined(recorded, declined, cluster.data) });
-    await makeCopies(context, copies, {
-      held,
-      stack,
-      graph: project.model.services,
-      stoppable,
-      timeout: options.timeout,
-    });
+    return copySteps(copies, { held, stack, stoppable });
   };
 }
 

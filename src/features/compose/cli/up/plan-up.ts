@@ -1,6 +1,8 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { ReleaseDependency } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
+import { dataMover } from "../cutover/move-data.ts";
+import type { DataStep } from "../cutover/watch-cutover.ts";
 import {
   planProject,
   withDueJobs,
@@ -27,6 +29,7 @@ import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
 export interface UpRequest
   extends Pick<CheckedStack, "removed">, Pick<Deployment, "timeout" | "isRelease" | "noPoint"> {
   readonly held: HeldProject;
+  readonly moves?: readonly DataStep[];
   readonly project: Project;
   /** The project's services to deploy. */
   readonly deployed: Services;
@@ -96,7 +99,14 @@ export async function executeUp(
   const inherited = inheritedServices(project.name, plan, [...services.keys()]);
   const release = { commit, restored: 0, inherited, dependencies: allDependencies(services) };
   if (request.isRelease !== false && plan.steps.some(({ pool }) => pool)) request.onPools?.();
-  await deployRelease(context, held, { ...request, ...release, observer, plan, prepare });
+  await deployRelease(context, held, {
+    ...request,
+    ...release,
+    observer,
+    plan,
+    prepare,
+    cutOver: dataMover(context, request.moves),
+  });
   if (request.isRelease === false) return;
   request.onReleased?.(plan);
   const replaced = plan.steps.flatMap(({ name, action, before }) =>

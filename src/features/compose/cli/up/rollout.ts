@@ -123,7 +123,7 @@ class Rollout {
     const { key, name, action } = step;
     if (action !== "keep") this.#say(key, VERBS[action]);
     await held.confirm();
-    await applyStep(context, observer, step);
+    if (step.isApplied !== true) await applyStep(context, observer, step);
     if (step.pool?.mode === "auto" && step.before && !wantsPool(step.before.service.Spec.Labels))
       this.#say(key, "moving its data into a pool, with one restart");
     this.#advance(key, "deployed");

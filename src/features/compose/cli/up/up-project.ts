@@ -167,7 +167,7 @@ async function deployProject(
   const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
   listNewLogs(context, checked, effects);
   await offerCopies(context, withServices(project, deployed), options);
-  const copyData = await offerDataMoves(context, { ...resolved, ...scope, ...request }, options);
+  const listMoves = await offerDataMoves(context, { ...resolved, ...scope, ...request }, options);
   const fill = await offerFill?.(project);
   await effects.confirm();
   if (options.plan === true)
@@ -189,10 +189,10 @@ async function deployProject(
   await held.update({ paths: await paths.apply(project) });
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, { ...checked, removed: [] });
-  await copyData();
-  if (options.runInstead) return options.runInstead(prepared, request);
+  const withMoves = { ...request, moves: await listMoves() };
+  if (options.runInstead) return options.runInstead(prepared, withMoves);
   await options.beforeRollout?.();
-  await executeUp(context, prepared, request, async () =>
+  await executeUp(context, prepared, withMoves, async () =>
     fill ? fill.run() : removeVolumes(context, await existingVolumes(context, renewed)),
   );
   await removeOldVersions(context, prepared, options.removeOrphans);

@@ -32,11 +32,12 @@ export async function rewindVolumes(
   call: CommandCall,
   targets: readonly VolumePoint[],
   check?: (tx: WriteTx) => void,
+  chosenId?: string,
 ): Promise<Record<string, string>> {
   const { store, locks, entropy, signal } = call;
   const names = targets.map(({ name }) => name);
   const runningId = store.view((tx) => idInProgress(tx, targets));
-  const id = runningId ?? newId(entropy);
+  const id = runningId ?? chosenId ?? newId(entropy);
   if (runningId === undefined)
     await locks.whileLocked(names, signal, () =>
       call.update((tx) => {
@@ -44,6 +45,14 @@ export async function rewindVolumes(
         begin(tx, call, targets, id);
       }),
     );
+  return followRewind(call, names, id);
+}
+
+export async function followRewind(
+  { store, signal }: CommandCall,
+  names: readonly string[],
+  id: string,
+): Promise<Record<string, string>> {
   await untilStored(store, (tx) => names.every((name) => hasEnded(tx, name)), signal);
   return store.view((tx) => outcomeOf(tx, names, id));
 }

@@ -1,4 +1,7 @@
-import { PROJECTS } from "../../../../manager/replicated-store/records/project-records.ts";
+import {
+  PROJECTS,
+  CUTOVERS,
+} from "../../../../manager/replicated-store/records/project-records.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
 import { notFound, orPrecondition, precondition } from "../../../../manager/validation/refuse.ts";
 import { isInUse } from "../../../../manager/volumes/core/copies.ts";
@@ -22,7 +25,7 @@ import type { VolumePoint } from "../../../volumes/manager/volume-history.ts";
 import { listPoints } from "../points.ts";
 import { takeReleasePoint } from "../release-point.ts";
 import type { Standbys } from "../standbys.ts";
-import { planRewind, rewindVolumes } from "./begin.ts";
+import { planRewind, rewindVolumes, followRewind } from "./begin.ts";
 import {
   checkDeletable,
   isMember,
@@ -79,10 +82,17 @@ export async function rewindProject(
     if (caller.stacks) checkDeletable(tx, stack, point.names);
     if (!dryRun) checkStopped(tx, lockedProject(tx, stack, caller), point);
   };
+  const id = dryRun
+    ? undefined
+    : store.view((tx) => cutoverIdOf(tx, lockedProject(tx, stack, caller)));
+  const isBegun = (name: string): boolean =>
+    store.view((tx) => VOLUME_HOMES.get(tx, name)?.rewind?.id === id);
+  if (id !== undefined && point.names.some(isBegun))
+    return makeProjectData({ point, kept: await followRewind(call, point.names, id) });
   store.view(check);
   const targets: VolumePoint[] = [];
   for (const name of point.names) targets.push(await targetOf(call, name, point));
-  const kept = dryRun ? {} : await rewindVolumes(call, targets, check);
+  const kept = dryRun ? {} : await rewindVolumes(call, targets, check, id);
   const nameOf = ({ spec }: Service): string => spec.annotations.name;
   return store.view((tx) =>
     makeProjectData({
@@ -93,6 +103,11 @@ export async function rewindProject(
       privileged: caller.stacks ? privilegedServices(tx, stack).map(nameOf) : [],
     }),
   );
+}
+
+/** A cutover names its rewind, so that the next leader does not repeat it. */
+function cutoverIdOf(tx: ReadTx, { name, lock }: ProjectRecord): string | undefined {
+  return lock?.cutover ? CUTOVERS.get(tx, name)?.id : undefined;
 }
 
 async function targetOf(

@@ -1,51 +1,12 @@
 import test from "ava";
 import { OperationalError } from "../../../../../src/base/errors.ts";
-import { SharedCluster, plain, privileged } from "../../../../manager/access/shared-cluster.ts";
+import { plain, privileged } from "../../../../manager/access/shared-cluster.ts";
 import { problemsOf } from "../../../../board/cluster-board.ts";
 import { makeRelease } from "../../../../../src/model/generated/types.ts";
 import { ProjectsService } from "../../../../../src/wire/generated/services.ts";
+import { append, dataOf, openShop, write } from "./undo-scene.ts";
 
 const ROLLBACK = "rollback --data --yes --take-lock";
-
-/** Each run of `migrate` appends its version to the data. */
-async function openShop(more: object = {}): Promise<SharedCluster> {
-  const shop = await SharedCluster.up();
-  for (const { engine } of shop.cluster.machines) {
-    const { onStart } = engine;
-    engine.onStart = (task) => {
-      onStart(task);
-      if (task.serviceAnnotations.name === "shop_migrate")
-        append(
-          shop,
-          task.spec.container!.env.find((each) => each.startsWith("V="))!,
-        );
-    };
-  }
-  write(shop, "1", { more });
-  await shop.must("admin", "up");
-  await shop.cluster.sim.advance(15_000);
-  append(shop, "order");
-  return shop;
-}
-
-function write(shop: SharedCluster, V: string, { code = "0", more = {} } = {}): void {
-  const migrated = { migrate: { condition: "service_completed_successfully" } };
-  const job = { restart: "no", entrypoint: ["sleep", "100", code], depends_on: ["db"] };
-  const services = {
-    db: plain({ volumes: ["db:/db"], "x-skein": { standby: "auto" } }),
-    migrate: plain({ ...job, environment: { V } }),
-    web: plain({ environment: { V }, volumes: ["cache:/cache"], depends_on: migrated }),
-  };
-  shop.write({ ...services, ...more }, { volumes: { db: {}, cache: {} } });
-}
-
-function dataOf({ scene }: SharedCluster): string {
-  return scene.volumesOn(scene.hostOf("shop_db")).get("shop_db")!.data;
-}
-
-function append(shop: SharedCluster, text: string): void {
-  shop.scene.volumesOn(shop.scene.hostOf("shop_db")).write("shop_db", `${dataOf(shop)}${text};`);
-}
 
 test.serial(
   "rollback --data: it asks, returns release and data, and the next up migrates again",
@@ -150,7 +111,7 @@ test.serial("rollback --data: killed before any of its changes, it can be repeat
     t.is(dataOf(shop), "V=1;order;V=2;");
     let changes = 0;
     const onCall = async (path: string): Promise<void> => {
-      if (/\/(Update\w*|TakePoint|Rewind)$/.test(path) && ++changes > allowed)
+      if (/\/(Update\w*|TakePoint|Rewind|BeginCutover)$/.test(path) && ++changes > allowed)
         throw new OperationalError("failedPrecondition", "killed");
     };
 
@@ -205,7 +166,7 @@ test.serial(
     t.regex((await titles()).join(), new RegExp(`^shop_migrate.* failed: skein ${command}$`));
 
     const onCall = async (path: string): Promise<void> => {
-      if (path.endsWith("/UpdateService"))
+      if (path.endsWith("/BeginCutover"))
         throw new OperationalError("failedPrecondition", "killed");
     };
     await shop.run("admin", ROLLBACK, { onCall });

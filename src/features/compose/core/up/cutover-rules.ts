@@ -1,0 +1,36 @@
+import type { Cutover, Release, ReleaseDependency } from "../../../../model/generated/types.ts";
+import { hasSucceeded } from "../../../../model/projects/releases.ts";
+
+/** Returns the spec with which a stopped service starts: its new one, the one before, or none. */
+export function outcomeFor(
+  { steps }: Cutover,
+  name: string,
+  isTorn: boolean,
+): "new" | "before" | "stopped" {
+  const own = steps.filter(({ services }) => services.includes(name));
+  if (own.every(({ isDone }) => isDone)) return "new";
+  // Neither spec matches data of which only a part has changed.
+  return isTorn || own.some(({ isDone }) => isDone) ? "stopped" : "before";
+}
+
+/** Returns the services that must run before this one, also through jobs, each with whether it must be healthy. */
+export function awaitedBy(
+  dependencies: readonly ReleaseDependency[],
+  key: string,
+): ReadonlyMap<string, boolean> {
+  const awaited = new Map([[key, false]]);
+  // The iteration also visits the keys that it adds.
+  for (const from of awaited.keys()) {
+    for (const { on, condition } of dependencies.filter(({ service }) => service === from))
+      awaited.set(on, awaited.get(on) === true || condition === "service_healthy");
+  }
+  awaited.delete(key);
+  return awaited;
+}
+
+/** True if the last commands were all rollbacks to this release, and one of them has brought its data back. */
+export function isAlreadyRewound(releases: readonly Release[], number: number): boolean {
+  return releases
+    .slice(releases.findLastIndex(({ restored }) => restored !== number) + 1)
+    .some((each) => each.isRewound || (each.withData && hasSucceeded(each)));
+}

@@ -1,0 +1,74 @@
+import { must } from "../../../../base/assert.ts";
+import { OperationalError } from "../../../../base/errors.ts";
+import type { LeaderDeps } from "../../../../manager/leader/loop-deps.ts";
+import { statedCaller } from "../../../../model/access/caller.ts";
+import type { Cutover } from "../../../../model/generated/types.ts";
+import type { Clock } from "../../../../system/clock.ts";
+import type { Channel, ServerStreamMethod, UnaryMethod } from "../../../../system/rpc.ts";
+import { deployerMethod } from "../../../../wire/deployer-methods.ts";
+import { putCutover } from "./begin.ts";
+
+export interface CutoverDeps extends Pick<LeaderDeps, "store" | "clock" | "log"> {
+  /** The leader's own calls. */
+  readonly channel: () => Channel;
+}
+
+/** One leader's work on a cutover. It makes the calls of a client, with the rights and the lock of the command. */
+export class CutoverCall {
+  readonly store: CutoverDeps["store"];
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** Of the current step. Too frequent for the store. */
+  progress = { copiedBytes: 0, totalBytes: 0 };
+  readonly #channel: Channel;
+  #cutover: Cutover;
+
+  constructor({ store, clock, channel }: CutoverDeps, cutover: Cutover, signal: AbortSignal) {
+    this.store = store;
+    this.clock = clock;
+    this.signal = signal;
+    this.#channel = channel();
+    this.#cutover = cutover;
+  }
+
+  get cutover(): Cutover {
+    return this.#cutover;
+  }
+
+  async save(change: Partial<Cutover>): Promise<void> {
+    this.signal.throwIfAborted();
+    this.#cutover = { ...this.#cutover, ...change };
+    await this.store.update((tx) => putCutover(tx, this.#cutover, this.clock.wallMs()));
+  }
+
+  unary<Request, Response>(
+    method: UnaryMethod<Request, Response>,
+    request: Request,
+  ): Promise<Response> {
+    const { caller: metadata } = this.#cutover;
+    const own = statedCaller(metadata)?.stacks
+      ? must(deployerMethod(method), "it is listed")
+      : method;
+    return this.#channel.unary(own, request, { metadata, signal: this.signal });
+  }
+
+  /** Returns the last report. Only an admin's cutover has such steps. */
+  async follow<Request, Report extends CutoverCall["progress"]>(
+    method: ServerStreamMethod<Request, Report>,
+    request: Request,
+  ): Promise<Report> {
+    const options = { metadata: this.#cutover.caller, signal: this.signal };
+    let last: Report | undefined;
+    for await (last of this.#channel.serverStream(method, request, options))
+      this.progress = { copiedBytes: last.copiedBytes, totalBytes: last.totalBytes };
+    this.signal.throwIfAborted();
+    return must(last, "a call ends with its result");
+  }
+
+  /** Returns the text of a failure that is not the end of this leader's work. */
+  failureOf(error: unknown): string {
+    this.signal.throwIfAborted();
+    if (!(error instanceof OperationalError)) throw error;
+    return error.message;
+  }
+}

@@ -1,0 +1,132 @@
+import { errorCodeOf } from "../../../../base/errors.ts";
+import { PROJECTS } from "../../../../manager/replicated-store/records/project-records.ts";
+import { unreachableProblem } from "../../../../manager/volumes/core/problems.ts";
+import { isRewinding } from "../../../../manager/volumes/core/rewinding.ts";
+import { currentHome } from "../../../../manager/volumes/core/volume-view.ts";
+import { volumeView } from "../../../../manager/volumes/volume-records.ts";
+import {
+  type ConvertRequest,
+  type CopyVolumeRequest,
+  type CutoverStep,
+  type VolumeHome,
+  makeRewindProjectRequest,
+} from "../../../../model/generated/types.ts";
+import { convertedNames, directoryNameOf } from "../../../../model/task/origins.ts";
+import { ProjectsService, VolumesService } from "../../../../wire/generated/services.ts";
+import type { CutoverCall } from "./cutover-call.ts";
+
+const RETRY_MS = 1000;
+/** Outlasts a failover, and the nodes' return to a new leader. */
+const OUTAGE_MS = 90_000;
+const PASSING_CODES = ["unavailable", "aborted", "deadlineExceeded", "cancelled"];
+
+/** Does all that is possible while the services run. */
+export function prepareStep(call: CutoverCall, step: CutoverStep): Promise<void> {
+  const { name } = call.cutover;
+  const { release, convert } = step;
+  return retried(call, step, async () => {
+    if (convert) await call.follow(VolumesService.Convert, { ...convert, check: true });
+    if (release > 0)
+      await call.unary(
+        ProjectsService.Rewind,
+        makeRewindProjectRequest({ name, release, dryRun: true }),
+      );
+  });
+}
+
+/** Returns the step's results. An earlier leader may have done a part of it, or all. */
+export function runCutoverStep(
+  call: CutoverCall,
+  step: CutoverStep,
+): Promise<Partial<CutoverStep>> {
+  const { name } = call.cutover;
+  const { release, copy, convert } = step;
+  return retried(call, step, async () => {
+    if (copy) return copyOnce(call, copy);
+    if (convert) return convertOnce(call, convert);
+    const { kept } = await call.unary(
+      ProjectsService.Rewind,
+      makeRewindProjectRequest({ name, release }),
+    );
+    return { kept };
+  });
+}
+
+async function copyOnce(call: CutoverCall, copy: CopyVolumeRequest): Promise<Partial<CutoverStep>> {
+  try {
+    return { fingerprint: (await call.follow(VolumesService.Copy, copy)).fingerprint };
+  } catch (error) {
+    if (errorCodeOf(error) !== "failedPrecondition") throw error;
+    const found = await call.follow(VolumesService.Copy, { ...copy, check: true, compare: true });
+    if (found.step !== "copied") throw error;
+    return {};
+  }
+}
+
+async function convertOnce(
+  call: CutoverCall,
+  convert: ConvertRequest,
+): Promise<Partial<CutoverStep>> {
+  if (isConverted(call, convert)) return {};
+  const { keptAs, hasDiverged } = await call.follow(VolumesService.Convert, convert);
+  return { keptAs, hasDiverged };
+}
+
+/** Of a directory and its volume, the one with a home has the data. */
+function isConverted({ store }: CutoverCall, { name }: ConvertRequest): boolean {
+  const directory = directoryNameOf(name);
+  const targets = directory === undefined ? convertedNames(name) : [directory];
+  return store.view((tx) => targets.some((each) => currentHome(volumeView(tx), each)));
+}
+
+/** Returns the volumes whose rewind this cutover has stored. */
+export function rewoundHomes({ store, cutover }: CutoverCall): readonly VolumeHome[] {
+  return store
+    .view((tx) => volumeView(tx).homes.all())
+    .filter(({ rewind }) => rewind?.id === cutover.id);
+}
+
+async function retried<T>(
+  call: CutoverCall,
+  step: CutoverStep,
+  work: () => Promise<T>,
+): Promise<T> {
+  const { clock, signal } = call;
+  let endMs: number | undefined;
+  for (;;) {
+    try {
+      return await work();
+    } catch (error) {
+      const obstacle = call.failureOf(error);
+      const isAway = isNodeAway(call, step);
+      if (isAway || PASSING_CODES.includes(errorCodeOf(error)))
+        endMs ??= clock.monotonicMs() + OUTAGE_MS;
+      // Until such a step has ended, it is unknown which spec matches the data.
+      const isOpen = step.convert
+        ? call.cutover.phase === "moving" && (isAway || isConverted(call, step.convert))
+        : rewoundHomes(call).some(isRewinding);
+      if (!isOpen && clock.monotonicMs() > (endMs ?? -Infinity)) throw error;
+      if (obstacle !== call.cutover.obstacle) await call.save({ obstacle });
+      await clock.sleep(RETRY_MS, signal);
+      signal.throwIfAborted();
+    }
+  }
+}
+
+function isNodeAway(
+  { store, cutover }: CutoverCall,
+  { release, copy, convert }: CutoverStep,
+): boolean {
+  return store.view((tx) => {
+    const view = volumeView(tx);
+    const point = PROJECTS.get(tx, cutover.name)?.releases.find(
+      ({ number }) => number === release,
+    )?.point;
+    const homeIds = (copy ? [copy.name] : (point?.names ?? [])).map(
+      (name) => view.homes.get(name)?.nodeId,
+    );
+    return [...homeIds, (copy ?? convert)?.nodeId]
+      .flatMap((id) => tx.nodes.get(id ?? "") ?? [])
+      .some((node) => unreachableProblem(view, node) !== undefined);
+  });
+}

@@ -1,0 +1,55 @@
+import test from "ava";
+import {
+  type Cutover,
+  makeCopyVolumeRequest,
+  makeCutover,
+  makeCutoverService,
+  makeCutoverStep,
+} from "../../../../../src/model/generated/types.ts";
+import { ProjectsService } from "../../../../../src/wire/generated/services.ts";
+import { problemsOf } from "../../../../board/cluster-board.ts";
+import { killedAfter, privileged } from "../../../../manager/access/shared-cluster.ts";
+import { append, dataOf, openShop, write } from "./undo-scene.ts";
+
+const ROLLBACK = "rollback --data --yes";
+
+for (const role of ["admin", "deployer"] as const) {
+  test.serial(
+    `cutover: the leader finishes the rollback of a killed ${role}, and a repetition keeps new orders`,
+    async (t) => {
+      await using shop = await openShop();
+      write(shop, "2");
+      await shop.must(role, "up");
+
+      await shop.run(role, ROLLBACK, { onCall: killedAfter("/BeginCutover") });
+      await shop.cluster.sim.advance(40_000);
+
+      t.deepEqual([dataOf(shop), shop.container("shop_web")?.env], ["V=1;order;", ["V=1"]]);
+      t.deepEqual(await problemsOf(shop.cluster), []);
+      append(shop, "new");
+      for (const flags of ["", " --to 1"])
+        t.regex(await shop.must(role, ROLLBACK + flags), /already rewound/);
+      t.is(dataOf(shop), "V=1;order;new;");
+    },
+  );
+}
+
+test.serial("cutover: a deployer's has only a deployer's rights", async (t) => {
+  await using shop = await openShop({ agent: privileged() });
+  await shop.lock("deployer");
+  const begin = (fields: Partial<Cutover>): Promise<unknown> =>
+    shop.call(
+      "deployer",
+      ProjectsService.BeginCutover,
+      makeCutover({ name: "shop", ...fields }),
+      "shop deployer",
+    );
+  const copy = makeCopyVolumeRequest({ name: "bank_db", target: "shop_loot" });
+
+  await t.throwsAsync(begin({ name: "bank" }), { code: "permissionDenied" });
+  await t.throwsAsync(begin({ steps: [makeCutoverStep({ copy })] }), { code: "permissionDenied" });
+  await begin({ services: [makeCutoverService({ name: "shop_agent", isRemoved: true })] });
+  await shop.cluster.sim.advance(10_000);
+
+  t.is(shop.scene.hostsOf("shop_agent").length, 1);
+});
