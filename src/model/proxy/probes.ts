@@ -21,3 +21,10 @@ export function probedPage(
     path: isInRoute ? chosen : route.path + chosen,
   };
 }
+
+/** A gRPC server without this method answers "unimplemented", which has the status 200. */
+export const GRPC_PROBE_PATH = "/grpc.health.v1.Health/Check";
+/** A flag and a length of zero. */
+export const EMPTY_GRPC_MESSAGE = new Uint8Array(5);
+/** As in browsers. Cookies and security policies can exceed the 16 KiB of Node.js. */
+export const MAX_PAGE_HEADER_BYTES = 256 * 1024;

@@ -1,13 +1,13 @@
 import { once } from "node:events";
-import { request, type IncomingMessage } from "node:http";
 import { connect, type Socket } from "node:net";
 import { checkServerIdentity, connect as connectTls } from "node:tls";
-import { PROBE_AGENT } from "../../../model/proxy/probes.ts";
+import {
+  PROBE_AGENT,
+  EMPTY_GRPC_MESSAGE,
+  MAX_PAGE_HEADER_BYTES,
+} from "../../../model/proxy/probes.ts";
+import { send, transportTo } from "../../../rpc/engine-api/http-client.ts";
 import type { SiteRequest, SiteResponse } from "../manager/checks/probe-site.ts";
-
-const EMPTY_GRPC_MESSAGE = new Uint8Array(5);
-/** As in browsers. Cookies and security policies can exceed the 16 KiB of Node.js. */
-const MAX_HEADER_BYTES = 256 * 1024;
 
 /** Reads only the status, and follows no redirect. The certificate's issuer may be private, and is not verified. */
 export async function requestSite(
@@ -49,21 +49,12 @@ async function readStatus(
     ...(isGrpc && { "content-type": "application/grpc", te: "trailers" }),
   };
   const method = isGrpc ? "POST" : "GET";
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    request(
-      {
-        createConnection: () => socket,
-        method,
-        path,
-        headers,
-        signal,
-        maxHeaderSize: MAX_HEADER_BYTES,
-      },
-      resolve,
-    )
-      .on("error", reject)
-      .end(isGrpc ? EMPTY_GRPC_MESSAGE : undefined);
+  const transport = transportTo({
+    createConnection: () => socket,
+    maxHeaderSize: MAX_PAGE_HEADER_BYTES,
   });
+  const bytes = isGrpc ? EMPTY_GRPC_MESSAGE : undefined;
+  const response = await send(transport, { method, path, headers, signal, bytes });
   response.destroy();
   return response.statusCode ?? 0;
 }

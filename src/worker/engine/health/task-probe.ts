@@ -1,9 +1,14 @@
-import { request as httpRequest } from "node:http";
 import { connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import type { Task } from "../../../model/generated/types.ts";
-import { PROBE_AGENT } from "../../../model/proxy/probes.ts";
+import {
+  PROBE_AGENT,
+  EMPTY_GRPC_MESSAGE,
+  GRPC_PROBE_PATH,
+  MAX_PAGE_HEADER_BYTES,
+} from "../../../model/proxy/probes.ts";
 import { ANSWERS, type ProbeRequest, type TaskProbe } from "../../../model/task/readiness.ts";
+import { send, transportTo } from "../../../rpc/engine-api/http-client.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { bareAddress } from "../../overlay/addresses.ts";
@@ -12,12 +17,6 @@ import { readSockets } from "./server-sockets.ts";
 
 /** A dropped packet must not use the time for a slow page. */
 const CONNECT_MS = 1500;
-/** A server without this method answers too. */
-const GRPC_PATH = "/grpc.health.v1.Health/Check";
-/** A flag and a length of zero. */
-const EMPTY_MESSAGE = new Uint8Array(5);
-/** Node.js would refuse an answer with over 16 KiB of cookies and policies. */
-const MAX_HEADER_BYTES = 256 * 1024;
 
 /** See `Engine.probe`. */
 export async function probeTask(
@@ -51,9 +50,9 @@ export async function probeTask(
       ).catch(() => undefined);
     try {
       if (!(await within(CONNECT_MS, (done) => socket.once("connect", () => done(true))))) continue;
-      const send = request.protocol === "grpc" ? sendGrpc : sendHttp;
+      const ask = request.protocol === "grpc" ? sendGrpc : sendHttp;
       const status = await within<number | undefined>(limitMs, (done) =>
-        send(socket, request, done),
+        ask(socket, request, done),
       );
       if (status === undefined) return { answer: ANSWERS.listens };
       return { answer: status < 500 ? ANSWERS.works : ANSWERS.responds, status };
@@ -88,13 +87,11 @@ function sendHttp(
     // A server that trusts its private network must not take this for a local request.
     "X-Forwarded-For": "192.0.2.1",
   };
-  const options = { path, headers, maxHeaderSize: MAX_HEADER_BYTES, insecureHTTPParser: true };
-  httpRequest({ ...options, createConnection: () => socket }, (response) => {
-    response.on("error", () => undefined);
-    done(response.statusCode);
-  })
-    .on("error", () => done(undefined))
-    .end();
+  const options = { maxHeaderSize: MAX_PAGE_HEADER_BYTES, insecureHTTPParser: true };
+  send(transportTo({ ...options, createConnection: () => socket }), { path, headers }).then(
+    (response) => done(response.destroy().statusCode),
+    () => done(undefined),
+  );
 }
 
 function sendGrpc(socket: Socket, { host }: ProbeRequest, done: StatusListener): void {
@@ -102,12 +99,12 @@ function sendGrpc(socket: Socket, { host }: ProbeRequest, done: StatusListener):
     .on("error", () => done(undefined))
     .request({
       ":method": "POST",
-      ":path": GRPC_PATH,
+      ":path": GRPC_PROBE_PATH,
       "content-type": "application/grpc",
       te: "trailers",
       "user-agent": PROBE_AGENT,
     })
     .on("response", (headers) => done(headers[":status"]))
     .on("error", () => done(undefined))
-    .end(EMPTY_MESSAGE);
+    .end(EMPTY_GRPC_MESSAGE);
 }

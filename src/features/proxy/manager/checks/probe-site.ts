@@ -8,7 +8,7 @@ import type {
   Service,
 } from "../../../../model/generated/types.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
-import { probedPage } from "../../../../model/proxy/probes.ts";
+import { probedPage, GRPC_PROBE_PATH } from "../../../../model/proxy/probes.ts";
 import { TARGET_PORTS, findProxy } from "../../../../model/proxy/proxy-service.ts";
 import { loadedConfigId } from "../../../../model/proxy/reload.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
@@ -19,8 +19,6 @@ import { contentsOf } from "../rollout/revisions.ts";
 import { protectionOf } from "../../../../model/proxy/protection.ts";
 import type { ProbeResult } from "../../core/checks/site-evidence.ts";
 
-/** A server without this method answers with "unimplemented", which has the status 200. */
-const GRPC_PATH = "/grpc.health.v1.Health/Check";
 /** A firewall between the hosts would cost each further proxy another timeout. */
 const MAX_PROXIES = 2;
 
@@ -101,7 +99,10 @@ function requestsOf(
   const proxy = findProxy(tx.services);
   const isTls = LABELS.routeHttp.read(spec.annotations.labels) !== "only";
   const isGrpc = LABELS.routeGrpc.read(spec.annotations.labels);
-  const page = { ...probedPage(spec, route), ...(isGrpc && { path: route.path + GRPC_PATH }) };
+  const page = {
+    ...probedPage(spec, route),
+    ...(isGrpc && { path: route.path + GRPC_PROBE_PATH }),
+  };
   const target = isTls ? TARGET_PORTS.https : TARGET_PORTS.http;
   const port = proxy?.endpoint?.ports.find((each) => each.targetPort === target)?.publishedPort;
   if (!port) return [];
