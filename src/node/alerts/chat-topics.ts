@@ -94,7 +94,9 @@ function siteTopic(site: BoardSite, causes: readonly Problem[], { outages = [] }
     own.every((each) => each.isAutomatic) &&
     !causes.some((each) => kindOf(each) === "failing" && own.every(({ nodeId }) => nodeId === ""));
   const steps = causes.flatMap((each) => [
-    ...(site.detail.includes(each.detail) ? [] : [`${each.title}. ${each.detail}`]),
+    ...(kindOf(each) === "errors" || site.detail === each.detail
+      ? []
+      : [`${each.title}. ${each.detail}`]),
     ...adviceLines(each, ""),
   ]);
   return {
