@@ -1,26 +1,39 @@
+import { PROJECTS } from "../../../src/manager/replicated-store/records/project-records.ts";
 import type { Point } from "../../../src/model/generated/types.ts";
+import { STACK_LABEL } from "../../../src/model/labels/stack-labels.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
 import type { CommandRecord } from "./laptop.ts";
 
 /** Remembers every point that a disk has had, and every end of a standby. */
 export class Protections {
-  /** Each with the command that ran last. */
+  /** Each with the command that has the lock. The leader may be finishing its work. */
   readonly endings: { readonly service: string; readonly output: string }[] = [];
   readonly #points = new Map<string, Map<string, Point>>();
   readonly #cluster: SimCluster;
 
   constructor(cluster: SimCluster, commands: readonly CommandRecord[]) {
     this.#cluster = cluster;
+    const lockIds = new Set<string>();
+    const holders = new Map<string, CommandRecord | undefined>();
     cluster.witness(({ changes }) => {
       for (const change of changes) {
+        for (const { name, lock } of PROJECTS.valuesIn(
+          change.kind === "resource" ? [change.object] : [],
+        )) {
+          if (!lockIds.has(lock?.id ?? "")) holders.set(name, commands.at(-1));
+          lockIds.add(lock?.id ?? "");
+        }
         if (change.kind !== "service" || change.action !== "update") continue;
         const { name, labels } = change.object.spec.annotations;
         if (
           LABELS.standby.isSet(change.previous.spec.annotations.labels) &&
           !LABELS.standby.isSet(labels)
         )
-          this.endings.push({ service: name, output: commands.at(-1)?.output ?? "" });
+          this.endings.push({
+            service: name,
+            output: holders.get(labels[STACK_LABEL] ?? "")?.output ?? "",
+          });
       }
     });
   }
