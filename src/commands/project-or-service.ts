@@ -1,6 +1,10 @@
-import { ok } from "../base/result.ts";
+import { err, ok } from "../base/result.ts";
 import { refuse, type CommandContext, type CommandDefinition } from "../cli/command.ts";
 import type { Service } from "../cli/engine-api/service.ts";
+import { EXIT } from "../cli/exit.ts";
+import type { Flag } from "../cli/flags/flag.ts";
+import { PROJECT_FLAGS } from "../features/compose/cli/project-flags.ts";
+import { parseFlags } from "../cli/flags/parse-flags.ts";
 import { filterQuery } from "../cli/flags/filter-flag.ts";
 import { logs as serviceLogs } from "../cli/logs/service-logs.ts";
 import * as compose from "../features/compose/cli/compose-inspect.ts";
@@ -31,7 +35,7 @@ export const logs = eitherOf(serviceLogs, compose.logs, {
   ],
 });
 
-export const rollback = eitherOf(refusingNumbers(serviceRollback), projectRollback, {
+const eitherRollback = eitherOf(refusingNumbers(serviceRollback), projectRollback, {
   usage: "[OPTIONS] [SERVICE]",
   summary: "Return the project or a service to an earlier version",
   examples: [
@@ -42,6 +46,32 @@ export const rollback = eitherOf(refusingNumbers(serviceRollback), projectRollba
   ],
 });
 
+const SERVICE_ONLY = flagsOnlyIn(serviceRollback, projectRollback);
+const PROJECT_ONLY = flagsOnlyIn(projectRollback, serviceRollback);
+
+export const rollback: CommandDefinition = {
+  ...eitherRollback,
+  details:
+    "Returns the project in this directory to its last successful release before the current one, " +
+    "with --data also its volumes. With a SERVICE, it undoes only that service's last change, even " +
+    "if that was a rollback. It then takes --to with a revision, --plan, and the options for a service.",
+  flags: [
+    ...projectRollback.flags
+      .map((flag) =>
+        Object.values<Flag<unknown>>(PROJECT_FLAGS).includes(flag)
+          ? { ...flag, heading: "Selecting the project" }
+          : flag,
+      )
+      .toSorted((a, b) => Number("heading" in a) - Number("heading" in b)),
+    ...SERVICE_ONLY.map((flag) => ({ ...flag, heading: "For a service" })),
+  ],
+  prepare: (line) => {
+    const problem = rollbackProblem(line);
+    if (problem === undefined) return eitherRollback.prepare(line);
+    return err({ message: () => problem, exitCode: EXIT.usage });
+  },
+};
+
 export const history = eitherOf(serviceHistory, projectHistory, {
   usage: "[OPTIONS] [SERVICE]",
   summary: "List the earlier versions of the project or a service",
@@ -50,6 +80,29 @@ export const history = eitherOf(serviceHistory, projectHistory, {
     ["skein history web", "The revisions of one service"],
   ],
 });
+
+function flagsOnlyIn(
+  command: CommandDefinition,
+  other: CommandDefinition,
+): readonly Flag<unknown>[] {
+  return command.flags.filter(({ name }) => !other.flags.some((each) => each.name === name));
+}
+
+/** Checks a line against the options of both forms, so that no listed option counts as unknown. */
+function rollbackProblem(line: readonly string[]): string | undefined {
+  const table = Object.fromEntries(rollback.flags.map((flag) => [flag.name, flag]));
+  const parsed = parseFlags(table, line, { interspersed: true });
+  if (!parsed.ok) return parsed.error;
+  const { flags, operands, helpAsked } = parsed.value;
+  const hasService = operands.length > 0;
+  const { name } =
+    (hasService ? PROJECT_ONLY : SERVICE_ONLY).find((each) => each.name in flags) ?? {};
+  if (helpAsked || name === undefined) return undefined;
+  if (hasService)
+    return `--${name} applies to the whole project: omit the service, or give a release in --to`;
+  const remedy = name === "timeout" ? "use --wait-timeout SECONDS" : "omit it";
+  return `--${name} applies to one service: for the project, ${remedy}`;
+}
 
 /** `skein rollback 3` means a release, but the daemon would take any service whose ID begins with 3. */
 function refusingNumbers(command: CommandDefinition): CommandDefinition {
@@ -92,11 +145,14 @@ function eitherOf(
     seeAlso: [`skein compose ${name}   for the project`, `skein service ${name}   for a service`],
     prepare: (line) => {
       const asService = forService.prepare(line);
-      const asProject = asService.ok ? asService : forProject.prepare(line);
-      const run = asProject.ok ? asProject.value : undefined;
-      if (asService.ok || run === undefined) return asService;
+      const prepared = asService.ok ? asService : forProject.prepare(line);
+      if (!prepared.ok) return asService;
+      const run = prepared.value;
+      if (run === undefined) return prepared;
+      const { flags } = asService.ok ? forService : forProject;
+      const waitFlag = flags.find(({ limitsWait }) => limitsWait)?.name;
       return ok((context) =>
-        run(context).catch((error: unknown) => {
+        run({ ...context, waitFlag }).catch((error: unknown) => {
           if (!(error instanceof NoProjectError)) throw error;
           refuse(
             "no Compose project in this directory or its parents. Change to a project's folder, " +

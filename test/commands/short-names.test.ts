@@ -173,3 +173,15 @@ test("rollback: a number is never the beginning of a service's ID", async (t) =>
   await run("scale -d 3=0");
   t.is((await run("rollback -d 3")).stdout, "3\n");
 });
+
+test("rollback: help and errors know the options of both forms", async (t) => {
+  for (const [line, text] of Object.entries({
+    "rollback --data --help": /Options:\n +--to release.*--data.*For a service:.*--timeout/s,
+    "rollback web --data": /--data applies to the whole project: omit the service/,
+    "rollback --timeout 1m": /for the project, use --wait-timeout/,
+    "rollback --dat": /Did you mean --data/,
+  })) {
+    const { stdout, stderr } = await skein(line.split(" "));
+    t.regex(stdout + stderr, text);
+  }
+});

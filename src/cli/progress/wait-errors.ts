@@ -8,6 +8,7 @@ export function stalledError(
   { service, tasks, assessment }: Observation,
   limitMs: number,
   waitFlag: string | undefined,
+  undoCommand: string | undefined,
 ): ExitError {
   const { done, wanted, isJob } = assessment;
   const down = describeDownNodes(assessment);
@@ -28,11 +29,17 @@ export function stalledError(
       `  skein explain ${name}`,
       ...(hasOutput ? [`  skein service logs ${name}`] : []),
       `  skein service update [OPTIONS] ${name}`,
+      ...(undoCommand && service.PreviousSpec
+        ? ["Or return to the previous version:", `  ${undoCommand}`]
+        : []),
     ].join("\n"),
   );
 }
 
-export function pausedError({ service, tasks }: Observation): ExitError {
+export function pausedError(
+  { service, tasks }: Observation,
+  undoCommand: string | undefined,
+): ExitError {
   const name = service.Spec.Name ?? service.ID;
   const { State: state, Message: message = "" } = service.UpdateStatus ?? {};
   const isUpdate = state === "paused";
@@ -40,13 +47,14 @@ export function pausedError({ service, tasks }: Observation): ExitError {
   const causes = describeCauses(tasks, service.Spec.Labels);
   if (causes.length === 0 || hasDataAdvice(message))
     return new ExitError([headline, ...causes].join("\n"));
+  const undo = undoCommand ?? (isUpdate ? `skein service rollback ${name}` : undefined);
   return new ExitError(
     [
       headline,
       ...causes,
-      `Read the output, then ${isUpdate ? "return to the previous version" : "correct the service"}:`,
+      `Read the output, then ${undo ? "return to the previous version" : "correct the service"}:`,
       `  skein service logs ${name}`,
-      `  skein service ${isUpdate ? "rollback" : "update [OPTIONS]"} ${name}`,
+      `  ${undo ?? `skein service update [OPTIONS] ${name}`}`,
     ].join("\n"),
   );
 }

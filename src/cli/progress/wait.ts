@@ -34,6 +34,8 @@ export interface WaitOptions {
   readonly timeout: number | undefined;
   /** True if the user requested the rollback, so that it is not a failure. */
   readonly rollbackAsked?: boolean;
+  /** Advised instead of `service rollback`, which after two failed updates restores a broken spec. */
+  readonly undoCommand?: string;
   /** Shared by services that are deployed together. */
   readonly stalls?: StallDetector;
   /** Monotonic time from which `timeout` counts. Defaults to the start of the wait. */
@@ -137,7 +139,8 @@ class ServiceWatcher {
     }
     const { State: state = "", Message: message = "" } = this.#updateStatus(service) ?? {};
     if (state.startsWith("rollback")) this.#rollbackReason ||= message;
-    if (state === "paused" || state === "rollback_paused") throw pausedError(observation);
+    if (state === "paused" || state === "rollback_paused")
+      throw pausedError(observation, this.#options.undoCommand);
     if (state === "completed" && this.#monitor.endMs === undefined && !assessment.converged) {
       // An update does not wait for the replicas that were added with it.
       const isStarting = assessment.slots.some((slot) => slot.share < 1 && !slotProblem(slot));
@@ -157,7 +160,12 @@ class ServiceWatcher {
   #checkStalled(observation: Observation): void {
     if (this.#options.timeout !== undefined) return;
     if (this.#stalls.observe(observation, this.#context.clock.monotonicMs())) {
-      throw stalledError(observation, this.#stalls.limitMs, this.#context.waitFlag);
+      throw stalledError(
+        observation,
+        this.#stalls.limitMs,
+        this.#context.waitFlag,
+        this.#options.undoCommand,
+      );
     }
   }
 

@@ -91,7 +91,10 @@ export const rollback = defineCommand({
     ["skein service rollback --to 3 web", "Return to a revision of skein service history"],
     ["skein service rollback --detach web", "Do not wait"],
   ],
-  seeAlso: ["skein service update   --rollback does the same"],
+  seeAlso: [
+    "skein rollback         return a whole project to a release that succeeded",
+    "skein service update   --rollback does the same",
+  ],
   arity: { least: 1, most: 1 },
   shortNames: { of: "service", in: "first" },
   flags: { to: countFlag("to", "Return to this revision", { takes: "revision" }), ...CHANGE_FLAGS },

@@ -1,3 +1,5 @@
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import type { BoardNode, BoardService } from "../../../model/board/messages.ts";
 import {
@@ -139,6 +141,10 @@ export function unmatchedProblems(
 }
 
 export function rollback(service: Service, advice: string): Remedy {
+  const { labels } = service.spec.annotations;
+  const project = LABELS.composeService.key in labels ? labels[STACK_LABEL] : undefined;
+  // After two failed releases, the previous spec is broken too.
+  if (project !== undefined) return { advice, command: `skein rollback -p ${project}` };
   const command = `skein service rollback ${serviceName(service)}`;
   return { advice, command, action: { kind: "rollback", id: service.id } };
 }

@@ -1,4 +1,5 @@
 import test from "ava";
+import { rollback } from "../../../../src/manager/board/problems/waiting-problems.ts";
 import { IMAGES, plain } from "../../../manager/access/shared-cluster.ts";
 import { DATA, Site, web } from "./site.ts";
 
@@ -88,6 +89,23 @@ for (const [title, more, writes, returns] of [
     t.is(engine.volumes.get("shop_files")?.data, writes ? "migrated" : "");
   });
 }
+
+test.serial(
+  "bad release: after two that paused, the advised command restores a good one",
+  async (t) => {
+    const pausing = { deploy: { update_config: { failure_action: "pause" } } };
+    await using site = await Site.open({ web: web(GOOD, pausing) });
+
+    await site.up({ web: web("sleep 300 4", pausing) });
+    const { text } = await site.up({ web: web(CRASH, pausing) });
+
+    t.regex(text, /^ {2}skein rollback -p shop$/m);
+    t.notRegex(text, /service rollback/);
+    t.deepEqual(rollback(site.service, ""), { advice: "", command: "skein rollback -p shop" });
+    await site.shop.must("admin", "rollback -p shop");
+    t.deepEqual(site.service.spec.task.container?.command, GOOD.split(" "));
+  },
+);
 
 test.serial("bad release: a crash of a service behind the site is rolled back", async (t) => {
   await using site = await Site.open({ web: web(GOOD), php: plain({ entrypoint: ["talk"] }) });

@@ -114,8 +114,7 @@ async function checkService(
   // A script pauses its update by ending.
   if (hasExited(await observe(client, service.ID))) return;
   const problem = `the update of ${name} is unfinished, and all new tasks get its settings`;
-  if (command === "restart")
-    refuse(`${problem}: finish it first, or run 'skein service rollback ${name}'`);
+  if (command === "restart") refuse(`${problem}: finish it first, or run 'skein rollback'`);
   if (command === "stop") stderr.write(`WARNING: ${problem}\n`);
 }
 

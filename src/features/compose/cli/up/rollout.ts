@@ -146,10 +146,12 @@ class Rollout {
   #wait(step: Step, context: CommandContext): Promise<string> {
     const { key, name, action, before } = step;
     const unchanged = action === "keep" ? before : undefined;
+    const { observer, command } = this.#options;
     const hasStarted = startTracker();
     return waitUntilReady(context, name, {
       timeout: this.#options.timeout,
       promotes: this.#options.promotes,
+      undoCommand: `skein rollback -p ${observer.stack}${command === "up" ? "" : " --to RELEASE"}`,
       unchanged: unchanged?.service,
       isStable: !!unchanged && !step.isUnverified && !isUnstable(unchanged, context.clock.wallMs()),
       startMs: this.#startMs,

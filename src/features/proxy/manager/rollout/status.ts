@@ -12,6 +12,7 @@ import {
   type NamespaceListeners,
   type SiteCheck,
 } from "../../../../model/generated/types.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
 import { PROXY_NAME } from "../../../../model/proxy/proxy-service.ts";
 import { hasMisplacedRoute, routeName } from "../../../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../../../model/proxy/settings.ts";
@@ -153,9 +154,11 @@ function problemOf(
   }
   if (!network || reachableTasks(tx, route).length > 0 || servingTasks(tx, service).length === 0)
     return undefined;
+  const { name, labels } = service.spec.annotations;
+  const undo = LABELS.composeService.key in labels ? "rollback" : `service rollback ${name}`;
   return (
     `No healthy task is on the network ${network.spec.annotations.name} yet. ` +
-    `Wait for the update, or run "skein service rollback ${service.spec.annotations.name}".`
+    `Wait for the update, or run "skein ${undo}".`
   );
 }
 
