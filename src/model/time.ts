@@ -29,3 +29,8 @@ export function durationMs(duration: Duration | undefined, fallbackMs: number): 
 export function instantText(ms: number): string {
   return new Date(Math.floor(ms / 1000) * 1000).toISOString().replace(".000", "");
 }
+
+/** Formats a time for people, as `2026-01-02 03:04:05 UTC`. Options such as `--at` accept it. */
+export function utcText(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, -".000Z".length).replace("T", " ")} UTC`;
+}

@@ -3,7 +3,7 @@ import type { IncidentJson } from "../../src/api/json/incident-json.ts";
 import type { Routes } from "../cli/recorded-daemon.ts";
 import { skein } from "../cli/run-in-process.ts";
 
-const at = (time: string): string => new Date(`2020-01-02T${time}`).toISOString();
+const at = (time: string): string => new Date(`2020-01-02T${time}Z`).toISOString();
 const SPAN = { Start: at("03:12:04"), End: at("03:12:33") };
 const INCIDENT: IncidentJson = {
   ...SPAN,
@@ -39,11 +39,11 @@ test("incidents: prints each as a paragraph, and escapes its texts on a terminal
     isTerminal: true,
   });
   t.deepEqual(stdout.split("\n"), [
-    "2020-01-02 03:12:04 to 03:12:33 (29 s): h2\\x1b[2J\\n stopped answering",
+    "2020-01-02 03:12:04 UTC to 03:12:33 UTC (29 s): h2\\x1b[2J\\n stopped answering",
     "  Sites:    shop.example.org",
     "  Away:     db (29 s)",
-    "  Lost:     writes to data after 03:12:01",
-    "  03:12:33  db runs on h1",
+    "  Lost:     writes to data after 03:12:01 UTC",
+    "  03:12:33 UTC  db runs on h1",
     "",
   ]);
   t.is(

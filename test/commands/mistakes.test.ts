@@ -13,7 +13,7 @@ const AFTER_INIT = [
   "servce ls",
   "run -d nginx",
   "attach web",
-  "events --until yesterday",
+  "events --until wednesday",
   "rm -f web",
   "service restart web",
   "ps",

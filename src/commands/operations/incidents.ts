@@ -20,7 +20,7 @@ export const incidents = defineCommand({
   usage: "[OPTIONS]",
   summary: "Show past outages, their causes and what Skein did",
   details:
-    "Lists failures and planned outages, oldest first and in local time. An incident ends " +
+    "Lists failures and planned outages, oldest first and in UTC. An incident ends " +
     "when its services answer again. Any manager answers, also without a leader.",
   examples: [
     ["skein incidents --since 12h", "What happened last night"],

@@ -14,7 +14,7 @@ import {
   passphraseHeaders,
   readPassphrase,
 } from "../../cli/prompts/backup-passphrase.ts";
-import { AT_FLAG } from "../../features/backups/cli/point-in-time.ts";
+import { AT_FLAG, pinAtFlag } from "../../features/backups/cli/point-in-time.ts";
 import { rehearse, type RehearsalOptions } from "../../features/backups/cli/rehearse.ts";
 import { restoreFrom } from "../../features/backups/cli/restore-from.ts";
 import { restoreOnHosts } from "../../features/backups/cli/restore-hosts.ts";
@@ -85,7 +85,8 @@ export const restore = defineCommand({
     yes: switchFlag("yes", "Do not ask for confirmation", { short: "y" }),
   },
   run: async (context, flags, operands) => {
-    const { from, keyFile, credentialsFile, at, noVolumes, yes, ...others } = flags;
+    const { from, keyFile, credentialsFile, at: typedAt, noVolumes, yes, ...others } = flags;
+    const at = from === undefined ? typedAt : pinAtFlag(context, typedAt);
     const { interface: name, encrypt, openPorts, rehearse: isRehearsal, keep, ...query } = others;
     const { client, folder, stdout } = context;
     const [file, ...more] = operands;

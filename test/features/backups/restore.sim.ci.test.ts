@@ -13,6 +13,7 @@ test.serial(
     const refusals = {
       "--yes": /give a volume, or --lost/,
       "-y typo": /typo has no backup/,
+      "data --at 2999-01-01": /^Error: .* in the future/,
       "-y data --at 1999-01-01": /no backup that old/,
       "-y data --as=": /an option is empty/,
       "data --as wal": /wal exists/,

@@ -19,7 +19,7 @@ test.serial(
     t.regex(await scene.restore("data --at now"), /backups are off/);
     t.regex(
       await scene.restore(`data ${scene.at} --plan`),
-      /point of .*restart of db\n.*also uses wal/,
+      /point of .*restart of db\n--at .* means .*\n.*also uses wal.*\nIn the same pool.*: wal\./,
     );
     for (const host of ["w1", "w2", "w3"]) {
       await scene.restore(`data ${scene.at} --as on-${host} --node ${volumes.idOf(host)}`);
@@ -54,6 +54,11 @@ test.serial(
     t.is(scene.volumes.volumesOn(scene.home).get("copy")?.data, "saved");
     t.regex(await scene.restore(`data wal ${scene.at}`), /data: point of/);
     t.deepEqual(scene.starts, ["good,good"]);
+    t.regex(
+      await scene.restore("data --plan"),
+      /backup of.*data has \w+ newer point.*same pool, but not restored: wal\./s,
+    );
+    t.notRegex(await scene.restore("data wal --plan --at 0s"), /newer point|same pool/);
     await scene.restore(`data --at ${new Date(cluster.sim.wallMs).toISOString()} --as newest`);
     t.is(scene.volumes.volumesOn(scene.home).get("newest")?.data, "good");
   },

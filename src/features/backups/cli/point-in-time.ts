@@ -1,10 +1,15 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import { textFlag } from "../../../cli/flags/flag.ts";
-import { sinceQuery } from "../../../cli/flags/since.ts";
+import { parseTypedTime } from "../../../cli/flags/typed-time.ts";
+import { orRefuse, refuse, type CommandContext } from "../../../cli/command.ts";
+import { humanDuration } from "../../../cli/format/ago.ts";
+import { utcText } from "../../../model/time.ts";
 import type { PointInTime } from "../../../model/backups/point-in-time.ts";
 
 const FORMS =
-  '"yesterday", an age such as 36h, 14:30, 2026-03-01, 2026-03-01T14:30, or an ID of "skein backup ls VOLUME"';
+  '"yesterday", an age such as 36h, 14:30, "14:30 UTC", 2026-03-01, "2026-03-01 14:30 +01", or an ID of "skein backup ls VOLUME"';
+/** A time that the cluster has printed may be this far ahead of the client's clock. */
+const CLOCK_SKEW_MS = 60_000;
 
 export const AT_FLAG = textFlag(
   "at",
@@ -22,21 +27,42 @@ export function parsePointInTime(
   return atMs > 0 ? ok({ atMs, snapshotId: "" }) : err(`--at: give ${FORMS}`);
 }
 
-/** Returns 0 for an invalid text. */
-function timeOf(text: string, nowMs: number): number {
-  if (text === "now") return Math.floor(nowMs);
-  if (text === "yesterday") return new Date(nowMs).setHours(0, 0, 0, -1);
-  const [, hours, minutes, rest = 0] =
-    /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text) ?? [];
-  if (hours !== undefined) {
-    const date = new Date(nowMs);
-    const todayMs = date.setHours(Number(hours), Number(minutes), Number(rest), 0);
-    return todayMs <= nowMs ? todayMs : date.setDate(date.getDate() - 1);
+/** Parses `--at`, and prints how a time was read. A script may give a future time for the latest data. */
+export function readAtFlag(context: CommandContext, text: string | undefined): PointInTime {
+  const { clock, stderr } = context;
+  const nowMs = clock.wallMs();
+  const point = orRefuse(parsePointInTime(text, nowMs));
+  const { atMs } = point;
+  if (text === undefined || text === "now" || atMs === 0) return point;
+  const reading = `--at "${text}" means ${utcText(atMs)}${localText(atMs)}`;
+  // Today ends in the future, so the beginning counts.
+  const startMs = parseTypedTime(text, nowMs)?.ms ?? atMs;
+  if (startMs <= nowMs + CLOCK_SKEW_MS) {
+    const age = atMs < nowMs ? `, ${humanDuration(nowMs - atMs).toLowerCase()} ago` : "";
+    stderr.write(`${reading}${age}\n`);
+    return point;
   }
-  const time = text
-    .replace(/^\d{4}-\d\d-\d\d$/, "$&T23:59:59.999")
-    .replace(/^(\d{1,5})d$/, (_, days) => `${Number(days) * 24}h`)
-    .replace(" ", "T");
-  const seconds = /^(-|[\d.]+$)/.test(time) ? undefined : sinceQuery(time, nowMs);
-  return seconds?.ok ? Math.round(Number(seconds.value) * 1000) : 0;
+  const problem = `${reading}, which is in the future: check its day and zone, or give 0s for the latest data`;
+  if (context.ask) refuse(problem);
+  stderr.write(`WARNING: ${problem}\n`);
+  return point;
+}
+
+/** Like `readAtFlag`, but returns a text that keeps its meaning during a long restore, unlike an age. */
+export function pinAtFlag(context: CommandContext, text: string | undefined): string | undefined {
+  const { atMs } = readAtFlag(context, text);
+  return atMs === 0 ? text : new Date(atMs).toISOString();
+}
+
+function localText(ms: number): string {
+  const behindUtcMs = new Date(ms).getTimezoneOffset() * 60_000;
+  if (behindUtcMs === 0) return "";
+  return ` (${utcText(ms - behindUtcMs).replace("UTC", "local time")})`;
+}
+
+/** Returns 0 for an invalid text, which includes a negative age and "0". */
+function timeOf(text: string, nowMs: number): number {
+  const time = /^(-|0$)/.test(text) ? undefined : parseTypedTime(text, nowMs);
+  if (!time) return 0;
+  return time.endMs ?? Math.round(time.ms + Number(`0.${time.decimals ?? 0}`) * 1000);
 }

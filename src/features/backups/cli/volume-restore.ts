@@ -1,9 +1,10 @@
 import { listNames } from "../../../base/text.ts";
-import { defineCommand, orRefuse, refuse } from "../../../cli/command.ts";
+import { defineCommand, refuse } from "../../../cli/command.ts";
 import { requireConsent } from "../../../cli/prompts/confirm.ts";
 import { switchFlag, textFlag } from "../../../cli/flags/flag.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
-import { parsePointInTime } from "./point-in-time.ts";
+import { printRestoreNotes } from "./restore-notes.ts";
+import { readAtFlag } from "./point-in-time.ts";
 import { restoreOrUseCopies } from "./offer-copies.ts";
 import { awaitProtection } from "../../volumes/cli/await-protection.ts";
 
@@ -16,7 +17,11 @@ export const restoreCommand = defineCommand({
     "Services keep running during the download, and then restart on the restored data. Their former " +
     "data is kept as VOLUME.replaced-ID. Volumes that are named together and share a service change together.",
   examples: [
-    ["skein volume restore db --at 14:02", "Return a database to just before a mistake"],
+    [
+      "skein volume restore db --at 14:02",
+      "Return a database to just before a mistake, in local time",
+    ],
+    ['skein volume restore db --at "14:02 UTC"', "The same with a time from a log"],
     ["skein volume restore db --at yesterday", "Return a database to the end of yesterday"],
     ["skein volume restore db --as db-copy", "Look at a backup beside the running database"],
     ["skein volume restore --lost", "Restore the volumes of a lost node on the other nodes"],
@@ -45,7 +50,7 @@ export const restoreCommand = defineCommand({
     // An unset variable in `--as "$NAME"` must not restore in place.
     if (Object.values(flags).includes("")) refuse("an option is empty: give a value, or omit it");
     const { at, newName = "", nodeId = "", lost = false, dryRun = false, yes = false } = flags;
-    const time = orRefuse(parsePointInTime(at, context.clock.wallMs()));
+    const time = readAtFlag(context, at);
     const request = {
       ...time,
       usePoints: time.atMs > 0 && at !== "now" && !lost,
@@ -60,6 +65,7 @@ export const restoreCommand = defineCommand({
       { ...request, dryRun: dryRun || mustAsk },
       { mayAsk: mustAsk },
     );
+    if ((mustAsk || dryRun) && !lost && newName === "") await printRestoreNotes(context, outcome);
     if (mustAsk && outcome.planned.length > 0) {
       await requireConsent(
         context,

@@ -1,4 +1,3 @@
-import { listOf } from "../../../api/json/codec/values.ts";
 import { defineCommand } from "../../../cli/command.ts";
 import { switchFlag } from "../../../cli/flags/flag.ts";
 import { humanDuration } from "../../../cli/format/ago.ts";
@@ -7,10 +6,8 @@ import { printListing, type ListingStyle, type Row } from "../../../cli/format/l
 import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
 import type { Point, VolumeSummary } from "../../../model/generated/types.ts";
 import { historyProblem, historyText } from "../../../model/status/history-status.ts";
-import { instantText } from "../../../model/time.ts";
-import { volumePath } from "../../volumes/cli/volume-client.ts";
+import { getPoints, pointTime, volumePath } from "../../volumes/cli/volume-client.ts";
 import { volumeSummary } from "../../volumes/json/volume-json.ts";
-import { volumePoint } from "../../volumes/json/point-json.ts";
 
 const STYLE: ListingStyle = {
   table: "{{.Time}}\t{{.Age}}\t{{.Release}}\t{{.Nodes}}",
@@ -31,7 +28,7 @@ export const historyCommand = defineCommand({
   flags: { ...LISTING_FLAGS, quiet: switchFlag("quiet", "Print only times", { short: "q" }) },
   run: async ({ client, stdout, stderr, clock }, { quiet = false, format }, [name = ""]) => {
     const volume = volumeSummary.read(await client.get(volumePath(name)), "");
-    const points = listOf(volumePoint).read(await client.get(`${volumePath(name)}/points`), "");
+    const points = await getPoints(client, name);
     const rows = points.map((each) => rowOf(each, volume, clock.wallMs()));
     printListing(stdout, rows, STYLE, quiet ? "{{.Time}}" : format);
     if (quiet || format !== undefined) return;
@@ -40,11 +37,11 @@ export const historyCommand = defineCommand({
   },
 });
 
-function rowOf({ takenMs, release, nodeIds }: Point, volume: VolumeSummary, nowMs: number): Row {
+function rowOf(point: Point, volume: VolumeSummary, nowMs: number): Row {
+  const { takenMs, release, nodeIds } = point;
   const holders = [...volume.copies, volume.standby];
   return {
-    // Rounded up, so that `--at` with this time finds the point.
-    Time: instantText(takenMs + 999),
+    Time: pointTime(point),
     Age: humanDuration(nowMs - takenMs),
     Release: release === 0 ? "" : String(release),
     Nodes:

@@ -4,12 +4,15 @@ import type { EngineClient } from "../../../cli/client/client.ts";
 import { jsonLines } from "../../../cli/client/json-lines.ts";
 import type {
   Conversion,
+  Point,
   VolumeCopy,
   VolumeProgress,
   VolumeSummary,
 } from "../../../model/generated/types.ts";
 import { conversion, volumeProgress, volumeSummary } from "../json/volume-json.ts";
 import { listOf } from "../../../api/json/codec/values.ts";
+import { instantText } from "../../../model/time.ts";
+import { volumePoint } from "../json/point-json.ts";
 
 export const VOLUMES_PATH = "/skein/volumes";
 
@@ -26,6 +29,15 @@ export async function getVolumes(
   query: { readonly size?: boolean } = {},
 ): Promise<readonly VolumeSummary[]> {
   return listOf(volumeSummary).read(await client.get(VOLUMES_PATH, query), "");
+}
+
+export async function getPoints(client: EngineClient, name: string): Promise<readonly Point[]> {
+  return listOf(volumePoint).read(await client.get(`${volumePath(name)}/points`), "");
+}
+
+/** Rounds up, so that `--at` with this time finds the point. */
+export function pointTime({ takenMs }: Point): string {
+  return instantText(takenMs + 999);
 }
 
 /** Returns no volumes if the daemon lacks the route, as Docker and earlier releases do. */

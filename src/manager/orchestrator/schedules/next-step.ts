@@ -12,10 +12,9 @@ import type { Timetable } from "../../../model/labels/schema/schedule-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isDown } from "../../../model/node/condition.ts";
 import type { ZoneNames } from "../../../model/proxy/zone-names.ts";
-import { timestampMs } from "../../../model/time.ts";
+import { timestampMs, utcText } from "../../../model/time.ts";
 import { isLive, isOfIteration, isUnassigned, isWanted } from "../task-order.ts";
 import { firstUnhandledMs, handledUntilMs, latestTimeMs, withSpan } from "./handled-times.ts";
-import { timeText } from "./run-text.ts";
 import { iterationOf, lastRun, lastRuns, openRun, resultOf, type RunResult } from "./runs.ts";
 import { isEntryJob } from "../../../model/task/service-mode.ts";
 import { entryDueMs, entryInput, interruptionOf } from "../entry/runs.ts";
@@ -173,7 +172,7 @@ function missTimes(view: ScheduleView, firstMs: number): ScheduleStep | undefine
     ? `run ${iterationOf(service)} had not ended`
     : "the swarm had no leader or its clock jumped";
   const lastMs = canCatchUp ? latestTimeMs(timetable, firstMs, latestMs - 1) : latestMs;
-  const others = lastMs > firstMs ? `, as were all up to ${timeText(lastMs)}` : "";
+  const others = lastMs > firstMs ? `, as were all up to ${utcText(lastMs)}` : "";
   const reason = `it was ${durationText(nowMs - firstMs)} late${others}, because ${cause}`;
   // The missed times stay outside the spans: they are still to come if this clock is ahead.
   const handled = withSpan(history.handled, canCatchUp ? latestMs - 1 : nowMs);

@@ -8,14 +8,11 @@ import {
 import { SCHEDULE_OFF } from "../../../model/labels/schema/schedule-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isEntryJob } from "../../../model/task/service-mode.ts";
-
-export function timeText(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
-}
+import { utcText } from "../../../model/time.ts";
 
 /** Says why the run started. */
 export function startText({ number, scheduledMs, requestedBy, entry }: JobRun): string {
-  if (scheduledMs > 0) return `run ${number} was due at ${timeText(scheduledMs)}`;
+  if (scheduledMs > 0) return `run ${number} was due at ${utcText(scheduledMs)}`;
   if (requestedBy !== "") return `run ${number} was requested by ${requestedBy}`;
   return entry
     ? `run ${number} began for the entry addresses`
@@ -33,9 +30,9 @@ export function runText(run: JobRun): string {
     case JobRun_State.REPLACED:
       return `run ${number} was stopped: ${reason}`;
     case JobRun_State.SKIPPED:
-      return `the run of ${timeText(scheduledMs)} was skipped: ${reason}`;
+      return `the run of ${utcText(scheduledMs)} was skipped: ${reason}`;
     case JobRun_State.MISSED:
-      return `the run of ${timeText(scheduledMs)} was missed: ${reason}`;
+      return `the run of ${utcText(scheduledMs)} was missed: ${reason}`;
     default:
       return `${startText(run)} and is in progress`;
   }
@@ -74,6 +71,6 @@ export function explainSchedule(
 
 function nextText(nextMs: number, nowMs: number): string {
   return nextMs > nowMs
-    ? `The next run is due at ${timeText(nextMs)}, in ${durationText(nextMs - nowMs)}.`
-    : `The run of ${timeText(nextMs)} waits for the previous one to end.`;
+    ? `The next run is due at ${utcText(nextMs)}, in ${durationText(nextMs - nowMs)}.`
+    : `The run of ${utcText(nextMs)} waits for the previous one to end.`;
 }
