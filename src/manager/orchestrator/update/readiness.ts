@@ -34,8 +34,8 @@ import { createdAtMs, isServing, isWanted, newestOf, stateOf } from "../task-ord
 import type { PullsView } from "./early-pulls.ts";
 import { type SlotsView, type UpdateSlot, isUpdating } from "./update-slots.ts";
 
-/** Covers a probe that gets no answer. After it, the task's earlier answers count. */
-const REPORT_LIMIT_MS = 10_000;
+/** Covers two probes that get no answer. After it, the task's earlier answers count. */
+const REPORT_LIMIT_MS = 12_000;
 
 interface ProjectView extends ClusterView {
   readonly services: ClusterView["services"] & { all(): readonly Service[] };

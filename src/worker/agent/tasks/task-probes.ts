@@ -109,7 +109,10 @@ export class TaskProbes {
       if (!allWork() || (probes.length > 0 && probeReportOf(this.#task.status).round !== round)) {
         const answers: Record<number, Answer> = {};
         const ask = async (probe: TaskProbe): Promise<void> => {
-          answers[probe.port] = (await this.#ask(probe, PAGE_MS, signal)).answer;
+          const { answer } = await this.#ask(probe, PAGE_MS, signal);
+          // One slow or failed page must not lower the bar for the next release.
+          const isWorse = answer < answerOf(this.#task, probe);
+          answers[probe.port] = isWorse ? (await this.#ask(probe, PAGE_MS, signal)).answer : answer;
         };
         await Promise.all(probes.map(ask));
         this.#report({ round, answers });
