@@ -28,6 +28,7 @@ const METHODS = new Map<string, unknown>(
     ],
     ...[ImagesService.BeginPush, ImagesService.CommitPush, ImagesService.AbortPush],
     ...[ProjectsService.Lock, ProjectsService.Update],
+    ProjectsService.AwaitStandbys,
     ...[ProjectsService.TakePoint, ProjectsService.Rewind, ProjectsService.BeginCutover],
   ].map((method) => [
     method.path,

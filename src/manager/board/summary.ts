@@ -16,6 +16,7 @@ import { leadOf } from "./outages/lead.ts";
 import { leaderlessLead } from "./outages/leaderless.ts";
 import { joinByCause } from "./problems/causes.ts";
 import { strandedProblems } from "./problems/down-node-problems.ts";
+import { dueJobProblems } from "./problems/due-job-problems.ts";
 import { markPlanned } from "./problems/planned.ts";
 import { unfinishedProblems } from "./problems/release-problems.ts";
 import { serviceProblems } from "./problems/service-problems.ts";
@@ -45,6 +46,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...nodes.flatMap(({ id }) => sickHostProblems(situation, id)),
     ...writerProblems(situation),
     ...unfinishedProblems(situation),
+    ...dueJobProblems(situation),
     ...nodes
       .flatMap((node) => nodeProblems(situation, node))
       .sort((a, b) => Number(b.tone === "lost") - Number(a.tone === "lost")),

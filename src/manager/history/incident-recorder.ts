@@ -17,7 +17,7 @@ import { VOLUME_HOMES, volumeView } from "../volumes/volume-records.ts";
 import { endIncidents, reviewHome, reviewHost } from "./core/host-incidents.ts";
 import { IncidentBook } from "./core/incident-book.ts";
 import { recordLeaderless } from "./core/leaderless-incident.ts";
-import { reviewRewind } from "./core/maintenance-incidents.ts";
+import { reviewLoss } from "./core/maintenance-incidents.ts";
 import type { Review } from "./core/review.ts";
 import { ServiceIncidents } from "./core/service-incidents.ts";
 
@@ -141,7 +141,7 @@ export class IncidentRecorder {
     for (const name of homes) {
       const home = VOLUME_HOMES.get(tx, name);
       if (home) reviewHome(review, home, this.#homes.get(name));
-      if (home) reviewRewind(review, home, this.#homes.get(name));
+      if (home) reviewLoss(review, home, this.#homes.get(name));
       if (home) this.#homes.set(name, home);
       else this.#homes.delete(name);
     }

@@ -2634,6 +2634,7 @@ export interface Point {
   readonly takenMs: number;
   readonly release: number;
   readonly isGood: boolean;
+  readonly isEarly: boolean;
   readonly isDelegated: boolean;
   readonly names: readonly string[];
   readonly nodeIds: readonly string[];
@@ -2652,6 +2653,7 @@ export function makePoint(fields: Partial<Point> = {}): Point {
     takenMs: 0,
     release: 0,
     isGood: false,
+    isEarly: false,
     isDelegated: false,
     names: NOTHING,
     nodeIds: NOTHING,
@@ -2967,6 +2969,7 @@ export interface VolumeHome {
   readonly failover?: Failover | undefined;
   readonly earlierFailovers: readonly Failover[];
   readonly rewind?: Rewind | undefined;
+  readonly losses: readonly DataLoss[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2988,6 +2991,25 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
     supersededIdentities: NOTHING,
     standbyId: "",
     earlierFailovers: NOTHING,
+    losses: NOTHING,
+    ...fields,
+  };
+}
+
+export interface DataLoss {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly cause: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a DataLoss. Omitted fields are absent or zero. */
+export function makeDataLoss(fields: Partial<DataLoss> = {}): DataLoss {
+  return {
+    fromMs: 0,
+    toMs: 0,
+    cause: "",
     ...fields,
   };
 }
@@ -5035,6 +5057,7 @@ export interface ProjectRecord {
   readonly lock?: ProjectLock | undefined;
   readonly adminState?: ProjectState | undefined;
   readonly deployer: string;
+  readonly lostRuns: readonly LostRun[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -5045,6 +5068,27 @@ export function makeProjectRecord(fields: Partial<ProjectRecord> = {}): ProjectR
     name: "",
     releases: NOTHING,
     deployer: "",
+    lostRuns: NOTHING,
+    ...fields,
+  };
+}
+
+export interface LostRun {
+  readonly job: string;
+  readonly writer: string;
+  readonly volume: string;
+  readonly fromMs: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a LostRun. Omitted fields are absent or zero. */
+export function makeLostRun(fields: Partial<LostRun> = {}): LostRun {
+  return {
+    job: "",
+    writer: "",
+    volume: "",
+    fromMs: 0,
     ...fields,
   };
 }
@@ -5253,6 +5297,7 @@ export interface Release {
   readonly withData: boolean;
   readonly isRewound: boolean;
   readonly isUnreported: boolean;
+  readonly earlyMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -5273,6 +5318,7 @@ export function makeRelease(fields: Partial<Release> = {}): Release {
     withData: false,
     isRewound: false,
     isUnreported: false,
+    earlyMs: 0,
     ...fields,
   };
 }
@@ -5307,6 +5353,7 @@ export function makeReleasePoint(fields: Partial<ReleasePoint> = {}): ReleasePoi
 export interface TakeProjectPointRequest {
   readonly name: string;
   readonly isRollback: boolean;
+  readonly isEarly: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -5316,6 +5363,7 @@ export function makeTakeProjectPointRequest(fields: Partial<TakeProjectPointRequ
   return {
     name: "",
     isRollback: false,
+    isEarly: false,
     ...fields,
   };
 }

@@ -71,6 +71,12 @@ export class LazyStandbys {
           return feature.takeProjectPoint(standbys, call, request, onBehalfOf(context).caller);
         }),
       ),
+      serve(ProjectsService.AwaitStandbys, ({ name }, context) =>
+        volumes.call(context, async (call) => {
+          const { feature, standbys } = await this.#loaded();
+          return feature.awaitStandbys(standbys, call, name, onBehalfOf(context).caller);
+        }),
+      ),
       serve(ProjectsService.Rewind, (request, context) =>
         volumes.call(context, async (call) =>
           (await this.#loaded()).feature.rewindProject(call, request, onBehalfOf(context).caller),

@@ -8964,6 +8964,10 @@ export function writePoint(w: Writer, m: model.Point): Writer {
     w.uint32(32);
     w.bool(m.isGood);
   }
+  if (m.isEarly) {
+    w.uint32(160);
+    w.bool(m.isEarly);
+  }
   if (m.isDelegated) {
     w.uint32(40);
     w.bool(m.isDelegated);
@@ -9002,6 +9006,7 @@ export function readPoint(r: Reader, end: number, depth: number): model.Point {
   let takenMs: model.Point["takenMs"] = 0;
   let release: model.Point["release"] = 0;
   let isGood: model.Point["isGood"] = false;
+  let isEarly: model.Point["isEarly"] = false;
   let isDelegated: model.Point["isDelegated"] = false;
   let names: model.Point["names"] = rt.NOTHING;
   let nodeIds: model.Point["nodeIds"] = rt.NOTHING;
@@ -9032,6 +9037,11 @@ export function readPoint(r: Reader, end: number, depth: number): model.Point {
       case 4: {
         rt.checkWire(tag, 0);
         isGood = r.bool();
+        break;
+      }
+      case 20: {
+        rt.checkWire(tag, 0);
+        isEarly = r.bool();
         break;
       }
       case 5: {
@@ -9080,6 +9090,7 @@ export function readPoint(r: Reader, end: number, depth: number): model.Point {
     takenMs,
     release,
     isGood,
+    isEarly,
     isDelegated,
     names,
     nodeIds,
@@ -10243,6 +10254,10 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(722);
     writeRewind(w.fork(), m.rewind).ldelim();
   }
+  for (const item of m.losses) {
+    w.uint32(1042);
+    writeDataLoss(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10266,6 +10281,7 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let failover: model.VolumeHome["failover"] = undefined;
   let earlierFailovers: model.VolumeHome["earlierFailovers"] = rt.NOTHING;
   let rewind: model.VolumeHome["rewind"] = undefined;
+  let losses: model.VolumeHome["losses"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10356,6 +10372,11 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         rewind = readRewind(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 130: {
+        rt.checkWire(tag, 2);
+        (losses = rt.grown(losses)).push(readDataLoss(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10380,11 +10401,70 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     failover,
     earlierFailovers,
     rewind,
+    losses,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const VolumeHomeCodec: Codec<model.VolumeHome> = rt.codec("VolumeHome", writeVolumeHome, readVolumeHome);
+
+export function writeDataLoss(w: Writer, m: model.DataLoss): Writer {
+  if (m.fromMs !== 0) {
+    w.uint32(8);
+    rt.writeInt64(w, m.fromMs);
+  }
+  if (m.toMs !== 0) {
+    w.uint32(16);
+    rt.writeInt64(w, m.toMs);
+  }
+  if (m.cause !== "") {
+    w.uint32(26);
+    w.string(m.cause);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readDataLoss(r: Reader, end: number, depth: number): model.DataLoss {
+  rt.checkDepth(depth);
+  let fromMs: model.DataLoss["fromMs"] = 0;
+  let toMs: model.DataLoss["toMs"] = 0;
+  let cause: model.DataLoss["cause"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        fromMs = rt.readUint64(r);
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 0);
+        toMs = rt.readUint64(r);
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        cause = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    fromMs,
+    toMs,
+    cause,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const DataLossCodec: Codec<model.DataLoss> = rt.codec("DataLoss", writeDataLoss, readDataLoss);
 
 export function writeStandby(w: Writer, m: model.Standby): Writer {
   if (m.id !== "") {
@@ -17391,6 +17471,10 @@ export function writeProjectRecord(w: Writer, m: model.ProjectRecord): Writer {
     w.uint32(50);
     w.string(m.deployer);
   }
+  for (const item of m.lostRuns) {
+    w.uint32(58);
+    writeLostRun(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -17403,6 +17487,7 @@ export function readProjectRecord(r: Reader, end: number, depth: number): model.
   let lock: model.ProjectRecord["lock"] = undefined;
   let adminState: model.ProjectRecord["adminState"] = undefined;
   let deployer: model.ProjectRecord["deployer"] = "";
+  let lostRuns: model.ProjectRecord["lostRuns"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -17438,6 +17523,11 @@ export function readProjectRecord(r: Reader, end: number, depth: number): model.
         deployer = r.string();
         break;
       }
+      case 7: {
+        rt.checkWire(tag, 2);
+        (lostRuns = rt.grown(lostRuns)).push(readLostRun(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -17451,11 +17541,81 @@ export function readProjectRecord(r: Reader, end: number, depth: number): model.
     lock,
     adminState,
     deployer,
+    lostRuns,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const ProjectRecordCodec: Codec<model.ProjectRecord> = rt.codec("ProjectRecord", writeProjectRecord, readProjectRecord);
+
+export function writeLostRun(w: Writer, m: model.LostRun): Writer {
+  if (m.job !== "") {
+    w.uint32(10);
+    w.string(m.job);
+  }
+  if (m.writer !== "") {
+    w.uint32(18);
+    w.string(m.writer);
+  }
+  if (m.volume !== "") {
+    w.uint32(26);
+    w.string(m.volume);
+  }
+  if (m.fromMs !== 0) {
+    w.uint32(32);
+    rt.writeInt64(w, m.fromMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLostRun(r: Reader, end: number, depth: number): model.LostRun {
+  rt.checkDepth(depth);
+  let job: model.LostRun["job"] = "";
+  let writer: model.LostRun["writer"] = "";
+  let volume: model.LostRun["volume"] = "";
+  let fromMs: model.LostRun["fromMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        job = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        writer = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        volume = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        fromMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    job,
+    writer,
+    volume,
+    fromMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LostRunCodec: Codec<model.LostRun> = rt.codec("LostRun", writeLostRun, readLostRun);
 
 export function writeProjectState(w: Writer, m: model.ProjectState): Writer {
   for (const item of m.images) {
@@ -18255,6 +18415,10 @@ export function writeRelease(w: Writer, m: model.Release): Writer {
     w.uint32(744);
     w.bool(m.isUnreported);
   }
+  if (m.earlyMs !== 0) {
+    w.uint32(752);
+    rt.writeInt64(w, m.earlyMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -18276,6 +18440,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
   let withData: model.Release["withData"] = false;
   let isRewound: model.Release["isRewound"] = false;
   let isUnreported: model.Release["isUnreported"] = false;
+  let earlyMs: model.Release["earlyMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -18356,6 +18521,11 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
         isUnreported = r.bool();
         break;
       }
+      case 94: {
+        rt.checkWire(tag, 0);
+        earlyMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -18378,6 +18548,7 @@ export function readRelease(r: Reader, end: number, depth: number): model.Releas
     withData,
     isRewound,
     isUnreported,
+    earlyMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -18451,6 +18622,10 @@ export function writeTakeProjectPointRequest(w: Writer, m: model.TakeProjectPoin
     w.uint32(16);
     w.bool(m.isRollback);
   }
+  if (m.isEarly) {
+    w.uint32(24);
+    w.bool(m.isEarly);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -18459,6 +18634,7 @@ export function readTakeProjectPointRequest(r: Reader, end: number, depth: numbe
   rt.checkDepth(depth);
   let name: model.TakeProjectPointRequest["name"] = "";
   let isRollback: model.TakeProjectPointRequest["isRollback"] = false;
+  let isEarly: model.TakeProjectPointRequest["isEarly"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -18474,6 +18650,11 @@ export function readTakeProjectPointRequest(r: Reader, end: number, depth: numbe
         isRollback = r.bool();
         break;
       }
+      case 3: {
+        rt.checkWire(tag, 0);
+        isEarly = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -18483,6 +18664,7 @@ export function readTakeProjectPointRequest(r: Reader, end: number, depth: numbe
   return {
     name,
     isRollback,
+    isEarly,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -746,6 +746,13 @@ export const ProjectsService = {
     response: codecs.ProjectDataCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.TakeProjectPointRequest, model.ProjectData>,
+  AwaitStandbys: {
+    path: "/skein.v1.Projects/AwaitStandbys",
+    kind: "unary",
+    request: codecs.ListProjectsRequestCodec,
+    response: codecs.ProjectDataCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListProjectsRequest, model.ProjectData>,
   Rewind: {
     path: "/skein.v1.Projects/Rewind",
     kind: "unary",

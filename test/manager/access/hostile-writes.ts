@@ -92,7 +92,10 @@ function validRequests({ cluster }: SharedCluster, prng: Prng): ReadonlyMap<unkn
   const container = { ...idle.task.container!, image: IMAGES.later + digest("b") };
   return new Map<unknown, unknown>([
     [ControlService.CreateSecret, makeCreateSecretRequest({ spec })],
-    [ProjectsService.TakePoint, { name: prng.pick(["shop", "bank"]), isRollback: false }],
+    [
+      ProjectsService.TakePoint,
+      { name: prng.pick(["shop", "bank"]), isRollback: false, isEarly: false },
+    ],
     [ProjectsService.Rewind, { name: prng.pick(["shop", "bank"]), release: 1, dryRun: false }],
     [ControlService.CreateConfig, makeCreateConfigRequest({ spec })],
     [

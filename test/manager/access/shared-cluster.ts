@@ -84,6 +84,9 @@ export class SharedCluster implements AsyncDisposable {
       ...Object.fromEntries(lookups),
       "GET /containers/json": { json: [] },
       "GET /networks": { json: [] },
+      "GET /volumes": { json: { Volumes: [] } },
+      "GET /images/json": { json: [] },
+      "GET /events": { json: { Actor: {} } },
       "GET /info": { json: {} },
     };
     return new SharedCluster(

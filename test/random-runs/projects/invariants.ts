@@ -128,6 +128,17 @@ const INVARIANTS: readonly Invariant[] = [
       ledgers.flatMap(({ service, writers }) => (writers.length > 0 ? [] : `${service} is down`)),
   },
   {
+    name: "the database has the migration of the running code",
+    when: "settled",
+    violations({ ledgers }) {
+      const [db, web] = ledgers as [Ledger, Ledger];
+      const texts = new Set([...db.present].map(({ text }) => text));
+      return web.writers.flatMap(({ version }) =>
+        texts.has(`migration ${version}`) ? [] : `${db.service} lacks that of ${version}`,
+      );
+    },
+  },
+  {
     name: "a project's volumes share a standby, unless up has said otherwise",
     when: "settled",
     violations({ main, ledgers }, scene) {

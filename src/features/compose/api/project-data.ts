@@ -35,13 +35,29 @@ export function projectDataRoutes(node: Pick<NodeControl, "control">): readonly 
       access: "update volume",
       summary:
         "Take a point of the project's volumes, at most 100, before its next release. Needs the header Skein-Lock.",
-      query: { rollback: booleanParameter("The next release is a rollback.") },
+      query: {
+        rollback: booleanParameter("The next release is a rollback."),
+        early: booleanParameter(
+          "Unreleased code is about to run. A release within an hour uses this point.",
+        ),
+      },
       answers: returns("The point, unless no volume has a history.", projectData.schema),
       handle: (request) =>
         call(request, ProjectsService.TakePoint, {
           name: param(request, "name"),
           isRollback: strictFlag(request, "rollback"),
+          isEarly: strictFlag(request, "early"),
         }),
+    },
+    {
+      method: "POST",
+      path: "/skein/projects/{name}/await-standbys",
+      access: "update volume",
+      summary:
+        "Wait up to 30 s until the standbys have the project's writes. Needs the header Skein-Lock.",
+      answers: returns("A warning for each standby that lacks them.", projectData.schema),
+      handle: (request) =>
+        call(request, ProjectsService.AwaitStandbys, { name: param(request, "name") }),
     },
     {
       method: "POST",

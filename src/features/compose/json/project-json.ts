@@ -31,6 +31,7 @@ import {
   makeTaskSpec,
   makeUpdateProjectRequest,
   makePoolNeeds,
+  makeLostRun,
 } from "../../../model/generated/types.ts";
 import { RESULTS } from "../../../model/projects/releases.ts";
 
@@ -146,6 +147,7 @@ const release = named(
     withData: omitEmpty("WithData", flag),
     isRewound: omitEmpty("Rewound", flag),
     isUnreported: omitEmpty("Unreported", flag),
+    earlyMs: omitEmpty("EarlyUnixMs", count),
   }),
 );
 
@@ -157,6 +159,13 @@ export const releaseDependency = record(makeReleaseDependency, {
   restart: always("Restart", flag),
 });
 
+const lostRun = record(makeLostRun, {
+  job: always("Job", text),
+  writer: always("Writer", text),
+  volume: always("Volume", text),
+  fromMs: always("FromUnixMs", count),
+});
+
 export const projectRecord = named(
   "ProjectRecord",
   record(makeProjectRecord, {
@@ -166,6 +175,7 @@ export const projectRecord = named(
     lock: always("Lock", lock),
     adminState: always("AdminState", state),
     deployer: omitEmpty("Deployer", text),
+    lostRuns: omitEmpty("LostRuns", listOf(lostRun)),
   }),
 );
 

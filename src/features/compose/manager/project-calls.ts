@@ -1,3 +1,5 @@
+import { lostRunsOf } from "../../../manager/volumes/core/lost-runs.ts";
+import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import { formatCaller, type Caller } from "../../../model/access/caller.ts";
 import { onBehalfOf, type ControlDeps } from "../../../manager/control-api/control-deps.ts";
 import {
@@ -41,7 +43,7 @@ export function projectCalls({ store, clock }: ControlDeps): readonly Route[] {
       projects: store.view((tx) =>
         (name === "" ? withUnrecorded(tx) : [PROJECTS.get(tx, name) ?? []].flat()).map((each) => {
           // A plan takes no lock.
-          const record = name === "" ? each : withAdminState(tx, each);
+          const record = name === "" ? each : withLostRuns(tx, withAdminState(tx, each));
           return reportedRecord(withPromotion(tx, record), locks.isHeld(each));
         }),
       ),
@@ -67,6 +69,11 @@ export function projectCalls({ store, clock }: ControlDeps): readonly Route[] {
       }),
     ),
   ];
+}
+
+function withLostRuns(tx: ReadTx, project: ProjectRecord): ProjectRecord {
+  const { name } = project;
+  return { ...project, lostRuns: lostRunsOf(volumeView(tx), name, servicesOf(tx, name)) };
 }
 
 /** Sets the admins' state aside before a deployer can change it, or an admin's command adopts a deployer's services. */
@@ -135,6 +142,6 @@ class ProjectLocks {
     const project = withAdminState(tx, by.stacks ? { ...locked, deployer: caller } : locked);
     if (cutover) CUTOVERS.remove(tx, name);
     PROJECTS.put(tx, name, project);
-    return { isGranted: true, project: reportedRecord(project, true) };
+    return { isGranted: true, project: reportedRecord(withLostRuns(tx, project), true) };
   }
 }

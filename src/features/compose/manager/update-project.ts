@@ -42,7 +42,12 @@ type LockedRecord = ProjectRecord & { readonly lock: ProjectLock };
 export function updateProject(tx: WriteTx, request: UpdateProjectRequest, caller: Caller): void {
   const { name, unlock } = request;
   const isByDeployer = caller.stacks !== undefined;
-  const release = request.release && { ...request.release, isByDeployer, point: undefined };
+  const release = request.release && {
+    ...request.release,
+    isByDeployer,
+    point: undefined,
+    earlyMs: 0,
+  };
   const adminState = isByDeployer ? undefined : request.adminState;
   // An admin must be able to add to a state that a deployer has filled.
   const maxBytes = (adminState ? 3 : 1) * MAX_REQUEST_BYTES;

@@ -9,6 +9,10 @@ export function pointId(takenMs: number, release = 0): string {
   return release === 0 ? String(takenMs) : `${takenMs}-r${release}`;
 }
 
+export function pointMsOf(id: string): number {
+  return Number.parseInt(id, 10) || 0;
+}
+
 export function isPointId(text: string): boolean {
   return /^\d{1,15}(?:-r\d{1,15})?$/.test(text);
 }

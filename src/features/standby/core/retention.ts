@@ -4,6 +4,8 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 const KEPT_RELEASES = 5;
+/** The most that an early point adds to the writes that a rollback gives up. */
+const EARLY_MS = HOUR_MS;
 /** The oldest point goes before a gap opens that is this large a share of its own age. */
 const MAX_GAP_SHARE = 0.8;
 
@@ -13,15 +15,21 @@ export function expiredPoints(
   policy: HistoryPolicy,
   nowMs: number,
 ): readonly Point[] {
-  const [timed, releases] = [points.filter((each) => !isRelease(each)), points.filter(isRelease)];
+  const timed = points.filter(({ release }) => release === 0);
+  const releases = points.filter(isRelease);
+  const early = points.filter(({ isEarly }) => isEarly);
   const latest = new Set([...latestReleases(points), ...lastResorts(points)]);
   return points.filter((point) => {
     const keepMs = policy.mayShorten ? policy.keepMs : Math.max(policy.keepMs, point.keepMs);
     if (keepMs === 0) return true;
-    if (isRelease(point)) {
+    if (point.release !== 0) {
       if (nowMs - point.takenMs > keepMs) return true;
+      const alike = point.isEarly ? early : releases;
       // The first of a series of attempts has the data from before all of them.
-      const previous = releases[releases.indexOf(point) - 1];
+      const previous = alike[alike.indexOf(point) - 1];
+      // Its release may still come.
+      if (point.isEarly && previous?.release !== point.release && nowMs - point.takenMs <= EARLY_MS)
+        return false;
       return !latest.has(point) && !!previous && sharePeriod(previous, point, nowMs);
     }
     // An unchanged pool gets no points, so each stands for all the time until the next.
@@ -71,16 +79,38 @@ export function lastResorts(points: readonly Point[]): readonly Point[] {
     // A release can succeed and still damage the data.
     releases.find(({ continuesSeries }) => !continuesSeries),
   ];
-  return releases.filter((each) => needed.includes(each));
+  return withEarlyPoints(
+    points,
+    releases.filter((each) => needed.includes(each)),
+  );
+}
+
+/** Returns the point that a rollback uses instead of the release's own, because its code had already run. */
+export function earlyPointOf(
+  points: readonly Point[],
+  { release, takenMs }: Point,
+): Point | undefined {
+  return points.find(
+    (each) =>
+      each.isEarly &&
+      each.release === release &&
+      each.takenMs <= takenMs &&
+      takenMs - each.takenMs <= EARLY_MS,
+  );
+}
+
+function withEarlyPoints(points: readonly Point[], releases: readonly Point[]): readonly Point[] {
+  return releases.flatMap((each) => [each, earlyPointOf(points, each) ?? []].flat());
 }
 
 /** A deployer's releases do not count against those of admins. */
 function latestReleases(points: readonly Point[]): readonly Point[] {
-  return [false, true].flatMap((isDelegated) =>
+  const latest = [false, true].flatMap((isDelegated) =>
     points
       .filter((each) => isRelease(each) && each.isDelegated === isDelegated)
       .slice(-KEPT_RELEASES),
   );
+  return withEarlyPoints(points, latest);
 }
 
 function sharePeriod(earlier: Point, later: Point, nowMs: number): boolean {
@@ -89,6 +119,6 @@ function sharePeriod(earlier: Point, later: Point, nowMs: number): boolean {
   return Math.ceil(earlier.takenMs / periodMs) === Math.ceil(later.takenMs / periodMs);
 }
 
-function isRelease({ release }: Point): boolean {
-  return release !== 0;
+function isRelease({ release, isEarly }: Point): boolean {
+  return release !== 0 && !isEarly;
 }

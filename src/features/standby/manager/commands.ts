@@ -23,6 +23,7 @@ export { HomeWatch } from "./home-watch.ts";
 export { listPoints } from "./points.ts";
 export { takeReleasePoint } from "./release-point.ts";
 export { completeRewinds } from "./rewind/complete.ts";
+export { awaitStandbys } from "./await-standbys.ts";
 export { rewindProject, takeProjectPoint } from "./rewind/project-calls.ts";
 export { joinPool } from "./join-pool.ts";
 export { Standbys } from "./standbys.ts";

@@ -69,6 +69,11 @@ export class Pacing {
     for (const step of ["copy", "choose"] as const) this.#dueMs.delete(step);
   }
 
+  /** Makes a round due, unless the last one failed. Returns false if nothing has changed. */
+  skipPause(): boolean {
+    return this.failedRounds === 0 && this.#dueMs.delete("copy");
+  }
+
   isDue(step: Step, nowMs: number): boolean {
     return (this.#dueMs.get(step) ?? 0) <= nowMs;
   }

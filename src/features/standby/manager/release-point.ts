@@ -49,7 +49,7 @@ export async function takeReleasePoint(
   standbys: Standbys,
   call: CommandCall,
   names: readonly string[],
-  release: Pick<Point, "release" | "isGood" | "isDelegated">,
+  release: Pick<Point, "release" | "isGood" | "isDelegated" | "isEarly">,
 ): Promise<ReleasePoint> {
   const groups = call.store.view((tx) => groupsWithHistory(tx, names));
   if (groups.length === 0) return { point: undefined, warnings: [] };

@@ -126,6 +126,12 @@ export class Standbys {
     if (isLocked()) await clock.sleep(POLL_MS, signal);
   }
 
+  /** Starts the next round of this standby without the usual pause. */
+  requestRound(recordId: string): void {
+    for (const [key, pacing] of this.#pacings)
+      if (key.split(" ").includes(recordId) && pacing.skipPause()) this.#wake.set();
+  }
+
   confirmHome(nodeId: string, request: ConfirmHomeRequest, signal: AbortSignal): Promise<void> {
     return confirmHome({ ...this.#term, signal }, nodeId, request, this.#startMs);
   }

@@ -12,6 +12,7 @@ export const volumePoint = named(
     nodeIds: always("NodeIDs", listOf(text)),
     formerNodeIds: omitEmpty("FormerNodeIDs", listOf(text)),
     isGood: HIDDEN,
+    isEarly: HIDDEN,
     isDelegated: HIDDEN,
     continuesSeries: HIDDEN,
     names: HIDDEN,

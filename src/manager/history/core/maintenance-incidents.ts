@@ -18,16 +18,17 @@ export function maintenanceIncident(
   );
 }
 
-/** Records a completed rewind, with the writes that it gave up. */
-export function reviewRewind(
+/** Records a completed rewind or restore, with the writes that it gave up. A failover belongs to its host's incident. */
+export function reviewLoss(
   review: Review,
-  { name: volume, rewind }: VolumeHome,
+  { name: volume, rewind, losses }: VolumeHome,
   before: VolumeHome | undefined,
 ): void {
   const { tx, book, nowMs } = review;
-  if (!rewind?.keptAs || rewind.keptAs === before?.rewind?.keptAs) return;
-  // A point's id begins with its time.
-  const [fromMs, toMs] = [Number.parseInt(rewind.pointId, 10) || 0, rewind.atMs];
+  const loss = losses.at(-1);
+  if (!loss || loss.cause === "failover") return;
+  const { fromMs, toMs } = loss;
+  if (before?.losses.some((each) => each.toMs === toMs)) return;
   const hasIt = ({ lostWrites }: Incident): boolean =>
     lostWrites.some((each) => each.volume === volume && each.toMs === toMs);
   if ((!before && nowMs - toMs > RELATED_MS) || book.latest(hasIt)) return;
@@ -35,13 +36,18 @@ export function reviewRewind(
     .all()
     .filter(({ spec }) => mountsOf(spec.task).some(({ source }) => source === volume))
     .map(subjectOf);
-  const cause = `Volume ${volume} was rewound to ${instantText(fromMs)}`;
+  const keptAs = loss.cause === "rewind" ? rewind?.keptAs : undefined;
+  const cause = `Volume ${volume} was ${keptAs ? "rewound" : "restored"} to ${instantText(fromMs)}`;
   const incident =
     subjectIds.flatMap(
       (subjectId) => maintenanceIncident(review, { subjectId, cause }, toMs) ?? [],
     )[0] ?? book.open("maintenance", subjectIds[0] ?? volume, toMs, cause);
   if (!incident) return;
-  book.note(incident.id, nowMs, `Rewound ${volume}, and kept its former data as ${rewind.keptAs}`);
+  book.note(
+    incident.id,
+    nowMs,
+    keptAs ? `Rewound ${volume}, and kept its former data as ${keptAs}` : `Restored ${volume}`,
+  );
   book.change(incident.id, ({ lostWrites }) => ({
     lostWrites: [...lostWrites, { volume, fromMs, toMs }],
   }));

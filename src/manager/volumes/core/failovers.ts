@@ -2,6 +2,7 @@
 
 import type { Failover, VolumeHome } from "../../../model/generated/types.ts";
 import { isReplacedName, isReplacedNameOf } from "../../../model/task/replaced-name.ts";
+import { withLoss } from "./losses.ts";
 import { hasCopy, type VolumeView } from "./volume-view.ts";
 
 /** Oldest first. */
@@ -28,7 +29,10 @@ export function failoversBeside(
 
 export function withFailover(home: VolumeHome, failover: Failover): VolumeHome {
   const ordinal = (home.earlierFailovers.at(-1)?.ordinal ?? -1) + 1;
-  return { ...home, failover: { ...failover, ordinal } };
+  return {
+    ...withLoss(home, "failover", failover.lostSinceMs, failover.atMs),
+    failover: { ...failover, ordinal },
+  };
 }
 
 /** Returns the records that change because the node, which now lists `names`, has renamed a superseded copy. */

@@ -26,7 +26,7 @@ const DEPLOYER_CHANGES = [
   /^POST \/(services|secrets|configs)\/[^/]+\/update$/,
   /^POST \/services\/[^/]+\/(rollback|promote)$/,
   /^POST \/(swarm\/(check-stack|plan)|skein\/(jobs\/[^/]+\/(run|renew)|images\/archive))$/,
-  /^POST \/skein\/projects\/[^/]+\/(lock|update|point|cutover|releases\/[^/]+\/rewind)$/,
+  /^POST \/skein\/projects\/[^/]+\/(lock|update|point|await-standbys|cutover|releases\/[^/]+\/rewind)$/,
   /^DELETE \/((services|secrets|configs|networks|skein\/volumes)\/[^/]+|skein\/images\/.+)$/,
 ];
 

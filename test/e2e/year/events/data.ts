@@ -16,6 +16,10 @@ export const DATA_EVENTS: Readonly<Record<string, YearEvent>> = {
   },
   "undo-mistake": { allowance: { outageSeconds: 30 }, run: returnToPoint },
   "restore-backup": { allowance: { outageSeconds: 30 }, run: restoreBackup },
+  "restore-before-migration": {
+    allowance: { outageSeconds: 90, alerts: true },
+    run: restoreBeforeMigration,
+  },
   move: { allowance: { outageSeconds: 30 }, run: moveToThirdHost },
 };
 
@@ -48,6 +52,21 @@ async function returnToPoint(step: Step): Promise<void> {
     await laptop.must(MISTAKE);
     await laptop.must(`${RESTORE} --at ${new Date(atMs).toISOString()}`);
   });
+}
+
+/** The new code fails on the old schema, until `up` repeats the migration. */
+async function restoreBeforeMigration(step: Step): Promise<void> {
+  const { laptop, shop } = step;
+  await step.release(shop.change("web", { schema: shop.main.web.schema + 1 }));
+  const { atMs } = (await laptop.points()).findLast(({ isRelease }) => isRelease)!;
+  await step.undo(atMs - 1000, () =>
+    laptop.must(`${RESTORE} --at ${new Date(atMs).toISOString()}`),
+  );
+  const isDue = async (): Promise<boolean> =>
+    (await laptop.status()).problems.some(({ title }) => title.includes("is due again"));
+  const wasReported = await step.within(10, isDue, 1);
+  await step.release(shop.main);
+  if (!wasReported) throw new Error("status did not name the undone migration");
 }
 
 function restoreBackup(step: Step): Promise<void> {

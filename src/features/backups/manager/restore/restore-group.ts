@@ -1,6 +1,7 @@
 import { errorCodeOf } from "../../../../base/errors.ts";
 import type { ReadTx, WriteTx } from "../../../../manager/store/store.ts";
 import { notFound, orPrecondition, precondition } from "../../../../manager/validation/refuse.ts";
+import { withLoss } from "../../../../manager/volumes/core/losses.ts";
 import {
   makeBackupOrder,
   makeVolumeChunk,
@@ -23,7 +24,7 @@ import {
   putLock,
   recordHome,
 } from "../../../../manager/volumes/locks.ts";
-import { putHome, volumeView } from "../../../../manager/volumes/volume-records.ts";
+import { putHome, volumeView, VOLUME_HOMES } from "../../../../manager/volumes/volume-records.ts";
 import { usesToStop, type GroupPlan } from "../../core/group-plan.ts";
 import type { RestoreCall } from "./plan-group.ts";
 
@@ -72,6 +73,7 @@ export function restoreGroup(call: RestoreCall, plan: GroupPlan): Promise<void> 
         // An inner directory that is younger than the backup starts empty.
         else putHome(tx, { ...homeOn(volumeView(tx), name, node), hold: undefined });
       }
+      if (call.request.newName === "") recordLosses(tx, plan, call.clock.wallMs());
     });
     log.info("restored volumes", { volume: names.join(", "), nodeId: target.id });
     for (const { name, snapshot } of items)
@@ -86,6 +88,14 @@ export function restoreGroup(call: RestoreCall, plan: GroupPlan): Promise<void> 
   // The lock also defers the pruning of the backups that are read.
   const sources = call.request.newName === "" ? [] : call.request.names;
   return locks.whileLocked([...names, ...sources], call.signal, restore).finally(release);
+}
+
+function recordLosses(tx: WriteTx, { items, names }: GroupPlan, nowMs: number): void {
+  for (const home of names.flatMap((name) => VOLUME_HOMES.get(tx, name) ?? [])) {
+    // An inner directory has no item of its own.
+    const item = items.find(({ name }) => name === home.name) ?? items[0];
+    VOLUME_HOMES.put(tx, home.name, withLoss(home, "restore", item?.snapshot?.timeMs ?? 0, nowMs));
+  }
 }
 
 function begin(tx: WriteTx, call: RestoreCall, plan: GroupPlan, lock: VolumeHold): void {

@@ -9,6 +9,9 @@ import { parseShellWords } from "../../../../cli/notation/shell-words.ts";
 import { IMAGE_FLAGS } from "../compose-up.ts";
 import { readProject, type Project } from "../files/read-project.ts";
 import { ACCEPTED, PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
+import type { HeldProject } from "../releases/held-project.ts";
+import { takeEarlyPoint } from "../releases/release-point.ts";
+import { hasSameContainer } from "../stack/same-spec.ts";
 import { selectServices, upProject } from "../up/up-project.ts";
 import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
 import { containerIdOf } from "./containers.ts";
@@ -210,13 +213,12 @@ async function createJob(
     removeOrphans: false,
     renewAnonVolumes: false,
     timeout: undefined,
+    isRelease: false,
     runInstead: async (prepared, up) => {
       const deployed = new Map(
         [...up.deployed].filter(([other]) => other !== key && ownerOf(other) !== key),
       );
-      await executeUp(context, prepared, { ...up, deployed, isRelease: false }, () =>
-        Promise.resolve(),
-      );
+      await executeUp(context, prepared, { ...up, deployed }, () => Promise.resolve());
       const { spec, headers } = await planService(context, prepared, key, {
         current: undefined,
         resolveImage: "never",
@@ -237,12 +239,26 @@ async function createJob(
         mounts,
       });
       if (hasDeployersImage(spec.Labels)) await refusePrivileges(context, key, job);
+      if (isUnreleased(up.held, key, spec, current))
+        await takeEarlyPoint(context, up.held, project.name);
       ({ ID: id } = await context.client.post<{ ID: string }>("/services/create", job, {
         headers,
       }));
     },
   });
   return id;
+}
+
+/** A job keeps its spec when a rollback undoes its run. */
+function isUnreleased(
+  { lostRuns }: HeldProject,
+  key: string,
+  spec: ServiceSpec,
+  current: Service | undefined,
+): boolean {
+  return (
+    !current || !hasSameContainer(spec, current.Spec) || lostRuns.some(({ job }) => job === key)
+  );
 }
 
 function checkName({ services, disabledServices }: Project["model"], name: string): void {

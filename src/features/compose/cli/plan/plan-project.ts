@@ -20,6 +20,7 @@ import type {
   PendingChange,
   ProjectState,
   ReleaseDependency,
+  LostRun,
 } from "../../../../model/generated/types.ts";
 import type { OrderedChange } from "./plan-stack.ts";
 import { routeKeysOf } from "../../../../model/proxy/routes.ts";
@@ -49,9 +50,13 @@ export function planProject(
   wanted: readonly WantedService[],
   record: ProjectState | undefined,
   observed: ReadonlyMap<string, Observation>,
+  due: readonly LostRun[] = [],
 ): ProjectPlan {
   const compared = wanted.map((each) => compare(each, observed));
-  const plan = planRollout(compared, record?.pending ?? []);
+  const repeated = wanted.flatMap(({ key, change: { current } }) =>
+    current && due.some(({ job }) => job === key) ? dueChange(key, current) : [],
+  );
+  const plan = planRollout(compared, [...(record?.pending ?? []), ...repeated]);
   const steps = plan.steps.map((step) => {
     if (step.force) return { ...step, change: forced(step.change) };
     // An older manager would run the job for its new credentials.
@@ -90,7 +95,7 @@ export function withDueJobs(
 }
 
 /** Returns the entry with which the next deployment runs an unchanged job. */
-export function dueChange(key: string, job: Service): PendingChange {
+function dueChange(key: string, job: Service): PendingChange {
   return { service: key, fingerprint: "", staleGeneration: generationOf(job), routes: [] };
 }
 

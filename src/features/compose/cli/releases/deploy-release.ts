@@ -18,7 +18,7 @@ import { RESULTS } from "../../../../model/projects/releases.ts";
 import type { HeldProject } from "./held-project.ts";
 import { kindsBefore } from "./release-services.ts";
 import { handOverRoutes, handsOverRoute } from "./hand-over-routes.ts";
-import { takePoint, withUndoAdvice } from "./release-point.ts";
+import { takePoint, withUndoAdvice, takeEarlyPoint } from "./release-point.ts";
 
 const NS_PER_MS = 1e6;
 
@@ -60,7 +60,7 @@ export async function deployRelease(
 
   const written = plan.steps.filter(({ action }) => action === "create" || action === "update");
   const changed = [...new Set([...written.map(({ key }) => key), ...removedKeys])];
-  const { inherited, dependencies, noPoint = false, withData = false } = deployment;
+  const { inherited, dependencies, withData = false } = deployment;
   const report = (
     result: Release["result"],
     lists: Partial<ProjectState>,
@@ -71,13 +71,11 @@ export async function deployRelease(
       lists,
       dependencies,
     );
-  const isNew = isRelease && (changed.length > 0 || withData);
+  const isNew = isRelease && (changed.length > 0 || withData || held.point === "release");
   const kinds = restored === 0 && { kinds: kindsBefore(stack, plan, held.record?.kinds) };
   const lists = { pending: plan.pending, ...kinds };
-  const hasPoint =
-    isNew &&
-    !noPoint &&
-    (await takePoint(context, { stack, plan, removed, isRollback: restored > 0 }));
+  if (!isRelease && changed.length > 0) await takeEarlyPoint(context, held, stack);
+  const hasPoint = isNew && (await ensurePoint(context, held, deployment));
   await (isNew ? report(RESULTS.running, lists) : held.update(lists));
   let unfinished: ReadonlySet<string>;
   try {
@@ -104,6 +102,15 @@ export async function deployRelease(
   if (!isRelease || isPartial) await held.update({ pending });
   else if (unfinished.size === 0) await report(RESULTS.succeeded, { pending });
   else if (isNew) await report(RESULTS.canary, {}, deferredBy(unfinished, plan));
+}
+
+async function ensurePoint(
+  context: CommandContext,
+  held: HeldProject,
+  { observer: { stack }, plan, removed, restored, noPoint = false }: Deployment,
+): Promise<boolean> {
+  if (held.point === "release") return true;
+  return !noPoint && takePoint(context, { stack, plan, removed, isRollback: restored > 0 });
 }
 
 /** Returns the services that wait for a promotion. */

@@ -6,6 +6,7 @@ import {
   type Release,
   type ReleaseDependency,
   type UpdateProjectRequest,
+  type LostRun,
 } from "../../../../model/generated/types.ts";
 import { trustedState, withChange } from "../../../../model/projects/delegation.ts";
 import type { StackTrust } from "../../core/up/stack-trust.ts";
@@ -19,6 +20,9 @@ export interface RecordWriter {
 export class HeldProject {
   /** The releases before this command, oldest first. */
   readonly releases: readonly Release[];
+  readonly lostRuns: readonly LostRun[];
+  /** The point that this command has taken before it planned its services. */
+  point: "release" | "early" | undefined;
   /** Set for an admin's command in a project that deployers change too. */
   readonly trust: StackTrust | undefined;
   readonly #writer: RecordWriter | undefined;
@@ -31,6 +35,7 @@ export class HeldProject {
       ...(adminState && { adminState }),
     };
     this.releases = project?.releases ?? [];
+    this.lostRuns = project?.lostRuns ?? [];
     this.trust = trust;
     this.#writer = writer;
   }

@@ -22,7 +22,7 @@ interface PointOptions {
 
 /** Has the leader keep the project's present data. Returns false if there is no point. */
 export async function takePoint(
-  { client, stdout, stderr, interrupt }: CommandContext,
+  context: CommandContext,
   { stack, plan, removed, isRollback }: PointOptions,
 ): Promise<boolean> {
   const specs = [
@@ -30,8 +30,32 @@ export async function takePoint(
     ...[...plan.observed.values()].map(({ service }) => service.Spec),
   ];
   if (!specs.some(({ Labels: labels = {} }) => wantsPool(labels))) return false;
+  return requestPoint(
+    context,
+    stack,
+    { rollback: isRollback },
+    !isRollback && touchesData(plan, removed),
+  );
+}
+
+/** Precedes a use of unreleased code or files by a command that records no release. A failure is only a warning. */
+export async function takeEarlyPoint(
+  context: CommandContext,
+  held: HeldProject,
+  stack: string,
+): Promise<void> {
+  if (held.point !== undefined || held.releases.length === 0) return;
+  held.point = "early";
+  await requestPoint(context, stack, { early: true }, false);
+}
+
+export async function requestPoint(
+  { client, stdout, stderr, interrupt }: CommandContext,
+  stack: string,
+  query: Readonly<Record<string, boolean>>,
+  isRequired: boolean,
+): Promise<boolean> {
   try {
-    const query = { rollback: isRollback };
     const answer = await client.post<unknown>(`${projectPath(stack)}/point`, {}, { query });
     const { point, warnings } = escapeForTerminal(stderr, projectData.read(answer, ""));
     for (const warning of warnings) stderr.write(`WARNING: ${warning}\n`);
@@ -39,16 +63,20 @@ export async function takePoint(
     return point !== undefined;
   } catch (error) {
     if (interrupt.aborted) throw error;
-    // An older daemon takes it for a request to the engine, which only an admin may make.
-    if (["notFound", "permissionDenied"].includes(errorCodeOf(error))) return false;
+    if (isUnknownRoute(error)) return false;
     const message = `cannot take a point of the data: ${messageOf(error)}`;
-    if (!isRollback && touchesData(plan, removed))
+    if (isRequired)
       refuse(
         `${message}\nNo service was changed. To deploy without a way back for the data, add --no-point`,
       );
     stderr.write(`WARNING: ${escapeForTerminal(stderr, message)}\n`);
     return false;
   }
+}
+
+/** An older daemon takes it for a request to the engine, which only an admin may make. */
+export function isUnknownRoute(error: unknown): boolean {
+  return ["notFound", "permissionDenied"].includes(errorCodeOf(error));
 }
 
 /** True if the release runs a job, or changes a service that writes to a volume or path. */

@@ -4,12 +4,13 @@ import { isScheduled } from "../../../../cli/progress/assess.ts";
 import { humanDuration } from "../../../../cli/format/ago.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import {
-  type PendingChange,
   type ProjectData,
   type CutoverService,
   makeCutoverService,
+  type Release,
 } from "../../../../model/generated/types.ts";
 import { instantText } from "../../../../model/time.ts";
+import { rewoundPaths } from "../../core/up/rewound-paths.ts";
 import { projectData } from "../../json/project-json.ts";
 import { afterStop, withApplied } from "../cutover/move-data.ts";
 import {
@@ -18,10 +19,10 @@ import {
   requireCutovers,
   runCutover,
 } from "../cutover/watch-cutover.ts";
-import { dueChange, type ProjectPlan } from "../plan/plan-project.ts";
+import { type ProjectPlan } from "../plan/plan-project.ts";
 import { isLive } from "../stack/remove-stack.ts";
 import { recordRemoval } from "../up/former-specs.ts";
-import { composeNameOf, isJobService } from "../up/project-services.ts";
+import { isJobService } from "../up/project-services.ts";
 import type { Deployment } from "./deploy-release.ts";
 import type { HeldProject } from "./held-project.ts";
 import { projectPath } from "./project-client.ts";
@@ -65,6 +66,17 @@ export function rewindNotes(
   ];
 }
 
+/** Names a use of unreleased code that the release's point includes. */
+export function earlyNotes({ earlyMs, point }: Release): readonly string[] {
+  if (!point || earlyMs === 0 || earlyMs >= point.takenMs) return [];
+  // Rounded up, so that `--at` finds the point.
+  const time = instantText(earlyMs + 999);
+  return [
+    `Unreleased code or files were already used at ${time}, as by "compose run", and those changes stay. ` +
+      `To undo them too, then run "skein volume restore ${point.names.join(" ")} --at ${time}".`,
+  ];
+}
+
 /** Returns the deployment in which the leader stops the project, rewinds its data, and starts the release. */
 export function withRewind(
   context: CommandContext,
@@ -92,11 +104,12 @@ export function withRewind(
   const cutOver = async (recorded: Deployment): Promise<Deployment> => {
     await recordRemoval(held, stack, removed);
     await prepare();
+    const specs = plan.steps.map(({ change }) => change.spec);
+    await held.update({ paths: rewoundPaths(specs, data.point?.names ?? [], held.record?.paths) });
     await runCutover(context, { stack, steps: [step], services, dependencies });
     return withApplied({ ...recorded, removed: [] }, names, names);
   };
-  const pending = withUndoneJobs(plan, stack, data);
-  return { ...deployment, plan: { ...plan, pending }, removed, cutOver, noPoint: true };
+  return { ...deployment, removed, cutOver, noPoint: true };
 }
 
 function rewoundServices(
@@ -118,20 +131,6 @@ function rewoundServices(
         ...(change && cutoverServiceOf(afterStop(change))),
       });
     });
-}
-
-/** Marks the jobs that have run since the point, so that the next `up` runs them even if they are unchanged. */
-function withUndoneJobs(
-  { observed, pending: planned }: ProjectPlan,
-  stack: string,
-  data: ProjectData,
-): readonly PendingChange[] {
-  const pending = new Map(planned.map((each) => [each.service, each]));
-  for (const { service } of observed.values()) {
-    const key = composeNameOf(stack, service);
-    if (isUndone(service, data)) pending.set(key, dueChange(key, service));
-  }
-  return [...pending.values()];
 }
 
 /** Returns the jobs whose failure the rewind undoes. The rollback removes them, because any update would run them again. */

@@ -38,7 +38,7 @@ import { sentFilesNote } from "../../core/up/path-records.ts";
 import { inheritedServices, inOrder, isScript } from "./release-services.ts";
 import { reviewRelease } from "./review-release.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
-import { checkRewind, withRewind, rewindNotes } from "./rewind-data.ts";
+import { checkRewind, withRewind, rewindNotes, earlyNotes } from "./rewind-data.ts";
 
 export interface RollbackOptions {
   readonly name: string;
@@ -115,7 +115,7 @@ export async function rollBack(
   const data = rewinds ? await checkRewind(context, name, restored) : undefined;
   const files = sentFilesNote(contents.specs, held.record?.paths);
   const notes = data
-    ? rewindNotes(data, deployment, context.clock.wallMs())
+    ? [...rewindNotes(data, deployment, context.clock.wallMs()), ...earlyNotes(chosen)]
     : [withData ? REWOUND : plainNote(context, chosen, skipped, files)];
   if (!options.plan) stdout.write(`${notes.join("\n")}\n`);
   if (data) effects.add(REWIND);

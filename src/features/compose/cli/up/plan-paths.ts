@@ -52,6 +52,8 @@ export interface PathPlan {
   readonly cluster?: PathCluster;
   /** The volumes that `apply` fills with files. */
   readonly filled?: ReadonlySet<string>;
+  /** The volumes in which `apply` replaces files. */
+  readonly updated?: readonly string[];
   /** Returns this machine's counterpart of a directory. */
   readonly localPathOf?: (name: string) => string | undefined;
   /** Chooses the owners of the files, also for `apply`, once the images are known. */
@@ -131,6 +133,7 @@ async function planBindMounts(
   return {
     cluster: { ...cluster, data },
     filled: new Set(filled),
+    updated: [...decision.actions].flatMap(([key, action]) => (action === "update" ? key : [])),
     project: { ...project, model: rewritePaths(model, decision) },
     withSharing: (whole) => withSharing(whole, { ...cluster, data }),
     confirm: (effects) => confirmPaths(context, decision, compared, traces, effects),

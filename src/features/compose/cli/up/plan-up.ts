@@ -1,6 +1,7 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { ReleaseDependency } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
+import { dueRuns } from "../../../../model/projects/due-runs.ts";
 import { dataMover } from "../cutover/move-data.ts";
 import type { DataStep } from "../cutover/watch-cutover.ts";
 import {
@@ -46,7 +47,7 @@ export interface UpRequest
 export async function planUp(
   context: CommandContext,
   inputs: SpecInputs,
-  { held, project, deployed, removed, recreated, noRecreate }: UpRequest,
+  { held, project, deployed, removed, recreated, noRecreate, isRelease }: UpRequest,
   observer = new StackObserver(context.client, project.name),
 ): Promise<ProjectPlan> {
   const observed = await observer.all();
@@ -68,9 +69,17 @@ export async function planUp(
     const dependencies = dependenciesOf(ordered, key);
     wanted.push({ key, change, dependencies, isRecreated });
   }
-  const plan = planProject(noRecreate ? wanted.map(keepDeployed) : wanted, held.record, observed);
+  const all = allDependencies(project.model.services);
+  // A `run` may only be a look at the restored data.
+  const due = isRelease === false ? [] : dueRuns(held.lostRuns, all);
+  const plan = planProject(
+    noRecreate ? wanted.map(keepDeployed) : wanted,
+    held.record,
+    observed,
+    due,
+  );
   warnOfPasswords(context, plan);
-  return withDueJobs(plan, project.name, allDependencies(project.model.services));
+  return withDueJobs(plan, project.name, all);
 }
 
 function warnOfPasswords({ stderr }: CommandContext, { steps }: ProjectPlan): void {
@@ -126,7 +135,7 @@ export function allDependencies(services: Services): readonly ReleaseDependency[
 }
 
 /** Returns "" without git or outside a repository. Uncommitted changes add "-dirty". */
-async function gitCommitOf(context: CommandContext, folder: string): Promise<string> {
+export async function gitCommitOf(context: CommandContext, folder: string): Promise<string> {
   const status = ["status", "--porcelain=v2", "--branch", "--untracked-files=no"];
   // Without the first flag, `sudo skein up` would leave an index that belongs to root.
   const args = ["--no-optional-locks", "-c", "core.fsmonitor=", "-C", folder, ...status];

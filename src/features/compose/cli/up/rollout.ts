@@ -13,6 +13,7 @@ import type { HeldProject } from "../releases/held-project.ts";
 import { Condition } from "../../../../system/async/condition.ts";
 import { runConcurrently } from "../../../../system/async/run-concurrently.ts";
 import type { Requirement } from "../../core/up/plan-rollout.ts";
+import { awaitJobWrites } from "./await-job-writes.ts";
 import { checkPlacement } from "./check-placement.ts";
 import { describeProgress, isUnstable, startTracker } from "./service-state.ts";
 import type { StackObserver } from "./stack-observer.ts";
@@ -140,6 +141,7 @@ class Rollout {
       );
     }
     this.#say(key, action === "keep" ? `${state}, unchanged` : state);
+    if (this.#needsCopy(step)) await awaitJobWrites(context, observer.stack, key);
     this.#advance(key, this.#stages.get(key) === "trying" ? "canary" : "ready");
   }
 
@@ -196,6 +198,11 @@ class Rollout {
       if (key === step.key || action === "keep" || stage === undefined) return false;
       return !isAwaited || step.after.has(key) || stage === "deployed" || stage === "started";
     });
+  }
+
+  #needsCopy({ key, kind, action, isUnverified }: Step): boolean {
+    const hasRun = kind === "job" && (action !== "keep" || isUnverified);
+    return hasRun && this.#requirementsOn(key).length > 0 && this.#steps.some(({ pool }) => pool);
   }
 
   #isAwaitedHealthy(key: string): boolean {

@@ -35,6 +35,7 @@ import { checkOrphans, checkUnpulled } from "./check-orphans.ts";
 import { checkOtherStacks } from "./check-other-stacks.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { keepEarlierSteps } from "./earlier-steps.ts";
+import { takePointBeforeFiles } from "./point-before-files.ts";
 import { readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
 import { listNewLogs } from "./redis-logs.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
@@ -185,8 +186,7 @@ async function deployProject(
   if (options.enablesProxy) await changeLabels(context, PROXY_ON);
   await fill?.begin();
   await recordData(context, held, withServices(project, deployed), { ...images, existing });
-  await held.update({ paths: paths.pending });
-  await held.update({ paths: await paths.apply(project) });
+  await sendFiles(context, request, paths);
   await removeComposeNetworks(context, checked.planned);
   const prepared = await prepareStack(context, { ...checked, removed: [] });
   const withMoves = { ...request, moves: await listMoves() };
@@ -196,6 +196,17 @@ async function deployProject(
     fill ? fill.run() : removeVolumes(context, await existingVolumes(context, renewed)),
   );
   await removeOldVersions(context, prepared, options.removeOrphans);
+}
+
+async function sendFiles(
+  context: CommandContext,
+  request: UpRequest,
+  paths: PathPlan,
+): Promise<void> {
+  const { held, project } = request;
+  await takePointBeforeFiles(context, request, paths.updated);
+  await held.update({ paths: paths.pending });
+  await held.update({ paths: await paths.apply(project) });
 }
 
 /** Returns a test for the services that must be removed before the rollout. */

@@ -86,7 +86,8 @@ export function sendingOf(path: HostPath, input: SendingInput): Result<Sending, 
   if (record && input.isUnfinished === true) return ok({ action: "update", record });
   const isUnwritten =
     !!volume &&
-    (volume.digest === sent?.digest || (volume.digest !== "" && volume.digest === sent?.pending));
+    (volume.digest === sent?.digest ||
+      (volume.digest !== "" && sent?.pending.split(",").includes(volume.digest) === true));
   // The files of a volume that began empty are data, even if this machine has a copy.
   if (record && volume?.digest === record.digest && (isUnwritten || sent?.digest !== ""))
     return ok({ action: "none", record: { ...record, time: volume.time } });

@@ -14,7 +14,7 @@ export interface PathRecord {
   readonly source: string;
   /** Digest of the files last sent to a volume. */
   readonly digest: string;
-  /** Digest of files that a deployment began to send, and that may have arrived. */
+  /** Comma-separated digests of files that the volume may have instead, after an interrupted deployment or a rewind. */
   readonly pending: string;
   /** Newer files did not come with the project. In milliseconds since 1970. */
   readonly time: number;

@@ -1,6 +1,7 @@
 import { messageOf } from "../../../../base/errors.ts";
 import { shortened } from "../../../../base/text.ts";
 import type { ReadTx, WriteTx } from "../../../../manager/store/store.ts";
+import { withLoss } from "../../../../manager/volumes/core/losses.ts";
 import { dataProblem, unreachableProblem } from "../../../../manager/volumes/core/problems.ts";
 import { isRewinding } from "../../../../manager/volumes/core/rewinding.ts";
 import { poolOn, standbyRecordOf } from "../../../../manager/volumes/core/standby.ts";
@@ -25,7 +26,7 @@ import { copyOnce } from "../round.ts";
 import { ignoreOperational, noFacts, poolOrder, type StandbyCall } from "../standby-call.ts";
 import type { Standbys } from "../standbys.ts";
 import { policyOf } from "../../core/history-policy.ts";
-import { pointId } from "../../core/points.ts";
+import { pointId, pointMsOf } from "../../core/points.ts";
 import { takenMsOf } from "../../core/snapshots.ts";
 import { holdersOf, orderPoints } from "../points.ts";
 
@@ -113,13 +114,14 @@ function usableNode(tx: ReadTx, part: Part): Node | undefined {
 async function carryOut(call: StandbyCall, node: Node, part: Part): Promise<void> {
   if (!call.store.view((tx) => usableNode(tx, part))) return;
   const refusal = await orderRewind(call, node, part);
+  const exchangedMs = call.clock.wallMs();
   const isStandbyStale = refusal === "" && !(await copyResult(call, part));
   if (refusal === "") await keepResult(call, part, isStandbyStale).catch(ignoreOperational);
   call.signal.throwIfAborted();
   // If the round has failed because the home is gone, the standby must remain usable.
   if (isStandbyStale) await orderRewind(call, node, part);
   const error = refusal && shortened(`${displayName(node)}: ${refusal}`, MAX_TEXT_CHARS);
-  await call.update((tx) => finish(tx, part, error, isStandbyStale));
+  await call.update((tx) => finish(tx, part, error, isStandbyStale, exchangedMs));
   const fields = { volume: part.names.join(", "), nodeId: node.id };
   if (error === "") call.log.info("rewound volumes", fields);
   else call.log.warn("a rewind was given up", { ...fields, reason: error });
@@ -172,12 +174,20 @@ async function keepResult(call: CommandCall, part: Part, isStandbyStale: boolean
   });
 }
 
-function finish(tx: WriteTx, part: Part, error: string, isStandbyStale: boolean): void {
+function finish(
+  tx: WriteTx,
+  part: Part,
+  error: string,
+  isStandbyStale: boolean,
+  exchangedMs: number,
+): void {
   for (const home of homesOf(tx, part)) {
     const { name } = home;
     const rewind = { ...part.rewind, error, keptAs: error === "" ? keptNameOf(part, name) : "" };
     const failover = home.failover && { ...home.failover, unusedSnapshot: "" };
-    VOLUME_HOMES.put(tx, name, { ...home, hold: undefined, rewind, failover });
+    const next =
+      error === "" ? withLoss(home, "rewind", pointMsOf(rewind.pointId), exchangedMs) : home;
+    VOLUME_HOMES.put(tx, name, { ...next, hold: undefined, rewind, failover });
     const record = standbyRecordOf(volumeView(tx), name);
     // Without the name, the copy cannot be promoted until its next round.
     if (record && isStandbyStale)

@@ -5,6 +5,7 @@ import {
 import type { ReadTx } from "../../../../manager/store/store.ts";
 import { notFound, orPrecondition, precondition } from "../../../../manager/validation/refuse.ts";
 import { isInUse } from "../../../../manager/volumes/core/copies.ts";
+import { lossDuring } from "../../../../manager/volumes/core/losses.ts";
 import { sourceOf } from "../../../../manager/volumes/core/move-plan.ts";
 import { poolOn } from "../../../../manager/volumes/core/standby.ts";
 import { usesByName } from "../../../../manager/volumes/core/summaries.ts";
@@ -18,10 +19,12 @@ import {
   type RewindProjectRequest,
   type Service,
   type TakeProjectPointRequest,
+  type Point,
 } from "../../../../model/generated/types.ts";
 import { awaitsPoint, lostLockText } from "../../../../model/projects/releases.ts";
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
 import type { VolumePoint } from "../../../volumes/manager/volume-history.ts";
+import { earlyPointOf } from "../../core/retention.ts";
 import { listPoints } from "../points.ts";
 import { takeReleasePoint } from "../release-point.ts";
 import type { Standbys } from "../standbys.ts";
@@ -41,7 +44,7 @@ const OTHER_WAY = 'roll back without --data, and use "skein volume restore --at"
 export async function takeProjectPoint(
   standbys: Standbys,
   call: CommandCall,
-  { name, isRollback }: TakeProjectPointRequest,
+  { name, isRollback, isEarly }: TakeProjectPointRequest,
   caller: Caller,
 ): Promise<ProjectData> {
   const project = call.store.view((tx) => lockedProject(tx, name, caller));
@@ -53,19 +56,42 @@ export async function takeProjectPoint(
   if (names.length === 0) return makeProjectData();
   if (names.length > MAX_VOLUMES) precondition(`a point covers at most ${MAX_VOLUMES} volumes`);
   const ending = project.releases.findLast(({ number }) => number !== project.lock?.release);
-  const isGood = !isRollback && (!ending || awaitsPoint(ending));
+  const isGood = !isRollback && !isEarly && (!ending || awaitsPoint(ending));
   const { point: taken, warnings } = await takeReleasePoint(standbys, call, names, {
     release: (ending?.number ?? 1) + 1,
     isGood,
+    isEarly,
     isDelegated: caller.stacks !== undefined,
   });
   if (!taken) return makeProjectData({ warnings });
-  const point = { id: taken.id, takenMs: taken.takenMs, names: taken.names };
+  const { id, takenMs } = isGood && ending?.earlyMs ? await firstPointFor(call, taken) : taken;
+  const point = { id, takenMs, names: taken.names };
   await call.update((tx) => {
     const now = lockedProject(tx, name, caller);
-    PROJECTS.put(tx, name, { ...now, lock: now.lock && { ...now.lock, point } });
+    const releases = now.releases.map((each) =>
+      each.number === ending?.number ? { ...each, earlyMs: each.earlyMs || takenMs } : each,
+    );
+    PROJECTS.put(
+      tx,
+      name,
+      isEarly ? { ...now, releases } : { ...now, lock: now.lock && { ...now.lock, point } },
+    );
   });
   return makeProjectData({ point, warnings });
+}
+
+/** Prefers the release's early point, if the present data of all volumes descends from it. */
+async function firstPointFor(call: CommandCall, taken: Point): Promise<Point> {
+  const found: (Point | undefined)[] = [];
+  for (const name of taken.names) {
+    const losses = call.store.view((tx) => VOLUME_HOMES.get(tx, name))?.losses ?? [];
+    const points = (await listPoints(call, name)).filter(
+      ({ takenMs }) => !lossDuring(losses, takenMs, takenMs),
+    );
+    found.push(earlyPointOf(points, taken));
+  }
+  const [first] = found;
+  return first && found.every((each) => each?.id === first.id) ? first : taken;
 }
 
 export async function rewindProject(
@@ -133,7 +159,7 @@ function checkStopped(tx: ReadTx, { name: stack }: ProjectRecord, { names }: Rel
     precondition(`${use.service.spec.annotations.name} still uses volume ${use.name}: stop it`);
 }
 
-function lockedProject(tx: ReadTx, name: string, { lock }: Caller): ProjectRecord {
+export function lockedProject(tx: ReadTx, name: string, { lock }: Caller): ProjectRecord {
   const project = PROJECTS.get(tx, name);
   const isHeld = project?.lock && lock === `${name} ${project.lock.id}`;
   return isHeld ? project : precondition(lostLockText(name));

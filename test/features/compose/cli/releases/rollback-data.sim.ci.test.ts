@@ -136,7 +136,11 @@ test.serial(
     await t.throwsAsync(rewind("shop"), { message: /no point was taken/ });
     await t.throwsAsync(rewind("bank"), { code: "permissionDenied" });
     await t.throwsAsync(
-      shop.call("deployer", ProjectsService.TakePoint, { name: "shop", isRollback: false }),
+      shop.call("deployer", ProjectsService.TakePoint, {
+        name: "shop",
+        isRollback: false,
+        isEarly: false,
+      }),
       { message: /lost the lock/ },
     );
   },

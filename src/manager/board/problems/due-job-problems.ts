@@ -1,0 +1,35 @@
+import { groupBy } from "../../../base/object/group-by.ts";
+import type { LostRun, Release } from "../../../model/generated/types.ts";
+import { dueRuns } from "../../../model/projects/due-runs.ts";
+import { instantText, timestampMs } from "../../../model/time.ts";
+import { lostRunsOf } from "../../volumes/core/lost-runs.ts";
+import type { Finding, Situation } from "../situation.ts";
+import { projectOf } from "../outages/maintenance.ts";
+
+/** Reports code that runs on data from before its migration. */
+export function dueJobProblems({ tx, facts }: Situation): readonly Finding[] {
+  const view = facts.volumes(tx);
+  return [...groupBy(tx.services.all(), projectOf)].flatMap(([project, services]) => {
+    const releases = view.projectOf?.(project)?.releases;
+    const [member] = services;
+    if (!releases || !member) return [];
+    const lost = lostRunsOf(view, project, services).filter((run) => !isRolledBack(releases, run));
+    if (lost.length === 0) return [];
+    return dueRuns(lost, facts.dependencies(tx, member)).map(({ job, volume, fromMs }) => ({
+      key: `due/${project}/${job}`,
+      tone: "waiting",
+      title: `The job ${job} of ${project} is due again`,
+      detail: `Volume ${volume} went back to ${instantText(fromMs)}, before the job's last run had ended.`,
+      advice:
+        "Roll back if you wanted to undo that run. Otherwise repeat it, in the project's folder:",
+      command: `skein up -p ${project}`,
+    }));
+  });
+}
+
+/** True if the code has gone back at least as far as the data. */
+function isRolledBack(releases: readonly Release[], { fromMs }: LostRun): boolean {
+  const restored = releases.at(-1)?.restored ?? 0;
+  const target = releases.find(({ number }) => number === restored);
+  return restored > 0 && timestampMs(target?.at) <= fromMs;
+}
