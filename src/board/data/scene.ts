@@ -32,6 +32,11 @@ export function clockText(ms: number): string {
   return new Date(ms).toTimeString().slice(0, 8);
 }
 
+/** Names the zone of the board's times, as `UTC+0100`. */
+export function zoneText(ms: number): string {
+  return `UTC${new Date(ms).toTimeString().slice(12, 17).replace("+0000", "")}`;
+}
+
 /** Formats local time as `03:10`, or as `Mar 05 03:10` on another day than that of `nowMs`. */
 export function timeText(ms: number, nowMs: number): string {
   const day = new Date(ms).toDateString();

@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import type { BoardState } from "../../model/board/state.ts";
 import { ageText, counted } from "../../model/board/text.ts";
-import { clockText, nodeName } from "../data/scene.ts";
+import { clockText, zoneText, nodeName } from "../data/scene.ts";
 import { Find } from "./find.tsx";
 
 export interface Outage {
@@ -32,7 +32,7 @@ export function Header({
         {leader &&
           `${nodeName(state, leader.nodeId)} leads, ${reachable} of ${counted(managers.length, "manager")}`}
       </span>
-      <time>{clockText(state.nowMs)}</time>
+      <time>{`${clockText(state.nowMs)} ${zoneText(state.nowMs)}`}</time>
       <span role="status">{isStale ? "stale" : leader ? "live" : "no leader"}</span>
     </div>
   );
