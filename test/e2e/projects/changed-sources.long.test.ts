@@ -132,7 +132,8 @@ rigTest("up: the copy of a renamed volume survives Ctrl-C and a killed daemon", 
   t.is((await project.answer("y", (text) => text.includes("updating"))).code, 130);
   const repeated = await project.run("up");
   t.is(repeated.code, 0, repeated.stderr);
-  t.regex(repeated.stderr, /has been copied already/);
+  t.regex(repeated.stdout, /app +ready, unchanged/);
+  t.notRegex(repeated.stdout, /Copying|Stopping/);
   t.is(await project.sh("cat /data/rows"), "one\ntwo");
 
   await project.mount("cc:/data", shared);

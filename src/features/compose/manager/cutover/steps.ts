@@ -18,6 +18,8 @@ import type { CutoverCall } from "./cutover-call.ts";
 const RETRY_MS = 1000;
 /** Outlasts a failover, and the nodes' return to a new leader. */
 const OUTAGE_MS = 90_000;
+/** No failover helps a copy, and its services can run on the original. */
+const COPY_OUTAGE_MS = 15_000;
 const PASSING_CODES = ["unavailable", "aborted", "deadlineExceeded", "cancelled"];
 
 /** Does all that is possible while the services run. */
@@ -100,7 +102,7 @@ async function retried<T>(
       const obstacle = call.failureOf(error);
       const isAway = isNodeAway(call, step);
       if (isAway || PASSING_CODES.includes(errorCodeOf(error)))
-        endMs ??= clock.monotonicMs() + OUTAGE_MS;
+        endMs ??= clock.monotonicMs() + (step.copy ? COPY_OUTAGE_MS : OUTAGE_MS);
       // Until such a step has ended, it is unknown which spec matches the data.
       const isOpen = step.convert
         ? call.cutover.phase === "moving" && (isAway || isConverted(call, step.convert))
