@@ -11,6 +11,7 @@ import { replacedName } from "../../src/model/task/replaced-name.ts";
 import type {
   ConversionCall,
   EngineOrigins,
+  PoolEntry,
 } from "../../src/worker/engine/origins/engine-origins.ts";
 import type { Copier } from "./copier.ts";
 import { refuse } from "./refuse.ts";
@@ -34,6 +35,7 @@ export class SimOrigins implements EngineOrigins {
     { name, path }: Directory,
     pathHasData: boolean,
     signal: AbortSignal,
+    checksRoom = true,
   ): Promise<Conversion> {
     return this.#request(signal, () => {
       const data = this.#volumes.paths.get(path);
@@ -47,7 +49,7 @@ export class SimOrigins implements EngineOrigins {
         refuse(`its data has moved to volume ${data.slice(MOVED_LINK.length)}`);
       const volume = convertedName(name, false);
       if (data === undefined) return makeConversion({ step: "missing", volume });
-      return this.#possible(volume, this.#volumes.measure(path, data));
+      return this.#possible(volume, this.#volumes.measure(path, data), checksRoom);
     });
   }
 
@@ -69,6 +71,34 @@ export class SimOrigins implements EngineOrigins {
     const uncancelled = new AbortController().signal;
     await this.#request(uncancelled, publish, COPY_MS);
     return this.#request(uncancelled, () => this.#replaceByLink(name, path, staging));
+  }
+
+  async convertInto(
+    { name, path, staging, onProgress, signal }: ConversionCall,
+    entry: PoolEntry,
+  ): Promise<string> {
+    const volumes = this.#volumes;
+    const readLive = (): string => volumes.paths.get(path) ?? "";
+    const read = (): string => {
+      volumes.checkUnused(path);
+      return readLive();
+    };
+    const first = await this.#request(signal, readLive, COPY_MS);
+    volumes.sizes.link(name, path);
+    await this.#copier.copy(volumes.sizes.of(name, first), signal, onProgress);
+    await entry.untilStopped();
+    const data = await this.#request(signal, read);
+    await this.#copier.copy(volumes.sizes.ofFiles({ [name]: data }, { [name]: first }), signal);
+    const stage = (): void => {
+      signal.throwIfAborted();
+      checkSame(data, read());
+      volumes.create(staging, true, data);
+    };
+    await this.#request(signal, stage, COPY_MS);
+    await entry.publish();
+    return this.#request(new AbortController().signal, () =>
+      this.#replaceByLink(name, path, staging),
+    );
   }
 
   checkPutBack({ name: volume, path }: Directory, signal: AbortSignal): Promise<Conversion> {
@@ -137,8 +167,8 @@ export class SimOrigins implements EngineOrigins {
     if (data !== "" && data !== MOVED_LINK + name) refuse(`${path} has other files there`);
   }
 
-  #possible(volume: string, totalBytes: number): Conversion {
-    if (totalBytes >= this.#volumes.leftBytes) refuse("there is no room for a copy");
+  #possible(volume: string, totalBytes: number, checksRoom = true): Conversion {
+    if (checksRoom && totalBytes >= this.#volumes.leftBytes) refuse("there is no room for a copy");
     return makeConversion({ step: "possible", volume, totalBytes });
   }
 }

@@ -36,7 +36,15 @@ const STEP_MS = 200;
 const DISK_BYTES = 2 ** 40;
 
 type EngineCalls =
-  "rewinds" | "promote" | "demote" | "setAside" | "expect" | "adopt" | "dropIfEmpty";
+  | "rewinds"
+  | "promote"
+  | "demote"
+  | "setAside"
+  | "expect"
+  | "adopt"
+  | "expectNew"
+  | "adoptNew"
+  | "dropIfEmpty";
 
 interface SimPool extends SimSnapshots {
   hasVolumes: boolean;
@@ -239,6 +247,14 @@ export class SimPools {
         await engine.checkUnused(name, signal);
         await request(signal, () => this.#adopt(id, name, staging));
       },
+      expectNew: (id, _name, signal) =>
+        request(signal, () => void (this.#pool(id).hasVolumes = true)),
+      adoptNew: (id, name, staging) =>
+        step(new AbortController().signal, () => {
+          if (!this.#pool(id).hasVolumes || this.#volumes.has(name))
+            refuse(`it does not expect ${name}`);
+          this.#bind(id, name, this.#volumes.get(staging)?.data ?? refuse("no copy"));
+        }),
       dropIfEmpty: (id, signal) => request(signal, () => this.#dropIfEmpty(id)),
     };
   }

@@ -64,11 +64,12 @@ async function addLine(t: ExecutionContext, shop: Shop): Promise<void> {
   );
   t.regex((await folder.attempt("skein up")).stderr, /Nothing was changed.*--yes/);
   t.is(await shop.atPaths(), "aaaa");
-  await folder.run("skein up --yes");
+  const printed = await folder.run("skein up --yes");
   t.regex(await folder.run("docker volume ls --filter label=io.skein.pool"), /\.file/);
   await shop.append("b");
-  const original = (await readdir(folder.path)).find((each) => each.startsWith("data.original-"));
-  t.is(await folder.read(`${original}/rows`), "a");
+  const original = /The original is now (\S+\/data)\. /.exec(printed)![1]!;
+  t.is(await folder.run(`cat ${original}/rows`), "a");
+  t.notRegex((await readdir(folder.path)).join(), /original/);
   t.is(await shop.sh("stat -c '%a %u' /data /tmp; cat /data/link/rows"), "700 70\n700 70\nab");
   t.not(
     (await folder.attempt(`docker run --rm -v ${folder.path}/data:/data ${IMAGE} true`)).code,

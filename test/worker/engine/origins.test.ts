@@ -15,6 +15,7 @@ import { makeMount, makeMount_VolumeOptions } from "../../../src/model/generated
 import { bindPart } from "../../../src/worker/engine/origins/bind-part.ts";
 import { checkReturned } from "../../../src/worker/engine/origins/check-returned.ts";
 import { locate, replaceByLink } from "../../../src/worker/engine/origins/moved-link.ts";
+import { sheltersFor } from "../../../src/worker/engine/origins/originals.ts";
 import { pathObstacle } from "../../../src/worker/engine/origins/path-obstacle.ts";
 import { fingerprintOf } from "../../../src/worker/engine/volumes/fingerprint.ts";
 import test, { type ExecutionContext } from "ava";
@@ -85,4 +86,22 @@ test("origins: a change of either side after a put-back is noticed", async (t) =
   t.true(await checkReturned(returned, signal));
   await writeFile(files, "two");
   await t.throwsAsync(checkReturned(returned, signal), { message: /has changed since/ });
+});
+
+test("origins: an original that cannot enter the engine's directory goes above the checkout", async (t) => {
+  const folder = await folderFor(t);
+  const real = join(folder, "data/rows");
+  await mkdir(join(folder, "data/.git"));
+  const shelters = await sheltersFor(real, join(folder, "unreachable"));
+
+  const kept = await replaceByLink(
+    real,
+    VOLUME,
+    "12345678",
+    shelters.filter((each) => each.startsWith(folder)),
+  );
+
+  t.is(kept, join(folder, "rows.original-12345678/rows"));
+  t.is(await readFile(kept, "utf8"), "one");
+  t.is(await readFile(join(kept, "../.gitignore"), "utf8"), "*\n");
 });

@@ -1,6 +1,7 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import { isWanted, isLive } from "../../../manager/orchestrator/task-order.ts";
 import { guardsPoints } from "../../../manager/volumes/core/history.ts";
+import { convertedPoolOn } from "../../../manager/volumes/core/new-pools.ts";
 import { commonProjectOf, sharingObstacle } from "../../../manager/volumes/core/pool-sharing.ts";
 import { awaitsPool } from "../../../manager/volumes/core/pool-waits.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
@@ -107,6 +108,14 @@ export function hostGroupOf(
         obstacles[0] ??
           'its project has no other pool with the same "standby" there: see "skein volume ls"',
       );
+}
+
+/** Returns a pool that a conversion has made for the group's project, and that has no service yet. */
+export function plannedPoolOf(view: VolumeView, group: StandbyGroup): string | undefined {
+  const { services: own, mode, homeId } = group;
+  const project = commonProjectOf(own);
+  if (project === undefined || mode === undefined || !mayJoinPool(view, group)) return undefined;
+  return convertedPoolOn(view, { project, mode, own, others: [] }, homeId);
 }
 
 /** Returns the other groups whose pool the move changes. A pool takes one order at a time. */

@@ -22,7 +22,13 @@ import { backoffMs, type Backoff } from "../../../base/backoff.ts";
 import { projectOf } from "../../../manager/volumes/core/pool-sharing.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import { newId } from "../../../system/entropy.ts";
-import { affectedGroups, hostGroupOf, mayJoinPool, misplacedNames } from "../core/relocation.ts";
+import {
+  affectedGroups,
+  hostGroupOf,
+  mayJoinPool,
+  misplacedNames,
+  plannedPoolOf,
+} from "../core/relocation.ts";
 import { withCopyProgress } from "./progress.ts";
 
 const STALLS: Backoff = { firstMs: STALL_MS, maxMs: 32 * STALL_MS };
@@ -87,7 +93,10 @@ function changePool(call: StepCall, group: StandbyGroup): Promise<void> {
     const view = volumeView(tx);
     const found = mayJoinPool(view, group) ? hostGroupOf(view, group) : undefined;
     const host = found?.ok ? found.value : undefined;
-    const id = group.mode === undefined ? "" : (host ?? group).poolId || newId(call.entropy);
+    const id =
+      group.mode === undefined
+        ? ""
+        : (host ?? group).poolId || (plannedPoolOf(view, group) ?? newId(call.entropy));
     return {
       move: { id, names: misplacedNames(view, group) },
       others: affectedGroups(view, group, host),

@@ -9,6 +9,7 @@ import { identify, type OrderCall } from "../../../worker/agent/volumes/carry-ou
 import { historyOf } from "../core/history.ts";
 import { isSnapshotName, snapshotToPromote } from "../core/snapshots.ts";
 import { LOST, existing, existingHome, refuse, type PoolCall, type Replies } from "./pool-call.ts";
+import { PoolConversions } from "./pool-conversions.ts";
 import type { Pools } from "./pools.ts";
 import { relocateVolumes } from "./relocate-order.ts";
 import { confirm, describe, receive, send } from "./round-orders.ts";
@@ -30,6 +31,7 @@ export class PoolOrders {
     string,
     { readonly controller: AbortController; readonly ended: Promise<unknown> }
   >();
+  readonly #conversions = new PoolConversions();
   #orderCount = 0;
   /** For each pool that takes rounds, the number of the latest order that has sent a snapshot. */
   readonly #sent = new Map<string, number>();
@@ -52,7 +54,7 @@ export class PoolOrders {
     earlier?.controller.abort(new OperationalError("cancelled", "a later order needs the pool"));
     const { controller, release } = childController(call.signal);
     const { signal } = controller;
-    const replies = repliesTo({
+    const replies = repliesTo(this.#conversions, {
       ...call,
       signal,
       input: () => call.input(signal),
@@ -85,11 +87,12 @@ export class PoolOrders {
 
 function queueOf({ order, staging }: OrderCall, { id }: PoolOrder): string {
   if (id === "" || CONCURRENT_ACTIONS.includes(order.action)) return staging;
+  if (order.action === "pool-convert") return `conversion of ${order.path}`;
   if (["pool-send-point", "pool-receive-point"].includes(order.action)) return `points of ${id}`;
   return order.action === "pool-check" ? `check of ${id}` : id;
 }
 
-async function* repliesTo(call: PoolCall): Replies {
+async function* repliesTo(conversions: PoolConversions, call: PoolCall): Replies {
   const { host, pool, order, signal } = call;
   switch (order.action) {
     case "pool-measure": {
@@ -131,6 +134,8 @@ async function* repliesTo(call: PoolCall): Replies {
       return host.demote(pool.id, pool.base, order.names, signal);
     case "pool-relocate":
       return relocateVolumes(call);
+    case "pool-convert":
+      return yield* conversions.carryOut(call);
     case "pool-discard":
       // A pool with volumes goes only when the user removes them.
       if ((await host.inspect(pool.id, signal))?.hasVolumes !== true)

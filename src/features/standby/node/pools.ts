@@ -82,6 +82,9 @@ export interface Pools {
   expect(id: string, name: string, signal: AbortSignal): Promise<DirectoryTarget | undefined>;
   /** Replaces the volume's files with their staged copy, which keeps their identity. It cannot be cancelled. */
   adopt(id: string, name: string, staging: string): Promise<void>;
+  /** Like `expect` and `adopt`, for a volume that does not exist yet. They may run beside a round. */
+  expectNew(id: string, name: string, signal: AbortSignal): Promise<DirectoryTarget | undefined>;
+  adoptNew(id: string, name: string, staging: string): Promise<void>;
   /** Deletes a pool that `expect` has created and that got no volume. */
   dropIfEmpty(id: string, signal: AbortSignal): Promise<void>;
 }

@@ -1,8 +1,10 @@
 // Of a directory and its converted volume, the one with a home has the data. One transaction swaps
 // them, after the node has finished. See src/model/task/origins.ts.
 
+import { OperationalError } from "../../../base/errors.ts";
 import { optionalNode, usesOf } from "../../../manager/control-api/volumes.ts";
 import { isLive, isWanted } from "../../../manager/orchestrator/task-order.ts";
+import type { ReadTx } from "../../../manager/store/store.ts";
 import { invalid, orPrecondition, precondition } from "../../../manager/validation/refuse.ts";
 import { sourceOf } from "../../../manager/volumes/core/move-plan.ts";
 import { dataProblem, unreachableProblem } from "../../../manager/volumes/core/problems.ts";
@@ -23,6 +25,11 @@ import {
   type ConvertRequest,
   type Node,
   type TaskSpec,
+  type Cutover,
+  type VolumeChunk,
+  type VolumeReply,
+  makePoolOrder,
+  makeVolumeChunk,
 } from "../../../model/generated/types.ts";
 import { isValidDirectory } from "../../../model/labels/schema/volume-types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -31,8 +38,10 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { directoriesOf, hostPathOf, isInside } from "../../../model/task/directories.ts";
 import { mountsOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
 import { convertedName, convertedNames, directoryNameOf } from "../../../model/task/origins.ts";
+import { childController } from "../../../system/async/deadline.ts";
 import { newId } from "../../../system/entropy.ts";
 import { untilListed, untilStopped, type CommandCall } from "./command-call.ts";
+import { conversionPoolOf, cutoverWith, untilTurn } from "./convert-turn.ts";
 import { watchPools } from "./emptied-pools.ts";
 
 const RETURNED = "its data has returned to its path";
@@ -41,6 +50,9 @@ interface Convert extends ConvertRequest {
   readonly node: Node;
   readonly directory: string;
   readonly isBack: boolean;
+  readonly cutover: Cutover | undefined;
+  /** Without one, the data goes to a plain volume in one pass. */
+  readonly poolId: string | undefined;
 }
 
 /** Converts an unused directory to a volume on the same node, or the reverse. Completes an interrupted call. */
@@ -62,17 +74,30 @@ export async function convert(
     const lock = { id: newId(call.entropy), activity: "converted" };
     // A directory without a record has no task yet.
     const isRecorded = store.view((tx) => isBack || VOLUME_HOMES.get(tx, directory) !== undefined);
-    await call.update((tx) => {
-      const user = tx.tasks
-        .onNode(node.id)
-        .find((task) => isWanted(task) && isLive(task) && isUser(task.spec, work));
-      if (user) precondition(`${user.serviceAnnotations.name} uses ${work.path}: stop it first`);
-      if (isRecorded) putLock(tx, work.name, lock);
-    });
-    await untilStopped(call, node, names);
-    // A task may have written between the first check and the lock.
-    if (isBack && found.step === "done") found = await check(call, work);
-    const keptAs = found.step === "done" ? "" : await copy(call, work, found, onProgress);
+    const stop = async (inner: AbortSignal): Promise<void> => {
+      if (work.cutover) {
+        onProgress({ ...found, step: "prepared" });
+        await untilTurn(store, work.cutover, work.name, inner);
+      }
+      await call.update((tx) => {
+        inner.throwIfAborted();
+        checkUnused(tx, work);
+        if (isRecorded) putLock(tx, work.name, lock);
+      });
+      await untilStopped({ ...call, signal: inner }, node, names);
+    };
+    let keptAs = "";
+    // A path without files needs no first pass, and starts even on a host that cannot have a pool.
+    if (work.poolId !== undefined && found.totalBytes > 0)
+      keptAs = await copyIntoPool(call, work, found, { id: work.poolId, stop, onProgress });
+    else {
+      await stop(signal);
+      // A task may have written between the first check and the lock.
+      if (isBack && found.step === "done") found = await check(call, work);
+      const order = { action: actionOf(work), names: [found.volume], path: work.path };
+      if (found.step !== "done")
+        keptAs = await follow(call.relay.stream(node, order, signal), found, onProgress);
+    }
     const update: CommandCall["update"] = (change) =>
       call.update((tx) => {
         if (isRecorded) checkLock(tx, work.name, lock);
@@ -86,6 +111,13 @@ export async function convert(
   });
   call.log.info("converted a directory", { volume: done.volume, nodeId: node.id });
   onProgress(done);
+}
+
+function checkUnused(tx: ReadTx, work: Convert): void {
+  const user = tx.tasks
+    .onNode(work.node.id)
+    .find((task) => isWanted(task) && isLive(task) && isUser(task.spec, work));
+  if (user) precondition(`${user.serviceAnnotations.name} uses ${work.path}: stop it first`);
 }
 
 function checkRequest({ store }: CommandCall, request: ConvertRequest): Convert {
@@ -102,7 +134,13 @@ function checkRequest({ store }: CommandCall, request: ConvertRequest): Convert 
       precondition(
         `${displayName(node)} needs ${FEATURES.origins.requirement}: run "skein upgrade"`,
       );
-    return { ...request, node, directory, isBack: directory !== name };
+    const isBack = directory !== name;
+    const cutover = isBack ? undefined : cutoverWith(tx, name);
+    const poolId =
+      cutover && hasFeature(node, FEATURES.cutovers)
+        ? conversionPoolOf(volumeView(tx), cutover, request)
+        : undefined;
+    return { ...request, node, directory, isBack, cutover, poolId };
   });
 }
 
@@ -140,7 +178,8 @@ async function check({ store, relay, signal }: CommandCall, work: Convert): Prom
       [name, ...convertedNames(name)].some((each) => VOLUME_HOMES.get(tx, each)) ||
       LABELS.tiedPath.key + name in node.spec.annotations.labels,
   );
-  const order = { action: actionOf(work), names: [name], path, verify: true, replace };
+  const live = work.poolId !== undefined;
+  const order = { action: actionOf(work), names: [name], path, verify: true, live, replace };
   const found = (await relay.call(node, order, signal))[0]?.conversion ?? makeConversion();
   if (!convertedNames(directory).includes(found.volume))
     precondition(`${displayName(node)} has named another volume: check its daemon`);
@@ -179,16 +218,50 @@ function usersOf(view: VolumeView, work: Convert): string[] {
     );
 }
 
-/** Returns the path of the original. */
-async function copy(
+interface PoolCopy {
+  readonly id: string;
+  readonly stop: (signal: AbortSignal) => Promise<void>;
+  readonly onProgress: (progress: Conversion) => void;
+}
+
+async function copyIntoPool(
   { relay, signal }: CommandCall,
-  work: Convert,
+  { node, path }: Convert,
+  found: Conversion,
+  { id, stop, onProgress }: PoolCopy,
+): Promise<string> {
+  const { controller, release } = childController(signal);
+  let stopping: Promise<void> | undefined;
+  /** The node reads this once its first pass is complete. */
+  async function* permission(): AsyncGenerator<VolumeChunk> {
+    await (stopping = stop(controller.signal));
+    yield makeVolumeChunk({ isEnd: true });
+  }
+  const order = {
+    action: "pool-convert",
+    names: [found.volume],
+    path,
+    pool: makePoolOrder({ id }),
+  };
+  try {
+    const keptAs = await follow(relay.stream(node, order, signal, permission()), found, onProgress);
+    // A node that finds the work done does not ask.
+    await (stopping ?? stop(signal));
+    return keptAs;
+  } finally {
+    controller.abort(new OperationalError("cancelled", "The command has ended"));
+    release();
+  }
+}
+
+/** Returns the path of the original. */
+async function follow(
+  replies: AsyncIterable<VolumeReply>,
   found: Conversion,
   onProgress: (progress: Conversion) => void,
 ): Promise<string> {
-  const order = { action: actionOf(work), names: [found.volume], path: work.path };
   let keptAs = "";
-  for await (const { conversion } of relay.stream(work.node, order, signal)) {
+  for await (const { conversion } of replies) {
     keptAs ||= conversion?.keptAs ?? "";
     if (conversion?.copiedBytes)
       onProgress({ ...found, step: "copying", copiedBytes: conversion.copiedBytes });

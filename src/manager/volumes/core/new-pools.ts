@@ -17,7 +17,8 @@ import {
 import { serviceNameOf } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isAnchor, namedVolumesOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
-import { poolModeOf } from "../../../model/task/pool-mode.ts";
+import { directoryNameOf } from "../../../model/task/origins.ts";
+import { poolModeOf, isStandbyMode } from "../../../model/task/pool-mode.ts";
 import { isActive } from "../../../scheduler/node-info.ts";
 import { isInUse } from "./copies.ts";
 import { isSpread, misfitCount, projectOf, replicasOf, sharingObstacle } from "./pool-sharing.ts";
@@ -110,6 +111,58 @@ export function preferredNodeIds(view: VolumeView, request: PoolRequest): readon
     .map(({ id }) => id);
 }
 
+/** Returns the pool of the project's converted directories, while `up` has not deployed their services yet. */
+export function convertedPoolOn(
+  view: VolumeView,
+  request: PoolRequest,
+  nodeId: string,
+): string | undefined {
+  return sitesOf(view).find(
+    ({ names, services, ...site }) =>
+      site.nodeId === nodeId &&
+      !services.some(modeOf) &&
+      names.every((name) => isConvertedFor(view, request, name)) &&
+      sharingObstacle(
+        view,
+        nodeId,
+        plannedRequestOf(view, request.project, names).own,
+        request.own,
+      ) === undefined,
+  )?.poolId;
+}
+
+/** Returns the request of the services that `up` is about to deploy with these volumes. */
+export function plannedRequestOf(
+  view: VolumeView,
+  project: string,
+  names: readonly string[],
+): PoolRequest & { readonly volumes: readonly string[] } {
+  const members = plannedMembersOf(view, project).filter(({ volumes }) =>
+    volumes.some((name) => names.includes(name)),
+  );
+  return {
+    project,
+    mode: members[0]?.mode ?? "",
+    own: members.map((each) => asDeployed(view, each)),
+    others: [],
+    volumes: members.flatMap(({ volumes }) => volumes),
+  };
+}
+
+/** A deployer can write a plan too, and must not reach the pool of a host's directory with it. */
+function isConvertedFor(
+  view: VolumeView,
+  { project, mode, own }: Omit<PoolRequest, "others">,
+  name: string,
+): boolean {
+  return (
+    directoryNameOf(name) !== undefined &&
+    !own.some(({ spec }) => LABELS.confined.isSet(spec.annotations.labels)) &&
+    name.startsWith(`${project.slice(0, 20)}_`) &&
+    plannedRequestOf(view, project, [name]).mode === mode
+  );
+}
+
 function isOpen(
   view: VolumeView,
   { nodeId, names, services }: Site,
@@ -118,8 +171,9 @@ function isOpen(
   const members = services.filter((each) => modeOf(each) !== undefined);
   // After `down`, or while only a job has run, no service says whose pool it is.
   const isRecorded = (name: string): boolean =>
-    view.projectOf?.(project)?.state?.volumes.some((each) => each.name === name) === true &&
-    (standbyRecordOf(view, name)?.mode ?? mode) === mode;
+    isConvertedFor(view, { project, mode, own }, name) ||
+    (view.projectOf?.(project)?.state?.volumes.some((each) => each.name === name) === true &&
+      (standbyRecordOf(view, name)?.mode ?? mode) === mode);
   const isOwn =
     members.length > 0
       ? members.every((each) => projectOf(each) === project && modeOf(each) === mode)
@@ -164,16 +218,28 @@ function membersOf(view: VolumeView, project: string): readonly Member[] {
       ? []
       : { service, mode, volumes: plainVolumeNamesOf(service.spec.task) };
   });
-  const pending = view.projectOf?.(project)?.state?.pending ?? [];
-  const planned = pending
+  const planned = plannedMembersOf(view, project).filter(
+    (each) => !members.some(({ service }) => service.spec.annotations.name === each.service.id),
+  );
+  return [...members, ...planned];
+}
+
+function plannedMembersOf(view: VolumeView, project: string): readonly Member[] {
+  return (view.projectOf?.(project)?.state?.pending ?? [])
     .filter(({ pool }) => pool)
     .slice(0, MAX_PLANNED)
-    .flatMap(({ service: key, pool }) => {
-      const name = serviceNameOf(project, key);
-      if (!pool || members.some(({ service }) => service.spec.annotations.name === name)) return [];
-      return { ...pool, service: placeholderOf(name, pool) };
-    });
-  return [...members, ...planned];
+    .flatMap(({ service: key, pool }) =>
+      pool ? { ...pool, service: placeholderOf(serviceNameOf(project, key), pool) } : [],
+    );
+}
+
+/** Only an existing service has the image that identifies its peers. A standby changes that rule. */
+function asDeployed(view: VolumeView, { service, mode }: Member): Service {
+  const found = view.services.all().find(({ spec }) => spec.annotations.name === service.id);
+  if (!found || !isStandbyMode(mode)) return found ?? service;
+  const { annotations } = found.spec;
+  const labels = { ...annotations.labels, [LABELS.standby.key]: mode };
+  return { ...found, spec: { ...found.spec, annotations: { ...annotations, labels } } };
 }
 
 function placeholderOf(name: string, { constraints, nanoCpus, memoryBytes }: PoolNeeds): Service {

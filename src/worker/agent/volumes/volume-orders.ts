@@ -27,7 +27,17 @@ const RETRY_MS = 500;
 const DISCARD_RETRY_MS = 5_000;
 /** Also the longest time for which an order continues after the leader has given it up. */
 const KEEPALIVE_MS = 2_000;
-const STAGING_ACTIONS = ["write", "receive", "update", "backup", "restore", "pool-relocate"];
+const STAGING_ACTIONS = [
+  "write",
+  "receive",
+  "update",
+  "backup",
+  "restore",
+  "convert",
+  "put-back",
+  "pool-relocate",
+  "pool-convert",
+];
 /** These come often or take long, and change no volume's files. */
 const ROUND_ACTIONS = [
   "pool-send",

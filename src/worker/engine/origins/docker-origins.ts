@@ -1,6 +1,5 @@
 import { lstat, mkdir, readdir, readFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
-import { OperationalError } from "../../../base/errors.ts";
+import { dirname } from "node:path";
 import { bytesText } from "../../../model/board/text.ts";
 import {
   makeConversion,
@@ -17,11 +16,10 @@ import {
   holdsSingleFile,
   isConvertedPart,
   originsOf,
-  SINGLE_FILE,
 } from "../../../model/task/origins.ts";
 import { replacedName } from "../../../model/task/replaced-name.ts";
 import { SerialQueue } from "../../../system/async/serial-queue.ts";
-import type { EngineVolumes } from "../engine.ts";
+import type { Clock } from "../../../system/clock.ts";
 import { checkClean, pack } from "../volumes/archives.ts";
 import { exists, isEmptyDirectory, putInPlace, refusal, roomAt } from "../volumes/directories.ts";
 import { diskUsage, syncFileSystem } from "../volumes/disk.ts";
@@ -30,24 +28,29 @@ import { runToEnd } from "../volumes/programs.ts";
 import { checkNone, type VolumeMounts } from "../volumes/volume-mounts.ts";
 import { bindPart } from "./bind-part.ts";
 import { checkReturned } from "./check-returned.ts";
-import type { ConversionCall, EngineOrigins } from "./engine-origins.ts";
+import type { ConversionCall, EngineOrigins, PoolEntry } from "./engine-origins.ts";
 import { completeLink, locate, removeLink, replaceByLink } from "./moved-link.ts";
 import { OriginRecords } from "./origin-records.ts";
+import { sheltersFor } from "./originals.ts";
+import {
+  type HostVolumes,
+  checkFingerprints,
+  copyLivePath,
+  dataIn,
+  withByteCount,
+} from "./path-copies.ts";
 import { pathObstacle } from "./path-obstacle.ts";
 
 const UNCANCELLED = new AbortController().signal;
 
-interface HostVolumes extends EngineVolumes {
-  root(signal: AbortSignal): Promise<string>;
-  realPath(name: string, signal: AbortSignal): Promise<string>;
-}
-
 export class DockerOrigins implements EngineOrigins {
   readonly #volumes: HostVolumes;
   readonly #mounts: VolumeMounts;
+  readonly #clock: Clock;
   readonly #claims = new SerialQueue();
 
-  constructor(volumes: HostVolumes, mounts: VolumeMounts) {
+  constructor(volumes: HostVolumes, mounts: VolumeMounts, clock: Clock) {
+    this.#clock = clock;
     this.#volumes = volumes;
     this.#mounts = mounts;
   }
@@ -60,6 +63,7 @@ export class DockerOrigins implements EngineOrigins {
     { name, path }: Directory,
     pathHasData: boolean,
     signal: AbortSignal,
+    checksRoom = true,
   ): Promise<Conversion> {
     const [volumes, mounts] = [this.#volumes, this.#mounts];
     const { real, volume: linked } = await locate(path);
@@ -88,18 +92,16 @@ export class DockerOrigins implements EngineOrigins {
     const totalBytes = (await isEmptyDirectory(real))
       ? 0
       : Math.max(1, await diskUsage(real, signal));
-    checkRoom(totalBytes, await volumes.freeBytes(signal), engineRoot);
+    if (checksRoom) checkRoom(totalBytes, await volumes.freeBytes(signal), engineRoot);
     return makeConversion({ step: "possible", volume, totalBytes });
   }
 
   async convert(call: ConversionCall): Promise<string> {
-    const [volumes, mounts] = [this.#volumes, this.#mounts];
+    const volumes = this.#volumes;
     const { name, path, staging, signal } = call;
     const [{ real }, records] = [await locate(path), await this.records(signal)];
     if (!holdsSingleFile(name)) await mkdir(real, { recursive: true });
-    await this.#copy(call, real, async () => {
-      for (const each of new Set([path, real])) checkNone(await mounts.binding(each, signal), path);
-    });
+    await this.#copy(call, real, () => this.#checkUnused(call, real));
     // The path stays the data until the link exists, so an interruption before that loses nothing.
     if (await volumes.inspect(name, signal))
       await volumes.replace(staging, name, replacedName(name, staging), UNCANCELLED);
@@ -107,6 +109,29 @@ export class DockerOrigins implements EngineOrigins {
     await volumes.mark(name, false, UNCANCELLED);
     await records.put(name, { path });
     return replaceByLink(real, name, staging);
+  }
+
+  async convertInto(call: ConversionCall, entry: PoolEntry): Promise<string> {
+    const { name, path, staging, signal } = call;
+    const { real } = await locate(path);
+    const records = await this.records(signal);
+    const shelters = await sheltersFor(real, dirname(await this.#volumes.root(signal)));
+    const deps = { volumes: this.#volumes, clock: this.#clock };
+    const copyChanges = await copyLivePath(deps, call, real, entry.target);
+    await entry.untilStopped();
+    if ((await locate(path)).real !== real)
+      throw refusal(`${path} no longer leads to ${real}: try again`);
+    await this.#checkUnused(call, real);
+    await copyChanges();
+    await this.#checkUnused(call, real);
+    await entry.publish();
+    await records.put(name, { path });
+    return replaceByLink(real, name, staging, shelters);
+  }
+
+  async #checkUnused({ path, signal }: ConversionCall, real: string): Promise<void> {
+    for (const each of new Set([path, real]))
+      checkNone(await this.#mounts.binding(each, signal), path);
   }
 
   async checkPutBack({ name: volume, path }: Directory, signal: AbortSignal): Promise<Conversion> {
@@ -192,7 +217,8 @@ export class DockerOrigins implements EngineOrigins {
         throw refusal(
           `${real} has changed since volume ${name} was copied there. To use those files, run "skein down", "skein volume rm ${name}" and "skein up". To use the volume, rename ${real}`,
         );
-      await replaceByLink(real, name, taskId);
+      const shelters = await sheltersFor(real, dirname(await this.#volumes.root(signal)));
+      await replaceByLink(real, name, taskId, shelters);
     }
     await records.put(name, { path });
   }
@@ -204,23 +230,13 @@ export class DockerOrigins implements EngineOrigins {
     checkUnused: () => Promise<void>,
     beside?: string,
   ): Promise<{ readonly copy: string; readonly fingerprint: string }> {
-    async function* archive(): AsyncGenerator<Uint8Array> {
-      let bytes = 0;
-      for await (const chunk of pack(from, false, signal)) {
-        onProgress((bytes += chunk.length));
-        yield chunk;
-      }
-    }
     await checkUnused();
     const target = beside === undefined ? undefined : { path: beside, replace: true };
-    await this.#volumes.stage(staging, archive(), signal, target);
+    const archive = withByteCount(pack(from, false, signal), onProgress);
+    await this.#volumes.stage(staging, archive, signal, target);
     const copy = await dataIn(await this.#volumes.realPath(staging, signal), name);
     const fingerprint = await fingerprintOf(copy, signal);
-    if (fingerprint !== (await fingerprintOf(from, signal)))
-      throw new OperationalError(
-        "dataLoss",
-        "the copy differs from the source: stop whatever writes there, and check the disk",
-      );
+    checkFingerprints(fingerprint, await fingerprintOf(from, signal));
     await checkUnused();
     return { copy, fingerprint };
   }
@@ -237,13 +253,6 @@ export class DockerOrigins implements EngineOrigins {
     const stats = await lstat(copy, { bigint: true }).catch(() => undefined);
     return [identity, stats?.ino, stats?.birthtimeNs].join(" ");
   }
-}
-
-async function dataIn(files: string, name: string): Promise<string> {
-  if (!holdsSingleFile(name)) return files;
-  const path = join(files, SINGLE_FILE);
-  if ((await lstat(path).catch(() => undefined))?.isFile() === true) return path;
-  throw refusal(`volume ${name} has lost its file: restore it`);
 }
 
 /** After a failover, the path may belong to something else on this host. */

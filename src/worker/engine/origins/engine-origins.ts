@@ -1,10 +1,21 @@
 import type { Conversion, Task } from "../../../model/generated/types.ts";
 import type { Directory } from "../../../model/labels/schema/volume-types.ts";
+import type { DirectoryTarget } from "../engine.ts";
 
 export interface ConversionCall extends Directory {
   readonly staging: string;
   readonly onProgress: (copiedBytes: number) => void;
   readonly signal: AbortSignal;
+}
+
+/** The pool's side of a conversion. */
+export interface PoolEntry {
+  /** Location of the staged copy. */
+  readonly target: DirectoryTarget | undefined;
+  /** Called between the two passes. */
+  untilStopped(): Promise<unknown>;
+  /** Turns the staged copy into the volume. */
+  publish(): Promise<void>;
 }
 
 /** Converts a host's paths to volumes and back: see src/model/task/origins.ts. Every method can be repeated. */
@@ -14,9 +25,12 @@ export interface EngineOrigins {
     directory: Directory,
     pathHasData: boolean,
     signal: AbortSignal,
+    checksRoom?: boolean,
   ): Promise<Conversion>;
   /** Copies the path to the volume `name`, and replaces it by a link. Returns where the original is, or "". */
   convert(call: ConversionCall): Promise<string>;
+  /** Like `convert`, with the two passes of a move. The original leaves the project's folder. */
+  convertInto(call: ConversionCall, entry: PoolEntry): Promise<string>;
   /** Throws if `putBack` would fail. */
   checkPutBack(volume: Directory, signal: AbortSignal): Promise<Conversion>;
   /** Copies the volume `name` to the path. The volume stays. */

@@ -3,6 +3,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { MOVED_LINK } from "../../../model/task/origins.ts";
 import { syncDirectory } from "../../../system/real/files.ts";
 import { refusal } from "../volumes/directories.ts";
+import { keepOriginal } from "./originals.ts";
 
 /** Linux has the same limit. */
 const MAX_LINKS = 40;
@@ -30,14 +31,18 @@ export async function locate(path: string, links = 0): Promise<Location> {
 }
 
 /** Renames the files, and puts the link in their place. Returns their new path, or "" for an empty directory. */
-export async function replaceByLink(real: string, volume: string, id: string): Promise<string> {
+export async function replaceByLink(
+  real: string,
+  volume: string,
+  id: string,
+  shelters: readonly string[] = [],
+): Promise<string> {
   await rm(preparedPath(real), { force: true });
   await symlink(MOVED_LINK + volume, preparedPath(real));
   const kept = await rmdir(real).then(
     () => "",
-    () => `${real}.original-${id.slice(-8)}`,
+    () => keepOriginal(real, id, shelters),
   );
-  if (kept !== "") await rename(real, kept);
   await completeLink(real);
   return kept;
 }

@@ -84,7 +84,7 @@ export class DockerVolumes implements EngineVolumes {
     this.#owner = owner;
     this.#clock = clock;
     this.mounts = new VolumeMounts(http, logs);
-    this.origins = new DockerOrigins(this, this.mounts);
+    this.origins = new DockerOrigins(this, this.mounts, clock);
     this.#guard = new PruneGuard(http, owner);
     this.#watch = new VolumeWatch({ http, guard: this.#guard, clock, owner });
   }

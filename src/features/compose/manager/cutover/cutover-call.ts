@@ -2,7 +2,7 @@ import { must } from "../../../../base/assert.ts";
 import { OperationalError } from "../../../../base/errors.ts";
 import type { LeaderDeps } from "../../../../manager/leader/loop-deps.ts";
 import { statedCaller } from "../../../../model/access/caller.ts";
-import type { Cutover } from "../../../../model/generated/types.ts";
+import type { Cutover, Conversion } from "../../../../model/generated/types.ts";
 import type { Clock } from "../../../../system/clock.ts";
 import type { Channel, ServerStreamMethod, UnaryMethod } from "../../../../system/rpc.ts";
 import { deployerMethod } from "../../../../wire/deployer-methods.ts";
@@ -20,6 +20,8 @@ export class CutoverCall {
   readonly signal: AbortSignal;
   /** Of the current step. Too frequent for the store. */
   progress = { copiedBytes: 0, totalBytes: 0 };
+  /** The calls that wait between their two passes, by directory. They end with this leader's work. */
+  readonly conversions = new Map<string, Promise<Conversion>>();
   readonly #channel: Channel;
   #cutover: Cutover;
 
@@ -56,11 +58,14 @@ export class CutoverCall {
   async follow<Request, Report extends CutoverCall["progress"]>(
     method: ServerStreamMethod<Request, Report>,
     request: Request,
+    onReport?: (report: Report) => void,
   ): Promise<Report> {
     const options = { metadata: this.#cutover.caller, signal: this.signal };
     let last: Report | undefined;
-    for await (last of this.#channel.serverStream(method, request, options))
+    for await (last of this.#channel.serverStream(method, request, options)) {
       this.progress = { copiedBytes: last.copiedBytes, totalBytes: last.totalBytes };
+      onReport?.(last);
+    }
     this.signal.throwIfAborted();
     return must(last, "a call ends with its result");
   }

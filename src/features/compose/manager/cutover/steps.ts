@@ -20,6 +20,8 @@ const RETRY_MS = 1000;
 const OUTAGE_MS = 90_000;
 /** No failover helps a copy, and its services can run on the original. */
 const COPY_OUTAGE_MS = 15_000;
+/** Half of the orders that a node can have at once. */
+const MAX_OPEN_CONVERSIONS = 16;
 const PASSING_CODES = ["unavailable", "aborted", "deadlineExceeded", "cancelled"];
 
 /** Does all that is possible while the services run. */
@@ -27,7 +29,7 @@ export function prepareStep(call: CutoverCall, step: CutoverStep): Promise<void>
   const { name } = call.cutover;
   const { release, convert } = step;
   return retried(call, step, async () => {
-    if (convert) await call.follow(VolumesService.Convert, { ...convert, check: true });
+    if (convert) await prepareConversion(call, convert);
     if (release > 0)
       await call.unary(
         ProjectsService.Rewind,
@@ -65,12 +67,33 @@ async function copyOnce(call: CutoverCall, copy: CopyVolumeRequest): Promise<Par
   }
 }
 
+/** Returns after the first pass. The call stays open, and continues when the stored cutover reaches its step. */
+async function prepareConversion(call: CutoverCall, convert: ConvertRequest): Promise<void> {
+  const isBack = directoryNameOf(convert.name) !== undefined;
+  // The open call locks the directory, which a copy may have to read or fill first.
+  const hasCopies = call.cutover.steps.some(({ copy }) => copy);
+  if (isBack || hasCopies || call.conversions.size >= MAX_OPEN_CONVERSIONS) {
+    await call.follow(VolumesService.Convert, { ...convert, check: true });
+    return;
+  }
+  await new Promise((resolve, reject) => {
+    const result = call.follow(VolumesService.Convert, convert, ({ step }) => {
+      if (step !== "prepared") return;
+      call.conversions.set(convert.name, result);
+      resolve(undefined);
+    });
+    result.then(resolve, reject);
+  });
+}
+
 async function convertOnce(
   call: CutoverCall,
   convert: ConvertRequest,
 ): Promise<Partial<CutoverStep>> {
-  if (isConverted(call, convert)) return {};
-  const { keptAs, hasDiverged } = await call.follow(VolumesService.Convert, convert);
+  const begun = call.conversions.get(convert.name);
+  call.conversions.delete(convert.name);
+  if (!begun && isConverted(call, convert)) return {};
+  const { keptAs, hasDiverged } = await (begun ?? call.follow(VolumesService.Convert, convert));
   return { keptAs, hasDiverged };
 }
 

@@ -67,15 +67,43 @@ export async function adopt(
     id === ""
       ? { name, mark, staging, labels: await labelsAt(pooledPath(poolId, name)) }
       : { name, mark, labels };
+  await withJournal(deps, poolId, journal, async () => {
+    if (id !== "") return enterPool(from, id, name);
+    await volumes.engine.removeFromEngine(name, UNCANCELLED);
+    await volumes.engine.publish(staging, name, labels, UNCANCELLED);
+  });
+}
+
+/** See `Pools.adoptNew`. */
+export async function adoptNew(
+  deps: AdoptionDeps,
+  id: string,
+  name: string,
+  staging: string,
+): Promise<void> {
+  if (await deps.volumes.find(name, UNCANCELLED))
+    throw refusal(`a volume ${name} was created there just now`);
+  const from = await deps.volumes.engine.realPath(staging, UNCANCELLED);
+  await withJournal(deps, id, { name, labels: {} }, () => enterPool(from, id, name));
+}
+
+async function enterPool(from: string, id: string, name: string): Promise<void> {
+  await rename(from, pooledPath(id, name));
+  await syncFileSystem(pooledPath(id, name), UNCANCELLED);
+}
+
+async function withJournal(
+  deps: AdoptionDeps,
+  poolId: string,
+  journal: Journal,
+  change: () => Promise<void>,
+): Promise<void> {
+  // An unfinished journal may be the only record of another volume.
+  const earlier = await readJournal(poolId);
+  if (earlier) await completeAdoption(deps, poolId, earlier);
   await writeFileAtomically(journalPath(poolId), JSON.stringify(journal), "secret");
   try {
-    if (id === "") {
-      await volumes.engine.removeFromEngine(name, UNCANCELLED);
-      await volumes.engine.publish(staging, name, labels, UNCANCELLED);
-    } else {
-      await rename(from, pooledPath(id, name));
-      await syncFileSystem(pooledPath(id, name), UNCANCELLED);
-    }
+    await change();
   } finally {
     await completeAdoption(deps, poolId, journal).catch((error: unknown) => {
       deps.unfinishedIds.add(poolId);

@@ -1,5 +1,6 @@
 import { dirname, join } from "node:path";
 import { OperationalError, errnoOf } from "../../../../base/errors.ts";
+import type { Labels } from "../../../../model/labels/schema/label.ts";
 import { pooledPath } from "../../../../model/task/pools.ts";
 import { childController } from "../../../../system/async/deadline.ts";
 import type { Clock } from "../../../../system/clock.ts";
@@ -10,7 +11,7 @@ import { nestedNamesIn } from "../../../../worker/engine/volumes/omissions.ts";
 import { labelsOf, poolOf } from "../../../../worker/engine/volumes/volume-fields.ts";
 import { isCritical } from "../../core/space.ts";
 import type { Pools, PoolState } from "../pools.ts";
-import { adopt, type AdoptionDeps } from "./adoption.ts";
+import { adopt, adoptNew, type AdoptionDeps } from "./adoption.ts";
 import { PoolFile } from "./pool-file.ts";
 import type { PooledVolumes } from "./pooled-volumes.ts";
 import { run } from "./programs.ts";
@@ -51,6 +52,8 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   readonly points = new PoolPoints(new BtrfsPoints((id) => this.pool(id), this.rewinds));
   /** The pools in which this daemon has left a journal. */
   readonly unfinishedIds = new Set<string>();
+  /** A pool has one journal. */
+  readonly #adoptions = new SerialQueue();
   readonly #root: string;
   readonly #clock: Clock;
   readonly #clusterId: string;
@@ -293,16 +296,28 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     if (!volume || poolOf(volume) === id) throw refusal(`volume ${name} has changed there`);
     if (poolOf(volume) !== "") await this.rewinds.settle(poolOf(volume), signal);
     await this.volumes.mounts.checkOnlyTasks(name, signal);
-    if (id === "") return undefined;
+    return id === "" ? undefined : this.expectNew(id, name, signal, labelsOf(volume));
+  }
+
+  async expectNew(
+    id: string,
+    name: string,
+    signal: AbortSignal,
+    labels: Labels = {},
+  ): Promise<DirectoryTarget> {
     await this.pool(id).subvolumes.createLive(undefined, signal);
     await this.changeMark(id, {});
     await this.markVolume(id, name, false);
     await this.pool(id).room.ensure();
-    return { path: await this.volumes.makeDirectory(id, name, labelsOf(volume)), replace: false };
+    return { path: await this.volumes.makeDirectory(id, name, labels), replace: false };
   }
 
   adopt(id: string, name: string, staging: string): Promise<void> {
-    return adopt(this, id, name, staging);
+    return this.#adoptions.run(() => adopt(this, id, name, staging));
+  }
+
+  adoptNew(id: string, name: string, staging: string): Promise<void> {
+    return this.#adoptions.run(() => adoptNew(this, id, name, staging));
   }
 
   readonly deleteFiles = async (id: string, name: string, signal: AbortSignal): Promise<void> => {
