@@ -33,6 +33,8 @@ interface Source extends Directory {
 export interface PlannedConversion extends Source {
   readonly isBack: boolean;
   readonly host: string;
+  /** True if the command runs on that host. */
+  readonly isHere: boolean;
   readonly found: Conversion;
   /** Set if the volume has left the host of its path, which works. */
   readonly origin?: { readonly id: string; readonly host: string };
@@ -123,6 +125,7 @@ function withHosts(
   return {
     ...source,
     found,
+    isHere: cluster.isOnNode && source.nodeId === cluster.ownId,
     isBack: source.name === found.volume,
     host: node ? displayName(node) : source.nodeId,
     ...(isUsable &&
@@ -164,8 +167,8 @@ function describe({
   if (step === "missing")
     return `${path} on ${host} is new. Its data will be in volume ${volume}, and the path only a broken link.`;
   return (
-    `${path} on ${host} (${size}) moves into volume ${volume}, while its services are stopped.\n` +
-    `  Its files stay as ${path}.original-ID. The path becomes a broken link, so that nothing starts on outdated files.`
+    `${path} on ${host} (${size}) moves into volume ${volume}. Its services stop to finish the copy.\n` +
+    `  The original is kept. The path becomes a broken link, so that nothing starts on outdated files.`
   );
 }
 

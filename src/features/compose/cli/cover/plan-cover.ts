@@ -16,6 +16,7 @@ import { wantedSpecs } from "../up/changed-sources.ts";
 import { readPathCluster } from "../up/path-cluster.ts";
 import type { PathPlan } from "../up/plan-paths.ts";
 import { composeNameOf } from "../up/project-services.ts";
+import { checkPulledFiles, trackedWarning } from "./checkout.ts";
 import { buildWarning, ownFilesObstacle } from "./own-files.ts";
 import { checkConversion } from "./plan-conversions.ts";
 
@@ -68,10 +69,7 @@ export async function planCover(
   }
   const cover = decideCover(input);
   reportOmissions(context, cover, project, existing);
-  for (const { name, path } of cover.directories.filter((each) => withFiles.has(each.name)))
-    context.stderr.write(
-      escapeForTerminal(context.stderr, buildWarning(paths.localPathOf?.(name) ?? path, project)),
-    );
+  await checkFolder(context, project, paths, { ...cover, converted, withFiles });
   const services = new Map(model.services);
   for (const [key, service] of services)
     services.set(key, withServiceLabels(service, cover.labels.get(key) ?? {}));
@@ -86,6 +84,32 @@ export async function planCover(
     unmoved,
     checks,
   };
+}
+
+/** Checks what git and builds make of the directories that move, or have moved. */
+async function checkFolder(
+  context: CommandContext,
+  project: Project,
+  { cluster, localPathOf }: PathPlan,
+  {
+    directories,
+    converted,
+    withFiles,
+  }: Cover & {
+    readonly converted: ReadonlyMap<string, string>;
+    readonly withFiles: ReadonlySet<string>;
+  },
+): Promise<void> {
+  const isOnNode = cluster?.isOnNode === true;
+  for (const { name, path } of directories) {
+    const local = localPathOf?.(name) ?? path;
+    const volume = converted.get(name);
+    if (isOnNode && volume !== undefined && cluster.data.get(volume)?.hasHome === true)
+      await checkPulledFiles(context, project, { name: volume, path, local });
+    if (!withFiles.has(name)) continue;
+    const tracked = isOnNode ? await trackedWarning(context, local) : "";
+    context.stderr.write(escapeForTerminal(context.stderr, buildWarning(local, project) + tracked));
+  }
 }
 
 /** Returns a sentence if the directory must stay. */

@@ -6,6 +6,7 @@ import { makeConvertRequest } from "../../../../model/generated/types.ts";
 import { directoryNameOf } from "../../../../model/task/origins.ts";
 import { homeOf, listVolumes, moveVolume } from "../../../volumes/cli/volume-client.ts";
 import { formatRecords, pathRecord } from "../../core/up/path-records.ts";
+import { keepIgnored } from "../cover/checkout.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import type { PlannedConversion } from "../cover/plan-conversions.ts";
 import type { DataStep } from "./watch-cutover.ts";
@@ -21,6 +22,8 @@ export async function conversionSteps(
     isBack ? [] : pathRecord({ name: found.volume, source, nodeId }),
   );
   await held.update({ paths: { ...held.record?.paths, ...formatRecords(origins) } });
+  for (const { isHere, isBack, path } of planned)
+    if (isHere && !isBack) await keepIgnored(context, path);
   return (await atOrigins(context, planned)).map((each) => stepOf(context, each));
 }
 
@@ -75,6 +78,9 @@ function stepOf(
         );
       if (keptAs !== "")
         say(context, `The original is now ${keptAs}. Delete it once you no longer need it`);
+      // The node is older, or the project's folder is a mount point.
+      if (keptAs.startsWith(`${path}.original-`))
+        say(context, "Until then, add **/*.original-* to any .gitignore and .dockerignore there");
     },
   };
 }
