@@ -24,6 +24,7 @@ import type { Gates } from "./gates.ts";
 import { LEASE_EXPIRED } from "../../model/status/stored-texts.ts";
 import type { InstantCopy } from "./volumes/volume-pools.ts";
 import type { EngineOrigins } from "./origins/engine-origins.ts";
+import type { DirectoryTarget } from "./volumes/directory-target.ts";
 
 /**
  * Runs tasks on this node. Implemented with Docker Engine, with plain processes and in the
@@ -279,12 +280,7 @@ export interface FileSource {
   write(directory: string): Promise<void>;
 }
 
-/** The path for a copy of a directory. */
-export interface DirectoryTarget {
-  readonly path: string;
-  /** If true, existing files at the path are renamed. Otherwise the path must be missing or empty. */
-  readonly replace: boolean;
-}
+export type { DirectoryTarget };
 
 export interface EngineVolume {
   readonly name: string;

@@ -1,6 +1,6 @@
 import type { Conversion, Task } from "../../../model/generated/types.ts";
 import type { Directory } from "../../../model/labels/schema/volume-types.ts";
-import type { DirectoryTarget } from "../engine.ts";
+import type { DirectoryTarget } from "../volumes/directory-target.ts";
 
 export interface ConversionCall extends Directory {
   readonly staging: string;
