@@ -3,6 +3,7 @@ import { benchCommits, benchHistory } from "./standby/commits.ts";
 import { benchLag, benchMove } from "./standby/lag.ts";
 import { FIXED_RATE, type Print } from "./standby/scenes.ts";
 import { benchIdleProjects, benchSmallVolumes } from "./standby/space.ts";
+import { benchUndo } from "./standby/undo.ts";
 
 const PARTS: Readonly<Record<string, (rounds: number, print: Print) => Promise<object>>> = {
   idle: benchIdleProjects,
@@ -12,6 +13,7 @@ const PARTS: Readonly<Record<string, (rounds: number, print: Print) => Promise<o
   history: benchHistory,
   lag: benchLag,
   move: benchMove,
+  undo: benchUndo,
 };
 
 /**

@@ -16,6 +16,23 @@ export function simRewinds(
   copier: Copier,
   dataOf: (source: PointSource, name: string) => string,
 ): PoolRewinds {
+  /** The point and the volumes of each pool's preparation. */
+  const prepared = new Map<string, string>();
+  const keyOf = ({ pointId }: PointSource, names: readonly string[]): string =>
+    [pointId, ...names.toSorted()].join();
+  const clone = async (
+    source: PointSource,
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<Files> => {
+    const files = await step(signal, () =>
+      Object.fromEntries(names.map((name) => [name, dataOf(source, name)])),
+    );
+    if (prepared.get(source.poolId) !== keyOf(source, names))
+      await copier.copy(volumes.sizes.ofFiles(files) / CLONE_SPEEDUP, signal);
+    prepared.delete(source.poolId);
+    return files;
+  };
   return {
     measure: (source, name, signal) =>
       step(signal, () => volumes.measure(name, dataOf(source, name))),
@@ -24,14 +41,19 @@ export function simRewinds(
       yield* copier.stream(volumes.sizes.of(name, data), signal);
       yield Buffer.from(data);
     },
+    async prepare(source, names, signal) {
+      await clone(source, names, signal);
+      prepared.set(source.poolId, keyOf(source, names));
+    },
     settle: () => Promise.resolve(),
     async rewind(source, exchanges, signal) {
       let files: Files;
       try {
-        files = await step(signal, () =>
-          Object.fromEntries(exchanges.map(({ name }) => [name, dataOf(source, name)])),
+        files = await clone(
+          source,
+          exchanges.map(({ name }) => name),
+          signal,
         );
-        await copier.copy(volumes.sizes.ofFiles(files) / CLONE_SPEEDUP, signal);
         for (const { name } of exchanges) await engine.checkUnused(name, signal);
       } catch (error) {
         if (signal.aborted || isTemporary(error)) throw error;

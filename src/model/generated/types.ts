@@ -5372,6 +5372,7 @@ export interface RewindProjectRequest {
   readonly name: string;
   readonly release: number;
   readonly dryRun: boolean;
+  readonly prepare: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -5382,6 +5383,7 @@ export function makeRewindProjectRequest(fields: Partial<RewindProjectRequest> =
     name: "",
     release: 0,
     dryRun: false,
+    prepare: false,
     ...fields,
   };
 }

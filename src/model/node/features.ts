@@ -109,6 +109,7 @@ export const FEATURES = {
   volumeCopies: sinceLevel(1, "copies between volumes"),
   chatFormats: sinceLevel(2, "chat formats and logins for alerts"),
   contentChecks: sinceLevel(2, "comparisons of the contents of standbys"),
+  preparedRewinds: sinceLevel(2, "prepared rewinds"),
   probes: sinceLevel(2, "probes of sites and releases"),
   cutovers: sinceLevel(2, "cutovers by the leader"),
 } as const satisfies Readonly<Record<string, Feature>>;

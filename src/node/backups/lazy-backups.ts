@@ -49,9 +49,9 @@ export class LazyBackups {
     serve(Service.Restore, (request, context) =>
       this.#volumes.stream(context, (call) =>
         progressOf<RestoreProgress>(async (report) => {
-          const history = request.usePoints ? await this.#openHistory() : undefined;
-          const backups = await (history ? this.#load() : this.#enabled(call));
-          return backups.restore({ ...call, history }, request, report);
+          const openHistory = this.#openHistory;
+          const backups = await (request.usePoints ? this.#load() : this.#enabled(call));
+          return backups.restore({ ...call, openHistory }, request, report);
         }, call.signal),
       ),
     ),

@@ -44,7 +44,10 @@ export class LazyStandbys {
     return feature.moveToStandby(standbys, call, request, onProgress);
   };
 
-  readonly openHistory: OpenHistory = async () => (await this.#loaded()).feature.HISTORY;
+  readonly openHistory: OpenHistory = async () => {
+    const { feature, standbys } = await this.#loaded();
+    return feature.volumeHistoryOf(standbys);
+  };
 
   constructor(
     open: (() => Promise<StandbyFeature>) | undefined,
@@ -78,9 +81,10 @@ export class LazyStandbys {
         }),
       ),
       serve(ProjectsService.Rewind, (request, context) =>
-        volumes.call(context, async (call) =>
-          (await this.#loaded()).feature.rewindProject(call, request, onBehalfOf(context).caller),
-        ),
+        volumes.call(context, async (call) => {
+          const { feature, standbys } = await this.#loaded();
+          return feature.rewindProject(standbys, call, request, onBehalfOf(context).caller);
+        }),
       ),
       serve(VolumesService.ListPoints, ({ name }, context) =>
         volumes.call(context, async (call) => ({

@@ -18684,6 +18684,10 @@ export function writeRewindProjectRequest(w: Writer, m: model.RewindProjectReque
     w.uint32(24);
     w.bool(m.dryRun);
   }
+  if (m.prepare) {
+    w.uint32(32);
+    w.bool(m.prepare);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -18693,6 +18697,7 @@ export function readRewindProjectRequest(r: Reader, end: number, depth: number):
   let name: model.RewindProjectRequest["name"] = "";
   let release: model.RewindProjectRequest["release"] = 0;
   let dryRun: model.RewindProjectRequest["dryRun"] = false;
+  let prepare: model.RewindProjectRequest["prepare"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -18713,6 +18718,11 @@ export function readRewindProjectRequest(r: Reader, end: number, depth: number):
         dryRun = r.bool();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 0);
+        prepare = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -18723,6 +18733,7 @@ export function readRewindProjectRequest(r: Reader, end: number, depth: number):
     name,
     release,
     dryRun,
+    prepare,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

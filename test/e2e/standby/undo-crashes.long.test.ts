@@ -69,7 +69,7 @@ rigTest("undo: a rewind keeps all metadata, and outlasts a crash in each phase",
       await inVolumes(DAMAGE);
       const damaged = await describe();
       const command = folder.attempt(restore);
-      const wait = `until grep -qs ${phase} ${POOL}/rewind.json; do sleep 0.01; done`;
+      const wait = `until grep -qs ${phase} ${POOL}/rewind.json; do sleep 0.001; done`;
       await home.host.exec(["sh", "-c", wait], { timeoutMs: PATIENCE.withinMs });
       await home.kill();
       t.log(await home.host.exec(["sh", "-c", `cat ${POOL}/rewind.json || true`]));
@@ -79,6 +79,7 @@ rigTest("undo: a rewind keeps all metadata, and outlasts a crash in each phase",
 
       t.is(await describe(), good, phase);
       t.is(await describe(".replaced-*"), damaged, phase);
+      await until("no clone is left", async () => !(await inVolumes("ls ..")).includes("prepared"));
       const kept = await home.host.docker("volume", "ls", "-q", "-f", "name=replaced");
       const removal = `skein volume rm --yes ${kept.trim().replaceAll("\n", " ")}`;
       await until("they are removed", async () => (await folder.attempt(removal)).code === 0);

@@ -81,3 +81,24 @@ test.serial("history: each metric that the manual or an alert names has a series
   for (const name of text.match(/\bskein_volume_(history_\w+|rewinding)/g)!)
     t.regex(metrics, new RegExp(`"${name}"[^\\]]*\\[\\[\\{`));
 });
+
+test.serial(
+  "rewind: the service runs during the cloning, and a point has its last write",
+  async (t) => {
+    const scene = await RewindScene.up(1, { [LABELS.history.key]: "1d" });
+    const { sim } = scene.cluster;
+    sim.sizes.set("data", 20e9);
+
+    const command = scene.rewind();
+    await sim.advance(5_000);
+    t.false(scene.isRewinding);
+    await sim.runUntil(() => scene.isRewinding, 30_000);
+    await scene.write("last", 5_000);
+    t.deepEqual(scene.starts, ["good,good"]);
+    t.is(await sim.finish(command), "");
+
+    const times = (await runLine(scene.cluster, "skein volume history -q data")).trim().split("\n");
+    await scene.restore(`data wal --at ${times.sort().at(-2)}`);
+    t.is(scene.dataOn(scene.home), "last,last");
+  },
+);

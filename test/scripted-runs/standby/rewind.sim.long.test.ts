@@ -1,6 +1,7 @@
 // Load: busy
 import test from "ava";
 import { messageOf } from "../../../src/base/errors.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
 import { runLine } from "../../features/volumes/command-line.ts";
 import { featuresOf } from "../../simulator/releases.ts";
 import { RewindScene } from "./rewind-scene.ts";
@@ -121,4 +122,38 @@ test.serial("rewind: it is refused while a manager runs an earlier release", asy
 
   t.regex(await cluster.sim.finish(scene.rewind()), /a rewind needs skeind .* on m\d: upgrade it/);
   t.deepEqual(scene.starts, []);
+});
+
+test.serial("rewind: a home of 0.5.0 clones the files after the stop", async (t) => {
+  const scene = await RewindScene.up(1, { [LABELS.history.key]: "1d" });
+  const { sim } = scene.cluster;
+  const home = scene.cluster.machine(scene.home);
+  home.features = featuresOf("0.5.0");
+  home.kill();
+  home.start();
+  await sim.advance(15_000);
+  sim.sizes.set("data", 20e9);
+
+  const command = scene.rewind();
+  await sim.advance(5_000);
+
+  t.true(scene.isRewinding);
+  t.is(await sim.finish(command), "");
+  t.is(scene.dataOn(home.name), "good,good");
+});
+
+test.serial("rewind: a point undoes the restore of a backup", async (t) => {
+  const scene = await RewindScene.up();
+  const { cluster } = scene;
+  await runLine(cluster, "skein backup enable /store --schedule off");
+  await runLine(cluster, "skein backup run");
+  await scene.write("last", 0);
+  await runLine(cluster, "skein volume restore data wal");
+  const time = new Date(cluster.sim.wallMs).toISOString();
+  await cluster.sim.advance(200_000);
+  t.is(scene.dataOn(scene.home), "bad,bad");
+
+  t.regex(await scene.restore(`data wal --at ${time}`), /Restored data/);
+
+  t.is(scene.dataOn(scene.home), "last,last");
 });

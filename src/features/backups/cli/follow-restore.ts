@@ -91,6 +91,8 @@ function stepText(progress: RestoreProgress, nowMs: number): string {
       return isPoint
         ? `${name}: point of ${time}, on ${hostname}${stops}\n`
         : `${name}: backup of ${time}, ${formatBytes(bytes)}, to ${hostname}${stops}\n`;
+    case "preparing":
+      return `Preparing ${name}. Its services keep running.\n`;
     case "switching":
       return isPoint ? `Rewinding ${name}. This continues if you interrupt the command.\n` : "";
     case "restored":

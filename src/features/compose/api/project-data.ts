@@ -72,6 +72,7 @@ export function projectDataRoutes(node: Pick<NodeControl, "control">): readonly 
           name: param(request, "name"),
           release: releaseNumberOf(request),
           dryRun: strictFlag(request, "dryRun"),
+          prepare: false,
         }),
     },
   ];

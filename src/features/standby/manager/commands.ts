@@ -12,6 +12,8 @@ import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { fetchLastWrites } from "./last-round.ts";
 import { moveByNewStandby } from "./move-by-standby.ts";
 import { failOver, refuseFailover } from "./promote.ts";
+import { prepareRewind } from "./rewind/prepare.ts";
+import { keepBeforeRestore } from "./rewind/present-data.ts";
 import type { Standbys } from "./standbys.ts";
 import type { VolumeHistory } from "../../volumes/manager/volume-history.ts";
 import { listPoints } from "./points.ts";
@@ -29,12 +31,16 @@ export { joinPool } from "./join-pool.ts";
 export { Standbys } from "./standbys.ts";
 export { useSurvivor } from "./use-survivor.ts";
 
-export const HISTORY: VolumeHistory = {
-  list: listPoints,
-  planRewind,
-  rewind: rewindVolumes,
-  planCopy,
-};
+export function volumeHistoryOf(standbys: Standbys): VolumeHistory {
+  return {
+    list: listPoints,
+    planRewind,
+    prepareRewind: (call, targets) => prepareRewind(standbys, call, targets),
+    keepBeforeRestore,
+    rewind: rewindVolumes,
+    planCopy,
+  };
+}
 
 /** Runs `skein volume failover`. */
 export async function failOverVolume(

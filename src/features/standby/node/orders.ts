@@ -15,14 +15,14 @@ import { relocateVolumes } from "./relocate-order.ts";
 import { confirm, describe, receive, send } from "./round-orders.ts";
 import { isPointId } from "../core/points.ts";
 import { capturePoints, keepPoints } from "./point-orders.ts";
-import { readPoint, rewind } from "./rewind-orders.ts";
+import { readPoint, rewind, prepareClones } from "./rewind-orders.ts";
 import { receivePoint, sendPoint } from "./point-copy-orders.ts";
 
-const CONCURRENT_ACTIONS = ["describe", "points", "size", "read", "extract"].map(
+const CONCURRENT_ACTIONS = ["describe", "points", "prepare", "size", "read", "extract"].map(
   (each) => `pool-${each}`,
 );
 
-/** Carries out the leader's orders for pools, one at a time for each pool. Those that only read run beside the others. */
+/** Carries out the leader's orders for pools, one at a time for each pool. Those that change no volume run beside the others. */
 export class PoolOrders {
   readonly #host: Pools;
   readonly #clock: Clock;
@@ -112,6 +112,8 @@ async function* repliesTo(conversions: PoolConversions, call: PoolCall): Replies
       return yield* receivePoint(call);
     case "pool-capture":
       return yield* capturePoints(call);
+    case "pool-prepare":
+      return prepareClones(call);
     case "pool-rewind":
       return yield* rewind(call);
     case "pool-size":

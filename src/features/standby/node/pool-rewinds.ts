@@ -14,6 +14,8 @@ export interface PoolRewinds {
   measure(source: PointSource, name: string, signal: AbortSignal): Promise<number>;
   /** Streams a volume of the point as a tar archive. */
   read(source: PointSource, name: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
+  /** Does the slow part of a rewind while the volumes are in use, and changes none. The host discards an unused result. */
+  prepare(source: PointSource, names: readonly string[], signal: AbortSignal): Promise<void>;
   /** Completes or discards an interrupted rewind. */
   settle(poolId: string, signal: AbortSignal): Promise<void>;
   /**

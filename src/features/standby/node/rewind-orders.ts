@@ -12,6 +12,14 @@ import type { PointSource } from "./pool-rewinds.ts";
 
 const PROGRESS_BYTES = 16 << 20;
 
+export async function prepareClones(call: PoolCall): Promise<void> {
+  const { host, order, signal } = call;
+  const source = await sourceOf(call);
+  const problem = await changeProblem(call);
+  if (problem !== undefined) refuse(problem);
+  await host.rewinds.prepare(source, order.names, signal);
+}
+
 /** The leader repeats this order until it gets a reply. */
 export async function* rewind(call: PoolCall): Replies {
   const { host, pool, order, volumes, signal } = call;
@@ -21,12 +29,7 @@ export async function* rewind(call: PoolCall): Replies {
     for (const { kept } of exchanges)
       if ((await volumes.inspect(kept, signal))?.poolId === pool.id) return "";
     if (source.pointId === "") return "it was out of reach for too long";
-    for (const { name } of exchanges) {
-      const volume = await volumes.inspect(name, signal);
-      if (volume?.poolId !== pool.id || volume.isSuperseded)
-        return `volume ${name} has changed there`;
-    }
-    return host.rewinds.rewind(source, exchanges, signal);
+    return (await changeProblem(call)) ?? host.rewinds.rewind(source, exchanges, signal);
   };
   await host.rewinds.settle(pool.id, signal);
   yield { pool: makePoolFacts({ refusal: await attempt() }) };
@@ -58,6 +61,20 @@ export async function* readPoint(call: PoolCall): Replies {
     await volumes.publish(staging, copy, order.labels, inner);
     reply({ facts: await identify(call, copy) });
   });
+}
+
+async function changeProblem({
+  pool,
+  order,
+  volumes,
+  signal,
+}: PoolCall): Promise<string | undefined> {
+  for (const name of order.names) {
+    const volume = await volumes.inspect(name, signal);
+    if (volume?.poolId !== pool.id || volume.isSuperseded)
+      return `volume ${name} has changed there`;
+  }
+  return undefined;
 }
 
 /** These become parts of paths. */

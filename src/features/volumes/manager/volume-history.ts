@@ -32,6 +32,10 @@ export interface VolumeHistory {
   list(call: CommandCall, name: string): Promise<readonly Point[]>;
   /** Throws if `rewind` would be refused. */
   planRewind(call: CommandCall, target: VolumePoint): RewindPlan;
+  /** Shortens the stop of a following `rewind`, and changes no volume. Throws like `planRewind`. */
+  prepareRewind(call: CommandCall, targets: readonly VolumePoint[]): Promise<void>;
+  /** Takes a point of stopped volumes, if it can. `rewind` does so itself. */
+  keepBeforeRestore(call: CommandCall, names: readonly string[]): Promise<void>;
   /** Returns the volumes with the replaced data, by name. Once begun, it continues without the caller. */
   rewind(call: CommandCall, targets: readonly VolumePoint[]): Promise<Record<string, string>>;
   planCopy(call: CommandCall, copy: PointCopy): Promise<CopyPlan>;

@@ -2,6 +2,7 @@ import { errorCodeOf } from "../../../../base/errors.ts";
 import type { ReadTx, WriteTx } from "../../../../manager/store/store.ts";
 import { notFound, orPrecondition, precondition } from "../../../../manager/validation/refuse.ts";
 import { withLoss } from "../../../../manager/volumes/core/losses.ts";
+import { poolOn } from "../../../../manager/volumes/core/standby.ts";
 import {
   makeBackupOrder,
   makeVolumeChunk,
@@ -25,13 +26,18 @@ import {
   recordHome,
 } from "../../../../manager/volumes/locks.ts";
 import { putHome, volumeView, VOLUME_HOMES } from "../../../../manager/volumes/volume-records.ts";
+import type { OpenHistory } from "../../../volumes/manager/volume-history.ts";
 import { usesToStop, type GroupPlan } from "../../core/group-plan.ts";
 import type { RestoreCall } from "./plan-group.ts";
 
 const INVENTORY_MS = 30_000;
 
 /** The node downloads everything while the tasks still run. They stop only for the renames. */
-export function restoreGroup(call: RestoreCall, plan: GroupPlan): Promise<void> {
+export function restoreGroup(
+  call: RestoreCall,
+  plan: GroupPlan,
+  openHistory: OpenHistory,
+): Promise<void> {
   const { locks, relay, entropy, log, report } = call;
   const { items, names, target } = plan;
   const hostname = displayName(target);
@@ -42,6 +48,8 @@ export function restoreGroup(call: RestoreCall, plan: GroupPlan): Promise<void> 
     await call.update((tx) => begin(tx, call, plan, lock));
     report({ step: "switching", name: names.join(", ") });
     await untilStopped(call, target, names);
+    if (call.store.view((tx) => names.some((name) => isInPool(tx, name))))
+      await (await openHistory()).keepBeforeRestore(call, names);
     // From here on, a client that disconnects must not leave the services stopped.
     release();
     yield makeVolumeChunk({ isEnd: true });
@@ -96,6 +104,10 @@ function recordLosses(tx: WriteTx, { items, names }: GroupPlan, nowMs: number): 
     const item = items.find(({ name }) => name === home.name) ?? items[0];
     VOLUME_HOMES.put(tx, home.name, withLoss(home, "restore", item?.snapshot?.timeMs ?? 0, nowMs));
   }
+}
+
+function isInPool(tx: ReadTx, name: string): boolean {
+  return poolOn(volumeView(tx), VOLUME_HOMES.get(tx, name)?.nodeId ?? "", name) !== "";
 }
 
 function begin(tx: WriteTx, call: RestoreCall, plan: GroupPlan, lock: VolumeHold): void {

@@ -127,7 +127,10 @@ async function rewind(
   for (const plan of plans)
     report({ ...plan, step: "planned", message: partialText(call, plan.name) });
   if (request.dryRun) return;
-  report({ step: "switching", name: plans.map(({ name }) => name).join(", "), isPoint: true });
+  const name = plans.map((plan) => plan.name).join(", ");
+  report({ step: "preparing", name, isPoint: true });
+  await history.prepareRewind(call, targets);
+  report({ step: "switching", name, isPoint: true });
   const kept = await history.rewind(call, targets);
   for (const plan of plans)
     report({ ...plan, step: "restored", keptAs: ownValue(kept, plan.name) ?? "" });

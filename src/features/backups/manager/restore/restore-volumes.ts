@@ -29,15 +29,14 @@ import { isLost, livingHomeProblem } from "../../../../manager/volumes/core/back
 import { chooseBackups, forgetAdvice } from "./choose-backups.ts";
 import { withoutNewerCopies } from "./newer-copies.ts";
 import { choosePoints, restorePoints } from "./restore-points.ts";
-import type { VolumeHistory } from "../../../volumes/manager/volume-history.ts";
+import type { OpenHistory } from "../../../volumes/manager/volume-history.ts";
 
 const MAX_NAMES = 1000;
 /** Above the time after which an adopted node that does not connect is down. */
 const SETTLE_MS = 150_000;
 
 export interface RestoreCommand extends CommandCall {
-  /** Present if the request allows points. */
-  readonly history?: VolumeHistory | undefined;
+  readonly openHistory: OpenHistory;
 }
 
 /** A group that fails is reported, and does not keep the others from being restored. */
@@ -47,7 +46,8 @@ export async function restoreVolumes(
   request: RestoreVolumesRequest,
   onProgress: (progress: RestoreProgress) => void,
 ): Promise<void> {
-  const { store, signal, history } = command;
+  const { store, signal, openHistory } = command;
+  const history = request.usePoints ? await openHistory() : undefined;
   store.view((tx) => checkRequest(tx, request));
   const failed = new Set<string | undefined>();
   let lastStep: string | undefined;
@@ -70,7 +70,7 @@ export async function restoreVolumes(
     const own = backups.filter(({ name }) => group.names.includes(name));
     try {
       const plan = await planGroup(call, own, group);
-      if (!request.dryRun) await restoreGroup(call, plan);
+      if (!request.dryRun) await restoreGroup(call, plan, openHistory);
     } catch (error) {
       if (signal.aborted || !(error instanceof OperationalError)) throw error;
       const advice =

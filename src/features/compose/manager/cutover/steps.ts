@@ -33,7 +33,7 @@ export function prepareStep(call: CutoverCall, step: CutoverStep): Promise<void>
     if (release > 0)
       await call.unary(
         ProjectsService.Rewind,
-        makeRewindProjectRequest({ name, release, dryRun: true }),
+        makeRewindProjectRequest({ name, release, dryRun: true, prepare: true }),
       );
   });
 }

@@ -5,14 +5,8 @@ import { withLoss } from "../../../../manager/volumes/core/losses.ts";
 import { dataProblem, unreachableProblem } from "../../../../manager/volumes/core/problems.ts";
 import { isRewinding } from "../../../../manager/volumes/core/rewinding.ts";
 import { poolOn, standbyRecordOf } from "../../../../manager/volumes/core/standby.ts";
-import { historyKey } from "../../../../manager/volumes/core/history.ts";
-import { HISTORIES, VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
-import {
-  makePoint,
-  type Node,
-  type Rewind,
-  type VolumeHome,
-} from "../../../../model/generated/types.ts";
+import { VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
+import { type Node, type Rewind, type VolumeHome } from "../../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 import { displayName } from "../../../../model/node/node-name.ts";
 import { replacedName } from "../../../../model/task/replaced-name.ts";
@@ -20,15 +14,11 @@ import { WaitGroup } from "../../../../system/async/wait-group.ts";
 import { Wake } from "../../../../system/async/wake.ts";
 import { untilStopped, type CommandCall } from "../../../volumes/manager/command-call.ts";
 import { groupWith } from "../../core/groups.ts";
-import { takesRounds } from "../../core/next-step.ts";
 import { MAX_TEXT_CHARS, changeRecord } from "../records.ts";
-import { copyOnce } from "../round.ts";
 import { ignoreOperational, noFacts, poolOrder, type StandbyCall } from "../standby-call.ts";
 import type { Standbys } from "../standbys.ts";
-import { policyOf } from "../../core/history-policy.ts";
-import { pointId, pointMsOf } from "../../core/points.ts";
-import { takenMsOf } from "../../core/snapshots.ts";
-import { holdersOf, orderPoints } from "../points.ts";
+import { pointMsOf } from "../../core/points.ts";
+import { copyPresent, keepBeforeRestore, keepPresent } from "./present-data.ts";
 
 /** Also limits how often all homes are read. */
 const POLL_MS = 250;
@@ -113,10 +103,17 @@ function usableNode(tx: ReadTx, part: Part): Node | undefined {
 
 async function carryOut(call: StandbyCall, node: Node, part: Part): Promise<void> {
   if (!call.store.view((tx) => usableNode(tx, part))) return;
+  const [name = ""] = part.names;
+  // A rewind that keeps failing must not fill the history.
+  if (part.rewind.error === "") await keepBeforeRestore(call, part.names);
+  // Clients print a point's time in whole seconds, so the result's point must fall into a later one.
+  const nextSecond = call.clock.sleep(1002 - (call.clock.wallMs() % 1000), call.signal);
   const refusal = await orderRewind(call, node, part);
   const exchangedMs = call.clock.wallMs();
-  const isStandbyStale = refusal === "" && !(await copyResult(call, part));
-  if (refusal === "") await keepResult(call, part, isStandbyStale).catch(ignoreOperational);
+  await nextSecond;
+  const isStandbyStale = refusal === "" && !(await copyPresent(call, name));
+  // Otherwise the replaced data would be the newest point for up to a minute.
+  if (refusal === "") await keepPresent(call, name, !isStandbyStale).catch(ignoreOperational);
   call.signal.throwIfAborted();
   // If the round has failed because the home is gone, the standby must remain usable.
   if (isStandbyStale) await orderRewind(call, node, part);
@@ -136,42 +133,6 @@ async function orderRewind(call: CommandCall, node: Node, part: Part): Promise<s
   const order = poolOrder("rewind", { id, sourcePointId, newNames }, names);
   const [reply] = await call.relay.call(node, order, call.signal);
   return (reply?.pool ?? noFacts(node)).refusal;
-}
-
-/** Returns true once the standby has the rewound data. The services do not wait for a first copy. */
-async function copyResult(call: StandbyCall, { names: [name = ""] }: Part): Promise<boolean> {
-  const group = call.store.view((tx) => groupWith(volumeView(tx), name));
-  const standby = call.store.view((tx) => tx.nodes.get(group?.record?.nodeId ?? ""));
-  if (!group?.record?.snapshot || !takesRounds(standby)) return false;
-  try {
-    await copyOnce(call, group);
-    return true;
-  } catch (error) {
-    call.signal.throwIfAborted();
-    ignoreOperational(error);
-    call.log.warn("a rewind did not reach the standby", { volume: name, reason: messageOf(error) });
-    return false;
-  }
-}
-
-/** Takes a point. Otherwise the replaced data would be the newest point for up to a minute. */
-async function keepResult(call: CommandCall, part: Part, isStandbyStale: boolean): Promise<void> {
-  const { store, clock } = call;
-  const group = store.view((tx) => groupWith(volumeView(tx), part.names[0] ?? ""));
-  if (!group) return;
-  const { home, standby } = store.view((tx) => holdersOf(tx, group));
-  const { keepMs } = store.view((tx) => policyOf(volumeView(tx), group));
-  const snapshot = isStandbyStale ? "" : (group.record?.snapshot ?? "");
-  const takenMs = snapshot === "" ? Math.floor(clock.wallMs()) : takenMsOf(snapshot);
-  const point = makePoint({ id: pointId(takenMs), takenMs, keepMs });
-  for (const holder of isStandbyStale ? [home] : [home, standby])
-    if (holder) await orderPoints(call, holder, { point, snapshot });
-  // `up --data-from` chooses its instant from this record.
-  await call.update((tx) => {
-    const key = historyKey(group.homeId, group.poolId);
-    const status = HISTORIES.get(tx, key);
-    if (status) HISTORIES.put(tx, key, { ...status, newestMs: takenMs });
-  });
 }
 
 function finish(

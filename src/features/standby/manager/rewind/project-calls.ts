@@ -29,6 +29,7 @@ import { listPoints } from "../points.ts";
 import { takeReleasePoint } from "../release-point.ts";
 import type { Standbys } from "../standbys.ts";
 import { planRewind, rewindVolumes, followRewind } from "./begin.ts";
+import { prepareRewind } from "./prepare.ts";
 import {
   checkDeletable,
   isMember,
@@ -95,8 +96,9 @@ async function firstPointFor(call: CommandCall, taken: Point): Promise<Point> {
 }
 
 export async function rewindProject(
+  standbys: Standbys,
   call: CommandCall,
-  { name: stack, release, dryRun }: RewindProjectRequest,
+  { name: stack, release, dryRun, prepare }: RewindProjectRequest,
   caller: Caller,
 ): Promise<ProjectData> {
   const { store } = call;
@@ -106,6 +108,7 @@ export async function rewindProject(
     precondition(`--data: no point was taken at the end of release ${release}: ${OTHER_WAY}`);
   const check = (tx: ReadTx): void => {
     if (caller.stacks) checkDeletable(tx, stack, point.names);
+    if (prepare) lockedProject(tx, stack, caller);
     if (!dryRun) checkStopped(tx, lockedProject(tx, stack, caller), point);
   };
   const id = dryRun
@@ -118,6 +121,7 @@ export async function rewindProject(
   store.view(check);
   const targets: VolumePoint[] = [];
   for (const name of point.names) targets.push(await targetOf(call, name, point));
+  if (prepare) await prepareRewind(standbys, call, targets);
   const kept = dryRun ? {} : await rewindVolumes(call, targets, check, id);
   const nameOf = ({ spec }: Service): string => spec.annotations.name;
   return store.view((tx) =>

@@ -14,6 +14,7 @@ import type { Pools, PoolState } from "../pools.ts";
 import { adopt, adoptNew, type AdoptionDeps } from "./adoption.ts";
 import { PoolFile } from "./pool-file.ts";
 import type { PooledVolumes } from "./pooled-volumes.ts";
+import { Preparations } from "./preparations.ts";
 import { run } from "./programs.ts";
 import { Room } from "./room.ts";
 import { isUnchanged } from "./unchanged.ts";
@@ -48,6 +49,7 @@ interface Pool {
 export class BtrfsPools implements Pools, AdoptionDeps {
   readonly volumes: PooledVolumes;
   readonly nestedNames = nestedNamesIn;
+  readonly preparations: Preparations;
   readonly rewinds: BtrfsRewinds = new BtrfsRewinds(this);
   readonly points = new PoolPoints(new BtrfsPoints((id) => this.pool(id), this.rewinds));
   /** The pools in which this daemon has left a journal. */
@@ -64,6 +66,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     this.#clusterId = clusterId;
     this.#root = volumesRoot;
     this.volumes = volumes;
+    this.preparations = new Preparations(this.points, clock);
   }
 
   /** The pools that this daemon has used. */
@@ -187,6 +190,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   }
 
   async discard(id: string): Promise<void> {
+    await this.preparations.discard(id);
     await this.pool(id).stopDigest?.("its pool is being deleted");
     await this.pool(id).room.stopShrinking();
     await this.pool(id).file.discard();
@@ -273,6 +277,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
       throw refusal("its files have changed since the last snapshot");
     for (const name of await this.volumes.namesIn(id, signal))
       await this.volumes.engine.removeFromEngine(name, signal);
+    await this.preparations.discard(id);
     await subvolumes.deleteLive(signal);
     await this.changeMark(id, { supersededNames: [] });
   }
@@ -321,6 +326,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
   }
 
   readonly deleteFiles = async (id: string, name: string, signal: AbortSignal): Promise<void> => {
+    await this.preparations.discard(id);
     // A pool that no longer mounts has nothing to save for a volume that the user removes.
     const isMounted = await this.pool(id)
       .file.mount()

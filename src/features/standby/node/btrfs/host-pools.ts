@@ -63,6 +63,7 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
   /** Keeps room in the pools, and deletes the snapshots of finished backups, until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     await Promise.all([resizePools(this.#pools, this.#deps, signal), this.#keepAll(signal)]);
+    for (const id of this.#pools.ids) void this.#pools.preparations.discard(id);
   }
 
   async #keepAll(signal: AbortSignal): Promise<void> {
@@ -234,15 +235,18 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
     const { file, subvolumes } = this.#pools.pool(id);
     const space = await file.space();
     if (!space) return "";
+    this.#pools.preparations.recover(id);
     const warning = await this.#pools.pool(id).room.ensure();
     const finished: string[] = [];
     for (const staging of await subvolumes.backups())
       if (!(await exists(join(this.#deps.root, staging)))) finished.push(staging);
     if (finished.length > 0) await subvolumes.deleteBackups(finished, signal);
     const left = async (): Promise<Space> => (await file.usage()) ?? space;
-    // The snapshot of a comparison gives way before any point does.
-    if (warning !== "" && isScarce(await left()))
+    // The snapshot of a comparison and a prepared rewind give way before any point does.
+    if (warning !== "" && isScarce(await left())) {
       await this.#pools.pool(id).stopDigest?.("its pool is low on space");
+      await this.#pools.preparations.discard(id);
+    }
     while (warning !== "" && isScarce(await left()))
       if (!(await this.#pools.points.thin(id, signal))) break;
     if (warning !== "" && isCritical(await left())) await this.#pools.dropSnapshots(id, signal);

@@ -9,12 +9,12 @@ import { SerialQueue } from "../../../../system/async/serial-queue.ts";
 import { readFileIfExists, writeFileAtomically } from "../../../../system/real/files.ts";
 import { isTemporary } from "../../../../worker/engine/engine.ts";
 import { pack } from "../../../../worker/engine/volumes/archives.ts";
-import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
+import { exists } from "../../../../worker/engine/volumes/directories.ts";
 import { diskUsage, syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
 import type { Exchange, PointSource, PoolRewinds } from "../pool-rewinds.ts";
 import type { PooledVolumes } from "./pooled-volumes.ts";
+import { cloneFiles, filesIn, type Preparations } from "./preparations.ts";
 import { run } from "./programs.ts";
-import { ownPath } from "./subvolumes.ts";
 import type { PoolPoints } from "../pool-points.ts";
 import { childController, unlessAborted } from "../../../../system/async/deadline.ts";
 
@@ -31,6 +31,7 @@ interface Journal {
 interface RewindDeps {
   readonly volumes: PooledVolumes;
   readonly points: Pick<PoolPoints, "use">;
+  readonly preparations: Preparations;
   markVolume(poolId: string, name: string, isSuperseded: boolean): Promise<void>;
 }
 
@@ -73,6 +74,10 @@ export class BtrfsRewinds implements PoolRewinds {
     }
   }
 
+  prepare(source: PointSource, names: readonly string[], signal: AbortSignal): Promise<void> {
+    return this.#deps.preparations.prepare(source, names, signal);
+  }
+
   settle(poolId: string, signal: AbortSignal): Promise<void> {
     return this.whileSettled(poolId, () => Promise.resolve(), signal);
   }
@@ -104,9 +109,10 @@ export class BtrfsRewinds implements PoolRewinds {
   ): Promise<string> {
     const exchange = async (directory: string): Promise<string> => {
       try {
-        await this.#clone(poolId, directory, exchanges, signal);
+        await this.#clone({ poolId, pointId }, directory, exchanges, signal);
         await writeJournal(poolId, { phase: "empty", exchanges });
       } finally {
+        void this.#deps.preparations.discard(poolId);
         await this.#complete(poolId);
       }
       return "";
@@ -124,17 +130,18 @@ export class BtrfsRewinds implements PoolRewinds {
   }
 
   async #clone(
-    poolId: string,
+    source: PointSource,
     directory: string,
     exchanges: readonly Exchange[],
     signal: AbortSignal,
   ): Promise<void> {
+    const { poolId } = source;
     await writeJournal(poolId, { phase: "clone", exchanges });
     for (const { name } of exchanges) {
-      const [from, to] = [await filesIn(directory, name), clonePath(poolId, name)];
+      const to = clonePath(poolId, name);
       await run("rm", ["-rf", to], signal);
-      // Btrfs cannot clone a file without checksums into one with them.
-      await run("cp", ["-aT", "--reflink=auto", from, to], signal);
+      if (!(await this.#deps.preparations.take(source, name, to, signal)))
+        await cloneFiles(directory, name, to, signal);
     }
     for (const { name } of exchanges) await this.#deps.volumes.engine.checkUnused(name, signal);
   }
@@ -185,13 +192,6 @@ async function moveEntries(from: string, to: string): Promise<void> {
       Buffer.concat([Buffer.from(`${directory}/`), entry]);
     await rename(pathIn(from), pathIn(to));
   }
-}
-
-/** Another node may have written the point. */
-async function filesIn(directory: string, name: string): Promise<string> {
-  const path = await ownPath(join(directory, name, "data"));
-  if ((await lstat(path)).isDirectory()) return path;
-  throw refusal(`its point of volume ${name} is damaged`);
 }
 
 async function readJournal(poolId: string): Promise<Journal | undefined> {

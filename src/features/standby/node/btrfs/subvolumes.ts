@@ -2,6 +2,7 @@
 //
 //   live/NAME/data     a volume's files. Only a home, or a former one, has the subvolume `live`.
 //   live/NAME/labels   its labels, as JSON
+//   live/NAME/prepared-POINT   a clone of its earlier files, for a rewind
 //   snapshots/ROUND    read-only snapshots of `live`, taken here or received
 //   complete/ROUND     an empty file, written once that snapshot is on the disk
 //   points/ID          read-only snapshots that are kept as history, and described in points.json

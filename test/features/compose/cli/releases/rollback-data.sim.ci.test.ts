@@ -131,7 +131,12 @@ test.serial(
     const point = { id: "1", takenMs: 1, names: ["bank_db"] };
     await shop.record({}, { release: makeRelease({ point }) });
     const rewind = (name: string): Promise<unknown> =>
-      shop.call("deployer", ProjectsService.Rewind, { name, release: 2, dryRun: true });
+      shop.call("deployer", ProjectsService.Rewind, {
+        name,
+        release: 2,
+        dryRun: true,
+        prepare: false,
+      });
 
     await t.throwsAsync(rewind("shop"), { message: /no point was taken/ });
     await t.throwsAsync(rewind("bank"), { code: "permissionDenied" });
