@@ -58,7 +58,7 @@ export async function visitFailover(
 
   await cluster.store.update((tx) => {
     for (const { id: taskId, nodeId } of tx.tasks.ofService("shop_db"))
-      putLease(tx, makeTaskLease({ taskId, nodeId, serviceName: "shop_db", leaseMs: 20_000 }));
+      putLease(tx, makeTaskLease({ taskId, nodeId, serviceName: "shop_db", holdMs: 600_000 }));
   });
   cluster.loseQuorum();
   await see(page, ".headline", /no leader.*Expect shop\.example\.org to fail/);
