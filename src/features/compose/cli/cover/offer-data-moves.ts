@@ -1,7 +1,7 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { conversionSteps } from "../cutover/conversion-steps.ts";
-import type { DataStep } from "../cutover/watch-cutover.ts";
+import { conversionSteps } from "./conversion-steps.ts";
+import type { DataStep } from "../releases/watch-cutover.ts";
 import { wantedSpecs } from "../up/changed-sources.ts";
 import {
   offerCarryOver,

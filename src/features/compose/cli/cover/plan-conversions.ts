@@ -20,7 +20,7 @@ import { convertVolume } from "../../../volumes/cli/volume-client.ts";
 import { convertedVolumeOf, enclosureProblem } from "../../core/cover/converted-data.ts";
 import type { PathCluster } from "../../core/up/host-path.ts";
 import { parseRecords } from "../../core/up/path-records.ts";
-import { requireCutovers } from "../cutover/watch-cutover.ts";
+import { requireCutovers } from "../releases/watch-cutover.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { readPathCluster } from "../up/path-cluster.ts";
 import type { EffectList } from "../releases/effect-list.ts";

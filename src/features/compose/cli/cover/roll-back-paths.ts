@@ -1,6 +1,6 @@
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
-import { conversionSteps } from "../cutover/conversion-steps.ts";
-import type { DataStep } from "../cutover/watch-cutover.ts";
+import { conversionSteps } from "./conversion-steps.ts";
+import type { DataStep } from "../releases/watch-cutover.ts";
 import { type WantedService } from "../plan/plan-project.ts";
 import type { Deployment } from "../releases/deploy-release.ts";
 import type { HeldProject } from "../releases/held-project.ts";

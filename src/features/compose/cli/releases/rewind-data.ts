@@ -12,13 +12,8 @@ import {
 import { instantText } from "../../../../model/time.ts";
 import { rewoundPaths } from "../../core/up/rewound-paths.ts";
 import { projectData } from "../../json/project-json.ts";
-import { afterStop, withApplied } from "../cutover/move-data.ts";
-import {
-  type DataStep,
-  cutoverServiceOf,
-  requireCutovers,
-  runCutover,
-} from "../cutover/watch-cutover.ts";
+import { afterStop, withApplied } from "./move-data.ts";
+import { type DataStep, cutoverServiceOf, requireCutovers, runCutover } from "./watch-cutover.ts";
 import { type ProjectPlan } from "../plan/plan-project.ts";
 import { isLive } from "../stack/remove-stack.ts";
 import { recordRemoval } from "../up/former-specs.ts";

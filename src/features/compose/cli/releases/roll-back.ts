@@ -7,7 +7,7 @@ import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { registryAuthHeader } from "../../../../cli/spec/registry-auth.ts";
 import { isAlreadyRewound } from "../../core/up/cutover-rules.ts";
 import { rollBackPaths } from "../cover/roll-back-paths.ts";
-import { dataMover } from "../cutover/move-data.ts";
+import { dataMover } from "./move-data.ts";
 import { isSameSpec } from "../stack/same-spec.ts";
 import { keepAutoscaledCount, keepTasks } from "../stack/service-change.ts";
 import { networkNames } from "../stack/stack-networks.ts";

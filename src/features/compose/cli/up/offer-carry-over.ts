@@ -16,8 +16,8 @@ import {
   type DataSource,
 } from "../../core/up/source-changes.ts";
 import type { Services } from "../../core/up/order.ts";
-import { copySteps } from "../cutover/copy-steps.ts";
-import { type DataStep, requireCutovers } from "../cutover/watch-cutover.ts";
+import { copySteps } from "./copy-steps.ts";
+import { type DataStep, requireCutovers } from "../releases/watch-cutover.ts";
 import type { Project } from "../files/read-project.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { formerSpecs, warnOfUnknownSpecs } from "./former-specs.ts";

@@ -2,8 +2,8 @@ import type { CommandContext } from "../../../../cli/command.ts";
 import type { ReleaseDependency } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import { dueRuns } from "../../../../model/projects/due-runs.ts";
-import { dataMover } from "../cutover/move-data.ts";
-import type { DataStep } from "../cutover/watch-cutover.ts";
+import { dataMover } from "../releases/move-data.ts";
+import type { DataStep } from "../releases/watch-cutover.ts";
 import {
   planProject,
   withDueJobs,

@@ -6,10 +6,10 @@ import { makeConvertRequest } from "../../../../model/generated/types.ts";
 import { directoryNameOf } from "../../../../model/task/origins.ts";
 import { homeOf, listVolumes, moveVolume } from "../../../volumes/cli/volume-client.ts";
 import { formatRecords, pathRecord } from "../../core/up/path-records.ts";
-import { keepIgnored } from "../cover/checkout.ts";
+import { keepIgnored } from "./checkout.ts";
 import type { HeldProject } from "../releases/held-project.ts";
-import type { PlannedConversion } from "../cover/plan-conversions.ts";
-import type { DataStep } from "./watch-cutover.ts";
+import type { PlannedConversion } from "./plan-conversions.ts";
+import type { DataStep } from "../releases/watch-cutover.ts";
 
 /** Records the paths, and returns the conversions as steps of a cutover. */
 export async function conversionSteps(

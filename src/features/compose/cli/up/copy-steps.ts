@@ -4,10 +4,10 @@ import { withCopy } from "../../core/up/copy-records.ts";
 import type { DataCopy } from "../../core/up/data-copies.ts";
 import { sourceText, sourcesOf } from "../../core/up/source-changes.ts";
 import type { HeldProject } from "../releases/held-project.ts";
-import { storageSpecOf } from "../up/changed-sources.ts";
-import { composeNameOf } from "../up/project-services.ts";
-import { isAmong } from "../up/project-volumes.ts";
-import type { DataStep } from "./watch-cutover.ts";
+import { storageSpecOf } from "./changed-sources.ts";
+import { composeNameOf } from "./project-services.ts";
+import { isAmong } from "./project-volumes.ts";
+import type { DataStep } from "../releases/watch-cutover.ts";
 
 export interface CopyRun {
   readonly held: HeldProject;

@@ -16,7 +16,7 @@ import {
 import { FEATURES, announces } from "../../../../model/node/features.ts";
 import { retry } from "../../../../system/async/retry.ts";
 import { cutoverJson } from "../../json/cutover-json.ts";
-import { projectPath } from "../releases/project-client.ts";
+import { projectPath } from "./project-client.ts";
 import type { ServiceChange } from "../stack/service-change.ts";
 
 const POLL_MS = 100;

@@ -5,7 +5,7 @@ import { LABELS } from "../../../../model/labels/table.ts";
 import { awaitedBy } from "../../core/up/cutover-rules.ts";
 import { isStopped } from "../commands/stopped-spec.ts";
 import { type Step, forced } from "../plan/plan-project.ts";
-import type { Deployment } from "../releases/deploy-release.ts";
+import type { Deployment } from "./deploy-release.ts";
 import type { ServiceChange } from "../stack/service-change.ts";
 import { composeNameOf, isJobService } from "../up/project-services.ts";
 import { waitForJobs } from "../up/start-service.ts";
