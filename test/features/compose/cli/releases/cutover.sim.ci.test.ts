@@ -6,6 +6,7 @@ import {
   makeCutoverService,
   makeCutoverStep,
 } from "../../../../../src/model/generated/types.ts";
+import { LOCK_TTL_MS } from "../../../../../src/model/projects/releases.ts";
 import { ProjectsService } from "../../../../../src/wire/generated/services.ts";
 import { problemsOf } from "../../../../board/cluster-board.ts";
 import { killedAfter, privileged } from "../../../../manager/access/shared-cluster.ts";
@@ -27,6 +28,9 @@ for (const role of ["admin", "deployer"] as const) {
       t.deepEqual([dataOf(shop), shop.container("shop_web")?.env], ["V=1;order;", ["V=1"]]);
       t.deepEqual(await problemsOf(shop.cluster), []);
       append(shop, "new");
+      // The leader counts the expiry of the lock from its first look.
+      await shop.must(role, "compose history");
+      await shop.cluster.sim.advance(LOCK_TTL_MS);
       for (const flags of ["", " --to 1"])
         t.regex(await shop.must(role, ROLLBACK + flags), /already rewound/);
       t.is(dataOf(shop), "V=1;order;new;");
