@@ -2,11 +2,13 @@ import { errorCodeOf } from "../../../../base/errors.ts";
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
 import type { WriteTx } from "../../../../manager/store/store.ts";
 import { HISTORIES, volumeView } from "../../../../manager/volumes/volume-records.ts";
-import type { HistoryStatus, Standby } from "../../../../model/generated/types.ts";
+import type { HistoryStatus, Standby, Node } from "../../../../model/generated/types.ts";
 import { isReady } from "../../../../scheduler/filters.ts";
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
 import { hasService, standbyGroups, type StandbyGroup } from "../../core/groups.ts";
+import { HOME, wantedSize } from "../../core/space.ts";
 import { holderOf, holdersOf, keyOf, keysOf, orderPoints } from "../points.ts";
+import { measurePool } from "../standby-call.ts";
 
 /** After this long, the points of a former pool are given up. */
 const FORMER_MS = 86_400_000;
@@ -60,7 +62,9 @@ export async function hasAwaitedPoints(
         (group.mode !== undefined || !hasService(group)) &&
         group.names.some((name) => names.includes(name)),
     );
-  if (groups.length === 0 || (isReady(former.node) && groups.some(mayLackRoom))) return false;
+  if (groups.length === 0) return false;
+  for (const group of isReady(former.node) ? groups.filter(hasFailedFirstCopy) : [])
+    if (await lacksRoom(call, former.node, group)) return false;
   const facts = await orderPoints(call, former).catch((error: unknown) => {
     if (errorCodeOf(error) !== "failedPrecondition") throw error;
   });
@@ -72,8 +76,14 @@ export async function hasAwaitedPoints(
   return false;
 }
 
-/** The first copy has failed, perhaps because the former standby takes its space. */
-function mayLackRoom({ record }: StandbyGroup): boolean {
+/** A standby matters more than the points of a former pool that takes its space. */
+async function lacksRoom(call: CommandCall, node: Node, group: StandbyGroup): Promise<boolean> {
+  const usedBytes = group.poolId === "" ? 0 : (await measurePool(call, group)).usedBytes;
+  const [space] = await call.relay.call(node, { action: "space" }, call.signal);
+  return (space?.freeBytes ?? 0) < wantedSize(usedBytes, HOME);
+}
+
+function hasFailedFirstCopy({ record }: StandbyGroup): boolean {
   return (
     record !== undefined &&
     record.mode !== "history" &&
