@@ -61,7 +61,11 @@ function statuses(step: Evidence): readonly string[] {
       );
       if (isDead && (state === "working" || status.code === 0))
         return `status found nothing wrong with ${site} after ${secondsText(NOTICE_MS)} without an answer`;
-      if (state === "failing" && wasFine(evidence, site, recent))
+      // An outage can begin between two visits.
+      if (
+        state === "failing" &&
+        wasFine(evidence, site, { ...recent, endMs: recent.endMs + PROMPT_MS })
+      )
         return `status called ${site} failing after ${secondsText(NOTICE_MS)} without a failure`;
       return [];
     }),

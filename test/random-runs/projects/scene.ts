@@ -40,7 +40,12 @@ export class Scene {
     this.versions = new Versions(cluster);
     this.protections = new Protections(cluster, laptop.commands);
     for (const { engine } of cluster.machines) {
-      const { onStart } = engine;
+      const { onStart, fateOf } = engine;
+      // A migration fails without its database.
+      engine.fateOf = (task) =>
+        this.#migratedBy(task)?.writers.length === 0
+          ? { ...fateOf(task), exitCode: 1 }
+          : fateOf(task);
       engine.onStart = (task) => {
         onStart(task);
         this.#migrate(task);
@@ -79,9 +84,12 @@ export class Scene {
   }
 
   /** The job writes through the database, also if it then fails. */
-  #migrate({ serviceAnnotations: { name }, spec }: Task): void {
-    const project = this.projects.find(({ main }) => name.startsWith(`${main.project}_migrate`));
-    project?.ledgers[0]?.write(`migration ${spec.container?.env.join()}`);
+  #migrate(task: Task): void {
+    this.#migratedBy(task)?.write(`migration ${task.spec.container?.env.join()}`);
+  }
+
+  #migratedBy({ serviceAnnotations: { name } }: Task): Ledger | undefined {
+    return this.projects.find(({ main }) => name.startsWith(`${main.project}_migrate`))?.ledgers[0];
   }
 
   /** An order writes a row and an upload at the same instant. */
