@@ -25,6 +25,7 @@ import type { Clock } from "../../../system/clock.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
 import { ProjectsService } from "../../../wire/generated/services.ts";
 import { LOCK_TTL_MS, reportedRecord } from "../../../model/projects/releases.ts";
+import { keepsLock } from "../core/up/cutover-rules.ts";
 import { readRollbackPoint, withPromotion, servicesOf } from "./rollback-points.ts";
 import { updateProject } from "./update-project.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -127,9 +128,8 @@ class ProjectLocks {
     const stored = PROJECTS.get(tx, name);
     const isTaken = stored?.lock?.id !== id && this.isHeld(stored);
     const cutover = CUTOVERS.get(tx, name);
-    // Until the data has changed, no command can know which specs match it.
-    const isMoving = cutover?.phase === "moving" && cutover.obstacle === "";
-    if (stored && (isMoving || (isTaken && !request.take)))
+    const isBusy = cutover !== undefined && keepsLock(cutover, this.#clock.wallMs());
+    if (stored && (isBusy || (isTaken && !request.take)))
       return { isGranted: false, project: makeProjectRecord({ name, lock: stored.lock }) };
     if (!stored && PROJECTS.keys(tx).length >= MAX_PROJECTS)
       precondition(

@@ -31,5 +31,7 @@ export function dueJobProblems({ tx, facts }: Situation): readonly Finding[] {
 function isRolledBack(releases: readonly Release[], { fromMs }: LostRun): boolean {
   const restored = releases.at(-1)?.restored ?? 0;
   const target = releases.find(({ number }) => number === restored);
-  return restored > 0 && timestampMs(target?.at) <= fromMs;
+  // This point is taken after the start of the target, but before its jobs.
+  const before = releases.find(({ number }) => number === restored - 1)?.point;
+  return restored > 0 && Math.max(timestampMs(target?.at), before?.takenMs ?? 0) < fromMs;
 }

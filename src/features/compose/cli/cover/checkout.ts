@@ -5,11 +5,13 @@ import { appendFile, readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { errnoOf } from "../../../../base/errors.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { LOCK_KEY } from "../../../../model/access/caller.ts";
 import type { Directory } from "../../../../model/labels/schema/volume-types.ts";
 import { PLACEHOLDER } from "../../../../model/task/data-identity.ts";
 import { holdsSingleFile } from "../../../../model/task/origins.ts";
 import { hostSourceOf } from "../../core/up/host-path.ts";
 import type { Project } from "../files/read-project.ts";
+import { requestPoint } from "../releases/release-point.ts";
 
 type Programs = Pick<CommandContext, "runProgram">;
 
@@ -21,7 +23,7 @@ interface CheckedOut extends Directory {
 /** Refuses if git has put files at a converted path, unless the volume has them too. */
 export async function checkPulledFiles(
   context: CommandContext,
-  { model }: Project,
+  { name: stack, model }: Project,
   { name, path, local }: CheckedOut,
 ): Promise<void> {
   const mounts = [...model.services].flatMap(([key, { volumes = [] }]) =>
@@ -33,6 +35,9 @@ export async function checkPulledFiles(
   const { compareVolume } = await import("../up/compare-volume.ts");
   const source = { name, directory: local, isNew: false, sent: undefined, mountPoints: [] };
   if ((await compareVolume(context, source)).volume?.hasAllLocal === true) return;
+  // The advised copy belongs to the next release. A plan has no lock, and takes no point.
+  if (LOCK_KEY in context.client.headers)
+    await requestPoint(context, stack, { early: true }, false);
   const target = mounts[0] ? `${mounts[0].key}:${mounts[0].use.target}` : "SERVICE:PATH";
   refuse(
     `${local} has files from git, but containers use volume ${name}, which differs or cannot be compared. Nothing was changed\n` +

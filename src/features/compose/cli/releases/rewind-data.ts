@@ -61,15 +61,28 @@ export function rewindNotes(
   ];
 }
 
-/** Names a use of unreleased code that the release's point includes. */
-export function earlyNotes({ earlyMs, point }: Release): readonly string[] {
-  if (!point || earlyMs === 0 || earlyMs >= point.takenMs) return [];
+/** Names the uses of unreleased code around the release's point. */
+export function earlyNotes(chosen: Release, newest: Release | undefined): readonly string[] {
+  const { earlyMs, point } = chosen;
+  if (!point) return [];
   // Rounded up, so that `--at` finds the point.
-  const time = instantText(earlyMs + 999);
-  return [
-    `Unreleased code or files were already used at ${time}, as by "compose run", and those changes stay. ` +
-      `To undo them too, then run "skein volume restore ${point.names.join(" ")} --at ${time}".`,
-  ];
+  const restore = (atMs: number): string =>
+    `"skein volume restore ${point.names.join(" ")} --at ${instantText(atMs + 999)}"`;
+  const notes: string[] = [];
+  if (earlyMs === point.takenMs)
+    notes.push(
+      'That is before the next release: its code or files were already used then, as by "compose run".',
+    );
+  else if (earlyMs > 0 && earlyMs < point.takenMs)
+    notes.push(
+      `Unreleased code or files were already used at ${instantText(earlyMs + 999)}, as by "compose run", and those changes stay. ` +
+        `To undo them too, then run ${restore(earlyMs)}.`,
+    );
+  if (newest?.earlyMs)
+    notes.push(
+      `To undo only the "compose run" since release ${newest.number}, run ${restore(newest.earlyMs)} instead.`,
+    );
+  return notes;
 }
 
 /** Returns the deployment in which the leader stops the project, rewinds its data, and starts the release. */

@@ -115,7 +115,10 @@ export async function rollBack(
   const data = rewinds ? await checkRewind(context, name, restored) : undefined;
   const files = sentFilesNote(contents.specs, held.record?.paths);
   const notes = data
-    ? [...rewindNotes(data, deployment, context.clock.wallMs()), ...earlyNotes(chosen)]
+    ? [
+        ...rewindNotes(data, deployment, context.clock.wallMs()),
+        ...earlyNotes(chosen, held.releases.at(-1)),
+      ]
     : [withData ? REWOUND : plainNote(context, chosen, skipped, files)];
   if (!options.plan) stdout.write(`${notes.join("\n")}\n`);
   if (data) effects.add(REWIND);

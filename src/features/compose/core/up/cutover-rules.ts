@@ -1,6 +1,9 @@
 import type { Cutover, Release, ReleaseDependency } from "../../../../model/generated/types.ts";
 import { hasSucceeded } from "../../../../model/projects/releases.ts";
 
+/** A stop or start without progress for this long may need a command to repair it. */
+const STUCK_MS = 60_000;
+
 /** Returns the spec with which a stopped service starts: its new one, the one before, or none. */
 export function outcomeFor(
   { steps }: Cutover,
@@ -33,4 +36,10 @@ export function isAlreadyRewound(releases: readonly Release[], number: number): 
   return releases
     .slice(releases.findLastIndex(({ restored }) => restored !== number) + 1)
     .some((each) => each.isRewound || (each.withData && hasSucceeded(each)));
+}
+
+/** True if not even an admin may take the lock: the services would stay stopped, or their data is changing. */
+export function keepsLock({ phase, obstacle, updatedMs }: Cutover, nowMs: number): boolean {
+  if (phase === "preparing" || phase === "done" || obstacle !== "") return false;
+  return phase === "moving" || nowMs - updatedMs < STUCK_MS;
 }

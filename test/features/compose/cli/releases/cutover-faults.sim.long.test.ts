@@ -1,5 +1,6 @@
 import test from "ava";
 import { CUTOVERS } from "../../../../../src/manager/replicated-store/records/project-records.ts";
+import { problemsOf } from "../../../../board/cluster-board.ts";
 import { killedAfter, plain } from "../../../../manager/access/shared-cluster.ts";
 import { dataOf, openShop, write } from "./undo-scene.ts";
 
@@ -39,3 +40,29 @@ for (const phase of PHASES) {
     );
   }
 }
+
+test.serial("cutover: a command that takes the lock leaves no service stopped", async (t) => {
+  await using shop = await openShop();
+  write(shop, "2");
+  await shop.must("admin", "up");
+  await shop.run("admin", "rollback --data --yes", { onCall: killedAfter("/BeginCutover") });
+  await shop.cluster.sim.runUntil(() => shop.scene.hostsOf("shop_web").length === 0, 30_000);
+
+  t.false((await shop.lock("admin", true)).isGranted);
+  await shop.cluster.sim.advance(30_000);
+
+  t.true((await shop.lock("admin", true)).isGranted);
+  t.is(shop.scene.hostsOf("shop_web").length, 1);
+});
+
+test.serial(
+  "cutover: status names the migration that a return to the undone release lacks",
+  async (t) => {
+    await using shop = await openShop();
+    write(shop, "2");
+    for (const line of ["up", "rollback --data --yes", "rollback --to 2"])
+      await shop.must("admin", line);
+
+    t.like(await problemsOf(shop.cluster), [{ title: "The job migrate of shop is due again" }]);
+  },
+);
