@@ -102,12 +102,9 @@ export async function planRestore(
   const survey = adopt ? await inputs.survey(caller) : undefined;
   if (signal.aborted) throw new OperationalError("cancelled", "The restore was interrupted");
   const adoption = { id: node.id, adoptedMs: Math.floor(clock.wallMs()) };
+  const marked = survey ? withRestoredStandbys(backup.store) : backup.store;
   const restored = survey
-    ? adoptingStore(
-        withAdoption(withRestoredStandbys(backup.store), adoption),
-        node,
-        survey.responses,
-      )
+    ? adoptingStore(withAdoption(marked, adoption), node, survey.responses)
     : copiedStore(withCopiedEntryList(backup.store), node, clusterId);
   const store = hooks?.amend(restored.store) ?? restored.store;
   const term = survey ? adoptingTerm(backup, survey, context) : 1;
