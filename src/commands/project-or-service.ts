@@ -63,7 +63,7 @@ export const rollback: CommandDefinition = {
           : flag,
       )
       .toSorted((a, b) => Number("heading" in a) - Number("heading" in b)),
-    ...SERVICE_ONLY.map((flag) => ({ ...flag, heading: "For a service" })),
+    ...SERVICE_ONLY.map((flag) => ({ ...flag, heading: "For a service", limitsWait: false })),
   ],
   prepare: (line) => {
     const problem = rollbackProblem(line);
