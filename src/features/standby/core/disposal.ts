@@ -10,6 +10,8 @@ export interface CopyEvidence {
   readonly homes: readonly { readonly host: string; readonly history: History }[];
   /** False once all its volumes have been removed. */
   readonly hasVolumes: boolean;
+  /** True if a home has lost its data, or was given up, since the copy. */
+  readonly hasLostHome: boolean;
   readonly hasAwaitedPoints: boolean;
 }
 
@@ -21,7 +23,7 @@ export interface Disposal {
 
 /** A pool is deleted only with proof that another has its writes, or by an order. */
 export function disposalOf(record: Standby, evidence: CopyEvidence): Disposal {
-  const { copy, homes, hasVolumes, hasAwaitedPoints } = evidence;
+  const { copy, homes, hasVolumes, hasLostHome, hasAwaitedPoints } = evidence;
   const { snapshot } = copy ?? record;
   if (hasAwaitedPoints) return { action: "wait", reason: "its points are not copied yet" };
   // A home that has never had a standby has no history.
@@ -29,6 +31,8 @@ export function disposalOf(record: Standby, evidence: CopyEvidence): Disposal {
   if (isHome) return { action: "leave", reason: "it has volumes" };
   if (snapshot === "")
     return { action: "delete", reason: record.releaseReason || "it had no complete copy" };
+  if (hasVolumes && record.homeCheck?.damage && !record.copyCheck?.damage)
+    return { action: "keep", reason: "its home was damaged" };
   const holderOf = (each: string): string | undefined =>
     homes.find(({ history }) => includes(history, each))?.host;
   const holder = holderOf(snapshot);
@@ -37,7 +41,9 @@ export function disposalOf(record: Standby, evidence: CopyEvidence): Disposal {
   const lead = roundOf(snapshot) - roundOf(record.snapshot);
   if (lead > 1 || (lead === 1 && holderOf(record.snapshot) !== undefined))
     return { action: "keep", reason: "it has writes that the cluster does not know" };
-  if (record.releaseReason !== "") return { action: "delete", reason: record.releaseReason };
+  // Nor does it cover the loss of the home.
+  if (record.releaseReason !== "" && !hasLostHome)
+    return { action: "delete", reason: record.releaseReason };
   if (!hasVolumes) return { action: "delete", reason: "its volumes were removed" };
   return { action: "keep", reason: "no pool within reach has its writes" };
 }

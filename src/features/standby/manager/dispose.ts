@@ -1,4 +1,5 @@
 import { precondition } from "../../../manager/validation/refuse.ts";
+import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
 import { historyKey } from "../../../manager/volumes/core/history.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { currentHome, type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
@@ -60,8 +61,14 @@ async function evidenceOf(call: CommandCall, node: Node, record: Standby): Promi
     }),
   );
   call.signal.throwIfAborted();
-  const hasVolumes = store.view((tx) => names.some((name) => volumeView(tx).homes.get(name)));
-  return { copy, homes, hasVolumes, hasAwaitedPoints: isAwaited };
+  return store.view((tx) => {
+    const view = volumeView(tx);
+    const stored = names.flatMap((name) => view.homes.get(name) ?? []);
+    const hasLostHome = stored.some(
+      ({ name, forgottenMs }) => forgottenMs > record.copiedMs || isLost(view, name),
+    );
+    return { copy, homes, hasVolumes: stored.length > 0, hasLostHome, hasAwaitedPoints: isAwaited };
+  });
 }
 
 interface HomePool extends PointHolder {

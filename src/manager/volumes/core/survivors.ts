@@ -98,7 +98,9 @@ function isUnused(view: VolumeView, { id }: Node, { poolId }: PoolCopy, name: st
   const own = standbyRecordOf(view, name);
   // A restored record may be from before the first round.
   if (own?.nodeId === id && own.poolId === poolId) return own.snapshot === "" && isLost(view, name);
-  return view.standbys?.().some((each) => each.nodeId === id && each.poolId === poolId) !== true;
+  const record = view.standbys?.().find((each) => each.nodeId === id && each.poolId === poolId);
+  // A standby that was given up while it was away waits for the home, which may never return.
+  return !record || (record.releaseReason !== "" && isLost(view, name));
 }
 
 /** True if the volume lacks its data, and the copy has more of it than the standby and the backup. */
