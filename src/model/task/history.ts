@@ -2,6 +2,8 @@ import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 
 export const DEFAULT_HISTORY_MS = 7 * 86_400_000;
+/** The least space for points without `history_size`. */
+export const MIN_HISTORY_BYTES = 2 * 2 ** 30;
 
 /** Returns how long the points of a service's volumes are kept, or 0. */
 export function historyMsOf(labels: Labels | undefined): number {

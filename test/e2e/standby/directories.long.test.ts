@@ -138,6 +138,10 @@ rigTest("standby: one line takes every kind of mount through a power cut, and ba
       await scene.skein(`volume rm --yes --superseded ${name}`);
 
     await shop.write();
+    t.regex((await shop.folder.attempt("skein up")).stderr, /The data stays in volume/);
+    t.is(await shop.inside(), "ab".repeat(4));
+
+    await shop.write({ "x-skein": { history: "off" } });
     const { code, stdout, stderr } = await shop.folder.attempt("skein up");
     t.is(code, 0, stderr);
     t.regex(stdout, /Copying volume \S+ to \S+data on h1/, stderr);

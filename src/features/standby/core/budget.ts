@@ -1,7 +1,7 @@
 import type { Point } from "../../../model/generated/types.ts";
+import { MIN_HISTORY_BYTES } from "../../../model/task/history.ts";
 import { spareBytesOf, type Space } from "./space.ts";
 
-const MIN_DEFAULT_BYTES = 2 * 2 ** 30;
 /** A pool does not shrink for less. */
 const MIN_RETURNED_BYTES = 512 * 2 ** 20;
 
@@ -27,7 +27,7 @@ export function historySpace(
   const bytes = points.length === 0 ? 0 : Math.max(0, usedBytes - peakBytes);
   // History takes at most half of what the host would have free without it.
   const affordableBytes = Math.max(0, Math.floor((spareBytesOf(host) + bytes) / 2));
-  const wantedBytes = chosenBytes || Math.max(MIN_DEFAULT_BYTES, peakBytes);
+  const wantedBytes = chosenBytes || Math.max(MIN_HISTORY_BYTES, peakBytes);
   return { bytes, budgetBytes: Math.min(wantedBytes, affordableBytes) };
 }
 

@@ -12,10 +12,12 @@ export function policyOf(view: VolumeView, group: StandbyGroup): HistoryPolicy {
   );
   const recorded = historyRecordOf(view, pooledNames(group)[0] ?? "")?.policy;
   if (all.length === 0) return { keepMs: 0, budgetBytes: 0, ...recorded, mayShorten: false };
+  const chosenBytes = Math.max(...all.map((labels) => LABELS.historySize.read(labels) ?? 0));
   return {
     keepMs: Math.max(...all.map(historyMsOf)),
-    budgetBytes: Math.max(...all.map((labels) => LABELS.historySize.read(labels) ?? 0)),
-    mayShorten: endsPoints(group.services),
+    // A missing key deletes no points.
+    budgetBytes: chosenBytes || (recorded?.budgetBytes ?? 0),
+    mayShorten: endsPoints(view, group),
   };
 }
 

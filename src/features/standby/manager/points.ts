@@ -23,7 +23,7 @@ import { STALL_MS, unlessStalled } from "./stall.ts";
 import { ignoreOperational, noFacts, poolOrder } from "./standby-call.ts";
 import { precondition } from "../../../manager/validation/refuse.ts";
 import { historyKey } from "../../../manager/volumes/core/history.ts";
-import { instantText } from "../../../model/time.ts";
+import { pointTimeText } from "../../../model/time.ts";
 import { policyOf, pooledNames } from "../core/history-policy.ts";
 import { takenMsOf } from "../core/snapshots.ts";
 import { dataProblem } from "../../../manager/volumes/core/problems.ts";
@@ -178,7 +178,7 @@ export async function listPoints(call: CommandCall, name: string): Promise<reado
 export function checkArrived(name: string, { nodeIds, takenMs }: Point): void {
   if (nodeIds.length === 0)
     precondition(
-      `the point of ${instantText(takenMs)} is not copied to the new pool yet: repeat the command once "skein volume history ${name}" shows its node`,
+      `the point of ${pointTimeText(takenMs)} is not copied to the new pool yet: repeat the command once "skein volume history ${name}" shows its node`,
     );
 }
 

@@ -1,6 +1,7 @@
 import type { HistoryStatus, Node, Service } from "../../../model/generated/types.ts";
+import { isReplacedName } from "../../../model/task/replaced-name.ts";
 import { poolOn } from "./standby.ts";
-import { currentHome, type VolumeView } from "./volume-view.ts";
+import { currentHome, type VolumeView, mountedVolumes } from "./volume-view.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { pointsText } from "../../../model/status/history-status.ts";
@@ -19,29 +20,37 @@ export function historyKey(nodeId: string, poolId: string): string {
   return `${nodeId}.${poolId}`;
 }
 
-/** True if an admin has set `history: off` on every writer. A missing key may be a mistake, as on an old branch. */
-export function endsPoints(services: readonly Service[]): boolean {
-  const specs = services.flatMap(({ spec }) => (spec.replicated ? spec : []));
-  const all = specs.map(({ annotations }) => annotations.labels);
-  const writers = specs.filter(({ task }) =>
-    mountsOf(task).some(({ readonly, source }) => !readonly && source !== ""),
+interface Members {
+  readonly names: readonly string[];
+  readonly services: readonly Service[];
+}
+
+/** True if an admin has set `history: off` on every writer. A missing key or service may be a mistake, as on an old branch. */
+export function endsPoints(view: VolumeView, { names, services }: Members): boolean {
+  const servers = services.filter(({ spec }) => spec.replicated);
+  const all = servers.map(({ spec }) => spec.annotations.labels);
+  const writers = servers.filter(({ spec }) =>
+    mountsOf(spec.task).some(({ readonly, source }) => !readonly && source !== ""),
   );
+  const isMounted = (name: string): boolean =>
+    isReplacedName(name) ||
+    services.some((each) => mountedVolumes(view, each).some((mounted) => mounted.name === name));
   const isOrdered =
     all.some((labels) => LABELS.history.isSet(labels)) &&
-    writers.every(({ annotations }) => LABELS.history.isSet(annotations.labels));
+    writers.every(({ spec }) => LABELS.history.isSet(spec.annotations.labels));
   return (
-    isOrdered && all.every((labels) => historyMsOf(labels) === 0 && !LABELS.confined.isSet(labels))
+    isOrdered &&
+    all.every((labels) => historyMsOf(labels) === 0 && !LABELS.confined.isSet(labels)) &&
+    names.every(isMounted)
   );
 }
 
 /** True if the volumes have points, in any pool, that must last their lifetime. */
-export function guardsPoints(
-  view: VolumeView,
-  { names, services }: { readonly names: readonly string[]; readonly services: readonly Service[] },
-): boolean {
+export function guardsPoints(view: VolumeView, members: Members): boolean {
+  const { names, services } = members;
   return (
     services.some(({ spec }) => spec.replicated) &&
-    !endsPoints(services) &&
+    !endsPoints(view, members) &&
     (view.histories?.() ?? []).some(
       (each) => each.count > 0 && names.some((name) => each.names.includes(name)),
     )

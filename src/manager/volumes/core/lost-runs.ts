@@ -6,8 +6,7 @@ import { isCompletedJobTask } from "../../orchestrator/mode.ts";
 import { iterationOf } from "../../orchestrator/schedules/runs.ts";
 import { reachedAtMs } from "../../orchestrator/task-order.ts";
 import { lossDuring } from "./losses.ts";
-import type { VolumeView } from "./volume-view.ts";
-import { mountsOf, mountsNamedVolume, namedVolumesOf } from "../../../model/task/named-volumes.ts";
+import { type VolumeView, mountedVolumes } from "./volume-view.ts";
 import type { LostRun, Service } from "../../../model/generated/types.ts";
 
 /** Compares the project's completed jobs with the losses of all its volumes. `dueRuns` picks those that matter. */
@@ -48,10 +47,7 @@ function completedMs({ tasks }: VolumeView, job: Service): number {
     .reduce((latest, task) => Math.max(latest, Math.floor(reachedAtMs(task))), 0);
 }
 
-/** Only tasks know the volumes that have a slot in their name. */
-function writtenVolumes({ tasks }: VolumeView, { id, spec }: Service): readonly string[] {
-  if (!mountsNamedVolume(spec.task)) return [];
-  const ofSpec = mountsOf(spec.task).map((mount) => ({ name: mount.source, mount }));
-  const all = [...ofSpec, ...tasks.ofService(id).flatMap((task) => namedVolumesOf(task))];
-  return [...new Set(all.flatMap(({ name, mount }) => (mount.readonly ? [] : name)))];
+function writtenVolumes(view: VolumeView, service: Service): readonly string[] {
+  const written = mountedVolumes(view, service).filter(({ mount }) => !mount.readonly);
+  return [...new Set(written.map(({ name }) => name))];
 }

@@ -2,6 +2,7 @@ import type {
   AwaitedHome,
   BackupRecord,
   Cluster,
+  Mount,
   Node,
   Service,
   Standby,
@@ -14,7 +15,12 @@ import type {
   ProjectRecord,
   Cutover,
 } from "../../../model/generated/types.ts";
-import { volumeSetting } from "../../../model/task/named-volumes.ts";
+import {
+  volumeSetting,
+  mountsNamedVolume,
+  mountsOf,
+  namedVolumesOf,
+} from "../../../model/task/named-volumes.ts";
 
 /** The parts of the store that decide where a volume is. */
 export interface VolumeView {
@@ -89,4 +95,14 @@ export function isExternal(view: VolumeView, name: string): boolean {
 export function currentHome(view: VolumeView, name: string): VolumeHome | undefined {
   const home = view.homes.get(name);
   return home && home.nodeId !== "" && !isExternalOn(view, home.nodeId, name) ? home : undefined;
+}
+
+/** Only tasks know the volumes that have a slot in their name. */
+export function mountedVolumes(
+  { tasks }: VolumeView,
+  { id, spec }: Service,
+): readonly { readonly name: string; readonly mount: Mount }[] {
+  if (!mountsNamedVolume(spec.task)) return [];
+  const ofSpec = mountsOf(spec.task).map((mount) => ({ name: mount.source, mount }));
+  return [...ofSpec, ...tasks.ofService(id).flatMap((task) => namedVolumesOf(task))];
 }

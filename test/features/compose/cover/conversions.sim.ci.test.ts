@@ -5,7 +5,7 @@ import { MOVED_LINK } from "../../../../src/model/task/origins.ts";
 import { VolumesService } from "../../../../src/wire/generated/services.ts";
 import { plain, type SharedCluster, killedAfter } from "../../../manager/access/shared-cluster.ts";
 import { featuresOf } from "../../../simulator/releases.ts";
-import { awayIn, LINE, openCluster, reportOf } from "./cover-scene.ts";
+import { awayIn, LINE, openCluster, reportOf, RETURN } from "./cover-scene.ts";
 import { problemsOf } from "../../../board/cluster-board.ts";
 
 const PATH = "/srv/data";
@@ -106,7 +106,7 @@ for (const name of [DIRECTORY, VOLUME]) {
         if (isBack) {
           await shop.must("admin", "up --yes");
           volumes.write(VOLUME, "new");
-          shop.write({ db });
+          shop.write({ db }, RETURN);
         }
         await shop.must("admin", "compose stop");
         const request = { name, nodeId: scene.idOf("m1"), path: PATH, check: false };
@@ -162,7 +162,7 @@ test.serial(
     await scene.lose("m1");
     await scene.recover("m1");
     scene.volumesOn(scene.hostOf("shop_db")).write(VOLUME, "new");
-    shop.write({ db });
+    shop.write({ db }, RETURN);
     t.regex((await shop.run("admin", "up --plan")).text, /WARNING: m1 .* stays a broken link/);
 
     await shop.must("admin", `volume rm --yes --superseded ${VOLUME}`);
@@ -184,7 +184,7 @@ test.serial(
       t.regex((await shop.run("admin", "up --yes")).text, /\/srv would lack \/srv\/data/);
     }
 
-    shop.write({ db });
+    shop.write({ db }, RETURN);
     await shop.must("admin", "up --yes");
     shop.write(wider);
     await shop.must("admin", "up --yes");
@@ -248,10 +248,23 @@ test.serial("cover: a volume stays if its path has changed since it was put back
   await shop.must("admin", "up --yes");
   const volumes = shop.scene.volumesOn("m1");
   volumes.setPath(PATH, "a part");
-  shop.write({ db });
+  shop.write({ db }, RETURN);
 
   t.regex((await shop.run("admin", "up --yes")).text, /so the volume stays/);
 
   t.is(volumes.get(VOLUME)?.data, "old");
   await shop.must("admin", `volume rm --yes ${VOLUME}`);
+});
+
+test.serial("cover: an old branch leaves a directory in its volume, with its points", async (t) => {
+  await using shop = await withDirectory();
+  await shop.must("admin", "up --yes");
+  shop.write({ db });
+
+  t.regex(await shop.must("admin", "up --yes"), /stays in volume .* set history: off/);
+  shop.scene.volumesOn("m1").write(VOLUME, "damaged");
+  await shop.cluster.sim.advance(70_000);
+  await shop.must("admin", "rollback --data --yes");
+
+  t.is(shop.scene.volumesOn("m1").get(VOLUME)?.data, "old");
 });

@@ -4,6 +4,8 @@ import { boardOf } from "../../../board/cluster-board.ts";
 import { SharedCluster } from "../../../manager/access/shared-cluster.ts";
 
 export const LINE = { "x-skein": { standby: "auto" } };
+/** Returns converted directories to their paths. */
+export const RETURN = { "x-skein": { history: "off" } };
 
 /** Three managers that run tasks. A project's absolute paths are those of m1. */
 export async function openCluster(): Promise<SharedCluster> {

@@ -7,6 +7,7 @@ import type { Conversion } from "../../../../model/generated/types.ts";
 import type { Directory } from "../../../../model/labels/schema/volume-types.ts";
 import { wantsPool } from "../../../../model/task/history.ts";
 import { decideCover, type Cover, type Omission } from "../../core/cover/decide-cover.ts";
+import { keptConversions } from "../../core/cover/kept-conversions.ts";
 import { hasCover } from "../../core/cover/settings.ts";
 import { withConverted } from "../../core/cover/with-converted.ts";
 import type { PathCluster } from "../../core/up/host-path.ts";
@@ -42,7 +43,11 @@ export async function planCover(
     if (convertedTo !== undefined) converted.set(name, convertedTo);
   const unmoved = { ...project, model: withConverted(model, converted) };
   const [checks, obstacles] = [new Map<string, Conversion>(), new Map<string, string>()];
-  if (!hasCover(model)) return { project, unmoved, checks };
+  const kept = keptConversions(model, converted);
+  if (!hasCover(model)) {
+    reportKept(context, kept);
+    return { project: { ...project, model: withConverted(model, kept) }, unmoved, checks };
+  }
   const cluster = paths.cluster ?? (await readPathCluster(context.client));
   const withFiles = new Set<string>();
   const input = {
@@ -79,11 +84,16 @@ export async function planCover(
       converted.get(name) ?? checks.get(name)?.volume ?? "",
     ]),
   );
-  return {
-    project: { ...project, model: withConverted({ ...model, services }, volumes) },
-    unmoved,
-    checks,
-  };
+  reportKept(context, new Map([...kept].filter(([name]) => !volumes.has(name))));
+  const covered = withConverted({ ...model, services }, new Map([...kept, ...volumes]));
+  return { project: { ...project, model: covered }, unmoved, checks };
+}
+
+function reportKept({ stderr }: CommandContext, kept: ReadonlyMap<string, string>): void {
+  for (const volume of kept.values())
+    stderr.write(
+      `The data stays in volume ${escapeForTerminal(stderr, volume)}, with its points. To return it to its path, set history: off in x-skein.\n`,
+    );
 }
 
 /** Checks what git and builds make of the directories that move, or have moved. */

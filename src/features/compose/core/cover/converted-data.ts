@@ -50,7 +50,7 @@ export function enclosureProblem(
       ({ path }) => path !== source && isInside(source, path),
     );
     if (parent && !mounted.has(name) && !mounted.has(directory))
-      return `${parent.path} would lack ${source}, whose data is in volume ${name}. Nothing was changed. First run "skein up" with the former mount and without standby and history, which returns the data`;
+      return `${parent.path} would lack ${source}, whose data is in volume ${name}. Nothing was changed. First run "skein up" with the former mount and with history: off and no standby in x-skein, which returns the data`;
   }
   return undefined;
 }
