@@ -69,6 +69,13 @@ export function labelOf(node: Node, key: string): string | undefined {
   return undefined;
 }
 
+/** True for a constraint that only one node can satisfy. */
+export function namesNode(text: string): boolean {
+  const parsed = parseConstraint(text);
+  if (!parsed.ok || parsed.value.operator !== "==") return false;
+  return ["node.id", "node.hostname"].includes(parsed.value.key.toLowerCase());
+}
+
 function attributeOf(node: Node, key: string): string | undefined {
   switch (key.toLowerCase()) {
     case "node.id":

@@ -3,7 +3,7 @@ import type { CommandContext } from "../command.ts";
 import type { ServiceSpec } from "../engine-api/service.ts";
 import { askOnTerminal } from "./confirm.ts";
 
-type Publisher = Pick<ServiceSpec, "Labels" | "EndpointSpec">;
+export type Publisher = Pick<ServiceSpec, "Labels" | "EndpointSpec">;
 
 /** Describes the ports that the routing mesh would take from the hosts' programs. The texts begin with "port". */
 export async function findTakenPorts(

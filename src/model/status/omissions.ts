@@ -9,7 +9,8 @@ export const OMISSIONS = [
     title: "is an SQLite database that is mounted as a single file",
     detail:
       "Its -wal or -journal file stays in the container, so a crash, a failover or a restore can lose confirmed rows.",
-    advice: "Put it into a directory, and mount that.",
+    advice:
+      'Save it with ".backup" in the running container, fetch that with "skein compose cp" into a new directory, and mount the directory.',
     loss: "It also loses the rows in SQLite's log",
   },
   {

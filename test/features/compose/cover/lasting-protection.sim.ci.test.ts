@@ -163,3 +163,93 @@ test.serial("second copy: neither a rollback nor a stack writes a project's file
   for (const line of ["rollback -p pr", "stack deploy -c compose.yaml other"])
     t.regex((await shop.run("admin", line)).text, /has the data of service shop_db/);
 });
+
+test.serial("history: off on one service keeps the points of another that is down", async (t) => {
+  await using shop = await openShop({
+    files: { ...SERVICES.files, "x-skein": { history: "off" } },
+  });
+  await shop.must("admin", "down db");
+  await shop.cluster.sim.advance(130_000);
+
+  t.true(((await shop.scene.volume("shop_db"))?.history?.count ?? 0) > 0);
+});
+
+test.serial(
+  "history: a missing size keeps the budget, and a smaller one is an effect",
+  async (t) => {
+    const sized = (size: string): object => ({
+      db: { ...SERVICES.db, "x-skein": { history_size: size } },
+    });
+    await using shop = await openShop(sized("50g"));
+    write(shop, LINE, sized("1g"));
+    t.regex((await shop.run("admin", "up --plan")).text, /leaves less space for the points of db/);
+
+    write(shop, LINE);
+    await shop.must("admin", "up");
+    await shop.cluster.sim.advance(70_000);
+
+    t.is((await shop.scene.volume("shop_db"))?.history?.policy?.budgetBytes, 50 * 2 ** 30);
+  },
+);
+
+test.serial("effects: the command that really deletes the points says so", async (t) => {
+  await using shop = await SharedCluster.up();
+  write(shop, LINE);
+  await shop.must("deployer", "up");
+  write(shop, { "x-skein": { standby: "auto", history: "off" } });
+
+  t.notRegex(await shop.must("deployer", "up"), /deletes any points/);
+  t.regex((await shop.run("admin", "up --plan")).text, /deletes any points of db, files/);
+  await shop.must("deployer", "down");
+  t.regex((await shop.run("admin", "up --plan")).text, /deletes any points of volume shop_db/);
+});
+
+test.serial("effects: a constraint, a writer or a stack that ends a protection", async (t) => {
+  await using shop = await openShop();
+  const planned = async (more: object): Promise<string> => {
+    write(shop, LINE, more);
+    return (await shop.run("admin", "up --plan")).text;
+  };
+  const deploy = { placement: { constraints: [`node.hostname==${shop.scene.hostOf("shop_db")}`] } };
+  const db = { ...SERVICES.db, "x-skein": { standby: "auto" } };
+  const cron = { ...SERVICES.db, "x-skein": { standby: "off" } };
+
+  t.regex(await planned({ db: { ...SERVICES.db, deploy } }), /ends the automatic failover of db/);
+  t.regex(await planned({ db, cron }), /ends the automatic failover of volume shop_db/);
+  t.notRegex(await planned({ cron: SERVICES.db }), /costs/);
+  t.regex(
+    (await shop.run("admin", "stack deploy -c compose.yaml shop", { answer: "n" })).text,
+    /ends the standby of db, files[^]*Nothing was changed/,
+  );
+});
+
+test.serial("old branch: the copy of a damaged home stays", async (t) => {
+  await using shop = await openShop();
+  const { cluster, scene } = shop;
+  const standby = cluster.machine((await scene.volume("shop_db"))!.standby!.hostname);
+  for (const pool of cluster.machine(scene.hostOf("shop_db")).engine.pools.byId.values())
+    pool.rot = "shop_db/cold";
+  await cluster.sim.advance(120_000);
+  write(shop, {});
+
+  await shop.must("admin", "up");
+  await cluster.sim.advance(100_000);
+
+  t.is(standby.engine.pools.byId.size, 1);
+});
+
+test.serial("old branch: a standby that was away serves if the home is lost", async (t) => {
+  await using shop = await openShop();
+  const { cluster, scene } = shop;
+  const { hostname } = (await scene.volume("shop_db"))!.standby!;
+  cluster.machine(hostname).losePower();
+  write(shop, {});
+  await shop.must("admin", "up");
+  await cluster.sim.advance(30_000);
+
+  await scene.lose(scene.hostOf("shop_db"));
+  await scene.recover(hostname);
+  await cluster.sim.advance(100_000);
+
+  t.like((await scene.volume("shop_db"))?.survivors, [{ hostname }]);
+});

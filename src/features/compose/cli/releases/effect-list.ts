@@ -2,9 +2,16 @@ import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import { confirm, DECLINED } from "../../../../cli/prompts/confirm.ts";
+import { findTakenPorts, type Publisher } from "../../../../cli/prompts/taken-ports.ts";
+import { namesNode } from "../../../../model/constraint.ts";
 import type { Labels } from "../../../../model/labels/schema/label.ts";
 import { effectLine, protectionEffects, type Effect } from "../../core/up/effects.ts";
 import { composeNameOf, isJobService } from "../up/project-services.ts";
+
+export interface NextSettings {
+  readonly labels: Labels;
+  readonly constraints: readonly string[];
+}
 
 /** Collects the effects of `up` or `rollback`, for one question before the first change. */
 export class EffectList {
@@ -24,18 +31,34 @@ export class EffectList {
     this.#effects.push(effect);
   }
 
-  /** `labelsOf` returns a service's next labels, or undefined if it stays as it is. */
+  /** `nextOf` returns undefined for a service that stays as it is. */
   addProtection(
     stack: string,
     existing: readonly Service[],
-    labelsOf: (key: string) => Labels | undefined,
+    nextOf: (key: string) => NextSettings | undefined,
   ): void {
     const changes = existing.flatMap((service) => {
       const key = composeNameOf(stack, service);
-      const after = labelsOf(key);
-      return after && !isJobService(service) ? { key, before: service.Spec.Labels, after } : [];
+      const next = nextOf(key);
+      if (!next || isJobService(service)) return [];
+      const { Labels: before, TaskTemplate: task } = service.Spec;
+      const isTied =
+        next.constraints.some(namesNode) && task.Placement?.Constraints?.some(namesNode) !== true;
+      return { key, before, after: next.labels, isTied };
     });
     this.#effects.push(...protectionEffects(changes));
+  }
+
+  /** A script gets the daemon's warning when it writes the service. */
+  async addTakenPorts(specs: readonly Publisher[]): Promise<void> {
+    if (this.#asks && !this.#context.ask) return;
+    const taken = await Promise.all(specs.map((spec) => findTakenPorts(this.#context, spec)));
+    for (const text of taken.flat())
+      this.#effects.push({
+        cost: "an interruption",
+        text: `takes a port: ${text}`,
+        question: "Take these ports?",
+      });
   }
 
   /** Prints the list, and asks on a terminal. */

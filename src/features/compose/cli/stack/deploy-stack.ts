@@ -1,5 +1,6 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import { checkOtherStacks } from "../up/check-other-stacks.ts";
+import { confirmStackEffects } from "../up/list-effects.ts";
 import { checkStack } from "./check-stack.ts";
 import { confirmStackWriters } from "./confirm-writers.ts";
 import { stackTrust } from "./review-stack.ts";
@@ -51,6 +52,7 @@ export async function deployStack(
     onlyProjects: true,
   };
   await checkOtherStacks(context, { ...files, name: stack }, scope);
+  await confirmStackEffects(context, checked, { plan });
   const trust = resolveImage === "always" ? undefined : await stackTrust(context.client, checked);
   const changeOf = (inputs: SpecInputs, key: string): Promise<ServiceChange> => {
     const current = checked.existing.find(({ Spec: spec }) => spec.Name === `${stack}_${key}`);

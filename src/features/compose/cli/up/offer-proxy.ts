@@ -1,7 +1,6 @@
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { confirm } from "../../../../cli/prompts/confirm.ts";
-import { confirmTakenPorts } from "../../../../cli/prompts/taken-ports.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { PUBLISHED_PORTS } from "../../../../model/proxy/proxy-service.ts";
 import { ignoreFailure } from "../../../images/cli/inspect-image.ts";
@@ -9,7 +8,6 @@ import { readProxyStatus } from "../../../proxy/cli/proxy-status.ts";
 import { describeDisplaced } from "../../../proxy/cli/proxy-switch.ts";
 import type { Services } from "../../core/up/order.ts";
 import { serviceLabelsOf } from "../../core/up/service-labels.ts";
-import { stackPublication } from "../stack/service-spec.ts";
 
 const OFFER =
   "Routes need the proxy, which is not enabled. It opens ports 80 and 443 on the hosts, and orders " +
@@ -20,13 +18,12 @@ const DISPLACED_REMEDY =
 /** `offer` asks on a terminal if a service has a route. */
 export type ProxyChoice = "enable" | "offer";
 
-/** Returns true if the deployment must enable the proxy. Asks before it takes a host's port. Changes nothing. */
+/** Returns true if the deployment must enable the proxy. Changes nothing. */
 export async function mustEnableProxy(
   context: CommandContext,
   services: Services,
   choice: ProxyChoice | undefined,
 ): Promise<boolean> {
-  if (choice === "offer" && context.ask) await confirmOwnPorts(context, services);
   const names = [...services.keys()];
   const isDisabled = async (): Promise<boolean> =>
     // With names, the manager does not probe the ports of all routes.
@@ -57,13 +54,6 @@ export async function mustEnableProxy(
   }
   context.stderr.write(OFFER);
   return (await confirm(context, "Enable the HTTPS proxy?")) === true;
-}
-
-function confirmOwnPorts(context: CommandContext, services: Services): Promise<void> {
-  const specs = [...services.values()]
-    .map((service) => stackPublication("", service))
-    .map(({ labels, ports }) => ({ Labels: labels, EndpointSpec: { Ports: ports } }));
-  return confirmTakenPorts(context, specs);
 }
 
 /** Returns a service of the files or of the cluster that publishes one of the proxy's ports. */

@@ -24,7 +24,7 @@ import { confirmStackWriters } from "../stack/confirm-writers.ts";
 import { reviewFiles } from "../stack/review-stack.ts";
 import { prepareStack, removeOldVersions, type PreparedStack } from "../stack/stack-objects.ts";
 import { prepareImages, type PreparedImages } from "../images/project-images.ts";
-import { listProtection } from "./list-protection.ts";
+import { listProtection, publishersOf } from "./list-effects.ts";
 import { nameCluster } from "./name-cluster.ts";
 import { serviceUsers } from "../images/service-users.ts";
 import { planPaths, type PathPlan } from "./plan-paths.ts";
@@ -167,6 +167,7 @@ async function deployProject(
   const recreated = new Set(isForced ? named.keys() : options.repeated);
   const request = { ...options, held, project, deployed, recreated, removed: checked.removed };
   listNewLogs(context, checked, effects);
+  await effects.addTakenPorts(publishersOf(deployed));
   await offerCopies(context, withServices(project, deployed), options);
   const listMoves = await offerDataMoves(context, { ...resolved, ...scope, ...request }, options);
   const fill = await offerFill?.(project);

@@ -2,7 +2,7 @@ import { groupBy } from "../../../../base/object/group-by.ts";
 import { listNames } from "../../../../base/text.ts";
 import type { Labels } from "../../../../model/labels/schema/label.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
-import { historyMsOf, wantsPool } from "../../../../model/task/history.ts";
+import { historyMsOf, MIN_HISTORY_BYTES } from "../../../../model/task/history.ts";
 
 /** Something that a deployment does beyond replacing containers. A terminal asks first. */
 export interface Effect {
@@ -21,6 +21,8 @@ export interface LabelChange {
   readonly key: string;
   readonly before: Labels | undefined;
   readonly after: Labels | undefined;
+  /** True if a new constraint or writer keeps the data on one node. */
+  readonly isTied?: boolean;
 }
 
 export function effectLine({ cost, text }: Effect): string {
@@ -38,18 +40,24 @@ export function protectionEffects(changes: readonly LabelChange[]): readonly Eff
   });
 }
 
-function lossesOf({ before, after }: LabelChange): readonly Effect[] {
+function lossesOf({ before, after, isTied }: LabelChange): readonly Effect[] {
   const losses: Effect[] = [];
-  const isOff = (labels: Labels | undefined): boolean => LABELS.history.read(labels) === 0;
   const isAuto = (labels: Labels | undefined): boolean => LABELS.standby.read(labels) === "auto";
   if (LABELS.standby.isSet(before) && !LABELS.standby.isSet(after))
     losses.push({ cost: "protection", text: "ends the standby of" });
-  else if (isAuto(before) && !isAuto(after))
+  else if (isAuto(before) && (!isAuto(after) || isTied === true))
     losses.push({ cost: "protection", text: "ends the automatic failover of" });
-  else if (historyMsOf(before) > 0 && !wantsPool(after) && !isOff(after))
+  else if (historyMsOf(before) > 0 && historyMsOf(after) === 0 && !ordersDeletion(after))
     losses.push({ cost: "protection", text: "takes no more points of" });
   // Points outlast the label that asked for them.
-  if (isOff(after) && !isOff(before))
+  if (ordersDeletion(after) && !ordersDeletion(before))
     losses.push({ cost: "history", text: "deletes any points of" });
+  const budgetBytes = LABELS.historySize.read(before) ?? MIN_HISTORY_BYTES;
+  if (historyMsOf(before) > 0 && (LABELS.historySize.read(after) ?? Infinity) < budgetBytes)
+    losses.push({ cost: "history", text: "leaves less space for the points of" });
   return losses;
+}
+
+function ordersDeletion(labels: Labels | undefined): boolean {
+  return LABELS.history.read(labels) === 0 && !LABELS.confined.isSet(labels);
 }
