@@ -22,6 +22,7 @@ import { checkTaskCount } from "../validation/validate-task-count.ts";
 import { publishRules } from "../../model/labels/port-addresses.ts";
 import { checkMountLimits } from "../validation/validate-mounts.ts";
 import { checkEntryJob } from "../validation/validate-entry.ts";
+import { checkSecondDatabase } from "./check-databases.ts";
 
 /** Checks a spec against the cluster's other objects. `stored` is the service before a change. */
 export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Service): void {
@@ -31,6 +32,7 @@ export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Se
     deepEqual(publishRules(spec.annotations.labels), publishRules(old?.annotations.labels));
   if (!keepsPorts) checkPorts(tx, id, spec.endpoint, spec.annotations);
   checkMountLimits(spec, old);
+  if (!old) checkSecondDatabase(tx, spec);
   checkFeatures(tx, spec, old);
   checkEntryJob(spec);
   checkReferences(tx, spec.task);

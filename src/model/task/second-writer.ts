@@ -40,17 +40,25 @@ export function writerOf(
 
 /** Returns the reason why `second` must not write the files of `first`, which it mounts at `target`. */
 export function rivalryOf(
-  first: Program,
+  first: Writer,
   second: Program,
   target: string,
 ): "databases" | "copy" | undefined {
   const images = [first.image ?? [], second.image ?? []].flat();
-  if (images.every(isDatabaseImage) && DATA_TARGET.test(target)) return "databases";
+  const isData = DATA_TARGET.test(target) || hasPostgresData(first.task, target);
+  if (isData && images.every(isDatabaseImage)) return "databases";
   const isSameProgram =
+    // A branch may build its own image of the database.
+    (isData && images.some(isDatabaseImage)) ||
     first.project === second.project ||
     (first.isBuilt && second.isBuilt) ||
     new Set(images.map((each) => splitReference(each).name)).size === 1;
   return isSameProgram && first.key === second.key ? "copy" : undefined;
+}
+
+function hasPostgresData({ container }: TaskSpec, target: string): boolean {
+  const variable = container?.env.findLast((each) => each.startsWith("PGDATA="));
+  return variable !== undefined && isInside(variable.slice("PGDATA=".length), target);
 }
 
 /** Returns the volumes and paths that a task writes. A converted directory also counts under its path. */

@@ -5,6 +5,7 @@ import { SharedCluster, plain } from "../../../manager/access/shared-cluster.ts"
 import { LINE } from "./cover-scene.ts";
 
 const REFUSED = /has the data of service shop_db/;
+const POSTGRES = "app.invalid/postgres:18";
 const PREVIEW = { project: "preview" };
 
 test.serial("preview: a directory is refused, before and after its conversion", async (t) => {
@@ -24,7 +25,7 @@ test.serial("preview: a directory is refused, before and after its conversion", 
 test.serial("preview: an external volume can be shared, but not by two databases", async (t) => {
   await using shop = await SharedCluster.up();
   const web = plain({ volumes: ["files:/files"] });
-  const db = plain({ image: "app.invalid/postgres:18", volumes: ["db:/var/lib/postgresql"] });
+  const db = plain({ image: POSTGRES, volumes: ["db:/var/lib/postgresql"] });
   shop.write({ web, db }, { volumes: { files: {}, db: {} } });
   await shop.must("admin", "up");
   const volumes = {
@@ -93,4 +94,28 @@ test.serial("preview: a deployer's record neither permits nor blocks an admin's 
   await shop.must("admin", "up -p live");
 
   t.regex((await shop.run("admin", "up")).text, /has the data of service live_db/);
+});
+
+test.serial("preview: a database is known by PGDATA, and also under another image", async (t) => {
+  await using shop = await SharedCluster.up();
+  const db = plain({ image: POSTGRES, volumes: ["db:/pg"], environment: { PGDATA: "/pg/18" } });
+  shop.write({ db }, { volumes: { db: {} } });
+  await shop.must("admin", "up");
+
+  shop.write({ db }, { volumes: { db: { name: "shop_db", external: true } } }, PREVIEW.project);
+  t.regex((await shop.run("admin", "up", PREVIEW)).text, REFUSED);
+  const built = plain({ volumes: ["db:/pg"] });
+  shop.write({ db: built }, { volumes: { db: { name: "shop_db" } } }, PREVIEW.project);
+  t.regex((await shop.run("admin", "up", PREVIEW)).text, REFUSED);
+});
+
+test.serial("preview: of two databases that are deployed at once, one is refused", async (t) => {
+  await using shop = await SharedCluster.up();
+  const db = plain({ image: POSTGRES, volumes: ["db:/var/lib/postgresql"] });
+  shop.write({ db }, { volumes: { db: { name: "data" } } });
+
+  const results = await Promise.all(["a", "b"].map((name) => shop.run("admin", `up -p ${name}`)));
+
+  t.deepEqual(results.map(({ code }) => code).sort(), [0, 1]);
+  t.regex(results.map(({ text }) => text).join(), /data has the data of service [ab]_db/);
 });

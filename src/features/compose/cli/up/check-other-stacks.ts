@@ -154,6 +154,7 @@ function writerOfSpec(spec: Service["Spec"]): Writer {
   const container = makeContainerSpec({
     ...task.container,
     image: template.ContainerSpec?.Image ?? "",
+    env: template.ContainerSpec?.Env ?? [],
   });
   return writerOf({ name, labels }, { ...task, container });
 }
