@@ -58,7 +58,7 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
       {
         name: "grace period ignored",
         bug: "A successor starts after a minute, however long its predecessor may take to stop.",
-        find: "stopMs + STOP_MARGIN_MS",
+        find: "stopWaitMs(predecessor)",
         replace: "0",
       },
     ],

@@ -18,7 +18,7 @@ import { joinByCause } from "./problems/causes.ts";
 import { strandedProblems } from "./problems/down-node-problems.ts";
 import { dueJobProblems } from "./problems/due-job-problems.ts";
 import { markPlanned } from "./problems/planned.ts";
-import { unfinishedProblems } from "./problems/release-problems.ts";
+import { unfinishedProblems, rolledBackProblems } from "./problems/release-problems.ts";
 import { serviceProblems } from "./problems/service-problems.ts";
 import type { ReadTx } from "../store/store.ts";
 import { sickHostProblems } from "./problems/sick-host-problems.ts";
@@ -46,6 +46,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...nodes.flatMap(({ id }) => sickHostProblems(situation, id)),
     ...writerProblems(situation),
     ...unfinishedProblems(situation),
+    ...rolledBackProblems(situation),
     ...dueJobProblems(situation),
     ...nodes
       .flatMap((node) => nodeProblems(situation, node))

@@ -247,12 +247,16 @@ export function isStoppingWriter(task: Task): boolean {
 
 /** A start-first service tolerates overlap, and its grace period may be hours. */
 function stopLimitMs(task: Task, predecessor: Task): number {
+  return Math.max(OLD_TASK_TIMEOUT_MS, startsFirst(task) ? 0 : stopWaitMs(predecessor));
+}
+
+/** Returns the time within which a working node has stopped the task. */
+export function stopWaitMs(task: Task): number {
   const graceMs = Math.max(
-    durationMs(predecessor.spec.container?.stopGracePeriod, 0),
-    (stopTimeoutOf(predecessor.annotations.labels) ?? 0) * 1000,
+    durationMs(task.spec.container?.stopGracePeriod, 0),
+    (stopTimeoutOf(task.annotations.labels) ?? 0) * 1000,
   );
-  const stopMs = hookLimitMs(predecessor, "pre_stop") + graceMs;
-  return Math.max(OLD_TASK_TIMEOUT_MS, startsFirst(task) ? 0 : stopMs + STOP_MARGIN_MS);
+  return hookLimitMs(task, "pre_stop") + graceMs + STOP_MARGIN_MS;
 }
 
 function delayOf(task: Task, predecessor: Task | undefined): number {

@@ -10,6 +10,7 @@ import {
   type Task,
   type Timestamp,
 } from "../../model/generated/types.ts";
+import { hasReadiness } from "../../model/task/readiness.ts";
 import { isScheduledJob } from "../../model/task/service-mode.ts";
 import {
   withAutoscaledCount,
@@ -94,7 +95,7 @@ function applyChange(tx: ReadTx, service: Service, change: SpecChange, now: Time
       return rolledBack(tx, service, "manually requested rollback", now);
     case "automaticRollback": {
       const next = rolledBack(tx, service, change.message, now);
-      const spec = returnsByDefault(service.spec)
+      const spec = hasReadiness(service.spec)
         ? withProtectionsOf(service.spec, next.spec)
         : next.spec;
       return { ...next, spec, previousSpec: undefined, previousSpecVersion: undefined };

@@ -1,6 +1,6 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { err, ok, type Result } from "../../base/result.ts";
-import type { Secret, ServiceSpec } from "../generated/types.ts";
+import { type Secret, type ServiceSpec, type SecretReference } from "../generated/types.ts";
 import { overlap, parseIpSubnet } from "../ip-address.ts";
 import { STACK_LABEL } from "../labels/stack-labels.ts";
 import { LABELS } from "../labels/table.ts";
@@ -86,10 +86,16 @@ export function entryCount(protection: Result<Protection, string>): number {
 }
 
 /** In a stack, only a reference counts: it selects the version, and a deployer's rights cover it. */
-function findSecret(spec: ServiceSpec, secrets: Secrets, name: string): Result<Secret, string> {
-  const own = spec.task.container?.secrets.find(({ secretName, file }) =>
+/** Returns the service's own secret that has the users of its routes. */
+export function usersReferenceOf(spec: ServiceSpec): SecretReference | undefined {
+  const name = LABELS.routeAuth.read(spec.annotations.labels) ?? "";
+  return spec.task.container?.secrets.find(({ secretName, file }) =>
     [secretName, file?.name.replace(/^\/run\/secrets\//, "")].includes(name),
   );
+}
+
+function findSecret(spec: ServiceSpec, secrets: Secrets, name: string): Result<Secret, string> {
+  const own = usersReferenceOf(spec);
   const secret = own ? secrets.get(own.secretId) : secrets.byName(name);
   if (!own && [spec, secret?.spec].some((each) => each && STACK_LABEL in each.annotations.labels))
     return err("is not among the service's secrets. Add it there, without another target");

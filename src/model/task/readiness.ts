@@ -1,5 +1,6 @@
 // The leader lists a project's probes in a label of each task, and the node reports the answers in the
 // task's status. Neither is part of the spec, so a new route or an upgrade replaces no task.
+import { memoize } from "../../base/object/memoize.ts";
 import {
   PortConfig_Protocol,
   type ServiceSpec,
@@ -7,6 +8,7 @@ import {
   TaskState,
   type TaskStatus,
 } from "../generated/types.ts";
+import type { Labels } from "../labels/schema/label.ts";
 import type { Route } from "../labels/schema/proxy-types.ts";
 import { LABELS } from "../labels/table.ts";
 import { isProbed, probedPage } from "../proxy/probes.ts";
@@ -42,6 +44,8 @@ export interface Readiness {
   readonly probes: readonly TaskProbe[];
   /** Set if the task replaces one of a working site, until its update is over. */
   readonly isTrial?: true | undefined;
+  /** Set while the task runs without the answers that it needs, because the update limit has passed. */
+  readonly isLate?: true | undefined;
   /** The version of the spec whose update asks for new answers, and when it did. */
   readonly round?: number;
   readonly askedMs?: number;
@@ -97,9 +101,16 @@ export function bestAnswerTo({ request }: TaskProbe): Answer {
 }
 
 export function readinessOf({ annotations }: Task): Readiness {
-  const text = LABELS.readiness.read(annotations.labels);
-  return text === undefined ? NO_READINESS : (JSON.parse(text) as Readiness); // Only `readinessText` writes it.
+  return readinessIn(annotations.labels);
 }
+
+export function readinessIn(labels: Labels | undefined): Readiness {
+  return labels && LABELS.readiness.isSet(labels) ? parsedReadiness(labels) : NO_READINESS;
+}
+
+const parsedReadiness = memoize(
+  (labels: Labels) => JSON.parse(LABELS.readiness.read(labels) ?? "") as Readiness, // Only `readinessText` writes it.
+);
 
 /** Returns undefined if the task needs no label. */
 export function readinessText(readiness: Readiness): string | undefined {
@@ -112,10 +123,18 @@ export function isTrial(task: Task): boolean {
 
 /** True if the task has yet to give the answers that let it run. */
 export function awaitsAnswers(task: Task): boolean {
+  const { probes, isLate } = readinessOf(task);
   return (
     task.status.state === TaskState.STARTING &&
-    readinessOf(task).probes.some(({ needs }) => needs > ANSWERS.none)
+    !isLate &&
+    probes.some(({ needs }) => needs > ANSWERS.none)
   );
+}
+
+/** True if the task runs only because the update limit has passed, and does not even listen. */
+export function hasNeverListened(task: Task): boolean {
+  const { probes, isLate = false } = readinessOf(task);
+  return isLate && probes.every((each) => answerOf(task, each) === ANSWERS.none);
 }
 
 export function probeReportOf({ unknownFields }: TaskStatus): ProbeReport {

@@ -1,6 +1,6 @@
 // The rules by which a node without a leader restarts a container that has ended. The node cannot
 // tell a lost quorum from a partition, so it assumes that a leader acts on the other side.
-import { parseConstraint } from "../../model/constraint.ts";
+import { namesNode } from "../../model/constraint.ts";
 import {
   RestartPolicy_RestartCondition,
   TaskState,
@@ -117,11 +117,6 @@ function mayBeShared(task: Task, mount: Mount, externalVolumes: readonly string[
 
 /** True for a global task, which has slot 0, and for one whose constraints name its node. */
 function isTiedToNode({ slot, spec }: Task): boolean {
-  const namesNode = (text: string): boolean => {
-    const parsed = parseConstraint(text);
-    if (!parsed.ok || parsed.value.operator !== "==") return false;
-    return ["node.id", "node.hostname"].includes(parsed.value.key.toLowerCase());
-  };
   return slot === 0 || constraintsOf(spec).some(namesNode);
 }
 

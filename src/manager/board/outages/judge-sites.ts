@@ -4,9 +4,8 @@ import { compareNames } from "../../../model/board/text.ts";
 import type { ReleaseDependency, Service, SiteCheck } from "../../../model/generated/types.ts";
 import { findProxy } from "../../../model/proxy/proxy-service.ts";
 import { redirectOf, routeName, routesOf } from "../../../model/proxy/routes.ts";
-import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { isOfProject } from "../../../model/task/project-habits.ts";
-import { dependenciesOf } from "../../orchestrator/health/dependencies.ts";
+import { dependenciesOf, presumedNeeds } from "../../orchestrator/health/dependencies.ts";
 import { isJob } from "../../orchestrator/mode.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { publishedPorts } from "../published-ports.ts";
@@ -92,13 +91,6 @@ export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[]
   for (const each of verdicts)
     if (byName.get(each.name)?.state !== "working") byName.set(each.name, each);
   return [...byName.values()].sort((left, right) => compareNames(left.name, right.name));
-}
-
-/** An application may name its database only in its code. So a project's only site needs its services with data. */
-function presumedNeeds(service: Service, project: readonly Service[] = []): readonly Service[] {
-  const [site, another] = project.filter(({ spec }) => routesOf(spec).length > 0);
-  if (site !== service || another) return [];
-  return project.filter((each) => each !== service && mountsNamedVolume(each.spec.task));
 }
 
 function namesOf(service: Service, hasProxy: boolean): readonly { name: string; host: string }[] {

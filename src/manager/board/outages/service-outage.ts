@@ -6,6 +6,7 @@ import {
 import { isEvacuated } from "../../../model/node/findings.ts";
 import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { troubleOf } from "../../../model/task/health.ts";
+import { hasNeverListened } from "../../../model/task/readiness.ts";
 import { hasStop } from "../../../model/task/stopped.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { isServing, isUnassigned, isWanted, newestOf } from "../../orchestrator/task-order.ts";
@@ -49,7 +50,8 @@ const UNFINISHED: readonly UpdateStatus_UpdateState[] = [
 ];
 
 export function works(tx: ReadTx, task: Task): boolean {
-  return isServing(task) && !hasStopped(task.status) && !isLost(tx, task) && !troubleOf(task);
+  if (!isServing(task) || hasStopped(task.status) || isLost(tx, task)) return false;
+  return !troubleOf(task) && !hasNeverListened(task);
 }
 
 /** Returns undefined while at least one task works. */
@@ -73,7 +75,7 @@ function diagnose(tx: ReadTx, { spec, updateStatus }: Service, tasks: readonly T
   const isCrashing = withoutInterruptions(failuresOf(current, tasks)).some(
     (task) => task === current || task === previous,
   );
-  const trouble = troubleOf(current);
+  const trouble = troubleOf(current) ?? (hasNeverListened(current) ? "silent" : undefined);
   if (isUpdating && (isCrashing || trouble || updateStatus.state !== UPDATING))
     return ["release", "has failed after its update"];
   if (trouble)

@@ -7,6 +7,8 @@ import {
 } from "../../../model/generated/types.ts";
 import { serviceKeyOf } from "../../../model/labels/stack-labels.ts";
 import { RESULTS, hasSucceeded, rollbackTargets } from "../../../model/projects/releases.ts";
+import { hasDataAdvice, taskFailureIn } from "../../../model/status/stored-texts.ts";
+import { wantsPool } from "../../../model/task/history.ts";
 import { isStoppedByDeployment, projectOf, unfinishedRewind } from "../outages/maintenance.ts";
 import type { Remedy, Situation } from "../situation.ts";
 import { listNames } from "../../../base/text.ts";
@@ -34,7 +36,7 @@ export function unfinishedProblems(situation: Situation): readonly Problem[] {
       tone: "waiting",
       title: `The rollback of ${project} has not finished`,
       detail: newest.isRewound
-        ? `Release ${newest.restored} has its data back, but not all its services have started.`
+        ? `Release ${newest.restored} has its data back, but not all its services have started. ${cutover?.error ?? ""}`.trim()
         : `Release ${newest.restored} does not have its data back yet. ${cutover?.error ?? ""}`.trim(),
       advice: "If that command has ended, repeat it:",
       command: undoCommand(project),
@@ -72,6 +74,38 @@ function stopProblem({ tx, facts }: Situation, project: string): Problem | undef
     detail: `It has stopped ${listNames(names.sort())}.`,
     advice: `If "skein ${lock.command}" has ended, repeat it with the same options.`,
   };
+}
+
+/** For an update that has paused because the old version may not match the data. */
+export function dataRemedy(service: Service): Remedy | undefined {
+  if (!hasDataAdvice(service.updateStatus?.message)) return undefined;
+  const project = projectOf(service);
+  const fix = "The new version may have changed the data. Deploy a fix, or";
+  return wantsPool(service.spec.annotations.labels)
+    ? { advice: `${fix} return to the old version and its data:`, command: undoCommand(project) }
+    : { advice: `${fix} if the old version can read it:`, command: `skein rollback -p ${project}` };
+}
+
+/** Reports a rollback by the leader that the command did not see, because it had ended. */
+export function rolledBackProblems(situation: Situation): readonly Problem[] {
+  return situation.tx.services.all().flatMap((service) => {
+    const { state, message, startedAt } = service.updateStatus ?? {};
+    const failure = state === ROLLBACK_COMPLETED ? taskFailureIn(message) : undefined;
+    const newest = failure && releasesOf(situation, projectOf(service)).at(-1);
+    if (!newest || newest.result === RESULTS.failed) return [];
+    if (timestampMs(startedAt) < timestampMs(newest.at)) return [];
+    const { name } = service.spec.annotations;
+    return {
+      key: `rolled-back/${service.id}`,
+      isPlanned: true,
+      tone: "waiting",
+      title: `The update of ${name} was rolled back`,
+      detail: `Its old version runs, after the ${failure.cause}.`,
+      serviceId: service.id,
+      advice: 'Correct it, and run "skein up". The log may name the cause:',
+      command: `skein service logs ${name}`,
+    };
+  });
 }
 
 /** For a job of a failed release. Running it again could damage the data further. */

@@ -27,7 +27,7 @@ import { imageProblems } from "./image-problems.ts";
 import { scalingProblems, sharedNodeProblems } from "./balancing-problems.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { isExcused } from "../../../model/task/health.ts";
-import { undoRemedy } from "./release-problems.ts";
+import { undoRemedy, dataRemedy } from "./release-problems.ts";
 import { jobProblems } from "./job-problems.ts";
 import { canaryPhaseOf } from "../../orchestrator/update/canary-specs.ts";
 import {
@@ -193,7 +193,7 @@ function pausedUpdate(service: Service, row: BoardService): Problem | undefined 
     detail: `${capitalized(status.message)}. ${serviceHeadline(row)}.`,
     serviceId: row.id,
     ...(status.state === PAUSED && service.previousSpec
-      ? rollback(service, "To return to the previous spec:")
+      ? (dataRemedy(service) ?? rollback(service, "To return to the previous spec:"))
       : { advice: "To continue it:", command: `skein service update ${row.name}` }),
   };
 }

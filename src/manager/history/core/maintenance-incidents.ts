@@ -1,6 +1,6 @@
 import type { Incident, VolumeHome } from "../../../model/generated/types.ts";
 import { mountsOf } from "../../../model/task/named-volumes.ts";
-import { instantText } from "../../../model/time.ts";
+import { pointTimeText } from "../../../model/time.ts";
 import { subjectOf, type Maintenance } from "../../board/outages/maintenance.ts";
 import { RELATED_MS, reaches, type Review } from "./review.ts";
 
@@ -37,7 +37,7 @@ export function reviewLoss(
     .filter(({ spec }) => mountsOf(spec.task).some(({ source }) => source === volume))
     .map(subjectOf);
   const keptAs = loss.cause === "rewind" ? rewind?.keptAs : undefined;
-  const cause = `Volume ${volume} was ${keptAs ? "rewound" : "restored"} to ${instantText(fromMs)}`;
+  const cause = `Volume ${volume} was ${keptAs ? "rewound" : "restored"} to ${pointTimeText(fromMs)}`;
   const incident =
     subjectIds.flatMap(
       (subjectId) => maintenanceIncident(review, { subjectId, cause }, toMs) ?? [],

@@ -21,7 +21,7 @@ import {
 } from "../task-writes.ts";
 import { isRebalancing } from "../../orchestrator/moves/rebalance.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { excuseExit } from "./task-health.ts";
+import { excuseExit } from "./outages.ts";
 
 /** Applies the restart policy to tasks that ended or whose node is removed or drained. */
 export function replacements(deps: LoopDeps): Reconciler {

@@ -5,32 +5,23 @@ import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { routesOf } from "../../../model/proxy/routes.ts";
 import { troubleOf, verdictText } from "../../../model/task/health.ts";
 import { isOfProject, isProjectServer } from "../../../model/task/project-habits.ts";
-import { awaitsAnswers, hasReadiness, readinessText } from "../../../model/task/readiness.ts";
+import { awaitsAnswers, readinessText, readinessOf } from "../../../model/task/readiness.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
-import type { Clock } from "../../../system/clock.ts";
-import { dependenciesOf } from "../../orchestrator/health/dependencies.ts";
-import {
-  OUTAGE_MARGIN_MS,
-  excuseOf,
-  mayBeExcused,
-  lacksDependency,
-} from "../../orchestrator/health/outages.ts";
+import { OUTAGE_MARGIN_MS, mayBeExcused } from "../../orchestrator/health/outages.ts";
 import { judgeHealth } from "../../orchestrator/health/verdicts.ts";
 import { isServing, reachedAtMs, isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { PullsView } from "../../orchestrator/update/early-pulls.ts";
 import { nextReadiness } from "../../orchestrator/update/readiness.ts";
-import type { UpdateView } from "../../orchestrator/update/update.ts";
-import { declaredDependencies } from "../../replicated-store/records/project-records.ts";
-import { MAX_WRITES, type ReadTx, type WriteTx } from "../../store/store.ts";
+import { MAX_WRITES, type ReadTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { storedAges } from "../stored-ages.ts";
+import { storedDependencies, withExcuse } from "./outages.ts";
+import { resumeUpdate } from "./update-status.ts";
 
 /** A verdict also depends on nodes, other services and the time. */
 const POLL_MS = 1000;
-/** Time for a returning host to report its tasks. */
-const REPORT_MS = 10_000;
 
 /** Judges running tasks that fail their checks or do not answer, and excuses exits during an outage. */
 export function taskHealth({ clock }: LoopDeps): Reconciler {
@@ -73,10 +64,11 @@ export function taskHealth({ clock }: LoopDeps): Reconciler {
       const changed = tasks.flatMap((task) => {
         const verdict = verdicts.get(task.id);
         const next = isRecentExit(task)
-          ? withExcuse(tx, task, dependencies)
+          ? withExcuse(tx, service, task)
           : labelled(tx, task, verdict && verdictText(verdict));
         return next === task ? [] : next;
       });
+      if (changed.some((task) => hasAnsweredLate(tx, task))) resumeUpdate(tx, service);
       for (const task of changed.slice(0, MAX_WRITES)) updateTask(tx, task);
       if (changed.length > MAX_WRITES) return 0;
       return polled.has(serviceId) ? POLL_MS : undefined;
@@ -84,46 +76,11 @@ export function taskHealth({ clock }: LoopDeps): Reconciler {
   };
 }
 
-/** Call it before the restart policy counts the task's exit. */
-export function excuseExit(tx: WriteTx, taskId: string): void {
-  const task = tx.tasks.get(taskId);
-  const service = task && mayBeExcused(task) ? tx.services.get(task.serviceId) : undefined;
-  if (!task || !service) return;
-  const excused = withExcuse(tx, task, storedDependencies(tx, service));
-  if (excused !== task) updateTask(tx, excused);
+function hasAnsweredLate(tx: ReadTx, next: Task): boolean {
+  const before = tx.tasks.get(next.id);
+  return !!before && readinessOf(before).isLate === true && !readinessOf(next).isLate;
 }
 
-/** Call it before an update judges its tasks. The restart policy has seen those that are no longer wanted. */
-export function excuseTrials(tx: WriteTx, { id, spec }: Service): void {
-  if (!hasReadiness(spec)) return;
-  for (const task of tx.tasks.ofService(id).filter(isWanted)) excuseExit(tx, task.id);
-}
-
-/** Remembers an outage briefly: a returning host's tasks seem to run until it has reported them. */
-export function outageWatch(
-  clock: Clock,
-): (tx: ReadTx, service: Service) => Pick<UpdateView, "lacksDependency"> {
-  const ageMs = storedAges(clock);
-  const seenMs = new WeakMap<Service["spec"], number>();
-  return (tx, service) => ({
-    lacksDependency(task) {
-      const nowMs = clock.monotonicMs();
-      if (lacksDependency(tx, task, storedDependencies(tx, service), ageMs))
-        seenMs.set(service.spec, nowMs);
-      return nowMs - (seenMs.get(service.spec) ?? -Infinity) < REPORT_MS;
-    },
-  });
-}
-
-function storedDependencies(tx: ReadTx, service: Service): readonly Service[] {
-  return dependenciesOf(tx, service, declaredDependencies(tx, service));
-}
-
-function withExcuse(tx: ReadTx, task: Task, dependencies: readonly Service[]): Task {
-  return withTaskLabel(task, LABELS.excused.key, excuseOf(tx, task, dependencies));
-}
-
-/** A change of routes or replicas replaces no task, so the node cannot take the ports from the task's spec. */
 function withLabels(tx: ReadTx, task: Task, verdict: string | undefined): Task {
   if (!isServing(task)) return task;
   const ports = routedPorts(tx.services.get(task.serviceId));

@@ -8,7 +8,7 @@ import {
 import { pullFailureIn, taskFailureIn } from "../../../model/status/stored-texts.ts";
 import { timestampOf } from "../../../model/time.ts";
 import { returnsByDefault } from "../../orchestrator/update/bad-release.ts";
-import { promoted } from "../../orchestrator/update/canary-specs.ts";
+import { promoted, hasCanary } from "../../orchestrator/update/canary-specs.ts";
 import { refusedRollback } from "../../orchestrator/update/canary.ts";
 import type { UpdateVerdict } from "../../orchestrator/update/update.ts";
 import { recordRevision } from "../../replicated-store/records/revision-records.ts";
@@ -95,6 +95,14 @@ function rollbackCompleted({ spec }: Service, startMessage: string): string {
   const cause = returnsByDefault(spec) ? taskFailureIn(startMessage)?.cause : undefined;
   const failure = pullFailureIn(startMessage) ?? cause;
   return failure === undefined ? "rollback completed" : `rollback completed after ${failure}`;
+}
+
+/** Continues an update that has paused for a task which has now answered. */
+export function resumeUpdate(tx: WriteTx, service: Service): void {
+  const { PAUSED, UPDATING } = UpdateStatus_UpdateState;
+  const status = service.updateStatus;
+  if (status?.state !== PAUSED || !returnsByDefault(service.spec) || hasCanary(service)) return;
+  setUpdateStatus(tx, service, { ...status, state: UPDATING, message: "update in progress" });
 }
 
 export function setUpdateStatus(

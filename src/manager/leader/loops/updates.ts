@@ -31,6 +31,7 @@ import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { storedAges } from "../stored-ages.ts";
+import { excuseTrials, outageWatch } from "./outages.ts";
 import { startIfDue } from "./replacements.ts";
 import { requestStop, createTask, tryAllocateService } from "../task-writes.ts";
 import { completedOrFailed } from "../../orchestrator/restart.ts";
@@ -38,7 +39,6 @@ import { hasCanary } from "../../orchestrator/update/canary-specs.ts";
 import { planCanary } from "../../orchestrator/update/canary.ts";
 import { defersUpdate } from "../../volumes/core/pool-waits.ts";
 import { volumeView } from "../../volumes/volume-records.ts";
-import { excuseTrials, outageWatch } from "./task-health.ts";
 import { setUpdateStatus, writeUpdateStatus } from "./update-status.ts";
 
 /** Each step writes the old task and the new one. */
@@ -83,11 +83,7 @@ export function updates(deps: LoopDeps): Reconciler {
         return [service.id];
       }
       if (mayHaveOutcome(service) && affectsOutcome(change)) return [service.id];
-      const outdated = isWanted(task) && !hasSpecVersion(task, service.specVersion);
-      // A proxy loses its version if it fails to reload.
-      const wasCurrent =
-        change.action === "update" && hasSpecVersion(change.previous, service.specVersion);
-      return outdated && (change.action === "create" || wasCurrent) ? [service.id] : [];
+      return becomesOutdated(change, service) ? [service.id] : [];
     },
 
     reconcile(tx, serviceId) {
@@ -193,6 +189,14 @@ function canariesOn(tx: ReadTx, change: ChangeOf<"node">): readonly string[] {
     const service = tx.services.get(serviceId);
     return service && hasCanary(service) ? serviceId : [];
   });
+}
+
+function becomesOutdated(change: ChangeOf<"task">, { specVersion }: Service): boolean {
+  const { object: task } = change;
+  // A proxy loses its version if it fails to reload.
+  const wasCurrent = change.action === "update" && hasSpecVersion(change.previous, specVersion);
+  const isOutdated = isWanted(task) && !hasSpecVersion(task, specVersion);
+  return isOutdated && (change.action === "create" || wasCurrent);
 }
 
 function affectsOutcome({ action, object: task }: ChangeOf<"task">): boolean {

@@ -2,6 +2,8 @@ import { groupBy } from "../../../base/object/group-by.ts";
 import { memoize } from "../../../base/object/memoize.ts";
 import type { ContainerSpec, ReleaseDependency, Service } from "../../../model/generated/types.ts";
 import { STACK_LABEL, serviceKeyOf, serviceNameOf } from "../../../model/labels/stack-labels.ts";
+import { routesOf } from "../../../model/proxy/routes.ts";
+import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { isOfProject } from "../../../model/task/project-habits.ts";
 import { isJob } from "../mode.ts";
 
@@ -48,6 +50,16 @@ export function dependenciesOf(
   );
   const mutual = reachable(service, ({ id }) => users.get(id)?.map(({ from }) => from) ?? []);
   return [...needed.values()].filter((each) => !mutual.has(each.id) && !isJob(each));
+}
+
+/** An application may name its database only in its code. So a project's only site needs its services with data. */
+export function presumedNeeds(
+  service: Service,
+  project: readonly Service[] = [],
+): readonly Service[] {
+  const [site, another] = project.filter(({ spec }) => routesOf(spec).length > 0);
+  if (site !== service || another) return [];
+  return project.filter((each) => each !== service && mountsNamedVolume(each.spec.task));
 }
 
 function reachable(

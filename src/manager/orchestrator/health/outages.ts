@@ -63,17 +63,15 @@ function isJustBack(view: ClusterView, { id }: Service, task: Task): boolean {
   return createdAtMs(task) < sinceMs || tasksInSlotOf(view, task).some(isExcused);
 }
 
-/** True if a dependency is away, or has just returned during the task's start. */
-export function lacksDependency(
+/** True if the dependency has returned since the task was created, and may not accept connections yet. */
+export function hasJustReturned(
   view: ClusterView,
+  { id }: Service,
   task: Task,
-  dependencies: readonly Service[],
   ageMs: (task: Task, sinceMs: number) => number,
 ): boolean {
-  const isLate = (other: Task): boolean =>
+  const isRecent = (other: Task): boolean =>
     reachedAtMs(other) > createdAtMs(task) && ageMs(other, reachedAtMs(other)) < OUTAGE_MARGIN_MS;
-  return dependencies.some((each) => {
-    const working = view.tasks.ofService(each.id).filter((other) => answers(view, other));
-    return working.length === 0 ? isAway(view, each) : working.every(isLate);
-  });
+  const working = view.tasks.ofService(id).filter((other) => answers(view, other));
+  return working.length > 0 && working.every(isRecent);
 }

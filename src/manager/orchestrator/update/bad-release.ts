@@ -9,6 +9,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { type IpSubnet, containsIp, parseIpSubnet } from "../../../model/ip-address.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { usersReferenceOf } from "../../../model/proxy/protection.ts";
 import { DATA_ADVICE, wasInterrupted } from "../../../model/status/stored-texts.ts";
 import { isExcused } from "../../../model/task/health.ts";
 import { wantsPool } from "../../../model/task/history.ts";
@@ -97,7 +98,17 @@ export function withProtectionsOf(current: ServiceSpec, restored: ServiceSpec): 
     const isWider = key === LABELS.routeAllow.key && allowsAllOf(current, restored);
     if (value !== undefined && !isWider) labels[key] = value;
   }
-  return { ...restored, annotations: { ...restored.annotations, labels } };
+  return withUsersOf(current, { ...restored, annotations: { ...restored.annotations, labels } });
+}
+
+/** A revoked password must not work again. */
+function withUsersOf(current: ServiceSpec, restored: ServiceSpec): ServiceSpec {
+  const wanted = usersReferenceOf(current);
+  const former = usersReferenceOf(restored);
+  const { container } = restored.task;
+  if (!wanted || !container || deepEqual(wanted, former)) return restored;
+  const secrets = [...container.secrets.filter((each) => each !== former), wanted];
+  return { ...restored, task: { ...restored.task, container: { ...container, secrets } } };
 }
 
 function allowsAllOf(wide: ServiceSpec, narrow: ServiceSpec): boolean {

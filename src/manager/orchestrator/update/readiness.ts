@@ -91,11 +91,13 @@ export function nextReadiness(
     (currentUpdateConfig(service)?.failureAction === UpdateConfig_FailureAction.CONTINUE ||
       (!isUpdating(service) &&
         !view.tasks.ofService(service.id).some((each) => isWanted(each) && isOutdated(each))));
-  const probes = probesOf(service.spec);
+  const probes = withNeeds(probesOf(service.spec), task, ({ needs }) => needs);
+  const lacksAnswer = probes.some((each) => answerOf(task, each) < each.needs);
   const isOver = !hasReadiness(service.spec) || (isServing(task) && !isUpdating(service));
   return {
     ...before,
-    probes: isOverdue ? probes : withNeeds(probes, task, ({ needs }) => needs),
+    probes,
+    isLate: isOverdue || (before.isLate === true && lacksAnswer) || undefined,
     isTrial: isOver ? undefined : before.isTrial,
   };
 }
@@ -106,12 +108,17 @@ export function unaskedTasks({ dirty }: UpdateSlot, view: SlotsView): readonly T
   return dirty.filter((task) => canAnswer(task, view) && readinessOf(task).round !== round);
 }
 
-export function awaitsOldAnswers({ dirty }: UpdateSlot, view: PullsView): boolean {
+/** `keepsAnswers` is true for a task whose present errors would say nothing about the site. */
+export function awaitsOldAnswers(
+  { dirty }: UpdateSlot,
+  view: PullsView & { readonly keepsAnswers?: (task: Task) => boolean },
+): boolean {
   const wanted = specVersionOf(view.service);
   return dirty.some((task) => {
     if (!canAnswer(task, view) || probeReportOf(task.status).round === wanted) return false;
     const { round, askedMs = 0 } = readinessOf(task);
-    return round !== wanted || view.ageMs(task, askedMs) < REPORT_LIMIT_MS;
+    if (round === wanted) return view.ageMs(task, askedMs) < REPORT_LIMIT_MS;
+    return view.keepsAnswers?.(task) !== true;
   });
 }
 

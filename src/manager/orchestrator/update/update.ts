@@ -75,8 +75,10 @@ export interface UpdateView extends PullsView {
   readonly runningSinceMs: (taskId: string) => number | undefined;
   /** True for an outdated task that must keep running for now. */
   readonly isDeferred?: (task: Task) => boolean;
-  /** True if the outage of a dependency may keep a new task from answering. */
-  readonly lacksDependency?: (task: Task) => boolean;
+  /** True if an outage may keep a new task from answering, or its node from reporting that. */
+  readonly isInOutage?: (task: Task) => boolean;
+  /** True while a dependency of an old task restarts. */
+  readonly keepsAnswers?: (task: Task) => boolean;
 }
 
 const EMPTY_PLAN: UpdatePlan = { verdict: { kind: "goOn" }, steps: [] };
@@ -181,7 +183,7 @@ function probeSteps(slot: UpdateSlot, view: SlotsView): readonly UpdateStep[] {
 function isUndecided({ awaited: task }: UpdateSlot, view: UpdateView): boolean {
   if (!task || !isWanted(task) || !isTrial(task)) return false;
   const isOverdue = awaitsAnswers(task) && busyForMs(task, 0, view) === 0;
-  return isExcused(task) || (isOverdue && view.lacksDependency?.(task) === true);
+  return isExcused(task) || (isOverdue && view.isInOutage?.(task) === true);
 }
 
 /** The slot's new task could not start on the held node, and would leave its volumes behind. */

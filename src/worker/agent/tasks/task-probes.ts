@@ -41,6 +41,8 @@ const PAGE_MS = 5000;
 const QUIET_MS = 2000;
 /** A running task that does not work is asked again after pauses that double up to this one. */
 const LAST_RETRY_MS = 256_000;
+/** An update is paused until such a task answers, however long its migration takes. */
+const LATE_RETRY_MS = 15_000;
 /** The report of a crash waits for the search for changed files. */
 const SEARCH_MS = 15_000;
 
@@ -117,8 +119,8 @@ export class TaskProbes {
         await Promise.all(probes.map(ask));
         this.#report({ round, answers });
       }
-      const isSettled = allWork() || retryMs > LAST_RETRY_MS;
-      await this.#changed.wait(signal, isSettled ? undefined : { clock, ms: retryMs });
+      const ms = readinessOf(this.#task).isLate ? Math.min(retryMs, LATE_RETRY_MS) : retryMs;
+      await this.#changed.wait(signal, allWork() || ms > LAST_RETRY_MS ? undefined : { clock, ms });
     }
   }
 
@@ -146,9 +148,9 @@ export class TaskProbes {
     const answers = new Map<number, Answer>();
     const answerTo = ({ port }: TaskProbe): Answer => answers.get(port) ?? ANSWERS.none;
     for (;;) {
-      const { probes } = readinessOf(this.#task);
+      const { probes, isLate } = readinessOf(this.#task);
       const probe = probes.find((each) => answerTo(each) < each.needs);
-      if (!probe) {
+      if (!probe || isLate) {
         const pairs = probes.map((each) => [each.port, answerTo(each)] as const);
         this.#report({ round: 0, answers: Object.fromEntries(pairs) });
         return;

@@ -1,9 +1,11 @@
 import type { CommandContext } from "../../../../cli/command.ts";
+import type { Task } from "../../../../cli/engine-api/task.ts";
 import { ExitError } from "../../../../cli/exit.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import type { WaitOptions } from "../../../../cli/progress/wait.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { taskFailureIn } from "../../../../model/status/stored-texts.ts";
+import { readinessIn } from "../../../../model/task/readiness.ts";
 
 /** The leader decides at the update limit, unless a dependency is away. */
 const VERDICT_MS = 60_000;
@@ -24,6 +26,15 @@ export function checkReturned(name: string, { service, assessment }: Observation
   if (state !== "rollback_completed" || !assessment.converged) return;
   const cause = taskFailureIn(message)?.cause ?? "";
   throw new ExitError(`service ${name} was rolled back, and its old version runs: ${cause}`);
+}
+
+/** Throws if an earlier command's update still waits for its task to answer. */
+export function checkLate(name: string, { service, tasks }: Observation): void {
+  const { State: state, Message: message = "" } = service.UpdateStatus ?? {};
+  const isLate = (task: Task): boolean =>
+    task.Status.State === "running" && readinessIn(task.Labels).isLate === true;
+  if (state === "paused" && tasks.some(isLate))
+    throw new ExitError(`service ${name} has not answered yet: ${message}`);
 }
 
 /** Returns a function that throws once a task has waited for its answers well beyond the update limit. */

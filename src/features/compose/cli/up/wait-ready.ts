@@ -6,7 +6,7 @@ import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { describeCauses, hasFailed } from "../../../../cli/progress/task-failure.ts";
 import { waitForService, type WaitOptions } from "../../../../cli/progress/wait.ts";
 import { failureOutput, withOutput } from "./failure-output.ts";
-import { checkReturned, isRolledBack, overdueCheck } from "./trial-watch.ts";
+import { checkReturned, isRolledBack, overdueCheck, checkLate } from "./trial-watch.ts";
 import { checkImageVolumes } from "./unnamed-volumes.ts";
 import { HealthWatch } from "./health-watch.ts";
 import { alwaysRestarts, hasExited, hasPartlyExited } from "./service-state.ts";
@@ -58,9 +58,10 @@ export async function waitUntilReady(
       return false;
     }
     if (hasExited(observation) || hasSettled(observation)) return true;
+    if (options.unchanged) checkLate(name, observation);
     if (options.timeout === undefined) checkOverdue(observation);
     failures.record(observation, options.mayRecover());
-    checkFailures(name, observation, failures);
+    checkFailures(name, observation, failures, options.undoCommand);
     const { service, assessment } = observation;
     const isPaused = service.UpdateStatus?.State === "paused";
     options.onProgress(observation, health.isHealthy(observation));
@@ -105,7 +106,12 @@ function partialExitTracker(
 }
 
 /** Throws if the service will not become ready. */
-function checkFailures(name: string, observation: Observation, failures: TaskFailures): void {
+function checkFailures(
+  name: string,
+  observation: Observation,
+  failures: TaskFailures,
+  undoCommand: string | undefined,
+): void {
   const { service, tasks, assessment } = observation;
   const isScript = LABELS.composeScript.isSet(service.Spec.Labels);
   const isOver = tasks.length > 0 && tasks.every((task) => task.DesiredState === "shutdown");
@@ -118,6 +124,8 @@ function checkFailures(name: string, observation: Observation, failures: TaskFai
   const headline = assessment.isJob ? `job ${name} failed` : `service ${name} ${outcome}`;
   const causes = describeCauses(tasks, service.Spec.Labels);
   const advice = causes.some((cause) => failureIn(cause) === "missingImage") ? [MISSING_IMAGE] : [];
+  if (undoCommand && service.PreviousSpec && !assessment.isJob)
+    advice.push(`To return to the previous version: ${undoCommand}`);
   throw new ExitError([headline, ...causes, ...advice].join("\n"));
 }
 

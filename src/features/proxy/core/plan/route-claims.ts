@@ -1,10 +1,23 @@
+import { deepEqual } from "../../../../base/object/deep-equal.ts";
 import { isDirty } from "../../../../manager/orchestrator/dirty.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
-import type { PendingChange, Service, ServiceSpec } from "../../../../model/generated/types.ts";
+import {
+  type PendingChange,
+  type Service,
+  type ServiceSpec,
+  type Task,
+} from "../../../../model/generated/types.ts";
 import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
 import { STACK_LABEL, serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import { protectionOf } from "../../../../model/proxy/protection.ts";
-import { isSameStack, redirectOf, routeKey, routesOf } from "../../../../model/proxy/routes.ts";
+import {
+  isSameStack,
+  redirectOf,
+  routeKey,
+  routesOf,
+  routeKeysOf,
+} from "../../../../model/proxy/routes.ts";
+import { hasReadiness } from "../../../../model/task/readiness.ts";
 import { timestampMs } from "../../../../model/time.ts";
 import type { ConfigContents } from "./config-contents.ts";
 import { servingTasks } from "./proxy-state.ts";
@@ -30,7 +43,7 @@ export interface MoveRecords {
 
 /**
  * Lists the routes of all services, oldest service first. The service that serves a route keeps it
- * while its spec has it, and then until the successor has a serving task.
+ * while its spec has it, and then until the successor has a serving task, or its own old tasks have stopped.
  */
 export function routeClaims(
   tx: ReadTx,
@@ -98,8 +111,22 @@ function awaitedSuccessor(
   }
   const stack = spec.annotations.labels[STACK_LABEL];
   if (stack === undefined) return undefined;
-  return pending(stack, former)
-    .filter(({ routes }) => routes.includes(key))
-    .map(({ service }) => serviceNameOf(stack, service))
-    .find((name) => name !== spec.annotations.name);
+  const { name } = spec.annotations;
+  const isOutgoing = routeKeysOf(outgoingSpecOf(tx, former)?.annotations.labels).includes(key);
+  return (
+    pending(stack, former)
+      .filter(({ routes }) => routes.includes(key))
+      .map(({ service }) => serviceNameOf(stack, service))
+      .find((other) => other !== name) ?? (isOutgoing ? name : undefined)
+  );
+}
+
+/** Returns the previous spec while its containers serve in a project's update, which may yet fail. */
+export function outgoingSpecOf(tx: ReadTx, service: Service): ServiceSpec | undefined {
+  const { spec, previousSpec } = service;
+  if (!previousSpec || !hasReadiness(spec)) return undefined;
+  const isOutgoing = (task: Task): boolean =>
+    isDirty(service, task, tx.nodes.get(task.nodeId)) &&
+    deepEqual(task.spec.container, previousSpec.task.container);
+  return servingTasks(tx, service).some(isOutgoing) ? previousSpec : undefined;
 }

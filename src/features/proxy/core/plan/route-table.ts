@@ -20,7 +20,7 @@ import {
 import type { ConfigContents } from "./config-contents.ts";
 import { NetworkChoice } from "./network-choice.ts";
 import { routeBackends, upstreamOf, type Backends } from "./route-backends.ts";
-import { routeClaims, type Claim, type MoveRecords } from "./route-claims.ts";
+import { routeClaims, type Claim, type MoveRecords, outgoingSpecOf } from "./route-claims.ts";
 import type { RouteSettings, ServedRoute } from "./site.ts";
 
 export interface PlannedRoute extends ServedRoute, Backends, Omit<Claim, "route"> {
@@ -94,10 +94,19 @@ function protectingSpecs(
   tx: ReadTx,
   { route, service, spec, successor }: Claim,
 ): readonly ServiceSpec[] {
-  if (successor === undefined) return [spec];
+  if (successor === undefined) return [spec, ...droppedProtection(tx, service)];
   const next = tx.services.byName(successor)?.spec;
   const hasRoute = next && routeKeysOf(next.annotations.labels).includes(routeKey(route));
   return [spec, service.spec, ...(hasRoute ? [next] : [])];
+}
+
+/** A new version may have its own login. The old one must not lose its protection meanwhile. */
+function droppedProtection(tx: ReadTx, service: Service): readonly ServiceSpec[] {
+  const isDropped = ({ key }: { readonly key: string }): boolean =>
+    key in (service.previousSpec?.annotations.labels ?? {}) &&
+    !(key in service.spec.annotations.labels);
+  if (![LABELS.routeAuth, LABELS.routeAllow].some(isDropped)) return [];
+  return [outgoingSpecOf(tx, service) ?? []].flat();
 }
 
 type CheckedProtection = NonNullable<RouteSettings["protection"]>;

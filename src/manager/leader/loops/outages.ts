@@ -1,0 +1,88 @@
+// Tells the failures of a task or release from those that an outage has caused.
+import type { Service, Task } from "../../../model/generated/types.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { withTaskLabel } from "../../../model/labels/task-cause.ts";
+import { isUp } from "../../../model/node/condition.ts";
+import { isOfProject } from "../../../model/task/project-habits.ts";
+import { hasReadiness, isTrial } from "../../../model/task/readiness.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { dependenciesOf, presumedNeeds } from "../../orchestrator/health/dependencies.ts";
+import {
+  excuseOf,
+  hasJustReturned,
+  isAway,
+  mayBeExcused,
+} from "../../orchestrator/health/outages.ts";
+import { isJob } from "../../orchestrator/mode.ts";
+import { isWanted } from "../../orchestrator/task-order.ts";
+import { isUpdating, type UpdateView } from "../../orchestrator/update/update.ts";
+import { declaredDependencies } from "../../replicated-store/records/project-records.ts";
+import type { ReadTx, WriteTx } from "../../store/store.ts";
+import { updateTask } from "../../store/update-task.ts";
+import { storedAges } from "../stored-ages.ts";
+
+/** Time for a node to report its tasks, after its return or an election. */
+const REPORT_MS = 10_000;
+
+/** Call it before the restart policy counts the task's exit. */
+export function excuseExit(tx: WriteTx, taskId: string): void {
+  const task = tx.tasks.get(taskId);
+  const service = task && mayBeExcused(task) ? tx.services.get(task.serviceId) : undefined;
+  if (!task || !service) return;
+  const excused = withExcuse(tx, service, task);
+  if (excused !== task) updateTask(tx, excused);
+}
+
+/** Call it before an update judges its tasks. The restart policy has seen those that are no longer wanted. */
+export function excuseTrials(tx: WriteTx, { id, spec }: Service): void {
+  if (!hasReadiness(spec)) return;
+  for (const task of tx.tasks.ofService(id).filter(isWanted)) excuseExit(tx, task.id);
+}
+
+export function withExcuse(tx: ReadTx, service: Service, task: Task): Task {
+  const dependencies = (isTrial(task) ? releaseDependencies : storedDependencies)(tx, service);
+  return withTaskLabel(task, LABELS.excused.key, excuseOf(tx, task, dependencies));
+}
+
+/** Remembers an outage briefly: a returning host's tasks seem to run until it has reported them. */
+export function outageWatch(
+  clock: Clock,
+): (tx: ReadTx, service: Service) => Pick<UpdateView, "isInOutage" | "keepsAnswers"> {
+  const ageMs = storedAges(clock);
+  const electedMs = clock.monotonicMs();
+  const seenMs = new WeakMap<Service["spec"], number>();
+  return (tx, service) => ({
+    isInOutage(task) {
+      const nowMs = clock.monotonicMs();
+      const isMissed = (each: Service): boolean =>
+        isAway(tx, each) || hasJustReturned(tx, each, task, ageMs);
+      if (!isUp(tx.nodes.get(task.nodeId)) || releaseDependencies(tx, service).some(isMissed))
+        seenMs.set(service.spec, nowMs);
+      return nowMs - (seenMs.get(service.spec) ?? electedMs) < REPORT_MS;
+    },
+    keepsAnswers: (task) =>
+      releaseDependencies(tx, service).some(
+        (each) => isUpdating(each) || hasJustReturned(tx, each, task, ageMs),
+      ),
+  });
+}
+
+export function storedDependencies(tx: ReadTx, service: Service): readonly Service[] {
+  return dependenciesOf(tx, service, declaredDependencies(tx, service));
+}
+
+/** The site has worked without a service that is stopped. A presumed one that stays away must not prevent a rollback. */
+function releaseDependencies(tx: ReadTx, service: Service): readonly Service[] {
+  const stackOf = ({ spec }: Service): string | undefined => spec.annotations.labels[STACK_LABEL];
+  const project = tx.services
+    .all()
+    .filter((each) => stackOf(each) === stackOf(service))
+    .filter((each) => isOfProject(each.spec.annotations) && !isJob(each));
+  const presumed = presumedNeeds(service, project).filter(
+    (each) => isUpdating(each) || !isAway(tx, each),
+  );
+  return [...storedDependencies(tx, service), ...presumed].filter(
+    ({ spec }) => spec.replicated?.replicas !== 0,
+  );
+}
