@@ -91,6 +91,7 @@ async function gitBeside(
   path: string,
   args: readonly string[],
 ): Promise<string> {
-  const all = ["-c", "core.fsmonitor=", "-C", dirname(path), ...args];
+  // Root may deploy another user's checkout. Without a monitor, these commands run none of its programs.
+  const all = ["-c", "core.fsmonitor=", "-c", "safe.directory=*", "-C", dirname(path), ...args];
   return (await context.runProgram("git", all, "").catch(() => ({ stdout: "" }))).stdout;
 }
