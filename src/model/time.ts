@@ -34,3 +34,8 @@ export function instantText(ms: number): string {
 export function utcText(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, -".000Z".length).replace("T", " ")} UTC`;
 }
+
+/** Formats the time of a point. It rounds up, so that `--at` with this text finds the point. */
+export function pointTimeText(takenMs: number): string {
+  return instantText(takenMs + 999);
+}

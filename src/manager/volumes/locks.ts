@@ -14,6 +14,7 @@ import { timestampOf } from "../../model/time.ts";
 import type { VolumeUse } from "./core/copies.ts";
 import { planHomeChange } from "./core/home-change.ts";
 import { homeOn } from "./core/homes.ts";
+import { lossesAfterReturn } from "./core/losses.ts";
 import { usesByName } from "./core/summaries.ts";
 import { currentHome } from "./core/volume-view.ts";
 import { newId } from "../../system/entropy.ts";
@@ -80,7 +81,11 @@ export function changeHome(
   const view = volumeView(tx);
   const uses = usesByName(view).get(name) ?? [];
   const { home, displaced } = orPrecondition(planHomeChange(view, name, node, uses));
-  putHome(tx, node ? home : { ...home, forgottenMs: Math.floor(call.clock.wallMs()) });
+  const [former, nowMs] = [view.homes.get(name) ?? home, Math.floor(call.clock.wallMs())];
+  const loss = node
+    ? { losses: lossesAfterReturn(former, node.id, nowMs) }
+    : { forgottenMs: nowMs };
+  putHome(tx, { ...home, ...loss });
   replaceTasks(tx, call, displaced, `the home of volume ${name} changed`);
 }
 

@@ -5,7 +5,8 @@ import type { CommandContext } from "../../../cli/command.ts";
 import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
 import type { Point, VolumeSummary } from "../../../model/generated/types.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
-import { getPoints, getVolumes, homeOf, pointTime } from "../../volumes/cli/volume-client.ts";
+import { pointTimeText } from "../../../model/time.ts";
+import { getPoints, getVolumes, homeOf } from "../../volumes/cli/volume-client.ts";
 import type { RestoreOutcome } from "./follow-restore.ts";
 
 /** Prints what a planned restore leaves out: newer points, and the other volumes of the same pools. */
@@ -45,7 +46,7 @@ function sharePool(volume: VolumeSummary, other: VolumeSummary): boolean {
 
 /** `points` are oldest first. */
 function newerText(name: string, points: readonly Point[]): string | undefined {
-  const [first, ...rest] = points.map(pointTime);
+  const [first, ...rest] = points.map(({ takenMs }) => pointTimeText(takenMs));
   if (first === undefined) return undefined;
   const last = rest.at(-1);
   return last === undefined

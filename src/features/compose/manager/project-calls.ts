@@ -25,7 +25,7 @@ import type { Clock } from "../../../system/clock.ts";
 import { serve, type Route } from "../../../system/rpc.ts";
 import { ProjectsService } from "../../../wire/generated/services.ts";
 import { LOCK_TTL_MS, reportedRecord } from "../../../model/projects/releases.ts";
-import { keepsLock } from "../core/up/cutover-rules.ts";
+import { keepsLock, withoutReplacedRewinds } from "../core/up/cutover-rules.ts";
 import { readRollbackPoint, withPromotion, servicesOf } from "./rollback-points.ts";
 import { updateProject } from "./update-project.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -44,7 +44,7 @@ export function projectCalls({ store, clock }: ControlDeps): readonly Route[] {
       projects: store.view((tx) =>
         (name === "" ? withUnrecorded(tx) : [PROJECTS.get(tx, name) ?? []].flat()).map((each) => {
           // A plan takes no lock.
-          const record = name === "" ? each : withLostRuns(tx, withAdminState(tx, each));
+          const record = name === "" ? each : withLosses(tx, withAdminState(tx, each));
           return reportedRecord(withPromotion(tx, record), locks.isHeld(each));
         }),
       ),
@@ -72,9 +72,14 @@ export function projectCalls({ store, clock }: ControlDeps): readonly Route[] {
   ];
 }
 
-function withLostRuns(tx: ReadTx, project: ProjectRecord): ProjectRecord {
-  const { name } = project;
-  return { ...project, lostRuns: lostRunsOf(volumeView(tx), name, servicesOf(tx, name)) };
+/** Adds what follows from the times at which the project's data went back. */
+function withLosses(tx: ReadTx, project: ProjectRecord): ProjectRecord {
+  const view = volumeView(tx);
+  return {
+    ...project,
+    releases: withoutReplacedRewinds(project.releases, (name) => view.homes.get(name)?.losses),
+    lostRuns: lostRunsOf(view, project.name, servicesOf(tx, project.name)),
+  };
 }
 
 /** Sets the admins' state aside before a deployer can change it, or an admin's command adopts a deployer's services. */
@@ -142,6 +147,6 @@ class ProjectLocks {
     const project = withAdminState(tx, by.stacks ? { ...locked, deployer: caller } : locked);
     if (cutover) CUTOVERS.remove(tx, name);
     PROJECTS.put(tx, name, project);
-    return { isGranted: true, project: reportedRecord(withLostRuns(tx, project), true) };
+    return { isGranted: true, project: reportedRecord(withLosses(tx, project), true) };
   }
 }

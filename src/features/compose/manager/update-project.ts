@@ -24,6 +24,7 @@ import {
   nextToExpire,
   lostLockText,
 } from "../../../model/projects/releases.ts";
+import { resumedRelease } from "../core/up/resumed-release.ts";
 import {
   isAtLastRelease,
   pruneRollbackPoints,
@@ -114,11 +115,16 @@ function withRelease(
   const replaced = own ?? nextToExpire(releases, reported);
   const { at, author, caller } = lock;
   const release = { ...reported, number, at, author, caller, isRewound: own?.isRewound ?? false };
+  const resumed = lock.point && resumedRelease(releases, reported, servicesOf(tx, project.name));
   const earlier = releases
     .filter((each) => each !== replaced)
-    .map((each) =>
-      each.number === number - 1 && awaitsPoint(each) ? { ...each, point: lock.point } : each,
-    );
+    .map((each) => {
+      if (each === resumed)
+        return { ...each, point: lock.point, earlyMs: each.earlyMs || (each.point?.takenMs ?? 0) };
+      return each.number === number - 1 && awaitsPoint(each)
+        ? { ...each, point: lock.point }
+        : each;
+    });
   return {
     ...project,
     lock: { ...lock, release: number, point: undefined },

@@ -6,7 +6,8 @@ import { printListing, type ListingStyle, type Row } from "../../../cli/format/l
 import { escapeForTerminal } from "../../../cli/format/terminal-text.ts";
 import type { Point, VolumeSummary } from "../../../model/generated/types.ts";
 import { historyProblem, historyText } from "../../../model/status/history-status.ts";
-import { getPoints, pointTime, volumePath } from "../../volumes/cli/volume-client.ts";
+import { pointTimeText } from "../../../model/time.ts";
+import { getPoints, volumePath } from "../../volumes/cli/volume-client.ts";
 import { volumeSummary } from "../../volumes/json/volume-json.ts";
 
 const STYLE: ListingStyle = {
@@ -37,11 +38,10 @@ export const historyCommand = defineCommand({
   },
 });
 
-function rowOf(point: Point, volume: VolumeSummary, nowMs: number): Row {
-  const { takenMs, release, nodeIds } = point;
+function rowOf({ takenMs, release, nodeIds }: Point, volume: VolumeSummary, nowMs: number): Row {
   const holders = [...volume.copies, volume.standby];
   return {
-    Time: pointTime(point),
+    Time: pointTimeText(takenMs),
     Age: humanDuration(nowMs - takenMs),
     Release: release === 0 ? "" : String(release),
     Nodes:

@@ -1,7 +1,6 @@
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { precondition } from "../../../manager/validation/refuse.ts";
 import { isInUse } from "../../../manager/volumes/core/copies.ts";
-import { withoutFailoverLoss } from "../../../manager/volumes/core/losses.ts";
 import { changeHome, checkLock, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
 import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import { displayName } from "../../../model/node/node-name.ts";
@@ -53,8 +52,6 @@ export async function returnHome(
     requireFormerHome(tx, group);
     for (const name of names) {
       checkLock(tx, name, lock);
-      const stored = VOLUME_HOMES.get(tx, name);
-      if (stored) VOLUME_HOMES.put(tx, name, withoutFailoverLoss(stored));
       changeHome(tx, call, name, node);
     }
   });

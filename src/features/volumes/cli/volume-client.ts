@@ -11,7 +11,6 @@ import type {
 } from "../../../model/generated/types.ts";
 import { conversion, volumeProgress, volumeSummary } from "../json/volume-json.ts";
 import { listOf } from "../../../api/json/codec/values.ts";
-import { instantText } from "../../../model/time.ts";
 import { volumePoint } from "../json/point-json.ts";
 
 export const VOLUMES_PATH = "/skein/volumes";
@@ -33,11 +32,6 @@ export async function getVolumes(
 
 export async function getPoints(client: EngineClient, name: string): Promise<readonly Point[]> {
   return listOf(volumePoint).read(await client.get(`${volumePath(name)}/points`), "");
-}
-
-/** Rounds up, so that `--at` with this time finds the point. */
-export function pointTime({ takenMs }: Point): string {
-  return instantText(takenMs + 999);
 }
 
 /** Returns no volumes if the daemon lacks the route, as Docker and earlier releases do. */

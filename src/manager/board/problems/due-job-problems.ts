@@ -1,7 +1,7 @@
 import { groupBy } from "../../../base/object/group-by.ts";
 import type { LostRun, Release } from "../../../model/generated/types.ts";
 import { dueRuns } from "../../../model/projects/due-runs.ts";
-import { instantText, timestampMs } from "../../../model/time.ts";
+import { timestampMs, pointTimeText } from "../../../model/time.ts";
 import { lostRunsOf } from "../../volumes/core/lost-runs.ts";
 import type { Finding, Situation } from "../situation.ts";
 import { projectOf } from "../outages/maintenance.ts";
@@ -19,7 +19,7 @@ export function dueJobProblems({ tx, facts }: Situation): readonly Finding[] {
       key: `due/${project}/${job}`,
       tone: "waiting",
       title: `The job ${job} of ${project} is due again`,
-      detail: `Volume ${volume} went back to ${instantText(fromMs)}, before the job's last run had ended.`,
+      detail: `Volume ${volume} went back to ${pointTimeText(fromMs)}, before the job's last run had ended.`,
       advice:
         "Roll back if you wanted to undo that run. Otherwise repeat it, in the project's folder:",
       command: `skein up -p ${project}`,

@@ -12,9 +12,17 @@ export function withLoss(
   return { ...home, losses: [...home.losses, loss].slice(-MAX_LOSSES) };
 }
 
-/** For a return to the former home, which has all writes. */
-export function withoutFailoverLoss(home: VolumeHome): VolumeHome {
-  return { ...home, losses: home.losses.filter(({ toMs }) => toMs !== home.failover?.atMs) };
+/** The former home has the writes that its failover lost, and none since. */
+export function lossesAfterReturn(
+  home: VolumeHome,
+  nodeId: string,
+  nowMs: number,
+): readonly DataLoss[] {
+  const { failover, losses } = home;
+  if (failover?.nodeId !== nodeId || failover.keptAs !== "" || home.nodeId === nodeId)
+    return losses;
+  const others = losses.filter(({ toMs }) => toMs !== failover.atMs);
+  return withLoss({ ...home, losses: others }, "failover", failover.atMs, nowMs).losses;
 }
 
 /** Returns the loss because of which the present data lacks writes of this period. */

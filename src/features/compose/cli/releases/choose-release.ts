@@ -5,7 +5,7 @@ import { refuse } from "../../../../cli/command.ts";
 import type { ServiceSpec } from "../../../../cli/engine-api/service.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { hasSameContainer } from "../stack/same-spec.ts";
-import { composeNameOf } from "../up/project-services.ts";
+import { composeNameOf, isJobService } from "../up/project-services.ts";
 import type { Release } from "../../../../model/generated/types.ts";
 import { hasSucceeded, rollbackTargets } from "../../../../model/projects/releases.ts";
 import { readRelease } from "./project-client.ts";
@@ -67,6 +67,13 @@ export async function chooseRelease(
         `use --to ${newest.number} to undo that, or choose a release from 'skein compose history'`,
     );
   }
+  // A release that only repeated a job has changed the data, but no spec.
+  const jobs = [...observed.values()].flatMap(({ service }) =>
+    isJobService(service) ? composeNameOf(name, service) : [],
+  );
+  const ranOnlyJobs =
+    newest.changed.length > 0 && newest.changed.every((key) => jobs.includes(key));
+  if (withData === true && ranOnlyJobs && targets[0]) return targets[0];
   // An `up` after `down` or `stop` records the same specs again.
   for (const target of targets) if (!deepEqual(await specsOf(target), current)) return target;
   return refuse(none);

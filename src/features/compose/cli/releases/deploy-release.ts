@@ -13,7 +13,7 @@ import {
   type ReleaseDependency,
 } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
-import type { ProjectPlan } from "../plan/plan-project.ts";
+import { type ProjectPlan, type Step } from "../plan/plan-project.ts";
 import { RESULTS } from "../../../../model/projects/releases.ts";
 import type { HeldProject } from "./held-project.ts";
 import { kindsBefore } from "./release-services.ts";
@@ -58,7 +58,7 @@ export async function deployRelease(
   // A rewind undoes the work of a running job.
   if (deployment.withData !== true) await waitForJobs(context, observer, disturbed, deadlineMs);
 
-  const written = plan.steps.filter(({ action }) => action === "create" || action === "update");
+  const written = plan.steps.filter((step) => changesAnything(step, held));
   const changed = [...new Set([...written.map(({ key }) => key), ...removedKeys])];
   const { inherited, dependencies, withData = false } = deployment;
   const report = (
@@ -102,6 +102,12 @@ export async function deployRelease(
   if (!isRelease || isPartial) await held.update({ pending });
   else if (unfinished.size === 0) await report(RESULTS.succeeded, { pending });
   else if (isNew) await report(RESULTS.canary, {}, deferredBy(unfinished, plan));
+}
+
+/** A job that is due again changes the data, although its spec stays. */
+function changesAnything({ key, action }: Step, { lostRuns }: HeldProject): boolean {
+  if (action === "restart") return lostRuns.some(({ job }) => job === key);
+  return action === "create" || action === "update";
 }
 
 async function ensurePoint(

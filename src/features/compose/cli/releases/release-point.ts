@@ -67,7 +67,7 @@ export async function requestPoint(
     const message = `cannot take a point of the data: ${messageOf(error)}`;
     if (isRequired)
       refuse(
-        `${message}\nNo service was changed. To deploy without a way back for the data, add --no-point`,
+        `${message}\nNo service was changed. To deploy without a way back for the data, add --no-point. For one service without data, run "skein up --no-deps SERVICE"`,
       );
     stderr.write(`WARNING: ${escapeForTerminal(stderr, message)}\n`);
     return false;

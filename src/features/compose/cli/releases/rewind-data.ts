@@ -9,9 +9,10 @@ import {
   makeCutoverService,
   type Release,
 } from "../../../../model/generated/types.ts";
-import { instantText } from "../../../../model/time.ts";
+import { pointTimeText } from "../../../../model/time.ts";
 import { rewoundPaths } from "../../core/up/rewound-paths.ts";
 import { projectData } from "../../json/project-json.ts";
+import { WITH_ONE_OFFS, isOneOff, listStackObjects } from "../stack/stack-labels.ts";
 import { afterStop, withApplied } from "./move-data.ts";
 import { type DataStep, cutoverServiceOf, requireCutovers, runCutover } from "./watch-cutover.ts";
 import { type ProjectPlan } from "../plan/plan-project.ts";
@@ -47,7 +48,7 @@ export function rewindNotes(
     list.length > 0 ? [`${text}: ${list.join(", ")}`] : [];
   return [
     `A rollback to release ${restored} stops the project, and rewinds ${names.join(", ")}.`,
-    `It gives up the writes from ${instantText(takenMs)} until now (${span}). The present data is kept.`,
+    `It gives up the writes from ${pointTimeText(takenMs)} until now (${span}). The present data is kept.`,
     ...line("Not in that point, and left as it is", untouched),
     ...line(
       "Also restarts, because it mounts that data",
@@ -62,25 +63,26 @@ export function rewindNotes(
 }
 
 /** Names the uses of unreleased code around the release's point. */
-export function earlyNotes(chosen: Release, newest: Release | undefined): readonly string[] {
+export function earlyNotes(chosen: Release, releases: readonly Release[]): readonly string[] {
+  const [next, newest] = [releases.find(({ number }) => number > chosen.number), releases.at(-1)];
   const { earlyMs, point } = chosen;
   if (!point) return [];
-  // Rounded up, so that `--at` finds the point.
   const restore = (atMs: number): string =>
-    `"skein volume restore ${point.names.join(" ")} --at ${instantText(atMs + 999)}"`;
+    `"skein volume restore ${point.names.join(" ")} --at ${pointTimeText(atMs)}"`;
   const notes: string[] = [];
-  if (earlyMs === point.takenMs)
+  if (next && earlyMs === point.takenMs)
     notes.push(
-      'That is before the next release: its code or files were already used then, as by "compose run".',
+      'That is before the next release: code or files that no release had were used then, as by "compose run". ' +
+        `To get back the writes until release ${next.number}, then restore the last point that "skein volume history ${point.names[0]}" lists before it.`,
     );
   else if (earlyMs > 0 && earlyMs < point.takenMs)
     notes.push(
-      `Unreleased code or files were already used at ${instantText(earlyMs + 999)}, as by "compose run", and those changes stay. ` +
+      `Unreleased code or files were already used at ${pointTimeText(earlyMs)}, as by "compose run" or a release that was rolled back, and those changes stay. ` +
         `To undo them too, then run ${restore(earlyMs)}.`,
     );
   if (newest?.earlyMs)
     notes.push(
-      `To undo only the "compose run" since release ${newest.number}, run ${restore(newest.earlyMs)} instead.`,
+      `To undo only the "compose run" or "cp" since release ${newest.number}, run ${restore(newest.earlyMs)} instead.`,
     );
   return notes;
 }
@@ -95,11 +97,8 @@ export function withRewind(
   const { observer, plan, restored, dependencies, prepare } = deployment;
   const { stack } = observer;
   const removed = [...new Set([...deployment.removed, ...failedJobs(plan, data)])];
-  const services = rewoundServices(plan, removed, data);
-  const names = new Set(services.map(({ name }) => name));
-  const step: DataStep = {
+  const step = {
     release: restored,
-    services: [...names],
     title: `Rewinding ${listNames(data.point?.names ?? [])}`,
     failure: "cannot rewind the data",
     onDone({ kept }) {
@@ -108,26 +107,42 @@ export function withRewind(
           `Rewound ${name}. Its former data is kept as ${keptAs} until you run "skein volume rm ${keptAs}"\n`,
         );
     },
-  };
+  } satisfies DataStep;
   const cutOver = async (recorded: Deployment): Promise<Deployment> => {
     await recordRemoval(held, stack, removed);
     await prepare();
     const specs = plan.steps.map(({ change }) => change.spec);
     await held.update({ paths: rewoundPaths(specs, data.point?.names ?? [], held.record?.paths) });
-    await runCutover(context, { stack, steps: [step], services, dependencies });
+    const services = rewoundServices(plan, removed, await activeRuns(context, stack), data);
+    const names = new Set(services.map(({ name }) => name));
+    const steps = [{ ...step, services: [...names] }];
+    await runCutover(context, { stack, steps, services, dependencies });
     return withApplied({ ...recorded, removed: [] }, names, names);
   };
   return { ...deployment, removed, cutOver, noPoint: true };
 }
 
+/** A container of `compose run` would continue with its code on the rewound data. */
+async function activeRuns({ client }: CommandContext, stack: string): Promise<readonly string[]> {
+  const query = { status: true };
+  const all = await listStackObjects<Service>(client, "services", stack, {
+    ...WITH_ONE_OFFS,
+    query,
+  });
+  return all.flatMap((each) =>
+    isOneOff(each) && each.ServiceStatus?.RunningTasks ? (each.Spec.Name ?? []) : [],
+  );
+}
+
 function rewoundServices(
   { observed, steps }: ProjectPlan,
   removed: readonly Service[],
+  runs: readonly string[],
   { users, privileged }: ProjectData,
 ): readonly CutoverService[] {
   const removedNames = removed.map(({ Spec }) => Spec.Name ?? "");
   const active = [...observed].flatMap(([name, { tasks }]) => (tasks.some(isLive) ? name : []));
-  return [...new Set([...steps.map(({ name }) => name), ...removedNames, ...active])]
+  return [...new Set([...steps.map(({ name }) => name), ...removedNames, ...active, ...runs])]
     .filter((name) => !privileged.includes(name))
     .map((name) => {
       const change = steps.find((step) => step.name === name)?.change;

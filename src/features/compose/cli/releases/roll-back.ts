@@ -101,7 +101,7 @@ export async function rollBack(
   await checkChanges(context, { ...Stack, Services: changes.map(({ spec }) => spec) });
   await checkReturningWriters(context, name, wanted, { ...options, record: held.record });
   warnOfFormerSources(context, name, wanted);
-  const effects = effectsOf(context, options, wanted);
+  const effects = await effectsOf(context, options, wanted);
   const listMoves = await rollBackPaths(context, held, { plan, wanted }, { ...options, effects });
   const prepare = (): Promise<void> => held.update({ images: imagesAfter(held, contents, wanted) });
   const release = {
@@ -117,7 +117,7 @@ export async function rollBack(
   const notes = data
     ? [
         ...rewindNotes(data, deployment, context.clock.wallMs()),
-        ...earlyNotes(chosen, held.releases.at(-1)),
+        ...earlyNotes(chosen, held.releases),
       ]
     : [withData ? REWOUND : plainNote(context, chosen, skipped, files)];
   if (!options.plan) stdout.write(`${notes.join("\n")}\n`);
@@ -156,15 +156,21 @@ function checkComplete(
   );
 }
 
-function effectsOf(
+async function effectsOf(
   context: CommandContext,
   options: RollbackOptions,
   wanted: readonly WantedService[],
-): EffectList {
+): Promise<EffectList> {
   const effects = new EffectList(context, options);
-  const labels = new Map(wanted.map(({ key, change }) => [key, change.spec.Labels ?? {}]));
+  const next = new Map(
+    wanted.map(({ key, change: { spec } }) => [
+      key,
+      { labels: spec.Labels ?? {}, constraints: spec.TaskTemplate.Placement?.Constraints ?? [] },
+    ]),
+  );
   const existing = wanted.flatMap(({ change }) => change.current ?? []);
-  effects.addProtection(options.name, existing, (key) => labels.get(key));
+  effects.addProtection(options.name, existing, (key) => next.get(key));
+  await effects.addTakenPorts(wanted.map(({ change }) => change.spec));
   return effects;
 }
 

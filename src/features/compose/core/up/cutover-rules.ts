@@ -1,4 +1,9 @@
-import type { Cutover, Release, ReleaseDependency } from "../../../../model/generated/types.ts";
+import {
+  type Cutover,
+  type Release,
+  type ReleaseDependency,
+  type DataLoss,
+} from "../../../../model/generated/types.ts";
 import { hasSucceeded } from "../../../../model/projects/releases.ts";
 
 /** A stop or start without progress for this long may need a command to repair it. */
@@ -36,6 +41,24 @@ export function isAlreadyRewound(releases: readonly Release[], number: number): 
   return releases
     .slice(releases.findLastIndex(({ restored }) => restored !== number) + 1)
     .some((each) => each.isRewound || (each.withData && hasSucceeded(each)));
+}
+
+/** Once a restore has replaced the rewound data, the last rollbacks count as ones without data. */
+export function withoutReplacedRewinds(
+  releases: readonly Release[],
+  lossesOf: (volume: string) => readonly DataLoss[] | undefined,
+): readonly Release[] {
+  const { restored = 0 } = releases.at(-1) ?? {};
+  const { point } = releases.find(({ number }) => number === restored) ?? {};
+  const isReplaced = (name: string): boolean => {
+    const last = lossesOf(name)?.findLast(({ cause }) => cause !== "failover");
+    return last !== undefined && last.fromMs !== point?.takenMs;
+  };
+  if (!isAlreadyRewound(releases, restored) || point?.names.some(isReplaced) !== true)
+    return releases;
+  return releases.map((each) =>
+    each.restored === restored ? { ...each, withData: false, isRewound: false } : each,
+  );
 }
 
 /** True if not even an admin may take the lock: the services would stay stopped, or their data is changing. */

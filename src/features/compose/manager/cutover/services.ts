@@ -2,7 +2,7 @@ import { errorCodeOf, reasonOf } from "../../../../base/errors.ts";
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
 import { groupBy } from "../../../../base/object/group-by.ts";
 import { isJob } from "../../../../manager/orchestrator/mode.ts";
-import { completedOrFailed } from "../../../../manager/orchestrator/restart.ts";
+import { completedOrFailed, stopWaitMs } from "../../../../manager/orchestrator/restart.ts";
 import {
   hasSpecVersion,
   isLive,
@@ -21,9 +21,11 @@ import {
   TaskState,
   makeRemoveServiceRequest,
   makeUpdateServiceRequest,
+  type Node,
 } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import { isDownOrRemoved } from "../../../../model/node/condition.ts";
+import { isEvacuated } from "../../../../model/node/findings.ts";
 import { isJobSpec, isScheduledJob } from "../../../../model/task/service-mode.ts";
 import { hasStop, withStop, withoutStop } from "../../../../model/task/stopped.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
@@ -48,7 +50,7 @@ export async function stopCutoverServices(call: CutoverCall): Promise<void> {
       tasksOf(tx, name).every((task) =>
         isUnassigned(task)
           ? !isWanted(task)
-          : !isLive(task) || isDownOrRemoved(tx.nodes.get(task.nodeId)),
+          : !isLive(task) || isFailing(tx.nodes.get(task.nodeId)),
       );
     const stop = (each: CutoverService): Promise<void> =>
       change(call, each.name, ({ spec }) => {
@@ -57,8 +59,20 @@ export async function stopCutoverServices(call: CutoverCall): Promise<void> {
         return isFinished || deepEqual(withStop(spec), spec) ? undefined : withStop(spec);
       });
     await Promise.all(group.map(stop));
-    await untilStored(call.store, (tx) => group.every((each) => isOver(tx, each)), call.signal);
+    const limitMs = call.store.view((tx) =>
+      group
+        .flatMap(({ name }) => tasksOf(tx, name))
+        .reduce((ms, task) => Math.max(ms, stopWaitMs(task)), 0),
+    );
+    // A broken host may never report a stop. Each step checks that its own data is unused.
+    await withDeadline(call.clock, limitMs, call.signal, (signal) =>
+      untilStored(call.store, (tx) => group.every((each) => isOver(tx, each)), signal),
+    ).catch((error: unknown) => call.failureOf(error));
   }
+}
+
+function isFailing(node: Node | undefined): boolean {
+  return isDownOrRemoved(node) || isEvacuated(node);
 }
 
 /** Gives each service the spec that matches its data, after those that it depends on. Returns true if all run. */

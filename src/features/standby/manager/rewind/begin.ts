@@ -12,7 +12,7 @@ import { NodeRole, makeRewind, type Node } from "../../../../model/generated/typ
 import { isDownOrRemoved } from "../../../../model/node/condition.ts";
 import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 import { displayName, nodeArgument } from "../../../../model/node/node-name.ts";
-import { instantText } from "../../../../model/time.ts";
+import { pointTimeText } from "../../../../model/time.ts";
 import { newId } from "../../../../system/entropy.ts";
 import { untilStored, type CommandCall } from "../../../volumes/manager/command-call.ts";
 import type { RewindPlan, VolumePoint } from "../../../volumes/manager/volume-history.ts";
@@ -71,7 +71,7 @@ function idInProgress(tx: ReadTx, targets: readonly VolumePoint[]): string | und
 function begin(tx: WriteTx, call: CommandCall, targets: readonly VolumePoint[], id: string): void {
   const running = targets.flatMap((target) => checked(tx, target).running);
   for (const { name, point } of targets) {
-    putLock(tx, name, { id, activity: `rewound to ${instantText(point.takenMs)}` });
+    putLock(tx, name, { id, activity: `rewound to ${pointTimeText(point.takenMs)}` });
     const home = VOLUME_HOMES.get(tx, name);
     const rewind = makeRewind({ id, pointId: point.id, atMs: Math.floor(call.clock.wallMs()) });
     // A return to the former home would undo the rewind.
@@ -100,7 +100,7 @@ function checked(
   if (!point.nodeIds.includes(node.id)) {
     const host = nodeArgument(view, point.nodeIds[0] ?? "");
     precondition(
-      `only the standby on ${host} has the point of ${instantText(point.takenMs)}: run "skein volume move ${name} ${host}", and repeat the command`,
+      `only the standby on ${host} has the point of ${pointTimeText(point.takenMs)}: run "skein volume move ${name} ${host}", and repeat the command`,
     );
   }
   const running = orPrecondition(stoppableUses(view, name, node, uses));

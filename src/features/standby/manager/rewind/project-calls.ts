@@ -5,6 +5,7 @@ import {
 import type { ReadTx } from "../../../../manager/store/store.ts";
 import { notFound, orPrecondition, precondition } from "../../../../manager/validation/refuse.ts";
 import { isInUse } from "../../../../manager/volumes/core/copies.ts";
+import { historyRecordOf } from "../../../../manager/volumes/core/history.ts";
 import { lossDuring } from "../../../../manager/volumes/core/losses.ts";
 import { sourceOf } from "../../../../manager/volumes/core/move-plan.ts";
 import { poolOn } from "../../../../manager/volumes/core/standby.ts";
@@ -22,6 +23,7 @@ import {
   type Point,
 } from "../../../../model/generated/types.ts";
 import { awaitsPoint, lostLockText } from "../../../../model/projects/releases.ts";
+import { pointTimeText } from "../../../../model/time.ts";
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
 import type { VolumePoint } from "../../../volumes/manager/volume-history.ts";
 import { earlyPointOf } from "../../core/retention.ts";
@@ -103,9 +105,7 @@ export async function rewindProject(
 ): Promise<ProjectData> {
   const { store } = call;
   const project = store.view((tx) => PROJECTS.get(tx, stack)) ?? notFound("project", stack);
-  const point =
-    project.releases.find(({ number }) => number === release)?.point ??
-    precondition(`--data: no point was taken at the end of release ${release}: ${OTHER_WAY}`);
+  const point = store.view((tx) => releasePointOf(tx, project, release));
   const check = (tx: ReadTx): void => {
     if (caller.stacks) checkDeletable(tx, stack, point.names);
     if (prepare) lockedProject(tx, stack, caller);
@@ -133,6 +133,19 @@ export async function rewindProject(
       privileged: caller.stacks ? privilegedServices(tx, stack).map(nameOf) : [],
     }),
   );
+}
+
+function releasePointOf(tx: ReadTx, project: ProjectRecord, number: number): ReleasePoint {
+  const { point, earlyMs = 0 } = project.releases.find((each) => each.number === number) ?? {};
+  if (point) return point;
+  const names = projectVolumes(tx, project).own.filter(
+    (name) => historyRecordOf(volumeView(tx), name)?.count,
+  );
+  const way =
+    earlyMs > 0
+      ? `to undo the "compose run" since then, roll back without --data, and run "skein volume restore ${names.join(" ")} --at ${pointTimeText(earlyMs)}"`
+      : OTHER_WAY;
+  return precondition(`--data: no point was taken at the end of release ${number}: ${way}`);
 }
 
 /** A cutover names its rewind, so that the next leader does not repeat it. */
