@@ -1,7 +1,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const HOMES = { tests: ["build/test/manager/volumes/homes.sim.test.js"], profile: "homes" };
-const MOVES = { tests: ["build/test/features/volumes/moves.sim.test.js"], profile: "homes" };
+const MOVES = { tests: ["build/test/features/volumes/moves.sim.ci.test.js"], profile: "homes" };
 
 /** Bugs that start a task on an empty or stale volume. */
 export const VOLUME_MUTANTS: readonly Mutant[] = [
