@@ -253,3 +253,21 @@ test.serial("old branch: a standby that was away serves if the home is lost", as
 
   t.like((await scene.volume("shop_db"))?.survivors, [{ hostname }]);
 });
+
+test.serial("old branch: a restore after it can be undone", async (t) => {
+  await using shop = await openShop();
+  const home = shop.scene.volumesOn(shop.scene.hostOf("shop_db"));
+  const now = (): string =>
+    new Date(shop.cluster.machine("m1").process!.clock.wallMs()).toISOString();
+  write(shop, {});
+  await shop.must("admin", "up");
+  home.write("shop_db", "orders");
+
+  await shop.must("admin", `volume restore shop_db --yes --at ${now()}`);
+  t.not(home.get("shop_db")?.data, "orders");
+  await shop.cluster.sim.advance(130_000);
+  const [taken] = (await shop.must("admin", "volume history shop_db")).match(/^\d\S+/gm)!.slice(-2);
+  await shop.must("admin", `volume restore shop_db --yes --at ${taken}`);
+
+  t.is(home.get("shop_db")?.data, "orders");
+});

@@ -4,6 +4,7 @@ import { dataProblem } from "../../../../manager/volumes/core/problems.ts";
 import { historyKey } from "../../../../manager/volumes/core/history.ts";
 import { HISTORIES, volumeView } from "../../../../manager/volumes/volume-records.ts";
 import { makePoint } from "../../../../model/generated/types.ts";
+import { DEFAULT_HISTORY_MS } from "../../../../model/task/history.ts";
 import { type CommandCall } from "../../../volumes/manager/command-call.ts";
 import { groupWith, standbyGroups } from "../../core/groups.ts";
 import { takesRounds } from "../../core/next-step.ts";
@@ -68,7 +69,8 @@ export async function keepPresent(
   const group = store.view((tx) => groupWith(volumeView(tx), name));
   if (!group) return;
   const { home, standby } = store.view((tx) => holdersOf(tx, group));
-  const { keepMs } = store.view((tx) => policyOf(volumeView(tx), group));
+  // A pool whose services have lost their history still has points to restore, and that can be undone too.
+  const keepMs = store.view((tx) => policyOf(volumeView(tx), group)).keepMs || DEFAULT_HISTORY_MS;
   const snapshot = isCopied ? (group.record?.snapshot ?? "") : "";
   const takenMs = snapshot === "" ? Math.floor(clock.wallMs()) : takenMsOf(snapshot);
   const point = makePoint({ id: pointId(takenMs), takenMs, keepMs });
