@@ -41,7 +41,7 @@ export async function checkPulledFiles(
   const target = mounts[0] ? `${mounts[0].key}:${mounts[0].use.target}` : "SERVICE:PATH";
   refuse(
     `${local} has files from git, but containers use volume ${name}, which differs or cannot be compared. Nothing was changed\n` +
-      `To send the files, run "skein compose cp ${local}/. ${target}", and delete them here. To keep the volume as it is, add :rw to the mount`,
+      `To send the files, run "skein compose cp ${local}/. ${target}", delete them here, and restart the service if it reads them only at its start. To keep the volume as it is, add :rw to the mount`,
   );
 }
 
