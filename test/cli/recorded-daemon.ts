@@ -64,7 +64,8 @@ export class RecordedDaemon implements AsyncDisposable {
 
   async listen(): Promise<this> {
     await new Promise<void>((resolve) => {
-      this.#server.listen(this.host.slice("unix://".length), resolve);
+      // A scene that fails while it opens must not keep its worker alive.
+      this.#server.listen(this.host.slice("unix://".length), resolve).unref();
     });
     return this;
   }
