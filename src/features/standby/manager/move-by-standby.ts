@@ -3,7 +3,7 @@ import { deepEqual } from "../../../base/object/deep-equal.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { notFound } from "../../../manager/validation/refuse.ts";
 import { hasCopy } from "../../../manager/volumes/core/volume-view.ts";
-import { volumeView } from "../../../manager/volumes/volume-records.ts";
+import { volumeView, releaseStandby } from "../../../manager/volumes/volume-records.ts";
 import type { MoveVolumeRequest, Node, VolumeProgress } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { candidateTargets } from "../../volumes/manager/choose-target.ts";
@@ -56,6 +56,8 @@ export async function moveByNewStandby(
     await switchOver(call, copied ?? notFound("volume", request.name), (progress) => {
       if (progress.step !== "pulling") onProgress(progress);
     });
+    // Its points may outlast the pool that can prove that it has no other writes.
+    await call.update((tx) => releaseStandby(tx, group.record?.id ?? "", "a move has replaced it"));
     return true;
   };
   return standbys.command(outer, planned.names, move, { yields: true });
