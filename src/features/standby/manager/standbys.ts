@@ -8,7 +8,7 @@ import { WaitGroup } from "../../../system/async/wait-group.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { isFailoverDue, type HomeSilence } from "../core/failover-rule.ts";
-import { standbyGroups, type StandbyGroup } from "../core/groups.ts";
+import { standbyGroups, type StandbyGroup, groupWith } from "../core/groups.ts";
 import { neededSteps, settledStateOf, type Step } from "../core/next-step.ts";
 import { blocksSwitch, isFailing } from "../core/sick-home.ts";
 import { disposeOfCopy } from "./dispose.ts";
@@ -243,7 +243,11 @@ export class Standbys {
         volume,
         reason,
       });
-      await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { error: reason }));
+      await call.update((tx) => {
+        // The failure of a group that has split meanwhile says nothing about its parts.
+        const id = groupWith(volumeView(tx), group.names[0] ?? "")?.record?.id ?? "";
+        if (id === group.record?.id) changeRecord(tx, id, { error: reason });
+      });
     }
   }
 
