@@ -41,7 +41,7 @@ rigTest(
       const rows = await folder.run(`cat ${original}/old ${original}/rows`);
       t.true((await scene.skein("exec shop_db cat /data/old /data/rows")).startsWith(rows));
 
-      await folder.runShell("git checkout conf; echo 2 >conf/app; chown nobody . .git");
+      await folder.runShell("git checkout conf; echo 2 >conf/app; chown 1000 . .git");
       const refused = await folder.attempt("skein up --yes");
       t.is(refused.code, 1);
       await folder.run(/"(skein compose cp .*?)"/.exec(refused.stderr)![1]!);

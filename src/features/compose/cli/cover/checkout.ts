@@ -74,7 +74,9 @@ export async function keepIgnored(context: Programs, path: string): Promise<void
 }
 
 async function hasTrackedFiles(context: Programs, path: string): Promise<boolean> {
-  const listed = await gitBeside(context, path, ["ls-files", "-z", `:(literal)${basename(path)}`]);
+  // Root may deploy another user's checkout. Without a monitor, this command runs none of its programs.
+  const args = ["-c", "safe.directory=*", "ls-files", "-z", `:(literal)${basename(path)}`];
+  const listed = await gitBeside(context, path, args);
   return listed
     .split("\0")
     .some(
@@ -91,7 +93,6 @@ async function gitBeside(
   path: string,
   args: readonly string[],
 ): Promise<string> {
-  // Root may deploy another user's checkout. Without a monitor, these commands run none of its programs.
-  const all = ["-c", "core.fsmonitor=", "-c", "safe.directory=*", "-C", dirname(path), ...args];
+  const all = ["-c", "core.fsmonitor=", "-C", dirname(path), ...args];
   return (await context.runProgram("git", all, "").catch(() => ({ stdout: "" }))).stdout;
 }
