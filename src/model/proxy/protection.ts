@@ -85,7 +85,6 @@ export function entryCount(protection: Result<Protection, string>): number {
   return allowed.length + users.length;
 }
 
-/** In a stack, only a reference counts: it selects the version, and a deployer's rights cover it. */
 /** Returns the service's own secret that has the users of its routes. */
 export function usersReferenceOf(spec: ServiceSpec): SecretReference | undefined {
   const name = LABELS.routeAuth.read(spec.annotations.labels) ?? "";
@@ -94,6 +93,7 @@ export function usersReferenceOf(spec: ServiceSpec): SecretReference | undefined
   );
 }
 
+/** In a stack, only a reference counts: it selects the version, and a deployer's rights cover it. */
 function findSecret(spec: ServiceSpec, secrets: Secrets, name: string): Result<Secret, string> {
   const own = usersReferenceOf(spec);
   const secret = own ? secrets.get(own.secretId) : secrets.byName(name);

@@ -81,6 +81,7 @@ function hasAnsweredLate(tx: ReadTx, next: Task): boolean {
   return !!before && readinessOf(before).isLate === true && !readinessOf(next).isLate;
 }
 
+/** A change of routes or replicas replaces no task, so the node cannot take the ports from the task's spec. */
 function withLabels(tx: ReadTx, task: Task, verdict: string | undefined): Task {
   if (!isServing(task)) return task;
   const ports = routedPorts(tx.services.get(task.serviceId));
