@@ -1,6 +1,7 @@
 import type { Task } from "../../model/generated/types.ts";
 import { namedVolumesOf } from "../../model/task/named-volumes.ts";
 import type { WriteTx } from "../store/store.ts";
+import { observed } from "./core/standby-state.ts";
 import { standbyRecordOf } from "./core/standby.ts";
 import { STANDBYS, volumeView } from "./volume-records.ts";
 
@@ -8,6 +9,7 @@ import { STANDBYS, volumeView } from "./volume-records.ts";
 export function recordResume(tx: WriteTx, task: Task, seenMs: number): void {
   for (const { name } of namedVolumesOf(task)) {
     const record = standbyRecordOf(volumeView(tx), name);
-    if (record && record.seenMs !== seenMs) STANDBYS.put(tx, record.id, { ...record, seenMs });
+    if (record && record.seenMs !== seenMs)
+      STANDBYS.put(tx, record.id, observed(record, { seenMs }));
   }
 }

@@ -1,4 +1,5 @@
 import { TASK_LEASES } from "../replicated-store/records/lease-records.ts";
+import { released } from "./core/standby-state.ts";
 import type { VolumeView } from "./core/volume-view.ts";
 import {
   AwaitedHomeCodec,
@@ -84,7 +85,7 @@ export function releaseStandby(tx: WriteTx, id: string, releaseReason: string): 
       .homes.all()
       .every(({ standbyId }) => standbyId !== id)
   )
-    STANDBYS.put(tx, id, { ...record, releaseReason });
+    STANDBYS.put(tx, id, released(record, releaseReason));
 }
 
 /** A home may have had other standbys since the backup. */

@@ -3024,6 +3024,7 @@ export interface Standby {
   readonly seenMs: number;
   readonly writableMs: number;
   readonly error: string;
+  readonly errorStep: string;
   readonly spaceWarning: string;
   readonly failoverObstacle: string;
   readonly mode: string;
@@ -3060,6 +3061,7 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     seenMs: 0,
     writableMs: 0,
     error: "",
+    errorStep: "",
     spaceWarning: "",
     failoverObstacle: "",
     mode: "",

@@ -10503,6 +10503,10 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(66);
     w.string(m.error);
   }
+  if (m.errorStep !== "") {
+    w.uint32(1002);
+    w.string(m.errorStep);
+  }
   if (m.spaceWarning !== "") {
     w.uint32(74);
     w.string(m.spaceWarning);
@@ -10598,6 +10602,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let seenMs: model.Standby["seenMs"] = 0;
   let writableMs: model.Standby["writableMs"] = 0;
   let error: model.Standby["error"] = "";
+  let errorStep: model.Standby["errorStep"] = "";
   let spaceWarning: model.Standby["spaceWarning"] = "";
   let failoverObstacle: model.Standby["failoverObstacle"] = "";
   let mode: model.Standby["mode"] = "";
@@ -10666,6 +10671,11 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
       case 8: {
         rt.checkWire(tag, 2);
         error = r.string();
+        break;
+      }
+      case 125: {
+        rt.checkWire(tag, 2);
+        errorStep = r.string();
         break;
       }
       case 9: {
@@ -10784,6 +10794,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     seenMs,
     writableMs,
     error,
+    errorStep,
     spaceWarning,
     failoverObstacle,
     mode,

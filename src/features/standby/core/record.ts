@@ -1,7 +1,9 @@
 import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
+import { failed, failureOf, withoutFailure } from "../../../manager/volumes/core/standby-state.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { Standby } from "../../../model/generated/types.ts";
 import { isUp } from "../../../model/node/condition.ts";
+import { awaitsFreshCopy } from "./content-check.ts";
 import { autoObstacle } from "./failover-rule.ts";
 import { failoverWait } from "./failover-wait.ts";
 import type { StandbyGroup } from "./groups.ts";
@@ -21,22 +23,30 @@ export function currentRecord(
   const isComplete = group.mode === "history" && group.strays.length === 0;
   const isAway =
     !isUp(view.nodes.get(group.homeId)) || group.names.some((name) => isLost(view, name));
+  const pause = group.refusal ?? pauseOf(view, group.strays.length > 0 ? group : record);
+  const judged = isComplete ? withoutFailure(record) : record;
   const next = {
-    ...record,
+    ...(pause === undefined ? judged : failed(record, "copy", pause)),
     mode,
     // A home that names another record has changed since the snapshot, as in a restore.
     names: record.names.filter((name) => view.homes.get(name)?.standbyId === record.id),
     ...writeTimes(view, group, record, contact),
-    error:
-      group.refusal ??
-      pauseOf(view, group.strays.length > 0 ? group : record) ??
-      (isComplete ? "" : record.error),
     awaySinceMs: isAway ? record.awaySinceMs || Math.floor(contact.wallMs) : 0,
     progress: contact.progress,
     ...failoverWait(view, record, contact),
   };
   const obstacle = mode === "auto" ? autoObstacle(view, { ...group, record: next }) : undefined;
   return { ...next, failoverObstacle: obstacle ?? "" };
+}
+
+/** True if the failure says why a volume cannot enter or leave the pool, or why a faulty copy stays. */
+export function failureOutlastsRound({ mode, strays }: StandbyGroup, record: Standby): boolean {
+  const openSteps = [
+    ...(strays.length > 0 || mode === undefined ? ["relocate"] : []),
+    ...(record.copyCheck?.damage ? ["choose"] : []),
+    ...(awaitsFreshCopy(record) ? ["renew", "switch"] : []),
+  ];
+  return openSteps.length > 0 && failureOf(record, ...openSteps) !== "";
 }
 
 /** No round runs while the home's data is in doubt, so the error of the last one would mislead. */

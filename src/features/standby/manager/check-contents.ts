@@ -5,7 +5,7 @@ import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { afterCheck, differenceOf, type Digests } from "../core/content-check.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import { changeRecord, sameGroup } from "./records.ts";
+import { sameGroup, observe } from "./records.ts";
 import { homeNodeOf, noFacts, poolOrder, standbyOf } from "./standby-call.ts";
 
 /** Has the home and the standby read the recorded snapshot, and records whether their files differ. */
@@ -30,7 +30,7 @@ export async function checkContents(
   await call.update((tx) => {
     // A whole copy may have replaced the files that were read.
     if (deepEqual(sameGroup(tx, group).record?.contentCheck, record.contentCheck))
-      changeRecord(tx, record.id, { contentCheck });
+      observe(tx, record, { contentCheck });
   });
   const fields = { volume: group.names.join(", "), nodeId: standby.id, reason: difference };
   if (difference !== "") call.log.warn("a standby differs from its home", fields);

@@ -1,6 +1,7 @@
 import { OperationalError, messageOf } from "../../../base/errors.ts";
 import { shortened } from "../../../base/text.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
+import { MAX_TEXT_CHARS } from "../../../manager/volumes/core/standby-state.ts";
 import type { Node, PoolCheck } from "../../../model/generated/types.ts";
 import { isUp } from "../../../model/node/condition.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
@@ -8,7 +9,7 @@ import { childController } from "../../../system/async/deadline.ts";
 import type { WaitGroup } from "../../../system/async/wait-group.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import { MAX_TEXT_CHARS, changeRecord, sameGroup } from "./records.ts";
+import { sameGroup, observe } from "./records.ts";
 import { noFacts, poolOrder, type StandbyCall } from "./standby-call.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import { canCheckContents, isContentCheckDue } from "../core/content-check.ts";
@@ -130,9 +131,7 @@ export async function checkPool(
   const [reply] = await call.relay.call(node, poolOrder("check", { id, isUrgent }), call.signal);
   const damage = shortened((reply?.pool ?? noFacts(node)).damage, MAX_TEXT_CHARS);
   const check = { atMs: Math.floor(call.clock.wallMs()), damage };
-  await call.update((tx) =>
-    changeRecord(tx, sameGroup(tx, group).record?.id ?? "", { [field]: check }),
-  );
+  await call.update((tx) => observe(tx, sameGroup(tx, group).record, { [field]: check }));
   const volume = group.names.join(", ");
   if (damage !== "")
     call.log.warn("a pool is damaged", { volume, nodeId: node.id, reason: damage });

@@ -1,6 +1,13 @@
 import { orPrecondition } from "../../../manager/validation/refuse.ts";
+import {
+  failed,
+  observed,
+  reserved,
+  stateOf,
+  vacated,
+} from "../../../manager/volumes/core/standby-state.ts";
 import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
-import { makeStandby, type Node } from "../../../model/generated/types.ts";
+import { type Node } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
 import { followerTasks } from "../../volumes/manager/choose-target.ts";
@@ -55,7 +62,7 @@ export async function chooseStandby(call: StandbyCall, planned: StandbyGroup): P
 /** Uses a node that was added or has returned, so that the next failover does not put all projects on one host. */
 export async function spreadStandby(call: StandbyCall, planned: StandbyGroup): Promise<void> {
   const { record, node: present } = standbyOf(call, planned);
-  if (record.snapshot === "" || record.error !== "" || record.homeCheck?.damage) return;
+  if (stateOf(record) !== "complete" || record.error !== "" || record.homeCheck?.damage) return;
   const tasks = followerTasks(planned, call.clock.wallMs());
   const emptier = call.store.view((tx) => {
     const [found, loads] = [
@@ -113,21 +120,19 @@ export async function appoint(
   onBytes: (count: number) => void = () => undefined,
 ): Promise<void> {
   const id = newId(call.entropy);
-  const draft = makeStandby({
-    id,
-    poolId: id,
-    mode: group.mode ?? "",
+  const draft = observed(vacated({ id, mode: group.mode ?? "" }), {
     homeCheck: group.record?.homeCheck,
   });
   call.pending.add(id);
   try {
     const offer = await call.update((tx) => {
       const best = must(rankOffers(volumeView(tx), group, [...offers])[0], "an offer is left");
-      STANDBYS.put(tx, id, { ...draft, nodeId: best.node.id });
+      STANDBYS.put(tx, id, reserved(draft, best.node.id));
       return best;
     });
     offers.delete(offer);
-    const [{ node }, record] = [offer, { ...draft, nodeId: offer.node.id }];
+    const { node } = offer;
+    const record = reserved(draft, node.id);
     await unlessStalled(call, node, RESERVE_MS, (signal) =>
       call.relay.call(node, poolOrder("reserve", { id, bytes }), signal),
     ).catch((error: unknown) => {
@@ -139,7 +144,7 @@ export async function appoint(
       !!former?.names.length && !!call.store.view((tx) => tx.nodes.get(former.nodeId));
     if (hasCopy) {
       const error = `${displayName(node)} is receiving a copy to replace it`;
-      await call.update((tx) => changeRecord(tx, former.id, { error }));
+      await call.update((tx) => changeRecord(tx, former, (each) => failed(each, "choose", error)));
     }
     // With "history", the standby serves only for a move.
     if (hasCopy || group.mode === "history") {

@@ -2,6 +2,7 @@ import { OperationalError } from "../../../base/errors.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { precondition } from "../../../manager/validation/refuse.ts";
 import { conflictProblem } from "../../../manager/volumes/core/copy-faults.ts";
+import { compared } from "../../../manager/volumes/core/standby-state.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { Node, PoolFacts, Standby } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
@@ -66,10 +67,10 @@ export async function compareCopies(
     );
   // A missing pool may be a disk that is not mounted yet, so the record's snapshot still counts.
   const sides = { home, copy: copy?.isLost === true ? undefined : copy };
-  const compared = call.store.view((tx) => comparedRecord(volumeView(tx), group, record, sides));
+  const found = call.store.view((tx) => comparedRecord(volumeView(tx), group, record, sides));
   const isObsolete =
-    poolId === "" && record.conflict === "" && (await hasLeftPool(call, node, compared, copy));
-  const next = isObsolete ? undefined : compared;
+    poolId === "" && record.conflict === "" && (await hasLeftPool(call, node, found, copy));
+  const next = isObsolete ? undefined : found;
   if (deepEqual(next, record)) return;
   await call.update((tx) => {
     const now = sameGroup(tx, group);
@@ -78,7 +79,9 @@ export async function compareCopies(
     if (!next) return releaseCopy(tx, call, record.id, "the home's data has replaced it");
     const { snapshot, copiedMs, conflict, hasUncheckedStart } = next;
     const names = next.names === record.names ? now.record.names : next.names;
-    changeRecord(tx, record.id, { snapshot, copiedMs, names, conflict, hasUncheckedStart });
+    changeRecord(tx, record, (stored) =>
+      compared(stored, { snapshot, copiedMs, names, conflict, hasUncheckedStart }),
+    );
   });
   if (next?.conflict && record.conflict === "")
     call.log.warn("a home lacks writes that its standby has", {

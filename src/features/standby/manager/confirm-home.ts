@@ -1,6 +1,7 @@
 import { precondition } from "../../../manager/validation/refuse.ts";
+import { foundAhead, vacated } from "../../../manager/volumes/core/standby-state.ts";
 import { dataSinceMs, VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
-import { makeStandby, TaskState, type ConfirmHomeRequest } from "../../../model/generated/types.ts";
+import { TaskState, type ConfirmHomeRequest } from "../../../model/generated/types.ts";
 import { presenceOf } from "../../../model/node/condition.ts";
 import { STANDBY_ABSENCE_MS } from "../../../model/node/timers.ts";
 import { newId } from "../../../system/entropy.ts";
@@ -10,7 +11,7 @@ import { formerStandbys, sharesDiskWithStore } from "../core/lost-standby.ts";
 import { takesRounds } from "../core/next-step.ts";
 import { takenMsOf } from "../core/snapshots.ts";
 import { askStandby, compareCopies, describePool, withoutConflict } from "./compare.ts";
-import { changeRecord, isRecordCurrent, linkRecord, refreshRecord, sameGroup } from "./records.ts";
+import { isRecordCurrent, linkRecord, refreshRecord, sameGroup, observe } from "./records.ts";
 import { STALL_MS } from "./stall.ts";
 import type { StandbyCall } from "./standby-call.ts";
 import { replaceTasks } from "../../../manager/volumes/locks.ts";
@@ -69,7 +70,7 @@ async function confirmBySurvivors(
   const { nodeId, poolId, snapshot, copiedMs } = ahead;
   const { names, mode = "manual" } = group;
   const copy = { nodeId, poolId, snapshot, copiedMs, names };
-  const record = makeStandby({ ...copy, id: newId(call.entropy), mode, conflict: "diverged" });
+  const record = foundAhead(vacated({ id: newId(call.entropy), mode }), copy);
   await call.update((tx) => linkRecord(tx, sameGroup(tx, group), record));
   await replaceIfRunning(call, { ...group, record }, taskId);
   withoutConflict(call, { ...group, record });
@@ -82,7 +83,6 @@ async function confirm(
   termStartMs: number,
 ): Promise<void> {
   const { clock, store, signal } = call;
-  const id = planned.record?.id ?? "";
   const isNewTerm = (): boolean => clock.monotonicMs() - termStartMs < STANDBY_ABSENCE_MS;
   while (isNewTerm() && isWorthWaiting(call, planned)) {
     await clock.sleep(POLL_MS, signal);
@@ -95,7 +95,7 @@ async function confirm(
     await replaceIfRunning(call, group, taskId);
   const { record } = withoutConflict(call, group);
   if (copy?.isLost !== false && record?.hasUncheckedStart === false)
-    await call.update((tx) => changeRecord(tx, id, { hasUncheckedStart: true }));
+    await call.update((tx) => observe(tx, record, { hasUncheckedStart: true }));
   // The lag has stood still while the home was away, and must count again before the first write.
   if (!store.view((tx) => isRecordCurrent(tx, call, sameGroup(tx, group))))
     await call.update((tx) => refreshRecord(tx, call, group.names[0] ?? ""));

@@ -2,6 +2,7 @@ import { precondition } from "../../../manager/validation/refuse.ts";
 import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
 import { historyKey } from "../../../manager/volumes/core/history.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
+import { condemned } from "../../../manager/volumes/core/standby-state.ts";
 import { currentHome, type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { HISTORIES, STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { Node, Standby } from "../../../model/generated/types.ts";
@@ -31,11 +32,11 @@ export async function disposeOfCopy(call: CommandCall, record: Standby): Promise
       const volume = record.names.join(", ");
       call.log.warn("kept a former standby's copy", { volume, nodeId, reason });
     } else if (action === "delete") {
-      await call.update((tx) => changeRecord(tx, id, { deletionReason: reason }));
+      await call.update((tx) => changeRecord(tx, record, (each) => condemned(each, reason)));
       await call.relay.call(node, poolOrder("discard", { id: poolId }), call.signal);
     }
     if (action !== "delete" && record.deletionReason !== "")
-      await call.update((tx) => changeRecord(tx, id, { deletionReason: "" }));
+      await call.update((tx) => changeRecord(tx, record, (each) => condemned(each, "")));
   }
   await call.update((tx) => {
     STANDBYS.remove(tx, id);

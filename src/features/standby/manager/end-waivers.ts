@@ -6,7 +6,7 @@ import { withDeadline } from "../../../system/async/deadline.ts";
 import { untilStored, type CommandCall } from "../../volumes/manager/command-call.ts";
 import { hasWaivedLease } from "../core/failover-rule.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import { changeRecord, sameGroup } from "./records.ts";
+import { sameGroup, observe } from "./records.ts";
 import { homeNodeOf, ignoreOperational } from "./standby-call.ts";
 
 /** Several renewals. */
@@ -19,16 +19,16 @@ export async function endWaivers(
   names: readonly string[],
 ): Promise<void> {
   const { store, clock, signal } = call;
-  const { id = "", names: copied = [] } = planned.record ?? {};
+  const copied = planned.record?.names ?? [];
   if (names.every((name) => copied.includes(name))) return;
-  await call.update((tx) => changeRecord(tx, id, { awaitsLeases: true }));
+  await call.update((tx) => observe(tx, planned.record, { awaitsLeases: true }));
   const isEnforced = (tx: ReadTx): boolean =>
     !hasWaivedLease(volumeView(tx), sameGroup(tx, planned));
   try {
     await withDeadline(clock, CONFIRM_MS, signal, (inner) => untilStored(store, isEnforced, inner));
   } catch (error) {
     await call
-      .update((tx) => changeRecord(tx, id, { awaitsLeases: false }))
+      .update((tx) => observe(tx, planned.record, { awaitsLeases: false }))
       .catch(ignoreOperational);
     if (errorCodeOf(error) !== "deadlineExceeded") throw error;
     const host = displayName(homeNodeOf(call, planned));

@@ -3,6 +3,7 @@ import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { shortened } from "../../../base/text.ts";
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { historyKey } from "../../../manager/volumes/core/history.ts";
+import { MAX_TEXT_CHARS } from "../../../manager/volumes/core/standby-state.ts";
 import { HISTORIES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import {
   makeHistoryStatus,
@@ -29,7 +30,6 @@ import {
   orderPoints,
   type PointHolder,
 } from "./points.ts";
-import { MAX_TEXT_CHARS } from "./records.ts";
 import { ignoreOperational, type StandbyCall } from "./standby-call.ts";
 import { Backfill } from "./history/backfill.ts";
 import { sweepHistories } from "./history/former-pools.ts";

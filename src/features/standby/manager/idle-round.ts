@@ -47,7 +47,14 @@ export async function confirmCopy(
   if (facts?.snapshot !== snapshot) return false;
   const spaceWarning = spaceWarningOf(facts, copy, node);
   await call.update((tx) =>
-    recordCopy(tx, call, group, id, { snapshot, names, spaceWarning, isWhole: false }, copiedMs),
+    recordCopy(
+      tx,
+      call,
+      group,
+      record,
+      { snapshot, names, spaceWarning, isWhole: false },
+      copiedMs,
+    ),
   );
   call.matching.add(id);
   return true;

@@ -2,13 +2,14 @@ import { errorCodeOf, messageOf } from "../../../base/errors.ts";
 import { shortened } from "../../../base/text.ts";
 import { isWanted } from "../../../manager/orchestrator/task-order.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
+import { MAX_TEXT_CHARS } from "../../../manager/volumes/core/standby-state.ts";
 import { TaskState, type Node } from "../../../model/generated/types.ts";
 import { isUp } from "../../../model/node/condition.ts";
 import type { WaitGroup } from "../../../system/async/wait-group.ts";
 import { imagesOf } from "../../volumes/manager/move.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { isFailing } from "../core/sick-home.ts";
-import { MAX_TEXT_CHARS, changeRecord } from "./records.ts";
+import { observe } from "./records.ts";
 import type { StandbyCall } from "./standby-call.ts";
 
 /** The cleanup of unused images may have removed them since. */
@@ -55,12 +56,12 @@ export class StandbyPulls {
 
   async #run(pull: Pull, group: StandbyGroup, node: Node, isUrgent: boolean): Promise<void> {
     const { clock, log, update } = this.#term;
-    const { id = "", pullError: recorded } = group.record ?? {};
+    const recorded = group.record?.pullError;
     let delayMs = isUrgent ? URGENT_RETRY_MS : RETRY_MS;
     try {
       const needed = neededImages(group);
       const pullError = await this.#pull(node, needed);
-      if (pullError !== recorded) await update((tx) => changeRecord(tx, id, { pullError }));
+      if (pullError !== recorded) await update((tx) => observe(tx, group.record, { pullError }));
       const others = Object.entries(imagesOf(group)).filter(
         ([image]) => !Object.hasOwn(needed, image),
       );

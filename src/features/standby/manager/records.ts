@@ -1,10 +1,16 @@
 import { OperationalError } from "../../../base/errors.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
-import { shortened } from "../../../base/text.ts";
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
+import {
+  observed,
+  released,
+  stateOf,
+  vacated,
+  type Observations,
+} from "../../../manager/volumes/core/standby-state.ts";
 import { recordHome } from "../../../manager/volumes/locks.ts";
 import { STANDBYS, VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
-import { makeStandby, type Standby, type TaskLease } from "../../../model/generated/types.ts";
+import { type Standby, type TaskLease } from "../../../model/generated/types.ts";
 import { newId } from "../../../system/entropy.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { currentRecord } from "../core/record.ts";
@@ -12,9 +18,6 @@ import { needsRecord } from "../core/relocation.ts";
 import type { HomeContact } from "../core/write-times.ts";
 import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
 import type { StandbyCall } from "./standby-call.ts";
-
-/** Nodes write these texts. */
-export const MAX_TEXT_CHARS = 400;
 
 /** A long wait for one of these does not show that the pool hangs. */
 const SLOW_ACTIONS = ["pool-check", "pool-points", "pool-send-point", "pool-receive-point"];
@@ -72,7 +75,7 @@ export function refreshRecord(tx: WriteTx, deps: Deps, name: string): void {
   if (!group) return;
   // Volumes that leave a shared pool still name its record.
   if (!group.record && !needsRecord(volumeView(tx), group)) return linkRecord(tx, group, undefined);
-  const record = group.record ?? makeStandby({ id: newId(deps.entropy), mode: "history" });
+  const record = group.record ?? vacated({ id: newId(deps.entropy), mode: "history" });
   linkRecord(tx, group, currentRecord(volumeView(tx), group, record, contactOf(tx, deps, group)));
 }
 
@@ -87,17 +90,24 @@ export function linkRecord(tx: WriteTx, group: StandbyGroup, record: Standby | u
   }
 }
 
-/** Changes the record, if it still exists. */
-export function changeRecord(tx: WriteTx, id: string, change: Partial<Standby>): void {
-  const record = STANDBYS.get(tx, id);
-  if (!record) return;
-  const { error, spaceWarning, ...rest } = { ...record, ...change };
-  const next = {
-    ...rest,
-    error: shortened(error, MAX_TEXT_CHARS),
-    spaceWarning: shortened(spaceWarning, MAX_TEXT_CHARS),
-  };
-  if (!deepEqual(record, next)) STANDBYS.put(tx, id, next);
+/** Applies a transition to the stored record, unless that has ended or lost its pool since `planned` was read. */
+export function changeRecord(
+  tx: WriteTx,
+  planned: Standby | undefined,
+  transition: (record: Standby) => Standby,
+): void {
+  const record = planned && STANDBYS.get(tx, planned.id);
+  if (!record || record.poolId !== planned.poolId) return;
+  const next = transition(record);
+  if (!deepEqual(record, next)) STANDBYS.put(tx, record.id, next);
+}
+
+export function observe(
+  tx: WriteTx,
+  planned: Standby | undefined,
+  observations: Partial<Observations>,
+): void {
+  changeRecord(tx, planned, (record) => observed(record, observations));
 }
 
 /** Leaves the record without a copy. That moves to a record which no home names, and is then deleted. */
@@ -108,10 +118,10 @@ export function releaseCopy(
   releaseReason: string,
 ): void {
   const record = STANDBYS.get(tx, id);
-  if (!record || record.nodeId === "") return;
-  const abandoned = { ...record, id: newId(entropy), releaseReason };
+  if (!record || stateOf(record) === "vacant") return;
+  const abandoned = released({ ...record, id: newId(entropy) }, releaseReason);
   STANDBYS.put(tx, abandoned.id, abandoned);
-  STANDBYS.put(tx, id, makeStandby({ id, mode: record.mode }));
+  STANDBYS.put(tx, id, vacated(record));
 }
 
 /** Returns the records that no home names. */

@@ -3,9 +3,10 @@ import { orPrecondition, precondition } from "../../../manager/validation/refuse
 import type { VolumeUse } from "../../../manager/volumes/core/copies.ts";
 import { stoppableUses } from "../../../manager/volumes/core/move-plan.ts";
 import { POOL_ACTIVITIES } from "../../../manager/volumes/core/problems.ts";
+import { withoutFailure } from "../../../manager/volumes/core/standby-state.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import { checkRestartable, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
-import { volumeView } from "../../../manager/volumes/volume-records.ts";
+import { volumeView, STANDBYS } from "../../../manager/volumes/volume-records.ts";
 import { makeVolumeChunk, type VolumeChunk } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName } from "../../../model/node/node-name.ts";
@@ -74,7 +75,9 @@ export async function relocate(
       ),
     );
   });
-  await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { error: "" }));
+  await call.update((tx) =>
+    changeRecord(tx, STANDBYS.get(tx, group.record?.id ?? ""), withoutFailure),
+  );
   await reportPools(LEFT);
   log.info("moved volumes into or out of a pool", { volume: names.join(", "), nodeId: home.id });
 }

@@ -2,14 +2,22 @@ import { OperationalError } from "../../../base/errors.ts";
 import type { WriteTx } from "../../../manager/store/store.ts";
 import { notFound } from "../../../manager/validation/refuse.ts";
 import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
+import {
+  copied,
+  failed,
+  observed,
+  vacated,
+  withoutFailure,
+} from "../../../manager/volumes/core/standby-state.ts";
 import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
-import { makeStandby } from "../../../model/generated/types.ts";
+import type { Standby } from "../../../model/generated/types.ts";
 import { isUp } from "../../../model/node/condition.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { expectsFailover } from "../core/next-step.ts";
+import { failureOutlastsRound } from "../core/record.ts";
 import { takenMsOf } from "../core/snapshots.ts";
 import { changeRecord, linkRecord, sameGroup } from "./records.ts";
 import { standbyOf, type StandbyCall, type StandbyTarget } from "./standby-call.ts";
@@ -17,7 +25,7 @@ import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { compareCopies, describePool, withoutConflict } from "./compare.ts";
 import { transfer, type RoundOptions, type Transfer } from "./transfer.ts";
 import { endWaivers } from "./end-waivers.ts";
-import { afterWholeCopy, awaitsFreshCopy } from "../core/content-check.ts";
+import { afterWholeCopy } from "../core/content-check.ts";
 
 /** Sends a snapshot to the standby, and records it once it is on that disk. Returns the bytes sent. */
 export async function copyOnce(
@@ -35,7 +43,7 @@ export async function copyOnce(
     return giveUpCopy(call, group, displayName(target.node));
   }
   await endWaivers(call, group, copy.names);
-  await call.update((tx) => recordCopy(tx, call, group, target.record.id, copy));
+  await call.update((tx) => recordCopy(tx, call, group, target.record, copy));
   call.matching.add(target.record.id);
   return copy.bytes;
 }
@@ -85,7 +93,7 @@ export async function copyToSuccessor(
   if (copy.isLost)
     throw new OperationalError("dataLoss", `${displayName(target.node)} has lost its new pool`);
   await call.update((tx) => {
-    recordCopy(tx, call, group, id, copy);
+    recordCopy(tx, call, group, target.record, copy);
     linkRecord(tx, sameGroup(tx, group), STANDBYS.get(tx, id) ?? notFound("standby", id));
   });
 }
@@ -94,29 +102,21 @@ export function recordCopy(
   tx: WriteTx,
   { clock }: CommandCall,
   group: StandbyGroup,
-  id: string,
-  { snapshot, names, spaceWarning, isWhole }: Omit<Transfer, "isLost" | "bytes">,
+  target: Standby,
+  { snapshot, names: sent, spaceWarning, isWhole }: Omit<Transfer, "isLost" | "bytes">,
   copiedMs = takenMsOf(snapshot),
 ): void {
+  const names = unchanged(tx, group, sent);
   const staysExact = hasFeature(tx.nodes.get(group.homeId), FEATURES.exactCopies);
-  changeRecord(tx, id, {
-    ...((isWhole || !staysExact) && { isExact: staysExact }),
-    ...(isWhole && { contentCheck: afterWholeCopy(STANDBYS.get(tx, id)?.contentCheck) }),
-    snapshot,
-    names: unchanged(tx, group, names),
-    copiedMs,
-    seenMs: Math.floor(clock.wallMs()),
-    spaceWarning,
-    conflict: "",
-    hasUncheckedStart: false,
-    awaitsLeases: false,
-    isFrozen: false,
-    isRestored: false,
-    // The error may say why a volume cannot enter or leave the pool, or why a faulty copy stays.
-    ...(group.strays.length === 0 &&
-      !group.record?.copyCheck?.damage &&
-      (isWhole || !awaitsFreshCopy(group.record)) &&
-      group.mode !== undefined && { error: "" }),
+  const seenMs = Math.floor(clock.wallMs());
+  changeRecord(tx, target, (record) => {
+    const isExact = staysExact && (isWhole || record.isExact);
+    const contentCheck = isWhole ? afterWholeCopy(record.contentCheck) : record.contentCheck;
+    const next = observed(copied(record, { snapshot, names, copiedMs, seenMs, isExact }), {
+      spaceWarning,
+      contentCheck,
+    });
+    return failureOutlastsRound(group, next) ? next : withoutFailure(next);
   });
 }
 
@@ -127,7 +127,7 @@ export async function giveUpCopy(
   host: string,
 ): Promise<never> {
   const error = `${host} no longer has the copy of ${group.names.join(", ")}`;
-  const empty = makeStandby({ id: newId(call.entropy), mode: group.mode ?? "", error });
+  const empty = failed(vacated({ id: newId(call.entropy), mode: group.mode ?? "" }), "copy", error);
   await call.update((tx) => {
     linkRecord(tx, sameGroup(tx, group), empty);
     // Without a record, the pool stays as a surviving copy. It may have an earlier snapshot, which is then

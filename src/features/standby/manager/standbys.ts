@@ -1,6 +1,7 @@
 import { OperationalError, messageOf, notLeading } from "../../../base/errors.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
-import { volumeView } from "../../../manager/volumes/volume-records.ts";
+import { failed } from "../../../manager/volumes/core/standby-state.ts";
+import { volumeView, STANDBYS } from "../../../manager/volumes/volume-records.ts";
 import { isDownOrRemoved, isShutDown } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
 import { childController } from "../../../system/async/deadline.ts";
@@ -246,7 +247,8 @@ export class Standbys {
       await call.update((tx) => {
         // The failure of a group that has split meanwhile says nothing about its parts.
         const id = groupWith(volumeView(tx), group.names[0] ?? "")?.record?.id ?? "";
-        if (id === group.record?.id) changeRecord(tx, id, { error: reason });
+        if (id === group.record?.id)
+          changeRecord(tx, STANDBYS.get(tx, id), (record) => failed(record, step, reason));
       });
     }
   }

@@ -1,4 +1,5 @@
 import { errorCodeOf } from "../../../base/errors.ts";
+import { diverged } from "../../../manager/volumes/core/standby-state.ts";
 import type { VolumeProgress } from "../../../model/generated/types.ts";
 import { isShutDown } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
@@ -9,7 +10,7 @@ import { confirmCopy } from "./idle-round.ts";
 import { fetchLastWrites } from "./last-round.ts";
 import type { Pacing } from "./pacing.ts";
 import { failOver, type Objection } from "./promote.ts";
-import { changeRecord, linkRecord, releaseCopy, sameGroup } from "./records.ts";
+import { changeRecord, linkRecord, releaseCopy, sameGroup, observe } from "./records.ts";
 import { relocate } from "./relocate.ts";
 import { keepFailover, returnHome } from "./return-home.ts";
 import { copyOnce } from "./round.ts";
@@ -76,7 +77,7 @@ export const STEPS: Readonly<Record<Step, StepWork>> = {
   compare,
   async measure(call, group) {
     const { spaceWarning } = await measurePool(call, group);
-    await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { spaceWarning }));
+    await call.update((tx) => observe(tx, group.record, { spaceWarning }));
   },
 };
 
@@ -148,6 +149,6 @@ async function compare(call: StepCall, group: StandbyGroup): Promise<void> {
   const isWriting = call.pacing.wasRunningOutdated && runsOnHome(group);
   call.pacing.wasRunningOutdated = runsOnHome(group);
   if (isWriting && group.record?.conflict === "older")
-    await call.update((tx) => changeRecord(tx, group.record?.id ?? "", { conflict: "diverged" }));
+    await call.update((tx) => changeRecord(tx, group.record, diverged));
   else await compareCopies(call, group, await askStandby(call, group));
 }

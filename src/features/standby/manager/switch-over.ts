@@ -2,6 +2,7 @@ import { messageOf } from "../../../base/errors.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { orPrecondition, precondition } from "../../../manager/validation/refuse.ts";
 import type { MovePlan } from "../../../manager/volumes/core/move-plan.ts";
+import { reversed } from "../../../manager/volumes/core/standby-state.ts";
 import { targetsOf } from "../../../manager/volumes/core/targets.ts";
 import { checkLock, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
 import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
@@ -85,22 +86,22 @@ export async function switchOver(
   const copied = store.view((tx) => checked(tx, group));
   const { record } = standbyOf(call, copied);
   await openCopy(call, copied);
-  const reversed = reversedRecord(record, group, newId(entropy));
-  call.pending.add(reversed.id);
+  const next = reversed(record, { id: newId(entropy), nodeId: group.homeId, poolId: group.poolId });
+  call.pending.add(next.id);
   try {
     await call.update((tx) => {
       for (const name of group.names) checkLock(tx, name, lock);
       changeHomes(tx, call, group);
       STANDBYS.remove(tx, record.id);
-      STANDBYS.put(tx, reversed.id, reversed);
+      STANDBYS.put(tx, next.id, next);
     });
     call.log.info("moved volumes", { volume: group.names.join(", "), nodeId: node.id });
-    isSwapped = await reverse(call, plan, reversed);
+    isSwapped = await reverse(call, plan, next);
   } finally {
-    call.pending.delete(reversed.id);
+    call.pending.delete(next.id);
   }
   await markFormerCopies(call, group);
-  if (isSwapped) await repeatSnapshot(call, reversed);
+  if (isSwapped) await repeatSnapshot(call, next);
   report("moved");
 }
 
@@ -136,11 +137,6 @@ async function requireSoundCopy(
     differenceProblem(volumeView(tx), names[0] ?? "", record),
   );
   precondition(`cannot move to the standby: ${problem}`);
-}
-
-function reversedRecord(record: Standby, { homeId, poolId }: StandbyGroup, id: string): Standby {
-  const { homeCheck: copyCheck, copyCheck: homeCheck } = record;
-  return { ...record, id, nodeId: homeId, poolId, homeCheck, copyCheck, pullError: "" };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { OperationalError } from "../../../base/errors.ts";
 import { recordedIdentity } from "../../../manager/volumes/core/identity.ts";
+import { diverged } from "../../../manager/volumes/core/standby-state.ts";
 import { VOLUME_HOMES } from "../../../manager/volumes/volume-records.ts";
 import type {
   Point,
@@ -14,7 +15,7 @@ import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { nextSnapshot } from "../core/snapshots.ts";
 import { withoutConflict } from "./compare.ts";
-import { changeRecord } from "./records.ts";
+import { changeRecord, observe } from "./records.ts";
 import { flushMs, STALL_MS, unlessStalled, type Allow } from "./stall.ts";
 import {
   homeNodeOf,
@@ -92,7 +93,7 @@ async function withStream<T>(
     names.map((name) => recordedIdentity(VOLUME_HOMES.get(tx, name))),
   );
   // The home keeps its base, so that the present standby can continue if a successor fails.
-  const { id = "", snapshot: base = "", homeCheck } = group.record ?? {};
+  const { snapshot: base = "", homeCheck } = group.record ?? {};
   const { controller, release } = childController(call.signal);
   const pool = {
     snapshot,
@@ -113,11 +114,11 @@ async function withStream<T>(
     const facts = (first.done === true ? undefined : first.value.pool) ?? noFacts(home);
     if (facts.isWhole && !isWhole && base !== "" && !hasFeature(home, FEATURES.copyMarks)) {
       // It has gone back in time, or has deleted its snapshots for lack of space.
-      await call.update((tx) => changeRecord(tx, id, { conflict: "diverged" }));
+      await call.update((tx) => changeRecord(tx, group.record, diverged));
       withoutConflict(call, group);
     }
     if (facts.hasNewErrors && homeCheck?.damage === "")
-      await call.update((tx) => changeRecord(tx, id, { homeCheck: undefined }));
+      await call.update((tx) => observe(tx, group.record, { homeCheck: undefined }));
     return await use({ snapshot, names, facts, links, replies });
   } finally {
     controller.abort(new OperationalError("cancelled", "The command has ended"));

@@ -5,6 +5,7 @@ import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
 import { instantText } from "../../../model/time.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
+import { failureOf } from "./standby-state.ts";
 import { currentHome, type VolumeView } from "./volume-view.ts";
 
 /** Returns the volume's standby if that has writes which the home lacks. */
@@ -35,7 +36,7 @@ export function damageProblem(view: VolumeView, name: string, record: Standby): 
   if (!atHome && !inCopy) return undefined;
   const [home, standby] = hostsOf(view, name, record);
   if (!atHome)
-    return `the copy of volume ${name} on ${standby} is damaged (cannot read ${inCopy}): ${record.error || `check that disk. It is copied again while ${home} is up`}`;
+    return `the copy of volume ${name} on ${standby} is damaged (cannot read ${inCopy}): ${failureOf(record, "choose") || `check that disk. It is copied again while ${home} is up`}`;
   const way =
     !inCopy && !hasOtherContents(record) && record.names.includes(name)
       ? `run "skein volume move ${name}" to use the copy on ${standby}`
@@ -61,7 +62,7 @@ export function differenceProblem(
     : "metadata, such as owners or modes";
   const way = record.contentCheck.followsRenewal
     ? `a fresh copy has not helped. Check the memory and disks of both hosts, or drain ${standby} to get another standby`
-    : record.error || `it is copied again while ${home} is up`;
+    : failureOf(record, "renew", "switch") || `it is copied again while ${home} is up`;
   return `the copy of volume ${name} on ${standby} differs from ${home} in ${what}: ${way}`;
 }
 

@@ -2,6 +2,7 @@ import { backoffMs, type Backoff } from "../../../../base/backoff.ts";
 import { messageOf } from "../../../../base/errors.ts";
 import { shortened } from "../../../../base/text.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
+import { MAX_TEXT_CHARS } from "../../../../manager/volumes/core/standby-state.ts";
 import { HISTORIES, volumeView } from "../../../../manager/volumes/volume-records.ts";
 import type { HistoryPolicy, Point } from "../../../../model/generated/types.ts";
 import { groupWith, type StandbyGroup } from "../../core/groups.ts";
@@ -24,7 +25,6 @@ import {
   orderPoints,
   type PointHolder,
 } from "../points.ts";
-import { MAX_TEXT_CHARS } from "../records.ts";
 import { ignoreOperational, type StandbyCall } from "../standby-call.ts";
 import { changeHistory, releaseFormer } from "./former-pools.ts";
 import { sendPoint } from "./send-point.ts";

@@ -4,6 +4,7 @@ import type { ReadTx, WriteTx } from "../../../../manager/store/store.ts";
 import { withLoss } from "../../../../manager/volumes/core/losses.ts";
 import { dataProblem, unreachableProblem } from "../../../../manager/volumes/core/problems.ts";
 import { isRewinding } from "../../../../manager/volumes/core/rewinding.ts";
+import { MAX_TEXT_CHARS, withoutVolume } from "../../../../manager/volumes/core/standby-state.ts";
 import { poolOn, standbyRecordOf } from "../../../../manager/volumes/core/standby.ts";
 import { VOLUME_HOMES, volumeView } from "../../../../manager/volumes/volume-records.ts";
 import { type Node, type Rewind, type VolumeHome } from "../../../../model/generated/types.ts";
@@ -14,7 +15,7 @@ import { WaitGroup } from "../../../../system/async/wait-group.ts";
 import { Wake } from "../../../../system/async/wake.ts";
 import { untilStopped, type CommandCall } from "../../../volumes/manager/command-call.ts";
 import { groupWith } from "../../core/groups.ts";
-import { MAX_TEXT_CHARS, changeRecord } from "../records.ts";
+import { changeRecord } from "../records.ts";
 import { ignoreOperational, noFacts, poolOrder, type StandbyCall } from "../standby-call.ts";
 import type { Standbys } from "../standbys.ts";
 import { pointMsOf } from "../../core/points.ts";
@@ -150,9 +151,7 @@ function finish(
       error === "" ? withLoss(home, "rewind", pointMsOf(rewind.pointId), exchangedMs) : home;
     VOLUME_HOMES.put(tx, name, { ...next, hold: undefined, rewind, failover });
     const record = standbyRecordOf(volumeView(tx), name);
-    // Without the name, the copy cannot be promoted until its next round.
-    if (record && isStandbyStale)
-      changeRecord(tx, record.id, { names: record.names.filter((each) => each !== name) });
+    if (isStandbyStale) changeRecord(tx, record, (each) => withoutVolume(each, name));
   }
 }
 
