@@ -2,7 +2,7 @@
 // node counts the lease from when it sent the request, and a manager from when it applied the
 // renewal. So the node's count always ends first, and no two clocks are ever compared.
 
-import type { Task } from "../generated/types.ts";
+import { makeTask, type Task } from "../generated/types.ts";
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { durationMs } from "../time.ts";
@@ -76,6 +76,11 @@ export function gatedLifetimeMs(leaseMs: number): number {
 /** Returns the gated lease for a restart of the daemon: the longest that a recovery also waits for. */
 export function restartLeaseMs(task: Task, leaseMs: number): number {
   return Math.floor((leaseLifetimeMs(task, leaseMs) - GATE_MARGIN_MS) / MAX_CLOCK_RATIO);
+}
+
+/** Returns the longest that a task writes after a renewal, if a failover usually waits `waitMs` for it. */
+export function longestWritesMs(waitMs: number): number {
+  return restartLeaseMs(makeTask(), (waitMs - GATE_MARGIN_MS) / MAX_CLOCK_RATIO);
 }
 
 /** Returns how long after a renewal the managers assume that the task may still run. */

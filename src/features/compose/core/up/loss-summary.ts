@@ -1,6 +1,8 @@
 import { groupBy } from "../../../../base/object/group-by.ts";
 import { listNames } from "../../../../base/text.ts";
+import { MAX_LAG_MS } from "../../../../manager/volumes/core/standby.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
+import { longestWritesMs } from "../../../../model/node/leases.ts";
 import { wholeSeconds } from "../../../../model/status/standby-status.ts";
 import { isStandbyMode } from "../../../../model/task/pool-mode.ts";
 
@@ -44,7 +46,9 @@ function fateOf({ standby, backup, omissions }: VolumeSummary): string {
   const loss = `without about the last ${wholeSeconds(Math.max(USUAL_LOSS_MS, lagMs))} of writes`;
   if (problem !== "") return `would have a copy on ${hostname}, ${loss}, but see the warning`;
   if (mode !== "auto") return `would wait for "skein volume failover" to ${hostname}, ${loss}`;
-  return `would fail over to ${hostname}${failoverMs > 0 ? ` after ${wholeSeconds(failoverMs)}` : ""}, ${loss}`;
+  if (failoverMs === 0) return `would fail over to ${hostname}, ${loss}`;
+  const limitSeconds = Math.ceil((MAX_LAG_MS + longestWritesMs(failoverMs)) / 1000);
+  return `would fail over to ${hostname} after ${wholeSeconds(failoverMs)}, ${loss} (at most ${limitSeconds} s)`;
 }
 
 function hostOf({ copies }: VolumeSummary): string {

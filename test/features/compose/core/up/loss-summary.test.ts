@@ -1,5 +1,8 @@
 import test from "ava";
-import { splitNote } from "../../../../../src/features/compose/core/up/loss-summary.ts";
+import {
+  lossSummary,
+  splitNote,
+} from "../../../../../src/features/compose/core/up/loss-summary.ts";
 import {
   makeStandbyStatus,
   makeVolumeCopy,
@@ -14,6 +17,17 @@ function volume(name: string, hostname: string, copiedMs: number): VolumeSummary
     standby: makeStandbyStatus({ mode: "auto", copiedMs, volumes: copiedMs > 0 ? [name] : [] }),
   });
 }
+
+test("lossSummary: an automatic failover names the limit of its loss, by the patience", (t) => {
+  const summaryOf = (mode: string, failoverMs: number): string => {
+    const standby = makeStandbyStatus({ mode, hostname: "h2", copiedMs: 1000, failoverMs });
+    return lossSummary([{ ...volume("db", "h1", 1000), standby }]);
+  };
+
+  t.regex(summaryOf("auto", 23_000), /after 23 s, without about .* 10 s .* \(at most 94 s\)\.$/);
+  t.regex(summaryOf("auto", 67_000), /\(at most 134 s\)\.$/);
+  t.notRegex(summaryOf("manual", 0), /at most/);
+});
 
 test("splitNote: a volume without its first copy is apart only on another host", (t) => {
   const files = volume("files", "h1", 1000);
