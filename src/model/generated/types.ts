@@ -49,6 +49,7 @@ export function makeLeaseClaim(fields: Partial<LeaseClaim> = {}): LeaseClaim {
 
 export interface RenewLeasesResponse {
   readonly results: readonly LeaseResult[];
+  readonly peerAddresses: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -57,6 +58,7 @@ export interface RenewLeasesResponse {
 export function makeRenewLeasesResponse(fields: Partial<RenewLeasesResponse> = {}): RenewLeasesResponse {
   return {
     results: NOTHING,
+    peerAddresses: NOTHING,
     ...fields,
   };
 }
@@ -67,6 +69,7 @@ export interface LeaseResult {
   readonly refusal: string;
   readonly allowsGate: boolean;
   readonly mayResume: boolean;
+  readonly closesWhenCutOff: boolean;
   readonly isWaived: boolean;
   readonly endedWaiver: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -81,6 +84,7 @@ export function makeLeaseResult(fields: Partial<LeaseResult> = {}): LeaseResult 
     refusal: "",
     allowsGate: false,
     mayResume: false,
+    closesWhenCutOff: false,
     isWaived: false,
     endedWaiver: 0,
     ...fields,

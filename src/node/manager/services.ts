@@ -120,7 +120,8 @@ export class ManagerServices {
     this.#passages = createPassages({ store, clock, entropy });
     this.images = this.#createImageReplica(link);
     const fenced = fencingStore(store);
-    this.#leases = new Leases({ store, clock, epoch: () => epochOf(raft.status().term) });
+    const epoch = (): number => epochOf(raft.status().term);
+    this.#leases = new Leases({ store, clock, epoch, managers: () => this.#addresses.list() });
     this.#standbys = this.#createStandbys();
     this.#volumes = this.#createVolumeCommands(fenced);
     this.#backups = new LazyBackups(this.#volumes, deps.openBackups, this.#standbys.openHistory);

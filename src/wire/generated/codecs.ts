@@ -158,6 +158,10 @@ export function writeRenewLeasesResponse(w: Writer, m: model.RenewLeasesResponse
     w.uint32(10);
     writeLeaseResult(w.fork(), item).ldelim();
   }
+  for (const item of m.peerAddresses) {
+    w.uint32(18);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -165,6 +169,7 @@ export function writeRenewLeasesResponse(w: Writer, m: model.RenewLeasesResponse
 export function readRenewLeasesResponse(r: Reader, end: number, depth: number): model.RenewLeasesResponse {
   rt.checkDepth(depth);
   let results: model.RenewLeasesResponse["results"] = rt.NOTHING;
+  let peerAddresses: model.RenewLeasesResponse["peerAddresses"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -175,6 +180,11 @@ export function readRenewLeasesResponse(r: Reader, end: number, depth: number): 
         (results = rt.grown(results)).push(readLeaseResult(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (peerAddresses = rt.grown(peerAddresses)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -183,6 +193,7 @@ export function readRenewLeasesResponse(r: Reader, end: number, depth: number): 
   rt.checkEnd(r, end);
   return {
     results,
+    peerAddresses,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -210,6 +221,10 @@ export function writeLeaseResult(w: Writer, m: model.LeaseResult): Writer {
     w.uint32(40);
     w.bool(m.mayResume);
   }
+  if (m.closesWhenCutOff) {
+    w.uint32(48);
+    w.bool(m.closesWhenCutOff);
+  }
   if (m.isWaived) {
     w.uint32(640);
     w.bool(m.isWaived);
@@ -229,6 +244,7 @@ export function readLeaseResult(r: Reader, end: number, depth: number): model.Le
   let refusal: model.LeaseResult["refusal"] = "";
   let allowsGate: model.LeaseResult["allowsGate"] = false;
   let mayResume: model.LeaseResult["mayResume"] = false;
+  let closesWhenCutOff: model.LeaseResult["closesWhenCutOff"] = false;
   let isWaived: model.LeaseResult["isWaived"] = false;
   let endedWaiver: model.LeaseResult["endedWaiver"] = 0;
   let unknownFields: Uint8Array | undefined;
@@ -261,6 +277,11 @@ export function readLeaseResult(r: Reader, end: number, depth: number): model.Le
         mayResume = r.bool();
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 0);
+        closesWhenCutOff = r.bool();
+        break;
+      }
       case 80: {
         rt.checkWire(tag, 0);
         isWaived = r.bool();
@@ -283,6 +304,7 @@ export function readLeaseResult(r: Reader, end: number, depth: number): model.Le
     refusal,
     allowsGate,
     mayResume,
+    closesWhenCutOff,
     isWaived,
     endedWaiver,
     ...(unknownFields === undefined ? undefined : { unknownFields }),

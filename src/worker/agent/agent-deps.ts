@@ -6,6 +6,7 @@ import type { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { AgentNetworks, ListenerFinder } from "./agent-networks.ts";
+import type { CutOffWatchDeps } from "./tasks/cut-off-watch.ts";
 import type { DependencyStore } from "./tasks/dependency-store.ts";
 import type { PassageServer } from "./passages.ts";
 import type { StandaloneNetworks } from "./standalone/standalone-networks.ts";
@@ -36,6 +37,7 @@ export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly dialer: Pick<Dialer, "certified">;
   /** True if Docker's manager answered the latest call of `dialer` to `address`. */
   readonly isDockerManager?: (address: string) => boolean;
+  readonly probeHost?: CutOffWatchDeps["probeHost"];
   /** Initial manager addresses (`host:port`). Addresses received later are stored on disk. */
   readonly managers: readonly string[];
   /** Returns a channel to this node's own manager, if it runs one. That manager is tried first. */

@@ -1,7 +1,7 @@
 export interface GateRequest {
   readonly taskId: string;
   readonly containerId: string;
-  /** On the watchdog's clock. */
+  /** On the watchdog's clock. A time in the past closes an existing gate at once. */
   readonly untilMs: number;
 }
 

@@ -5,7 +5,7 @@ import { OperationalError, messageOf } from "../../base/errors.ts";
 import type { Gates, GateRequest } from "../engine/gates.ts";
 import { bootTimeMs, type DeadlineFiles } from "./deadline-files.ts";
 import { followScript, hookScript, startScript } from "./gate-rules.ts";
-import { awakeTimeMs, networkOf, type GatedProcess } from "./gate-state.ts";
+import { awakeTimeMs, networkOf, type GateState, type GatedProcess } from "./gate-state.ts";
 
 /** A gate may close this share of the lease early, so that only every second renewal runs nft. */
 const EARLY_SHARE = 0.175;
@@ -67,6 +67,7 @@ export class HostGates implements Gates {
     const { devices, identity } = networkOf(target) ?? noNetwork();
     const nowMs = awakeTimeMs();
     const leftMs = Math.min(MAX_OPEN_MS, untilMs - bootTimeMs() - TICK_MS);
+    if (leftMs <= 0 && known?.identity === identity) return this.#close(taskId, known, signal);
     const [earliestMs, latestMs] = [nowMs + leftMs * (1 - EARLY_SHARE), nowMs + leftMs];
     const fits = ({ endMs }: StartedTimer): boolean => endMs <= latestMs;
     const started = known?.identity === identity ? this.#started.get(taskId) : undefined;
@@ -85,6 +86,13 @@ export class HostGates implements Gates {
     const next = await this.#runAndStart(target, followScript(timer.key), leftMs, signal);
     if (known?.identity !== identity) files.writeGate(taskId, state);
     this.#started.set(taskId, next);
+  }
+
+  /** Follows a timer that was never started. The watchdog may rely on that only afterwards. */
+  async #close(taskId: string, gate: GateState, signal: AbortSignal): Promise<void> {
+    await this.#runAndStart(gate, followScript(this.#nextKey++), 0, signal);
+    const closesAtMs = Math.min(gate.closesAtMs, awakeTimeMs());
+    this.#deps.files.writeGate(taskId, { ...gate, closesAtMs });
   }
 
   /** Runs the script in the container's network, and starts new timers there. */

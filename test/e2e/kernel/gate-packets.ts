@@ -110,4 +110,14 @@ await open(365 * 24 * 3_600_000);
 beforeScript = undefined;
 await open();
 await checkCloses(0, "after the end of a waiver");
+
+await open(600_000);
+await open(-1);
+assert.equal(await passing(0), "loopback", "after an early close");
+assert.ok(isTrusted());
+await open(600_000);
+assert.equal(await passing(0), "loopback ip frames", "after a contact");
+await open(-1);
+await open();
+await checkCloses(0, "after a contact within the lease");
 process.exit(0);

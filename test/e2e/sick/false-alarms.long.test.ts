@@ -9,6 +9,7 @@ import { spreadOut } from "../rig/distance.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import type { Outcome } from "../rig/shell.ts";
 import type { Daemon } from "../skein/daemon.ts";
+import { watchGates } from "../standby/gate-scene.ts";
 import { commandOf } from "./project.ts";
 import { siteTests, type SickSite } from "./site.ts";
 
@@ -23,7 +24,7 @@ const BUILD = `printf 'FROM ${IMAGE}\\nRUN head -c 300000000 /dev/urandom >/larg
 await useRestic();
 
 siteTest(
-  "no node is unfit for busy cores, slow disks and a distant, lossy network",
+  "no node is unfit and no gate closes for busy cores, slow disks and a distant, lossy network",
   {
     standby: "auto",
     disks: ["h2", "h3"],
@@ -43,6 +44,7 @@ siteTest(
     await rig.host(3).exec(["docker", "exec", files, "sh", "-c", wait], { timeoutMs: 600_000 });
     await site.skein(`backup enable ${join(rig.host(4).directory, "backups")} --schedule off`);
     const database = await site.pidOf("h2", "db");
+    using gates = await watchGates(site.daemonOf("h2"));
 
     await using _h2 = await site.disk("h2").slowDown(DISK_BYTES_PER_SECOND, DISK_WRITES_PER_SECOND);
     await using _h3 = await site.disk("h3").slowDown(DISK_BYTES_PER_SECOND, DISK_WRITES_PER_SECOND);
@@ -57,6 +59,8 @@ siteTest(
     t.log(...new Set(site.chat.posts.map(({ title }) => `\nposted: ${title}`)));
     t.is((await site.volume("shop_data")).failover, undefined);
     t.is(await site.pidOf("h2", "db"), database);
+    t.log(`the gate had at least ${gates.leastMs()} ms left`);
+    t.true(gates.leastMs() > 0);
   },
 );
 

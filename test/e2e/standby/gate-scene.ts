@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { DeadlineFiles } from "../../../src/worker/watchdog/deadline-files.ts";
+import { awakeTimeMs } from "../../../src/worker/watchdog/gate-state.ts";
 import { IMAGE } from "../rig/engine-image.ts";
 import { until } from "../rig/shell.ts";
 import type { Daemon } from "../skein/daemon.ts";
@@ -9,6 +11,7 @@ import { PATIENCE, StandbyScene } from "./scene.ts";
 
 const CLIENT = fileURLToPath(new URL("echo-client.js", import.meta.url));
 const PORT = "5000";
+const GATE_POLL_MS = 50;
 
 export type Replies = () => Promise<readonly number[]>;
 
@@ -79,8 +82,32 @@ export class GateScene extends StandbyScene {
   }
 }
 
-async function watchdogOf({ stateDirectory }: Daemon): Promise<number> {
+export interface GateWatch extends Disposable {
+  /** The least time that a gate had left. It is not positive if one has closed. */
+  leastMs(): number;
+}
+
+/** Waits for a gate on the host, and then follows the daemon's records of its gates. */
+export async function watchGates(daemon: Daemon): Promise<GateWatch> {
+  const files = new DeadlineFiles(await leasesDirectoryOf(daemon));
+  let leastMs = Infinity;
+  const timer = setInterval(() => {
+    const nowMs = awakeTimeMs();
+    for (const [taskId, { isGated }] of files.readAll()) {
+      const gate = isGated ? files.readGate(taskId) : undefined;
+      if (gate) leastMs = Math.min(leastMs, gate.closesAtMs - nowMs);
+    }
+  }, GATE_POLL_MS).unref();
+  await until(`${daemon.name} has a gate`, async () => leastMs < Infinity, PATIENCE);
+  return { leastMs: () => leastMs, [Symbol.dispose]: () => clearInterval(timer) };
+}
+
+async function watchdogOf(daemon: Daemon): Promise<number> {
+  return Number(await readFile(join(await leasesDirectoryOf(daemon), "watchdog.pid"), "utf8"));
+}
+
+async function leasesDirectoryOf({ stateDirectory }: Daemon): Promise<string> {
   const state = await readFile(join(stateDirectory, "state.json"), "utf8");
   const { nodeId } = JSON.parse(state) as { nodeId: string };
-  return Number(await readFile(`/dev/shm/skein/${nodeId}.leases/watchdog.pid`, "utf8"));
+  return `/dev/shm/skein/${nodeId}.leases`;
 }

@@ -4,6 +4,7 @@ import {
   type LeaseResult,
   type Node,
   type RenewLeasesRequest,
+  type RenewLeasesResponse,
   type TaskLease,
 } from "../../../model/generated/types.ts";
 import { MAX_LEASES_PER_CALL } from "../../../model/node/leases.ts";
@@ -11,6 +12,11 @@ import type { Clock } from "../../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../../system/rpc.ts";
 import { RecoveryAgeCodec } from "../../../wire/generated/codecs.ts";
 import { AgentsService } from "../../../wire/generated/services.ts";
+import {
+  closesWhenCutOff,
+  peerAddressesOf,
+  type ManagerAddress,
+} from "../../orchestrator/moves/cut-off.ts";
 import {
   findLeaseWait,
   gatedLease,
@@ -43,6 +49,7 @@ export interface LeaseDeps {
   readonly clock: Clock;
   /** Greater than 0 in a cluster that was forced or restored. */
   readonly epoch: () => number;
+  readonly managers: () => readonly ManagerAddress[];
 }
 
 /**
@@ -60,9 +67,9 @@ export class Leases {
     serve(AgentsService.RenewLeases, async (request, context) => {
       if (Math.max(request.claims.length, request.releasedTaskIds.length) > MAX_LEASES_PER_CALL)
         invalid(`claims, released_task_ids: at most ${MAX_LEASES_PER_CALL} each`);
-      const renew = (tx: WriteTx): readonly LeaseResult[] =>
+      const renew = (tx: WriteTx): RenewLeasesResponse =>
         this.#renew(tx, callerIdOf(context), request);
-      return { results: await this.#deps.store.update(renew, { divisible: true }) };
+      return this.#deps.store.update(renew, { divisible: true });
     }),
   ];
 
@@ -84,16 +91,19 @@ export class Leases {
     return this.#find(tx, taskId)?.remainingMs ?? 0;
   }
 
-  #renew(tx: WriteTx, nodeId: string, request: RenewLeasesRequest): readonly LeaseResult[] {
+  #renew(tx: WriteTx, nodeId: string, request: RenewLeasesRequest): RenewLeasesResponse {
     const node = tx.nodes.get(nodeId) ?? notFound("node", nodeId);
     for (const taskId of request.releasedTaskIds) {
       const lease = TASK_LEASES.get(tx, taskId);
       if (lease?.nodeId === nodeId) removeLease(tx, lease);
     }
     const recoveredMs = this.#recordRecoveryAge(tx);
-    return request.claims.map((claim) =>
+    const results = request.claims.map((claim) =>
       makeLeaseResult({ taskId: claim.taskId, ...this.#grant(tx, node, claim, recoveredMs) }),
     );
+    const needsPeers = results.some((each) => each.closesWhenCutOff);
+    const peerAddresses = needsPeers ? peerAddressesOf(tx, nodeId, this.#deps.managers()) : [];
+    return { results, peerAddresses };
   }
 
   #grant(tx: WriteTx, node: Node, claim: LeaseClaim, recoveredMs: number): Partial<LeaseResult> {
@@ -125,6 +135,8 @@ export class Leases {
       leaseMs: lease.leaseMs,
       allowsGate,
       mayResume,
+      closesWhenCutOff:
+        allowsGate && !isWaived && closesWhenCutOff(tx, task, this.#deps.managers()),
       isWaived,
       endedWaiver: isWaived ? 0 : waiver,
     };

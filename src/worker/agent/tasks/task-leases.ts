@@ -24,6 +24,7 @@ import type { Channel } from "../../../system/rpc.ts";
 import { AgentsService } from "../../../wire/generated/services.ts";
 import { holdsLease, type Engine, type Watchdog } from "../../engine/engine.ts";
 import type { SymptomReporter } from "../symptom-reporter.ts";
+import { CutOffWatch, type CutOffWatchDeps } from "./cut-off-watch.ts";
 import { TaskGates } from "./task-gates.ts";
 
 /** Each renewal is a write to the Raft log. */
@@ -40,6 +41,7 @@ const PROLONG_MS = 3_000;
 export interface TaskLeasesDeps extends Pick<Context, "clock" | "log"> {
   readonly engine: Pick<Engine, "list" | "watchdog">;
   readonly symptoms?: SymptomReporter | undefined;
+  readonly probeHost?: CutOffWatchDeps["probeHost"];
   /** Called with the reason why a task must wait, and with "" once it may start. */
   readonly onResponse: (taskId: string, refusal: string) => void;
 }
@@ -49,6 +51,7 @@ export interface TaskLeasesDeps extends Pick<Context, "clock" | "log"> {
  * confirms its end. The watchdog stops a task whose lease runs out, unless a gate has closed its network.
  */
 export class TaskLeases {
+  readonly cutOff: CutOffWatch;
   readonly #deps: TaskLeasesDeps;
   readonly #watchdog: Watchdog | undefined;
   readonly #claimed = new Map<string, Task>();
@@ -76,6 +79,7 @@ export class TaskLeases {
       onWorking: () => this.#renewWake.set(),
       onStuck: (task) => this.#watchdog && this.#expire(this.#watchdog, task),
     });
+    this.cutOff = new CutOffWatch({ ...deps, watchdog: this.#watchdog, gates: this.#gates });
   }
 
   /** Throws if the task needs a lease that this node could not enforce. */
@@ -172,11 +176,13 @@ export class TaskLeases {
     this.#withNewNeighbour.clear();
     const releasedTaskIds = [...this.#released].slice(0, MAX_LEASES_PER_CALL);
     const sentAtMs = watchdog.nowMs();
-    const { results } = await withDeadline(this.#deps.clock, TIMEOUT_MS, signal, (deadline) =>
+    const response = await withDeadline(this.#deps.clock, TIMEOUT_MS, signal, (deadline) =>
       channel.unary(AgentsService.RenewLeases, { claims, releasedTaskIds }, { signal: deadline }),
     );
+    const { results, peerAddresses } = response;
     for (const taskId of releasedTaskIds) this.#released.delete(taskId);
     for (const result of results) this.#apply(watchdog, result, sentAtMs);
+    this.cutOff.onResponse(peerAddresses);
     if (claims.some(({ isStopping }) => isStopping)) this.#stop = "granted";
     this.#renewed.changed();
     for (const taskId of this.#waitingNeighbours) this.#deps.onResponse(taskId, "");
@@ -234,6 +240,8 @@ export class TaskLeases {
     watchdog.set(task.id, deadline);
     this.#endedWaivers.set(task.id, endedWaiver);
     this.#gates.onGrant(task, { untilMs: deadline.stopAtMs, leaseMs, allowsGate });
+    if (isGated && result.closesWhenCutOff) this.cutOff.add(task, leaseMs);
+    else this.cutOff.forget(task.id);
     if ((isGated && !current?.isGated) || endedWaiver !== 0) this.#renewWake.set();
   }
 
@@ -280,6 +288,7 @@ export class TaskLeases {
     if (!this.#ending.has(taskId)) return;
     this.#watchdog?.clear(taskId);
     this.#gates.forget(taskId);
+    this.cutOff.forget(taskId);
     this.#endedWaivers.delete(taskId);
     this.#ending.delete(taskId);
     this.#claimed.delete(taskId);

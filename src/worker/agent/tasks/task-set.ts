@@ -27,7 +27,7 @@ import { RunningTasks } from "./running-tasks.ts";
 import { attemptReload } from "./proxy-reloads.ts";
 
 export interface TaskSetDeps
-  extends Pick<Context, "clock" | "log">, Pick<TaskLeasesDeps, "symptoms"> {
+  extends Pick<Context, "clock" | "log">, Pick<TaskLeasesDeps, "symptoms" | "probeHost"> {
   readonly engine: Engine;
   readonly journal: TaskJournal;
   readonly reporter: Reporter;
@@ -66,7 +66,7 @@ export class TaskSet {
     this.#deps = deps;
     const onResponse = (taskId: string, refusal: string): void =>
       this.#runners.get(taskId)?.explainWait(refusal);
-    this.leases = new TaskLeases({ engine, clock, log, onResponse, symptoms: deps.symptoms });
+    this.leases = new TaskLeases({ ...deps, onResponse });
     this.restarts = new InPlaceRestarts({
       ...{ engine, clock, log, runners: this.#runners },
       restart: (runner, status) => {
@@ -192,6 +192,7 @@ export class TaskSet {
       (inner) => this.#runAll(inner),
       (inner) => this.#sweepAll(inner),
       (inner) => this.leases.run(inner),
+      (inner) => this.leases.cutOff.run(inner),
       (inner) => this.restarts.run(inner),
     ])
       .finally(unsubscribe)
