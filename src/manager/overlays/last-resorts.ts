@@ -9,8 +9,8 @@ import {
   type Task,
 } from "../../model/generated/types.ts";
 import { LABELS } from "../../model/labels/table.ts";
-import { isConnected, isShutDown, serves } from "../../model/node/condition.ts";
-import { isUnfit, onlyEngineHangs } from "../../model/node/findings.ts";
+import { conditionOf, isConnected, isShutDown, serves } from "../../model/node/condition.ts";
+import { isEvacuated, isUnfit, onlyEngineHangs } from "../../model/node/findings.ts";
 import { needsLease } from "../../model/node/leases.ts";
 import {
   acceptsAnyCopy,
@@ -108,6 +108,8 @@ function standingOf(tx: ReadTx, node: Node, task: Task): Standing {
   if (!needsLease(task) || task.status.state !== TaskState.RUNNING) return "usable";
   if (TASK_LEASES.get(tx, task.id) === undefined) return "fenced";
   if (outlastsLease(view, task) || sendsLastWrites(view, node, task)) return "usable";
+  // The standby waits for a daemon that was stopped.
+  if (view.awaitedHomeOf?.(node.id)?.cause === "stop") return "usable";
   const mayRenew = isConnected(node) || serves(node);
   // While a lease runs out, the failover would lose every further write.
   return mayRenew && !isLeaseWithheld(view, node, task) ? "usable" : "withdrawn";
@@ -115,7 +117,9 @@ function standingOf(tx: ReadTx, node: Node, task: Task): Standing {
 
 /** True if the failover will first fetch the task's writes, so it can serve until its lease ends. */
 function sendsLastWrites(view: VolumeView, node: Node, task: Task): boolean {
-  if (!isConnected(node) || !onlyEngineHangs(node) || !isServing(task)) return false;
+  const onlyLacksEngine = conditionOf(node) === "faulty" && !isEvacuated(node);
+  const canSend = onlyLacksEngine || (isConnected(node) && onlyEngineHangs(node));
+  if (!canSend || !isServing(task)) return false;
   const records = namedVolumesOf(task).flatMap(({ name }) => standbyRecordOf(view, name) ?? []);
   return records.length > 0 && records.every(({ error }) => error === "");
 }
