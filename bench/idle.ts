@@ -1,16 +1,27 @@
-import { readFileSync } from "node:fs";
-import { upDocker, upSkein, type ClusterMember, type Contender } from "./swarm/contender.ts";
-import { cpuMsOf } from "./swarm/cpu-time.ts";
+/** `npm run bench -- idle [--parts plain,everything]` */
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { compareEverything } from "./idle/everything.ts";
+import { usageOf } from "./idle/usage.ts";
+import { select } from "./select.ts";
+import { upDocker, upSkein, type Contender } from "./swarm/contender.ts";
 
+const PARTS = ["plain", "everything"] as const;
+const OPTIONS = { rounds: { type: "string" }, parts: { type: "string" } } as const;
 const SETTLE_MS = 20_000;
 const MEASURE_MS = 30_000;
 
-/** Measures the memory and CPU use of an idle leader, follower and worker. */
-export async function benchIdle(_rounds: number, print: (text: string) => void): Promise<unknown> {
+/** Measures the memory and CPU use of idle nodes: without tasks beside Docker, and with everything on. */
+export async function benchIdle(rounds: number, print: (text: string) => void): Promise<unknown> {
+  const { values } = parseArgs({ options: OPTIONS, allowPositionals: true });
+  const parts = select("--parts", PARTS, values.parts);
   return {
     bench: "idle",
-    docker: await measure(upDocker, print),
-    skein: await measure(upSkein, print),
+    ...(parts.includes("plain") && {
+      docker: await measure(upDocker, print),
+      skein: await measure(upSkein, print),
+    }),
+    ...(parts.includes("everything") && { everything: await compareEverything(rounds, print) }),
   };
 }
 
@@ -20,29 +31,13 @@ async function measure(
 ): Promise<unknown> {
   const contender = await up();
   try {
-    await new Promise((wait) => setTimeout(wait, SETTLE_MS));
-    const [leader, manager, , , worker] = await Promise.all(contender.members.map(cost));
+    await sleep(SETTLE_MS);
+    const [leader, manager, , , worker] = await Promise.all(
+      contender.members.map(async (member) => usageOf(await member.pid(), MEASURE_MS)),
+    );
     print(`${contender.name}: ${JSON.stringify({ leader, manager, worker })}`);
     return { leader, manager, worker };
   } finally {
     await contender.down();
   }
-}
-
-interface Cost {
-  readonly residentMb: number;
-  readonly cpuPercentOfOneCore: number;
-}
-
-async function cost(member: ClusterMember): Promise<Cost> {
-  const pid = await member.pid();
-  const before = cpuMsOf(pid);
-  await new Promise((wait) => setTimeout(wait, MEASURE_MS));
-  const seconds = (cpuMsOf(pid) - before) / 1000;
-  const status = readFileSync(`/proc/${pid}/status`, "utf8");
-  const kilobytes = Number(/VmRSS:\s+(\d+)/.exec(status)?.[1] ?? 0);
-  return {
-    residentMb: Math.round(kilobytes / 102.4) / 10,
-    cpuPercentOfOneCore: Math.round((seconds / (MEASURE_MS / 1000)) * 1000) / 10,
-  };
 }

@@ -3,7 +3,6 @@ import "./without-wrappers.ts";
 import { benchApi } from "./api.ts";
 import { benchConverge } from "./converge.ts";
 import { benchFailover } from "./failover.ts";
-import { benchIdle } from "./idle.ts";
 import { benchMetrics } from "./metrics.ts";
 import { benchNetwork } from "./network.ts";
 import { benchOrchestrate } from "./orchestrate.ts";
@@ -20,7 +19,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   everyday: async (...args) => (await import("./everyday.ts")).benchEveryday(...args),
   failover: benchFailover,
   healing: async (_rounds, print) => (await import("./healing.ts")).benchHealing(print),
-  idle: benchIdle,
+  idle: async (...args) => (await import("./idle.ts")).benchIdle(...args),
   images: async (...args) => (await import("./images.ts")).benchImages(...args),
   large: async (_rounds, print) => (await import("./large.ts")).benchLarge(print),
   many: async (...args) => (await import("./many.ts")).benchMany(...args),

@@ -10,12 +10,12 @@ const CONCURRENT_UPS = 7;
 /** Small sites behind the proxy. Each has a network, a route, two services and a volume. */
 export class Projects {
   readonly folders: ProjectFolder[] = [];
+  readonly image: string;
   readonly #cluster: Cluster;
-  readonly #image: string;
 
   private constructor(cluster: Cluster, image: string) {
     this.#cluster = cluster;
-    this.#image = image;
+    this.image = image;
   }
 
   static async on(cluster: Cluster): Promise<Projects> {
@@ -39,7 +39,7 @@ export class Projects {
     while (this.folders.length < count) {
       const name = `site${this.folders.length}`;
       const folder = await ProjectFolder.create(manager, name);
-      await folder.write("compose.yaml", composeFile(name, this.#image));
+      await folder.write("compose.yaml", composeFile(name, this.image));
       this.folders.push(folder);
       added.push(folder);
     }
@@ -47,6 +47,11 @@ export class Projects {
       for (let next = added.shift(); next; next = added.shift()) await next.run("skein up -d");
     };
     await Promise.all(Array.from({ length: CONCURRENT_UPS }, deployRest));
+    await this.untilRoutes(count);
+  }
+
+  async untilRoutes(count: number): Promise<void> {
+    const manager = this.#cluster.daemon(1);
     const isSettled = async (): Promise<boolean> => {
       const status = await manager.read<ProxyStatusJson>("/skein/proxy");
       return status.State === "running" && status.Routes.length === count;

@@ -7,8 +7,7 @@ const TICK_MS = 10;
 
 /** CPU time of a process and its exited children, such as `nft`, also those of its idle shells. */
 export function cpuMsOf(pid: number): number {
-  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? [];
-  const shells = children.map(statIfRunning).filter((stat) => stat.includes(" (sh) "));
+  const shells = childrenOf(pid, "sh").map(statIfRunning);
   const own = readFileSync(`/proc/${pid}/stat`, "utf8");
   return [own, ...shells].reduce((ms, stat) => ms + cpuMsIn(stat), 0);
 }
@@ -18,7 +17,13 @@ export function childrenCpuMsOf(pid: number): number {
   return cpuMsOf(pid) - cpuMsIn(readFileSync(`/proc/${pid}/stat`, "utf8"), 2);
 }
 
-function statIfRunning(pid: string): string {
+/** The running children with that name. */
+export function childrenOf(pid: number, name: string): readonly number[] {
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? [];
+  return children.map(Number).filter((child) => statIfRunning(child).includes(` (${name}) `));
+}
+
+function statIfRunning(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/stat`, "utf8");
   } catch {
