@@ -38,7 +38,7 @@ export function featureRoutes({ node, clock, hostSwitch, copies }: RouteDeps): r
     ...imageRoutes({ node, clock }),
     ...PROXY_ROUTES,
     ...CERTIFICATE_ROUTES,
-    ...scheduledBackupRoutes(node),
+    ...scheduledBackupRoutes(node, clock),
     ...restoreRoutes(node),
     checkStackRoute(),
     planRoute(),

@@ -19,6 +19,8 @@ import {
 import type { NodeControl } from "../../../api/node-control.ts";
 import { adviseUpgrade } from "../../../api/swarm/old-leader.ts";
 import { returns, arrayOf, stringParameter, sends } from "../../../api/description/operation.ts";
+import type { Clock } from "../../../system/clock.ts";
+import { restartedAfterElections } from "./restart.ts";
 
 type Leader = Pick<NodeControl, "control">;
 
@@ -31,7 +33,7 @@ const PROGRESS = {
 };
 
 /** Routes of `skein backup`. Those that wait for the storage have no deadline. */
-export function scheduledBackupRoutes(node: Leader): readonly ApiRoute[] {
+export function scheduledBackupRoutes(node: Leader, clock: Clock): readonly ApiRoute[] {
   return [
     {
       method: "GET",
@@ -72,11 +74,11 @@ export function scheduledBackupRoutes(node: Leader): readonly ApiRoute[] {
         return OK;
       },
     },
-    ...repositoryRoutes(node),
+    ...repositoryRoutes(node, clock),
   ];
 }
 
-function repositoryRoutes(node: Leader): readonly ApiRoute[] {
+function repositoryRoutes(node: Leader, clock: Clock): readonly ApiRoute[] {
   return [
     {
       method: "GET",
@@ -97,7 +99,7 @@ function repositoryRoutes(node: Leader): readonly ApiRoute[] {
       access: "create backup",
       summary: "Back up now. Disconnecting cancels the rest.",
       ...PROGRESS,
-      handle: (request) => follow(node, Service.Run, request),
+      handle: (request) => follow(node, clock, Service.Run, request),
     },
     {
       method: "POST",
@@ -105,18 +107,23 @@ function repositoryRoutes(node: Leader): readonly ApiRoute[] {
       access: "create backup",
       summary: "Read and check the stored backups.",
       ...PROGRESS,
-      handle: (request) => follow(node, Service.Verify, request),
+      handle: (request) => follow(node, clock, Service.Verify, request),
     },
   ];
 }
 
 async function follow(
   node: Leader,
+  clock: Clock,
   method: typeof Service.Run,
   request: ApiRequest,
 ): Promise<ApiResponse> {
   const names = request.query.get("volumes")?.split(",") ?? [];
-  const call = node.control().serverStream(method, { names }, optionsOf(request));
+  const call = restartedAfterElections(
+    () => node.control().serverStream(method, { names }, optionsOf(request)),
+    clock,
+    request.signal,
+  );
   return { kind: "lines", objects: backupLines(await started(call)) };
 }
 

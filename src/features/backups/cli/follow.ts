@@ -69,6 +69,7 @@ async function printSteps(
       const { name, step, error, warning } = progress;
       if (step === "done") return [...failed];
       const before = latest.get(name);
+      if (step === "restarting") for (const each of [failed, latest]) each.clear();
       latest.set(name, step === "uploading" || !before ? progress : { ...before, step });
       if (step === before?.step) {
         if (step === "uploading") bar.show(sum("doneBytes"), sum("totalBytes"));
@@ -93,5 +94,6 @@ async function printSteps(
 
 function stepText({ name, step, snapshot }: BackupProgress): string {
   if (step === "waiting") return "Waiting for another backup or verification";
+  if (step === "restarting") return "The leader has changed: starting again";
   return `${name}: ${step}${snapshot ? ` ${formatBytes(snapshot.bytes)}` : ""}`;
 }
