@@ -126,6 +126,9 @@ export class SimRepositories {
           (each) => kept.includes(each) || sparedMs.includes(each.timeMs),
         );
       },
+      removeUnused: async (signal) => {
+        await request("clean", signal);
+      },
       async verify(_percent, signal) {
         if ((await request("verify", signal)).isDamaged)
           fail("failedPrecondition", "it is damaged");

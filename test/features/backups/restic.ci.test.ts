@@ -58,6 +58,7 @@ testNeeding("micromamba", "CAP_SYS_ADMIN")(
     await t.throwsAsync(save("large", randomBytes(4 << 20)), {
       message: /no space left on device: enlarge the storage/,
     });
+    await restic.removeUnused(never);
     const other = new Restic({ ...volumeAccess(destination, "other"), url: access.url });
     await t.throwsAsync(other.snapshots(never), { code: "permissionDenied" });
 

@@ -9,7 +9,8 @@ import { accessOf, attempt, listBackups, type BackupCall } from "./backup-call.t
 import { changeRecord, RECORDS_PER_WRITE } from "./records.ts";
 import { saveVolumes, type Saved, type Upload } from "./save-volumes.ts";
 import { checkNotPaused, ownTag, settingsOf, rootDigestOf } from "./settings.ts";
-import { maintainGroup } from "./upkeep.ts";
+import { freeStorage, maintainGroup } from "./upkeep.ts";
+import { failedForSpace } from "../core/full-storage.ts";
 import { positionTags } from "../core/sequence.ts";
 import { rootTag } from "../core/root-rotation.ts";
 import { checkClaims } from "./claims.ts";
@@ -32,6 +33,8 @@ export async function runBackup(
   const all = [...new Set([...names, STATE_RECORD])];
   // Nothing is paused for a store that is down, or created in a share that is not mounted.
   if (!(await record(call, all, (inner) => checkStore(inner).then(() => [])))) return;
+  if (call.store.view((tx) => all.some((name) => failedForSpace(BACKUP_RECORDS.get(tx, name)))))
+    await freeStorage(call, [[STATE_RECORD], ...allGroups(call).map(namesOf)]);
   const groups = failedLast(call, groupsWith(call, names));
   const saved: (readonly Saved[])[] = [];
   const changed = new Condition();
@@ -59,12 +62,12 @@ export async function runBackup(
   await runConcurrently(call.signal, [...groups.map(save), completeRounds]);
 }
 
-function groupsWith(
-  { store }: BackupCall,
-  names: readonly string[],
-): readonly (readonly Target[])[] {
-  const { targets } = store.view((tx) => coverageOf(volumeView(tx), settingsOf(tx).location));
-  return groupsOf(targets).filter((group) => group.some(({ name }) => names.includes(name)));
+function allGroups({ store }: BackupCall): readonly (readonly Target[])[] {
+  return groupsOf(store.view((tx) => coverageOf(volumeView(tx), settingsOf(tx).location)).targets);
+}
+
+function groupsWith(call: BackupCall, names: readonly string[]): readonly (readonly Target[])[] {
+  return allGroups(call).filter((group) => group.some(({ name }) => names.includes(name)));
 }
 
 /** A group that has failed may be stuck again, and would delay the others of its node. */

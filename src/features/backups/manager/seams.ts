@@ -24,6 +24,8 @@ export interface Repository {
    * receives all backups. Fails with `aborted` while locked.
    */
   prune(keep: string, signal: AbortSignal, spare?: SparedTimes): Promise<void>;
+  /** Deletes data that no backup has, as from a failed upload. Needs almost no free space. */
+  removeUnused(signal: AbortSignal): Promise<void>;
   /** Checks the structure, and a random part of the data. */
   verify(percent: number, signal: AbortSignal): Promise<void>;
 }

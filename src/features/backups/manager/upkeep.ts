@@ -3,7 +3,9 @@ import { precondition } from "../../../manager/validation/refuse.ts";
 import { BACKUP_RECORDS } from "../../../manager/volumes/backup-records.ts";
 import { dataSinceMs } from "../../../manager/volumes/volume-records.ts";
 import type { BackupRecord } from "../../../model/generated/types.ts";
+import { STATE_RECORD } from "../../../model/status/backup-status.ts";
 import { lastTimesOfEarlierData } from "../core/earlier-data.ts";
+import { timesNamedByState } from "../core/full-storage.ts";
 import { isOutOfOrder, widenedKeep } from "../core/sequence.ts";
 import { accessOf, attempt, listBackups, type BackupCall } from "./backup-call.ts";
 import { changeRecord } from "./records.ts";
@@ -54,6 +56,31 @@ export async function maintainGroup(call: BackupCall, group: readonly Saved[]): 
   });
 }
 
+/** Prunes all repositories without a new backup, because a full storage takes none. */
+export async function freeStorage(
+  call: BackupCall,
+  groups: readonly (readonly string[])[],
+): Promise<void> {
+  const { store, seams, turns, signal } = call;
+  for (const group of groups) {
+    if (turns.isTaken(group)) continue;
+    await turns.during(group, signal, async () => {
+      const records = store.view((tx) =>
+        group.flatMap((name) => BACKUP_RECORDS.get(tx, name) ?? []),
+      );
+      const lastOfGroup = records.findLast(({ last }) => last)?.name;
+      for (const { name, last, verifyError } of records.toReversed()) {
+        if (verifyError !== "" || call.locks.has(name)) continue;
+        // First, because pruning writes before it deletes. A failed first backup may have no repository.
+        await attempt({ ...call, report: () => undefined }, [name], (inner) =>
+          seams.open(accessOf(call, name)).removeUnused(inner.signal),
+        );
+        if (last) await maintain(call, name, lastOfGroup);
+      }
+    });
+  }
+}
+
 /**
  * `lastOfGroup` is uploaded last, so it has only the instants of complete runs. The others keep those
  * too, although failed runs count toward their own retention.
@@ -70,6 +97,7 @@ async function maintain(call: BackupCall, name: string, lastOfGroup = name): Pro
   if (locks.has(name)) return;
   report({ name, step: "pruning" });
   const sinceMs = store.view((tx) => dataSinceMs(tx, name));
+  const stateMs = store.view((tx) => BACKUP_RECORDS.get(tx, STATE_RECORD)?.last?.timeMs ?? 0);
   const pruneError = await attempt(call, [name], async (inner) => {
     const complete =
       name === lastOfGroup ? [] : await listBackups(inner, accessOf(call, lastOfGroup));
@@ -79,6 +107,7 @@ async function maintain(call: BackupCall, name: string, lastOfGroup = name): Pro
         ...(stored.last ? [stored.last.timeMs] : []),
         ...complete.map(({ timeMs }) => timeMs),
         ...lastTimesOfEarlierData(snapshots, sinceMs),
+        ...(name === STATE_RECORD ? [] : timesNamedByState(snapshots, stored, stateMs)),
       ])
       .catch((error: unknown) => {
         // The lock of a host that has crashed expires, and a later run prunes.

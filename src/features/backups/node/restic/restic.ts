@@ -146,6 +146,11 @@ export class Restic implements Repository {
     await this.#runLocking({ args: ["prune"], isBackground: true }, signal);
   }
 
+  removeUnused(signal: AbortSignal): Promise<void> {
+    // Source: restic's manual, "Recovering from 'no free space' errors".
+    return this.#runLocking({ args: ["prune", "--max-repack-size=0"], isBackground: true }, signal);
+  }
+
   verify(percent: number, signal: AbortSignal): Promise<void> {
     const part = percent < 100 ? `--read-data-subset=${percent}%` : "--read-data";
     return this.#run({ args: ["check", "--no-lock", part], isBackground: true }, signal);
