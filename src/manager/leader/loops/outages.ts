@@ -1,4 +1,5 @@
 // Tells the failures of a task or release from those that an outage has caused.
+import { memoize } from "../../../base/object/memoize.ts";
 import type { Service, Task } from "../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -26,22 +27,28 @@ import { storedAges } from "../stored-ages.ts";
 const REPORT_MS = 10_000;
 
 /** Call it before the restart policy counts the task's exit. */
-export function excuseExit(tx: WriteTx, taskId: string): void {
+export function excuseExit(tx: WriteTx, taskId: string, ofRelease = releaseLookup(tx)): void {
   const task = tx.tasks.get(taskId);
   const service = task && mayBeExcused(task) ? tx.services.get(task.serviceId) : undefined;
   if (!task || !service) return;
-  const excused = withExcuse(tx, service, task);
+  const excused = withExcuse(tx, service, task, ofRelease);
   if (excused !== task) updateTask(tx, excused);
 }
 
 /** Call it before an update judges its tasks. The restart policy has seen those that are no longer wanted. */
 export function excuseTrials(tx: WriteTx, { id, spec }: Service): void {
   if (!hasReadiness(spec)) return;
-  for (const task of tx.tasks.ofService(id).filter(isWanted)) excuseExit(tx, task.id);
+  const ofRelease = releaseLookup(tx);
+  for (const task of tx.tasks.ofService(id).filter(isWanted)) excuseExit(tx, task.id, ofRelease);
 }
 
-export function withExcuse(tx: ReadTx, service: Service, task: Task): Task {
-  const dependencies = (isTrial(task) ? releaseDependencies : storedDependencies)(tx, service);
+export function withExcuse(
+  tx: ReadTx,
+  service: Service,
+  task: Task,
+  ofRelease = releaseLookup(tx),
+): Task {
+  const dependencies = isTrial(task) ? ofRelease(service) : storedDependencies(tx, service);
   return withTaskLabel(task, LABELS.excused.key, excuseOf(tx, task, dependencies));
 }
 
@@ -52,24 +59,32 @@ export function outageWatch(
   const ageMs = storedAges(clock);
   const electedMs = clock.monotonicMs();
   const seenMs = new WeakMap<Service["spec"], number>();
-  return (tx, service) => ({
-    isInOutage(task) {
-      const nowMs = clock.monotonicMs();
-      const isMissed = (each: Service): boolean =>
-        isAway(tx, each) || hasJustReturned(tx, each, task, ageMs);
-      if (!isUp(tx.nodes.get(task.nodeId)) || releaseDependencies(tx, service).some(isMissed))
-        seenMs.set(service.spec, nowMs);
-      return nowMs - (seenMs.get(service.spec) ?? electedMs) < REPORT_MS;
-    },
-    keepsAnswers: (task) =>
-      releaseDependencies(tx, service).some(
-        (each) => isUpdating(each) || hasJustReturned(tx, each, task, ageMs),
-      ),
-  });
+  return (tx, service) => {
+    const ofRelease = releaseLookup(tx);
+    return {
+      isInOutage(task) {
+        const nowMs = clock.monotonicMs();
+        const isMissed = (each: Service): boolean =>
+          isAway(tx, each) || hasJustReturned(tx, each, task, ageMs);
+        if (!isUp(tx.nodes.get(task.nodeId)) || ofRelease(service).some(isMissed))
+          seenMs.set(service.spec, nowMs);
+        return nowMs - (seenMs.get(service.spec) ?? electedMs) < REPORT_MS;
+      },
+      keepsAnswers: (task) =>
+        ofRelease(service).some(
+          (each) => isUpdating(each) || hasJustReturned(tx, each, task, ageMs),
+        ),
+    };
+  };
 }
 
 export function storedDependencies(tx: ReadTx, service: Service): readonly Service[] {
   return dependenciesOf(tx, service, declaredDependencies(tx, service));
+}
+
+/** A lookup scans all services, so the tasks of one pass share it. */
+function releaseLookup(tx: ReadTx): (service: Service) => readonly Service[] {
+  return memoize((service: Service) => releaseDependencies(tx, service));
 }
 
 /** The site has worked without a service that is stopped. A presumed one that stays away must not prevent a rollback. */
