@@ -194,6 +194,8 @@ export interface NodeControl extends HistoryHolder {
   engineSocket(): string | undefined;
   /** Runs a client's pull, and counts its image among those that this node has pulled for tasks. */
   recordPull(image: string, pull: () => Promise<void>): Promise<void>;
+  /** Counts the cache of a build that has just ended as Skein's own. */
+  recordBuild(durationMs: number): Promise<void>;
   /** Fetches `path`, such as `/info`, from the engine. Returns undefined if no engine responds. */
   askEngine(
     path: string,

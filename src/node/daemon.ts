@@ -262,6 +262,10 @@ export class Daemon implements NodeControl {
     return this.#supervisor.running?.cleanup?.recordClientPull(image, pull) ?? pull();
   }
 
+  async recordBuild(durationMs: number): Promise<void> {
+    await this.#supervisor.running?.cleanup?.recordBuild(durationMs);
+  }
+
   rejoin(address: string): void {
     const manager = parseRemoteAddress(address);
     this.#supervisor.checkUnlocked();

@@ -1,6 +1,8 @@
+import { join } from "node:path";
 import { messageOf } from "../../base/errors.ts";
 import type { Task } from "../../model/generated/types.ts";
 import type { Member } from "../membership/member.ts";
+import { BUILDS, type StateDirectory } from "../state/state-directory.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
@@ -10,10 +12,11 @@ import type { Cleanup } from "../../worker/engine/disks/cleanup.ts";
 import { LogLimiter } from "../../worker/engine/disks/log-limiter.ts";
 import { imageIdentity } from "../../model/disks/pulled-images.ts";
 import { LEVELS, shortageOf } from "../../model/disks/space.ts";
+import { BuildCache } from "./build-cache.ts";
 import { PullLedger } from "./pull-ledger.ts";
 import { removeOldImages, type RemovalDeps } from "./remove-images.ts";
 
-/** Interval of the check for space, which also follows each pull. */
+/** Interval of the check for space, which also follows each pull and build. */
 const POLL_MS = 30_000;
 /** Interval of the search for old images while there is space. */
 const SEARCH_MS = 3_600_000;
@@ -26,6 +29,7 @@ interface CleanupDeps extends Pick<Context, "clock" | "log"> {
   readonly nodeId: string;
   readonly socketPath: string;
   readonly ledgerPath: string;
+  readonly directory: Pick<StateDirectory, "path">;
   readonly member: () => Member;
 }
 
@@ -34,10 +38,12 @@ export class NodeCleanup implements Cleanup {
   readonly logs: LogLimiter;
   readonly #member: () => Member;
   readonly #deps: RemovalDeps;
-  readonly #pulled = new Wake();
+  readonly #buildCache: BuildCache;
+  /** Set after each pull and build. */
+  readonly #added = new Wake();
   #holds: readonly { readonly identity: string; untilMs: number }[] = [];
 
-  constructor({ clock, log, nodeId, socketPath, ledgerPath, member }: CleanupDeps) {
+  constructor({ clock, log, nodeId, socketPath, ledgerPath, directory, member }: CleanupDeps) {
     const http = new DockerHttp({ socketPath, clock });
     this.logs = new LogLimiter(http, log, nodeId);
     this.#member = member;
@@ -53,10 +59,11 @@ export class NodeCleanup implements Cleanup {
           (disk) => disk.use === "engine" && shortageOf(disk, LEVELS.removeImages) !== undefined,
         ),
     };
+    this.#buildCache = new BuildCache(this.#deps, join(directory.path, BUILDS));
   }
 
   recordPull(image: string, pull: () => Promise<void>, signal: AbortSignal): Promise<void> {
-    return this.#deps.ledger.recordPull(image, pull, signal).finally(() => this.#pulled.set());
+    return this.#deps.ledger.recordPull(image, pull, signal).finally(() => this.#added.set());
   }
 
   recordClientPull(image: string, pull: () => Promise<void>): Promise<void> {
@@ -69,15 +76,21 @@ export class NodeCleanup implements Cleanup {
     });
   }
 
+  async recordBuild(durationMs: number): Promise<void> {
+    await this.#buildCache.record(durationMs);
+    this.#added.set();
+  }
+
   async limitLog(task: Task, body: object, signal: AbortSignal): Promise<object> {
     return this.#member().cleansUp ? this.logs.limit(task, body, signal) : body;
   }
 
   async run(signal: AbortSignal): Promise<void> {
     const { ledger, http } = this.#deps;
-    await ledger.loaded;
-    while (ledger.records.size === 0 && !signal.aborted) await this.#pulled.wait(signal);
-    await Promise.all([this.#followUser(signal), this.#removeImages(signal)]);
+    await Promise.all([ledger.loaded, this.#buildCache.loaded]);
+    while (ledger.records.size === 0 && this.#buildCache.isEmpty && !signal.aborted)
+      await this.#added.wait(signal);
+    await Promise.all([this.#followUser(signal), this.#freeSpace(signal)]);
     await ledger.save();
     http.close();
   }
@@ -92,17 +105,20 @@ export class NodeCleanup implements Cleanup {
     }
   }
 
-  async #removeImages(signal: AbortSignal): Promise<void> {
+  async #freeSpace(signal: AbortSignal): Promise<void> {
     const { clock, log, isShortOfSpace } = this.#deps;
     let searchedMs = -Infinity;
     for (;;) {
-      await this.#pulled.wait(signal, { clock, ms: POLL_MS });
+      await this.#added.wait(signal, { clock, ms: POLL_MS });
       if (signal.aborted) return;
       if (!this.#member().cleansUp || !this.#member().hasSession) continue;
       if (clock.monotonicMs() - searchedMs < SEARCH_MS && !(await isShortOfSpace())) continue;
       searchedMs = clock.monotonicMs();
       await removeOldImages(this.#deps, signal).catch((error: unknown) => {
         if (!signal.aborted) log.warn("cannot remove old images", { reason: messageOf(error) });
+      });
+      await this.#buildCache.freeIfShort(signal).catch((error: unknown) => {
+        if (!signal.aborted) log.warn("cannot free the build cache", { reason: messageOf(error) });
       });
     }
   }

@@ -38,6 +38,7 @@ export const SAVED_LOGS = "saved-task-logs";
 export const BACKUP_CACHE = "backup-cache";
 const TASK_KEYS = "task-keys.json";
 export const PULLED_IMAGES = "pulled-images.json";
+export const BUILDS = "builds.json";
 const VAULT = "vault.json";
 /** Holds a demoted manager's old credentials until its raft log is removed or archived. */
 const FORMER_MANAGER = "former-manager";
@@ -188,7 +189,7 @@ export class StateDirectory {
       if (!(error instanceof OperationalError)) throw error;
     }
     await this.#removeManagerFiles();
-    for (const name of [...MEMBERSHIP_FOLDERS, PULLED_IMAGES, BACKUP_CACHE, SAVED_LOGS]) {
+    for (const name of [...MEMBERSHIP_FOLDERS, PULLED_IMAGES, BUILDS, BACKUP_CACHE, SAVED_LOGS]) {
       await rm(join(this.path, name), { recursive: true, force: true });
     }
     await rm(path, { force: true });

@@ -258,6 +258,10 @@ export class SoloNode implements NodeControl {
     return this.rejoin();
   }
 
+  recordBuild(): Promise<void> {
+    return Promise.resolve();
+  }
+
   recordPull(_image: string, pull: () => Promise<void>): Promise<void> {
     return pull();
   }

@@ -42,6 +42,7 @@ import {
   COUNT,
 } from "../../../api/json/codec/schema.ts";
 import type { PushLine } from "../../../model/images/image-types.ts";
+import { buildsRoute } from "./builds.ts";
 import { KEPT_IMAGES_ROUTE } from "./kept-images.ts";
 
 const PROGRESS_MS = 250;
@@ -71,6 +72,7 @@ const PUSH_ANSWERS = sends("One JSON object per line: Progress, and finally Push
 export function imageRoutes(deps: ImageDeps): readonly ApiRoute[] {
   return [
     KEPT_IMAGES_ROUTE,
+    buildsRoute(deps.node),
     {
       method: "GET",
       path: "/skein/images",

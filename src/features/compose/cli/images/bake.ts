@@ -54,12 +54,14 @@ export async function withBuiltImages<T>(
       .flatMap((key) => plan.images.get(key) ?? [])
       .filter((each) => each !== image && privateTags.has(each));
     for (const base of bases) await build(base);
+    const startMs = context.clock.monotonicMs();
     const exitCode = await runOnBuilder(context, {
       args: ["buildx", "bake", "--file", "-", ...plan.allowFlags, "--", name],
       input: plan.bakeFile,
       folder: project.folder,
       env: { ...BAKE_ENV, ...plan.env },
     });
+    await reportBuild(context, context.clock.monotonicMs() - startMs);
     if (exitCode !== 0) refuse(await describeFailure(context));
     await Promise.all(bases.map((base) => checkBase(context, image, base, privateTags)));
   };
@@ -72,6 +74,13 @@ export async function withBuiltImages<T>(
       runOnBuilder({ ...context, interrupt }, call),
     ).catch(() => undefined);
   }
+}
+
+/** Lets the manager tell this build's cache from the user's. Releases up to 0.5.0 lack the route. */
+async function reportBuild(context: CommandContext, durationMs: number): Promise<void> {
+  if (await buildsOnClient(context)) return;
+  const query = { ms: String(Math.ceil(durationMs)) };
+  await context.client.post("/skein/builds", undefined, { query }).catch(() => undefined);
 }
 
 function newPrivateTag(image: string): string {
