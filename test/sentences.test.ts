@@ -30,6 +30,7 @@ const FOREIGN_TEXTS = [
   "node/takeover/swarm-link.ts",
   "worker/diagnosis/diagnose.ts",
   "worker/engine/volumes/archives.ts",
+  "worker/engine/volumes/mount-counts.ts",
   "worker/engine/volumes/omissions.ts",
   "worker/engine/volume-copies/move-passes.ts",
   "worker/engine/volume-copies/pause.ts",

@@ -316,7 +316,7 @@ export const INTERNAL_LABELS = {
   pruneGuard: internalLabel(
     "io.skein.prune-guard",
     "container",
-    "ID of the drained node whose volumes this container protects from a prune",
+    "Marks a container that only keeps volumes mounted: its node's ID, or `volume:NAME`",
   ),
   owner: label({
     key: "io.skein.owner",

@@ -41,6 +41,8 @@ export interface DockerRequest {
   readonly method?: "GET" | "POST" | "DELETE";
   /** URL-encoded path and query, without the version prefix. */
   readonly path: string;
+  /** Replaces the negotiated API version. */
+  readonly version?: string;
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   /** Added to the timeout of requests that wait for a container to stop. */
@@ -163,7 +165,7 @@ export class DockerHttp {
     agent: Agent,
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
-    const version = await this.#version();
+    const version = dockerRequest.version ?? (await this.#version());
     const response = await this.#exchange(
       { ...dockerRequest, path: `/v${version}${dockerRequest.path}` },
       agent,
@@ -173,7 +175,7 @@ export class DockerHttp {
     if (status < 400) return response;
     const message = errorMessageIn(await readAll(response)) || `HTTP status ${status}`;
     const oldest = status === 400 ? VERSION_TOO_OLD.exec(message)?.[1] : undefined;
-    if (oldest !== undefined && isOlder(version, oldest)) {
+    if (oldest !== undefined && !dockerRequest.version && isOlder(version, oldest)) {
       this.#negotiation = Promise.resolve(oldest);
       return this.#send(dockerRequest, agent, signal);
     }

@@ -46,6 +46,7 @@ import { mayBeOutOfMemory, needsPromptExit } from "../container-process.ts";
 import { ContainerStarts } from "../create/container-starts.ts";
 import { DockerVolumes } from "../volumes/docker-volumes.ts";
 import { checkNoForeignWriter } from "../create/foreign-writers.ts";
+import { checkEngineMounts } from "../volumes/mount-counts.ts";
 import { Interruptions } from "./interruptions.ts";
 import { MemoryFiles } from "../memory-files.ts";
 import { discardContainer } from "./discard-container.ts";
@@ -145,6 +146,7 @@ export class DockerEngine implements Engine {
       discard: (taskId, signal) => this.#removeContainers(taskId, signal),
       checkStart: async (task, signal) => {
         await checkNoForeignWriter({ http: this.#http, owner }, task, signal);
+        await checkEngineMounts(this.#http, task, signal);
         await checkLease(this.watchdog, task);
       },
       restartPermits: this.restartPermits,

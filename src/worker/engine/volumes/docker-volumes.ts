@@ -41,6 +41,7 @@ import {
   poolOf,
   stagingOf,
   visible,
+  volumePath,
 } from "./volume-fields.ts";
 import type { VolumePools } from "./volume-pools.ts";
 import { VolumeWatch } from "./volume-watch.ts";
@@ -56,9 +57,7 @@ import { writeMark } from "./marks.ts";
 import { VolumeMounts, checkNone, containerName } from "./volume-mounts.ts";
 import type { SavedLogs } from "../saved-logs.ts";
 import { hasSubvolumes } from "./omissions.ts";
-
-/** Deleting many files takes long. */
-const REMOVE_MS = 3_600_000;
+import { deleteVolume } from "./mount-counts.ts";
 
 /** The engine creates, lists and removes volumes. Their files are read and written directly. */
 export class DockerVolumes implements EngineVolumes {
@@ -375,9 +374,8 @@ export class DockerVolumes implements EngineVolumes {
     return this.#http.change({ method: "POST", path: "/volumes/create", body }, signal);
   }
 
-  async #delete(name: string, signal: AbortSignal): Promise<void> {
-    const request = { method: "DELETE", path: volumePath(name), extraMs: REMOVE_MS } as const;
-    await this.#http.call(request, signal).catch(ignoreNotFound);
+  #delete(name: string, signal: AbortSignal): Promise<void> {
+    return deleteVolume(this.#http, name, signal);
   }
 
   /** Returns the running containers that mount the volume or directory. */
@@ -392,8 +390,4 @@ export class DockerVolumes implements EngineVolumes {
     const path = await directoryOf(await this.#get(name, signal));
     return this.mounts.binding(path, signal, (mount) => mount.at("RW").isTrue());
   }
-}
-
-function volumePath(name: string): string {
-  return `/volumes/${encodeURIComponent(name)}`;
 }

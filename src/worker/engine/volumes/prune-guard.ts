@@ -1,14 +1,18 @@
-import { existsSync } from "node:fs";
-import { OperationalError, ignoreNotFound } from "../../../base/errors.ts";
+import { ignoreNotFound } from "../../../base/errors.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { pathOf, type DockerHttp } from "../docker/docker-http.ts";
 import type { JsonView } from "../json-view.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { SerialQueue } from "../../../system/async/serial-queue.ts";
+import {
+  bareConfig,
+  bareHostConfig,
+  idleScript,
+  importEmptyImage,
+  removeBareContainer,
+} from "./bare-container.ts";
 
-/** An empty image, so that no registry is needed. The container runs the host's `sh` and `sleep`. */
 const IMAGE = "skein-prune-guard";
-const PROGRAM_DIRECTORIES = ["/bin", "/lib", "/lib64", "/usr"];
 
 export function isPruneGuard(container: JsonView): boolean {
   return container.at("Labels", LABELS.pruneGuard.key).exists;
@@ -76,25 +80,11 @@ export class PruneGuard {
 
   async #start(names: readonly string[], signal: AbortSignal): Promise<void> {
     await this.#importImage(signal);
-    const programs = PROGRAM_DIRECTORIES.filter((path) => existsSync(path));
     const body = {
+      ...bareConfig(idleScript(2 ** 31 - 1)),
       Image: IMAGE,
-      // PID 1 ignores a signal without a handler. With live-restore, systemd would wait 90 s for it.
-      Cmd: ["sh", "-c", `trap exit TERM; sleep ${2 ** 31 - 1} & wait`],
-      User: "65534:65534",
-      StopSignal: "SIGKILL",
       Labels: { [LABELS.pruneGuard.key]: this.#owner },
-      HostConfig: {
-        Binds: [
-          ...programs.map((path) => `${path}:${path}:ro`),
-          ...names.map((name) => `${name}:/volumes/${name}:ro,nocopy`),
-        ],
-        NetworkMode: "none",
-        CapDrop: ["ALL"],
-        SecurityOpt: ["no-new-privileges"],
-        LogConfig: { Type: "none" },
-        RestartPolicy: { Name: "always" },
-      },
+      HostConfig: { ...bareHostConfig(names), RestartPolicy: { Name: "always" } },
     };
     const request = { method: "POST", path: "/containers/create", body } as const;
     const created = await this.#http.change(request, signal);
@@ -110,16 +100,11 @@ export class PruneGuard {
   async #importImage(signal: AbortSignal): Promise<void> {
     if (await this.#http.call({ path: `/images/${IMAGE}/json` }, signal).catch(ignoreNotFound))
       return;
-    const path = pathOf("/images/create", { fromSrc: "-", repo: IMAGE });
-    for await (const line of await this.#http.stream({ method: "POST", path }, signal)) {
-      const error = line.at("error").text();
-      if (error !== "") throw new OperationalError("failedPrecondition", error);
-    }
+    await importEmptyImage(this.#http, IMAGE, signal);
   }
 
-  async #remove(container: JsonView, signal: AbortSignal): Promise<void> {
-    const path = `/containers/${container.at("Id").text()}?force=true`;
-    await this.#http.change({ method: "DELETE", path }, signal).catch(ignoreNotFound);
+  #remove(container: JsonView, signal: AbortSignal): Promise<void> {
+    return removeBareContainer(this.#http, container.at("Id").text(), signal);
   }
 
   async #containers(signal: AbortSignal): Promise<readonly JsonView[]> {

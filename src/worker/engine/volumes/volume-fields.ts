@@ -101,3 +101,7 @@ export function stagingOf(volume: JsonView): string {
 export function nameOf(volume: JsonView): string {
   return volume.at("Name").text();
 }
+
+export function volumePath(name: string): string {
+  return `/volumes/${encodeURIComponent(name)}`;
+}

@@ -10,6 +10,7 @@ import { JsonView } from "../../../../worker/engine/json-view.ts";
 import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
 import { syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
 import type { DockerVolumes } from "../../../../worker/engine/volumes/docker-volumes.ts";
+import { mountOnce } from "../../../../worker/engine/volumes/mount-counts.ts";
 import {
   isPlain,
   linkOf,
@@ -119,6 +120,7 @@ export class PooledVolumes {
         ? dirname(pooledPath(poolId, kept))
         : (await this.#create(kept, {}, {}, signal)).at("Mountpoint").text();
       if (poolId) await this.bind(poolId, kept, {}, signal);
+      if (poolId) await mountOnce(this.#http, name, signal);
       await rename(from, to);
       await syncFileSystem(to, signal);
     }
