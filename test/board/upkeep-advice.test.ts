@@ -14,6 +14,7 @@ import {
   type Service,
 } from "../../src/model/generated/types.ts";
 import { rebootTimeIn } from "../../src/node/engine/reboot-time.ts";
+import { replacedFileIn } from "../../src/node/engine/restart-due.ts";
 import { node } from "../support/build.ts";
 import { classifyRisks } from "../../src/manager/board/risks/risk-kinds.ts";
 
@@ -65,6 +66,23 @@ test("upkeep advice: names a database's default grace period, and a site without
   );
   t.is(keysOf([], [service({ image: "postgres-exporter" }, route)]), "health:s");
   t.is(keysOf([], [service({ healthcheck: makeHealthConfig() }, route)]), "");
+});
+
+test("upkeep advice: a restart is due once an update has replaced a library of the daemon", (t) => {
+  const mapping = (mode: string, path: string): string =>
+    `7f10-7f20 ${mode} 00026000 fe:01 1234       ${path}\n`;
+  const harmless = [
+    mapping("r-xp", "/usr/lib/x86_64-linux-gnu/libm.so.6"),
+    mapping("r--p", "/usr/lib/locale/locale-archive (deleted)"),
+    mapping("r-xp", "/memfd:jit (deleted)"),
+  ].join("");
+
+  t.is(replacedFileIn(harmless), undefined);
+  t.is(
+    replacedFileIn(harmless + mapping("r-xp", "/usr/lib/x86_64-linux-gnu/libc.so.6 (deleted)")),
+    "libc.so.6",
+  );
+  t.is(keysOf([{}, { "io.skein.restart-due": "libc.so.6" }]), "libraries");
 });
 
 test("rebootTimeIn: skips comments, takes the last value and converts it to UTC", (t) => {

@@ -8,6 +8,7 @@ import type { Engine } from "../../worker/engine/engine.ts";
 import { MemoryKills } from "../checks/memory-kills.ts";
 import { openChecks } from "../checks/host-checks.ts";
 import { rebootLabels } from "../engine/reboot-time.ts";
+import { restartLabels } from "../engine/restart-due.ts";
 import { recoveryLoops } from "../state-backup/recovery-loops.ts";
 import { watchAddress } from "../addresses/address-change.ts";
 import { isBehindNat, withDataPath } from "../addresses/data-path.ts";
@@ -150,7 +151,11 @@ async function describeMember(
   const encryption = await hostNetworks?.networks.encryption(signal);
   const { hasMeshIpv6, isFirewallFlushed } = hostNetworks?.networks ?? {};
   const support = { lack: networkLack, encryption, hasMeshIpv6, isFirewallFlushed };
-  const labels = { ...options.labels, ...(await rebootLabels(clock.wallMs())) };
+  const labels = {
+    ...options.labels,
+    ...(await rebootLabels(clock.wallMs())),
+    ...(await restartLabels()),
+  };
   const description = await describeNode(engine, { ...options, labels }, support, signal);
   return hostNetworks ? withDataPath(description, dataPath) : description;
 }

@@ -47,6 +47,8 @@ testNeeding("dpkg-deb")("debianPackage: dpkg reads it, and two builds are equal"
   t.regex(list, /^-rwxr-xr-x root\/root .* \.\/usr\/bin\/skeind$/m);
   t.regex(list, /^-rw-r--r-- root\/root .* \.\/usr\/share\/man\/man1\/skein-node-add\.1\.gz$/m);
   t.regex(list, /^drwxr-xr-x root\/root .* \.\/etc\/skein\/$/m);
+  t.regex(list, /^-rw-r--r-- root\/root .* \.\/etc\/needrestart\/conf\.d\/skeind\.conf$/m);
+  t.is(sh("dpkg-deb -I skein.deb conffiles"), "/etc/needrestart/conf.d/skeind.conf\n");
   t.regex(list, /zsh\/vendor-completions\/_skein$/m);
   t.deepEqual([...new Set(list.match(/linux-\w+/g))], ["linux-arm64"]);
   t.regex(

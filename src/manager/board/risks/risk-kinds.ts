@@ -41,6 +41,7 @@ const COUNTS_FROM = {
   grace: NEVER,
   reboots: NEVER,
   "live-restore": NEVER,
+  libraries: NEVER,
   health: NEVER,
 };
 

@@ -36,6 +36,7 @@ export function upkeepAdvice(tx: Tables): readonly FoundRisk[] {
     ...services.flatMap(graceAdvice),
     ...rebootAdvice(nodes),
     ...liveRestoreAdvice(nodes),
+    ...restartAdvice(nodes),
     ...services.flatMap(healthAdvice),
   ];
 }
@@ -51,6 +52,24 @@ function liveRestoreAdvice(all: readonly Node[]): readonly FoundRisk[] {
       advice:
         'Repeat "skein node add" for each host. Or set "live-restore": true in /etc/docker/daemon.json there, and run:',
       command: "systemctl reload docker",
+    },
+  ];
+}
+
+function restartAdvice(all: readonly Node[]): readonly FoundRisk[] {
+  const libraryOf = (node: Node): string | undefined =>
+    LABELS.restartDue.read(node.description?.engine?.labels);
+  const nodes = all.filter((node) => libraryOf(node) !== undefined);
+  if (nodes.length === 0) return [];
+  const libraries = [...new Set(nodes.flatMap((node) => libraryOf(node) ?? []))];
+  return [
+    {
+      key: "libraries",
+      title: `A restart of skeind is due on ${listNames(nodes.map(displayName))}`,
+      detail: `An update has replaced ${listNames(libraries)}, and skeind still runs the old code.`,
+      advice:
+        "Containers keep running. With autolock, unlock each manager before you continue. On one host at a time, run:",
+      command: "systemctl restart skeind",
     },
   ];
 }

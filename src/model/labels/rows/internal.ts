@@ -267,6 +267,11 @@ export const INTERNAL_LABELS = {
     "engine",
     "Time in UTC at which unattended upgrades reboot the host, or `now`",
   ),
+  restartDue: internalLabel(
+    "io.skein.restart-due",
+    "engine",
+    "A library that the daemon still uses, although an update has replaced it",
+  ),
   localWebhook: internalLabel(
     "io.skein.board-webhook",
     "engine",

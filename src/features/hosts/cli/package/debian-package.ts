@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { must } from "../../../../base/assert.ts";
 import type { Architecture } from "../../core/packages.ts";
 import { ar, below, sizeOf, tarGz, type ArchiveOptions, type Files } from "./archives.ts";
-import { UNIT_PATH, controlFiles, type BuildRecord } from "./installation.ts";
+import { UNIT_PATH, configurationFiles, controlFiles, type BuildRecord } from "./installation.ts";
 
 /** Returns the Debian package that installs `prefix` as `/usr`. Source: deb(5). */
 export async function debianPackage(
@@ -23,7 +23,12 @@ export async function debianPackage(
   const control = new Map(controlFiles());
   control.set("control", Buffer.from([String(control.get("control")), ...fields].join("")));
   control.set("md5sums", Buffer.from(checksums.join("")));
-  const data = new Map([...files, ["etc/skein/", Buffer.alloc(0)]]);
+  const configuration = configurationFiles();
+  control.set(
+    "conffiles",
+    Buffer.from([...configuration.keys()].map((path) => `/${path}\n`).join("")),
+  );
+  const data = new Map([...files, ...configuration, ["etc/skein/", Buffer.alloc(0)]]);
   const members = new Map([
     ["debian-binary", Buffer.from("2.0\n")],
     ["control.tar.gz", await tarGz(below(".", control), { timeMs })],

@@ -75,6 +75,12 @@ export function controlFiles(): Files {
   return new Map(names.map((name) => [name, readFileSync(join(ROOT, "deploy/debian", name))]));
 }
 
+/** Returns the package's files in /etc. dpkg keeps the admin's changes to them. */
+export function configurationFiles(): Files {
+  const exemption = readFileSync(join(ROOT, "deploy/debian/needrestart.conf"));
+  return new Map([["etc/needrestart/conf.d/skeind.conf", exemption]]);
+}
+
 /** Omits hidden files, source maps and code caches. */
 function readFiles(...paths: readonly string[]): Files {
   const list = (path: string): readonly string[] =>
