@@ -59,7 +59,7 @@ export const PURE = {
   ],
   "worker/task": MODEL,
   "worker/overlay": MODEL,
-  "worker/diagnosis": [],
+  "worker/diagnosis": MODEL,
   "worker/socket/core": ["base"],
   "cli/notation": ["base"],
   "cli/engine-api": MODEL,

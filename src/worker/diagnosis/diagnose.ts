@@ -1,3 +1,4 @@
+import { gateAdvice } from "../../model/node/gate-kernel.ts";
 import { FORWARDING_OFF } from "./forwarding.ts";
 import type {
   DaemonFacts,
@@ -54,6 +55,7 @@ export function diagnose(facts: HostFacts): readonly Finding[] {
     ...forwardingFindings(facts),
     ...backupFindings(facts),
     ...standbyFindings(facts),
+    ...kernelFindings(facts),
     ...ports.map((each) => ({
       check: `port ${each.port}/${each.protocol}`,
       ...portVerdict(each, facts),
@@ -149,6 +151,11 @@ function standbyFindings({ btrfs }: HostFacts): readonly Finding[] {
   return [
     { check: "standby", ...(lacks.length > 0 ? unusable : ok(`btrfs-progs ${btrfs.version}`)) },
   ];
+}
+
+function kernelFindings({ kernelRelease = "" }: HostFacts): readonly Finding[] {
+  const advice = gateAdvice(kernelRelease);
+  return advice === undefined ? [] : [{ check: "kernel", ...warning(advice) }];
 }
 
 function networkFindings(network: NetworkFacts): readonly Finding[] {

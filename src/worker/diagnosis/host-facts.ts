@@ -9,6 +9,8 @@ export interface HostFacts {
   readonly isForwarding?: boolean;
   readonly restic?: { readonly version: string } | ProbeFailure;
   readonly btrfs?: BtrfsFacts;
+  /** As `uname -r` prints it. */
+  readonly kernelRelease?: string;
   readonly ports: readonly PortFacts[];
   /** Undefined on hosts without systemd. */
   readonly isClockSynchronized: boolean | undefined;

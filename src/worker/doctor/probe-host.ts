@@ -1,5 +1,6 @@
 import { access, constants, statfs } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
+import { release } from "node:os";
 import { dirname, resolve } from "node:path";
 import { readText, send, transportTo } from "../../rpc/engine-api/http-client.ts";
 import { realClock } from "../../system/real/clock.ts";
@@ -72,6 +73,7 @@ export async function probeHost(options: ProbeOptions, signal: AbortSignal): Pro
     manager,
     restic,
     isForwarding: isForwarding(),
+    kernelRelease: release(),
     btrfs: await probeBtrfs("error" in engine ? undefined : engine.dataDirectory, signal),
   };
   if (!isSocketMoved()) return facts;

@@ -60,6 +60,14 @@ test("planAdd: promotes only if that gives three managers", (t) => {
   t.is(promoted("d", [LEADER, node("b", "follower"), node("c", "lost")]), undefined);
 });
 
+test("addPlanLines: names each host whose kernel is too old for the gate", (t) => {
+  const { kernelRelease } = parseFacts("skein.kernel=5.15.0-91-generic");
+  const text = plan([facts("a", { kernelRelease: "6.8.0" }), facts("b", { kernelRelease })]);
+
+  t.deepEqual(text.match(/^On .+?, Linux \S+/gm), ["On b, Linux 5.15"]);
+  t.regex(text, /linux-generic-hwe-22\.04/);
+});
+
 test("promotedIds: omits other nodes with the same host name", (t) => {
   const added = node("b", "worker", { Labels: { "skein.may-manage": "true" } });
   const nodes = [

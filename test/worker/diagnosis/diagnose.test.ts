@@ -48,6 +48,12 @@ const CASES: Record<string, readonly [Partial<HostFacts>, RegExp]> = {
     },
     /^ipv6 warning .*daemon\.json$/,
   ],
+  "a kernel without the gate is a warning": [
+    { kernelRelease: "5.15.0-91-generic" },
+    /^kernel warning Linux 5\.15 .*linux-generic-hwe-22\.04$/,
+  ],
+  "the first kernel with the gate passes": [{ kernelRelease: "5.16.0" }, /^$/],
+  "a later major version of the kernel passes": [{ kernelRelease: "6.1.0-18-amd64" }, /^$/],
   "an old engine fails": [
     { engine: { ...engine, version: "19.03.15" } },
     /^engine failed .*20\.10/,

@@ -4,6 +4,7 @@ import type { Node, NodeSpec } from "../../../cli/engine-api/node.ts";
 import type { Cluster } from "../../../cli/engine-api/swarm.ts";
 import { syntaxAdvice } from "../../../model/images/dockerfile-syntax.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { gateAdvice } from "../../../model/node/gate-kernel.ts";
 import { isUp } from "../../../model/node/condition.ts";
 import { isPublicAddress } from "../../../model/node/public-address.ts";
 import { replaceCommand } from "../../../model/node/remedies.ts";
@@ -294,6 +295,10 @@ export function addPlanLines(
         ...(publicAddress ? [`record ${publicAddress} as its address for visitors`] : []),
       ];
       return `${name} (${address}): ${work.join(", ")}`;
+    }),
+    ...additions.flatMap(({ name, facts }) => {
+      const advice = gateAdvice(facts.kernelRelease);
+      return advice === undefined ? [] : `On ${name}, ${advice}`;
     }),
     ...openingLines(openings),
     ...(promotions.length > 0 ? [`Promote to manager: ${promotions.join(", ")}`] : []),

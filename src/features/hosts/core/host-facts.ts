@@ -12,6 +12,7 @@ export interface HostFacts {
   readonly hostname: string;
   readonly bootId: string;
   readonly system: string;
+  readonly kernelRelease: string;
   readonly hasSystemd: boolean;
   /** Those of Docker's and Skein's units that do not start at boot. */
   readonly disabledUnits: readonly string[];
@@ -62,6 +63,7 @@ export const PROBE_SCRIPT = `exec 2>/dev/null;
   p hostname "$(uname -n)";
   p boot "$(cat /proc/sys/kernel/random/boot_id)";
   p system "$( (. /etc/os-release && echo "$PRETTY_NAME") || uname -s)";
+  p kernel "$(uname -r)";
   p systemd "$(ls -d /run/systemd/system)";
   for unit in docker docker.socket skeind; do p "unit.$unit" "$(systemctl is-enabled $unit)"; done;
   p architecture "$(command -v apt-get >/dev/null && dpkg --print-architecture)";
@@ -103,6 +105,7 @@ export function parseFacts(output: string): HostFacts {
     hostname: text("hostname"),
     bootId: text("boot"),
     system: text("system"),
+    kernelRelease: text("kernel"),
     hasSystemd: text("systemd") !== "",
     disabledUnits: (text("unit.docker.socket") === "enabled"
       ? ["skeind"]
