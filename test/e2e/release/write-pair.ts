@@ -59,7 +59,7 @@ export async function packPair(rig: Rig, fixture: string, facts: object): Promis
   await writeFile(join(directory, "facts.json"), JSON.stringify(facts, undefined, 2));
   for (const host of rig.hosts) {
     await host.stopEngine();
-    await host.exec(["sh", "-ec", "sync -f /run/skein-pools/*; umount /run/skein-pools/*"]);
+    await host.exec(["sh", "-ec", "sync -f /run/skein-pools/*; umount -R /run/skein-pools/*"]);
     // tar looks for holes only in a file that has some.
     const sparsen =
       'for pool in data/volumes/*.img; do cp --sparse=always "$pool" copy; mv copy "$pool"; done';

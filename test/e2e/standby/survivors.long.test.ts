@@ -84,7 +84,7 @@ rigTest(
     await scene.cut(h1);
 
     t.regex((await h2.skein("leave")).stderr, /keeps a copy of shop_data(,| and) shop_more from 2/);
-    await sh(h2, "rm -f /run/skein-pools/*/copy.json; umount /run/skein-pools/*"); // As release 0.4 leaves it.
+    await sh(h2, "rm -f /run/skein-pools/*/copy.json; umount -R /run/skein-pools/*"); // As release 0.4 leaves it.
     t.regex(await h2.must("volume", "copies", "ls"), /shop_data, shop_more +standby +2/);
     await h2.must(
       "volume",

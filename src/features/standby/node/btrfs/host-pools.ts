@@ -24,6 +24,7 @@ import { BtrfsPools } from "./btrfs-pools.ts";
 import { PooledVolumes } from "./pooled-volumes.ts";
 import type { PoolCopies } from "../../../../worker/agent/volumes/copy-reader.ts";
 import { resizePools } from "./resize-pools.ts";
+import { keepPoolsLast } from "./last-mounts.ts";
 import { LocalCopies } from "./local-copies.ts";
 
 /** No event reports that a file system fills up. */
@@ -62,7 +63,11 @@ export class HostPools implements Omit<AgentPools, keyof PoolCopies>, VolumePool
 
   /** Keeps room in the pools, and deletes the snapshots of finished backups, until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all([resizePools(this.#pools, this.#deps, signal), this.#keepAll(signal)]);
+    await Promise.all([
+      resizePools(this.#pools, this.#deps, signal),
+      keepPoolsLast(this.#pools, this.#deps, signal),
+      this.#keepAll(signal),
+    ]);
     for (const id of this.#pools.ids) void this.#pools.preparations.discard(id);
   }
 
