@@ -6,10 +6,12 @@ import { SKEIN_VERSION } from "../src/base/version.ts";
 import { daemonCommand } from "../src/node/config/daemon-options.ts";
 import { describeFailure, runDaemon } from "../src/node/run-daemon.ts";
 import { printFatalError } from "../src/system/real/log.ts";
+import { keepYoungGenerationSmall } from "../src/system/real/young-generation.ts";
 
 // Many loops and streams share one abort signal, which would trigger Node's leak warning.
 setMaxListeners(0);
 stopFreezing();
+keepYoungGenerationSmall();
 // A hung disk blocks four threads, which name lookups need too. Node.js 20 has already started its pool.
 process.env["UV_THREADPOOL_SIZE"] ??= "12";
 
