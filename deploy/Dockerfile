@@ -21,6 +21,8 @@ RUN command -v restic || { apt-get update \
  && apt-get install -y --no-install-recommends restic ca-certificates openssh-client \
  && rm -r /var/lib/apt/lists/*; }
 ENV NODE_ENV=production
+# As in skeind.service.
+ENV MALLOC_MMAP_THRESHOLD_=32768
 WORKDIR /skein
 COPY --from=build /skein/dist/image ./
 RUN ln -s /skein/build/bin/skeind.js /usr/local/bin/skeind \

@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { must } from "../../src/base/assert.ts";
 import { upgradeSource } from "../../test/e2e/release/builds.ts";
@@ -45,11 +47,13 @@ export async function compareEverything(
   return Object.fromEntries(ROWS.map((row) => [row, compare(row)]));
 }
 
-/** On the Node.js of the packages, unless TEST_NODE names another. */
+/** With the variables of that checkout's unit, on the packages' Node.js unless TEST_NODE names another. */
 function installationOf(checkout: string): Installation {
   const node = process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION);
   const { skein, skeind } = builtIn(checkout);
-  return { skein, skeind: skeind.with(0, node) };
+  const unit = readFileSync(join(checkout, "deploy/skeind.service"), "utf8");
+  const variables = unit.match(/(?<=^Environment=).*/gm) ?? [];
+  return { skein, skeind: ["env", ...variables, ...skeind.with(0, node)] };
 }
 
 async function measure(cluster: Cluster): Promise<Rows> {
