@@ -4,6 +4,7 @@
 
 import type { Http2Session } from "node:http2";
 import { setTimeout } from "node:timers/promises";
+import { realClock } from "../system/real/clock.ts";
 import { countBulkTraffic } from "../system/real/heap-room.ts";
 
 /** Takes 100 ms at 20 Mbit/s. */
@@ -38,6 +39,11 @@ export function windowFor(path: PathSamples, maxBytes: number): number {
   return Math.min(maxBytes, Math.max(MIN_WINDOW_BYTES, Math.round(gain * heldBytes)));
 }
 
+/** All quiet connections check at the same multiples of `QUIET_MS`, so the process wakes once for them. */
+export function quietPollMs(nowMs: number): number {
+  return Math.ceil((Math.round(nowMs / QUIET_MS) + 1) * QUIET_MS - nowMs);
+}
+
 /** Adjusts the receive window of the session's streams to the path, until the session closes. */
 export function paceWindow(session: Http2Session, maxBytes: number): void {
   // A closed session throws at its next use. Its streams report that.
@@ -62,7 +68,8 @@ class WindowPacer {
     // The connection's window is renewed in halves too, and must not run out before a stream's.
     this.#session.setLocalWindowSize(2 * this.#maxBytes);
     while (!this.#closed.signal.aborted) {
-      if (await this.#receivesData(QUIET_MS)) await this.#followTransfer();
+      const pollMs = quietPollMs(realClock.monotonicMs());
+      if (await this.#receivesData(pollMs, pollMs)) await this.#followTransfer();
       this.#setWindow(MIN_WINDOW_BYTES);
     }
   }
@@ -82,9 +89,9 @@ class WindowPacer {
   }
 
   /** Docker's managers close a connection after the fourth ping in a row without data. */
-  async #receivesData(pollMs: number): Promise<boolean> {
+  async #receivesData(pollMs: number, withinMs = QUIET_MS): Promise<boolean> {
     const startBytes = this.#bytesRead;
-    for (let waitedMs = 0; waitedMs < QUIET_MS; waitedMs += pollMs) {
+    for (let waitedMs = 0; waitedMs < withinMs; waitedMs += pollMs) {
       await setTimeout(pollMs, undefined, { ref: false, signal: this.#closed.signal });
       this.#countTraffic();
       if (this.#bytesRead - startBytes >= QUIET_BYTES) return true;

@@ -10,7 +10,7 @@ import {
 import { newestClusterOnly } from "../../src/node/lifecycle/newest-cluster.ts";
 import { grpcDialer } from "../../src/rpc/dialer.ts";
 import { growthPercent } from "../../src/system/real/heap-room.ts";
-import { MIN_WINDOW_BYTES, windowFor } from "../../src/rpc/pace-window.ts";
+import { quietPollMs, MIN_WINDOW_BYTES, windowFor } from "../../src/rpc/pace-window.ts";
 import { splitAddress } from "../../src/rpc/server.ts";
 import { BULK_WINDOW_BYTES, WINDOW_HEADER } from "../../src/rpc/windows.ts";
 import { realClock } from "../../src/system/real/clock.ts";
@@ -174,4 +174,8 @@ test("growthPercent: only a transfer beside a small heap changes V8's limit", (t
   t.is(growthPercent(40 << 20, 32 << 20), 200);
   t.is(growthPercent(1 << 20, 32 << 20), 0);
   t.is(growthPercent(40 << 20, 500 << 20), 0);
+});
+
+test("quietPollMs: connections that opened at different times check at the same instant", (t) => {
+  for (const nowMs of [800, 999, 1000, 1003, 1200]) t.is(nowMs + quietPollMs(nowMs), 1500);
 });
