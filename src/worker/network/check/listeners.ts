@@ -15,6 +15,9 @@ import { outputOf, type Run } from "../kernel/programs.ts";
 /** The engine's resolver listens here in every container. */
 const ENGINE_RESOLVER = "127.0.0.11";
 
+/** From the latest search. The kernel numbers sockets consecutively, so the answer stays true. */
+let ownSockets: readonly string[] = [];
+
 interface Socket {
   readonly listener: Listener;
   readonly pid: number;
@@ -55,9 +58,8 @@ async function hostListeners(
       ports.has(listener.port),
     );
   const sockets = await list("--extended");
-  const own = sockets.length === 0 ? [] : await ownDescriptors();
   // To name programs, ss reads the descriptors of every process.
-  if (sockets.every(({ inode }) => own.includes(`socket:[${inode}]`))) return [];
+  if (await areOwn(sockets.map(({ inode }) => `socket:[${inode}]`))) return [];
   return (await list("--processes")).flatMap(({ listener, pid }) =>
     pid === ownPid ? [] : listener,
   );
@@ -83,7 +85,12 @@ async function listSockets(
   });
 }
 
-async function ownDescriptors(): Promise<readonly string[]> {
+async function areOwn(sockets: readonly string[]): Promise<boolean> {
+  if (sockets.every((socket) => ownSockets.includes(socket))) return true;
   const names = await readdir("/proc/self/fd");
-  return Promise.all(names.map((name) => readlink(`/proc/self/fd/${name}`).catch(() => "")));
+  const own = await Promise.all(
+    names.map((name) => readlink(`/proc/self/fd/${name}`).catch(() => "")),
+  );
+  ownSockets = sockets.filter((socket) => own.includes(socket));
+  return ownSockets.length === sockets.length;
 }
