@@ -1,5 +1,7 @@
 import { statfs } from "node:fs/promises";
+import { resolve } from "node:path";
 import { OperationalError } from "../../../base/errors.ts";
+import { runFrequent } from "./frequent-programs.ts";
 import { runToEnd } from "./programs.ts";
 
 /** A copy leaves this much free, because the Raft log and other volumes may share the disk. */
@@ -25,6 +27,6 @@ export async function diskUsage(directory: string, signal: AbortSignal): Promise
 
 /** Writes all files of the directory's file system to disk. */
 export async function syncFileSystem(directory: string, signal: AbortSignal): Promise<void> {
-  const { status, message } = await runToEnd("sync", ["-f", directory], signal);
+  const { status, message } = await runFrequent("sync", ["-f", resolve(directory)], signal);
   if (status !== 0) throw new OperationalError("failedPrecondition", message);
 }

@@ -9,7 +9,7 @@ import { SQLITE_HEADER } from "../../../model/status/omissions.ts";
 import { unlessExhausted } from "../exhaustion.ts";
 import type { JsonView } from "../json-view.ts";
 import { refusal } from "./directories.ts";
-import { runToEnd } from "./programs.ts";
+import { runFrequent } from "./frequent-programs.ts";
 import { filesOf, linkOf, nameOf, poolOf } from "./volume-fields.ts";
 
 /** A container may replace the file with a link or a pipe. A new access time would cause a round. */
@@ -37,7 +37,7 @@ export async function nestedNamesIn(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const args = ["subvolume", "list", join(POOL_MOUNTS, poolId)];
-  const { status, message, printed } = await runToEnd("btrfs", args, signal);
+  const { status, message, printed } = await runFrequent("btrfs", args, signal);
   if (status !== 0) throw refusal(`it cannot list the subvolumes of its pool: ${message}`);
   const lines = printed.matchAll(/^ID \d+ gen \d+ top level \d+ path live\/([^/\n]+)\/data\//gm);
   return [...new Set([...lines].flatMap(([, name]) => name ?? []))];

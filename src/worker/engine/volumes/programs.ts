@@ -56,7 +56,7 @@ export async function startPiped(
   const ended = new Promise<ProgramEnd>((resolve) => {
     child.once("close", (status) => {
       const fallback = status === null ? `${program} was killed` : "";
-      resolve({ status, message: message.trim().replaceAll("\n", "; ") || fallback });
+      resolve({ status, message: messageIn(message) || fallback });
     });
   });
   const stop = async (): Promise<void> => {
@@ -65,6 +65,10 @@ export async function startPiped(
     await ended;
   };
   return { input, output, printed: () => text(output), ended, stop };
+}
+
+export function messageIn(stderr: string): string {
+  return stderr.slice(0, MAX_MESSAGE_CHARS).trim().replaceAll("\n", "; ");
 }
 
 /** Runs a program that prints little. */

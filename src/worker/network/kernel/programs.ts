@@ -3,7 +3,7 @@ import { OperationalError, messageOf } from "../../../base/errors.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import { startProgram } from "../../engine/start-program.ts";
-import { ShellPool, type ProgramResult } from "./shell-pool.ts";
+import { ShellPool, type ProgramResult } from "../../engine/shell-pool.ts";
 
 export type { ProgramResult };
 

@@ -7,7 +7,7 @@ import test from "ava";
 import { OperationalError } from "../../../../src/base/errors.ts";
 import { realClock } from "../../../../src/system/real/clock.ts";
 import { realPrograms } from "../../../../src/worker/network/kernel/programs.ts";
-import { ShellPool } from "../../../../src/worker/network/kernel/shell-pool.ts";
+import { ShellPool } from "../../../../src/worker/engine/shell-pool.ts";
 import { until } from "../../../e2e/rig/shell.ts";
 import { testNeeding } from "../../../support/requirements.ts";
 

@@ -1,5 +1,6 @@
 import { OperationalError } from "../../../../base/errors.ts";
-import { runToEnd, type ProgramEnd } from "../../../../worker/engine/volumes/programs.ts";
+import { runFrequent } from "../../../../worker/engine/volumes/frequent-programs.ts";
+import type { ProgramEnd } from "../../../../worker/engine/volumes/programs.ts";
 
 /** The status of `env` for a program that does not exist. */
 const NOT_FOUND = 127;
@@ -13,7 +14,7 @@ export async function run(
   args: readonly string[],
   signal: AbortSignal,
 ): Promise<string> {
-  const end = await runToEnd(program, args, signal);
+  const end = await runFrequent(program, args, signal);
   checkEnd(program, end);
   return end.printed;
 }

@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import type { Socket } from "node:net";
 import { kill } from "node:process";
-import { startProgram } from "../../engine/start-program.ts";
+import { startProgram } from "./start-program.ts";
 
 export interface ProgramResult {
   readonly code: number;
@@ -28,10 +28,14 @@ const SHELL_KILLED: ProgramResult = { code: 128, stdout: "", stderr: "its shell 
  */
 export class ShellPool {
   readonly #env: NodeJS.ProcessEnv;
+  readonly #awaitsKilled: boolean;
+  readonly #closed = new WeakMap<ChildProcess, Promise<unknown>>();
   #idle: ChildProcess[] = [];
 
-  constructor(env: NodeJS.ProcessEnv) {
+  /** With `awaitsKilled`, a call outlasts its program, which a kill does not end during a system call. */
+  constructor(env: NodeJS.ProcessEnv, { awaitsKilled = false } = {}) {
     this.#env = env;
+    this.#awaitsKilled = awaitsKilled;
   }
 
   /**
@@ -51,7 +55,15 @@ export class ShellPool {
     const isIntact = result !== undefined && result !== SHELL_KILLED && !signal.aborted;
     if (isIntact && this.#idle.length < MAX_IDLE_SHELLS) this.#idle.push(shell);
     else shell.stdin?.end();
+    if (!isIntact && this.#awaitsKilled) await this.#untilClosed(shell);
     return result && isStartFailure(result) ? undefined : result;
+  }
+
+  /** The program holds the shell's pipes until it ends. */
+  async #untilClosed(shell: ChildProcess): Promise<void> {
+    for (const handle of [shell, shell.stdout, shell.stderr]) (handle as Socket | null)?.ref();
+    for (const pipe of [shell.stdout, shell.stderr]) pipe?.resume();
+    await this.#closed.get(shell);
   }
 
   async #start(): Promise<ChildProcess | undefined> {
@@ -59,6 +71,7 @@ export class ShellPool {
     const options = { env: this.#env, cwd: "/", detached: true, argv0: SHELL_NAME };
     const shell = await startProgram("sh", [], options).catch(() => undefined);
     shell?.once("exit", () => (this.#idle = this.#idle.filter((each) => each !== shell)));
+    if (shell) this.#closed.set(shell, new Promise((resolve) => shell.once("close", resolve)));
     shell?.stdin?.on("error", () => undefined); // EPIPE is followed by "exit".
     for (const pipe of [shell?.stdout, shell?.stderr]) pipe?.setEncoding("utf8");
     for (const handle of [shell, ...(shell?.stdio ?? [])]) (handle as Socket | undefined)?.unref();
