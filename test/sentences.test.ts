@@ -11,6 +11,7 @@ const READERS = ["base/errors.ts", "model/status/stored-texts.ts"];
 const FOREIGN_TEXTS = [
   "api/http/request-body.ts",
   "api/networks/create-checks.ts",
+  "features/backups/core/full-storage.ts",
   "features/backups/node/restic/restic-errors.ts",
   "cli/client/credential-helper.ts",
   "commands/command-tree.ts",
