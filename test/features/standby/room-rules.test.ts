@@ -1,5 +1,10 @@
 import test from "ava";
-import { afterShrinkStep, isShrinkDue } from "../../../src/features/standby/core/room-rules.ts";
+import {
+  afterShrinkStep,
+  homeDemand,
+  isShrinkDue,
+} from "../../../src/features/standby/core/room-rules.ts";
+import { HOME, LEAN } from "../../../src/features/standby/core/space.ts";
 
 test("isShrinkDue: sooner on a tight disk, and later after a long or futile step", (t) => {
   const [tight, roomy] = [
@@ -8,7 +13,7 @@ test("isShrinkDue: sooner on a tight disk, and later after a long or futile step
   ];
   const timer = { surplusSinceMs: 0, nextStepMs: 0, futileSteps: 0 };
   t.deepEqual(
-    [isShrinkDue(timer, tight, 20_000), isShrinkDue(timer, roomy, 20_000)],
+    [isShrinkDue(timer, HOME, tight, 20_000), isShrinkDue(timer, HOME, roomy, 20_000)],
     [true, false],
   );
 
@@ -16,7 +21,19 @@ test("isShrinkDue: sooner on a tight disk, and later after a long or futile step
   const futile = { ...afterShrinkStep(timer, false, 0, 0), surplusSinceMs: 0 };
   for (const each of [paused, futile])
     t.deepEqual(
-      [isShrinkDue(each, tight, 39_999), isShrinkDue(each, tight, 40_000)],
+      [isShrinkDue(each, HOME, tight, 39_999), isShrinkDue(each, HOME, tight, 40_000)],
       [false, true],
     );
+});
+
+test("isShrinkDue: a pool with only old data does not wait for further writes", (t) => {
+  const roomy = { sizeBytes: 1e11, freeBytes: 5e10 };
+  const timer = { surplusSinceMs: 0, nextStepMs: 0, futileSteps: 0 };
+  const mark = { supersededNames: ["old"], minBytes: 2 ** 34 };
+  const demands = [homeDemand(mark, ["old"]), homeDemand(mark, ["old", "used"]), LEAN];
+
+  t.deepEqual(
+    demands.map((each) => isShrinkDue(timer, each, roomy, 5_000)),
+    [true, false, false],
+  );
 });

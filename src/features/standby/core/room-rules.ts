@@ -3,6 +3,7 @@ import { bytesText } from "../../../model/board/text.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { CopyMark } from "./copy.ts";
 import {
+  HOME,
   LEAN,
   isCritical,
   isLow,
@@ -15,6 +16,7 @@ import {
 /** A surplus must last this long before the pool shrinks. Each attempt that gains nothing doubles it. */
 const SURPLUS = { firstMs: 300_000, maxMs: 86_400_000 };
 const SURPLUS_ON_TIGHT_DISK = { ...SURPLUS, firstMs: 20_000 };
+const SURPLUS_OF_OLD_DATA = { ...SURPLUS, firstMs: 5_000 };
 /** Linux before 5.16 sends no snapshot during a step, so each is followed by a pause of this many times its length. */
 const PAUSE_FACTOR = 3;
 const OVERFLOW_NOTICE_MS = 600_000;
@@ -41,7 +43,7 @@ export function homeDemand(
   names: readonly string[],
 ): Demand {
   const isSuperseded = names.length > 0 && names.every((name) => supersededNames.includes(name));
-  return isSuperseded ? LEAN : { isLean: false, minBytes, burstBytes: 0 };
+  return isSuperseded ? { ...LEAN, isSuperseded } : { ...HOME, minBytes };
 }
 
 /** Returns a warning for a pool that is still low after an attempt to grow it, or "". */
@@ -69,9 +71,15 @@ export function homeWarning({ path, usage, demand }: PoolRoom, sinceOverflowMs: 
     : "";
 }
 
-export function isShrinkDue(timer: ShrinkTimer, host: Space, nowMs: number): boolean {
+export function isShrinkDue(
+  timer: ShrinkTimer,
+  { isSuperseded }: Demand,
+  host: Space,
+  nowMs: number,
+): boolean {
   const { surplusSinceMs = Infinity, nextStepMs, futileSteps } = timer;
-  const waitMs = backoffMs(isTight(host) ? SURPLUS_ON_TIGHT_DISK : SURPLUS, futileSteps + 1);
+  const usual = isTight(host) ? SURPLUS_ON_TIGHT_DISK : SURPLUS;
+  const waitMs = backoffMs(isSuperseded ? SURPLUS_OF_OLD_DATA : usual, futileSteps + 1);
   return nowMs >= Math.max(surplusSinceMs + waitMs, nextStepMs);
 }
 

@@ -15,13 +15,15 @@ export interface Space {
 export interface Demand {
   /** True for a standby or a superseded copy, to which no container writes. */
   readonly isLean: boolean;
+  /** True if it receives no rounds either, so that its surplus is permanent. */
+  readonly isSuperseded: boolean;
   /** The size that the user has set, or 0. */
   readonly minBytes: number;
   /** The free space that fast writers call for. */
   readonly burstBytes: number;
 }
 
-export const HOME: Demand = { isLean: false, minBytes: 0, burstBytes: 0 };
+export const HOME: Demand = { isLean: false, isSuperseded: false, minBytes: 0, burstBytes: 0 };
 export const LEAN: Demand = { ...HOME, isLean: true };
 
 /** True if a home that cannot grow is reported. */

@@ -1,4 +1,5 @@
 import { messageOf } from "../../../../base/errors.ts";
+import { deepEqual } from "../../../../base/object/deep-equal.ts";
 import { childController } from "../../../../system/async/deadline.ts";
 import type { Clock } from "../../../../system/clock.ts";
 import { exists } from "../../../../worker/engine/volumes/directories.ts";
@@ -138,7 +139,7 @@ export class Room {
     }
     const host = await hostSpaceOf(this.#file.path);
     this.#timer = { ...this.#timer, surplusSinceMs: this.#timer.surplusSinceMs ?? startMs };
-    if (this.#isReceiving || !isShrinkDue(this.#timer, host, startMs)) return;
+    if (this.#isReceiving || !isShrinkDue(this.#timer, this.#demand, host, startMs)) return;
     const { controller, release } = childController(signal);
     const step = this.#shrink(wantedSize(usedBytes, this.#demand), controller.signal);
     const ended = step.catch(() => false).finally(() => (this.#shrinking = undefined));
@@ -172,7 +173,7 @@ export class Room {
   async #readDemand(): Promise<void> {
     const before = this.#demand;
     const demand = await demandOf(this.#file.mountPoint, this.#live);
-    if (demand.isLean === before.isLean && demand.minBytes === before.minBytes) return;
+    if (deepEqual(demand, before)) return;
     [this.#demand, this.#overflowMs] = [demand, -Infinity];
     await this.stopShrinking();
   }
