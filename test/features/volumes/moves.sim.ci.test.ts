@@ -80,18 +80,32 @@ test.serial("volume move: a group may have more volumes than a node has orders",
   t.deepEqual(scene.hostsOf("db"), ["w2"]);
 });
 
-test.serial("volume move: moving back needs --replace, and clears the mark", async (t) => {
+test.serial(
+  "volume move: moving back with --replace overwrites the old copy and its mark",
+  async (t) => {
+    const scene = await withDatabase();
+    await scene.move("data", "w2");
+
+    t.is(await scene.move("data", "w1", { replace: true }), "");
+
+    t.like(scene.volumesOn("w1").get("data"), { data: "w1;w2;w1;", isSuperseded: false });
+    t.true(scene.volumesOn("w2").get("data")?.isSuperseded);
+    t.deepEqual(scene.volumesOn("w1").names, ["data"]);
+  },
+);
+
+test.serial("volume move: moving back keeps the old copy, safe from a prune", async (t) => {
   const scene = await withDatabase();
+  const volumes = scene.volumesOn("w1");
   await scene.move("data", "w2");
+  t.true(volumes.get("data")?.isGuarded);
 
-  t.regex(
-    await scene.move("data", "w1"),
-    /^w1 has a superseded copy of volume data: add --replace/,
-  );
-  t.is(await scene.move("data", "w1", { replace: true }), "");
+  t.is(await scene.move("data", "w1"), "");
 
-  t.like(scene.volumesOn("w1").get("data"), { data: "w1;w2;w1;", isSuperseded: false });
-  t.true(scene.volumesOn("w2").get("data")?.isSuperseded);
+  t.like(volumes.get("data"), { data: "w1;w2;w1;", isSuperseded: false });
+  t.falsy(volumes.get("data")?.isGuarded);
+  const kept = volumes.names.find((name) => name.startsWith("data.replaced-"));
+  t.like(volumes.get(kept!), { data: "w1;", isGuarded: true });
 });
 
 test.serial("volume move: volumes that share a task go along, with their services", async (t) => {
@@ -291,9 +305,11 @@ test.serial("volume move: a copy is overwritten only on a node that the user nam
   await scene.move("data", "w2");
   await scene.move("data", "w3");
 
-  t.regex(await scene.move("data", undefined, { replace: true }), /^no node can take volume data/);
+  t.is(await scene.move("data", undefined, { replace: true }), "");
 
-  t.is(scene.volumesOn("w1").get("data")?.data, "w1;");
+  const volumes = scene.volumesOn(scene.hostOf("db"));
+  const kept = volumes.names.find((name) => name.startsWith("data.replaced-"));
+  t.regex(volumes.get(kept!)!.data, /^w1;(w2;)?$/);
 });
 
 test.serial("volume move: a target that cannot get the image is not chosen", async (t) => {

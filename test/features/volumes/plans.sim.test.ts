@@ -54,7 +54,7 @@ test.serial("plan: names the nodes to which a drain then moves the volumes", asy
   t.not(planned["db.1"], planned["app.1"]);
 });
 
-test.serial("plan: a move back needs --replace, and starts a task that waits", async (t) => {
+test.serial("plan: a move back starts a task that waits", async (t) => {
   const scene = await VolumeScene.up();
   await scene.addCopy("data", "w1");
   await scene.create("db", ["data"]);
@@ -67,7 +67,7 @@ test.serial("plan: a move back needs --replace, and starts a task that waits", a
       ],
     });
 
-  await t.throwsAsync(back(false), { message: /superseded copy of volume data: add --replace/ });
+  t.deepEqual(await back(false), { "db.1": "w1" });
   t.deepEqual(await back(true), { "db.1": "w1" });
 });
 

@@ -44,7 +44,7 @@ export const move = defineCommand({
   flags: {
     replace: switchFlag(
       "replace",
-      "Overwrite a superseded copy on NODE, or rename a directory that is in the way",
+      "Overwrite a superseded copy on NODE instead of renaming it, or rename a directory that is in the way",
     ),
     join: switchFlag(
       "join",

@@ -1,5 +1,6 @@
 import { OperationalError } from "../../../base/errors.ts";
 import {
+  makePoolOrder,
   makeVolumeChunk,
   type MoveVolumeRequest,
   type Node,
@@ -9,6 +10,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { uncreatedOn, type MovePlan } from "../../../manager/volumes/core/move-plan.ts";
+import { isSetAside } from "../../../manager/volumes/core/targets.ts";
 import { usesByName } from "../../../manager/volumes/core/summaries.ts";
 import { newId } from "../../../system/entropy.ts";
 import { volumeView, VOLUME_HOMES } from "../../../manager/volumes/volume-records.ts";
@@ -55,7 +57,7 @@ interface Move {
 
 /**
  * Copies a volume, stops its users, copies the changes, verifies, and changes its home. Only the last
- * transaction changes anything that lasts. Nothing stops before all checks have passed.
+ * transaction changes which data counts. Nothing stops before all checks have passed.
  */
 export async function moveVolume(
   call: CommandCall,
@@ -81,6 +83,7 @@ export async function moveVolume(
       leftPointsText(volumeView(tx), request.name, target, plan.services),
     );
     warnOfLoss(request, loss, onProgress);
+    await setAsideOldCopies(call, request, target, names);
     const report = moveReporter(call, plan, target, bytes, onProgress);
     const lock = { id: newId(entropy), activity: `moved to ${displayName(target)}` };
     await copyAll(call, { request, plan, target, volumes, report }, async (inner) => {
@@ -104,6 +107,27 @@ export async function moveVolume(
     for (const name of names) await markCopies(call, name).catch(() => undefined);
     report("moved");
   });
+}
+
+/** The target's superseded copies may have writes of their own, so they stay as replaced data. */
+async function setAsideOldCopies(
+  call: CommandCall,
+  request: MoveVolumeRequest,
+  target: Node,
+  moved: readonly string[],
+): Promise<void> {
+  const names = moved.filter(
+    (name) =>
+      !destinationOf(call, target, name, request).replace &&
+      call.store.view((tx) => isSetAside(volumeView(tx), target, name)),
+  );
+  if (names.length === 0) return;
+  await call.relay.call(
+    target,
+    { action: "pool-vacate", names, pool: makePoolOrder() },
+    call.signal,
+  );
+  await untilListed(call, target, names, "gone");
 }
 
 async function copyAll(

@@ -1,5 +1,6 @@
 import { messageOf } from "../../../base/errors.ts";
 import { unmarkedCopies, withoutLock } from "../../../manager/volumes/core/home-change.ts";
+import type { Node } from "../../../model/generated/types.ts";
 import { presenceOf } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
 import { STALL_TOLERANT, withDeadline } from "../../../system/async/deadline.ts";
@@ -11,6 +12,7 @@ import {
 } from "../../../manager/volumes/volume-records.ts";
 import type { Change, WriteTx } from "../../../manager/store/store.ts";
 import type { CommandCall } from "./command-call.ts";
+import type { OrderRequest } from "./order-relay.ts";
 import {
   directoryPath,
   linkedPath,
@@ -23,12 +25,12 @@ import { isRewinding } from "../../../manager/volumes/core/rewinding.ts";
 /** Limits how often all homes are read. */
 const PAUSE_MS = 500;
 const RETRY_MS = 15_000;
-/** A node whose disk hangs keeps the order open, and with it the volume's lock. */
-const MARK_MS = 15_000;
+/** A node whose disk hangs keeps the order open, and with it this loop and the volume's lock. */
+const ORDER_MS = 15_000;
 
 /**
  * Ends the locks of commands that no longer run, marks superseded copies, links directories and guards
- * drained homes. Runs for one term of leadership. `changed` must be set when a command ends.
+ * unused data. Runs for one term of leadership. `changed` must be set when a command ends.
  */
 export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
   const { store, clock, signal } = call;
@@ -75,19 +77,19 @@ async function tidyOnce(call: CommandCall): Promise<boolean> {
     await attempt(name, () => markCopies(call, name));
   for (const { name } of homes.filter(({ path }) => path !== ""))
     await attempt(name, () => linkDirectory(call, name));
-  return (await guardHomes(call)) && isDone;
+  return (await guardVolumes(call)) && isDone;
 }
 
 /** Returns false if an order failed. */
-async function guardHomes({ store, relay, signal }: CommandCall): Promise<boolean> {
-  const changes = store.view((tx) =>
+async function guardVolumes(call: CommandCall): Promise<boolean> {
+  const changes = call.store.view((tx) =>
     tx.nodes.all().flatMap((node) => {
       const names = guardChangeOf(volumeView(tx), node);
       return names ? { node, names } : [];
     }),
   );
   const results = await Promise.allSettled(
-    changes.map(({ node, names }) => relay.call(node, { action: "guard", names }, signal)),
+    changes.map(({ node, names }) => briefOrder(call, node, { action: "guard", names })),
   );
   return results.every(({ status }) => status === "fulfilled");
 }
@@ -116,16 +118,21 @@ function unlock(tx: WriteTx, name: string): void {
 }
 
 /** The caller must have the volume's lock, so that no copy becomes the home in between. */
-export async function markCopies(
-  { store, relay, clock, signal }: CommandCall,
-  name: string,
-): Promise<void> {
-  for (const node of store.view((tx) => unmarkedCopies(volumeView(tx), name)))
-    await withDeadline(
-      clock,
-      MARK_MS,
-      signal,
-      (inner) => relay.call(node, { action: "mark", names: [name] }, inner),
-      STALL_TOLERANT,
-    );
+export async function markCopies(call: CommandCall, name: string): Promise<void> {
+  for (const node of call.store.view((tx) => unmarkedCopies(volumeView(tx), name)))
+    await briefOrder(call, node, { action: "mark", names: [name] });
+}
+
+function briefOrder(
+  { relay, clock, signal }: CommandCall,
+  node: Node,
+  order: OrderRequest,
+): Promise<unknown> {
+  return withDeadline(
+    clock,
+    ORDER_MS,
+    signal,
+    (inner) => relay.call(node, order, inner),
+    STALL_TOLERANT,
+  );
 }

@@ -1,6 +1,7 @@
 import { groupBy } from "../../../base/object/group-by.ts";
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { Node, Task } from "../../../model/generated/types.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
 import { isTerminal } from "../../../model/task/task-state.ts";
 import { crowdingFor } from "../../../scheduler/crowding.ts";
@@ -8,7 +9,7 @@ import { FILTERS, isReady } from "../../../scheduler/filters.ts";
 import { NodeInfo } from "../../../scheduler/node-info.ts";
 import { unreachableProblem } from "./problems.ts";
 import { hasCopy, isExternalOn, supersededIdsOf, type VolumeView } from "./volume-view.ts";
-import { unsupportedProblem, occupiedProblem } from "./directories.ts";
+import { directoryPath, unsupportedProblem, occupiedProblem } from "./directories.ts";
 import { isMovingVolumes } from "./drain.ts";
 import { peerHomesOf } from "./peer-homes.ts";
 import { isRecreated } from "./identity.ts";
@@ -21,6 +22,7 @@ export interface TargetRequest {
   readonly tasks: readonly Task[];
   /** If undefined, every node but the source is a candidate. */
   readonly node: Node | undefined;
+  /** Empty unless the volumes move. */
   readonly sourceId: string;
   /** Allows overwriting a superseded copy, but only on a node that the user has named. */
   readonly replace: boolean;
@@ -31,7 +33,7 @@ export interface TargetRequest {
 /** Each candidate is asked for its free space. */
 const MAX_CANDIDATES = 8;
 
-/** Returns the nodes that may receive the volumes, first those of the source's architecture, with the fewest peers, then tasks. */
+/** Returns the nodes that may receive the volumes, first those of the source's architecture, with the fewest peers, then without old copies, then with few tasks. */
 export function targetsOf(
   view: VolumeView,
   request: TargetRequest,
@@ -58,6 +60,7 @@ export function targetsOf(
       mismatch: Number(differInArchitecture(view.nodes.get(sourceId), each)),
       crowding,
       rank: request.rank?.(each) ?? 0,
+      oldCopies: Number(names.some((name) => isSetAside(view, each, name))),
       load: tasks.length,
       problem: targetProblem(view, info, request),
     };
@@ -69,6 +72,7 @@ export function targetsOf(
         left.mismatch - right.mismatch ||
         left.crowding - right.crowding ||
         left.rank - right.rank ||
+        left.oldCopies - right.oldCopies ||
         left.load - right.load,
     );
   if (fitting.length > 0) return ok(fitting.slice(0, MAX_CANDIDATES).map((each) => each.node));
@@ -87,7 +91,10 @@ function targetProblem(
     unreachableProblem(view, node) ??
     request.names.map((name) => unsupportedProblem(view, node, name)).find(Boolean) ??
     request.names.map((name) => occupiedProblem(view, node, name)).find(Boolean) ??
-    request.names.map((name) => copyProblem(view, node, name, mayOverwrite)).find(Boolean) ??
+    request.names
+      .filter((name) => request.sourceId === "" || !isSetAside(view, node, name))
+      .map((name) => copyProblem(view, node, name, mayOverwrite))
+      .find(Boolean) ??
     request.tasks.map((task) => claimOrProblem(info, task)).find(Boolean)
   );
 }
@@ -97,6 +104,18 @@ export function isUnfinished(view: VolumeView, { id }: Node, name: string): bool
   const home = view.homes.get(name);
   const isLeft = home?.unfinishedNodeId === id && home.supersededNodeIds.includes(id);
   return (isLeft || isAnchor(name)) && hasCopy(view, id, name) === true;
+}
+
+/** True if a move to the node renames its copy, unless the user has asked to overwrite that. */
+export function isSetAside(view: VolumeView, node: Node, name: string): boolean {
+  return (
+    hasCopy(view, node.id, name) === true &&
+    supersededIdsOf(view, name).includes(node.id) &&
+    !isUnfinished(view, node, name) &&
+    // Its path may be shared storage, or hold other files by now.
+    directoryPath(view, name) === "" &&
+    hasFeature(node, FEATURES.standby)
+  );
 }
 
 function copyProblem(
