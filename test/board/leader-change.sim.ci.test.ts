@@ -54,6 +54,8 @@ test.serial("webhook: a failover is posted once, while its former home is down",
   t.regex(titles.join(), /^w1 is down,data failed over from w1 to w.$/);
   await scene.recover("w1");
   t.deepEqual(titles.slice(2), ["Ended: w1 is down"]);
+  await scene.cluster.sim.advance(600_000);
+  t.regex(titles.slice(3).join(), /^Ended: data failed over from w1 to w.$/);
 });
 
 test.serial("risks: a manager without a leader refuses to predict", async (t) => {

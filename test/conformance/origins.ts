@@ -49,6 +49,18 @@ export function conversionChecks(check: DataCheck): void {
     t.like(await checkConvert(true), { step: "done", volume: VOLUME });
   });
 
+  check("origins: the original is among the old files until it is removed", async (t, a) => {
+    const { oldFiles } = a.volumes.origins!;
+    await a.write(a.path, "rows");
+    const path = await callsOf(a).convert();
+    t.deepEqual(await oldFiles.list([], signal), [{ name: VOLUME, path }]);
+
+    await oldFiles.remove(path, signal);
+
+    t.deepEqual(await oldFiles.list([], signal), []);
+    t.is(await a.read(VOLUME), "rows");
+  });
+
   check("origins: a missing path has no original, and a link needs its volume", async (t, a) => {
     const { checkConvert, convert } = callsOf(a);
     t.like(await checkConvert(true), { step: "missing", volume: VOLUME });

@@ -11,6 +11,7 @@ import { replacedName } from "../../src/model/task/replaced-name.ts";
 import type {
   ConversionCall,
   EngineOrigins,
+  OldFiles,
   PoolEntry,
 } from "../../src/worker/engine/origins/engine-origins.ts";
 import type { Copier } from "./copier.ts";
@@ -21,6 +22,15 @@ const COPY_MS = 2_000;
 
 /** Converts between a simulated host's paths and volumes. A link is a path whose text is its target. */
 export class SimOrigins implements EngineOrigins {
+  readonly oldFiles: OldFiles = {
+    list: (_names, signal) => this.#request(signal, () => this.#originals()),
+    measure: async (path) => this.#volumes.measure(path, this.#volumes.paths.get(path) ?? ""),
+    remove: (path, signal) =>
+      this.#request(signal, () => {
+        this.#volumes.checkUnused(path);
+        this.#volumes.setPath(path);
+      }),
+  };
   readonly #volumes: SimVolumes;
   readonly #request: Request;
   readonly #copier: Copier;
@@ -142,6 +152,14 @@ export class SimOrigins implements EngineOrigins {
       this.#replaceByLink(name, path, task.id);
     }
     return task;
+  }
+
+  #originals(): readonly Directory[] {
+    const { paths } = this.#volumes;
+    return [...paths.keys()].flatMap((path) => {
+      const link = paths.get(/^(.*)\.original-/.exec(path)?.[1] ?? "");
+      return link?.startsWith(MOVED_LINK) ? { name: link.slice(MOVED_LINK.length), path } : [];
+    });
   }
 
   /** Returns the text that was put back, unless a task has started on the volume since. */

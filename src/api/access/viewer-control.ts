@@ -52,6 +52,7 @@ const PUBLIC = [
     ProxyService.GetStatus,
   ],
   ...[VolumesService.Measure, VolumesService.ListPoints, JobsService.List, EntryService.GetStatus],
+  VolumesService.ListLeftovers,
   ...[RebalancingService.GetStatus, RebalancingService.Plan],
   ...[SiteCertificatesService.List, SiteCertificatesService.Root],
   ...[ChangesService.ListRevisions, ChangesService.ListDataUses, OverlaysService.FindListeners],

@@ -7,7 +7,8 @@ import type { ViewProps } from "../data/scene.ts";
 import { Overview } from "../overview/overview.tsx";
 import { TimelineList, useTimeline } from "../overview/timeline.tsx";
 import { Headline } from "../parts/headline.tsx";
-import { Command, Problems } from "../parts/problems.tsx";
+import { Command, Notices, Problems } from "../parts/problems.tsx";
+import { separateNotices } from "../../model/board/problem-text.ts";
 import { Legend, PreviewStrip, WaitingStrip } from "../parts/strips.tsx";
 import { pictureArea } from "./layout.ts";
 import { NodeGrid } from "./node-grid.tsx";
@@ -51,6 +52,7 @@ export function ClusterView({ scene, view }: ViewProps & { view: string }): VNod
       <section class="words" aria-label="Summary" tabIndex={0}>
         {lens !== "overview" && <Headline scene={scene} />}
         <Problems scene={scene} problems={state.summary.problems} />
+        <Notices notices={separateNotices(state.summary)} />
         {timeline.entries.length > 0 && <TimelineList {...timeline} />}
         {report && lens !== "risks" && <RiskTitles report={report} />}
         {state.services.size > 0 && !hasReleases && <RecentChanges state={state} />}

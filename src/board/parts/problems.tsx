@@ -15,6 +15,21 @@ export function Problems({ scene, problems }: ViewProps & { problems: readonly P
   );
 }
 
+export function Notices({ notices }: { notices: readonly Problem[] }): VNode {
+  return (
+    <>
+      {notices.map(({ key, title, detail, advice, command }) => (
+        <article key={key} class="problem">
+          <p>
+            {title}. {detail}
+          </p>
+          <Advice text={advice} command={command} />
+        </article>
+      ))}
+    </>
+  );
+}
+
 function Item({ scene, problem }: ViewProps & { problem: Problem }): VNode {
   const { key, tone, title, detail, output = [], serviceId, nodeIds: [nodeId] = [] } = problem;
   const href = serviceId ? `#/services/${serviceId}` : nodeId && `#/nodes/${nodeId}`;

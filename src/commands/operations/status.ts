@@ -4,7 +4,8 @@ import { textFlag } from "../../cli/flags/flag.ts";
 import { renderValue } from "../../cli/format/inspect.ts";
 import { alignColumns } from "../../cli/format/table.ts";
 import { escapeForTerminal, wrapForTerminal } from "../../cli/format/terminal-text.ts";
-import type { Overview, Summary } from "../../model/board/messages.ts";
+import type { Overview, Problem, Summary } from "../../model/board/messages.ts";
+import { adviceLines, separateNotices } from "../../model/board/problem-text.ts";
 import { projectsOf, projectText } from "../../model/board/projects.ts";
 import { NOT_CHECKED, siteStateText } from "../../model/board/site-state.ts";
 import { nodeRoleOf, nodeStateOf } from "../../model/board/state.ts";
@@ -68,10 +69,15 @@ export async function printStatus(
           each.canWait ? `! ${each.title}\n${each.detail}` : problemText(each),
         ),
       ),
+      wrapForTerminal(stdout, separateNotices(escaped.summary).flatMap(noticeLines).join("\n")),
     ];
     stdout.write(`${paragraphs.filter(Boolean).join("\n\n")}\n`);
   }
   if (state !== "ok") throw new ExitError("", EXIT_CODES[state]);
+}
+
+function noticeLines(notice: Problem): readonly string[] {
+  return [`Note: ${notice.title}. ${notice.detail}`, ...adviceLines(notice, "  ")];
 }
 
 function stateOf({ managers, problems, sites = [] }: Summary): keyof typeof EXIT_CODES {

@@ -46,6 +46,7 @@ export function overviewIn(scope: DeployerScope, overview: Overview): Overview {
     ({ serviceId }) => serviceIds.has(serviceId) || (hasRoute && serviceId === proxyId),
   );
   const problems = summary.problems.flatMap((each) => problemIn(scope, each) ?? []);
+  const notices = (summary.notices ?? []).flatMap((each) => problemIn(scope, each) ?? []);
   const lead = managers.some(({ isLeader }) => isLeader)
     ? leadText(
         sites,
@@ -55,7 +56,17 @@ export function overviewIn(scope: DeployerScope, overview: Overview): Overview {
       )
     : { headline, outlook: [...new Set(sites.flatMap((site) => site.detail || []))].join(" ") };
   return {
-    summary: { cluster, ...lead, detail, isWritable: false, managers, sites, outages, problems },
+    summary: {
+      cluster,
+      ...lead,
+      detail,
+      isWritable: false,
+      managers,
+      sites,
+      outages,
+      problems,
+      notices,
+    },
     nodes,
     services: services.filter(({ id }) => serviceIds.has(id)),
   };

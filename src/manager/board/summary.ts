@@ -14,7 +14,7 @@ import {
 } from "./problems/cluster-problems.ts";
 import { leadOf } from "./outages/lead.ts";
 import { leaderlessLead } from "./outages/leaderless.ts";
-import { joinByCause } from "./problems/causes.ts";
+import { joinByCause, withoutCause } from "./problems/causes.ts";
 import { strandedProblems } from "./problems/down-node-problems.ts";
 import { dueJobProblems } from "./problems/due-job-problems.ts";
 import { markPlanned } from "./problems/planned.ts";
@@ -26,8 +26,9 @@ import type { Situation } from "./situation.ts";
 import { volumeRiskProblems, volumeDrainProblems } from "./problems/volume-problems.ts";
 import { rebalanceProblems } from "./problems/balancing-problems.ts";
 import { backupProblems } from "./problems/backup-problems.ts";
-import { failoverProblems, standbyProblems } from "./problems/standby-problems.ts";
+import { failoverNotices, standbyProblems } from "./problems/standby-problems.ts";
 import { writerProblems } from "./problems/writer-problems.ts";
+import { leftoverNotices } from "./problems/leftover-notices.ts";
 import { survivorProblems } from "./problems/survivor-problems.ts";
 
 /** Describes the cluster and its problems, those that affect users most first. */
@@ -42,6 +43,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...nodes.flatMap((node) => strandedProblems(situation, node)),
     ...[...projection.services.values()].flatMap((row) => serviceProblems(situation, row)),
   ].sort((left, right) => severityOf(right) - severityOf(left));
+  const failovers = failoverNotices(situation);
   const others = [
     ...nodes.flatMap(({ id }) => sickHostProblems(situation, id)),
     ...writerProblems(situation),
@@ -57,7 +59,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...volumeDrainProblems(situation),
     ...standbyProblems(situation),
     ...survivorProblems(situation),
-    ...failoverProblems(situation),
+    ...failovers.filter(({ causeId }) => causeId !== undefined),
     ...backupProblems(situation),
     ...rebalanceProblems(situation),
     ...networkProblems(situation),
@@ -81,6 +83,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...leadOf(situation, problems),
     detail: `${counted(running, "task runs", "tasks run")} on ${up < nodes.length ? `${figure(up)} of ` : ""}${counted(nodes.length, "node")}. The cluster ${tolerance}.`,
     managers,
+    notices: [...failovers.map(withoutCause), ...leftoverNotices(situation)],
   };
 }
 

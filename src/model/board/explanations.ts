@@ -4,7 +4,7 @@ import { listNames } from "../../base/text.ts";
 import { instantText } from "../time.ts";
 import type { BoardVolume } from "./details.ts";
 import type { BoardNode, BoardService, BoardSite, Overview, Problem } from "./messages.ts";
-import { adviceLines, affects, isAboutProject } from "./problem-text.ts";
+import { adviceLines, affects, isAboutProject, separateNotices } from "./problem-text.ts";
 import { siteStateText } from "./site-state.ts";
 import { nodeRoleOf, nodeStateOf } from "./state.ts";
 import { ageText, bytesText, counted, serviceHeadline } from "./text.ts";
@@ -128,7 +128,7 @@ function explainNode(facts: BoardFacts, node: BoardNode): readonly string[] {
 
 function explainVolume(facts: BoardFacts, volume: BoardVolume): readonly string[] {
   const users = (facts.services ?? []).filter(({ name }) => volume.services.includes(name));
-  const own = facts.summary.problems.filter((problem) =>
+  const own = [...facts.summary.problems, ...separateNotices(facts.summary)].filter((problem) =>
     [problem, ...(problem.consequences ?? [])].some(({ key }) => key.split("/")[1] === volume.name),
   );
   return [

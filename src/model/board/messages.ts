@@ -94,6 +94,7 @@ const PROBLEM = object(
     action: ACTION,
     canWait: described(flag, "Skein is ending the outage without these steps."),
     isPlanned: described(flag, "Planned work causes it, so it is posted only if it lasts."),
+    isNews: described(flag, "A notice of a recent event, which is posted once."),
     consequences: described(list(CONSEQUENCE), "Other trouble that has this cause."),
     procedures: described(list(PROCEDURE), "If present, shown in place of advice and command."),
     serviceId: text,
@@ -146,6 +147,7 @@ const SUMMARY = object(
   },
   {
     outlook: described(text, "Sentences on what Skein is doing. They follow the headline."),
+    notices: described(list(PROBLEM), "Recent failovers and old data. They need no action."),
     sites: list(SITE),
     outages: described(list(OUTAGE), "Services that make a site fail, or that lost their node."),
   },

@@ -1,4 +1,4 @@
-import type { Problem, Procedure } from "./messages.ts";
+import type { Problem, Procedure, Summary } from "./messages.ts";
 
 /** Further consequences are only counted. */
 export const MAX_CONSEQUENCES = 6;
@@ -6,6 +6,12 @@ export const MAX_CONSEQUENCES = 6;
 /** True if the problem or one of its consequences is about the service. */
 export function affects(problem: Problem, serviceId: string): boolean {
   return [problem, ...(problem.consequences ?? [])].some((each) => each.serviceId === serviceId);
+}
+
+/** Omits the notices that a problem already shows as its consequences. */
+export function separateNotices({ problems, notices = [] }: Summary): readonly Problem[] {
+  const shown = problems.flatMap(({ consequences = [] }) => consequences.map(({ key }) => key));
+  return notices.filter(({ key }) => !shown.includes(key));
 }
 
 /** True for an unfinished command of the project. */

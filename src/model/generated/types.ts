@@ -2296,6 +2296,79 @@ export function makeRemoveVolumeCopiesResponse(fields: Partial<RemoveVolumeCopie
   };
 }
 
+export interface ListLeftoversRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListLeftoversRequest. Omitted fields are absent or zero. */
+export function makeListLeftoversRequest(fields: Partial<ListLeftoversRequest> = {}): ListLeftoversRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface ListLeftoversResponse {
+  readonly leftovers: readonly Leftover[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ListLeftoversResponse. Omitted fields are absent or zero. */
+export function makeListLeftoversResponse(fields: Partial<ListLeftoversResponse> = {}): ListLeftoversResponse {
+  return {
+    leftovers: NOTHING,
+    ...fields,
+  };
+}
+
+export interface Leftover {
+  readonly kind: string;
+  readonly name: string;
+  readonly nodeId: string;
+  readonly hostname: string;
+  readonly volumes: readonly string[];
+  readonly contents: string;
+  readonly obstacle: string;
+  readonly bytes: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Leftover. Omitted fields are absent or zero. */
+export function makeLeftover(fields: Partial<Leftover> = {}): Leftover {
+  return {
+    kind: "",
+    name: "",
+    nodeId: "",
+    hostname: "",
+    volumes: NOTHING,
+    contents: "",
+    obstacle: "",
+    bytes: 0,
+    ...fields,
+  };
+}
+
+export interface RemoveLeftoverRequest {
+  readonly kind: string;
+  readonly name: string;
+  readonly nodeId: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a RemoveLeftoverRequest. Omitted fields are absent or zero. */
+export function makeRemoveLeftoverRequest(fields: Partial<RemoveLeftoverRequest> = {}): RemoveLeftoverRequest {
+  return {
+    kind: "",
+    name: "",
+    nodeId: "",
+    ...fields,
+  };
+}
+
 export interface MoveVolumeRequest {
   readonly name: string;
   readonly nodeId: string;

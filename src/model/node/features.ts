@@ -111,6 +111,7 @@ export const FEATURES = {
   contentChecks: sinceLevel(2, "comparisons of the contents of standbys"),
   preparedRewinds: sinceLevel(2, "prepared rewinds"),
   probes: sinceLevel(2, "probes of sites and releases"),
+  leftovers: sinceLevel(2, "removal of leftovers"),
   cutovers: sinceLevel(2, "cutovers by the leader"),
 } as const satisfies Readonly<Record<string, Feature>>;
 

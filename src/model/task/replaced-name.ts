@@ -10,6 +10,11 @@ export function isReplacedNameOf(name: string, candidate: string): boolean {
   return candidate === replacedName(name, candidate);
 }
 
+/** Returns the volume whose data a replaced volume has. */
+export function originalNameOf(name: string): string {
+  return isReplacedName(name) ? originalNameOf(name.slice(0, name.lastIndexOf("."))) : name;
+}
+
 export function isReplacedName(name: string): boolean {
   return /\.replaced-[\w-]{8}$/.test(name);
 }

@@ -1,9 +1,7 @@
 import type { BoardSource } from "../../api/board/board-source.ts";
 import { NO_LEADER_KEY } from "../../manager/board/problems/cluster-problems.ts";
-import { isFailoverKey } from "../../manager/board/problems/standby-problems.ts";
 import { clusterTitle } from "../../manager/board/summary.ts";
 import { ANNOUNCED } from "../../manager/replicated-store/records/alert-records.ts";
-import type { Problem } from "../../model/board/messages.ts";
 import type { BoardHost } from "./board-deps.ts";
 import type { Reading, SharedList } from "./webhook.ts";
 
@@ -18,21 +16,18 @@ export async function readForWebhook(
   const covers = (key: string): boolean => leading || key === NO_LEADER_KEY;
   if (!leading && members.some(({ leader }) => leader))
     return { cluster: manager.store.view(clusterTitle), problems: [], covers };
-  const { cluster, problems, sites = [], outages = [] } = (await source.overview(signal)).summary;
+  const { summary } = await source.overview(signal);
+  const { cluster, problems, notices = [], sites = [], outages = [] } = summary;
+  // A failover loses writes after the outage has been posted, so it gets its own post.
+  const news = notices.filter(({ isNews }) => isNews);
   return {
     cluster,
-    problems: problems.flatMap(withFailovers).filter(({ key }) => covers(key)),
+    problems: [...problems, ...news].filter(({ key }) => covers(key)),
     sites: leading ? sites : sites.filter(({ state }) => state === "unknown"),
     outages,
     covers,
     ...(leading && { shared: sharedList(manager, list) }),
   };
-}
-
-/** A failover loses writes after the outage has been posted, so it gets its own post. */
-function withFailovers(problem: Problem): readonly Problem[] {
-  const failovers = (problem.consequences ?? []).filter(({ key }) => isFailoverKey(key));
-  return [problem, ...failovers.map((each) => ({ ...each, tone: problem.tone }))];
 }
 
 function sharedList({ store }: BoardHost, list: string): SharedList {

@@ -7646,6 +7646,242 @@ export function readRemoveVolumeCopiesResponse(r: Reader, end: number, depth: nu
 
 export const RemoveVolumeCopiesResponseCodec: Codec<model.RemoveVolumeCopiesResponse> = rt.codec("RemoveVolumeCopiesResponse", writeRemoveVolumeCopiesResponse, readRemoveVolumeCopiesResponse);
 
+export function writeListLeftoversRequest(w: Writer, m: model.ListLeftoversRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListLeftoversRequest(r: Reader, end: number, depth: number): model.ListLeftoversRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListLeftoversRequestCodec: Codec<model.ListLeftoversRequest> = rt.codec("ListLeftoversRequest", writeListLeftoversRequest, readListLeftoversRequest);
+
+export function writeListLeftoversResponse(w: Writer, m: model.ListLeftoversResponse): Writer {
+  for (const item of m.leftovers) {
+    w.uint32(10);
+    writeLeftover(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readListLeftoversResponse(r: Reader, end: number, depth: number): model.ListLeftoversResponse {
+  rt.checkDepth(depth);
+  let leftovers: model.ListLeftoversResponse["leftovers"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (leftovers = rt.grown(leftovers)).push(readLeftover(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    leftovers,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ListLeftoversResponseCodec: Codec<model.ListLeftoversResponse> = rt.codec("ListLeftoversResponse", writeListLeftoversResponse, readListLeftoversResponse);
+
+export function writeLeftover(w: Writer, m: model.Leftover): Writer {
+  if (m.kind !== "") {
+    w.uint32(10);
+    w.string(m.kind);
+  }
+  if (m.name !== "") {
+    w.uint32(18);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(26);
+    w.string(m.nodeId);
+  }
+  if (m.hostname !== "") {
+    w.uint32(34);
+    w.string(m.hostname);
+  }
+  for (const item of m.volumes) {
+    w.uint32(42);
+    w.string(item);
+  }
+  if (m.contents !== "") {
+    w.uint32(50);
+    w.string(m.contents);
+  }
+  if (m.obstacle !== "") {
+    w.uint32(58);
+    w.string(m.obstacle);
+  }
+  if (m.bytes !== 0) {
+    w.uint32(64);
+    rt.writeInt64(w, m.bytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readLeftover(r: Reader, end: number, depth: number): model.Leftover {
+  rt.checkDepth(depth);
+  let kind: model.Leftover["kind"] = "";
+  let name: model.Leftover["name"] = "";
+  let nodeId: model.Leftover["nodeId"] = "";
+  let hostname: model.Leftover["hostname"] = "";
+  let volumes: model.Leftover["volumes"] = rt.NOTHING;
+  let contents: model.Leftover["contents"] = "";
+  let obstacle: model.Leftover["obstacle"] = "";
+  let bytes: model.Leftover["bytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        kind = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        contents = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        obstacle = r.string();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 0);
+        bytes = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    kind,
+    name,
+    nodeId,
+    hostname,
+    volumes,
+    contents,
+    obstacle,
+    bytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const LeftoverCodec: Codec<model.Leftover> = rt.codec("Leftover", writeLeftover, readLeftover);
+
+export function writeRemoveLeftoverRequest(w: Writer, m: model.RemoveLeftoverRequest): Writer {
+  if (m.kind !== "") {
+    w.uint32(10);
+    w.string(m.kind);
+  }
+  if (m.name !== "") {
+    w.uint32(18);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(26);
+    w.string(m.nodeId);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRemoveLeftoverRequest(r: Reader, end: number, depth: number): model.RemoveLeftoverRequest {
+  rt.checkDepth(depth);
+  let kind: model.RemoveLeftoverRequest["kind"] = "";
+  let name: model.RemoveLeftoverRequest["name"] = "";
+  let nodeId: model.RemoveLeftoverRequest["nodeId"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        kind = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    kind,
+    name,
+    nodeId,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RemoveLeftoverRequestCodec: Codec<model.RemoveLeftoverRequest> = rt.codec("RemoveLeftoverRequest", writeRemoveLeftoverRequest, readRemoveLeftoverRequest);
+
 export function writeMoveVolumeRequest(w: Writer, m: model.MoveVolumeRequest): Writer {
   if (m.name !== "") {
     w.uint32(10);

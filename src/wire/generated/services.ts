@@ -336,6 +336,20 @@ export const VolumesService = {
     response: codecs.RemoveVolumeCopiesResponseCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.RemoveVolumeCopiesRequest, model.RemoveVolumeCopiesResponse>,
+  ListLeftovers: {
+    path: "/skein.v1.Volumes/ListLeftovers",
+    kind: "unary",
+    request: codecs.ListLeftoversRequestCodec,
+    response: codecs.ListLeftoversResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ListLeftoversRequest, model.ListLeftoversResponse>,
+  RemoveLeftover: {
+    path: "/skein.v1.Volumes/RemoveLeftover",
+    kind: "unary",
+    request: codecs.RemoveLeftoverRequestCodec,
+    response: codecs.LeftoverCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.RemoveLeftoverRequest, model.Leftover>,
   Move: {
     path: "/skein.v1.Volumes/Move",
     kind: "serverStream",

@@ -4,7 +4,7 @@ import "../../../src/features/plans/node/plan-request.ts"; // The simulation can
 import { makeMoveVolumeRequest, makePlanRequest } from "../../../src/model/generated/types.ts";
 import { ChangesService } from "../../../src/wire/generated/services.ts";
 import { standbyMetrics } from "../../../src/node/monitor/standby-metrics.ts";
-import { problemsOf } from "../../board/cluster-board.ts";
+import { noticesOf, problemsOf } from "../../board/cluster-board.ts";
 import { runLine } from "../../features/volumes/command-line.ts";
 import { SharedCluster, plain } from "../../manager/access/shared-cluster.ts";
 import { databaseSpec } from "./ledger.ts";
@@ -68,10 +68,11 @@ test.serial(
     t.regex(metricsOf(scene), /failover_lost_since[^\]]*"volume":"data"/);
     for (const name of DOCUMENTED_METRICS)
       t.regex(metricsOf(scene), new RegExp(`"${name}"[^\\]]*"volume":"data"`));
-    const [notice, ...others] = await problemsOf(volumes.cluster);
-    t.deepEqual([notice?.title, others], [`data, wal failed over from ${home} to ${hostname}`, []]);
-    await runLine(volumes.cluster, notice!.command!);
     t.deepEqual(await problemsOf(volumes.cluster), []);
+    const [failover, leftovers] = await noticesOf(volumes.cluster);
+    t.is(failover?.title, `data, wal failed over from ${home} to ${hostname}`);
+    await runLine(volumes.cluster, leftovers!.command!);
+    t.deepEqual(await noticesOf(volumes.cluster), []);
   },
 );
 

@@ -1,7 +1,7 @@
 import test from "ava";
 import { instantText } from "../../../src/model/time.ts";
 import { standbyMetrics } from "../../../src/node/monitor/standby-metrics.ts";
-import { problemsOf } from "../../board/cluster-board.ts";
+import { noticesOf, runStatus } from "../../board/cluster-board.ts";
 import { runLine } from "../../features/volumes/command-line.ts";
 import { Scene } from "./scene.ts";
 
@@ -19,11 +19,14 @@ test.serial(
     }
     t.is(await volumes.move("data", undefined), "");
 
-    const problems = await problemsOf(cluster);
+    const notices = await noticesOf(cluster);
+    const status = await runStatus(cluster);
+    t.is(status.code, 0);
     const views = [
       await volumes.explain("db"),
       await runLine(cluster, "skein volume ls"),
-      problems,
+      notices,
+      status.stdout,
     ];
     for (const view of views.map((each) => JSON.stringify(each))) {
       t.regex(view, /are only in (volume )?data\.replaced-/);
@@ -31,16 +34,17 @@ test.serial(
         t.regex(view, new RegExp(`since ${instantText(lostSinceMs)}`));
     }
     t.deepEqual(
-      problems.map(({ key }) => key),
-      ["failover/data", "failover/data/2", "failover/data/3"],
+      notices.map(({ key }) => key),
+      ["failover/data", "failover/data/2", "failover/data/3", "leftovers"],
     );
     const metric = cluster
       .view((tx) => standbyMetrics(tx, 10))
       .find(({ name }) => name === "skein_volume_failover_copies");
     t.regex(JSON.stringify(metric), /"data"\}\D+3/);
 
-    for (const [at, { command }] of problems.entries()) {
-      await runLine(cluster, command!.replace(" rm ", " rm --yes "));
+    const { openFailovers } = (await volumes.volume("data"))!;
+    for (const [at, { hostname, keptAs }] of openFailovers.entries()) {
+      await runLine(cluster, `skein volume rm --yes --node ${hostname} ${keptAs || "data"}`);
       await scene.advance(5_000);
       t.is((await volumes.volume("data"))?.openFailovers.length, 2 - at);
     }

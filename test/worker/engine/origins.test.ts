@@ -15,6 +15,7 @@ import { makeMount, makeMount_VolumeOptions } from "../../../src/model/generated
 import { bindPart } from "../../../src/worker/engine/origins/bind-part.ts";
 import { checkReturned } from "../../../src/worker/engine/origins/check-returned.ts";
 import { locate, replaceByLink } from "../../../src/worker/engine/origins/moved-link.ts";
+import { oldFilesOf } from "../../../src/worker/engine/origins/old-files.ts";
 import { sheltersFor } from "../../../src/worker/engine/origins/originals.ts";
 import { pathObstacle } from "../../../src/worker/engine/origins/path-obstacle.ts";
 import { fingerprintOf } from "../../../src/worker/engine/volumes/fingerprint.ts";
@@ -104,4 +105,26 @@ test("origins: an original that cannot enter the engine's directory goes above t
   t.is(kept, join(folder, "rows.original-12345678/rows"));
   t.is(await readFile(kept, "utf8"), "one");
   t.is(await readFile(join(kept, "../.gitignore"), "utf8"), "*\n");
+});
+
+test("origins: the old files of a path exclude those of a namesake in the same shelter", async (t) => {
+  const folder = await folderFor(t);
+  const shelter = join(folder, "engine");
+  const real = join(folder, "data/rows");
+  const namesake = join(folder, "rows");
+  await mkdir(shelter);
+  for (const path of [
+    namesake,
+    `${real}.replaced-33333333`,
+    `${real}.original-x`,
+    `${real}2.original-44444444`,
+  ])
+    await writeFile(path, "two");
+  await replaceByLink(real, VOLUME, "11111111", [shelter]);
+  await replaceByLink(namesake, VOLUME, "22222222", [shelter]);
+
+  t.deepEqual(await oldFilesOf(real, shelter), [
+    join(shelter, "rows.original-11111111"),
+    `${real}.replaced-33333333`,
+  ]);
 });

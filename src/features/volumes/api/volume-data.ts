@@ -20,6 +20,7 @@ import { textMap } from "../../../api/json/codec/values.ts";
 import type { NodeControl } from "../../../api/node-control.ts";
 import { findNode } from "../../../api/objects/lookup.ts";
 import { conversion, volumeCopy, volumeProgress, volumeSummary } from "../json/volume-json.ts";
+import { leftoverRoutes } from "./leftovers.ts";
 import { must } from "../../../base/assert.ts";
 import { dataOf } from "../../../system/async/streams.ts";
 import { deployerMethod } from "../../../wire/deployer-methods.ts";
@@ -39,6 +40,7 @@ const TARGET_NODE = stringParameter("Name or ID of the node. By default, the lea
 /** The routes that reach a volume's files. They take as long as those need, without a deadline. */
 export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
   return [
+    ...leftoverRoutes(node),
     {
       method: "DELETE",
       path: "/skein/volumes/{name}",

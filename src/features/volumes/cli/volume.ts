@@ -9,6 +9,7 @@ import { requireConsent } from "../../../cli/prompts/confirm.ts";
 import { INSPECT_FLAGS, inspection } from "../../../cli/objects/inspection.ts";
 import { LISTING_FLAGS } from "../../../cli/format/listing-flags.ts";
 import { exportCommand, importCommand } from "./volume-data.ts";
+import { removeLeftovers } from "./leftovers.ts";
 import { move } from "./volume-move.ts";
 import { humanDuration } from "../../../cli/format/ago.ts";
 import { lastBackupText } from "../../../model/status/backup-status.ts";
@@ -60,9 +61,13 @@ const list = defineCommand({
     printListing(stdout, rows, { ...STYLE, table }, quiet ? "{{.Name}}" : format);
     if (quiet || format !== undefined) return;
     const unused = volumes.flatMap(({ survivors }) => survivors.filter((each) => !each.isOffered));
-    const warnings = [...volumes.flatMap(warningsOf), ...new Set(unused.map(unusedCopyText))];
-    for (const problem of escapeForTerminal(stderr, warnings))
-      stderr.write(`WARNING: ${problem}\n`);
+    const lines = [
+      ...volumes.flatMap(warningsOf).map((text) => `WARNING: ${text}`),
+      ...[...volumes.flatMap(lossesOf), ...new Set(unused.map(unusedCopyText))].map(
+        (text) => `Note: ${text}`,
+      ),
+    ];
+    for (const line of escapeForTerminal(stderr, lines)) stderr.write(`${line}\n`);
   },
 });
 
@@ -133,27 +138,42 @@ const forget = defineCommand({
 const remove = defineCommand({
   name: "rm",
   aliases: ["remove"],
-  usage: "[OPTIONS] VOLUME [VOLUME...]",
+  usage: "[OPTIONS] [VOLUME...]",
   summary: "Delete one or more volumes and their data on all nodes",
   details:
     "A volume that a service mounts is not deleted, but its other copies can be. The stopped " +
     "containers of tasks that mounted a copy are deleted with it. A directory is only taken off the list: " +
-    "its files stay. The command asks first.",
+    "its files stay. The command asks first. With --leftovers, it lists and deletes only old data: " +
+    "superseded, replaced and surviving copies, and the originals of converted directories. What may be a volume's last copy stays.",
   examples: [
+    ["skein volume rm --leftovers", "List the old data of all volumes, and free its space"],
     ["skein volume rm --superseded db", "Free the space of the old copies after a move"],
     ["skein volume rm --yes shop_db", "Delete the data of a removed stack"],
   ],
   seeAlso: ["skein volume export   save the data first"],
-  arity: { least: 1, most: Infinity },
+  arity: { least: 0, most: Infinity },
   shortNames: { of: "volume", in: "all", deletes: true },
   flags: {
     node: textFlag("node", "Delete only the copy on this node"),
     superseded: switchFlag("superseded", "Delete only superseded copies"),
+    leftovers: switchFlag("leftovers", "Delete only old data, by default that of all volumes"),
+    plan: switchFlag(
+      "plan",
+      "With --leftovers: only list them; exit with 2 if any would be deleted",
+    ),
     yes: YES_FLAG,
   },
-  run: async (context, { node, superseded = false, yes = false }, names) => {
+  run: async (
+    context,
+    { node, superseded = false, leftovers, plan = false, yes = false },
+    names,
+  ) => {
     const { client, stdout, stderr } = context;
     if (node === "") refuse("--node: give the name or ID of a node");
+    if (leftovers && superseded) refuse("--leftovers includes --superseded: omit one of them");
+    if (leftovers) return removeLeftovers(context, names, { node, plan, yes });
+    if (plan) refuse("--plan needs --leftovers");
+    if (names.length === 0) refuse("Name a volume, or add --leftovers to delete only old data");
     const what = superseded ? "the superseded copies" : "all data";
     const volumes = await listVolumes(client);
     const paths = new Map(volumes.map(({ name, path }) => [name, path]));
@@ -195,19 +215,15 @@ function choiceQuestion(chosen: VolumeSummary, node: string): string | undefined
   return `${warning}Use the data of ${chosen.name} on ${node} instead of that on ${home.hostname}?`;
 }
 
-function warningsOf({
-  name,
-  problem,
-  standby,
-  failover,
-  openFailovers,
-  copies,
-}: VolumeSummary): readonly string[] {
+function warningsOf({ problem, standby }: VolumeSummary): readonly string[] {
+  return [...new Set([problem, standby?.problem ?? ""])].filter((text) => text !== "");
+}
+
+function lossesOf({ name, failover, openFailovers, copies }: VolumeSummary): readonly string[] {
   const isKept = copies.some(({ nodeId }) => nodeId === failover?.nodeId);
   // An older leader names only the last failover.
   const open = openFailovers.length === 0 && failover && isKept ? [failover] : openFailovers;
-  const lost = open.map((each) => failoverText(name, each));
-  return [...new Set([problem, standby?.problem ?? ""]), ...lost].filter((text) => text !== "");
+  return open.map((each) => failoverText(name, each));
 }
 
 function volumeRow(each: VolumeSummary, nowMs: number): Row {

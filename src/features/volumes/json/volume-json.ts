@@ -3,6 +3,7 @@ import {
   makeFailover,
   makeHistoryPolicy,
   makeHistoryStatus,
+  makeLeftover,
   makeStandbyStatus,
   makeVolumeCopy,
   makeVolumeProgress,
@@ -115,6 +116,17 @@ export const volumeSummary = named(
     omissions: omitEmpty("Omissions", listOf(text)),
   }),
 );
+
+export const leftover = record(makeLeftover, {
+  kind: always("Kind", text),
+  name: always("Name", text),
+  nodeId: always("NodeID", text),
+  hostname: always("Hostname", text),
+  volumes: always("Volumes", listOf(text)),
+  contents: always("Contents", text),
+  obstacle: omitEmpty("Obstacle", text),
+  bytes: omitEmpty("Size", count),
+});
 
 export const conversion = record(makeConversion, {
   step: always("Step", text),

@@ -98,14 +98,19 @@ async function findDirectory(call: CommandCall, name: string, nodeId: string): P
   await untilListed(call, node, [name], "usable");
 }
 
+/** `check` may throw to refuse. It runs again just before each deletion. */
 export function removeCopies(
   call: CommandCall,
   request: RemoveVolumeCopiesRequest,
+  check: (tx: ReadTx) => void = () => undefined,
 ): Promise<readonly VolumeCopy[]> {
   const { store, locks, relay, log, signal } = call;
   const { name } = request;
   const plan = () =>
-    store.view((tx) => orPrecondition(planRemoval(volumeView(tx), request, usesOf(tx, name))));
+    store.view((tx) => {
+      check(tx);
+      return orPrecondition(planRemoval(volumeView(tx), request, usesOf(tx, name)));
+    });
   return locks.whileLocked([name], signal, async () => {
     const { copies, isComplete } = plan();
     for (const { nodeId } of copies) {

@@ -18,6 +18,7 @@ import { exportVolume, importVolume } from "./archives.ts";
 import type { CommandCall, MoveToStandby } from "./command-call.ts";
 import { convert } from "./convert.ts";
 import { measureCopies, removeCopies, setHome } from "./copies.ts";
+import { listLeftovers, removeLeftover } from "./leftovers.ts";
 import { moveVolume } from "./move.ts";
 import { OrderRelay } from "./order-relay.ts";
 import { summaryIn } from "../../../manager/control-api/volumes.ts";
@@ -52,6 +53,12 @@ export class VolumeCommands {
     ),
     serve(VolumesService.Remove, (request, context) =>
       this.call(context, async (call) => ({ copies: await removeCopies(call, request) })),
+    ),
+    serve(VolumesService.ListLeftovers, (_request, context) =>
+      this.call(context, async (call) => ({ leftovers: await listLeftovers(call) })),
+    ),
+    serve(VolumesService.RemoveLeftover, (request, context) =>
+      this.call(context, (call) => removeLeftover(call, request)),
     ),
     serve(VolumesService.Move, (request, context) =>
       this.stream(context, (call) =>

@@ -36,7 +36,7 @@ function keysOf(nodeId: string): readonly string[] {
   return [`down/${nodeId}`, `held/${nodeId}`];
 }
 
-function withoutCause({ causeId: _causeId, ...problem }: Finding): Problem {
+export function withoutCause({ causeId: _causeId, ...problem }: Finding): Problem {
   return problem;
 }
 

@@ -3,7 +3,7 @@ import { listNames } from "../../../base/text.ts";
 import { capitalized } from "../../../model/board/text.ts";
 import { satisfiesAll } from "../../../model/constraint.ts";
 import { NodeRole, type StandbyStatus } from "../../../model/generated/types.ts";
-import { isDown, isUp } from "../../../model/node/condition.ts";
+import { isDown } from "../../../model/node/condition.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
 import { lossText } from "../../../model/status/standby-status.ts";
@@ -14,12 +14,13 @@ import { standbyStatuses } from "../../volumes/core/standby.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import { SAFE_MANAGERS, moreManagersCommand } from "../more-managers.ts";
 import type { Finding, Situation } from "../situation.ts";
-import { nodeArgument } from "../../../model/node/node-name.ts";
 import { openFailoversOf } from "../../volumes/core/failovers.ts";
 import { isBeingRearranged } from "./planned.ts";
 
 /** After this, only `volume ls` and `explain` mention a failover. */
 const FAILOVER_SHOWN_MS = 24 * 3_600_000;
+/** Time for the post of a failover, even if the leader changes or the receiver is down at first. */
+const FAILOVER_NEWS_MS = 600_000;
 
 /** Reports the standbys that could not take over, or whose home runs out of space. */
 export function standbyProblems({ tx, facts }: Situation): readonly Finding[] {
@@ -75,8 +76,8 @@ export function isFailoverKey(key: string): boolean {
   return key.startsWith("failover/");
 }
 
-/** Reports the writes that a failover has left behind, until the user removes the old copy. */
-export function failoverProblems({ tx, facts, nowMs }: Situation): readonly Finding[] {
+/** Describes the writes that each recent failover has left behind, while the old copy exists. */
+export function failoverNotices({ tx, facts, nowMs }: Situation): readonly Finding[] {
   const view = facts.volumes(tx);
   const homes = view.homes.all().flatMap(({ name, hostname, failover: last }) =>
     openFailoversOf(view, name)
@@ -89,22 +90,16 @@ export function failoverProblems({ tx, facts, nowMs }: Situation): readonly Find
     const [first] = group;
     if (!first) return [];
     const names = group.map(({ name }) => name).sort();
-    const { hostname, nodeId, ordinal } = first.failover;
+    const { hostname, nodeId, ordinal, atMs } = first.failover;
     const kept = group.map(({ name, failover }) => failover.keptAs || name).sort();
     const isRenamed = group.some(({ failover }) => failover.keptAs !== "");
-    // `--superseded` would also delete the copies of the other failovers.
-    const isAlone = !isRenamed && names.every((name) => openFailoversOf(view, name).length === 1);
-    const wait = isUp(view.nodes.get(nodeId)) ? "" : `${hostname} is back and `;
     return {
       key: `failover/${names[0]}${ordinal > 0 ? `/${ordinal + 1}` : ""}`,
       tone: "waiting",
       title: `${listNames(names)} failed over from ${hostname}${first.target}`,
       detail: `Writes ${lossText(first.failover, isRenamed ? listNames(kept) : "the superseded copy")}.`,
       causeId: ifDown(view, nodeId),
-      advice: `Once ${wait}you have what you need from that copy:`,
-      command: isAlone
-        ? `skein volume rm --superseded ${names.join(" ")}`
-        : `skein volume rm --node ${nodeArgument(view, nodeId)} ${kept.join(" ")}`,
+      isNews: nowMs - atMs < FAILOVER_NEWS_MS,
     };
   });
 }

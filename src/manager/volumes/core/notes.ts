@@ -74,7 +74,7 @@ export function standbyNotes(view: VolumeView, service: Service): readonly Volum
       ...failovers.map((failover) => failoverText(volume, failover)),
       history && historySentence(volume, history),
     ];
-    const isWarning = failovers.length > 0 || !!status?.problem || !!history?.error;
+    const isWarning = !!status?.problem || !!history?.error;
     return texts.flatMap((text) =>
       text ? { volume, text: `${capitalized(text)}.`, isWarning } : [],
     );

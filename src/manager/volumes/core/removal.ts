@@ -1,6 +1,7 @@
 import { err, ok, type Result } from "../../../base/result.ts";
 import type { RemoveVolumeCopiesRequest, VolumeCopy } from "../../../model/generated/types.ts";
 import { mountsOf, plainVolumeNamesOf } from "../../../model/task/named-volumes.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
 import { isActive } from "../../../scheduler/node-info.ts";
 import type { VolumeUse } from "./copies.ts";
 import { sourceOf } from "./move-plan.ts";
@@ -92,7 +93,7 @@ function doubtOf(view: VolumeView, name: string, uses: readonly VolumeUse[]): st
   return source.ok ? undefined : source.error;
 }
 
-/** Returns a service that needs the volume, or only one whose task is on one of `copies`. */
+/** Returns a service that needs the volume, or only one with an unfinished task on one of `copies`. */
 function userOf(
   view: VolumeView,
   name: string,
@@ -100,7 +101,10 @@ function userOf(
   copies: readonly VolumeCopy[] | undefined,
 ): string | undefined {
   const use = uses.find(
-    ({ task }) => isActive(task) && (copies?.some(({ nodeId }) => nodeId === task.nodeId) ?? true),
+    ({ task }) =>
+      isActive(task) &&
+      (!copies ||
+        (!isTerminal(task.status.state) && copies.some(({ nodeId }) => nodeId === task.nodeId))),
   );
   const idle = copies
     ? undefined

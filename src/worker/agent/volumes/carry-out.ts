@@ -12,6 +12,7 @@ import {
 import type { Engine, EngineVolumes, DirectoryTarget } from "../../engine/engine.ts";
 import { isOtherData } from "../../../model/task/data-identity.ts";
 import { convertOrder } from "./convert-order.ts";
+import { oldFilesOrder } from "./old-files-order.ts";
 import type { PoolCopies } from "./copy-reader.ts";
 
 /** Carries out the orders that have a repository. */
@@ -83,6 +84,9 @@ export async function* carryOut(call: OrderCall): Replies {
     case "convert":
     case "put-back":
       return yield* convertOrder(call);
+    case "list-old-files":
+    case "remove-old-files":
+      return yield* oldFilesOrder(call);
     case "identify":
       return yield { facts: await identify(call, name) };
     case "guard":

@@ -28,8 +28,9 @@ import { runToEnd } from "../volumes/programs.ts";
 import { checkNone, type VolumeMounts } from "../volumes/volume-mounts.ts";
 import { bindPart } from "./bind-part.ts";
 import { checkReturned } from "./check-returned.ts";
-import type { ConversionCall, EngineOrigins, PoolEntry } from "./engine-origins.ts";
+import type { ConversionCall, EngineOrigins, OldFiles, PoolEntry } from "./engine-origins.ts";
 import { completeLink, locate, removeLink, replaceByLink } from "./moved-link.ts";
+import { HostOldFiles } from "./old-files.ts";
 import { OriginRecords } from "./origin-records.ts";
 import { sheltersFor } from "./originals.ts";
 import {
@@ -44,6 +45,7 @@ import { pathObstacle } from "./path-obstacle.ts";
 const UNCANCELLED = new AbortController().signal;
 
 export class DockerOrigins implements EngineOrigins {
+  readonly oldFiles: OldFiles;
   readonly #volumes: HostVolumes;
   readonly #mounts: VolumeMounts;
   readonly #clock: Clock;
@@ -53,6 +55,7 @@ export class DockerOrigins implements EngineOrigins {
     this.#clock = clock;
     this.#volumes = volumes;
     this.#mounts = mounts;
+    this.oldFiles = new HostOldFiles(volumes, mounts);
   }
 
   async records(signal: AbortSignal): Promise<OriginRecords> {

@@ -18,8 +18,18 @@ export interface PoolEntry {
   publish(): Promise<void>;
 }
 
+/** The files that a conversion, move or restore has renamed. */
+export interface OldFiles {
+  /** Returns the paths for all converted volumes, and for the directories `names`. */
+  list(names: readonly string[], signal: AbortSignal): Promise<readonly Directory[]>;
+  measure(path: string, signal: AbortSignal): Promise<number>;
+  /** `path` must come from `list`. Throws if a container uses it. */
+  remove(path: string, signal: AbortSignal): Promise<void>;
+}
+
 /** Converts a host's paths to volumes and back: see src/model/task/origins.ts. Every method can be repeated. */
 export interface EngineOrigins {
+  readonly oldFiles: OldFiles;
   /** Throws if `convert` would fail. Unless `pathHasData`, an existing volume is newer than the path. */
   checkConvert(
     directory: Directory,

@@ -5,6 +5,8 @@ import { basename, dirname, join } from "node:path";
 import { syncDirectory } from "../../../system/real/files.ts";
 
 const PROJECT_FILE = /^(?:\.git|\.dockerignore|Dockerfile|(?:docker-)?compose\.ya?ml)$/;
+/** Has the former path, because several projects can share a shelter and a directory's name. */
+export const ORIGIN_FILE = ".skein-origin";
 
 /** Returns directories for the original, best first: the engine's, the one above the checkout, and the path's own. */
 export async function sheltersFor(real: string, engineRoot: string): Promise<readonly string[]> {
@@ -43,13 +45,15 @@ export async function keepOriginal(
 /** The new folder is private, because the modes of the path's parents no longer protect the files. */
 async function moveInto(folder: string, real: string): Promise<void> {
   const ignoreFile = join(folder, ".gitignore");
+  const originFile = join(folder, ORIGIN_FILE);
   await mkdir(folder, 0o700);
   try {
     await writeFile(ignoreFile, "*\n", { flag: "wx", flush: true });
+    await writeFile(originFile, real, { flag: "wx", flush: true });
     await syncDirectory(dirname(folder));
     await rename(real, join(folder, basename(real)));
   } catch (error) {
-    await rm(ignoreFile, { force: true });
+    for (const file of [ignoreFile, originFile]) await rm(file, { force: true });
     await rmdir(folder);
     throw error;
   }
