@@ -13,6 +13,7 @@ import { DataChecker } from "./checkers/data.ts";
 import { HistoryChecker, type CommitListener } from "./checkers/history.ts";
 import { JobChecker } from "./checkers/jobs.ts";
 import { LeaderChecker } from "./checkers/leaders.ts";
+import { watchStandbys } from "./checkers/standbys.ts";
 import { TaskChecker } from "./checkers/tasks.ts";
 import type { EngineOptions } from "./engine-options.ts";
 import { settle, type FaultTarget } from "./faults.ts";
@@ -106,6 +107,7 @@ export class SimCluster implements FaultTarget {
       if (error instanceof Error && !(error instanceof OperationalError)) this.sim.fail(error);
     });
     this.#checkRegularly();
+    watchStandbys(this);
   }
 
   /** Creates a cluster without services and waits until all machines have joined. */

@@ -52,6 +52,8 @@ interface SimPool extends SimSnapshots {
   mark?: CopyMark;
   /** The name of a file that cannot be read. */
   rot?: string;
+  /** No difference from these snapshots can be sent. */
+  unsendableBases?: readonly string[];
   points?: SimPoints;
 }
 
@@ -73,6 +75,8 @@ export class SimPools {
   pointBytes = 0;
   /** The time to send a point to another pool, beyond that for its data. */
   pointSendMs = STEP_MS;
+  /** The pools into which a snapshot is arriving. */
+  readonly receivingIds = new Set<string>();
   readonly receivedPoints: PointTransfer[] = [];
   /** Called with the base of each stream that this host sends. */
   onSend: (base: string | undefined) => void = () => undefined;
@@ -191,7 +195,10 @@ export class SimPools {
       send: (id, snapshot, base, signal) =>
         this.#send(step, copier, { id, snapshot, base }, signal),
       receive: async (id, snapshot, stream, signal) => {
-        const parsed = await parseStream<SnapshotStream>(stream);
+        this.receivingIds.add(id);
+        const parsed = await parseStream<SnapshotStream>(stream).finally(() =>
+          this.receivingIds.delete(id),
+        );
         await step(signal, () => receiveSnapshot(this.#pool(id), snapshot, parsed));
       },
     };
@@ -305,6 +312,7 @@ export class SimPools {
     this.onSend(base);
     if (base === undefined && this.#pool(id).rot) refuse("btrfs: send ioctl failed");
     const pool = this.#pool(id);
+    if (pool.unsendableBases?.includes(base ?? "")) refuse("btrfs: File name too long");
     const stream = streamOf(pool, snapshot, base);
     if (!stream.difference)
       return yield await step(signal, () => Buffer.from(JSON.stringify(stream)));

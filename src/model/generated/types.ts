@@ -2650,6 +2650,7 @@ export interface PoolOrder {
   readonly newNames: readonly string[];
   readonly basePointId: string;
   readonly isSpared: boolean;
+  readonly pinned: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2674,6 +2675,7 @@ export function makePoolOrder(fields: Partial<PoolOrder> = {}): PoolOrder {
     newNames: NOTHING,
     basePointId: "",
     isSpared: false,
+    pinned: NOTHING,
     ...fields,
   };
 }
@@ -3181,6 +3183,7 @@ export interface StandbyProgress {
   readonly step: string;
   readonly bytes: number;
   readonly totalBytes: number;
+  readonly hostname: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3191,6 +3194,7 @@ export function makeStandbyProgress(fields: Partial<StandbyProgress> = {}): Stan
     step: "",
     bytes: 0,
     totalBytes: 0,
+    hostname: "",
     ...fields,
   };
 }

@@ -109,6 +109,7 @@ export const FEATURES = {
   volumeCopies: sinceLevel(1, "copies between volumes"),
   chatFormats: sinceLevel(2, "chat formats and logins for alerts"),
   contentChecks: sinceLevel(2, "comparisons of the contents of standbys"),
+  fills: sinceLevel(2, "new standbys beside the rounds"),
   preparedRewinds: sinceLevel(2, "prepared rewinds"),
   probes: sinceLevel(2, "probes of sites and releases"),
   leftovers: sinceLevel(2, "removal of leftovers"),

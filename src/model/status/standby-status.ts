@@ -1,3 +1,4 @@
+import { bytesText } from "../board/text.ts";
 import { durationText } from "../duration-text.ts";
 import type { Failover, StandbyStatus } from "../generated/types.ts";
 import { instantText } from "../time.ts";
@@ -30,9 +31,17 @@ export function standbySentence(
     return `volume ${name} is being copied to its standby on ${hostname} for the first time`;
   const way =
     mode === "auto" ? "takes over by itself" : `takes over with "skein volume failover ${name}"`;
+  const replacement = replacementOf({ progress });
   const match =
     comparedMs > 0 ? `. Its files matched the home's at ${instantText(comparedMs)}` : "";
-  return `volume ${name} has a standby on ${hostname} with the writes until ${instantText(copiedMs)}, which ${way}${match}`;
+  return `volume ${name} has a standby on ${hostname} with the writes until ${instantText(copiedMs)}, which ${way}${match}${replacement && `. ${replacement}`}`;
+}
+
+/** Describes the copy to a successor, or returns "". */
+export function replacementOf({ progress }: Pick<StandbyStatus, "progress">): string {
+  if (progress?.step !== "replacing") return "";
+  const { hostname, bytes, totalBytes } = progress;
+  return `${hostname} is receiving a copy to replace it (${bytesText(bytes)} of about ${bytesText(Math.max(bytes, totalBytes))})`;
 }
 
 export function failoverText(name: string, failover: Failover): string {

@@ -8976,6 +8976,10 @@ export function writePoolOrder(w: Writer, m: model.PoolOrder): Writer {
     w.uint32(744);
     w.bool(m.isSpared);
   }
+  for (const item of m.pinned) {
+    w.uint32(1042);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9001,6 +9005,7 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
   let newNames: model.PoolOrder["newNames"] = rt.NOTHING;
   let basePointId: model.PoolOrder["basePointId"] = "";
   let isSpared: model.PoolOrder["isSpared"] = false;
+  let pinned: model.PoolOrder["pinned"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9101,6 +9106,11 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
         isSpared = r.bool();
         break;
       }
+      case 130: {
+        rt.checkWire(tag, 2);
+        (pinned = rt.grown(pinned)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9127,6 +9137,7 @@ export function readPoolOrder(r: Reader, end: number, depth: number): model.Pool
     newNames,
     basePointId,
     isSpared,
+    pinned,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -11150,6 +11161,10 @@ export function writeStandbyProgress(w: Writer, m: model.StandbyProgress): Write
     w.uint32(24);
     rt.writeInt64(w, m.totalBytes);
   }
+  if (m.hostname !== "") {
+    w.uint32(34);
+    w.string(m.hostname);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11159,6 +11174,7 @@ export function readStandbyProgress(r: Reader, end: number, depth: number): mode
   let step: model.StandbyProgress["step"] = "";
   let bytes: model.StandbyProgress["bytes"] = 0;
   let totalBytes: model.StandbyProgress["totalBytes"] = 0;
+  let hostname: model.StandbyProgress["hostname"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11179,6 +11195,11 @@ export function readStandbyProgress(r: Reader, end: number, depth: number): mode
         totalBytes = rt.readUint64(r);
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 2);
+        hostname = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11189,6 +11210,7 @@ export function readStandbyProgress(r: Reader, end: number, depth: number): mode
     step,
     bytes,
     totalBytes,
+    hostname,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

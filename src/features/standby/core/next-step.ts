@@ -42,6 +42,8 @@ const DEPLOYMENT_MS = 600_000;
 const SPREAD_MS = 600_000;
 /** Outlasts the pauses of a rolling upgrade. */
 const RENEWAL_MS = 600_000;
+/** Rounds that may fail in a row before the standby gets all data again. */
+const MAX_REJECTIONS = 3;
 /** Rounds that may fail in a row on the standby before another node is tried. */
 const MAX_FAULTS = 5;
 /** Once a host that shuts down is off, each attempt takes 15 s, in which no failover begins. */
@@ -64,11 +66,16 @@ export type Step =
   | "spread"
   /** Replaces a copy that differs from its home, or may lack pages. */
   | "renew"
+  /** Replaces a copy for which the home cannot send a difference, or which rejects it. */
+  | "refill"
   | "copy"
   /** Compares the home with its standby while no round does. */
   | "compare"
   /** Checks the home's pool while no round does. */
   | "measure";
+
+const FILL_STEPS = ["choose", "spread", "renew", "refill"] as const;
+type FillStep = (typeof FILL_STEPS)[number];
 
 const URGENCY = [
   "keep",
@@ -79,6 +86,7 @@ const URGENCY = [
   "choose",
   "spread",
   "renew",
+  "refill",
   "copy",
   "measure",
 ] as const;
@@ -88,6 +96,8 @@ export interface GroupHistory extends HomeSilence {
   /** Time since this leader first saw the standby's node down, or 0. */
   readonly standbyDownMs: number;
   readonly standbyFaults: number;
+  /** Rounds in a row that either side has failed. */
+  readonly rejections: number;
   /** Rounds in a row in which the standby made no progress. */
   readonly stalls: number;
   /** Rounds in a row that have failed, for any reason. */
@@ -112,7 +122,8 @@ export function neededSteps(
   if (!home) return stepsWithoutHome(view, group, history);
   const node = view.nodes.get(record?.nodeId ?? "");
   const isPooled = poolId !== "";
-  const isWanted = isStandbyMode(mode) && record !== undefined && group.refusal === undefined;
+  const isWanted = wantsStandby(group);
+  const fills = neededFills(view, group, history);
   const failover = reversibleFailover(view, group);
   const isNeeded: Readonly<Record<Exclude<Step, "failOver" | "compare">, boolean>> = {
     keep: !!failover && runsOnHome(group),
@@ -126,17 +137,41 @@ export function neededSteps(
       (mode === "history" && !!record?.nodeId),
     switch: isWanted && mustLeave(view, group, home, node),
     relocate: isReady(home) && isRelocationDue(view, group, history),
-    spread: isWanted && isUp(node) && Math.min(history.steadyMs, history.settledMs) >= SPREAD_MS,
-    choose: isWanted && isPooled && (!node || needsSuccessor(view, group, node, history)),
-    renew: isWanted && isUp(node) && isRenewalDue(view, group, history),
+    spread: fills.spread && Math.min(history.steadyMs, history.settledMs) >= SPREAD_MS,
+    choose: fills.choose,
+    renew: fills.renew && (history.steadyMs >= RENEWAL_MS || awaitsFreshCopy(record)),
+    refill: fills.refill,
     copy: isPooled && group.refusal === undefined && takesRounds(node),
     measure: isPooled && record !== undefined,
   };
   return URGENCY.filter((step) => isNeeded[step]);
 }
 
-function isRenewalDue(view: VolumeView, group: StandbyGroup, { steadyMs }: GroupHistory): boolean {
-  return needsRenewal(view, group) && (steadyMs >= RENEWAL_MS || awaitsFreshCopy(group.record));
+/** These steps fill a new pool beside the rounds. */
+export function isFill(step: Step): step is FillStep {
+  return FILL_STEPS.some((each) => each === step);
+}
+
+/** Says which fills have a reason. One in progress ends when it has none, as when the standby has returned. */
+export function neededFills(
+  view: VolumeView,
+  group: StandbyGroup,
+  history: GroupHistory,
+): Readonly<Record<FillStep, boolean>> {
+  const { record, poolId } = group;
+  const node = view.nodes.get(record?.nodeId ?? "");
+  const isWanted = wantsStandby(group) && poolId !== "" && record?.conflict === "";
+  const hasCopy = isWanted && isUp(node) && record.snapshot !== "";
+  return {
+    choose: isWanted && (!node || needsSuccessor(view, group, node, history)),
+    spread: hasCopy,
+    renew: hasCopy && needsRenewal(view, group),
+    refill: hasCopy && history.rejections >= MAX_REJECTIONS && !record.homeCheck?.damage,
+  };
+}
+
+function wantsStandby({ mode, record, refusal }: StandbyGroup): boolean {
+  return isStandbyMode(mode) && record !== undefined && refusal === undefined;
 }
 
 /** A damaged home cannot send all its data. */
@@ -271,7 +306,7 @@ function needsSuccessor(
   const isExpected = hasHoldLabel(node) || isRebootAnnounced(node);
   const isAway = standbyDownMs >= (isExpected ? REBOOT_MS : STANDBY_ABSENCE_MS);
   const { homeCheck, copyCheck } = group.record ?? {};
-  // A damaged home cannot send all its data, and each attempt would hold up the rounds.
+  // A damaged home cannot send all its data.
   if (homeCheck?.damage) return isAway;
   const isFaulty = standbyFaults >= MAX_FAULTS || stalls > 0 || !!copyCheck?.damage;
   const isUseless =

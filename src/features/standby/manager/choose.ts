@@ -1,27 +1,25 @@
 import { orPrecondition } from "../../../manager/validation/refuse.ts";
 import {
-  failed,
   observed,
   reserved,
   stateOf,
   vacated,
 } from "../../../manager/volumes/core/standby-state.ts";
 import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
-import { type Node } from "../../../model/generated/types.ts";
-import { displayName } from "../../../model/node/node-name.ts";
+import { type Node, type Standby } from "../../../model/generated/types.ts";
 import { newId } from "../../../system/entropy.ts";
 import { followerTasks } from "../../volumes/manager/choose-target.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { candidatesOf } from "../core/candidates.ts";
 import { type StandbyGroup } from "../core/groups.ts";
-import { changeRecord, linkRecord, sameGroup } from "./records.ts";
-import { copyToSuccessor } from "./round.ts";
+import { fillSuccessor } from "./fill.ts";
+import { linkRecord, sameGroup } from "./records.ts";
 import {
   measurePool,
   poolOrder,
-  type StandbyCall,
   ignoreOperational,
   standbyOf,
+  type TurnCall,
 } from "./standby-call.ts";
 import { requireCurrentHome } from "./compare.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
@@ -33,11 +31,11 @@ import { keepCommonPoint } from "./points.ts";
 const RESERVE_MS = 4 * STALL_MS;
 /** A node that does not report its free space in this time is tried last. */
 const SPACE_MS = 2_000;
-/** The present standby gets no rounds while its successor is filled, so a larger pool keeps it. */
+/** Balance is not worth a whole copy of a larger pool. */
 const MAX_SPREAD_BYTES = 2 ** 30;
 
 /** Gives the group a new standby. A complete copy stays in use until another node has one. */
-export async function chooseStandby(call: StandbyCall, planned: StandbyGroup): Promise<void> {
+export async function chooseStandby(call: TurnCall, planned: StandbyGroup): Promise<void> {
   const tasks = followerTasks(planned, call.clock.wallMs());
   const found = call.store.view((tx) => candidatesOf(volumeView(tx), planned, tasks));
   // The error of a standby that stays says more.
@@ -60,7 +58,7 @@ export async function chooseStandby(call: StandbyCall, planned: StandbyGroup): P
 }
 
 /** Uses a node that was added or has returned, so that the next failover does not put all projects on one host. */
-export async function spreadStandby(call: StandbyCall, planned: StandbyGroup): Promise<void> {
+export async function spreadStandby(call: TurnCall, planned: StandbyGroup): Promise<void> {
   const { record, node: present } = standbyOf(call, planned);
   if (stateOf(record) !== "complete" || record.error !== "" || record.homeCheck?.damage) return;
   const tasks = followerTasks(planned, call.clock.wallMs());
@@ -91,6 +89,18 @@ export async function spreadStandby(call: StandbyCall, planned: StandbyGroup): P
     );
 }
 
+/** Replaces the copy by a new one on the same node. */
+export async function renewCopy(
+  call: TurnCall,
+  planned: StandbyGroup,
+  onBytes?: (count: number) => void,
+): Promise<void> {
+  const group = await requireCurrentHome(call, planned);
+  const { usedBytes } = await measurePool(call, group);
+  const offers = new Set([{ node: standbyOf(call, group).node, leftBytes: 0 }]);
+  await appoint(call, group, offers, usedBytes, () => undefined, onBytes);
+}
+
 async function offersOf(
   call: CommandCall,
   nodes: readonly Node[],
@@ -112,7 +122,7 @@ async function offersOf(
  * and so that the choice for the next group counts it.
  */
 export async function appoint(
-  call: StandbyCall,
+  call: TurnCall,
   group: StandbyGroup,
   offers: Set<Offer>,
   bytes: number,
@@ -120,35 +130,38 @@ export async function appoint(
   onBytes: (count: number) => void = () => undefined,
 ): Promise<void> {
   const id = newId(call.entropy);
-  const draft = observed(vacated({ id, mode: group.mode ?? "" }), {
-    homeCheck: group.record?.homeCheck,
-  });
+  const former = group.record;
+  const draftOn = (node: Node): Standby =>
+    observed(reserved(vacated({ id, mode: group.mode ?? "" }), node.id), {
+      homeCheck: former?.homeCheck,
+      // A difference starts only one fresh copy on a node.
+      contentCheck: node.id === former?.nodeId ? former.contentCheck : undefined,
+    });
   call.pending.add(id);
   try {
     const offer = await call.update((tx) => {
       const best = must(rankOffers(volumeView(tx), group, [...offers])[0], "an offer is left");
-      STANDBYS.put(tx, id, reserved(draft, best.node.id));
+      STANDBYS.put(tx, id, draftOn(best.node));
       return best;
     });
     offers.delete(offer);
     const { node } = offer;
-    const record = reserved(draft, node.id);
-    await unlessStalled(call, node, RESERVE_MS, (signal) =>
-      call.relay.call(node, poolOrder("reserve", { id, bytes }), signal),
-    ).catch((error: unknown) => {
-      onStandbyFault(error);
-      throw error;
+    const record = draftOn(node);
+    await call.besideRounds(() =>
+      unlessStalled(call, node, RESERVE_MS, (signal) =>
+        call.relay.call(node, poolOrder("reserve", { id, bytes }), signal),
+      ).catch((error: unknown) => {
+        onStandbyFault(error);
+        throw error;
+      }),
+    );
+    const hasCopy = call.store.view((tx) => {
+      const present = sameGroup(tx, group).record;
+      return !!present?.names.length && !!tx.nodes.get(present.nodeId);
     });
-    const former = group.record;
-    const hasCopy =
-      !!former?.names.length && !!call.store.view((tx) => tx.nodes.get(former.nodeId));
-    if (hasCopy) {
-      const error = `${displayName(node)} is receiving a copy to replace it`;
-      await call.update((tx) => changeRecord(tx, former, (each) => failed(each, "choose", error)));
-    }
     // With "history", the standby serves only for a move.
     if (hasCopy || group.mode === "history") {
-      await copyToSuccessor(call, group, { record, node }, { onStandbyFault, onBytes });
+      await fillSuccessor(call, group, { record, node }, bytes, { onStandbyFault, onBytes });
       await keepCommonPoint(call, group.names[0] ?? "");
     } else {
       await call.update((tx) => linkRecord(tx, sameGroup(tx, group), record));

@@ -1,7 +1,6 @@
 import { messageOf } from "../../../base/errors.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
-import { notFound } from "../../../manager/validation/refuse.ts";
 import { hasCopy } from "../../../manager/volumes/core/volume-view.ts";
 import { volumeView, releaseStandby } from "../../../manager/volumes/volume-records.ts";
 import type { MoveVolumeRequest, Node, VolumeProgress } from "../../../model/generated/types.ts";
@@ -10,11 +9,12 @@ import { candidateTargets } from "../../volumes/manager/choose-target.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { moveReporter } from "../../volumes/manager/move-progress.ts";
 import { imagesOf, measure, movePlanOf } from "../../volumes/manager/move.ts";
-import { groupWith, type StandbyGroup } from "../core/groups.ts";
+import { type StandbyGroup } from "../core/groups.ts";
 import { startObstacle } from "../core/start-obstacle.ts";
 import { appoint } from "./choose.ts";
 import { requireCurrentHome } from "./compare.ts";
-import { measurePool, type StandbyCall } from "./standby-call.ts";
+import { withNewStandby } from "./records.ts";
+import { measurePool, type TurnCall } from "./standby-call.ts";
 import type { Standbys } from "./standbys.ts";
 import { switchOver } from "./switch-over.ts";
 
@@ -35,7 +35,7 @@ export async function moveByNewStandby(
   const [node] = store.view((tx) => candidateTargets(tx, needs, clock.wallMs()));
   if (!node || !deepEqual(plan.names.toSorted(), planned.names)) return false;
   if (!store.view((tx) => canBeStandby(tx, planned, node))) return false;
-  const move = async (call: StandbyCall): Promise<boolean> => {
+  const move = async (call: TurnCall): Promise<boolean> => {
     const bytes = (await measure(call, plan)).reduce((sum, each) => sum + each.bytes, 0);
     const report = moveReporter(call, plan, node, bytes, onProgress);
     report("pulling");
@@ -52,8 +52,8 @@ export async function moveByNewStandby(
       log.warn("the target of a move took no pool", { nodeId: node.id, reason: messageOf(error) });
       return false;
     }
-    const copied = store.view((tx) => groupWith(volumeView(tx), request.name));
-    await switchOver(call, copied ?? notFound("volume", request.name), (progress) => {
+    const copied = store.view((tx) => withNewStandby(tx, group));
+    await switchOver(call, copied, (progress) => {
       if (progress.step !== "pulling") onProgress(progress);
     });
     // Its points may outlast the pool that can prove that it has no other writes.

@@ -20,6 +20,7 @@ const RETRIES: Readonly<Record<Step, Backoff>> = {
   choose: { firstMs: 2_000, maxMs: 30_000 },
   spread: { firstMs: SPREAD_MS, maxMs: 72 * SPREAD_MS },
   renew: { firstMs: 600_000, maxMs: 6 * 3_600_000 },
+  refill: { firstMs: 5_000, maxMs: 300_000 },
   measure: { firstMs: MEASURE_MS, maxMs: MEASURE_MS },
   keep: { firstMs: 1_000, maxMs: 15_000 },
   return: { firstMs: 5_000, maxMs: 60_000 },
@@ -34,12 +35,12 @@ const RESTARTS: Backoff = { firstMs: 60_000, maxMs: 6 * 3_600_000, factor: 5 };
 export class Pacing {
   /** Rounds in a row that the standby has failed. */
   standbyFaults = 0;
+  /** Rounds in a row that either side has failed. */
+  rejections = 0;
   /** Rounds in a row in which the standby made no progress. */
   stalls = 0;
   /** True if the latest comparison found a task running on an outdated home. */
   wasRunningOutdated = false;
-  /** Set after the standby has rejected a difference. */
-  needsWholeCopy = false;
   /** True if the latest round found no change. That round also frees the last deleted data on both nodes. */
   isIdle = false;
   /** Set by the step in progress. */
@@ -79,7 +80,9 @@ export class Pacing {
   }
 
   copied(startMs: number, bytes: number, isShuttingDown: boolean): void {
-    [this.standbyFaults, this.stalls, this.needsWholeCopy] = [0, 0, false];
+    this.standbyFaults = 0;
+    this.rejections = 0;
+    this.stalls = 0;
     this.isIdle = bytes < IDLE_BYTES;
     const usualMs = this.isIdle ? IDLE_ROUND_MS : ROUND_MS;
     this.#dueMs.set("copy", startMs + (isShuttingDown ? LAST_ROUND_MS : usualMs));

@@ -11,7 +11,7 @@ export function withProgress(
   totalBytes: number,
   work: CountedWork,
 ): Promise<void> {
-  const state = { step, totalBytes, bytes: 0 };
+  const state = { step, totalBytes, bytes: 0, hostname: "" };
   progress.set(name, state);
   return work((count) => (state.bytes += count)).finally(() => progress.delete(name));
 }

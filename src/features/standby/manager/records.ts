@@ -20,17 +20,29 @@ import { leasesOf } from "../../../manager/replicated-store/records/lease-record
 import type { StandbyCall } from "./standby-call.ts";
 
 /** A long wait for one of these does not show that the pool hangs. */
-const SLOW_ACTIONS = ["pool-check", "pool-points", "pool-send-point", "pool-receive-point"];
+const SLOW_ACTIONS = [
+  "pool-check",
+  "pool-fill",
+  "pool-points",
+  "pool-send-point",
+  "pool-receive-point",
+];
 
-type Deps = Pick<StandbyCall, "clock" | "entropy" | "relay" | "progress">;
+type Deps = Pick<StandbyCall, "clock" | "entropy" | "relay" | "progress" | "fills">;
 
-function contactOf(tx: ReadTx, { clock, relay, progress }: Deps, group: StandbyGroup): HomeContact {
+function contactOf(
+  tx: ReadTx,
+  { clock, relay, progress, fills }: Deps,
+  group: StandbyGroup,
+): HomeContact {
   const isConnected = relay.calls.isListening(group.homeId);
   const poolWaitMs = relay.waitedMs(
     group.homeId,
     ({ action, pool }) => pool?.id === group.poolId && !SLOW_ACTIONS.includes(action),
   );
-  const [step] = group.names.flatMap((name) => progress.get(name) ?? []);
+  const [step = fills.get(group.poolId)?.progress] = group.names.flatMap(
+    (name) => progress.get(name) ?? [],
+  );
   return {
     progress: step && { ...step },
     wallMs: clock.wallMs(),
@@ -54,6 +66,12 @@ export function sameGroup(tx: ReadTx, planned: StandbyGroup): StandbyGroup {
     "aborted",
     `the standby of ${planned.names.join(", ")} has changed: try again`,
   );
+}
+
+/** Like `sameGroup`, after a successor has replaced the standby. */
+export function withNewStandby(tx: ReadTx, planned: StandbyGroup): StandbyGroup {
+  const record = groupWith(volumeView(tx), planned.names[0] ?? "")?.record;
+  return sameGroup(tx, { ...planned, record });
 }
 
 export function isRecordCurrent(tx: ReadTx, deps: Deps, group: StandbyGroup): boolean {

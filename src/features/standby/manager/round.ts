@@ -1,6 +1,5 @@
 import { OperationalError } from "../../../base/errors.ts";
 import type { WriteTx } from "../../../manager/store/store.ts";
-import { notFound } from "../../../manager/validation/refuse.ts";
 import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
 import {
   copied,
@@ -79,23 +78,6 @@ async function compareFirst(
   const isMissing = copy?.isLost === true && record.snapshot !== "";
   if (withoutConflict(call, group).record?.nodeId === "" || isMissing)
     await giveUpCopy(call, group, displayName(node));
-}
-
-/** Sends all data to another node, which then replaces the group's standby. */
-export async function copyToSuccessor(
-  call: CommandCall,
-  group: StandbyGroup,
-  target: StandbyTarget,
-  options: RoundOptions,
-): Promise<void> {
-  const { id } = target.record;
-  const copy = await transfer(call, group, target, { ...options, isWhole: true });
-  if (copy.isLost)
-    throw new OperationalError("dataLoss", `${displayName(target.node)} has lost its new pool`);
-  await call.update((tx) => {
-    recordCopy(tx, call, group, target.record, copy);
-    linkRecord(tx, sameGroup(tx, group), STANDBYS.get(tx, id) ?? notFound("standby", id));
-  });
 }
 
 export function recordCopy(

@@ -14,6 +14,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { OrderRequest } from "../../volumes/manager/order-relay.ts";
 import type { StandbyGroup } from "../core/groups.ts";
+import type { BesideRounds } from "./turns.ts";
 
 export interface StandbyCall extends CommandCall {
   /** IDs of the records that no home names yet, but that a step in progress is about to link. */
@@ -22,7 +23,19 @@ export interface StandbyCall extends CommandCall {
   readonly matching: Set<string>;
   /** The long steps in progress, by volume name. Each poll copies them into the records. */
   readonly progress: Map<string, StandbyProgress>;
+  /** The successors that are being filled, by the ID of the home's pool. */
+  readonly fills: Map<string, Fill>;
   readonly leaseTimer: LeaseTimer;
+}
+
+export interface TurnCall extends StandbyCall {
+  readonly besideRounds: BesideRounds;
+}
+
+export interface Fill {
+  /** The home's snapshots that a round must not delete. */
+  pinned: readonly string[];
+  readonly progress: Omit<StandbyProgress, "bytes"> & { bytes: number };
 }
 
 export interface StandbyTarget {

@@ -4,17 +4,24 @@ import { failed } from "../../../manager/volumes/core/standby-state.ts";
 import { volumeView, STANDBYS } from "../../../manager/volumes/volume-records.ts";
 import { isDownOrRemoved, isShutDown } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
-import { childController } from "../../../system/async/deadline.ts";
 import { WaitGroup } from "../../../system/async/wait-group.ts";
 import { Wake } from "../../../system/async/wake.ts";
-import type { CommandCall } from "../../volumes/manager/command-call.ts";
+import { type CommandCall, untilStored } from "../../volumes/manager/command-call.ts";
 import { isFailoverDue, type HomeSilence } from "../core/failover-rule.ts";
 import { standbyGroups, type StandbyGroup, groupWith } from "../core/groups.ts";
-import { neededSteps, settledStateOf, type Step } from "../core/next-step.ts";
+import {
+  neededSteps,
+  settledStateOf,
+  type Step,
+  isFill,
+  neededFills,
+  type GroupHistory,
+} from "../core/next-step.ts";
 import { blocksSwitch, isFailing } from "../core/sick-home.ts";
 import { disposeOfCopy } from "./dispose.ts";
 import { StandbyPulls } from "./image-pulls.ts";
 import { Pacing } from "./pacing.ts";
+import { isSettled } from "./points.ts";
 import {
   abandonedRecords,
   changeRecord,
@@ -22,31 +29,31 @@ import {
   refreshRecord,
   homeLeases,
 } from "./records.ts";
-import { ignoreOperational, type LeaseTimer, type StandbyCall } from "./standby-call.ts";
-import { STEPS, turnsOf, type StepCall } from "./steps.ts";
+import {
+  ignoreOperational,
+  type LeaseTimer,
+  type StandbyCall,
+  type TurnCall,
+} from "./standby-call.ts";
+import { STEPS, type StepCall, keysOfStep } from "./steps.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { Checks } from "./checks.ts";
 import { confirmHome } from "./confirm-home.ts";
 import type { ConfirmHomeRequest } from "../../../model/generated/types.ts";
 import { Histories } from "./histories.ts";
+import { longWorkKeys, Turns, type BesideRounds, type Turn } from "./turns.ts";
 
 /** No event tells that a lease has run out, or that a round is due. */
 const POLL_MS = 1_000;
 const IDLE_POLL_MS = 5_000;
 const DISCARD_RETRY_MS = 15_000;
 
-interface Work {
-  readonly controller: AbortController;
-  readonly done: Promise<unknown>;
-  /** True if a failover may interrupt it. */
-  yields: boolean;
-}
-
 /** Keeps every group's standby current during one term, with one step at a time for each group. */
 export class Standbys {
   readonly #term: StandbyCall;
-  /** By volume name, by a key of `turnsOf`, or by the ID of a record whose copy is being deleted. */
-  readonly #work = new Map<string, Work>();
+  readonly #turns = new Turns(() => this.#wake.set());
+  /** The fills that run beside the rounds, by `fillKey`. */
+  readonly #fills = new Map<string, Turn>();
   #pacings = new Map<string, Pacing>();
   /** By node ID. */
   readonly #downSinceMs = new Map<string, number>();
@@ -63,6 +70,7 @@ export class Standbys {
       ...term,
       leaseTimer,
       progress: new Map(),
+      fills: new Map(),
       pending: new Set(),
       matching: new Set(),
     };
@@ -86,7 +94,7 @@ export class Standbys {
         await this.#wake.wait(signal, { clock, ms: this.#pollMs(groups) });
       }
     } finally {
-      for (const { controller } of this.#work.values()) controller.abort(notLeading());
+      this.#turns.abortAll(notLeading());
       await this.#background.settled();
     }
   }
@@ -95,17 +103,17 @@ export class Standbys {
   command<T>(
     call: CommandCall,
     names: readonly string[],
-    work: (call: StandbyCall) => Promise<T>,
+    work: (call: TurnCall) => Promise<T>,
     { yields = false } = {},
   ): Promise<T> {
     return call.locks.whileLocked(names, call.signal, () => {
-      const earlier = names.flatMap((name) => this.#work.get(name) ?? []);
+      const earlier = this.#turns.holdersOf(names);
       for (const { controller } of earlier)
         controller.abort(new OperationalError("cancelled", "A command needs the volume"));
-      return this.#occupy(names, call.signal, async (signal) => {
-        if (!yields) this.#protect(names, signal);
+      return this.#turns.take({ names }, call.signal, async ({ signal, protect, besideRounds }) => {
+        if (!yields) protect();
         await Promise.allSettled(earlier.map(({ done }) => done));
-        return work({ ...this.#term, ...call, signal });
+        return work({ ...this.#term, ...call, signal, besideRounds });
       });
     });
   }
@@ -114,7 +122,7 @@ export class Standbys {
   async interrupt(group: StandbyGroup): Promise<void> {
     const { store, locks, relay, clock, signal } = this.#term;
     const { names, homeId } = group;
-    const works = names.flatMap((name) => this.#work.get(name) ?? []);
+    const works = this.#turns.holdersOf([...names, ...longWorkKeys(names)]);
     const isBroken = store.view(
       (tx) => isFailing(tx.nodes.get(homeId)) || blocksSwitch(volumeView(tx), group),
     );
@@ -162,19 +170,25 @@ export class Standbys {
     this.#histories.startDue(tx, groups);
     this.#checks.startDue(tx, groups);
     this.#pulls.startDue(tx, groups);
+    const fillKeys = new Set<string>();
     for (const group of groups) {
       // A move that was interrupted after some of its volumes has made progress, and continues soon.
       const key = [group.names[0], group.homeId, group.record?.id, ...group.strays].join(" ");
       const pacing = this.#pacings.get(key) ?? new Pacing();
       pacings.set(key, pacing);
       pacing.seeReadyNodes(readyIds, this.#term.clock.monotonicMs());
-      this.#startStep(tx, group, pacing);
+      const history = this.#historyOf(tx, group, pacing);
+      for (const [step, isNeeded] of Object.entries(neededFills(volumeView(tx), group, history)))
+        if (isNeeded) fillKeys.add(fillKey(step, group));
+      this.#startStep(tx, group, pacing, history);
     }
+    for (const [key, { abort }] of this.#fills)
+      if (!fillKeys.has(key)) abort(new OperationalError("cancelled", "The copy is not needed"));
     this.#pacings = pacings;
     for (const record of abandonedRecords(tx)) {
       this.#term.matching.delete(record.id);
-      if (this.#work.has(record.id) || this.#term.pending.has(record.id)) continue;
-      this.#start([record.id], (signal) =>
+      if (this.#turns.isTaken([record.id]) || this.#term.pending.has(record.id)) continue;
+      this.#start([], [record.id], ({ signal }) =>
         disposeOfCopy({ ...this.#term, signal }, record).catch(() =>
           this.#term.clock.sleep(DISCARD_RETRY_MS, signal),
         ),
@@ -182,48 +196,69 @@ export class Standbys {
     }
   }
 
-  #startStep(tx: ReadTx, group: StandbyGroup, pacing: Pacing): void {
-    const { clock, locks } = this.#term;
-    const [view, nowMs] = [volumeView(tx), clock.monotonicMs()];
-    const history = {
+  #historyOf(tx: ReadTx, group: StandbyGroup, pacing: Pacing): GroupHistory {
+    const { clock } = this.#term;
+    const nowMs = clock.monotonicMs();
+    return {
       ...this.#silenceOf(tx, group),
       standbyDownMs: this.#downMs(tx, group.record?.nodeId ?? ""),
       standbyFaults: pacing.standbyFaults,
+      rejections: pacing.rejections,
       stalls: pacing.stalls,
       failedRounds: pacing.failedRounds,
       settledMs: pacing.settledMs(settledStateOf(group), nowMs),
       steadyMs: nowMs - pacing.steadySinceMs,
       wallMs: clock.wallMs(),
     };
-    const isBusy = group.names.some((name) => this.#work.has(name));
+  }
+
+  #startStep(tx: ReadTx, group: StandbyGroup, pacing: Pacing, history: GroupHistory): void {
+    const { clock, locks } = this.#term;
+    const view = volumeView(tx);
+    const isBusy = this.#turns.isTaken(group.names);
     const isLocked = group.names.some((name) => locks.has(name));
     if ((isBusy || isLocked) && isFailoverDue(view, group, history)) {
       // A host that shuts down waits for the round in progress, and gets no other.
       if (!isShutDown(tx.nodes.get(group.homeId))) this.#background.start(this.interrupt(group));
     } else if (!isBusy) {
+      // A move that lets the rounds continue has planned with the group as it is.
+      const isMoving = isLocked && this.#turns.isTaken(longWorkKeys(group.names));
       const step = neededSteps(view, group, history).find(
         (each) =>
-          pacing.isDue(each, nowMs) && !turnsOf(each, group).some((key) => this.#work.has(key)),
+          (each === "copy" || !isMoving) &&
+          pacing.isDue(each, clock.monotonicMs()) &&
+          !this.#turns.isTaken(keysOfStep(each, group)),
       );
       if (step)
-        this.#start([...group.names, ...turnsOf(step, group)], (signal) =>
-          this.#take(step, group, pacing, signal),
+        this.#start(group.names, keysOfStep(step, group), (turn) =>
+          this.#take(step, group, pacing, turn),
         );
     }
   }
 
-  #protect(names: readonly string[], signal: AbortSignal): void {
-    for (const work of names.flatMap((name) => this.#work.get(name) ?? []))
-      if (work.controller.signal === signal) work.yields = false;
+  /** A fill that nothing needs any more is ended. It continues only while rounds may run too. */
+  #besideRoundsOf(step: Step, group: StandbyGroup, turn: Turn): BesideRounds {
+    if (!isFill(step)) return turn.besideRounds;
+    const key = fillKey(step, group);
+    return (work) => {
+      this.#fills.set(key, turn);
+      const settled = (): Promise<void> =>
+        untilStored(this.#term.store, (tx) => isSettled(tx, group), turn.signal);
+      return turn
+        .besideRounds(() => work().then((result) => settled().then(() => result)))
+        .finally(() => this.#fills.delete(key));
+    };
   }
 
-  async #take(step: Step, group: StandbyGroup, pacing: Pacing, signal: AbortSignal): Promise<void> {
+  async #take(step: Step, group: StandbyGroup, pacing: Pacing, turn: Turn): Promise<void> {
     const { clock, log } = this.#term;
+    const { signal, protect } = turn;
     const call: StepCall = {
       ...this.#term,
       signal,
       pacing,
-      protect: () => this.#protect(group.names, signal),
+      protect,
+      besideRounds: this.#besideRoundsOf(step, group, turn),
       borrow: (names, work) => this.command(call, names, work, { yields: true }),
       autoObjection: (tx, now) =>
         isFailoverDue(volumeView(tx), now, this.#silenceOf(tx, now))
@@ -253,25 +288,12 @@ export class Standbys {
     }
   }
 
-  #start(keys: readonly string[], work: (signal: AbortSignal) => Promise<void>): void {
-    this.#background.start(this.#occupy(keys, this.#term.signal, work));
-  }
-
-  #occupy<T>(
+  #start(
+    names: readonly string[],
     keys: readonly string[],
-    parent: AbortSignal,
-    work: (signal: AbortSignal) => Promise<T>,
-  ): Promise<T> {
-    const { controller, release } = childController(parent);
-    // Starts after the caller's view of the store has ended.
-    const done = Promise.resolve()
-      .then(() => work(controller.signal))
-      .finally(() => {
-        release();
-        for (const key of keys) if (this.#work.get(key)?.done === done) this.#work.delete(key);
-      });
-    for (const key of keys) this.#work.set(key, { controller, done, yields: true });
-    return done;
+    work: (turn: Turn) => Promise<void>,
+  ): void {
+    this.#background.start(this.#turns.take({ names, keys }, this.#term.signal, work));
   }
 
   /** A failover begins as soon as its leases have run out. */
@@ -306,4 +328,8 @@ export class Standbys {
     firstSeenMs.set(nodeId, sinceMs);
     return nowMs - sinceMs;
   }
+}
+
+function fillKey(step: string, { poolId, record }: StandbyGroup): string {
+  return `${step} ${poolId} ${record?.id}`;
 }

@@ -4,8 +4,8 @@ import type { VolumeProgress } from "../../../model/generated/types.ts";
 import { isShutDown } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import type { Step } from "../core/next-step.ts";
-import { chooseStandby, spreadStandby } from "./choose.ts";
+import { isFill, type Step } from "../core/next-step.ts";
+import { chooseStandby, spreadStandby, renewCopy } from "./choose.ts";
 import { confirmCopy } from "./idle-round.ts";
 import { fetchLastWrites } from "./last-round.ts";
 import type { Pacing } from "./pacing.ts";
@@ -14,7 +14,7 @@ import { changeRecord, linkRecord, releaseCopy, sameGroup, observe } from "./rec
 import { relocate } from "./relocate.ts";
 import { keepFailover, returnHome } from "./return-home.ts";
 import { copyOnce } from "./round.ts";
-import { homeNodeOf, measurePool, type StandbyCall } from "./standby-call.ts";
+import { homeNodeOf, measurePool, type StandbyCall, type TurnCall } from "./standby-call.ts";
 import { switchOver } from "./switch-over.ts";
 import { runsOnHome } from "../core/failover-rule.ts";
 import { askStandby, compareCopies } from "./compare.ts";
@@ -31,10 +31,11 @@ import {
   plannedPoolOf,
 } from "../core/relocation.ts";
 import { withCopyProgress } from "./progress.ts";
+import { longWorkKeys } from "./turns.ts";
 
 const STALLS: Backoff = { firstMs: STALL_MS, maxMs: 32 * STALL_MS };
 
-export interface StepCall extends StandbyCall {
+export interface StepCall extends TurnCall {
   readonly pacing: Pacing;
   /** Objects unless an automatic failover is due. */
   readonly autoObjection: Objection;
@@ -70,9 +71,8 @@ export const STEPS: Readonly<Record<Step, StepWork>> = {
   relocate: locked(changePool),
   spread: spreadStandby,
   choose: chooseStandby,
-  async renew(call, group) {
-    await copyOnce(call, group, { isWhole: true });
-  },
+  renew: renewCopy,
+  refill: renewCopy,
   copy: (call, group) => withCopyProgress(call, group, (onBytes) => copy(call, group, onBytes)),
   compare,
   async measure(call, group) {
@@ -81,9 +81,13 @@ export const STEPS: Readonly<Record<Step, StepWork>> = {
   },
 };
 
-/** Returns a key for a step that only one of several groups may take at a time. */
-export function turnsOf(step: Step, { homeId, services }: StandbyGroup): readonly string[] {
-  if (step === "spread" || step === "renew") return [`/${step}`];
+/** Returns the keys that the step needs beside the group's volumes. Some only one of several groups may have at a time. */
+export function keysOfStep(
+  step: Step,
+  { names, homeId, services }: StandbyGroup,
+): readonly string[] {
+  if (step === "spread" || step === "renew") return [`/${step}`, ...longWorkKeys(names)];
+  if (isFill(step)) return longWorkKeys(names);
   // The second group of a project then finds the pool of the first.
   const projects = step === "relocate" ? services.flatMap((each) => projectOf(each) ?? []) : [];
   return projects.map((project) => `/relocate ${homeId} ${project}`);
@@ -130,17 +134,22 @@ async function copy(
 ): Promise<void> {
   const { pacing, clock } = call;
   const startMs = clock.monotonicMs();
+  const isRejection = (error: unknown): boolean =>
+    !call.signal.aborted && errorCodeOf(error) === "failedPrecondition";
   const onStandbyFault = (error: unknown): void => {
     if (errorCodeOf(error) === "deadlineExceeded") pacing.stalls++;
-    if (call.signal.aborted || errorCodeOf(error) !== "failedPrecondition") return;
-    // One failure may be a stream that the home's side has cut.
-    pacing.needsWholeCopy = ++pacing.standbyFaults % 3 === 0;
+    if (isRejection(error)) pacing.standbyFaults++;
   };
   // A standby that is only slow, and that no node can replace, must finish in the end.
-  const stallMs = backoffMs(STALLS, pacing.stalls + 1);
-  const options = { isWhole: pacing.needsWholeCopy, stallMs, onBytes, onStandbyFault };
+  const stallMs = call.fills.has(group.poolId) ? STALL_MS : backoffMs(STALLS, pacing.stalls + 1);
+  const options = { stallMs, onBytes, onStandbyFault };
   const isCurrent = pacing.isIdle && (await confirmCopy(call, group, options));
-  const bytes = isCurrent ? 0 : await copyOnce(call, group, options);
+  const bytes = isCurrent
+    ? 0
+    : await copyOnce(call, group, options).catch((error: unknown) => {
+        if (isRejection(error)) pacing.rejections++;
+        throw error;
+      });
   pacing.copied(startMs, bytes, isShutDown(homeNodeOf(call, group)));
 }
 

@@ -27,7 +27,7 @@ import { linkRecord, sameGroup } from "./records.ts";
 import { renewBeforeSwitch } from "./renew-copy.ts";
 import { copyOnce } from "./round.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
-import { poolOrder, standbyOf, type StandbyCall } from "./standby-call.ts";
+import { poolOrder, standbyOf, type StandbyCall, type TurnCall } from "./standby-call.ts";
 import {
   damageProblem,
   differenceProblem,
@@ -50,14 +50,14 @@ interface Urgency {
  * The caller must have the volumes' locks.
  */
 export async function switchOver(
-  call: StandbyCall,
-  group: StandbyGroup,
+  call: TurnCall,
+  planned: StandbyGroup,
   onProgress: (progress: VolumeProgress) => void,
   urgency?: Urgency,
 ): Promise<void> {
   const { store, relay, clock, entropy, signal } = call;
-  const { node } = standbyOf(call, group);
-  const plan = store.view((tx) => planSwitch(tx, group, clock.wallMs()));
+  const { node } = standbyOf(call, planned);
+  const plan = store.view((tx) => planSwitch(tx, planned, clock.wallMs()));
   const bytes = (urgency ? [] : await measure(call, plan)).reduce(
     (sum, each) => sum + each.bytes,
     0,
@@ -69,7 +69,9 @@ export async function switchOver(
   const onBytes = (count: number): void => report("copying", count);
   report("pulling");
   await relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
-  if (!urgency) await requireSoundCopy(call, group, () => report("checking"), onBytes);
+  const group = urgency
+    ? planned
+    : await withSoundCopy(call, planned, () => report("checking"), onBytes);
   await evictReplaced(call, group, () => report("evicting"));
   await makeWay(call, group);
   await catchUp(call, group, urgency ? 1 : MAX_LIVE_ROUNDS, onBytes);
@@ -119,24 +121,25 @@ async function catchUp(
 }
 
 /** Throws if the copy is damaged, or its contents differ from the home's even after a fresh copy. */
-async function requireSoundCopy(
-  call: StandbyCall,
-  group: StandbyGroup,
+async function withSoundCopy(
+  call: TurnCall,
+  planned: StandbyGroup,
   onCheck: () => void,
   onBytes: (count: number) => void,
-): Promise<void> {
-  const verified = async (): Promise<StandbyGroup> => {
+): Promise<StandbyGroup> {
+  const verified = async (group: StandbyGroup): Promise<StandbyGroup> => {
     await verifyCopy(call, group, onCheck);
     return call.store.view((tx) => checked(tx, group));
   };
-  const before = await verified();
-  await renewBeforeSwitch(call, before, onBytes);
-  const { record, names } = before.record?.contentCheck?.difference ? await verified() : before;
-  if (!record || !hasOtherContents(record)) return;
+  const before = await verified(planned);
+  const renewed = await renewBeforeSwitch(call, before, onBytes);
+  const group = before.record?.contentCheck?.difference ? await verified(renewed) : renewed;
+  const { record, names } = group;
+  if (!record || !hasOtherContents(record)) return group;
   const problem = call.store.view((tx) =>
     differenceProblem(volumeView(tx), names[0] ?? "", record),
   );
-  precondition(`cannot move to the standby: ${problem}`);
+  return precondition(`cannot move to the standby: ${problem}`);
 }
 
 /**

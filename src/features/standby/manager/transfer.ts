@@ -2,16 +2,20 @@ import { OperationalError } from "../../../base/errors.ts";
 import { recordedIdentity } from "../../../manager/volumes/core/identity.ts";
 import { diverged } from "../../../manager/volumes/core/standby-state.ts";
 import { VOLUME_HOMES } from "../../../manager/volumes/volume-records.ts";
-import type {
-  Point,
-  PoolFacts,
-  Standby,
-  VolumeChunk,
-  VolumeReply,
+import {
+  type Point,
+  type PoolFacts,
+  type Standby,
+  type VolumeChunk,
+  type VolumeReply,
+  makePoolOrder,
+  type Node,
+  type PoolOrder,
 } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
+import type { OrderRequest } from "../../volumes/manager/order-relay.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { nextSnapshot } from "../core/snapshots.ts";
 import { withoutConflict } from "./compare.ts";
@@ -24,6 +28,7 @@ import {
   poolOrder,
   spaceWarningOf,
   type StandbyTarget,
+  type StandbyCall,
 } from "./standby-call.ts";
 import { bytesOf, planLink, type LinkPlan } from "../../volumes/manager/plan-link.ts";
 
@@ -31,7 +36,7 @@ import { bytesOf, planLink, type LinkPlan } from "../../volumes/manager/plan-lin
 export const RELAYED_BYTES = 64 << 10;
 
 export interface RoundOptions {
-  /** Sends all data, for a standby that cannot apply a difference. */
+  /** Sends all data, to a successor. */
   readonly isWhole?: boolean;
   /** The services have stopped. */
   readonly isFinal?: boolean;
@@ -55,33 +60,69 @@ export interface Transfer extends Pick<Standby, "snapshot" | "names" | "spaceWar
   readonly bytes: number;
 }
 
-interface Stream extends Pick<Standby, "snapshot" | "names"> {
+/** A snapshot that the home has taken for the target. */
+export interface Pin extends Pick<Standby, "snapshot" | "names"> {
   readonly facts: PoolFacts;
+}
+
+interface Stream extends Pin {
   readonly links: LinkPlan;
   readonly replies: AsyncIterable<VolumeReply>;
 }
 
 /** Has the home take a snapshot, and send it to the target. */
 export async function transfer(
-  call: CommandCall,
+  call: StandbyCall,
   group: StandbyGroup,
   target: StandbyTarget,
   options: RoundOptions,
 ): Promise<Transfer> {
   // A home of release 0.4 shows that it still has the base only by offering a difference.
   if (options.isWhole === true && !hasFeature(homeNodeOf(call, group), FEATURES.copyMarks))
-    await withStream(call, group, target, {}, () => Promise.resolve());
-  return withStream(call, group, target, options, (stream) => relay(call, target, stream, options));
+    await withSnapshot(call, group, target, {}, () => Promise.resolve());
+  return withSnapshot(call, group, target, options, (stream) =>
+    relay(call, target, stream, options),
+  );
 }
 
-async function withStream<T>(
+/** Has the home take a snapshot for a successor. The next round deletes it, unless the group's `Fill` names it. */
+export async function pinSnapshot(
+  call: StandbyCall,
+  group: StandbyGroup,
+  { record }: StandbyTarget,
+): Promise<Pin> {
+  const home = homeNodeOf(call, group);
+  const { names, pool } = snapshotOrder(call, group, record, {});
+  const [reply] = await call.relay.call(home, poolOrder("pin", pool, names), call.signal);
+  const facts = { ...(reply?.pool ?? noFacts(home)), isWhole: record.snapshot === "" };
+  return { snapshot: pool.snapshot, names, facts };
+}
+
+/** Sends the pin's difference from the target's snapshot. That may run beside a round. */
+export function sendPinned(
   call: CommandCall,
   group: StandbyGroup,
-  { record, node }: StandbyTarget,
-  { isWhole = false, isFinal = false, isRepeat = false, isLast = false, point }: RoundOptions,
-  use: (stream: Stream) => Promise<T>,
-): Promise<T> {
+  target: StandbyTarget,
+  pin: Pin,
+  options: RoundOptions,
+): Promise<Transfer> {
   const home = homeNodeOf(call, group);
+  const links = planLink(call, home, target.node, RELAYED_BYTES);
+  const pool = { id: group.poolId, snapshot: pin.snapshot, base: target.record.snapshot };
+  return withReplies(
+    call,
+    home,
+    { ...poolOrder("fill", pool, pin.names), ...links.source },
+    (replies) => relay(call, target, { ...pin, links, replies }, options),
+  );
+}
+
+function snapshotOrder(
+  call: StandbyCall,
+  group: StandbyGroup,
+  record: Standby,
+  { isWhole = false, isFinal = false, isRepeat = false, point }: RoundOptions,
+): { readonly names: readonly string[]; readonly pool: PoolOrder } {
   const names = isRepeat
     ? record.names
     : group.names.filter((name) => !group.strays.includes(name));
@@ -93,33 +134,54 @@ async function withStream<T>(
     names.map((name) => recordedIdentity(VOLUME_HOMES.get(tx, name))),
   );
   // The home keeps its base, so that the present standby can continue if a successor fails.
-  const { snapshot: base = "", homeCheck } = group.record ?? {};
-  const { controller, release } = childController(call.signal);
-  const pool = {
-    snapshot,
-    base,
-    ...homePool(group),
-    isWhole,
-    isFinal,
-    isRepeat,
-    identities,
-    point,
-  };
+  const base = group.record?.snapshot ?? "";
+  // The home is about to become a standby, on which a pin could pass for a later round.
+  const pinned = isFinal ? [] : (call.fills.get(group.poolId)?.pinned ?? []);
+  const terms = { isWhole, isFinal, isRepeat, identities, point, pinned };
+  return { names, pool: makePoolOrder({ snapshot, base, ...homePool(group), ...terms }) };
+}
+
+function withSnapshot<T>(
+  call: StandbyCall,
+  group: StandbyGroup,
+  { record, node }: StandbyTarget,
+  options: RoundOptions,
+  use: (stream: Stream) => Promise<T>,
+): Promise<T> {
+  const home = homeNodeOf(call, group);
+  const { names, pool } = snapshotOrder(call, group, record, options);
   // A failing home has no time to try a link.
-  const links = isLast ? {} : planLink(call, home, node, RELAYED_BYTES);
+  const links = options.isLast === true ? {} : planLink(call, home, node, RELAYED_BYTES);
   const order = { ...poolOrder("send", pool, names), ...links.source };
-  const replies = call.relay.stream(home, order, controller.signal);
-  try {
+  return withReplies(call, home, order, async (replies) => {
     const first = await replies.next();
     const facts = (first.done === true ? undefined : first.value.pool) ?? noFacts(home);
-    if (facts.isWhole && !isWhole && base !== "" && !hasFeature(home, FEATURES.copyMarks)) {
+    if (
+      facts.isWhole &&
+      !pool.isWhole &&
+      pool.base !== "" &&
+      !hasFeature(home, FEATURES.copyMarks)
+    ) {
       // It has gone back in time, or has deleted its snapshots for lack of space.
       await call.update((tx) => changeRecord(tx, group.record, diverged));
       withoutConflict(call, group);
     }
-    if (facts.hasNewErrors && homeCheck?.damage === "")
+    if (facts.hasNewErrors && group.record?.homeCheck?.damage === "")
       await call.update((tx) => observe(tx, group.record, { homeCheck: undefined }));
-    return await use({ snapshot, names, facts, links, replies });
+    return use({ snapshot: pool.snapshot, names, facts, links, replies });
+  });
+}
+
+async function withReplies<T>(
+  call: CommandCall,
+  home: Node,
+  order: OrderRequest,
+  use: (replies: AsyncGenerator<VolumeReply>) => Promise<T>,
+): Promise<T> {
+  const { controller, release } = childController(call.signal);
+  const replies = call.relay.stream(home, order, controller.signal);
+  try {
+    return await use(replies);
   } finally {
     controller.abort(new OperationalError("cancelled", "The command has ended"));
     release();

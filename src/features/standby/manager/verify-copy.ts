@@ -2,19 +2,16 @@
 
 import { errorCodeOf, messageOf } from "../../../base/errors.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
-import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { canCheckContents } from "../core/content-check.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { checkContents } from "./check-contents.ts";
 import { checkPool, sidesOf } from "./checks.ts";
-import { ROUND_MS } from "./pacing.ts";
 import { sameGroup } from "./records.ts";
-import { copyOnce } from "./round.ts";
-import type { StandbyCall } from "./standby-call.ts";
+import { type StandbyCall, type TurnCall } from "./standby-call.ts";
 
 /** Records whether the standby can read its copy, and whether that has the home's files. */
 export async function verifyCopy(
-  call: StandbyCall,
+  call: TurnCall,
   group: StandbyGroup,
   onStart: () => void,
 ): Promise<void> {
@@ -23,8 +20,8 @@ export async function verifyCopy(
     .find(({ field }) => field === "copyCheck");
   if (!side) return;
   onStart();
-  await besideRounds(call, group, (inner) => checkPool(inner, group, side, true));
-  await besideRounds(call, group, (inner) => compareIfPossible(inner, group));
+  await call.besideRounds(() => checkPool(call, group, side, true));
+  await call.besideRounds(() => compareIfPossible(call, group));
 }
 
 async function compareIfPossible(call: StandbyCall, planned: StandbyGroup): Promise<void> {
@@ -38,25 +35,4 @@ async function compareIfPossible(call: StandbyCall, planned: StandbyGroup): Prom
     const fields = { volume: group.names.join(", "), reason: messageOf(error) };
     call.log.warn("a standby was not compared before a move", fields);
   }
-}
-
-/** Rounds continue during `work`, because it can take long. */
-async function besideRounds(
-  call: StandbyCall,
-  group: StandbyGroup,
-  work: (call: StandbyCall) => Promise<void>,
-): Promise<void> {
-  const keepCopying = async (signal: AbortSignal): Promise<void> => {
-    for (;;) {
-      await call.clock.sleep(ROUND_MS, signal);
-      if (signal.aborted) return;
-      await copyOnce({ ...call, signal }, group).catch((error: unknown) => {
-        if (!signal.aborted) throw error;
-      });
-    }
-  };
-  await runConcurrently(call.signal, [(signal) => work({ ...call, signal }), keepCopying], {
-    untilFirst: true,
-  });
-  call.signal.throwIfAborted();
 }

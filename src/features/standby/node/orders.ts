@@ -12,7 +12,7 @@ import { LOST, existing, existingHome, refuse, type PoolCall, type Replies } fro
 import { PoolConversions } from "./pool-conversions.ts";
 import type { Pools } from "./pools.ts";
 import { relocateVolumes } from "./relocate-order.ts";
-import { confirm, describe, receive, send } from "./round-orders.ts";
+import { confirm, describe, receive, send, fill, takeSnapshot } from "./round-orders.ts";
 import { isPointId } from "../core/points.ts";
 import { capturePoints, keepPoints } from "./point-orders.ts";
 import { readPoint, rewind, prepareClones } from "./rewind-orders.ts";
@@ -21,6 +21,9 @@ import { receivePoint, sendPoint } from "./point-copy-orders.ts";
 const CONCURRENT_ACTIONS = ["describe", "points", "prepare", "size", "read", "extract"].map(
   (each) => `pool-${each}`,
 );
+
+/** These delete the snapshots that they do not name. Btrfs refuses that for one that is being sent. */
+const CLEARING_ACTIONS = ["pool-send", "pool-pin", "pool-discard"];
 
 /** Carries out the leader's orders for pools, one at a time for each pool. Those that change no volume run beside the others. */
 export class PoolOrders {
@@ -50,8 +53,8 @@ export class PoolOrders {
   async *carryOut(call: OrderCall): Replies {
     const pool = checked(must(call.order.pool, "a pool order"));
     const [key, number] = [queueOf(call, pool), ++this.#orderCount];
-    const earlier = this.#latest.get(key);
-    earlier?.controller.abort(new OperationalError("cancelled", "a later order needs the pool"));
+    const endsFill = CLEARING_ACTIONS.includes(call.order.action) && pool.pinned.length === 0;
+    const earlier = this.#cancel(endsFill ? [key, fillQueueOf(pool)] : [key]);
     const { controller, release } = childController(call.signal);
     const { signal } = controller;
     const replies = repliesTo(this.#conversions, {
@@ -64,18 +67,19 @@ export class PoolOrders {
       untilIdle: (inner) => unlessAborted(Promise.resolve(this.#latest.get(pool.id)?.ended), inner),
     });
     let end = (): void => undefined;
-    const ended = Promise.all([earlier?.ended, new Promise<void>((resolve) => (end = resolve))]);
+    const ended = Promise.all([earlier, new Promise<void>((resolve) => (end = resolve))]);
     const latest = { controller, ended };
     this.#latest.set(key, latest);
     // This generator is suspended while its caller waits to send a reply.
     const close = (): Promise<void> => replies.return().then(end, end);
     signal.addEventListener("abort", () => void close(), { once: true });
     try {
-      await unlessAborted(Promise.resolve(earlier?.ended), signal);
+      await unlessAborted(earlier, signal);
       yield* replies;
       signal.throwIfAborted();
       if (call.order.action === "pool-send") this.#sent.set(key, number);
-      else if (call.order.action === "pool-confirm") this.#sent.set(key, this.#sent.get(key) ?? 0);
+      else if (["pool-confirm", "pool-pin"].includes(call.order.action))
+        this.#sent.set(key, this.#sent.get(key) ?? 0);
       else this.#sent.delete(key);
     } finally {
       await close();
@@ -83,10 +87,24 @@ export class PoolOrders {
       void ended.then(() => this.#latest.get(key) === latest && this.#latest.delete(key));
     }
   }
+
+  /** Resolves once the orders in these queues have ended. */
+  #cancel(keys: readonly string[]): Promise<unknown> {
+    const orders = keys.flatMap((key) => this.#latest.get(key) ?? []);
+    for (const { controller } of orders)
+      controller.abort(new OperationalError("cancelled", "a later order needs the pool"));
+    return Promise.all(orders.map(({ ended }) => ended));
+  }
 }
 
-function queueOf({ order, staging }: OrderCall, { id }: PoolOrder): string {
+function fillQueueOf({ id }: PoolOrder): string {
+  return `fill of ${id}`;
+}
+
+function queueOf({ order, staging }: OrderCall, pool: PoolOrder): string {
+  const { id } = pool;
   if (id === "" || CONCURRENT_ACTIONS.includes(order.action)) return staging;
+  if (order.action === "pool-fill") return fillQueueOf(pool);
   if (order.action === "pool-convert") return `conversion of ${order.path}`;
   if (["pool-send-point", "pool-receive-point"].includes(order.action)) return `points of ${id}`;
   return order.action === "pool-check" ? `check of ${id}` : id;
@@ -124,6 +142,10 @@ async function* repliesTo(conversions: PoolConversions, call: PoolCall): Replies
       return host.reserve(pool.id, pool.bytes, signal);
     case "pool-send":
       return yield* send(call);
+    case "pool-pin":
+      return yield { pool: await takeSnapshot(call) };
+    case "pool-fill":
+      return yield* fill(call);
     case "pool-confirm":
       return yield* confirm(call);
     case "pool-receive":
@@ -193,6 +215,6 @@ function checked(pool: PoolOrder): PoolOrder {
     pool.poolIds.every(isPoolId) &&
     (!pool.point || isPointId(pool.point.id)) &&
     (pool.basePointId === "" || isPointId(pool.basePointId)) &&
-    [pool.snapshot, pool.base].every((each) => each === "" || isSnapshotName(each));
+    [pool.snapshot, pool.base, ...pool.pinned].every((each) => each === "" || isSnapshotName(each));
   return isValid ? pool : refuse("the order names an invalid pool or snapshot");
 }

@@ -22,7 +22,7 @@ export interface PoolState extends PoolContents {
 
 /**
  * The pools of one host. Implemented with Btrfs, and in the simulator. Calls for one pool are sequential,
- * except `inspect`, `changeMark`, `check` and `digest`. A snapshot is complete only once it is on the disk, and `inspect` lists no others.
+ * except `inspect`, `changeMark`, `check`, `digest` and `send`. A snapshot is complete only once it is on the disk, and `inspect` lists no others.
  */
 export interface Pools {
   readonly rewinds: PoolRewinds;

@@ -1,4 +1,4 @@
-import { makePoolFacts } from "../../../model/generated/types.ts";
+import { makePoolFacts, type PoolFacts } from "../../../model/generated/types.ts";
 import { subvolumeRefusal } from "../../../model/status/omissions.ts";
 import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
 import { archiveIn, checkSource, partOf } from "../../../worker/agent/volumes/carry-out.ts";
@@ -44,6 +44,23 @@ export async function* confirm(call: PoolCall): Replies {
 
 /** Replies with the pool's facts, and then with the stream of a new snapshot. */
 export async function* send(call: PoolCall): Replies {
+  const { host, pool, signal } = call;
+  const facts = await takeSnapshot(call);
+  yield { pool: facts };
+  yield* partOf(host.send(pool.id, pool.snapshot, facts.isWhole ? undefined : pool.base, signal));
+}
+
+/** Replies with the stream of a snapshot that "pool-pin" has taken. */
+export async function* fill(call: PoolCall): Replies {
+  const { host, pool, signal } = call;
+  const { snapshots } = await existing(call);
+  if ([pool.snapshot, pool.base].some((each) => each !== "" && !snapshots.includes(each)))
+    refuse("its pool was too full to keep a snapshot during the copy: free some space on its disk");
+  yield* partOf(host.send(pool.id, pool.snapshot, pool.base || undefined, signal));
+}
+
+/** Deletes the snapshots that the order does not name, takes a new one, and returns the pool's facts. */
+export async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
   const { host, pool, order, volumes, signal } = call;
   const checkStopped = async (): Promise<void> => {
     for (const name of pool.isFinal ? order.names : []) await volumes.checkUnused(name, signal);
@@ -57,8 +74,8 @@ export async function* send(call: PoolCall): Replies {
     refuse('its data is older than the standby\'s: see "skein volume ls"');
   // In a pool of release 0.4, only the snapshots show the history.
   await host.changeMark(pool.id, { history: before }, signal);
-  const base = pool.isWhole ? undefined : snapshots.find((each) => each === pool.base);
-  await host.keepSnapshots(pool.id, [pool.base], signal);
+  const isWhole = pool.isWhole || !snapshots.includes(pool.base);
+  await host.keepSnapshots(pool.id, [pool.base, ...pool.pinned], signal);
   await checkStopped();
   if (pool.isRepeat) await host.repeatSnapshot(pool.id, pool.snapshot, pool.base, signal);
   else if (pool.point)
@@ -67,9 +84,7 @@ export async function* send(call: PoolCall): Replies {
   await checkStopped();
   const history = extended(before, pool.snapshot, pool.base);
   await host.changeMark(pool.id, { history }, signal);
-  const isWhole = base === undefined;
-  yield { pool: makePoolFacts({ usedBytes, spaceWarning, hasNewErrors, history, isWhole }) };
-  yield* partOf(host.send(pool.id, pool.snapshot, base, signal));
+  return makePoolFacts({ usedBytes, spaceWarning, hasNewErrors, history, isWhole });
 }
 
 export async function* receive(call: PoolCall): Replies {

@@ -34,6 +34,7 @@ const standbyProgress = record(makeStandbyProgress, {
   step: always("Step", text),
   bytes: always("Copied", count),
   totalBytes: always("Total", count),
+  hostname: omitEmpty("Hostname", text),
 });
 
 const standbyStatus = record(makeStandbyStatus, {

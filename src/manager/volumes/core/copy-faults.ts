@@ -3,6 +3,7 @@
 import type { Node, Standby } from "../../../model/generated/types.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { nodeArgument } from "../../../model/node/node-name.ts";
+import { replacementOf } from "../../../model/status/standby-status.ts";
 import { instantText } from "../../../model/time.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
 import { failureOf } from "./standby-state.ts";
@@ -36,7 +37,7 @@ export function damageProblem(view: VolumeView, name: string, record: Standby): 
   if (!atHome && !inCopy) return undefined;
   const [home, standby] = hostsOf(view, name, record);
   if (!atHome)
-    return `the copy of volume ${name} on ${standby} is damaged (cannot read ${inCopy}): ${failureOf(record, "choose") || `check that disk. It is copied again while ${home} is up`}`;
+    return `the copy of volume ${name} on ${standby} is damaged (cannot read ${inCopy}): ${replacementOf(record) || failureOf(record, "choose") || `check that disk. It is copied again while ${home} is up`}`;
   const way =
     !inCopy && !hasOtherContents(record) && record.names.includes(name)
       ? `run "skein volume move ${name}" to use the copy on ${standby}`
@@ -62,7 +63,9 @@ export function differenceProblem(
     : "metadata, such as owners or modes";
   const way = record.contentCheck.followsRenewal
     ? `a fresh copy has not helped. Check the memory and disks of both hosts, or drain ${standby} to get another standby`
-    : failureOf(record, "renew", "switch") || `it is copied again while ${home} is up`;
+    : replacementOf(record) ||
+      failureOf(record, "renew", "switch") ||
+      `it is copied again while ${home} is up`;
   return `the copy of volume ${name} on ${standby} differs from ${home} in ${what}: ${way}`;
 }
 

@@ -10,7 +10,7 @@ import { isDown, isUp } from "../../../model/node/condition.ts";
 import { cutOffSymptomOf } from "../../../model/node/findings.ts";
 import { isDrainedByUser } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { wholeSeconds } from "../../../model/status/standby-status.ts";
+import { wholeSeconds, replacementOf } from "../../../model/status/standby-status.ts";
 import { instantText } from "../../../model/time.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
 import { isRecreated } from "./identity.ts";
@@ -124,8 +124,10 @@ function faultsOf({ homeCheck, copyCheck, contentCheck }: Standby): Partial<Stan
 function lagCause(record: Standby, node: Node | undefined): string {
   if (contactLagMsOf(record) <= MAX_LAG_MS)
     return "its home is down, but keeps writing if it is only cut off";
-  if (record.error !== "") return record.error;
-  return isDown(node) ? "that node is down" : "the network or a disk is slower than the writes";
+  const cause = isDown(node)
+    ? "that node is down"
+    : "the network or a disk is slower than the writes";
+  return [record.error || cause, replacementOf(record)].filter(Boolean).join(", and ");
 }
 
 function obstacleText(name: string, { failoverObstacle }: Standby, node: Node | undefined): string {

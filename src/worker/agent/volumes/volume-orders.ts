@@ -41,6 +41,8 @@ const STAGING_ACTIONS = [
 /** These come often or take long, and change no volume's files. */
 const ROUND_ACTIONS = [
   "pool-send",
+  "pool-pin",
+  "pool-fill",
   "pool-confirm",
   "pool-receive",
   "pool-describe",

@@ -39,8 +39,8 @@ interface Pool {
   readonly pointWrites: SerialQueue;
   /** Removed volumes whose files remain, because the pool is read-only. */
   readonly undeleted: Set<string>;
-  /** Ends the `send` in progress. */
-  sending?: AbortController | undefined;
+  /** End the calls of `send` in progress. */
+  readonly sending: Set<AbortController>;
   /** Ends the `digest` in progress, and waits until it has freed its snapshot. */
   stopDigest?: ((reason: string) => Promise<unknown>) | undefined;
 }
@@ -86,6 +86,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
       markWrites: new SerialQueue(),
       pointWrites: new SerialQueue(),
       undeleted: new Set<string>(),
+      sending: new Set<AbortController>(),
     };
     this.#pools.set(id, pool);
     return pool;
@@ -173,7 +174,7 @@ export class BtrfsPools implements Pools, AdoptionDeps {
       (await entriesOf(join(file.mountPoint, "snapshots"))).length === 0
     )
       return;
-    sending?.abort(noRoom());
+    for (const each of sending) each.abort(noRoom());
     await subvolumes.keep([], signal);
     // Starts the kernel's cleaner, which would otherwise wait for up to 30 s.
     await run("btrfs", ["filesystem", "sync", file.mountPoint], signal);
@@ -226,11 +227,11 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
     const [pool, { controller, release }] = [this.pool(id), childController(signal)];
-    pool.sending = controller;
+    pool.sending.add(controller);
     try {
       yield* pool.subvolumes.send(snapshot, base, controller.signal);
     } finally {
-      pool.sending = undefined;
+      pool.sending.delete(controller);
       release();
     }
   }

@@ -1,0 +1,106 @@
+import { OperationalError } from "../../../base/errors.ts";
+import { Condition } from "../../../system/async/condition.ts";
+import { childController } from "../../../system/async/deadline.ts";
+
+/** Runs long work while the group's rounds continue. No round runs once it has returned. */
+export type BesideRounds = <T>(work: () => Promise<T>) => Promise<T>;
+
+/** A step or a command that has a group's volumes to itself. */
+export interface Turn {
+  readonly signal: AbortSignal;
+  readonly abort: (reason: Error) => void;
+  /** Keeps a failover that becomes due from interrupting it. */
+  readonly protect: () => void;
+  readonly besideRounds: BesideRounds;
+}
+
+export interface Holder {
+  readonly controller: AbortController;
+  readonly done: Promise<unknown>;
+  /** True if a failover may interrupt it. */
+  yields: boolean;
+}
+
+/** Only one turn at a time has long work beside a volume's rounds. */
+export function longWorkKeys(names: readonly string[]): readonly string[] {
+  return names.map((name) => `/long ${name}`);
+}
+
+/** Says who works on what, during one term. A key is a volume's name, or begins with "/", or is a record's ID. */
+export class Turns {
+  readonly #holders = new Map<string, Holder>();
+  /** The volumes that a turn is waiting to get back. */
+  readonly #reclaimed = new Map<Holder, readonly string[]>();
+  readonly #released = new Condition();
+  readonly #onLent: () => void;
+
+  constructor(onLent: () => void) {
+    this.#onLent = onLent;
+  }
+
+  isTaken(keys: readonly string[]): boolean {
+    const reclaimed = [...this.#reclaimed.values()].flat();
+    return keys.some((key) => this.#holders.has(key) || reclaimed.includes(key));
+  }
+
+  holdersOf(keys: readonly string[]): readonly Holder[] {
+    return [...new Set(keys.flatMap((key) => this.#holders.get(key) ?? []))];
+  }
+
+  abortAll(reason: Error): void {
+    for (const { controller } of this.#holders.values()) controller.abort(reason);
+  }
+
+  /** Takes the volumes and the other keys at once. The caller deals with their present holders. */
+  take<T>(
+    { names, keys = [] }: { readonly names: readonly string[]; readonly keys?: readonly string[] },
+    parent: AbortSignal,
+    work: (turn: Turn) => Promise<T>,
+  ): Promise<T> {
+    const { controller, release } = childController(parent);
+    const turn: Turn = {
+      signal: controller.signal,
+      abort: (reason) => controller.abort(reason),
+      protect: () => (holder.yields = false),
+      besideRounds: (long) => this.#lend(holder, names, long),
+    };
+    // Starts after the caller's view of the store has ended.
+    const done = Promise.resolve()
+      .then(() => work(turn))
+      .finally(() => {
+        release();
+        this.#release(holder, [...names, ...keys, ...longWorkKeys(names)]);
+      });
+    const holder: Holder = { controller, done, yields: true };
+    for (const key of [...names, ...keys]) this.#holders.set(key, holder);
+    return done;
+  }
+
+  async #lend<T>(holder: Holder, names: readonly string[], work: () => Promise<T>): Promise<T> {
+    const { signal } = holder.controller;
+    signal.throwIfAborted();
+    const earlier = this.holdersOf(longWorkKeys(names)).filter((each) => each !== holder);
+    for (const key of longWorkKeys(names)) this.#holders.set(key, holder);
+    for (const { controller } of earlier)
+      controller.abort(new OperationalError("cancelled", "A move needs the volume"));
+    await Promise.allSettled(earlier.map(({ done }) => done));
+    this.#release(holder, names);
+    this.#onLent();
+    return work().finally(() => this.#reclaim(holder, names));
+  }
+
+  async #reclaim(holder: Holder, names: readonly string[]): Promise<void> {
+    const { signal } = holder.controller;
+    this.#reclaimed.set(holder, names);
+    while (!signal.aborted && names.some((name) => this.#holders.has(name)))
+      await this.#released.wait(signal);
+    this.#reclaimed.delete(holder);
+    signal.throwIfAborted();
+    for (const name of names) this.#holders.set(name, holder);
+  }
+
+  #release(holder: Holder, keys: readonly string[]): void {
+    for (const key of keys) if (this.#holders.get(key) === holder) this.#holders.delete(key);
+    this.#released.changed();
+  }
+}
