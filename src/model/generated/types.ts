@@ -2776,6 +2776,7 @@ export interface PoolFacts {
   readonly contentsDigest: string;
   readonly metadataDigest: string;
   readonly hasNewErrors: boolean;
+  readonly hasLastWrites: boolean;
   readonly relocatedMs: number;
   readonly isUnused: boolean;
   readonly refusal: string;
@@ -2801,6 +2802,7 @@ export function makePoolFacts(fields: Partial<PoolFacts> = {}): PoolFacts {
     contentsDigest: "",
     metadataDigest: "",
     hasNewErrors: false,
+    hasLastWrites: false,
     relocatedMs: 0,
     isUnused: false,
     refusal: "",
@@ -3124,6 +3126,7 @@ export interface Standby {
   readonly deletionReason: string;
   readonly awaySinceMs: number;
   readonly isRestored: boolean;
+  readonly hasLastWrites: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3157,6 +3160,7 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     deletionReason: "",
     awaySinceMs: 0,
     isRestored: false,
+    hasLastWrites: false,
     ...fields,
   };
 }

@@ -49,8 +49,15 @@ export function failoverText(name: string, failover: Failover): string {
   return `volume ${name} failed over at ${instantText(failover.atMs)}, and writes ${lossText(failover, copy)}`;
 }
 
+/** True if the former home had shut down, and sent its last writes. */
+export function isLossless({ atMs, lostSinceMs }: Failover): boolean {
+  return atMs > 0 && lostSinceMs === atMs;
+}
+
 /** Completes "writes". `copy` names the former home's data. */
-export function lossText({ lostSinceMs, hostname, wasOutdated }: Failover, copy: string): string {
+export function lossText(failover: Failover, copy: string): string {
+  const { lostSinceMs, hostname, wasOutdated } = failover;
+  if (isLossless(failover)) return `were not lost: ${hostname} sent the last ones before it shut down`;
   const since = `since ${instantText(lostSinceMs)}`;
   return wasOutdated
     ? `${since} are lost: ${copy} on ${hostname} came from an older disk`

@@ -9481,6 +9481,10 @@ export function writePoolFacts(w: Writer, m: model.PoolFacts): Writer {
     w.uint32(184);
     w.bool(m.hasNewErrors);
   }
+  if (m.hasLastWrites) {
+    w.uint32(1040);
+    w.bool(m.hasLastWrites);
+  }
   if (m.relocatedMs !== 0) {
     w.uint32(192);
     rt.writeInt64(w, m.relocatedMs);
@@ -9514,6 +9518,7 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
   let contentsDigest: model.PoolFacts["contentsDigest"] = "";
   let metadataDigest: model.PoolFacts["metadataDigest"] = "";
   let hasNewErrors: model.PoolFacts["hasNewErrors"] = false;
+  let hasLastWrites: model.PoolFacts["hasLastWrites"] = false;
   let relocatedMs: model.PoolFacts["relocatedMs"] = 0;
   let isUnused: model.PoolFacts["isUnused"] = false;
   let refusal: model.PoolFacts["refusal"] = "";
@@ -9597,6 +9602,11 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
         hasNewErrors = r.bool();
         break;
       }
+      case 130: {
+        rt.checkWire(tag, 0);
+        hasLastWrites = r.bool();
+        break;
+      }
       case 24: {
         rt.checkWire(tag, 0);
         relocatedMs = rt.readUint64(r);
@@ -9634,6 +9644,7 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
     contentsDigest,
     metadataDigest,
     hasNewErrors,
+    hasLastWrites,
     relocatedMs,
     isUnused,
     refusal,
@@ -10856,6 +10867,10 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(992);
     w.bool(m.isRestored);
   }
+  if (m.hasLastWrites) {
+    w.uint32(1008);
+    w.bool(m.hasLastWrites);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10892,6 +10907,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let deletionReason: model.Standby["deletionReason"] = "";
   let awaySinceMs: model.Standby["awaySinceMs"] = 0;
   let isRestored: model.Standby["isRestored"] = false;
+  let hasLastWrites: model.Standby["hasLastWrites"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11047,6 +11063,11 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
         isRestored = r.bool();
         break;
       }
+      case 126: {
+        rt.checkWire(tag, 0);
+        hasLastWrites = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11084,6 +11105,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     deletionReason,
     awaySinceMs,
     isRestored,
+    hasLastWrites,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

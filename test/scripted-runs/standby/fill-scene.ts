@@ -1,9 +1,25 @@
+import type { SimCluster } from "../../simulator/cluster.ts";
+import type { SimMachine } from "../../simulator/machine.ts";
 import { Scene } from "./scene.ts";
 
 const BYTES_PER_SECOND = 10e6;
 
+export interface LargeScene {
+  readonly scene: Scene;
+  readonly cluster: SimCluster;
+  readonly home: SimMachine;
+  readonly standby: string;
+  readonly third: string;
+  /** The time at which the home began each. */
+  readonly wholeCopies: readonly number[];
+  /** Returns the greatest lag in that time. */
+  readonly watchLag: (ms: number) => Promise<number>;
+  /** On the standby and the third node. */
+  readonly poolCounts: () => readonly number[];
+}
+
 /** A database whose whole copy takes this long. Its first copy is complete. */
-export async function largeScene(seconds: number) {
+export async function largeScene(seconds: number): Promise<LargeScene> {
   const scene = await Scene.up();
   const { cluster } = scene.volumes;
   const home = scene.machine(scene.home);
@@ -13,7 +29,6 @@ export async function largeScene(seconds: number) {
   home.engine.volumes.bytesPerSecond = BYTES_PER_SECOND;
   const wholeCopies: number[] = [];
   home.engine.pools.onSend = (base) => base ?? wholeCopies.push(cluster.sim.nowMs);
-  /** Returns the greatest lag in that time. */
   const watchLag = async (ms: number): Promise<number> => {
     let lagMs = 0;
     for (const endMs = cluster.sim.nowMs + ms; cluster.sim.nowMs < endMs;) {

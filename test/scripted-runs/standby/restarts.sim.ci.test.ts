@@ -37,8 +37,11 @@ test.serial(
     t.deepEqual(scene.machine(home).engine.running, []);
     await volumes.recover("m1");
     t.deepEqual(volumes.hostsOf("db"), [home]);
+    // Otherwise the standby would take over.
+    await volumes.setAvailability(standby, NodeSpec_Availability.PAUSE);
     await shutDown(volumes.cluster, scene.machine(home));
     await volumes.recover(home);
+    await volumes.setAvailability(standby, NodeSpec_Availability.ACTIVE);
     t.deepEqual(volumes.hostsOf("db"), [home]);
     await volumes.lose(home);
     t.deepEqual(volumes.hostsOf("db"), [standby]);

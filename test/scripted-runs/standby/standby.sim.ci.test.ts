@@ -289,19 +289,6 @@ test.serial(
   },
 );
 
-test.serial("standby: auto waits three minutes for a host that reboots", async (t) => {
-  const scene = await Scene.up();
-  const [home, { hostname: standby }] = [scene.home, await scene.status()];
-
-  await shutDown(scene.volumes.cluster, scene.machine(home));
-  await scene.advance(150_000);
-  t.deepEqual(scene.ledger.failovers, []);
-  await scene.advance(40_000);
-
-  t.is(scene.home, standby);
-  t.deepEqual(scene.ledger.losses, []);
-});
-
 test.serial(
   "standby: a move into the pool that keeps failing restarts the database ever more rarely",
   async (t) => {

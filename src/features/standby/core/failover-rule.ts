@@ -12,7 +12,7 @@ import {
   type Node,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { conditionOf, isConnected, isDownOrRemoved, isUp } from "../../../model/node/condition.ts";
+import { conditionOf, isConnected, isDownOrRemoved, isUp, isShutDown } from "../../../model/node/condition.ts";
 import { isAvoided, isEvacuated } from "../../../model/node/findings.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { needsLease } from "../../../model/node/leases.ts";
@@ -103,15 +103,27 @@ export function isFailoverDue(
     );
   const home = view.nodes.get(group.homeId);
   if (group.mode !== "auto" || !isFailing(home)) return false;
-  if (!wantsTasks(view, group) || (isRebootAnnounced(home) && silence.downMs < REBOOT_MS))
-    return false;
-  if (isAwaitedHome(view, group.homeId)) return false;
-  return hasWaited(home, silence) && autoObstacle(view, group) === undefined;
+  if (!wantsTasks(view, group) || isAwaitedHome(view, group.homeId)) return false;
+  const { leaseMs } = silence;
+  const hasStopped = leaseMs === undefined || leaseMs <= 0;
+  const isOver = handsOver(view, group) || hasWaited(home, silence);
+  return hasStopped && isOver && autoObstacle(view, group) === undefined;
+}
+
+/** True if the home has shut down, and its standby has every write. */
+export function hasLastWrites(view: VolumeView, { record, homeId }: StandbyGroup): boolean {
+  return record?.hasLastWrites === true && isShutDown(view.nodes.get(homeId));
+}
+
+/** A manager that shuts down still votes for a moment. Without a quorum after that, the new home would lose its lease. */
+function handsOver(view: VolumeView, group: StandbyGroup): boolean {
+  if (!hasLastWrites(view, group)) return false;
+  const managers = view.nodes.all().filter(({ role }) => role === NodeRole.MANAGER);
+  return 2 * managers.filter(isUp).length > managers.length;
 }
 
 function hasWaited(home: Node | undefined, { downMs, unfitMs, leaseMs }: HomeSilence): boolean {
-  const hasStopped = leaseMs === undefined || leaseMs <= 0;
-  if (!hasStopped) return false;
+  if (isRebootAnnounced(home) && downMs < REBOOT_MS) return false;
   // The switch gets the time of a lease, also if that has ended early.
   if (isConnected(home) && unfitMs >= FAILOVER_PATIENCE_MS) return true;
   if (!isDownOrRemoved(home)) return false;

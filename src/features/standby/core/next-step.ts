@@ -15,19 +15,11 @@ import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { REBOOT_MS, STANDBY_ABSENCE_MS } from "../../../model/node/timers.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isExcluded } from "./candidates.ts";
-import {
-  autoObstacle,
-  isFailoverDue,
-  isRebootAnnounced,
-  promotionProblem,
-  runsOnHome,
-  standbyObstacle,
-  wantsTasks,
-  type HomeSilence,
-} from "./failover-rule.ts";
+import { autoObstacle, isFailoverDue, isRebootAnnounced, promotionProblem, runsOnHome, standbyObstacle, wantsTasks, type HomeSilence, hasLastWrites } from "./failover-rule.ts";
 import { hasService, type StandbyGroup } from "./groups.ts";
 import { START_MS, formerHomeOf, reversibleFailover } from "./return-rule.ts";
 import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";
+import { spareHomeOf } from "./spare-home.ts";
 import { startObstacle } from "./start-obstacle.ts";
 import { isStandbyMode } from "../../../model/task/pool-mode.ts";
 import { isDeploying } from "../../../manager/volumes/core/pool-waits.ts";
@@ -57,6 +49,8 @@ export type Step =
   | "keep"
   /** Undoes a failover whose services have not started. */
   | "return"
+  /** Gives up the copy of a home that has handed over. */
+  | "retire"
   /** Gives up the standby. */
   | "drop"
   /** Moves volumes into their pool, or out of it. */
@@ -83,6 +77,7 @@ const URGENCY = [
   "drop",
   "switch",
   "relocate",
+  "retire",
   "choose",
   "spread",
   "renew",
@@ -138,6 +133,7 @@ export function neededSteps(
     switch: isWanted && mustLeave(view, group, home, node),
     relocate: isReady(home) && isRelocationDue(view, group, history),
     spread: fills.spread && Math.min(history.steadyMs, history.settledMs) >= SPREAD_MS,
+    retire: isPooled && spareHomeOf(view, group) !== undefined,
     choose: fills.choose,
     renew: fills.renew && (history.steadyMs >= RENEWAL_MS || awaitsFreshCopy(record)),
     refill: fills.refill,
@@ -272,6 +268,7 @@ function isSendingLastWrites(
   const isShuttingDown = isShutDown(view.nodes.get(group.homeId));
   return (
     isShuttingDown &&
+    !hasLastWrites(view, group) &&
     failedRounds < MAX_LAST_ATTEMPTS &&
     promotionProblem(view, group) === undefined
   );

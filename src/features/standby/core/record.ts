@@ -2,7 +2,7 @@ import { isLost } from "../../../manager/volumes/core/backup-advice.ts";
 import { failed, failureOf, withoutFailure } from "../../../manager/volumes/core/standby-state.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { Standby } from "../../../model/generated/types.ts";
-import { isUp } from "../../../model/node/condition.ts";
+import { isUp, isShutDown } from "../../../model/node/condition.ts";
 import { awaitsFreshCopy } from "./content-check.ts";
 import { autoObstacle } from "./failover-rule.ts";
 import { failoverWait } from "./failover-wait.ts";
@@ -33,6 +33,7 @@ export function currentRecord(
     ...writeTimes(view, group, record, contact),
     awaySinceMs: isAway ? record.awaySinceMs || Math.floor(contact.wallMs) : 0,
     progress: contact.progress,
+    hasLastWrites: record.hasLastWrites && isShutDown(view.nodes.get(group.homeId)),
     ...failoverWait(view, record, contact),
   };
   const obstacle = mode === "auto" ? autoObstacle(view, { ...group, record: next }) : undefined;

@@ -52,7 +52,7 @@ export async function confirmCopy(
       call,
       group,
       record,
-      { snapshot, names, spaceWarning, isWhole: false },
+      { snapshot, names, spaceWarning, isWhole: false, hasLastWrites: false },
       copiedMs,
     ),
   );

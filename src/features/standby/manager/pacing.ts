@@ -24,6 +24,7 @@ const RETRIES: Readonly<Record<Step, Backoff>> = {
   measure: { firstMs: MEASURE_MS, maxMs: MEASURE_MS },
   keep: { firstMs: 1_000, maxMs: 15_000 },
   return: { firstMs: 5_000, maxMs: 60_000 },
+  retire: { firstMs: 15_000, maxMs: 6 * 3_600_000, factor: 4 },
   drop: { firstMs: 1_000, maxMs: 15_000 },
   switch: { firstMs: 5_000, maxMs: 60_000 },
   relocate: { firstMs: 15_000, maxMs: 60_000 },

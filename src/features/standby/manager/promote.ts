@@ -17,11 +17,12 @@ import {
 import { isUp } from "../../../model/node/condition.ts";
 import { needsLease } from "../../../model/node/leases.ts";
 import { displayName } from "../../../model/node/node-name.ts";
+import { isLossless } from "../../../model/status/standby-status.ts";
 import { mountsOf } from "../../../model/task/named-volumes.ts";
 import { instantText } from "../../../model/time.ts";
 import { untilListed, type CommandCall } from "../../volumes/manager/command-call.ts";
 import { markCopies } from "../../volumes/manager/tidy.ts";
-import { predatesMove } from "../core/failover-rule.ts";
+import { predatesMove, hasLastWrites } from "../core/failover-rule.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { isSnapshotName, takenMsOf } from "../core/snapshots.ts";
 import { homeLeases, sameGroup } from "./records.ts";
@@ -50,8 +51,8 @@ export async function failOver(
   call.store.view((tx) => check(tx, group));
   const { node } = standbyOf(call, group);
   await makeWay(call, group);
-  const { snapshot, copiedMs: lostSinceMs } = await openCopy(call, group);
-  await call.update((tx) => {
+  const { snapshot, copiedMs } = await openCopy(call, group);
+  const failover = await call.update((tx) => {
     // If the home has returned by now, it has more data.
     check(tx, sameGroup(tx, group));
     // A renewal would open the network of a task that still runs on the former home.
@@ -63,10 +64,14 @@ export async function failOver(
     const mayReturn = cause === "auto" && !wasOutdated && !group.record?.homeCheck?.damage;
     const former = { nodeId: group.homeId, hostname, wasOutdated };
     const unusedSnapshot = mayReturn ? snapshot : "";
-    changeHomes(tx, call, group, makeFailover({ atMs, lostSinceMs, ...former, unusedSnapshot }));
+    const isWhole = hasLastWrites(volumeView(tx), group) && hasLastWrites(volumeView(tx), sameGroup(tx, group));
+    const lostSinceMs = isWhole ? atMs : Math.min(copiedMs, atMs - 1);
+    const made = makeFailover({ atMs, lostSinceMs, ...former, unusedSnapshot });
+    changeHomes(tx, call, group, made);
     startSuccessors(tx, group);
+    return made;
   });
-  const reason = `writes since ${instantText(lostSinceMs)} are lost`;
+  const reason = isLossless(failover) ? "its home has shut down" : `writes since ${instantText(failover.lostSinceMs)} are lost`;
   call.log.warn("failed over to a standby", {
     volume: group.names.join(", "),
     nodeId: node.id,

@@ -85,7 +85,7 @@ export function recordCopy(
   { clock }: CommandCall,
   group: StandbyGroup,
   target: Standby,
-  { snapshot, names: sent, spaceWarning, isWhole }: Omit<Transfer, "isLost" | "bytes">,
+  { snapshot, names: sent, spaceWarning, isWhole, hasLastWrites }: Omit<Transfer, "isLost" | "bytes">,
   copiedMs = takenMsOf(snapshot),
 ): void {
   const names = unchanged(tx, group, sent);
@@ -94,7 +94,7 @@ export function recordCopy(
   changeRecord(tx, target, (record) => {
     const isExact = staysExact && (isWhole || record.isExact);
     const contentCheck = isWhole ? afterWholeCopy(record.contentCheck) : record.contentCheck;
-    const next = observed(copied(record, { snapshot, names, copiedMs, seenMs, isExact }), {
+    const next = observed(copied(record, { snapshot, names, copiedMs, seenMs, isExact, hasLastWrites }), {
       spaceWarning,
       contentCheck,
     });

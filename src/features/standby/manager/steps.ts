@@ -12,6 +12,7 @@ import type { Pacing } from "./pacing.ts";
 import { failOver, type Objection } from "./promote.ts";
 import { changeRecord, linkRecord, releaseCopy, sameGroup, observe } from "./records.ts";
 import { relocate } from "./relocate.ts";
+import { retireHome } from "./retire-home.ts";
 import { keepFailover, returnHome } from "./return-home.ts";
 import { copyOnce } from "./round.ts";
 import { homeNodeOf, measurePool, type StandbyCall, type TurnCall } from "./standby-call.ts";
@@ -68,6 +69,7 @@ export const STEPS: Readonly<Record<Step, StepWork>> = {
       // Without services, only the record says that the volumes keep a history.
       if (now.mode !== "history") linkRecord(tx, now, undefined);
     }),
+  retire: locked(retireHome),
   relocate: locked(changePool),
   spread: spreadStandby,
   choose: chooseStandby,

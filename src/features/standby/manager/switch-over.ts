@@ -6,11 +6,7 @@ import { reversed } from "../../../manager/volumes/core/standby-state.ts";
 import { targetsOf } from "../../../manager/volumes/core/targets.ts";
 import { checkLock, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
 import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
-import {
-  makeMoveVolumeRequest,
-  type Standby,
-  type VolumeProgress,
-} from "../../../model/generated/types.ts";
+import { makeMoveVolumeRequest, type Standby, type VolumeProgress, type Node } from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
 import { followerTasks } from "../../volumes/manager/choose-target.ts";
@@ -188,11 +184,7 @@ async function reverse(
   record: Standby,
 ): Promise<boolean> {
   try {
-    const order = poolOrder("demote", { id: record.poolId, base: record.snapshot }, names);
-    await unlessStalled(call, source, 2 * STALL_MS, (signal) =>
-      call.relay.call(source, order, signal),
-    );
-    await untilListed(call, source, names, "gone");
+    await demote(call, source, record, names);
     return await call.update((tx) => {
       const group = groupWith(volumeView(tx), names[0] ?? "");
       if (group) linkRecord(tx, group, record);
@@ -205,4 +197,16 @@ async function reverse(
     });
     return false;
   }
+}
+
+/** Has a former home delete its live files, if the record's snapshot has them all. */
+export async function demote(
+  call: StandbyCall,
+  node: Node,
+  { poolId, snapshot }: Standby,
+  names: readonly string[],
+): Promise<void> {
+  const order = poolOrder("demote", { id: poolId, base: snapshot }, names);
+  await unlessStalled(call, node, 2 * STALL_MS, (signal) => call.relay.call(node, order, signal));
+  await untilListed(call, node, names, "gone");
 }

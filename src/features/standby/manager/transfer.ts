@@ -53,7 +53,7 @@ export interface RoundOptions {
   readonly onStandbyFault?: (error: unknown) => void;
 }
 
-export interface Transfer extends Pick<Standby, "snapshot" | "names" | "spaceWarning"> {
+export interface Transfer extends Pick<Standby, "snapshot" | "names" | "spaceWarning" | "hasLastWrites"> {
   /** The node no longer has the pool, or the base of the difference. */
   readonly isLost: boolean;
   readonly isWhole: boolean;
@@ -195,7 +195,7 @@ async function relay(
   { snapshot, names, facts, links, replies }: Stream,
   { stallMs = STALL_MS, onBytes, onStandbyFault }: RoundOptions,
 ): Promise<Transfer> {
-  const { isWhole, history, usedBytes } = facts;
+  const { isWhole, history, usedBytes, hasLastWrites } = facts;
   let bytes = 0;
   let homeError: unknown;
   const limitMs = (): number => stallMs + flushMs(bytes);
@@ -228,5 +228,5 @@ async function relay(
   });
   const copy = reply?.pool ?? noFacts(node);
   const [{ isLost }, spaceWarning] = [copy, spaceWarningOf(facts, copy, node)];
-  return { snapshot, names, spaceWarning, isLost, isWhole, bytes };
+  return { snapshot, names, spaceWarning, isLost, isWhole, hasLastWrites, bytes };
 }

@@ -51,7 +51,7 @@ function commit(tx: WriteTx, call: CommandCall, plan: SurvivorPlan): void {
   if (problem !== undefined) precondition(problem);
   const node = tx.nodes.get(plan.node.id) ?? notFound("node", plan.node.id);
   const atMs = Math.floor(call.clock.wallMs());
-  const lostSinceMs = Math.min(atMs, plan.pool.copiedMs);
+  const lostSinceMs = Math.min(atMs - 1, plan.pool.copiedMs);
   for (const name of plan.names) {
     const { nodeId = "", hostname = "" } = VOLUME_HOMES.get(tx, name) ?? {};
     changeHome(tx, call, name, node);

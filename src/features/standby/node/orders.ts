@@ -36,6 +36,7 @@ export class PoolOrders {
   >();
   readonly #conversions = new PoolConversions();
   #orderCount = 0;
+  #isShutDown = false;
   /** For each pool that takes rounds, the number of the latest order that has sent a snapshot. */
   readonly #sent = new Map<string, number>();
 
@@ -45,6 +46,7 @@ export class PoolOrders {
   }
 
   watchSends(): () => boolean {
+    this.#isShutDown = true;
     const count = this.#orderCount;
     return () => [...this.#sent.values()].every((number) => number > count);
   }
@@ -64,6 +66,7 @@ export class PoolOrders {
       host: this.#host,
       clock: this.#clock,
       pool,
+      isShutDown: this.#isShutDown,
       untilIdle: (inner) => unlessAborted(Promise.resolve(this.#latest.get(pool.id)?.ended), inner),
     });
     let end = (): void => undefined;

@@ -10,6 +10,8 @@ export interface PoolCall extends OrderCall {
   readonly clock: Clock;
   readonly host: Pools;
   readonly pool: PoolOrder;
+  /** True if the host had stopped its tasks for a shutdown when the order arrived. */
+  readonly isShutDown: boolean;
   /** Waits for the round in progress, or another order that has the pool to itself. */
   readonly untilIdle: (signal: AbortSignal) => Promise<unknown>;
 }

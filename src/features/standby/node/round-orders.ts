@@ -1,3 +1,4 @@
+import { OperationalError } from "../../../base/errors.ts";
 import { makePoolFacts, type PoolFacts } from "../../../model/generated/types.ts";
 import { subvolumeRefusal } from "../../../model/status/omissions.ts";
 import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
@@ -77,6 +78,7 @@ export async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
   const isWhole = pool.isWhole || !snapshots.includes(pool.base);
   await host.keepSnapshots(pool.id, [pool.base, ...pool.pinned], signal);
   await checkStopped();
+  const hasLastWrites = call.isShutDown && !pool.isRepeat && !pool.point && (await areUnused(call));
   if (pool.isRepeat) await host.repeatSnapshot(pool.id, pool.snapshot, pool.base, signal);
   else if (pool.point)
     await host.points.store.toSnapshot(pool.id, pool.point.id, pool.snapshot, signal);
@@ -84,7 +86,21 @@ export async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
   await checkStopped();
   const history = extended(before, pool.snapshot, pool.base);
   await host.changeMark(pool.id, { history }, signal);
-  return makePoolFacts({ usedBytes, spaceWarning, hasNewErrors, history, isWhole });
+  return makePoolFacts({ usedBytes, spaceWarning, hasNewErrors, history, isWhole, hasLastWrites });
+}
+
+/** A container may have survived its stop, or may not be a task. */
+function areUnused({ order, volumes, clock, signal }: PoolCall): Promise<boolean> {
+  const check = async (inner: AbortSignal): Promise<boolean> => {
+    for (const name of order.names) await volumes.checkUnused(name, inner);
+    return true;
+  };
+  return withDeadline(clock, ENGINE_MS, signal, (inner) => unlessAborted(check(inner), inner)).catch(
+    (error: unknown) => {
+      if (signal.aborted || !(error instanceof OperationalError)) throw error;
+      return false;
+    },
+  );
 }
 
 export async function* receive(call: PoolCall): Replies {

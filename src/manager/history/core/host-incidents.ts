@@ -1,5 +1,6 @@
 import type { Incident, VolumeHome } from "../../../model/generated/types.ts";
 import { isUp } from "../../../model/node/condition.ts";
+import { isLossless } from "../../../model/status/standby-status.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { isLive, reachedAtMs } from "../../orchestrator/task-order.ts";
 import { faultOf, type HostFault } from "./host-faults.ts";
@@ -62,7 +63,7 @@ export function reviewHome(review: Review, home: VolumeHome, before: VolumeHome 
     if (!incident) return;
     book.note(incident.id, toMs, `Failed over to the copy of ${volume} on ${host}`);
     book.change(incident.id, ({ lostWrites }) =>
-      lostWrites.some((each) => each.volume === volume && each.toMs === toMs)
+      isLossless(failover) || lostWrites.some((each) => each.volume === volume && each.toMs === toMs)
         ? {}
         : { lostWrites: [...lostWrites, { volume, fromMs, toMs }] },
     );

@@ -1,6 +1,7 @@
 // A failover is open, and reported, for as long as the former home has the writes that it lost.
 
 import type { Failover, VolumeHome } from "../../../model/generated/types.ts";
+import { isLossless } from "../../../model/status/standby-status.ts";
 import { isReplacedName, isReplacedNameOf } from "../../../model/task/replaced-name.ts";
 import { withLoss } from "./losses.ts";
 import { hasCopy, type VolumeView } from "./volume-view.ts";
@@ -30,7 +31,7 @@ export function failoversBeside(
 export function withFailover(home: VolumeHome, failover: Failover): VolumeHome {
   const ordinal = (home.earlierFailovers.at(-1)?.ordinal ?? -1) + 1;
   return {
-    ...withLoss(home, "failover", failover.lostSinceMs, failover.atMs),
+    ...(isLossless(failover) ? home : withLoss(home, "failover", failover.lostSinceMs, failover.atMs)),
     failover: { ...failover, ordinal },
   };
 }

@@ -65,7 +65,7 @@ export function reserved(record: Standby, nodeId: string): Standby {
 /** The snapshot is on the node's disk, and the home has all its writes. That ends every doubt about the copy. */
 export function copied(
   record: Standby,
-  round: CopyFields & Pick<Standby, "seenMs" | "isExact">,
+  round: CopyFields & Pick<Standby, "seenMs" | "isExact" | "hasLastWrites">,
 ): Standby {
   expectState(record, "empty", "complete", "ahead");
   const next = {
@@ -114,6 +114,15 @@ export function reversed(
   expectState(record, "complete", "ahead");
   const { homeCheck: copyCheck, copyCheck: homeCheck } = record;
   return { ...record, ...formerHome, homeCheck, copyCheck, pullError: "" };
+}
+
+/** For a record that no home names: a former home keeps only its last snapshot. */
+export function formerHome(
+  copy: Pick<Standby, "id" | "nodeId" | "poolId" | "snapshot" | "names">,
+): Standby {
+  const record = makeStandby(copy);
+  expectState(record, "complete");
+  return record;
 }
 
 /** The copy of this volume cannot be promoted until the next round. */

@@ -1,0 +1,38 @@
+import test from "ava";
+import { shutDown } from "../../simulator/shut-down.ts";
+import { Scene } from "./scene.ts";
+
+test.serial("hand-over: a reboot moves the database at once, and leaves nothing", async (t) => {
+  const scene = await Scene.up();
+  const { home, volumes } = scene;
+  const standby = (await scene.status()).hostname;
+
+  await shutDown(volumes.cluster, scene.machine(home));
+  await scene.advance(3_000);
+
+  t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [[standby], []]);
+  t.regex(await volumes.explain("db"), /writes were not lost/);
+  await volumes.recover(home);
+  await scene.advance(60_000);
+  t.deepEqual(volumes.hostsWith("data"), [standby]);
+  t.is(
+    volumes.cluster.machines.reduce((sum, { engine }) => sum + engine.pools.byId.size, 0),
+    2,
+  );
+});
+
+test.serial("hand-over: without the last round, a reboot gets three minutes", async (t) => {
+  const scene = await Scene.up();
+  const { home, volumes } = scene;
+  const standby = (await scene.status()).hostname;
+  const { pools } = scene.machine(standby).engine;
+
+  pools.refusal = "its disk is full";
+  await shutDown(volumes.cluster, scene.machine(home));
+  pools.refusal = undefined;
+  await scene.advance(150_000);
+  t.deepEqual(scene.ledger.failovers, []);
+  await scene.advance(40_000);
+
+  t.is(scene.home, standby);
+});
