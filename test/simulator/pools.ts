@@ -1,6 +1,7 @@
 // A simulated snapshot is the text of each volume in the pool. A stream is its difference from a base, as JSON.
 
 import { deepEqual } from "../../src/base/object/deep-equal.ts";
+import type { Digests } from "../../src/features/standby/core/content-check.ts";
 import { newVolumesOf } from "../../src/features/standby/node/new-volumes.ts";
 import { PoolOrders } from "../../src/features/standby/node/orders.ts";
 import { DiskFull, type Pools, type PoolState } from "../../src/features/standby/node/pools.ts";
@@ -69,6 +70,8 @@ export class SimPools {
   isHung = false;
   /** The volumes in which the last round of a move finds a subvolume. */
   nestedNames: readonly string[] = [];
+  /** Overrides the digests of every snapshot, for a fault that no fresh copy repairs. */
+  wrongDigests: Partial<Digests> = {};
   checkMs = 1_000;
   digestMs = 1_000;
   /** The space that each point takes, beyond its data. */
@@ -179,7 +182,7 @@ export class SimPools {
       digest: async (id, snapshot, _isUrgent, signal) => {
         const digests = await step(signal, () => digestsOf(this.#pool(id), snapshot));
         const read = () => (this.#pool(id).rot ? refuse("EIO: i/o error, read") : digests);
-        return request(signal, read, this.digestMs);
+        return { ...(await request(signal, read, this.digestMs)), ...this.wrongDigests };
       },
       repeatSnapshot: (id, snapshot, base, signal) =>
         step(signal, () => this.#addSnapshot(id, snapshot, this.#snapshot(id, base))),

@@ -10,8 +10,6 @@ export interface SimSnapshots {
   readonly snapshots: Map<string, Files>;
   /** By snapshot. A received one has the sender's. Btrfs finds a base by this, not by its name. */
   uuids?: Map<string, string>;
-  /** Overrides the digests of every snapshot, for a fault that no fresh copy repairs. */
-  wrongDigests?: Partial<Digests>;
 }
 
 export function addSnapshot(pool: SimSnapshots, name: string, files: Files, uuid: string): void {
@@ -36,7 +34,7 @@ export function digestsOf(pool: SimSnapshots, name: string): Digests {
   const files = filesOf(pool, name);
   const text = JSON.stringify(files, Object.keys(files).sort());
   const contentsDigest = createHash("sha256").update(text).digest("hex");
-  return { contentsDigest, metadataDigest: "none", ...pool.wrongDigests };
+  return { contentsDigest, metadataDigest: "none" };
 }
 
 export function streamOf(

@@ -57,7 +57,8 @@ export function isLossless({ atMs, lostSinceMs }: Failover): boolean {
 /** Completes "writes". `copy` names the former home's data. */
 export function lossText(failover: Failover, copy: string): string {
   const { lostSinceMs, hostname, wasOutdated } = failover;
-  if (isLossless(failover)) return `were not lost: ${hostname} sent the last ones before it shut down`;
+  if (isLossless(failover))
+    return `were not lost: ${hostname} sent the last ones before it shut down`;
   const since = `since ${instantText(lostSinceMs)}`;
   return wasOutdated
     ? `${since} are lost: ${copy} on ${hostname} came from an older disk`

@@ -11,7 +11,14 @@ import {
   vacated,
 } from "../../../src/manager/volumes/core/standby-state.ts";
 
-const ROUND = { snapshot: "1-5", copiedMs: 5, names: ["data"], seenMs: 6, isExact: true, hasLastWrites: false };
+const ROUND = {
+  snapshot: "1-5",
+  copiedMs: 5,
+  names: ["data"],
+  seenMs: 6,
+  isExact: true,
+  hasLastWrites: false,
+};
 const vacant = vacated({ id: "s", mode: "auto" });
 const empty = reserved(vacant, "node");
 const complete = copied(empty, ROUND);

@@ -13,7 +13,7 @@ async function copiedScene(wrongDigests: Partial<Digests> = {}) {
   const home = scene.machine(scene.home);
   const standby = scene.machine((await scene.status()).hostname);
   const pool = [...standby.engine.pools.byId.values()][0]!;
-  pool.wrongDigests = wrongDigests;
+  standby.engine.pools.wrongDigests = wrongDigests;
   const sent = { whole: 0 };
   home.engine.pools.onSend = (base) => (sent.whole += Number(base === undefined));
   const spoil = (): void => {
@@ -41,6 +41,7 @@ test.serial(
       t.is(sent.whole, copies);
     }
 
+    await scene.advance(60_000);
     t.like(await scene.status(), { difference: "", problem: "" });
     t.not((await scene.status()).comparedMs, 0);
   },

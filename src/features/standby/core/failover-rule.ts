@@ -12,7 +12,13 @@ import {
   type Node,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { conditionOf, isConnected, isDownOrRemoved, isUp, isShutDown } from "../../../model/node/condition.ts";
+import {
+  conditionOf,
+  isConnected,
+  isDownOrRemoved,
+  isUp,
+  isShutDown,
+} from "../../../model/node/condition.ts";
 import { isAvoided, isEvacuated } from "../../../model/node/findings.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { needsLease } from "../../../model/node/leases.ts";

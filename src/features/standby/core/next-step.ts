@@ -15,7 +15,17 @@ import { hasHoldLabel } from "../../../model/node/hold.ts";
 import { REBOOT_MS, STANDBY_ABSENCE_MS } from "../../../model/node/timers.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isExcluded } from "./candidates.ts";
-import { autoObstacle, isFailoverDue, isRebootAnnounced, promotionProblem, runsOnHome, standbyObstacle, wantsTasks, type HomeSilence, hasLastWrites } from "./failover-rule.ts";
+import {
+  autoObstacle,
+  isFailoverDue,
+  isRebootAnnounced,
+  promotionProblem,
+  runsOnHome,
+  standbyObstacle,
+  wantsTasks,
+  type HomeSilence,
+  hasLastWrites,
+} from "./failover-rule.ts";
 import { hasService, type StandbyGroup } from "./groups.ts";
 import { START_MS, formerHomeOf, reversibleFailover } from "./return-rule.ts";
 import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";

@@ -64,14 +64,17 @@ export async function failOver(
     const mayReturn = cause === "auto" && !wasOutdated && !group.record?.homeCheck?.damage;
     const former = { nodeId: group.homeId, hostname, wasOutdated };
     const unusedSnapshot = mayReturn ? snapshot : "";
-    const isWhole = hasLastWrites(volumeView(tx), group) && hasLastWrites(volumeView(tx), sameGroup(tx, group));
+    const isWhole =
+      hasLastWrites(volumeView(tx), group) && hasLastWrites(volumeView(tx), sameGroup(tx, group));
     const lostSinceMs = isWhole ? atMs : Math.min(copiedMs, atMs - 1);
     const made = makeFailover({ atMs, lostSinceMs, ...former, unusedSnapshot });
     changeHomes(tx, call, group, made);
     startSuccessors(tx, group);
     return made;
   });
-  const reason = isLossless(failover) ? "its home has shut down" : `writes since ${instantText(failover.lostSinceMs)} are lost`;
+  const reason = isLossless(failover)
+    ? "its home has shut down"
+    : `writes since ${instantText(failover.lostSinceMs)} are lost`;
   call.log.warn("failed over to a standby", {
     volume: group.names.join(", "),
     nodeId: node.id,

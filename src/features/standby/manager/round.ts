@@ -85,7 +85,13 @@ export function recordCopy(
   { clock }: CommandCall,
   group: StandbyGroup,
   target: Standby,
-  { snapshot, names: sent, spaceWarning, isWhole, hasLastWrites }: Omit<Transfer, "isLost" | "bytes">,
+  {
+    snapshot,
+    names: sent,
+    spaceWarning,
+    isWhole,
+    hasLastWrites,
+  }: Omit<Transfer, "isLost" | "bytes">,
   copiedMs = takenMsOf(snapshot),
 ): void {
   const names = unchanged(tx, group, sent);
@@ -94,10 +100,13 @@ export function recordCopy(
   changeRecord(tx, target, (record) => {
     const isExact = staysExact && (isWhole || record.isExact);
     const contentCheck = isWhole ? afterWholeCopy(record.contentCheck) : record.contentCheck;
-    const next = observed(copied(record, { snapshot, names, copiedMs, seenMs, isExact, hasLastWrites }), {
-      spaceWarning,
-      contentCheck,
-    });
+    const next = observed(
+      copied(record, { snapshot, names, copiedMs, seenMs, isExact, hasLastWrites }),
+      {
+        spaceWarning,
+        contentCheck,
+      },
+    );
     return failureOutlastsRound(group, next) ? next : withoutFailure(next);
   });
 }

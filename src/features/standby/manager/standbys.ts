@@ -252,12 +252,13 @@ export class Standbys {
 
   async #take(step: Step, group: StandbyGroup, pacing: Pacing, turn: Turn): Promise<void> {
     const { clock, log } = this.#term;
-    const { signal, protect } = turn;
+    const { signal, protect, giveWay } = turn;
     const call: StepCall = {
       ...this.#term,
       signal,
       pacing,
       protect,
+      giveWay,
       besideRounds: this.#besideRoundsOf(step, group, turn),
       borrow: (names, work) => this.command(call, names, work, { yields: true }),
       autoObjection: (tx, now) =>

@@ -32,16 +32,14 @@ import {
   plannedPoolOf,
 } from "../core/relocation.ts";
 import { withCopyProgress } from "./progress.ts";
-import { longWorkKeys } from "./turns.ts";
+import { longWorkKeys, type Turn } from "./turns.ts";
 
 const STALLS: Backoff = { firstMs: STALL_MS, maxMs: 32 * STALL_MS };
 
-export interface StepCall extends TurnCall {
+export interface StepCall extends TurnCall, Pick<Turn, "protect" | "giveWay"> {
   readonly pacing: Pacing;
   /** Objects unless an automatic failover is due. */
   readonly autoObjection: Objection;
-  /** Keeps a failover that becomes due from interrupting the step. */
-  readonly protect: () => void;
   /** Runs `work` with the locks of other groups' volumes, and without their rounds. */
   readonly borrow: (
     names: readonly string[],
@@ -143,7 +141,8 @@ async function copy(
     if (isRejection(error)) pacing.standbyFaults++;
   };
   // A standby that is only slow, and that no node can replace, must finish in the end.
-  const stallMs = call.fills.has(group.poolId) ? STALL_MS : backoffMs(STALLS, pacing.stalls + 1);
+  const stallMs = backoffMs(STALLS, pacing.stalls + 1);
+  if (pacing.stalls > 0) call.giveWay();
   const options = { stallMs, onBytes, onStandbyFault };
   const isCurrent = pacing.isIdle && (await confirmCopy(call, group, options));
   const bytes = isCurrent

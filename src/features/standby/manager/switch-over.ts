@@ -6,7 +6,12 @@ import { reversed } from "../../../manager/volumes/core/standby-state.ts";
 import { targetsOf } from "../../../manager/volumes/core/targets.ts";
 import { checkLock, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
 import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
-import { makeMoveVolumeRequest, type Standby, type VolumeProgress, type Node } from "../../../model/generated/types.ts";
+import {
+  makeMoveVolumeRequest,
+  type Standby,
+  type VolumeProgress,
+  type Node,
+} from "../../../model/generated/types.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
 import { followerTasks } from "../../volumes/manager/choose-target.ts";

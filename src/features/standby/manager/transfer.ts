@@ -53,7 +53,10 @@ export interface RoundOptions {
   readonly onStandbyFault?: (error: unknown) => void;
 }
 
-export interface Transfer extends Pick<Standby, "snapshot" | "names" | "spaceWarning" | "hasLastWrites"> {
+export interface Transfer extends Pick<
+  Standby,
+  "snapshot" | "names" | "spaceWarning" | "hasLastWrites"
+> {
   /** The node no longer has the pool, or the base of the difference. */
   readonly isLost: boolean;
   readonly isWhole: boolean;

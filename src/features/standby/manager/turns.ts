@@ -11,6 +11,8 @@ export interface Turn {
   readonly abort: (reason: Error) => void;
   /** Keeps a failover that becomes due from interrupting it. */
   readonly protect: () => void;
+  /** Ends it as soon as a turn with long work needs the volumes back. */
+  readonly giveWay: () => void;
   readonly besideRounds: BesideRounds;
 }
 
@@ -19,6 +21,7 @@ export interface Holder {
   readonly done: Promise<unknown>;
   /** True if a failover may interrupt it. */
   yields: boolean;
+  givesWay: boolean;
 }
 
 /** Only one turn at a time has long work beside a volume's rounds. */
@@ -62,6 +65,7 @@ export class Turns {
       signal: controller.signal,
       abort: (reason) => controller.abort(reason),
       protect: () => (holder.yields = false),
+      giveWay: () => (holder.givesWay = true),
       besideRounds: (long) => this.#lend(holder, names, long),
     };
     // Starts after the caller's view of the store has ended.
@@ -71,7 +75,7 @@ export class Turns {
         release();
         this.#release(holder, [...names, ...keys, ...longWorkKeys(names)]);
       });
-    const holder: Holder = { controller, done, yields: true };
+    const holder: Holder = { controller, done, yields: true, givesWay: false };
     for (const key of [...names, ...keys]) this.#holders.set(key, holder);
     return done;
   }
@@ -92,6 +96,8 @@ export class Turns {
   async #reclaim(holder: Holder, names: readonly string[]): Promise<void> {
     const { signal } = holder.controller;
     this.#reclaimed.set(holder, names);
+    for (const { controller, givesWay } of signal.aborted ? [] : this.holdersOf(names))
+      if (givesWay) controller.abort(new OperationalError("cancelled", "A fill needs the volume"));
     while (!signal.aborted && names.some((name) => this.#holders.has(name)))
       await this.#released.wait(signal);
     this.#reclaimed.delete(holder);

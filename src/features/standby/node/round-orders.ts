@@ -95,12 +95,12 @@ function areUnused({ order, volumes, clock, signal }: PoolCall): Promise<boolean
     for (const name of order.names) await volumes.checkUnused(name, inner);
     return true;
   };
-  return withDeadline(clock, ENGINE_MS, signal, (inner) => unlessAborted(check(inner), inner)).catch(
-    (error: unknown) => {
-      if (signal.aborted || !(error instanceof OperationalError)) throw error;
-      return false;
-    },
-  );
+  return withDeadline(clock, ENGINE_MS, signal, (inner) =>
+    unlessAborted(check(inner), inner),
+  ).catch((error: unknown) => {
+    if (signal.aborted || !(error instanceof OperationalError)) throw error;
+    return false;
+  });
 }
 
 export async function* receive(call: PoolCall): Replies {

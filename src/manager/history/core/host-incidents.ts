@@ -63,7 +63,8 @@ export function reviewHome(review: Review, home: VolumeHome, before: VolumeHome 
     if (!incident) return;
     book.note(incident.id, toMs, `Failed over to the copy of ${volume} on ${host}`);
     book.change(incident.id, ({ lostWrites }) =>
-      isLossless(failover) || lostWrites.some((each) => each.volume === volume && each.toMs === toMs)
+      isLossless(failover) ||
+      lostWrites.some((each) => each.volume === volume && each.toMs === toMs)
         ? {}
         : { lostWrites: [...lostWrites, { volume, fromMs, toMs }] },
     );

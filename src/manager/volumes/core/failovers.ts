@@ -31,7 +31,9 @@ export function failoversBeside(
 export function withFailover(home: VolumeHome, failover: Failover): VolumeHome {
   const ordinal = (home.earlierFailovers.at(-1)?.ordinal ?? -1) + 1;
   return {
-    ...(isLossless(failover) ? home : withLoss(home, "failover", failover.lostSinceMs, failover.atMs)),
+    ...(isLossless(failover)
+      ? home
+      : withLoss(home, "failover", failover.lostSinceMs, failover.atMs)),
     failover: { ...failover, ordinal },
   };
 }
