@@ -1,17 +1,16 @@
 import { listNames } from "../../base/text.ts";
 import type { Step } from "../../model/board/messages.ts";
 import { ageText } from "../../model/board/text.ts";
-import type { Node, StandbyStatus, Task } from "../../model/generated/types.ts";
-import { isUp } from "../../model/node/condition.ts";
+import type { Node, Task } from "../../model/generated/types.ts";
 import { survivorText, useCommand } from "../../model/status/survivor-text.ts";
 import { isAnchor, namedVolumesOf, plainVolumesOf } from "../../model/task/named-volumes.ts";
 import { backupWith, restoreCommandOf, restoreOf } from "../volumes/core/backup-advice.ts";
-import { standbyRecordOf, standbyStatusOf } from "../volumes/core/standby.ts";
+import { standbyRecordOf, standbyStatusOf, completeStandby } from "../volumes/core/standby.ts";
 import { offeredCopy } from "../volumes/core/survivors.ts";
 import { isMarked, type VolumeView } from "../volumes/core/volume-view.ts";
 import { isAwaitedHome } from "../volumes/core/awaited-homes.ts";
 import { displayName, nodeArgument } from "../../model/node/node-name.ts";
-import { choosableNodes } from "../volumes/core/problems.ts";
+import { waysOutOf, type WayOut } from "../volumes/core/ways-out.ts";
 
 /** Further volumes without a backup are named once these have been dealt with. */
 const MAX_FORGOTTEN = 3;
@@ -24,8 +23,10 @@ export function dataSteps(
   nowMs: number,
 ): readonly Step[] {
   const all = volumesOn(view, nodeId);
-  const others = all.filter((name) => !offeredCopy(view, name) && !nodeToChoose(view, name));
-  const names = others.filter((name) => !completeStandby(view, name) || hasNewerBackup(view, name));
+  const offers = (name: string, ...kinds: readonly WayOut["kind"][]): boolean =>
+    waysOf(view, name).some(({ kind }) => kinds.includes(kind));
+  const others = all.filter((name) => !offers(name, "survivor") && !nodeToChoose(view, name));
+  const names = others.filter((name) => offers(name, "restore", "import"));
   const restore = restoreOf(view, names, nowMs);
   const needed = new Set(tasks.flatMap((task) => namedVolumesOf(task).map(({ name }) => name)));
   const unsaved = names.filter((name) => needed.has(name) && !backupWith(view, name)?.last);
@@ -48,11 +49,16 @@ export function dataSteps(
   ];
 }
 
-/** Returns a node whose copy may be current, as after a restore of the cluster. A standby's copy comes first. */
-function nodeToChoose(view: VolumeView, name: string): Node | undefined {
+function waysOf(view: VolumeView, name: string): readonly WayOut[] {
   const home = view.homes.get(name);
-  if (!home || completeStandby(view, name) || offeredCopy(view, name)) return undefined;
-  return choosableNodes(view, home).find(({ id }) => !isMarked(view, id, name));
+  return home ? waysOutOf(view, home) : [];
+}
+
+function nodeToChoose(view: VolumeView, name: string): Node | undefined {
+  const [best] = waysOf(view, name);
+  return best?.kind === "choose"
+    ? best.nodes.find(({ id }) => !isMarked(view, id, name))
+    : undefined;
 }
 
 function choiceStep(view: VolumeView, name: string): Step | undefined {
@@ -88,29 +94,11 @@ function survivorSteps(view: VolumeView, names: readonly string[]): readonly Ste
   });
 }
 
-/** True if the standby has fallen behind the backups. All its volumes must return to the same instant. */
-export function hasNewerBackup(view: VolumeView, name: string): boolean {
-  const standby = completeStandby(view, name);
-  return (
-    standby?.state === "behind" &&
-    standby.volumes.every((each) => {
-      const { last, verifyError } = backupWith(view, each) ?? {};
-      return verifyError === "" && (last?.timeMs ?? 0) > standby.copiedMs;
-    })
-  );
-}
-
 export function volumesOn(view: VolumeView, nodeId: string): readonly string[] {
   return view.homes
     .all()
     .flatMap((home) => (home.nodeId === nodeId && !isAnchor(home.name) ? home.name : []))
     .sort();
-}
-
-/** Returns the volume's standby if it has a complete copy, on a node that is ready. */
-export function completeStandby(view: VolumeView, name: string): StandbyStatus | undefined {
-  const status = standbyStatusOf(view, name);
-  return status?.copiedMs && isUp(view.nodes.get(status.nodeId)) ? status : undefined;
 }
 
 /** Returns one step for each group of the volumes that has such a standby. */

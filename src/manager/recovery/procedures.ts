@@ -13,9 +13,9 @@ import {
   type Diagnosis,
 } from "../../model/node/remedies.ts";
 import type { VolumeView } from "../volumes/core/volume-view.ts";
+import { choosableNodes } from "../volumes/core/ways-out.ts";
 import { constraintSteps } from "./constraint-steps.ts";
 import { dataSteps, failoverSteps, volumesOn } from "./data-steps.ts";
-import { choosableNodes } from "../volumes/core/problems.ts";
 
 /** Returns the procedures for a node that is unfit, is down or was removed. `tasks` are those that wait for it. */
 export function proceduresFor(

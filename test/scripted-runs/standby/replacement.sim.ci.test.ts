@@ -50,3 +50,15 @@ test.serial("standby: the problem of one that is down does not blame the network
 
   t.regex((await scene.status()).problem, / behind: .*is down/);
 });
+
+test.serial("standby: one that is down too must be brought back before a failover", async (t) => {
+  const scene = await Scene.up(databaseSpec("manual"));
+  const { hostname } = await scene.status();
+
+  scene.machine(hostname).losePower();
+  await scene.volumes.lose(scene.home);
+
+  const advice = await scene.volumes.explain("db");
+  t.regex(advice, new RegExp(`bring back ${hostname}, and then run "skein volume failover`));
+  t.notRegex(advice, /or run "skein volume failover/);
+});

@@ -2,8 +2,9 @@ import type { DataLoss } from "../../../model/board/risks.ts";
 import { ageText, bytesText } from "../../../model/board/text.ts";
 import type { BackupSettings } from "../../../model/generated/types.ts";
 import { backupWith } from "../../volumes/core/backup-advice.ts";
-import { completeStandby, hasNewerBackup } from "../../recovery/data-steps.ts";
+import { completeStandby } from "../../volumes/core/standby.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
+import { hasNewerBackup } from "../../volumes/core/ways-out.ts";
 
 export interface DataView {
   readonly volumes: VolumeView;

@@ -7,8 +7,9 @@ import {
   type VolumeInventory,
 } from "../../../model/generated/types.ts";
 import { mountsNamedVolume, namedVolumesOf } from "../../../model/task/named-volumes.ts";
-import { completeStandby, failsOverAutomatically } from "../../recovery/data-steps.ts";
+import { failsOverAutomatically } from "../../recovery/data-steps.ts";
 import { claimedHomes } from "../../volumes/core/homes.ts";
+import { completeStandby } from "../../volumes/core/standby.ts";
 import { volumeRuleOf } from "../../volumes/core/volume-rule.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
 

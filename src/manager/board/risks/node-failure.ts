@@ -8,7 +8,7 @@ import { keepingObstacle } from "../../../model/images/kept.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
 import { isServing } from "../../orchestrator/task-order.ts";
-import { completeStandby } from "../../recovery/data-steps.ts";
+import { completeStandby } from "../../volumes/core/standby.ts";
 import { hasCopy } from "../../volumes/core/volume-view.ts";
 import { lossOf } from "../data/copies.ts";
 import { spareManagers } from "../problems/cluster-problems.ts";

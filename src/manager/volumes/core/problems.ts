@@ -20,23 +20,26 @@ import {
 import { listNames } from "../../../base/text.ts";
 import { isRecreated } from "./identity.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
-import { failoverAdviceOf, lastCopyAdviceOf } from "./standby.ts";
+import { lastCopyAdviceOf } from "./standby.ts";
 import { restoreCommandOf } from "./backup-advice.ts";
 import { conflictProblem } from "./copy-faults.ts";
-import { offeredCopy, survivorAdvice } from "./survivors.ts";
+import { survivorAdvice } from "./survivors.ts";
 import { isRewinding, rewindProblem } from "./rewinding.ts";
+import {
+  chooseCommand,
+  otherNodesWithCopy,
+  waysOutOf,
+  waysOutText,
+  type HomeName,
+} from "./ways-out.ts";
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
-type HomeName = Pick<VolumeHome, "name" | "nodeId" | "hostname">;
-
-const FORGET = (view: VolumeView, name: string): string =>
-  `run ${restoreCommandOf(view, name) ?? `"skein volume import --replace ${name}" with an archive`}, or "skein volume forget ${name}" to start with an empty volume`;
-
-/** The ways out when the home's copy is out of reach. */
-const waysOut = (view: VolumeView, home: HomeName, lastResort = ""): string =>
-  (offeredCopy(view, home.name) ? undefined : lastCopyAdviceOf(view, home.name)) ??
-  survivorAdvice(view, home.name) + otherCopy(view, home) + FORGET(view, home.name) + lastResort;
+/** `lastResort` follows only if no standby is within reach. */
+function waysOut(view: VolumeView, home: HomeName, lastResort = ""): string {
+  const ways = waysOutOf(view, home);
+  return waysOutText(view, home.name, ways) + (ways[0]?.kind === "standby" ? "" : lastResort);
+}
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {
   if (isRewinding(home) && isUp(view.nodes.get(home.nodeId)))
@@ -187,21 +190,6 @@ export function owesInventory(view: VolumeView, node: Node): boolean {
   );
 }
 
-/** Never offers a superseded copy: the home may be only out of contact, with its tasks running. */
-function otherCopy(view: VolumeView, home: HomeName): string {
-  const failover = offeredCopy(view, home.name) ? undefined : failoverAdviceOf(view, home.name);
-  const next = failover === undefined ? "" : `${failover}, or `;
-  const others = choosableNodes(view, home);
-  if (others.length === 0) return next;
-  return `run ${chooseCommand(view, home.name, others)} to use that node's copy, which may be outdated, or ${next}`;
-}
-
-/** Returns the ready nodes with a copy that the cluster has not recorded as superseded. */
-export function choosableNodes(view: VolumeView, home: HomeName): readonly Node[] {
-  const superseded = supersededIdsOf(view, home.name);
-  return otherNodesWithCopy(view, home).filter(({ id }) => !superseded.includes(id));
-}
-
 /** The last resort, once the home's data is gone. */
 function olderCopy(view: VolumeView, { name, nodeId }: HomeName): string {
   const nodes = supersededIdsOf(view, name)
@@ -219,24 +207,4 @@ function unseenCopy(view: VolumeView, { nodeId }: HomeName): string {
     .map(displayName);
   if (hosts.length === 0) return "";
   return `. If this cluster was restored from a backup, first bring back ${listNames(hosts.sort())}: the volume may have moved there since`;
-}
-
-/** Returns the likeliest copies: that on the home's own host, or else those without a mark. */
-function otherNodesWithCopy(
-  view: VolumeView,
-  { name, nodeId, hostname }: HomeName,
-): readonly Node[] {
-  const others = view.nodes
-    .all()
-    .filter((node) => node.id !== nodeId && isUp(node))
-    .filter(({ id }) => hasCopy(view, id, name) === true);
-  const unmarked = others.filter(({ id }) => !isMarked(view, id, name));
-  const sameHost = unmarked.filter((node) => displayName(node) === hostname);
-  return [sameHost, unmarked].find((nodes) => nodes.length > 0) ?? others;
-}
-
-function chooseCommand(view: VolumeView, name: string, nodes: readonly Node[]): string {
-  const names = nodes.map(({ id }) => nodeArgument(view, id)).sort();
-  if (names.length === 1) return `"skein volume choose ${name} ${names.join()}"`;
-  return `"skein volume choose ${name} NODE" with one of ${listNames(names)}`;
 }

@@ -138,10 +138,15 @@ function obstacleText(name: string, { failoverObstacle }: Standby, node: Node | 
   );
 }
 
-/** Returns the way out that a standby offers when the home is down or has lost the data. */
-export function failoverAdviceOf(view: VolumeView, name: string): string | undefined {
-  const { copiedMs = 0, hostname = "", mode, problem, damage } = standbyStatusOf(view, name) ?? {};
-  if (copiedMs === 0) return undefined;
+/** Returns the volume's standby if it has a complete copy, on a node that is ready. */
+export function completeStandby(view: VolumeView, name: string): StandbyStatus | undefined {
+  const status = standbyStatusOf(view, name);
+  return status?.copiedMs && isUp(view.nodes.get(status.nodeId)) ? status : undefined;
+}
+
+/** Words the way out that a complete copy offers when the home is down or has lost the data. */
+export function failoverAdvice(name: string, standby: StandbyStatus): string {
+  const { copiedMs, hostname, mode, problem, damage } = standby;
   const command = `run "skein volume failover ${name}" to use the ${damage ? "damaged " : ""}copy on ${hostname} from ${instantText(copiedMs)}`;
   return mode === "auto" && problem === "" ? `wait for the failover, or ${command}` : command;
 }
@@ -151,16 +156,14 @@ export function failoverAdviceOf(view: VolumeView, name: string): string | undef
  * home would delete that copy.
  */
 export function lastCopyAdviceOf(view: VolumeView, name: string): string | undefined {
-  const isNodeUp = (id = ""): boolean => isUp(view.nodes.get(id));
+  const standby = completeStandby(view, name);
   const homeId = currentHome(view, name)?.nodeId ?? "";
   const isAtHome =
-    isNodeUp(homeId) &&
+    isUp(view.nodes.get(homeId)) &&
     hasCopy(view, homeId, name) !== false &&
     !isRecreated(view, name) &&
     !standbyAheadOf(view, name);
-  return !isAtHome && isNodeUp(standbyRecordOf(view, name)?.nodeId)
-    ? failoverAdviceOf(view, name)
-    : undefined;
+  return standby && !isAtHome ? failoverAdvice(name, standby) : undefined;
 }
 
 /** True if the node's volume is the standby's own copy. A restored cluster does not know of a promotion since its backup. */
