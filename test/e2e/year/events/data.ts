@@ -21,6 +21,8 @@ export const DATA_EVENTS: Readonly<Record<string, YearEvent>> = {
     run: restoreBeforeMigration,
   },
   move: { allowance: { outageSeconds: 30 }, run: moveToThirdHost },
+  "docker-restart-then-moves": { allowance: { outageSeconds: 30 }, run: restartAndMove },
+  "free-leftovers": { allowance: {}, run: freeLeftovers },
 };
 
 /** The migration damages all rows, which count as missing unless `undo` brings them back. */
@@ -78,4 +80,19 @@ function restoreBackup(step: Step): Promise<void> {
 async function moveToThirdHost(step: Step): Promise<void> {
   const line = `volume move ${VOLUMES[0]} ${step.roles.third.name}`;
   if ((await step.laptop.attempt(line)).code !== 0) await step.repair(`${line} --replace`);
+}
+
+/** With `live-restore`, an old engine miscounts the mounts of the pool's volumes after its restart. */
+async function restartAndMove(step: Step): Promise<void> {
+  const { home, standby } = step.roles;
+  await home.system.sh("systemctl restart docker");
+  for (const { name } of [standby, home]) {
+    await step.isServedWithin(60);
+    await step.sleep(10);
+    await step.laptop.must(`volume move ${VOLUMES[0]} ${name}`);
+  }
+}
+
+function freeLeftovers({ laptop }: Step): Promise<unknown> {
+  return laptop.must("volume rm --leftovers --yes");
 }

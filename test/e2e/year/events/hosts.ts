@@ -15,20 +15,39 @@ export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
     allowance: {},
     run: ({ roles }) => roles.home.system.sh("systemctl restart docker"),
   },
+  "docker-upgrade": {
+    allowance: { alerts: true },
+    run: ({ roles }) =>
+      roles.home.system.sh("systemctl stop docker.socket docker; sleep 25; systemctl start docker"),
+  },
+  "skeind-restart": { allowance: {}, run: restartDaemons },
+  "reboot-standby": {
+    allowance: { outageSeconds: 15, alerts: true },
+    run: (step) => step.lose("standby").reboot(() => step.sleep(AWAY_SECONDS)),
+  },
   pause: {
     allowance: FAILOVER,
     run: (step) => step.lose("home").pause(() => step.sleep(AWAY_SECONDS)),
   },
   "network-cut": {
-    allowance: FAILOVER,
+    // The gate closes after 6 s, and the last round may be 5 s older.
+    allowance: { ...FAILOVER, lossSeconds: 14 },
     run: (step) => step.lose("home").separate(step.survivors, () => step.sleep(AWAY_SECONDS)),
   },
   "power-cut": { allowance: FAILOVER, run: powerCut("home") },
   // The host may also run the only container of `web`.
   "power-cut-standby": { allowance: { outageSeconds: 30, alerts: true }, run: powerCut("standby") },
   "dead-disk": { allowance: { ...FAILOVER, repairs: 1 }, run: loseDisk },
-  drain: { allowance: { outageSeconds: 30 }, run: drainHome },
+  drain: { allowance: { outageSeconds: 30 }, run: (step) => drain(step, "home") },
+  "drain-standby": { allowance: {}, run: (step) => drain(step, "standby") },
 };
+
+async function restartDaemons(step: Step): Promise<void> {
+  for (const { system } of step.survivors) {
+    await system.sh("systemctl restart skeind");
+    await step.sleep(10);
+  }
+}
 
 function powerCut(role: keyof Roles): YearEvent["run"] {
   return (step) => step.lose(role).cutPower(() => outlast(step));
@@ -42,9 +61,9 @@ async function loseDisk(step: Step): Promise<void> {
   await step.repair(`node replace --yes ${home.name} root@${home.name}`);
 }
 
-async function drainHome(step: Step): Promise<void> {
+async function drain(step: Step, role: keyof Roles): Promise<void> {
   const { laptop } = step;
-  const { name } = step.lose("home");
+  const { name } = step.lose(role);
   await laptop
     .must(`node drain --yes ${name}`)
     .finally(() => laptop.must(`node update --availability active ${name}`));
