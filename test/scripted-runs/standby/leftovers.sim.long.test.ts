@@ -59,6 +59,8 @@ test.serial("leftovers: a superseded pool does not block the move back", async (
   t.is(await volumes.move("data", home), "");
 
   t.is(scene.home, home);
+  // A plain move would leave another one.
+  t.is((await volumes.volume("data"))?.copies.length, 1);
   const { keptAs } = (await volumes.volume("data"))!.openFailovers[0]!;
   t.is(volumes.volumesOn(home).get(keptAs)?.data, data);
 });

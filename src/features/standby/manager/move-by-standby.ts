@@ -1,6 +1,7 @@
 import { messageOf } from "../../../base/errors.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
+import { isSetAside } from "../../../manager/volumes/core/targets.ts";
 import { hasCopy } from "../../../manager/volumes/core/volume-view.ts";
 import { volumeView, releaseStandby } from "../../../manager/volumes/volume-records.ts";
 import type { MoveVolumeRequest, Node, VolumeProgress } from "../../../model/generated/types.ts";
@@ -34,7 +35,7 @@ export async function moveByNewStandby(
   const needs = { ...request, ...plan, sourceId: plan.source.id };
   const [node] = store.view((tx) => candidateTargets(tx, needs, clock.wallMs()));
   if (!node || !deepEqual(plan.names.toSorted(), planned.names)) return false;
-  if (!store.view((tx) => canBeStandby(tx, planned, node))) return false;
+  if (!store.view((tx) => canBeStandby(tx, planned, node, request))) return false;
   const move = async (call: TurnCall): Promise<boolean> => {
     const bytes = (await measure(call, plan)).reduce((sum, each) => sum + each.bytes, 0);
     const report = moveReporter(call, plan, node, bytes, onProgress);
@@ -63,13 +64,21 @@ export async function moveByNewStandby(
   return standbys.command(outer, planned.names, move, { yields: true });
 }
 
-/** A plain move overwrites a superseded copy on the node, as `--replace` asks. */
-function canBeStandby(tx: ReadTx, group: StandbyGroup, node: Node): boolean {
+/** The switch renames a superseded copy on the node. Only a plain move overwrites it, as `--replace` asks. */
+function canBeStandby(
+  tx: ReadTx,
+  group: StandbyGroup,
+  node: Node,
+  { replace }: MoveVolumeRequest,
+): boolean {
+  const isFree = (name: string): boolean =>
+    hasCopy(volumeView(tx), node.id, name) === false ||
+    (!replace && isSetAside(volumeView(tx), node, name));
   return (
     group.mode !== undefined &&
     group.refusal === undefined &&
     hasFeature(node, group.mode === "history" ? FEATURES.history : FEATURES.standby) &&
     startObstacle(volumeView(tx), group, node) === undefined &&
-    group.names.every((name) => hasCopy(volumeView(tx), node.id, name) === false)
+    group.names.every(isFree)
   );
 }
