@@ -22,6 +22,7 @@ import { endpointKeys, nodeNetworks, type NetworkEntryKey } from "../assignment/
 import { isLeaseWithheld } from "../recovery/withheld-leases.ts";
 import { TASK_LEASES } from "../replicated-store/records/lease-records.ts";
 import type { Change, ReadTx } from "../store/store.ts";
+import { failureOf } from "../volumes/core/standby-state.ts";
 import { standbyRecordOf } from "../volumes/core/standby.ts";
 import { isMarked, type VolumeView } from "../volumes/core/volume-view.ts";
 import { volumeView } from "../volumes/volume-records.ts";
@@ -121,7 +122,7 @@ function sendsLastWrites(view: VolumeView, node: Node, task: Task): boolean {
   const canSend = onlyLacksEngine || (isConnected(node) && onlyEngineHangs(node));
   if (!canSend || !isServing(task)) return false;
   const records = namedVolumesOf(task).flatMap(({ name }) => standbyRecordOf(view, name) ?? []);
-  return records.length > 0 && records.every(({ error }) => error === "");
+  return records.length > 0 && records.every((each) => failureOf(each, "copy") === "");
 }
 
 function onlyReports(tx: ReadTx): boolean {

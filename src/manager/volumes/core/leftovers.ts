@@ -7,6 +7,7 @@ import {
   type RemoveVolumeCopiesRequest,
 } from "../../../model/generated/types.ts";
 import { displayName, nodeArgument } from "../../../model/node/node-name.ts";
+import { isLossless } from "../../../model/status/standby-status.ts";
 import { isInside } from "../../../model/task/directories.ts";
 import { directoryNameOf } from "../../../model/task/origins.ts";
 import { isReplacedName, originalNameOf } from "../../../model/task/replaced-name.ts";
@@ -73,9 +74,10 @@ function oldCopy(view: VolumeView, node: Node, name: string): Leftover | undefin
     nodeId: node.id,
     hostname: displayName(node),
     volumes: [volume],
-    contents: failover
-      ? `the writes since ${instantText(failover.lostSinceMs)} that a failover lost`
-      : EARLIER_STATE,
+    contents:
+      failover && !isLossless(failover)
+        ? `the writes since ${instantText(failover.lostSinceMs)} that a failover lost`
+        : EARLIER_STATE,
   });
 }
 
