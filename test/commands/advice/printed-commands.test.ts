@@ -20,6 +20,7 @@ const OTHER_USES = [
   "src/api/board/links.ts",
   "src/cli/client/credential-helper.ts",
   "src/commands/completion/scripts.ts",
+  "src/worker/engine/volumes/frequent-programs.ts",
   "src/worker/engine/volumes/programs.ts",
   "src/worker/overlay/container-rules.ts",
   "src/worker/watchdog/host-watchdog.ts",
