@@ -21,8 +21,7 @@ export const DATA_EVENTS: Readonly<Record<string, YearEvent>> = {
     run: restoreBeforeMigration,
   },
   move: { allowance: { outageSeconds: 30 }, run: moveToThirdHost },
-  "docker-restart-then-moves": { allowance: { outageSeconds: 30 }, run: restartAndMove },
-  "free-leftovers": { allowance: {}, run: freeLeftovers },
+  "move-and-back": { allowance: { outageSeconds: 30 }, run: restartAndMove },
 };
 
 /** The migration damages all rows, which count as missing unless `undo` brings them back. */
@@ -91,8 +90,5 @@ async function restartAndMove(step: Step): Promise<void> {
     await step.sleep(10);
     await step.laptop.must(`volume move ${VOLUMES[0]} ${name}`);
   }
-}
-
-function freeLeftovers({ laptop }: Step): Promise<unknown> {
-  return laptop.must("volume rm --leftovers --yes");
+  await step.laptop.must("volume rm --leftovers --yes");
 }

@@ -15,16 +15,7 @@ export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
     allowance: {},
     run: ({ roles }) => roles.home.system.sh("systemctl restart docker"),
   },
-  "docker-upgrade": {
-    allowance: { alerts: true },
-    run: ({ roles }) =>
-      roles.home.system.sh("systemctl stop docker.socket docker; sleep 25; systemctl start docker"),
-  },
-  "skeind-restart": { allowance: {}, run: restartDaemons },
-  "reboot-standby": {
-    allowance: { outageSeconds: 15, alerts: true },
-    run: (step) => step.lose("standby").reboot(() => step.sleep(AWAY_SECONDS)),
-  },
+  "package-upgrades": { allowance: { alerts: true }, run: upgradePackages },
   pause: {
     allowance: FAILOVER,
     run: (step) => step.lose("home").pause(() => step.sleep(AWAY_SECONDS)),
@@ -42,10 +33,14 @@ export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
   "drain-standby": { allowance: {}, run: (step) => drain(step, "standby") },
 };
 
-async function restartDaemons(step: Step): Promise<void> {
+/** apt stops Docker while it unpacks, and restarts skeind. */
+async function upgradePackages(step: Step): Promise<void> {
+  await step.roles.home.system.sh(
+    "systemctl stop docker.socket docker; sleep 25; systemctl start docker",
+  );
   for (const { system } of step.survivors) {
-    await system.sh("systemctl restart skeind");
     await step.sleep(10);
+    await system.sh("systemctl restart skeind");
   }
 }
 
