@@ -1,4 +1,5 @@
 import test from "ava";
+import { outageOf } from "../../../src/manager/board/outages/service-outage.ts";
 import { stopDaemon } from "../../simulator/shut-down.ts";
 import { GatedSite } from "./gated-site.ts";
 
@@ -9,6 +10,7 @@ test.serial("stopped engine: for 25 s, the database keeps its traffic and its ho
   await site.advance(18_000);
   for (let second = 18; second < 25; second++) {
     t.true(site.isLastResort);
+    t.falsy(site.cluster.view((tx) => outageOf(tx, tx.services.byName("db")!)));
     await site.advance(1_000);
   }
   site.home.engine.setDown(false);

@@ -3,6 +3,8 @@ import {
   type Service,
   type Task,
 } from "../../../model/generated/types.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { conditionOf } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
 import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { troubleOf } from "../../../model/task/health.ts";
@@ -50,14 +52,24 @@ const UNFINISHED: readonly UpdateStatus_UpdateState[] = [
 ];
 
 export function works(tx: ReadTx, task: Task): boolean {
-  if (!isServing(task) || hasStopped(task.status) || isLost(tx, task)) return false;
-  return !troubleOf(task) && !hasNeverListened(task);
+  return !isLost(tx, task) && workedLast(task);
+}
+
+function workedLast(task: Task): boolean {
+  return isServing(task) && !hasStopped(task.status) && !troubleOf(task) && !hasNeverListened(task);
+}
+
+/** With `live-restore`, containers keep their traffic while only the engine is away, as in its upgrade. */
+function outlivesEngine(tx: ReadTx, task: Task): boolean {
+  const node = tx.nodes.get(task.nodeId);
+  if (conditionOf(node) !== "faulty" || isEvacuated(node)) return false;
+  return !LABELS.liveRestore.isSet(node?.description?.engine?.labels) && workedLast(task);
 }
 
 /** Returns undefined while at least one task works. */
 export function outageOf(tx: ReadTx, service: Service): Outage | undefined {
   const tasks = tx.tasks.ofService(service.id);
-  if (tasks.some((task) => works(tx, task))) return undefined;
+  if (tasks.some((task) => works(tx, task) || outlivesEngine(tx, task))) return undefined;
   const [cause, predicate, nodeId = ""] = diagnose(tx, service, tasks);
   return { cause, service, nodeId, text: `${serviceName(service)} ${predicate}` };
 }
