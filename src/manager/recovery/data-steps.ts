@@ -4,6 +4,7 @@ import { ageText } from "../../model/board/text.ts";
 import type { Node, Task } from "../../model/generated/types.ts";
 import { survivorText, useCommand } from "../../model/status/survivor-text.ts";
 import { isAnchor, namedVolumesOf, plainVolumesOf } from "../../model/task/named-volumes.ts";
+import { instantText } from "../../model/time.ts";
 import { backupWith, restoreCommandOf, restoreOf } from "../volumes/core/backup-advice.ts";
 import { standbyRecordOf, standbyStatusOf, completeStandby } from "../volumes/core/standby.ts";
 import { offeredCopy } from "../volumes/core/survivors.ts";
@@ -42,10 +43,7 @@ export function dataSteps(
           },
         ]
       : []),
-    ...unsaved.slice(0, MAX_FORGOTTEN).map((name) => ({
-      text: forgetText(view, name),
-      command: `skein volume forget ${name}`,
-    })),
+    ...unsaved.slice(0, MAX_FORGOTTEN).map((name) => lastStep(view, name)),
   ];
 }
 
@@ -71,6 +69,16 @@ function choiceStep(view: VolumeView, name: string): Step | undefined {
   return {
     text: `${displayName(node)} has a copy of ${name} that may be ${age}:`,
     command: `skein volume choose ${name} ${nodeArgument(view, node.id)}`,
+  };
+}
+
+function lastStep(view: VolumeView, name: string): Step {
+  const best = waysOf(view, name).find(({ kind }) => kind !== "import");
+  if (best?.kind !== "formerHome")
+    return { text: forgetText(view, name), command: `skein volume forget ${name}` };
+  return {
+    text: `${displayName(best.node)} still has ${name} as it was at ${instantText(best.sinceMs)}. Use it, without the later writes:`,
+    command: `skein volume choose ${name} ${nodeArgument(view, best.node.id)}`,
   };
 }
 

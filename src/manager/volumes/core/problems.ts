@@ -35,10 +35,13 @@ import {
 
 // Each text says why a volume's tasks wait and, after a colon, the ways out.
 
-/** `lastResort` follows only if no standby is within reach. */
+/** `lastResort` follows only if no standby or former home is within reach. */
 function waysOut(view: VolumeView, home: HomeName, lastResort = ""): string {
   const ways = waysOutOf(view, home);
-  return waysOutText(view, home.name, ways) + (ways[0]?.kind === "standby" ? "" : lastResort);
+  return (
+    waysOutText(view, home.name, ways) +
+    (ways.some(({ kind }) => kind === "standby" || kind === "formerHome") ? "" : lastResort)
+  );
 }
 
 export function homeProblem(view: VolumeView, home: VolumeHome): string | undefined {

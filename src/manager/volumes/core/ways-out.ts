@@ -24,9 +24,11 @@ export type WayOut =
   /** Their copies may be current, as after a restore of the cluster. */
   | { readonly kind: "choose"; readonly nodes: readonly Node[] }
   | { readonly kind: "restore"; readonly command: string }
+  /** It lacks all writes since the failover, but is better than none. */
+  | { readonly kind: "formerHome"; readonly node: Node; readonly sinceMs: number }
   | { readonly kind: "import" | "forget" };
 
-/** The best is first. A superseded copy is never offered: the home may be only out of contact, with its tasks running. */
+/** The best is first. A superseded copy comes late: the home may be only out of contact, with its tasks running. */
 export function waysOutOf(view: VolumeView, home: HomeName): readonly WayOut[] {
   const { name } = home;
   const copy = offeredCopy(view, name);
@@ -42,9 +44,17 @@ export function waysOutOf(view: VolumeView, home: HomeName): readonly WayOut[] {
     nodes.length > 0 ? { kind: "choose", nodes } : undefined,
     standby?.copiedMs ? { kind: "absentStandby", standby } : undefined,
     archive,
+    formerHomeOf(view, name),
     { kind: "forget" },
   ];
   return ways.filter((way) => way !== undefined);
+}
+
+function formerHomeOf(view: VolumeView, name: string): WayOut | undefined {
+  const failover = view.homes.get(name)?.failover;
+  const node = failover?.keptAs === "" ? view.nodes.get(failover.nodeId) : undefined;
+  const isUsable = node && isUp(node) && hasCopy(view, node.id, name) === true;
+  return failover && isUsable ? { kind: "formerHome", node, sinceMs: failover.atMs } : undefined;
 }
 
 /** Completes a sentence after a colon. */
@@ -64,6 +74,8 @@ function textOf(view: VolumeView, name: string, way: WayOut): string {
       return `run ${chooseCommand(view, name, way.nodes)} to use that node's copy, which may be outdated`;
     case "restore":
       return `run ${way.command}`;
+    case "formerHome":
+      return `${chooseCommand(view, name, [way.node])} to return to the data of ${instantText(way.sinceMs)}`;
     case "import":
       return `run "skein volume import --replace ${name}" with an archive`;
     case "forget":
