@@ -242,7 +242,7 @@ export class SimPools {
       },
       demote: async (id, snapshot, names, signal) => {
         for (const name of names) await engine.checkUnused(name, signal);
-        await step(signal, () => this.#demote(id, snapshot));
+        await step(signal, () => this.#demote(id, snapshot, names));
       },
       setAside: async (name, kept, signal) => {
         await engine.checkUnused(name, signal);
@@ -344,9 +344,9 @@ export class SimPools {
     this.#bind(id, name, this.#snapshot(id, snapshot)[name] ?? "");
   }
 
-  #demote(id: string, snapshot: string): void {
+  #demote(id: string, snapshot: string, names: readonly string[]): void {
     const [files, saved] = [this.#filesIn(id), this.#snapshot(id, snapshot)];
-    if (Object.entries(files).some(([name, data]) => saved[name] !== data))
+    if (Object.entries(files).some(([name, data]) => saved[name] !== data || !names.includes(name)))
       refuse("its files have changed");
     for (const name of Object.keys(files)) this.#volumes.remove(name);
     this.#pool(id).hasVolumes = false;

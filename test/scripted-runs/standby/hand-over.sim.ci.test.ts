@@ -12,8 +12,11 @@ test.serial("hand-over: a reboot moves the database at once, and leaves nothing"
 
   t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [[standby], []]);
   t.regex(await volumes.explain("db"), /writes were not lost/);
+  const bases: (string | undefined)[] = [];
+  scene.machine(standby).engine.pools.onSend = (base) => bases.push(base);
   await volumes.recover(home);
-  await scene.advance(60_000);
+  t.like(await scene.status(), { hostname: home, state: "current", problem: "" });
+  t.false(bases.includes(undefined));
   t.deepEqual(volumes.hostsWith("data"), [standby]);
   t.is(
     volumes.cluster.machines.reduce((sum, { engine }) => sum + engine.pools.byId.size, 0),

@@ -1,8 +1,12 @@
 import test from "ava";
 import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
+import { isReplacedName } from "../../../src/model/task/replaced-name.ts";
+import { runLine } from "../../features/volumes/command-line.ts";
 import type { VolumeScene } from "../../features/volumes/scene.ts";
-import { shutDown } from "../../simulator/shut-down.ts";
+import { shutDown, stopDaemon } from "../../simulator/shut-down.ts";
+import { largeScene } from "./fill-scene.ts";
 import { databaseSpec, VOLUMES } from "./ledger.ts";
+import { RewindScene } from "./rewind-scene.ts";
 import { Scene } from "./scene.ts";
 
 function onThreeManagers(): Promise<Scene> {
@@ -86,4 +90,65 @@ test.serial("hand-over: none with a manual standby", async (t) => {
   await scene.advance(60_000);
 
   t.deepEqual(scene.ledger.failovers, []);
+});
+
+test.serial("hand-over: it also follows a restart of skeind", async (t) => {
+  const scene = await Scene.up();
+  const { volumes } = scene;
+  const home = scene.machine(scene.home);
+  const standby = (await scene.status()).hostname;
+  await stopDaemon(volumes.cluster, home);
+  home.start();
+  await scene.advance(3_000);
+
+  await shutDown(volumes.cluster, home);
+  await scene.advance(10_000);
+
+  t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [[standby], []]);
+});
+
+test.serial(
+  "hand-over: after a power-off, the old copy outlasts the next first copy",
+  async (t) => {
+    const { scene, cluster, home, standby, third } = await largeScene(300);
+    scene.machine(standby).engine.volumes.bytesPerSecond = home.engine.volumes.bytesPerSecond;
+    await shutDown(cluster, home, true);
+    await scene.advance(20_000);
+
+    await scene.volumes.recover(home.name);
+    t.is(home.engine.pools.byId.size, 1);
+    await scene.advance(400_000);
+
+    t.like(await scene.status(), { hostname: third, state: "current" });
+    t.is(home.engine.pools.byId.size, 0);
+  },
+);
+
+test.serial("hand-over: if the new home is lost first, the old one is advised", async (t) => {
+  const { scene, cluster, home, standby } = await largeScene(300);
+  scene.machine(standby).engine.volumes.bytesPerSecond = home.engine.volumes.bytesPerSecond;
+  await shutDown(cluster, home, true);
+  await scene.advance(20_000);
+  await scene.volumes.recover(home.name);
+
+  await scene.volumes.lose(standby);
+
+  t.regex(await scene.volumes.explain("db"), new RegExp(`skein volume choose data ${home.name}`));
+  for (const name of VOLUMES)
+    await runLine(cluster, `skein volume choose --yes ${name} ${home.name}`);
+  t.is((await scene.volumes.volume("data"))?.copies[0]?.hostname, home.name);
+});
+
+test.serial("hand-over: replaced data leaves the pool, which becomes the standby", async (t) => {
+  const scene = await RewindScene.up();
+  await scene.restore(`data wal ${scene.at}`);
+  await scene.cluster.sim.advance(30_000);
+  const { home, volumes, cluster } = scene;
+
+  await shutDown(cluster, cluster.machine(home));
+  await cluster.sim.advance(20_000);
+  await volumes.recover(home);
+
+  t.is(await scene.standby(), home);
+  t.deepEqual(volumes.volumesOn(home).names.map(isReplacedName), [true, true]);
 });

@@ -109,10 +109,11 @@ export function isFailoverDue(
     );
   const home = view.nodes.get(group.homeId);
   if (group.mode !== "auto" || !isFailing(home)) return false;
-  if (!wantsTasks(view, group) || isAwaitedHome(view, group.homeId)) return false;
+  if (!wantsTasks(view, group)) return false;
   const { leaseMs } = silence;
   const hasStopped = leaseMs === undefined || leaseMs <= 0;
-  const isOver = handsOver(view, group) || hasWaited(home, silence);
+  const isOver =
+    handsOver(view, group) || (!isAwaitedHome(view, group.homeId) && hasWaited(home, silence));
   return hasStopped && isOver && autoObstacle(view, group) === undefined;
 }
 

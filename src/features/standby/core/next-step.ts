@@ -29,7 +29,7 @@ import {
 import { hasService, type StandbyGroup } from "./groups.ts";
 import { START_MS, formerHomeOf, reversibleFailover } from "./return-rule.ts";
 import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";
-import { spareHomeOf } from "./spare-home.ts";
+import { spareHomeOf, awaitsSpareHome } from "./spare-home.ts";
 import { startObstacle } from "./start-obstacle.ts";
 import { isStandbyMode } from "../../../model/task/pool-mode.ts";
 import { isDeploying } from "../../../manager/volumes/core/pool-waits.ts";
@@ -59,7 +59,7 @@ export type Step =
   | "keep"
   /** Undoes a failover whose services have not started. */
   | "return"
-  /** Gives up the copy of a home that has handed over. */
+  /** Makes the pool of a home that has handed over the standby, or gives it up. */
   | "retire"
   /** Gives up the standby. */
   | "drop"
@@ -143,8 +143,8 @@ export function neededSteps(
     switch: isWanted && mustLeave(view, group, home, node),
     relocate: isReady(home) && isRelocationDue(view, group, history),
     spread: fills.spread && Math.min(history.steadyMs, history.settledMs) >= SPREAD_MS,
-    retire: isPooled && spareHomeOf(view, group) !== undefined,
-    choose: fills.choose,
+    retire: spareHomeOf(view, group) !== undefined,
+    choose: fills.choose && !awaitsSpareHome(view, group),
     renew: fills.renew && (history.steadyMs >= RENEWAL_MS || awaitsFreshCopy(record)),
     refill: fills.refill,
     copy: isPooled && group.refusal === undefined && takesRounds(node),

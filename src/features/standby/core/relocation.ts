@@ -32,7 +32,7 @@ export function needsRecord(view: VolumeView, group: StandbyGroup): boolean {
 /** Returns the replaced data that leaves the group's pool before a switch. A sick home has no time for that. */
 export function evictedNames(
   view: VolumeView,
-  { homeId, poolId, names }: StandbyGroup,
+  { homeId, poolId, names }: Pick<StandbyGroup, "homeId" | "poolId" | "names">,
 ): readonly string[] {
   if (isAvoided(view.nodes.get(homeId))) return [];
   return (view.inventoryOf(homeId)?.names ?? []).filter(

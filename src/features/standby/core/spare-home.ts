@@ -1,9 +1,10 @@
-import { openFailoversOf } from "../../../manager/volumes/core/failovers.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
+import { stateOf } from "../../../manager/volumes/core/standby-state.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { Node } from "../../../model/generated/types.ts";
 import { isLossless } from "../../../model/status/standby-status.ts";
+import { isRebootAnnounced } from "./failover-rule.ts";
 import type { StandbyGroup } from "./groups.ts";
 import { reversibleFailover } from "./return-rule.ts";
 
@@ -13,19 +14,31 @@ export interface SpareHome {
   readonly names: readonly string[];
 }
 
-/** Returns a former home that is back, had handed over with its last writes, and can no longer be returned to. */
+/** Returns the node that has handed the volumes over with their last writes, while it has its superseded copy. */
+function handedOverBy(view: VolumeView, { names }: StandbyGroup): SpareHome | undefined {
+  const formerIdOf = (name: string): string | undefined => {
+    const failover = view.homes.get(name)?.failover;
+    return failover?.keptAs === "" && isLossless(failover) ? failover.nodeId : undefined;
+  };
+  const node = view.nodes.get(names.map(formerIdOf).find(Boolean) ?? "");
+  if (!node) return undefined;
+  const own = names.filter((name) => formerIdOf(name) === node.id);
+  const [poolId, ...others] = new Set(own.map((name) => poolOn(view, node.id, name)));
+  return poolId && others.length === 0 ? { node, poolId, names: own } : undefined;
+}
+
+/** Returns that node once its pool can become the standby, or another node has a complete copy. */
 export function spareHomeOf(view: VolumeView, group: StandbyGroup): SpareHome | undefined {
-  if (reversibleFailover(view, group)) return undefined;
-  const handedOverIds = (name: string): readonly string[] =>
-    openFailoversOf(view, name).flatMap((each) =>
-      isLossless(each) && each.keptAs === "" && each.nodeId !== group.homeId ? each.nodeId : [],
-    );
-  for (const id of new Set(group.names.flatMap(handedOverIds))) {
-    const node = view.nodes.get(id);
-    const names = group.names.filter((name) => handedOverIds(name).includes(id));
-    const [poolId, ...others] = new Set(names.map((name) => poolOn(view, id, name)));
-    if (node && !unreachableProblem(view, node) && poolId && others.length === 0)
-      return { node, poolId, names };
-  }
-  return undefined;
+  const { record, homeId, poolId } = group;
+  if (!record || poolId === "" || reversibleFailover(view, group)) return undefined;
+  if (stateOf(record) !== "vacant" && stateOf(record) !== "complete") return undefined;
+  const spare = handedOverBy(view, group);
+  return spare && spare.node.id !== homeId && !unreachableProblem(view, spare.node)
+    ? spare
+    : undefined;
+}
+
+/** Like a standby that reboots, such a node is waited for: any other would need all data. */
+export function awaitsSpareHome(view: VolumeView, group: StandbyGroup): boolean {
+  return isRebootAnnounced(handedOverBy(view, group)?.node);
 }

@@ -12,7 +12,7 @@ import { homeNodeOf, poolOrder, type StandbyCall } from "./standby-call.ts";
  */
 export async function evictReplaced(
   call: StandbyCall,
-  group: StandbyGroup,
+  group: Pick<StandbyGroup, "homeId" | "poolId" | "names">,
   onStart: () => void,
 ): Promise<void> {
   const { store, relay, locks, log, signal } = call;

@@ -64,7 +64,7 @@ export function spaceWarningOf(home: PoolFacts, copy: PoolFacts, standby: Node):
   return home.spaceWarning || (spaceWarning && `on ${displayName(standby)}, ${spaceWarning}`);
 }
 
-export function homeNodeOf({ store }: CommandCall, { homeId }: StandbyGroup): Node {
+export function homeNodeOf({ store }: CommandCall, { homeId }: Pick<StandbyGroup, "homeId">): Node {
   return store.view((tx) => tx.nodes.get(homeId) ?? notFound("node", homeId));
 }
 

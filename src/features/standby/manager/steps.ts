@@ -87,7 +87,7 @@ export function keysOfStep(
   { names, homeId, services }: StandbyGroup,
 ): readonly string[] {
   if (step === "spread" || step === "renew") return [`/${step}`, ...longWorkKeys(names)];
-  if (isFill(step)) return longWorkKeys(names);
+  if (isFill(step) || step === "retire") return longWorkKeys(names);
   // The second group of a project then finds the pool of the first.
   const projects = step === "relocate" ? services.flatMap((each) => projectOf(each) ?? []) : [];
   return projects.map((project) => `/relocate ${homeId} ${project}`);

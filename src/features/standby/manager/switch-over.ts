@@ -147,7 +147,7 @@ async function withSoundCopy(
  * Gives the former home a base that it has received. Before 6.10.1, `btrfs receive` does not find the source
  * of a cloned file in a snapshot that was taken locally. If this fails, such a round falls back to all data.
  */
-async function repeatSnapshot(call: StandbyCall, { names, nodeId }: Standby): Promise<void> {
+export async function repeatSnapshot(call: StandbyCall, { names, nodeId }: Standby): Promise<void> {
   const group = call.store.view((tx) => groupWith(volumeView(tx), names[0] ?? ""));
   if (!group) return;
   await copyOnce(call, group, { isRepeat: true }).catch((error: unknown) => {

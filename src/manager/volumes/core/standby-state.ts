@@ -116,13 +116,15 @@ export function reversed(
   return { ...record, ...formerHome, homeCheck, copyCheck, pullError: "" };
 }
 
-/** For a record that no home names: a former home keeps only its last snapshot. */
+/** A former home keeps only its last snapshot, which it has taken itself. */
 export function formerHome(
-  copy: Pick<Standby, "id" | "nodeId" | "poolId" | "snapshot" | "names">,
+  record: Standby,
+  copy: CopyFields & Pick<Standby, "nodeId" | "poolId">,
 ): Standby {
-  const record = makeStandby(copy);
-  expectState(record, "complete");
-  return record;
+  expectState(record, "vacant");
+  const next = { ...record, ...copy, seenMs: copy.copiedMs, isExact: true };
+  expectState(next, "complete");
+  return next;
 }
 
 /** The copy of this volume cannot be promoted until the next round. */
