@@ -137,6 +137,9 @@ rigTest("state of fc10e2b0: the standby takes over with every file, and copies b
 
   t.is(await inDatabase(worker, LIST_FILES), facts.files);
   await untilCopiedTo(manager);
-  t.deepEqual(pools(), before);
+  // The move has renewed the copy of 0.4.0 in a new pool. The former home keeps its own.
+  await until("the old copy is deleted", () => pools().length === 2, PATIENCE);
+  t.is(pools()[0], before[0]);
+  t.not(pools()[1], before[1]);
   t.deepEqual([manager, worker].flatMap(loggedErrors), []);
 });
