@@ -114,8 +114,18 @@ test.serial("preview: of two databases that are deployed at once, one is refused
   const db = plain({ image: POSTGRES, volumes: ["db:/var/lib/postgresql"] });
   shop.write({ db }, { volumes: { db: { name: "data" } } });
 
-  const results = await Promise.all(["a", "b"].map((name) => shop.run("admin", `up -p ${name}`)));
+  // By its first creation, `a` has passed its own check.
+  let other: Promise<string> | undefined;
+  const onCall = async (path: string): Promise<void> => {
+    if (path.endsWith("/CreateService")) await (other ??= shop.must("admin", "up -p b"));
+  };
 
-  t.deepEqual(results.map(({ code }) => code).sort(), [0, 1]);
-  t.regex(results.map(({ text }) => text).join(), /data has the data of service [ab]_db/);
+  const { code, text } = await shop.run("admin", "up -p a", { onCall });
+
+  t.is(code, 1, text);
+  t.regex(text, /data has the data of service b_db, and a second database could destroy it/);
+  t.deepEqual(
+    shop.cluster.view((tx) => tx.services.all().map(({ spec }) => spec.annotations.name)),
+    ["b_db"],
+  );
 });
