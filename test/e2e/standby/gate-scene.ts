@@ -106,8 +106,7 @@ async function watchdogOf(daemon: Daemon): Promise<number> {
   return Number(await readFile(join(await leasesDirectoryOf(daemon), "watchdog.pid"), "utf8"));
 }
 
-async function leasesDirectoryOf({ stateDirectory }: Daemon): Promise<string> {
-  const state = await readFile(join(stateDirectory, "state.json"), "utf8");
-  const { nodeId } = JSON.parse(state) as { nodeId: string };
-  return `/dev/shm/skein/${nodeId}.leases`;
+async function leasesDirectoryOf(daemon: Daemon): Promise<string> {
+  const { Swarm } = await daemon.read<{ Swarm: { NodeID: string } }>("/info");
+  return `/dev/shm/skein/${Swarm.NodeID}.leases`;
 }
