@@ -152,3 +152,17 @@ test.serial("hand-over: replaced data leaves the pool, which becomes the standby
   t.is(await scene.standby(), home);
   t.deepEqual(volumes.volumesOn(home).names.map(isReplacedName), [true, true]);
 });
+
+test.serial("hand-over: the old copy stays while the next standby is down", async (t) => {
+  const { scene, cluster, home, third } = await largeScene(1);
+  await shutDown(cluster, home, true);
+  await scene.advance(20_000);
+  t.like(await scene.status(), { hostname: third, state: "current" });
+  scene.machine(third).losePower();
+  await scene.advance(5_000);
+
+  home.start();
+  await scene.advance(15_000);
+
+  t.true(home.engine.volumes.has("data"));
+});

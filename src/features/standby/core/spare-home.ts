@@ -1,10 +1,11 @@
+import { hasOtherContents } from "../../../manager/volumes/core/copy-faults.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { stateOf } from "../../../manager/volumes/core/standby-state.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { Node } from "../../../model/generated/types.ts";
 import { isLossless } from "../../../model/status/standby-status.ts";
-import { isRebootAnnounced } from "./failover-rule.ts";
+import { isRebootAnnounced, promotionProblem } from "./failover-rule.ts";
 import type { StandbyGroup } from "./groups.ts";
 import { reversibleFailover } from "./return-rule.ts";
 
@@ -27,11 +28,16 @@ function handedOverBy(view: VolumeView, { names }: StandbyGroup): SpareHome | un
   return poolId && others.length === 0 ? { node, poolId, names: own } : undefined;
 }
 
-/** Returns that node once its pool can become the standby, or another node has a complete copy. */
+/** Returns that node once its pool can become the standby, or another node has a copy that could take over. */
 export function spareHomeOf(view: VolumeView, group: StandbyGroup): SpareHome | undefined {
   const { record, homeId, poolId } = group;
   if (!record || poolId === "" || reversibleFailover(view, group)) return undefined;
-  if (stateOf(record) !== "vacant" && stateOf(record) !== "complete") return undefined;
+  const isSound =
+    stateOf(record) === "complete" &&
+    promotionProblem(view, group) === undefined &&
+    !record.copyCheck?.damage &&
+    !hasOtherContents(record);
+  if (stateOf(record) !== "vacant" && !isSound) return undefined;
   const spare = handedOverBy(view, group);
   return spare && spare.node.id !== homeId && !unreachableProblem(view, spare.node)
     ? spare
