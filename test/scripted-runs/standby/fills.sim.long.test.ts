@@ -3,6 +3,7 @@ import { standbyRecordOf } from "../../../src/manager/volumes/core/standby.ts";
 import { volumeView } from "../../../src/manager/volumes/volume-records.ts";
 import { VolumesService } from "../../../src/wire/generated/services.ts";
 import { featuresOf } from "../../simulator/releases.ts";
+import { shutDown } from "../../simulator/shut-down.ts";
 import { largeScene } from "./fill-scene.ts";
 import { runLine } from "../../features/volumes/command-line.ts";
 
@@ -85,4 +86,14 @@ test.serial("fill: a home of 0.5.0 sends all data in one stream", async (t) => {
   await scene.advance(60_000);
 
   t.like(await scene.status(), { hostname: third, state: "current", problem: "" });
+});
+
+test.serial("fill: a home that shuts down keeps no pin", async (t) => {
+  const { scene, cluster, home, standby } = await largeScene(300);
+  await runLine(cluster, `skein node update --availability drain ${standby}`);
+  await scene.advance(30_000);
+
+  await shutDown(cluster, home);
+
+  t.is([...home.engine.pools.byId.values()][0]!.snapshots.size, 2);
 });

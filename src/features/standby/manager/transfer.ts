@@ -12,6 +12,7 @@ import {
   type Node,
   type PoolOrder,
 } from "../../../model/generated/types.ts";
+import { isShutDown } from "../../../model/node/condition.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
@@ -139,7 +140,8 @@ function snapshotOrder(
   // The home keeps its base, so that the present standby can continue if a successor fails.
   const base = group.record?.snapshot ?? "";
   // The home is about to become a standby, on which a pin could pass for a later round.
-  const pinned = isFinal ? [] : (call.fills.get(group.poolId)?.pinned ?? []);
+  const isLeaving = isFinal || isShutDown(homeNodeOf(call, group));
+  const pinned = isLeaving ? [] : (call.fills.get(group.poolId)?.pinned ?? []);
   const terms = { isWhole, isFinal, isRepeat, identities, point, pinned };
   return { names, pool: makePoolOrder({ snapshot, base, ...homePool(group), ...terms }) };
 }
