@@ -52,7 +52,8 @@ export function waysOutOf(view: VolumeView, home: HomeName): readonly WayOut[] {
 
 function formerHomeOf(view: VolumeView, name: string): WayOut | undefined {
   const failover = view.homes.get(name)?.failover;
-  const node = failover?.keptAs === "" ? view.nodes.get(failover.nodeId) : undefined;
+  const hasItsData = failover?.keptAs === "" && !failover.wasOutdated;
+  const node = hasItsData ? view.nodes.get(failover.nodeId) : undefined;
   const isUsable = node && isUp(node) && hasCopy(view, node.id, name) === true;
   return failover && isUsable ? { kind: "formerHome", node, sinceMs: failover.atMs } : undefined;
 }
