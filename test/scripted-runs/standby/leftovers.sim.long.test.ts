@@ -3,6 +3,7 @@ import { messageOf } from "../../../src/base/errors.ts";
 import { runStatus } from "../../board/cluster-board.ts";
 import { runLine } from "../../features/volumes/command-line.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
+import { largeScene } from "./fill-scene.ts";
 import { VOLUMES } from "./ledger.ts";
 import { RewindScene } from "./rewind-scene.ts";
 import { Scene } from "./scene.ts";
@@ -85,4 +86,20 @@ test.serial("leftovers: a surviving copy is deleted, unless it is the last", asy
 
   t.false(pools.byId.has(id));
   t.is(poolCount(cluster), 2);
+});
+
+test.serial("leftovers: a standby that has missed a plain move keeps no copy", async (t) => {
+  const { scene, home, standby, third } = await largeScene(1);
+  const { pools } = scene.machine(standby).engine;
+  const [id] = pools.byId.keys();
+  scene.machine(standby).losePower();
+  await scene.advance(5_000);
+  t.is(await scene.volumes.move("data", third), "");
+  await scene.volumes.lose(home.name);
+
+  await scene.volumes.recover(standby);
+  await scene.advance(120_000);
+
+  t.false(pools.byId.has(id!));
+  t.like(await scene.status(), { hostname: standby, state: "current" });
 });

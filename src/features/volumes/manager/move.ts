@@ -13,7 +13,7 @@ import { uncreatedOn, type MovePlan } from "../../../manager/volumes/core/move-p
 import { isSetAside } from "../../../manager/volumes/core/targets.ts";
 import { usesByName } from "../../../manager/volumes/core/summaries.ts";
 import { newId } from "../../../system/entropy.ts";
-import { volumeView, VOLUME_HOMES } from "../../../manager/volumes/volume-records.ts";
+import { volumeView, VOLUME_HOMES, releaseStandby } from "../../../manager/volumes/volume-records.ts";
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { notFound, precondition, orPrecondition } from "../../../manager/validation/refuse.ts";
 import { chooseTarget, destinationOf } from "./choose-target.ts";
@@ -43,6 +43,7 @@ import {
 import { planPoolMove } from "../../../manager/volumes/core/pool-move.ts";
 import { leftPointsText } from "../../../manager/volumes/core/history.ts";
 import { subvolumeRefusal } from "../../../model/status/omissions.ts";
+import { standbyRecordOf } from "../../../manager/volumes/core/standby.ts";
 
 /** Each keeps one of a node's 32 orders open. Further volumes of a group are copied after the stop. */
 const MAX_FIRST_PASSES = 8;
@@ -99,7 +100,10 @@ export async function moveVolume(
     await call.update((tx) => {
       for (const name of names) {
         checkLock(tx, name, lock);
+        const standby = standbyRecordOf(volumeView(tx), name);
         changeHome(tx, call, name, tx.nodes.get(target.id) ?? notFound("node", target.id));
+        // The new home has all the writes of this copy, but no pool that could prove it.
+        if (standby?.conflict === "") releaseStandby(tx, standby.id, "its volumes were moved");
       }
     });
     log.info("moved volumes", { volume: names.join(", "), nodeId: target.id, bytes });
