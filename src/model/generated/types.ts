@@ -2032,6 +2032,35 @@ export function makeConfirmHomeResponse(fields: Partial<ConfirmHomeResponse> = {
   };
 }
 
+export interface ConfirmWritesRequest {
+  readonly serviceId: string;
+  readonly generation: string;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ConfirmWritesRequest. Omitted fields are absent or zero. */
+export function makeConfirmWritesRequest(fields: Partial<ConfirmWritesRequest> = {}): ConfirmWritesRequest {
+  return {
+    serviceId: "",
+    generation: "",
+    ...fields,
+  };
+}
+
+export interface ConfirmWritesResponse {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ConfirmWritesResponse. Omitted fields are absent or zero. */
+export function makeConfirmWritesResponse(fields: Partial<ConfirmWritesResponse> = {}): ConfirmWritesResponse {
+  return {
+
+    ...fields,
+  };
+}
+
 export interface ListVolumeSummariesResponse {
   readonly volumes: readonly VolumeSummary[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -2777,6 +2806,7 @@ export interface PoolFacts {
   readonly metadataDigest: string;
   readonly hasNewErrors: boolean;
   readonly hasLastWrites: boolean;
+  readonly mountId: string;
   readonly relocatedMs: number;
   readonly isUnused: boolean;
   readonly refusal: string;
@@ -2803,6 +2833,7 @@ export function makePoolFacts(fields: Partial<PoolFacts> = {}): PoolFacts {
     metadataDigest: "",
     hasNewErrors: false,
     hasLastWrites: false,
+    mountId: "",
     relocatedMs: 0,
     isUnused: false,
     refusal: "",
@@ -3051,6 +3082,9 @@ export interface VolumeHome {
   readonly earlierFailovers: readonly Failover[];
   readonly rewind?: Rewind | undefined;
   readonly losses: readonly DataLoss[];
+  readonly generation: number;
+  readonly mountId: string;
+  readonly unprotectedMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3073,6 +3107,9 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
     standbyId: "",
     earlierFailovers: NOTHING,
     losses: NOTHING,
+    generation: 0,
+    mountId: "",
+    unprotectedMs: 0,
     ...fields,
   };
 }

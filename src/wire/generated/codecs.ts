@@ -6694,6 +6694,82 @@ export function readConfirmHomeResponse(r: Reader, end: number, depth: number): 
 
 export const ConfirmHomeResponseCodec: Codec<model.ConfirmHomeResponse> = rt.codec("ConfirmHomeResponse", writeConfirmHomeResponse, readConfirmHomeResponse);
 
+export function writeConfirmWritesRequest(w: Writer, m: model.ConfirmWritesRequest): Writer {
+  if (m.serviceId !== "") {
+    w.uint32(10);
+    w.string(m.serviceId);
+  }
+  if (m.generation !== "") {
+    w.uint32(18);
+    w.string(m.generation);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readConfirmWritesRequest(r: Reader, end: number, depth: number): model.ConfirmWritesRequest {
+  rt.checkDepth(depth);
+  let serviceId: model.ConfirmWritesRequest["serviceId"] = "";
+  let generation: model.ConfirmWritesRequest["generation"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        serviceId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        generation = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceId,
+    generation,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ConfirmWritesRequestCodec: Codec<model.ConfirmWritesRequest> = rt.codec("ConfirmWritesRequest", writeConfirmWritesRequest, readConfirmWritesRequest);
+
+export function writeConfirmWritesResponse(w: Writer, m: model.ConfirmWritesResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readConfirmWritesResponse(r: Reader, end: number, depth: number): model.ConfirmWritesResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ConfirmWritesResponseCodec: Codec<model.ConfirmWritesResponse> = rt.codec("ConfirmWritesResponse", writeConfirmWritesResponse, readConfirmWritesResponse);
+
 export function writeListVolumeSummariesResponse(w: Writer, m: model.ListVolumeSummariesResponse): Writer {
   for (const item of m.volumes) {
     w.uint32(10);
@@ -9485,6 +9561,10 @@ export function writePoolFacts(w: Writer, m: model.PoolFacts): Writer {
     w.uint32(1040);
     w.bool(m.hasLastWrites);
   }
+  if (m.mountId !== "") {
+    w.uint32(1122);
+    w.string(m.mountId);
+  }
   if (m.relocatedMs !== 0) {
     w.uint32(192);
     rt.writeInt64(w, m.relocatedMs);
@@ -9519,6 +9599,7 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
   let metadataDigest: model.PoolFacts["metadataDigest"] = "";
   let hasNewErrors: model.PoolFacts["hasNewErrors"] = false;
   let hasLastWrites: model.PoolFacts["hasLastWrites"] = false;
+  let mountId: model.PoolFacts["mountId"] = "";
   let relocatedMs: model.PoolFacts["relocatedMs"] = 0;
   let isUnused: model.PoolFacts["isUnused"] = false;
   let refusal: model.PoolFacts["refusal"] = "";
@@ -9607,6 +9688,11 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
         hasLastWrites = r.bool();
         break;
       }
+      case 140: {
+        rt.checkWire(tag, 2);
+        mountId = r.string();
+        break;
+      }
       case 24: {
         rt.checkWire(tag, 0);
         relocatedMs = rt.readUint64(r);
@@ -9645,6 +9731,7 @@ export function readPoolFacts(r: Reader, end: number, depth: number): model.Pool
     metadataDigest,
     hasNewErrors,
     hasLastWrites,
+    mountId,
     relocatedMs,
     isUnused,
     refusal,
@@ -10538,6 +10625,18 @@ export function writeVolumeHome(w: Writer, m: model.VolumeHome): Writer {
     w.uint32(1042);
     writeDataLoss(w.fork(), item).ldelim();
   }
+  if (m.generation !== 0) {
+    w.uint32(1120);
+    rt.writeInt64(w, m.generation);
+  }
+  if (m.mountId !== "") {
+    w.uint32(1130);
+    w.string(m.mountId);
+  }
+  if (m.unprotectedMs !== 0) {
+    w.uint32(1136);
+    rt.writeInt64(w, m.unprotectedMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -10562,6 +10661,9 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
   let earlierFailovers: model.VolumeHome["earlierFailovers"] = rt.NOTHING;
   let rewind: model.VolumeHome["rewind"] = undefined;
   let losses: model.VolumeHome["losses"] = rt.NOTHING;
+  let generation: model.VolumeHome["generation"] = 0;
+  let mountId: model.VolumeHome["mountId"] = "";
+  let unprotectedMs: model.VolumeHome["unprotectedMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -10657,6 +10759,21 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
         (losses = rt.grown(losses)).push(readDataLoss(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 140: {
+        rt.checkWire(tag, 0);
+        generation = rt.readUint64(r);
+        break;
+      }
+      case 141: {
+        rt.checkWire(tag, 2);
+        mountId = r.string();
+        break;
+      }
+      case 142: {
+        rt.checkWire(tag, 0);
+        unprotectedMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -10682,6 +10799,9 @@ export function readVolumeHome(r: Reader, end: number, depth: number): model.Vol
     earlierFailovers,
     rewind,
     losses,
+    generation,
+    mountId,
+    unprotectedMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

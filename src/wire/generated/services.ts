@@ -308,6 +308,13 @@ export const VolumesService = {
     response: codecs.ConfirmHomeResponseCodec,
     authorized: [NodeRole.WORKER, NodeRole.MANAGER],
   } satisfies UnaryMethod<model.ConfirmHomeRequest, model.ConfirmHomeResponse>,
+  ConfirmWrites: {
+    path: "/skein.v1.Volumes/ConfirmWrites",
+    kind: "unary",
+    request: codecs.ConfirmWritesRequestCodec,
+    response: codecs.ConfirmWritesResponseCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.ConfirmWritesRequest, model.ConfirmWritesResponse>,
   SetHome: {
     path: "/skein.v1.Volumes/SetHome",
     kind: "unary",

@@ -1,0 +1,50 @@
+// What a held reply waits for. The waiting itself is in src/features/standby/manager/held-replies.ts.
+
+import type { Service, VolumeHome } from "../../../model/generated/types.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import { isAnchor } from "../../../model/task/named-volumes.ts";
+import { currentHome, mountedVolumes, type VolumeView } from "./volume-view.ts";
+
+/** Returns the sorted volumes that `confirm` covers, or would cover, on this service. Omits those without data yet. */
+export function confirmedVolumesOf(view: VolumeView, service: Service): readonly string[] {
+  return homesOf(view, service)
+    .filter(({ name }) => currentHome(view, name)?.isCreated)
+    .map(({ name }) => name)
+    .sort();
+}
+
+/** Returns a short text that changes whenever the covered data may have gone back. A new volume does not change it. */
+export function generationOf(view: VolumeView, service: Service): string {
+  return homesOf(view, service)
+    .reduce((sum, { generation }) => sum + BigInt(generation), 0n)
+    .toString(36);
+}
+
+/** For data that may have gone back. No reply to an earlier request is confirmed after this. */
+export function withNewGeneration(home: VolumeHome, nowMs: number): VolumeHome {
+  return { ...home, generation: Math.max(home.generation + 1, Math.floor(nowMs)) };
+}
+
+/** A pool that was mounted again may have lost the writes that were only in memory. Earlier releases report no ID. */
+export function withMount(home: VolumeHome, mountId: string, nowMs: number): VolumeHome {
+  if (mountId === "" || mountId === home.mountId) return home;
+  return { ...(home.mountId === "" ? home : withNewGeneration(home, nowMs)), mountId };
+}
+
+function homesOf(view: VolumeView, service: Service): readonly VolumeHome[] {
+  const stack = stackOf(service);
+  const services = stack
+    ? view.services.all().filter((each) => stackOf(each) === stack)
+    : [service];
+  const names = services
+    .filter(({ spec }) => LABELS.standby.read(spec.annotations.labels) === "auto")
+    .flatMap((each) => mountedVolumes(view, each).map(({ name }) => name));
+  return [...new Set(names)]
+    .flatMap((name) => view.homes.get(name) ?? [])
+    .filter(({ name, path }) => path === "" && !isAnchor(name));
+}
+
+function stackOf({ spec }: Service): string | undefined {
+  return spec.annotations.labels[STACK_LABEL];
+}
