@@ -23,6 +23,7 @@ import { publishRules } from "../../model/labels/port-addresses.ts";
 import { checkMountLimits } from "../validation/validate-mounts.ts";
 import { checkEntryJob } from "../validation/validate-entry.ts";
 import { checkSecondDatabase } from "./check-databases.ts";
+import { checkConfirm } from "../validation/validate-standby.ts";
 
 /** Checks a spec against the cluster's other objects. `stored` is the service before a change. */
 export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Service): void {
@@ -39,6 +40,7 @@ export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Se
   checkAddresses(spec, stored);
   checkRoutes(tx, spec, old, { allowsMove: true });
   checkRouteSettings(tx, spec, old);
+  checkConfirm(spec, old);
   if (!old || changesNetworks(old, spec)) checkNetworks(tx, spec);
   checkTaskCount(tx, spec, old);
 }

@@ -4,6 +4,8 @@ import { directoriesOf } from "../../model/task/directories.ts";
 import { isAnchor, mountsOf, usesOneCopy } from "../../model/task/named-volumes.ts";
 import { isNamedVolume } from "../../model/task/mount-kind.ts";
 import { invalid } from "./refuse.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import { failsOverAlone } from "../../model/node/leases.ts";
 
 /** Refuses a standby that could not bring the service back. A job inherits the label from its service. */
 export function validateStandby(spec: ServiceSpec): void {
@@ -29,5 +31,18 @@ export function validateStandby(spec: ServiceSpec): void {
   if (spread)
     refuse(
       `needs one copy of volume ${spread.source}, but each replica would have its own: use one replica, or set ${LABELS.sharedVolumes.key}=true`,
+    );
+}
+
+/** Checks only a new label: it outlasts a route that moves to another service, and is then without effect. */
+export function checkConfirm({ annotations: { labels } }: ServiceSpec, stored?: ServiceSpec): void {
+  if (!LABELS.confirm.isSet(labels) || LABELS.confirm.isSet(stored?.annotations.labels)) return;
+  const refuse = (reason: string): never => invalid(`Annotations: ${LABELS.confirm.key} ${reason}`);
+  if (!LABELS.route.isSet(labels))
+    refuse(`holds replies in the proxy: set it on the service that has ${LABELS.route.key}`);
+  // A stack's services are created in any order.
+  if (!(STACK_LABEL in labels) && !failsOverAlone(labels))
+    refuse(
+      `waits for a standby: set ${LABELS.standby.key}=auto too, or deploy the service in one project with its database`,
     );
 }

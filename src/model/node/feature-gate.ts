@@ -111,6 +111,14 @@ export const GATES = {
       LABELS.poolSize.isSet(spec?.annotations.labels) &&
       !LABELS.poolSize.isSet(before?.annotations.labels),
   },
+  confirmedReplies: {
+    // An older leader would confirm nothing, and the proxy of an older node would refuse every form.
+    feature: FEATURES.confirmedReplies,
+    includesWorkers: true,
+    isAddedBy: (spec, before) =>
+      LABELS.confirm.isSet(spec?.annotations.labels) &&
+      !LABELS.confirm.isSet(before?.annotations.labels),
+  },
   autoscaling: {
     feature: FEATURES.autoscaling,
     includesWorkers: false,

@@ -114,6 +114,7 @@ export const FEATURES = {
   probes: sinceLevel(2, "probes of sites and releases"),
   leftovers: sinceLevel(2, "removal of leftovers"),
   cutovers: sinceLevel(2, "cutovers by the leader"),
+  confirmedReplies: sinceLevel(2, "confirmed replies"),
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

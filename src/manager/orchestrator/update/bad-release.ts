@@ -28,7 +28,10 @@ import { hasCanary } from "./canary-specs.ts";
 import type { SlotsView } from "./update-slots.ts";
 
 /** A rollback that nobody ordered removes none of these. */
-const PROTECTIONS = [LABELS.routeAuth, LABELS.routeAllow, LABELS.standby, LABELS.history];
+const PROTECTIONS = [
+  ...[LABELS.routeAuth, LABELS.routeAllow],
+  ...[LABELS.standby, LABELS.confirm, LABELS.history],
+];
 
 /** True unless the files choose what follows a failed update. */
 export function returnsByDefault(spec: ServiceSpec): boolean {

@@ -144,6 +144,25 @@ export const PROXY_LABELS = {
     },
   }),
   ...ROUTE_SETTINGS,
+  confirm: label({
+    key: "skein.confirm",
+    scopes: ["service"],
+    type: SWITCH,
+    default: "false",
+    description:
+      "Hold the reply to each writing request on the routes until the standbys of the service's project have its writes",
+    setting: {
+      title: "Confirmed replies",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: { feature: "confirmedReplies", onlyManagers: true },
+      option: {
+        flag: "confirm",
+        composeKey: "confirm",
+        example: ["true", "Lose no order that a visitor saw confirmed"],
+      },
+    },
+  }),
   probe: label({
     key: "skein.probe",
     scopes: ["service"],

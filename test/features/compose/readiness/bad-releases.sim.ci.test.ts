@@ -174,3 +174,13 @@ test.serial("bad release: with data, a route's wrong port is rolled back", async
     /was rolled back/,
   );
 });
+
+test.serial("bad release: a rollback keeps confirming replies", async (t) => {
+  const standby = { standby: "auto" };
+  await using site = await Site.open({ web: web(GOOD, DATA, standby) });
+
+  await site.up({ web: web(CRASH, DATA, { ...standby, confirm: true }) });
+
+  t.deepEqual(site.running(), [GOOD]);
+  t.is(site.service.spec.annotations.labels["skein.confirm"], "true");
+});

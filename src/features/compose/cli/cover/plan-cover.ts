@@ -20,6 +20,7 @@ import { composeNameOf } from "../up/project-services.ts";
 import { checkPulledFiles, trackedWarning } from "./checkout.ts";
 import { buildWarning, ownFilesObstacle } from "./own-files.ts";
 import { checkConversion } from "./plan-conversions.ts";
+import { withConfirm } from "../../core/cover/confirm.ts";
 
 export interface CoverPlan {
   /** With the project's settings on its services, and volumes in place of their directories. */
@@ -46,7 +47,7 @@ export async function planCover(
   const kept = keptConversions(model, converted);
   if (!hasCover(model)) {
     reportKept(context, kept);
-    return { project: { ...project, model: withConverted(model, kept) }, unmoved, checks };
+    return { project: confirming(project, withConverted(model, kept)), unmoved, checks };
   }
   const cluster = paths.cluster ?? (await readPathCluster(context.client));
   const withFiles = new Set<string>();
@@ -86,7 +87,12 @@ export async function planCover(
   );
   reportKept(context, new Map([...kept].filter(([name]) => !volumes.has(name))));
   const covered = withConverted({ ...model, services }, new Map([...kept, ...volumes]));
-  return { project: { ...project, model: covered }, unmoved, checks };
+  return { project: confirming(project, covered), unmoved, checks };
+}
+
+function confirming(project: Project, covered: Project["model"]): Project {
+  const model = withConfirm(covered);
+  return model.ok ? { ...project, model: model.value } : refuse(model.error);
 }
 
 function reportKept({ stderr }: CommandContext, kept: ReadonlyMap<string, string>): void {

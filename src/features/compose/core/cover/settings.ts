@@ -10,9 +10,10 @@ export function optsOut(service: ProjectService): boolean {
   return serviceLabelsOf(service)[LABELS.standby.key] === NO_STANDBY;
 }
 
-/** Returns the project's settings that apply to the service. */
+/** Returns the project's settings that apply to the service's data. */
 export function defaultsFor(service: ProjectService, { settings }: ProjectModel): Labels {
-  return optsOut(service) ? {} : settings;
+  const { [LABELS.confirm.key]: _forRoutes, ...others } = settings;
+  return optsOut(service) ? {} : others;
 }
 
 /** True if the service's own settings, or its project's, ask for a standby or for history. */

@@ -17,7 +17,7 @@ export const OVERRIDE = "change it for the copy in a second file (-f)";
 /** Each also stands for the settings below it. */
 const DROPPED = [
   ...[LABELS.standby, LABELS.history, LABELS.backupMethod, LABELS.volumeGroup],
-  ...[LABELS.runOn, LABELS.entryWait],
+  ...[LABELS.confirm, LABELS.runOn, LABELS.entryWait],
 ];
 /** Another proxy would send the original's visitors to the copy. */
 const FOREIGN_ROUTE = /^(?:traefik\.|caddy(?:$|[._]))/;

@@ -49,6 +49,8 @@ function lossesOf({ before, after, isTied }: LabelChange): readonly Effect[] {
     losses.push({ cost: "protection", text: "ends the automatic failover of" });
   else if (historyMsOf(before) > 0 && historyMsOf(after) === 0 && !ordersDeletion(after))
     losses.push({ cost: "protection", text: "takes no more points of" });
+  if (LABELS.confirm.isSet(before) && !LABELS.confirm.isSet(after))
+    losses.push({ cost: "protection", text: "no longer confirms the replies of" });
   // Points outlast the label that asked for them.
   if (ordersDeletion(after) && !ordersDeletion(before))
     losses.push({ cost: "history", text: "deletes any points of" });

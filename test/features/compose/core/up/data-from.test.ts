@@ -8,6 +8,7 @@ import { withOwnStorage } from "../../../../../src/features/compose/core/data-fr
 import { Report, findingText } from "../../../../../src/features/compose/core/report.ts";
 import { makeHistoryStatus, makeVolumeSummary } from "../../../../../src/model/generated/types.ts";
 import { translate } from "../project/support.ts";
+import { withConfirm } from "../../../../../src/features/compose/core/cover/confirm.ts";
 
 const DATA = `${clusterName("real", "data")}.dir`;
 
@@ -101,4 +102,14 @@ test("data-from: shared storage and access to the host are refused", async (t) =
     { cap_add: ["ALL"] },
   ])
     t.regex((await copyOf(web)).errors, /access to its host/);
+});
+
+test("data-from: a copy has no standby, so it confirms no replies", async (t) => {
+  const { model, web } = await copyOf(
+    { "x-skein": { route: "copy.example.org", confirm: true } },
+    { "x-skein": { standby: "auto", confirm: true } },
+    { hosts: [], ports: [] },
+  );
+  t.deepEqual(Object.keys(web["x-skein"] ?? {}), ["skein.route", "skein.backup"]);
+  t.true(withConfirm(model).ok);
 });
