@@ -47,10 +47,7 @@ function usesOf(
     history: [create("--history 1d --mount src=shop_data,dst=/data"), REMOVE],
     origins: [create('--container-label skein.origins={"shop_files.dir":"/srv/files"}'), REMOVE],
     poolSize: [create("--pool-size 1g"), REMOVE],
-    confirmedReplies: [
-      create(`--label ${STACK} --route shop.test --confirm`),
-      REMOVE,
-    ],
+    confirmedReplies: [create(`--label ${STACK} --route shop.test --confirm`), REMOVE],
     autoscaling: [create("--autoscale 1..2 --autoscale-cpu 0.5"), REMOVE],
     containerOptions: [create("--shm-size 8M"), REMOVE],
     schedules: [create("--mode replicated-job --schedule @yearly"), REMOVE, "schedules"],

@@ -79,7 +79,9 @@ test.serial("confirm: an older manager or worker refuses the key before any chan
   await using shop = await SharedCluster.up(3);
   write(shop, CONFIRM);
   const leader = shop.cluster.leader;
-  const follower = shop.cluster.machines.find((each) => each !== leader && /^m[23]/.test(each.name))!;
+  const follower = shop.cluster.machines.find(
+    (each) => each !== leader && /^m[23]/.test(each.name),
+  )!;
   for (const [machine, role] of [
     [shop.cluster.machine("w1"), "worker"],
     [follower, "manager"],
