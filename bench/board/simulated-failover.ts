@@ -157,6 +157,6 @@ function count(
   usage.traffic.add(
     atMs,
     [SHOP, DOCS],
-    [{ name, atMs, requests, errors, visits: [], waitMs: requests * meanMs }],
+    [{ name, atMs, requests, errors, waits: 0, visits: [], waitMs: requests * meanMs }],
   );
 }

@@ -37,12 +37,19 @@ async function start(): Promise<RolloutScene> {
 test.serial("traffic: each manager gets the valid counts of the proxies once", async (t) => {
   const { store } = await start();
   const relay = new TrafficRelay();
-  const part = makeSiteTraffic({ name, requests: 3, errors: 1 });
-  const invalid = [{ name: "other" }, { requests: NaN }, { errors: 4 }, { waitMs: -1 }];
+  const part = makeSiteTraffic({ name, requests: 3, errors: 1, waits: 2 });
+  const invalid = [
+    { name: "other" },
+    { requests: NaN },
+    { errors: 4 },
+    { waitMs: -1 },
+    { waits: NaN },
+  ];
   for (const id of ["n1", "n2", "without-proxy"])
     store.view((tx) => relay.add(tx, id, [part, ...invalid.map((each) => ({ ...part, ...each }))]));
 
-  for (const id of ["n1", "n2"]) t.deepEqual(relay.take(id), [{ ...part, requests: 6, errors: 2 }]);
+  for (const id of ["n1", "n2"])
+    t.deepEqual(relay.take(id), [{ ...part, requests: 6, errors: 2, waits: 4 }]);
   t.deepEqual(relay.take("n1"), []);
 });
 

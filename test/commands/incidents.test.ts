@@ -52,6 +52,16 @@ test("incidents: prints each as a paragraph, and escapes its texts on a terminal
   );
 });
 
+test("incidents: counts the requests that waited beside those that failed", async (t) => {
+  const Requests = { Waited: 1200, LongestWaitMs: 26_400, Failed: 0 };
+  const routes: Routes = {
+    ...ROUTES,
+    "GET /skein/incidents": { json: [{ ...INCIDENT, Requests }] },
+  };
+  const { stdout } = await skein(["incidents", "--since", "1"], { routes });
+  t.regex(stdout, /\n {2}Requests: 1,200 waited \(up to 27 s\), none failed\n/);
+});
+
 test("incidents: claims nothing about a time without a leader", async (t) => {
   const routes: Routes = {
     "GET /skein/incidents": { json: [{ ...INCIDENT, Kind: "managers", Outages: [] }] },

@@ -20,7 +20,8 @@ export function incidentRoute(node: NodeControl): ApiRoute {
   };
 }
 
-function incidentJson(incident: Incident): IncidentJson {
+function incidentJson(incident: Incident): Required<IncidentJson> {
+  const { waits = 0, longestWaitMs = 0, failures = 0 } = incident.requests ?? {};
   const time = (ms: number): string => (ms === 0 ? "" : new Date(ms).toISOString());
   return {
     ID: incident.id,
@@ -40,5 +41,6 @@ function incidentJson(incident: Incident): IncidentJson {
       From: time(fromMs),
       To: time(toMs),
     })),
+    Requests: { Waited: waits, LongestWaitMs: longestWaitMs, Failed: failures },
   };
 }

@@ -1,9 +1,9 @@
-import { TEXT, TEXTS, listSchema, objectOf, type JsonOf } from "./codec/schema.ts";
+import { TEXT, TEXTS, listSchema, objectOf, type JsonOf, COUNT } from "./codec/schema.ts";
 
 export const INCIDENTS_PATH = "/skein/incidents";
 export const KEPT_LOGS_PATH = "/skein/logs";
 
-export const INCIDENT = objectOf({
+const FIELDS = {
   ID: TEXT,
   Kind: TEXT,
   Start: TEXT,
@@ -13,5 +13,12 @@ export const INCIDENT = objectOf({
   Outages: listSchema(objectOf({ Service: TEXT, Start: TEXT, End: TEXT })),
   Steps: listSchema(objectOf({ Time: TEXT, Text: TEXT })),
   LostWrites: listSchema(objectOf({ Volume: TEXT, From: TEXT, To: TEXT })),
-});
-export type IncidentJson = JsonOf<typeof INCIDENT>;
+};
+const SINCE_0_6 = {
+  Requests: objectOf({ Waited: COUNT, LongestWaitMs: COUNT, Failed: COUNT }),
+};
+export const INCIDENT = objectOf({ ...FIELDS, ...SINCE_0_6 });
+
+type Whole = JsonOf<typeof INCIDENT>;
+/** An older daemon omits the newer fields. */
+export type IncidentJson = Pick<Whole, keyof typeof FIELDS> & Partial<Whole>;

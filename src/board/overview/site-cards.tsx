@@ -22,6 +22,8 @@ interface Measure {
   readonly minScale: number;
   readonly value: (sample: TrafficSample) => number;
   readonly format: (value: number) => string;
+  /** Shown only if the period has any. */
+  readonly isRare?: boolean;
 }
 
 const MEASURES: readonly Measure[] = [
@@ -36,6 +38,13 @@ const MEASURES: readonly Measure[] = [
     minScale: 10,
     value: ({ requests, errors }) => (100 * errors) / requests,
     format: (share) => `${Number(share.toPrecision(2))} %`,
+  },
+  {
+    name: "Waited",
+    minScale: 5,
+    value: ({ waits }) => waits,
+    format: (count) => figure(Math.ceil(count)),
+    isRare: true,
   },
   {
     name: "Latency",
@@ -87,9 +96,10 @@ function Charts({ name, period }: { name: string; period: Period }): VNode {
   const { value: traffic, error } = usePolled<BoardTraffic>(path, POLL_MS);
   if (!traffic || traffic.samples.length === 0)
     return <small>{error ?? (traffic && `No requests were counted in the last ${period}.`)}</small>;
+  const shown = MEASURES.filter(({ isRare, value }) => !isRare || traffic.samples.some(value));
   return (
     <div class="sparks">
-      {MEASURES.map((measure) => (
+      {shown.map((measure) => (
         <Spark {...measure} traffic={traffic} />
       ))}
     </div>

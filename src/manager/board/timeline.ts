@@ -3,6 +3,7 @@ import type { TimelineEntry } from "../../model/board/timeline.ts";
 import type { Incident, ProjectRecord } from "../../model/generated/types.ts";
 import { authorOf, changesOf, reportedRecord, resultOf } from "../../model/projects/releases.ts";
 import { timestampMs } from "../../model/time.ts";
+import { requestsText } from "../../model/board/traffic.ts";
 
 const MAX_ENTRIES = 300;
 
@@ -20,6 +21,9 @@ function incidentEntry(incident: Incident): TimelineEntry {
   const losses = lostWrites.map(({ volume, fromMs, toMs }) => ({
     text: `${volume} lost up to ${ageText(toMs - fromMs + 999)} of writes`,
   }));
+  const requests = incident.requests
+    ? [{ text: `Requests: ${requestsText(incident.requests)}` }]
+    : [];
   return {
     key: id,
     kind: "incident",
@@ -33,7 +37,7 @@ function incidentEntry(incident: Incident): TimelineEntry {
       ...outages.map(({ serviceId }) => serviceId),
       ...lostWrites.map(({ volume }) => volume),
     ],
-    notes: [...steps, ...losses],
+    notes: [...steps, ...requests, ...losses],
   };
 }
 

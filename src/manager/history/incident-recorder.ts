@@ -20,6 +20,7 @@ import { recordLeaderless } from "./core/leaderless-incident.ts";
 import { reviewLoss } from "./core/maintenance-incidents.ts";
 import type { Review } from "./core/review.ts";
 import { ServiceIncidents } from "./core/service-incidents.ts";
+import { RequestCounts } from "./core/incident-requests.ts";
 
 /** Least time between two reviews, and so the precision of the recorded times. */
 const PAUSE_MS = 500;
@@ -42,6 +43,7 @@ export interface RecorderDeps {
 
 /** Writes the incidents during one term. It sleeps while nothing changes. */
 export class IncidentRecorder {
+  readonly requests = new RequestCounts();
   readonly #deps: RecorderDeps;
   readonly #book: IncidentBook;
   readonly #services = new ServiceIncidents();
@@ -75,6 +77,11 @@ export class IncidentRecorder {
     );
     for (const id of [...ids, ...this.#erringIds]) this.#mark("services", id);
     this.#erringIds = new Set(ids);
+  }
+
+  /** Call it a few times a minute. Each call may cause a write, so the nodes' reports must not. */
+  countRequests(): void {
+    if (this.requests.assign(this.#book, this.#deps.clock.wallMs())) this.#wake.set();
   }
 
   async run(signal: AbortSignal): Promise<void> {

@@ -1,5 +1,6 @@
-import type { Visits } from "../generated/types.ts";
+import { type Visits, type IncidentRequests } from "../generated/types.ts";
 import { described, list, number, object, type TypeOf } from "./shape.ts";
+import { ageText, figure } from "./text.ts";
 
 /** Every field but `atMs` is a sum, so samples merge by addition. */
 const SAMPLE = object({
@@ -7,6 +8,7 @@ const SAMPLE = object({
   requests: number,
   errors: described(number, "Responses with a status from 500, and unanswered requests."),
   waitMs: described(number, "Sum of the requests' durations."),
+  waits: described(number, "Requests that waited while their site was away."),
 });
 export type TrafficSample = TypeOf<typeof SAMPLE>;
 
@@ -31,7 +33,7 @@ export const PERIODS: Readonly<Record<Period, { lengthMs: number; stepMs: number
   week: { lengthMs: 168 * HOUR_MS, stepMs: 2 * HOUR_MS },
 };
 
-export const NO_TRAFFIC: TrafficSample = { atMs: 0, requests: 0, errors: 0, waitMs: 0 };
+export const NO_TRAFFIC: TrafficSample = { atMs: 0, requests: 0, errors: 0, waitMs: 0, waits: 0 };
 
 export function stepEndMs(atMs: number, stepMs: number): number {
   return Math.ceil(atMs / stepMs) * stepMs;
@@ -43,13 +45,29 @@ export function addTraffic<T extends TrafficSample>(sample: T, other = NO_TRAFFI
     requests: sample.requests + other.requests,
     errors: sample.errors + other.errors,
     waitMs: Math.round(sample.waitMs + other.waitMs),
+    waits: sample.waits + other.waits,
   };
 }
 
 export function addVisits(visits: Visits, other: Visits | undefined): Visits {
+  const answers = visits.answers + (other?.answers ?? 0);
+  return { atMs: visits.atMs, answers, ...addRequests(visits, other) };
+}
+
+export function addRequests(
+  { waits, longestWaitMs, failures }: IncidentRequests,
+  other: IncidentRequests | undefined,
+): IncidentRequests {
   return {
-    atMs: visits.atMs,
-    answers: visits.answers + (other?.answers ?? 0),
-    failures: visits.failures + (other?.failures ?? 0),
+    waits: waits + (other?.waits ?? 0),
+    longestWaitMs: Math.max(longestWaitMs, other?.longestWaitMs ?? 0),
+    failures: failures + (other?.failures ?? 0),
   };
+}
+
+/** Such as "120 waited (up to 27 s), 3 failed". */
+export function requestsText({ waits, longestWaitMs, failures }: IncidentRequests): string {
+  const longest = waits > 0 ? ` (up to ${ageText(longestWaitMs + 999)})` : "";
+  const count = (value: number): string => (value > 0 ? figure(Math.round(value)) : "none");
+  return `${count(waits)} waited${longest}, ${count(failures)} failed`;
 }

@@ -982,6 +982,7 @@ export interface SiteTraffic {
   readonly errors: number;
   readonly waitMs: number;
   readonly visits: readonly Visits[];
+  readonly waits: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -995,6 +996,7 @@ export function makeSiteTraffic(fields: Partial<SiteTraffic> = {}): SiteTraffic 
     errors: 0,
     waitMs: 0,
     visits: NOTHING,
+    waits: 0,
     ...fields,
   };
 }
@@ -1003,6 +1005,8 @@ export interface Visits {
   readonly atMs: number;
   readonly answers: number;
   readonly failures: number;
+  readonly waits: number;
+  readonly longestWaitMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -1013,6 +1017,8 @@ export function makeVisits(fields: Partial<Visits> = {}): Visits {
     atMs: 0,
     answers: 0,
     failures: 0,
+    waits: 0,
+    longestWaitMs: 0,
     ...fields,
   };
 }
@@ -3746,6 +3752,7 @@ export interface Incident {
   readonly lostWrites: readonly LostWrites[];
   readonly isClosed: boolean;
   readonly isCounted: boolean;
+  readonly requests?: IncidentRequests | undefined;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3765,6 +3772,24 @@ export function makeIncident(fields: Partial<Incident> = {}): Incident {
     lostWrites: NOTHING,
     isClosed: false,
     isCounted: false,
+    ...fields,
+  };
+}
+
+export interface IncidentRequests {
+  readonly waits: number;
+  readonly longestWaitMs: number;
+  readonly failures: number;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a IncidentRequests. Omitted fields are absent or zero. */
+export function makeIncidentRequests(fields: Partial<IncidentRequests> = {}): IncidentRequests {
+  return {
+    waits: 0,
+    longestWaitMs: 0,
+    failures: 0,
     ...fields,
   };
 }

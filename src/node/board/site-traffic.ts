@@ -34,10 +34,10 @@ export async function readTraffic(
   const kept = fromMs < traffic.sinceMs ? await history?.samples.read(SERIES, name, fromMs) : [];
   const minutes = new Map<number, TrafficSample>();
   for (const { atMs: startMs, values } of kept ?? []) {
-    const [requests = 0, errors = 0, waitMs = 0] = values;
+    const [requests = 0, errors = 0, waitMs = 0, waits = 0] = values;
     const endMs = Math.min(startMs + SAMPLE_PERIOD_MS, traffic.sinceMs);
     for (let atMs = startMs + TRAFFIC_STEP_MS; atMs <= endMs; atMs += TRAFFIC_STEP_MS)
-      minutes.set(atMs, { atMs, requests, errors, waitMs });
+      minutes.set(atMs, { atMs, requests, errors, waitMs, waits });
   }
   for (const sample of traffic.samples(name)) minutes.set(sample.atMs, sample);
   const steps = new Map<number, TrafficSample>();

@@ -21,11 +21,11 @@ import { runPruner } from "../../manager/history/pruner.ts";
 import { supervised, type Loop } from "../../manager/leader/supervise.ts";
 import type { LogBroker } from "../../manager/logbroker/log-broker.ts";
 import { incidentsOf } from "../../manager/replicated-store/records/incident-records.ts";
-import type { Incident, UsageTotal } from "../../model/generated/types.ts";
+import { type Incident, type UsageTotal, type SiteTraffic } from "../../model/generated/types.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 import { unlessAborted, untilAborted, withDeadline } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
-import { gauge, type MetricFamily } from "../../system/metrics.ts";
+import { gauge, type MetricFamily, counter } from "../../system/metrics.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import type { HistoryFiles } from "../../system/storage/history-files.ts";
 import { HistoryService } from "../../wire/generated/services.ts";
@@ -33,6 +33,7 @@ import type { ManagerDeps } from "../manager/manager-deps.ts";
 import { KeptEvents } from "./kept-events.ts";
 import { LeaderContact } from "./leader-contact.ts";
 import { keepUsage } from "../../manager/history/kept-usage.ts";
+import { routeNames } from "../../model/proxy/routes.ts";
 
 /** A hung disk delays the end of a term, or of the manager, by no more than this. */
 const LAST_WRITES_MS = 2000;
@@ -51,6 +52,8 @@ export class History implements ClusterHistory {
   readonly #keeper: LogKeeper;
   readonly #contact: LeaderContact;
   readonly #prune = new Wake();
+  /** By route. */
+  readonly #waits = new Map<string, number>();
   #hasLed = false;
 
   constructor(manager: ManagerDeps, files: HistoryFiles, broker: LogBroker) {
@@ -76,7 +79,17 @@ export class History implements ClusterHistory {
   /** Takes the cluster's usage, which arrives a few times a minute. */
   onUsage(totals: readonly UsageTotal[]): void {
     keepUsage(this.samples, this.#deps.clock.wallMs(), totals);
+    const routes = new Set(this.#deps.store.view((tx) => routeNames(tx.services.all())));
+    for (const name of this.#waits.keys()) if (!routes.has(name)) this.#waits.delete(name);
     this.#recorder?.reviewSites();
+    this.#recorder?.countRequests();
+  }
+
+  /** Takes the proxies' counts while this manager leads. */
+  onTraffic(parts: readonly SiteTraffic[]): void {
+    this.#recorder?.requests.add(parts);
+    for (const { name, waits } of parts)
+      this.#waits.set(name, (this.#waits.get(name) ?? 0) + waits);
   }
 
   metrics(): readonly MetricFamily[] {
@@ -89,6 +102,11 @@ export class History implements ClusterHistory {
     return [
       gauge("skein_history_bytes", "Size of this manager's kept files.", sizes),
       gauge("skein_incidents_ongoing", "Incidents that have not ended.", ongoing.length),
+      counter(
+        "skein_site_waits_total",
+        "Requests that waited while their site was away, as reported to this manager while it led.",
+        [...this.#waits].map(([site, count]) => [{ site }, count] as const),
+      ),
       ...this.#keeper.metrics(),
     ];
   }

@@ -135,7 +135,10 @@ export class ManagerServices {
     control.push(...deployerCalls(fenced, [...control, ...volumeRoutes]));
     const self = { nodeId, role: NodeRole.MANAGER, organization: clusterId };
     const clientRoutes = [
-      ...usageCalls(deps, (parts) => this.#siteWatch?.addTraffic(parts)),
+      ...usageCalls(deps, (parts) => {
+        this.#siteWatch?.addTraffic(parts);
+        this.history?.onTraffic(parts);
+      }),
       ...this.#logs.readerRoutes,
       ...this.#passages.openerRoutes,
       ...volumeRoutes,

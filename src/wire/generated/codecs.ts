@@ -3336,6 +3336,10 @@ export function writeSiteTraffic(w: Writer, m: model.SiteTraffic): Writer {
     w.uint32(50);
     writeVisits(w.fork(), item).ldelim();
   }
+  if (m.waits !== 0) {
+    w.uint32(57);
+    w.double(m.waits);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3348,6 +3352,7 @@ export function readSiteTraffic(r: Reader, end: number, depth: number): model.Si
   let errors: model.SiteTraffic["errors"] = 0;
   let waitMs: model.SiteTraffic["waitMs"] = 0;
   let visits: model.SiteTraffic["visits"] = rt.NOTHING;
+  let waits: model.SiteTraffic["waits"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3383,6 +3388,11 @@ export function readSiteTraffic(r: Reader, end: number, depth: number): model.Si
         (visits = rt.grown(visits)).push(readVisits(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 7: {
+        rt.checkWire(tag, 1);
+        waits = r.double();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3396,6 +3406,7 @@ export function readSiteTraffic(r: Reader, end: number, depth: number): model.Si
     errors,
     waitMs,
     visits,
+    waits,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -3415,6 +3426,14 @@ export function writeVisits(w: Writer, m: model.Visits): Writer {
     w.uint32(25);
     w.double(m.failures);
   }
+  if (m.waits !== 0) {
+    w.uint32(33);
+    w.double(m.waits);
+  }
+  if (m.longestWaitMs !== 0) {
+    w.uint32(41);
+    w.double(m.longestWaitMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3424,6 +3443,8 @@ export function readVisits(r: Reader, end: number, depth: number): model.Visits 
   let atMs: model.Visits["atMs"] = 0;
   let answers: model.Visits["answers"] = 0;
   let failures: model.Visits["failures"] = 0;
+  let waits: model.Visits["waits"] = 0;
+  let longestWaitMs: model.Visits["longestWaitMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3444,6 +3465,16 @@ export function readVisits(r: Reader, end: number, depth: number): model.Visits 
         failures = r.double();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 1);
+        waits = r.double();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 1);
+        longestWaitMs = r.double();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3454,6 +3485,8 @@ export function readVisits(r: Reader, end: number, depth: number): model.Visits 
     atMs,
     answers,
     failures,
+    waits,
+    longestWaitMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -13015,6 +13048,10 @@ export function writeIncident(w: Writer, m: model.Incident): Writer {
     w.uint32(96);
     w.bool(m.isCounted);
   }
+  if (m.requests !== undefined) {
+    w.uint32(106);
+    writeIncidentRequests(w.fork(), m.requests).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -13033,6 +13070,7 @@ export function readIncident(r: Reader, end: number, depth: number): model.Incid
   let lostWrites: model.Incident["lostWrites"] = rt.NOTHING;
   let isClosed: model.Incident["isClosed"] = false;
   let isCounted: model.Incident["isCounted"] = false;
+  let requests: model.Incident["requests"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -13098,6 +13136,11 @@ export function readIncident(r: Reader, end: number, depth: number): model.Incid
         isCounted = r.bool();
         break;
       }
+      case 13: {
+        rt.checkWire(tag, 2);
+        requests = readIncidentRequests(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -13117,11 +13160,70 @@ export function readIncident(r: Reader, end: number, depth: number): model.Incid
     lostWrites,
     isClosed,
     isCounted,
+    requests,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const IncidentCodec: Codec<model.Incident> = rt.codec("Incident", writeIncident, readIncident);
+
+export function writeIncidentRequests(w: Writer, m: model.IncidentRequests): Writer {
+  if (m.waits !== 0) {
+    w.uint32(9);
+    w.double(m.waits);
+  }
+  if (m.longestWaitMs !== 0) {
+    w.uint32(17);
+    w.double(m.longestWaitMs);
+  }
+  if (m.failures !== 0) {
+    w.uint32(25);
+    w.double(m.failures);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readIncidentRequests(r: Reader, end: number, depth: number): model.IncidentRequests {
+  rt.checkDepth(depth);
+  let waits: model.IncidentRequests["waits"] = 0;
+  let longestWaitMs: model.IncidentRequests["longestWaitMs"] = 0;
+  let failures: model.IncidentRequests["failures"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 1);
+        waits = r.double();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 1);
+        longestWaitMs = r.double();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 1);
+        failures = r.double();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    waits,
+    longestWaitMs,
+    failures,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const IncidentRequestsCodec: Codec<model.IncidentRequests> = rt.codec("IncidentRequests", writeIncidentRequests, readIncidentRequests);
 
 export function writeServiceOutage(w: Writer, m: model.ServiceOutage): Writer {
   if (m.serviceId !== "") {

@@ -4,7 +4,7 @@ import {
   type ProbeResult,
 } from "../../../src/features/proxy/core/checks/site-evidence.ts";
 import { Tally } from "../../../src/features/proxy/core/plan/caddy-counting.ts";
-import { makeSiteCheck, type SiteCheck } from "../../../src/model/generated/types.ts";
+import { makeSiteCheck, type SiteCheck, makeVisits } from "../../../src/model/generated/types.ts";
 
 interface Story {
   readonly probe?: (second: number) => ProbeResult["kind"];
@@ -22,7 +22,9 @@ function play({ probe = () => "answered", visit = () => 0, inherited }: Story) {
     const atMs = second * 1000;
     const count = visit(second);
     if (count !== 0)
-      evidence.addVisits([{ atMs, answers: Math.max(count, 0), failures: Math.max(-count, 0) }]);
+      evidence.addVisits([
+        makeVisits({ atMs, answers: Math.max(count, 0), failures: Math.max(-count, 0) }),
+      ]);
     if (evidence.isProbeDue(atMs)) {
       const kind = probe(second);
       evidence.addProbe(atMs, kind === "failed" ? { kind, fault: "500" } : { kind });
@@ -130,4 +132,22 @@ test("tally: an unanswered request fails, and neither a probe nor a refusal is a
   t.deepEqual(count({ status: 401 }), [[0, 0, 0]]);
   t.deepEqual(count({ status: 401, app: 0.1 }), [[0, 1, 0]]);
   t.deepEqual(count({ status: 500, probe: "yes" }), []);
+});
+
+test("tally: counts the requests that waited, and one that left meanwhile as failed", (t) => {
+  const lines = [
+    { status: 200, app: 0.1, waited: null },
+    { status: 200, app: 0.1, waited: "27000", duration: 27.1 },
+    { status: 200, app: 0.1, waited: "900", duration: 1 },
+    { status: 503, waited: "0" },
+    { status: 0, question: "enter", verdict: "", duration: 1 },
+    { status: 0, question: "confirm", verdict: "" },
+  ].map((each) => JSON.stringify({ ts: 5, site: "a", duration: 0.1, app: null, ...each }));
+
+  t.like(new Tally(0).count(lines), [
+    {
+      ...{ requests: 6, errors: 2, waits: 4 },
+      visits: [{ answers: 3, failures: 2, waits: 4, longestWaitMs: 27_000 }],
+    },
+  ]);
 });

@@ -10,7 +10,7 @@ import { siteStateText } from "../../../src/model/board/site-state.ts";
 import { untilAborted } from "../../../src/system/async/deadline.ts";
 import { webService } from "../../manager/support/cluster.ts";
 import { RolloutScene, routedSpec } from "./rollout-scene.ts";
-import { makeSiteTraffic } from "../../../src/model/generated/types.ts";
+import { makeSiteTraffic, makeVisits } from "../../../src/model/generated/types.ts";
 
 const name = "shop.example.org";
 
@@ -92,6 +92,7 @@ test("site watch: with probes off, only visitors count", async (t) => {
 
   const nowMs = scene.process.clock.wallMs();
   const visits = [40_000, 20_000, 0].map((ageMs) => ({
+    ...makeVisits(),
     atMs: nowMs - ageMs,
     answers: 0,
     failures: 1,

@@ -1,6 +1,7 @@
 import type { IncidentJson } from "../../../api/json/incident-json.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { utcText } from "../../../model/time.ts";
+import { requestsText } from "../../../model/board/traffic.ts";
 
 /** Formats an incident as a paragraph. Times on its first day omit the date. */
 export function incidentText(incident: IncidentJson, nowMs: number): string {
@@ -18,6 +19,8 @@ export function incidentText(incident: IncidentJson, nowMs: number): string {
     ({ Volume, From }) => `writes to ${Volume}${From && ` after ${time(From)}`}`,
   );
   const away = Outages.map((each) => `${each.Service} (${length(each)})`);
+  const { Waited: waits = 0, LongestWaitMs = 0, Failed: failures = 0 } = incident.Requests ?? {};
+  const requests = requestsText({ waits, longestWaitMs: LongestWaitMs, failures });
   // Only a leader observes services.
   const none = incident.Kind === "managers" ? [] : ["no service"];
   const end = incident.End === "" ? "now" : time(incident.End);
@@ -25,6 +28,7 @@ export function incidentText(incident: IncidentJson, nowMs: number): string {
     `${start} to ${end} (${length(incident)}): ${Cause}`,
     ...fact("Sites:", Sites),
     ...fact("Away:", away.length > 0 ? away : none),
+    ...fact("Requests:", waits + failures > 0 ? [requests] : []),
     ...fact("Lost:", lost),
     ...Steps.map(({ Time, Text }) => `  ${time(Time)}  ${Text}`),
     "",

@@ -20,7 +20,7 @@ export class TrafficHistory {
 
   /**
    * Takes the requests since the previous call, and forgets the routes that are not in `names`.
-   * Returns each route's requests, errors and duration per minute.
+   * Returns each route's requests, errors, duration and waits per minute.
    */
   add(
     nowMs: number,
@@ -46,8 +46,8 @@ export class TrafficHistory {
         latest.set(name, addTraffic({ ...counts, atMs: nowMs }, latest.get(name)));
     }
     return [...this.#sites.keys()].map((name) => {
-      const { requests, errors, waitMs } = latest.get(name) ?? NO_TRAFFIC;
-      return [name, [requests, errors, waitMs].map((sum) => sum / minutes)];
+      const { requests, errors, waitMs, waits } = latest.get(name) ?? NO_TRAFFIC;
+      return [name, [requests, errors, waitMs, waits].map((sum) => sum / minutes)];
     });
   }
 

@@ -38,9 +38,15 @@ export class TrafficRelay {
   }
 }
 
-function isValid({ atMs, requests, errors, waitMs, visits }: SiteTraffic): boolean {
-  const ofVisits = visits.flatMap((each) => [each.atMs, each.answers, each.failures]);
-  return [atMs, requests - errors, errors, waitMs, ...ofVisits].every(
+function isValid({ atMs, requests, errors, waitMs, waits, visits }: SiteTraffic): boolean {
+  const ofVisits = visits.flatMap((each) => [
+    each.atMs,
+    each.answers,
+    each.failures,
+    each.waits,
+    each.longestWaitMs,
+  ]);
+  return [atMs, requests - errors, errors, waitMs, waits, ...ofVisits].every(
     (value) => value >= 0 && value < 2 ** 50,
   );
 }

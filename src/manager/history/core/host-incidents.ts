@@ -5,6 +5,7 @@ import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { isLive, reachedAtMs } from "../../orchestrator/task-order.ts";
 import { faultOf, type HostFault } from "./host-faults.ts";
 import { isAboutHost, reaches, RELATED_MS, type Review } from "./review.ts";
+import { addRequests } from "../../../model/board/traffic.ts";
 
 /** The error of a host's estimated start. A service that failed earlier has its own cause. */
 const START_ERROR_MS = 10_000;
@@ -106,6 +107,7 @@ function openForHost(review: Review, nodeId: string, fault: HostFault): Incident
       startMs: Math.min(own.startMs, other.startMs),
       outages: [...own.outages, ...other.outages],
       steps: [...own.steps, ...other.steps],
+      requests: other.requests ? addRequests(other.requests, own.requests) : own.requests,
     }));
     book.remove(other.id);
   }

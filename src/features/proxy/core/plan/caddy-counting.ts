@@ -20,15 +20,19 @@ const SAMPLING = { windowMs: 10_000, first: 200, thereafter: 50 };
 const MAX_DURATION_MS = 10_000;
 /** Caddy logs these if the client leaves before the response. */
 const ABANDONED = [0, 499];
-/** A client that leaves sooner has only changed its mind. */
+/** A client that leaves sooner has only changed its mind, unless it was made to wait. */
 const PATIENCE_MS = 3000;
 const ACCESS_LOG = "http.log.access";
 const OMITTED = ["request", "resp_headers", "user_id", "bytes_read", "size"];
 
 const MARKS = [
-  // Null unless the application has answered.
   {
-    handle: [{ handler: "log_append", key: "app", value: "{http.reverse_proxy.upstream.latency}" }],
+    handle: [
+      // Null unless the application has answered.
+      { handler: "log_append", key: "app", value: "{http.reverse_proxy.upstream.latency}" },
+      // Milliseconds as text. Null unless the request has waited for its site.
+      { handler: "log_append", key: "waited", value: "{http.vars.waited}" },
+    ],
   },
   // Any client can send this header, so it must affect only the counts.
   {
@@ -36,6 +40,13 @@ const MARKS = [
     handle: [{ handler: "log_append", key: "probe", value: "yes" }],
   },
 ];
+
+/** Only for requests that ask the daemon. The verdict stays empty if the client leaves before the answer. */
+const QUESTION_MARKS = ["question", "verdict"].map((key) => ({
+  handler: "log_append",
+  key,
+  value: `{http.vars.${key}}`,
+}));
 
 interface RenderedRoute {
   readonly match?: readonly {
@@ -51,9 +62,15 @@ interface RenderedLog {
   exclude?: string[];
 }
 
+interface RenderedServer {
+  readonly routes: RenderedRoute[];
+  readonly named_routes?: Record<string, RenderedRoute>;
+  logs?: object;
+}
+
 interface Rendered {
   readonly logging: { readonly logs: { default: RenderedLog; tally?: object } };
-  readonly apps: { http: { servers: { https: { routes: RenderedRoute[]; logs?: object } } } };
+  readonly apps: { http: { servers: { https: RenderedServer } } };
 }
 
 /** Takes the output of `renderCaddyConfig`. The result needs Caddy 2.8. */
@@ -70,6 +87,8 @@ export function countingConfig(config: string, filename: string): string {
       });
   }
   https.routes.unshift(...MARKS);
+  for (const { handle } of Object.values(https.named_routes ?? {}))
+    handle.unshift(...QUESTION_MARKS);
   if (!https.logs) {
     https.logs = {};
     logs.default.exclude = [ACCESS_LOG];
@@ -120,7 +139,8 @@ export class Tally {
   }
 
   #read(line: string): SiteTraffic | undefined {
-    const { ts, status, duration, site: name, app, probe } = objectIn(line) ?? {};
+    const fields = objectIn(line) ?? {};
+    const { ts, status, duration, site: name, app, probe } = fields;
     if (typeof ts !== "number" || typeof status !== "number" || typeof duration !== "number")
       return undefined;
     const [timeMs, isError] = [ts * 1000, status >= 500];
@@ -132,12 +152,26 @@ export class Tally {
     const durationMs = status === 101 ? 0 : Math.min(duration * 1000, MAX_DURATION_MS);
     const atMs = stepEndMs(timeMs, TRAFFIC_STEP_MS);
     const isAbandoned = ABANDONED.includes(status);
-    const errors = isError || (isAbandoned && durationMs >= PATIENCE_MS) ? requests : 0;
+    const waitedMs = waitedMsOf(fields, isAbandoned, duration * 1000);
+    const waits = waitedMs === undefined ? 0 : requests;
+    const hasGivenUp = isAbandoned && (waits > 0 || durationMs >= PATIENCE_MS);
+    const errors = isError || hasGivenUp ? requests : 0;
     const answers = isError || isAbandoned || app === null ? 0 : requests;
-    const visits =
-      answers + errors > 0 ? [{ atMs: Math.floor(ts) * 1000, answers, failures: errors }] : [];
-    return { name, atMs, requests, errors, waitMs: requests * durationMs, visits };
+    const longestWaitMs = Math.round(waitedMs ?? 0);
+    const visit = { atMs: Math.floor(ts) * 1000, answers, failures: errors, waits, longestWaitMs };
+    const visits = answers + errors > 0 ? [visit] : [];
+    return { name, atMs, requests, errors, waits, waitMs: requests * durationMs, visits };
   }
+}
+
+/** Returns undefined unless the request has waited for its site. A wait for a confirmation does not count. */
+function waitedMsOf(
+  { waited, question, verdict }: Readonly<Record<string, unknown>>,
+  isAbandoned: boolean,
+  durationMs: number,
+): number | undefined {
+  if (isAbandoned && verdict === "" && question !== "confirm") return durationMs;
+  return typeof waited === "string" && waited !== "" ? Number(waited) || 0 : undefined;
 }
 
 function withVisit(earlier: readonly Visits[], { visits: [next] }: SiteTraffic): readonly Visits[] {
