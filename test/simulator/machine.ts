@@ -12,6 +12,8 @@ import {
   type AlertRequest,
 } from "../../src/model/generated/types.ts";
 import type { SimHistory } from "./history-files.ts";
+import { type Context } from "../../src/system/context.ts";
+import { type MemberDeps } from "../../src/node/membership/member-deps.ts";
 
 /** Runs the daemon as `process` on `machine` until it is killed. A rejection indicates a bug. */
 export type Daemon = (machine: SimMachine, process: SimProcess) => Promise<void>;
@@ -28,6 +30,8 @@ export class SimMachine {
   reportsMissingEngine = false;
   /** From its next start, the daemon also checks its host, probes its peers, and outlives a failed disk. */
   checksHost = false;
+  /** Called at each start of the daemon. No simulated proxy takes requests, so most runs need none. */
+  siteFollower?: (context: Pick<Context, "clock" | "log">) => Pick<MemberDeps, "followSites">;
   /** Answers this machine's requests to the outside. */
   outside = async (_request: AlertRequest, _signal: AbortSignal): Promise<AlertOutcome> =>
     makeAlertOutcome({ error: "no route" });

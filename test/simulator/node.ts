@@ -120,6 +120,7 @@ export async function runNode(
       onDegraded: (error) => log.warn("disk failure", { error }),
     }),
     ...loadReporting(machine.engine, clock),
+    ...machine.siteFollower?.({ clock, log }),
     describe: async (signal) => describeSkein(await engine.describe(signal), machine, facts.nodeId),
   };
   const member = new Member(deps, { ...membership, facts });

@@ -27,6 +27,11 @@ import { standbyRecordOf } from "../volumes/core/standby.ts";
 import { isMarked, type VolumeView } from "../volumes/core/volume-view.ts";
 import { volumeView } from "../volumes/volume-records.ts";
 import { outlastsLease } from "../volumes/core/lease-waivers.ts";
+import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import { findProxy } from "../../model/proxy/proxy-service.ts";
+import { routesOf } from "../../model/proxy/routes.ts";
+import { isOfProject } from "../../model/task/project-habits.ts";
+import { writesStorage } from "../../model/task/shared-storage.ts";
 
 /** A "withdrawn" task is about to lose its data or lease, and a "fenced" one has lost it. */
 type Standing = "usable" | "withdrawn" | "fenced";
@@ -36,13 +41,33 @@ export function withLastResort(
   endpoint: OverlayEndpoint | undefined,
 ): OverlayEndpoint | undefined {
   const node = endpoint && tx.nodes.get(endpoint.nodeId);
-  const task = endpoint && isInDoubt(node) ? tx.tasks.get(endpoint.taskId) : undefined;
-  if (!endpoint || !node || !task) return endpoint;
+  if (!endpoint || !node || (endpoint.serving && !isInDoubt(node))) return endpoint;
+  const task = tx.tasks.get(endpoint.taskId);
+  if (!task) return endpoint;
+  if (!isInDoubt(node)) {
+    const isLeaving =
+      task.status.state === TaskState.RUNNING && (isStopping(task) || isShutDown(node));
+    return isLeaving && servesSites(tx, task) ? { ...endpoint, isLastResort: true } : endpoint;
+  }
   const standing = standingOf(tx, node, task);
   if (standing === "usable") return { ...endpoint, isLastResort: isServing(task) };
   // The node may never confirm the task's end, and its clients must not wait for that.
   const givenUp = endpoint.givenUp || (standing === "fenced" && isStopping(task));
   return { ...endpoint, serving: false, starting: false, givenUp };
+}
+
+/** True for a task such as a site's database. It stays in use until it stops, for the requests in progress. */
+export function servesSites(tx: ReadTx, { spec, serviceAnnotations, serviceId }: Task): boolean {
+  if (!isOfProject(serviceAnnotations) || !writesStorage(spec) || !findProxy(tx.services))
+    return false;
+  const stack = serviceAnnotations.labels[STACK_LABEL];
+  const sites = tx.services
+    .all()
+    .filter(
+      (each) =>
+        each.spec.annotations.labels[STACK_LABEL] === stack && routesOf(each.spec).length > 0,
+    );
+  return sites.length > 0 && sites.every(({ id }) => id !== serviceId);
 }
 
 export function withCondition(tx: ReadTx, peer: OverlayPeer | undefined): OverlayPeer | undefined {

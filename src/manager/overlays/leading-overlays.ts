@@ -28,7 +28,7 @@ import {
   forEachInTurns,
 } from "../../system/async/pacing.ts";
 import { isOnNetwork, isServing } from "../assignment/describe-networks.ts";
-import { LastResorts } from "./last-resorts.ts";
+import { LastResorts, servesSites } from "./last-resorts.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
 import { ListenerQueries } from "./listener-queries.ts";
@@ -37,7 +37,8 @@ import { ListenerQueries } from "./listener-queries.ts";
 const BATCH_DELAY_MS = 5;
 /**
  * Stands for the HTTPS proxies among the nodes that a withdrawal waits for. They cache a task's
- * address and never acknowledge, so a routed task stops only at the limit.
+ * address and never acknowledge, so a routed task stops only at the limit. So does its database,
+ * which lets the requests end that were forwarded before the others began to wait.
  */
 const PROXIES = "proxies";
 
@@ -237,7 +238,7 @@ export class LeadingOverlays {
       );
       // An engine withdraws its own tasks from the other engines, and waits for them itself.
       const awaitsEngines = isStop && !this.#isLiveEngine(nodeId);
-      const awaitsProxies = isStop && this.#isRouted(change.object);
+      const awaitsProxies = isStop && this.#hasVisitors(change.object);
       const key = `${awaitsEngines} ${awaitsProxies} ${networkIds.join(" ")}`;
       const group = groups.get(key) ?? { networkIds, awaitsEngines, awaitsProxies, taskIds: [] };
       group.taskIds.push(id);
@@ -272,13 +273,11 @@ export class LeadingOverlays {
   }
 
   /** The previous spec has the routes that are moving away. */
-  #isRouted({ serviceId }: Task): boolean {
-    return this.#store.view(({ services }) => {
-      const { spec, previousSpec } = services.get(serviceId) ?? {};
-      return (
-        findProxy(services) !== undefined &&
-        routesOf(spec).length + routesOf(previousSpec).length > 0
-      );
+  #hasVisitors(task: Task): boolean {
+    return this.#store.view((tx) => {
+      const { spec, previousSpec } = tx.services.get(task.serviceId) ?? {};
+      const isRouted = routesOf(spec).length + routesOf(previousSpec).length > 0;
+      return isRouted ? findProxy(tx.services) !== undefined : servesSites(tx, task);
     });
   }
 

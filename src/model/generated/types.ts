@@ -5741,6 +5741,35 @@ export function makeReleaseContents(fields: Partial<ReleaseContents> = {}): Rele
   };
 }
 
+export interface WatchSitesRequest {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a WatchSitesRequest. Omitted fields are absent or zero. */
+export function makeWatchSitesRequest(fields: Partial<WatchSitesRequest> = {}): WatchSitesRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface SiteStates {
+  readonly awayIds: readonly string[];
+  readonly generations: Readonly<Record<string, string>>;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a SiteStates. Omitted fields are absent or zero. */
+export function makeSiteStates(fields: Partial<SiteStates> = {}): SiteStates {
+  return {
+    awayIds: NOTHING,
+    generations: NO_ENTRIES,
+    ...fields,
+  };
+}
+
 export interface ProxyStatusRequest {
   readonly serviceNames: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */

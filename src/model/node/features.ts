@@ -114,6 +114,7 @@ export const FEATURES = {
   probes: sinceLevel(2, "probes of sites and releases"),
   leftovers: sinceLevel(2, "removal of leftovers"),
   cutovers: sinceLevel(2, "cutovers by the leader"),
+  waits: sinceLevel(2, "waiting requests"),
   confirmedReplies: sinceLevel(2, "confirmed replies"),
 } as const satisfies Readonly<Record<string, Feature>>;
 

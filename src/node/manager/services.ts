@@ -43,7 +43,7 @@ import { usageCalls } from "../../manager/dispatcher/usage/usage-calls.ts";
 import { steerToLeader } from "../../manager/dispatcher/steer-to-leader.ts";
 import { ManagerAddresses } from "../lifecycle/manager-addresses.ts";
 import { Leadership } from "../lifecycle/leadership.ts";
-import { proxyCalls, runLazyProxy } from "../proxy/lazy-proxy.ts";
+import { proxyCalls, runLazyProxy, awaySitesCall } from "../proxy/lazy-proxy.ts";
 import type { ProxyDeps } from "../proxy/proxy-deps.ts";
 import { takeoverCalls } from "../takeover/worker-calls.ts";
 import { runDeadManagers } from "./dead-managers.ts";
@@ -69,6 +69,7 @@ import { WriterWatch } from "../../manager/leader/writer/writer-watch.ts";
 import { alertCalls } from "../alerts/alert-calls.ts";
 import { AlertSender } from "../alerts/alert-sender.ts";
 import { History } from "../history/history.ts";
+import { type AwaySites } from "../../features/proxy/manager/waits/away-sites.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;
@@ -104,6 +105,7 @@ export class ManagerServices {
   readonly #addresses: ManagerAddresses;
   readonly #deps: ManagerDeps;
   #siteWatch: SiteWatch | undefined;
+  #awaySites: AwaySites | undefined;
 
   constructor(deps: ManagerDeps, link: LeaderLink) {
     this.#deps = deps;
@@ -225,6 +227,7 @@ export class ManagerServices {
       ...this.#deps,
       siteProbes: requestSite && { requestSite, nodeId, findListeners },
       onSiteWatch: (watch) => (this.#siteWatch = watch),
+      onAwaySites: (sites) => (this.#awaySites = sites),
       onCollector: (collect) => (this.proxyMetrics = collect),
     };
   }
@@ -262,6 +265,7 @@ export class ManagerServices {
       ...inventoryCalls({ store }),
       ...takeoverCalls(() => this.local),
       ...this.#leases.routes,
+      awaySitesCall(() => this.#awaySites),
       ...attachmentCalls({ store, clock, entropy }),
     ];
   }

@@ -1,4 +1,4 @@
-import type { NodeDescription } from "../../model/generated/types.ts";
+import { type NodeDescription, type Task } from "../../model/generated/types.ts";
 import type { NodeCredentials } from "../../rpc/credentials.ts";
 import type { CertificateInfo } from "../../system/certificates.ts";
 import type { AgentNetworks, ListenerFinder } from "../../worker/agent/agent-networks.ts";
@@ -27,6 +27,9 @@ export interface MemberDeps extends RunManagerContext {
   readonly pools?: AgentPools | undefined;
   /** Reports resource usage for the duration of a session. */
   readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
+  /** Tells the node's proxies which sites are away, for the duration of a session. */
+  readonly followSites?: (channel: Channel, signal: AbortSignal) => Promise<void>;
+  readonly onTaskChange?: (task: Task) => void;
   readonly describe: (signal: AbortSignal) => Promise<NodeDescription>;
   /** Fallback description while the engine is down. Absent for in-process engines. */
   readonly describeWithoutEngine?: () => NodeDescription;

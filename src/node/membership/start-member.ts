@@ -39,6 +39,7 @@ import { probeHost } from "../../system/real/probe-host.ts";
 import { identifyMachine } from "../addresses/identify-machine.ts";
 import { sendRequest } from "../alerts/send-request.ts";
 import { HistoryDirectory } from "../../system/real/history-directory.ts";
+import { ProxyWaits } from "../proxy/proxy-waits.ts";
 
 export interface DaemonDeps extends Context {
   readonly options: DaemonOptions;
@@ -97,6 +98,7 @@ export function startMember(
   const hostNetworks = openMemberNetworks(deps, engine, state, (): Member => member, former);
   const containers = openContainers(engineKind, options, deps);
   const checks = openChecks(deps, engine, hostNetworks?.networks);
+  const waits = new ProxyWaits({ ...deps, tasks: () => member.assignedTasks() });
   const memberDeps: MemberDeps = {
     ...deps,
     ...listeners,
@@ -112,6 +114,8 @@ export function startMember(
     keepsVolumesPrivate: options.remoteContainers === false,
     reportUsage: (channel, signal) =>
       reportUsage({ ...usage, onReadings: kills.onSample }, channel, signal),
+    followSites: waits.follow,
+    onTaskChange: waits.onTaskChange,
     ...hostSeams(deps, () => member),
     describe: (signal) => describeMember(deps, { engine, hostNetworks, dataPath }, signal),
     ...engineFallback(deps),
@@ -122,21 +126,16 @@ export function startMember(
   const kills = new MemoryKills({ ...usage, symptoms: member.symptoms });
   member.bridges = hostNetworks?.bridges;
   const controller = new AbortController();
-  const run = async (): Promise<unknown> => {
-    try {
-      const loops = hostLoops(deps, member, [images, cleanup, former, pools, kills], listeners);
-      await runMember(memberDeps, member, controller.signal, loops);
-      return undefined;
-    } catch (error) {
-      return error;
-    } finally {
+  const loops = hostLoops(deps, member, [images, cleanup, former, pools, kills, waits], listeners);
+  const ended = runMember(memberDeps, member, controller.signal, loops)
+    .catch((error: unknown) => error)
+    .finally(async () => {
       checks.close();
       containers?.close();
       await usage.readTraffic?.([]);
       await hostNetworks?.close();
-    }
-  };
-  return { member, engine, hostNetworks, images, cleanup, pools, controller, ended: run() };
+    });
+  return { member, engine, hostNetworks, images, cleanup, pools, controller, ended };
 }
 
 async function describeMember(

@@ -17,6 +17,8 @@ import { ProxyService } from "../../wire/generated/services.ts";
 import { certificateCalls } from "./certificate-calls.ts";
 import type { ProxyDeps } from "./proxy-deps.ts";
 import type { Overlays } from "../../manager/overlays/overlays.ts";
+import { type AwaySites } from "../../features/proxy/manager/waits/away-sites.ts";
+import { OperationalError } from "../../base/errors.ts";
 
 /** Runs the proxy's loops on the leader. Their code loads only once the proxy is enabled. */
 export async function runLazyProxy(deps: ProxyDeps, signal: AbortSignal): Promise<void> {
@@ -60,6 +62,14 @@ export function proxyCalls(
     );
   });
   return [status, ...certificateCalls(deps)];
+}
+
+export function awaySitesCall(current: () => AwaySites | undefined): Route {
+  return serve(ProxyService.WatchSites, (_request, { signal }) => {
+    const sites = current();
+    if (!sites) throw new OperationalError("unavailable", "The proxy's loops do not run here");
+    return sites.watch(signal);
+  });
 }
 
 /** Without `observe`, the status has only what the store shows. */

@@ -12,6 +12,8 @@ import {
   steeringRules,
 } from "../../features/proxy/core/plan/caddy-reload.ts";
 import { TALLY_PATH, countingConfig } from "../../features/proxy/core/plan/caddy-counting.ts";
+import { waitingConfig } from "../../features/proxy/core/waits/caddy-waiting.ts";
+import { WAIT_DIRECTORY } from "../../features/proxy/core/waits/protocol.ts";
 
 const POLL_MS = 25;
 /** Caddy reports a rejected configuration only in its log. */
@@ -50,7 +52,8 @@ export async function loadConfig(
   const own = chooseOwnPorts(config.id, earlier);
   const hasOwn = (open: readonly number[]): boolean =>
     open.includes(own.http) && open.includes(own.https);
-  await caddy.submit(reloadableConfig(countingConfig(config.text, TALLY_PATH), own));
+  const waiting = waitingConfig(config.text, WAIT_DIRECTORY);
+  await caddy.submit(reloadableConfig(countingConfig(waiting, TALLY_PATH), own));
   await untilPorts(hasOwn);
   if (earlier.length === 0) return;
   await kernel

@@ -3,6 +3,7 @@ import type { SiteWatch } from "../../features/proxy/manager/checks/site-watch.t
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
 import type { IssuanceSeams } from "../../features/proxy/manager/issuance/seams.ts";
 import type { MetricFamily } from "../../system/metrics.ts";
+import { type AwaySites } from "../../features/proxy/manager/waits/away-sites.ts";
 
 export interface ProxyDeps extends LeaderDeps {
   /** If absent, this manager obtains no certificates. */
@@ -11,6 +12,7 @@ export interface ProxyDeps extends LeaderDeps {
   readonly siteProbes?: Omit<SiteProbeDeps, "store" | "clock"> | undefined;
   /** Like `onCollector`. */
   readonly onSiteWatch?: (watch: SiteWatch | undefined) => void;
+  readonly onAwaySites?: (sites: AwaySites | undefined) => void;
   /** Called with the collector when the proxy's loops start, and with undefined when they end. */
   readonly onCollector?: (collect: (() => readonly MetricFamily[]) | undefined) => void;
 }

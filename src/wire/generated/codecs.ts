@@ -19981,6 +19981,85 @@ export function readReleaseContents(r: Reader, end: number, depth: number): mode
 
 export const ReleaseContentsCodec: Codec<model.ReleaseContents> = rt.codec("ReleaseContents", writeReleaseContents, readReleaseContents);
 
+export function writeWatchSitesRequest(w: Writer, m: model.WatchSitesRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readWatchSitesRequest(r: Reader, end: number, depth: number): model.WatchSitesRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const WatchSitesRequestCodec: Codec<model.WatchSitesRequest> = rt.codec("WatchSitesRequest", writeWatchSitesRequest, readWatchSitesRequest);
+
+export function writeSiteStates(w: Writer, m: model.SiteStates): Writer {
+  for (const item of m.awayIds) {
+    w.uint32(10);
+    w.string(item);
+  }
+  for (const key of Object.keys(m.generations).sort()) {
+    const item = m.generations[key];
+    if (item === undefined) continue;
+    w.uint32(18).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readSiteStates(r: Reader, end: number, depth: number): model.SiteStates {
+  rt.checkDepth(depth);
+  let awayIds: model.SiteStates["awayIds"] = rt.NOTHING;
+  let generations: model.SiteStates["generations"] = rt.NO_ENTRIES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (awayIds = rt.grown(awayIds)).push(r.string());
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        generations = rt.readEntry(r, generations, () => "", () => r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    awayIds,
+    generations,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const SiteStatesCodec: Codec<model.SiteStates> = rt.codec("SiteStates", writeSiteStates, readSiteStates);
+
 export function writeProxyStatusRequest(w: Writer, m: model.ProxyStatusRequest): Writer {
   for (const item of m.serviceNames) {
     w.uint32(10);

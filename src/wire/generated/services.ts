@@ -805,6 +805,13 @@ export const ProxyService = {
     response: codecs.ProxyStatusCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.ProxyStatusRequest, model.ProxyStatus>,
+  WatchSites: {
+    path: "/skein.v1.Proxy/WatchSites",
+    kind: "serverStream",
+    request: codecs.WatchSitesRequestCodec,
+    response: codecs.SiteStatesCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies ServerStreamMethod<model.WatchSitesRequest, model.SiteStates>,
 } as const;
 
 export const TakeoverService = {

@@ -1,4 +1,8 @@
-import type { NodeDescription, SessionMessage, Task } from "../../model/generated/types.ts";
+import {
+  type NodeDescription,
+  type SessionMessage,
+  type Task,
+} from "../../model/generated/types.ts";
 import { attemptTimeoutMs } from "../../model/node/reconnect.ts";
 import type { Channel, Dialer } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
@@ -66,6 +70,9 @@ export interface AgentDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly pools?: AgentPools | undefined;
   /** Reports resource usage for the duration of a session. */
   readonly reportUsage?: (channel: Channel, signal: AbortSignal) => Promise<void>;
+  /** Tells the node's proxies which sites are away, for the duration of a session. */
+  readonly followSites?: (channel: Channel, signal: AbortSignal) => Promise<void>;
+  readonly onTaskChange?: (task: Task) => void;
   /** Sent with every heartbeat. */
   readonly symptoms?: SymptomReporter | undefined;
   readonly dependencies: DependencyStore;

@@ -233,7 +233,7 @@ class Sessions {
 
   /** Opens and runs one session. Throws when the session is lost. */
   async #runSession(description: NodeDescription | undefined, signal: AbortSignal): Promise<void> {
-    const { clock, log, options } = this.#deps;
+    const { clock, log, options, symptoms, followSites } = this.#deps;
     const { managers, reporter, tasks, pulls, logs, passages, orders } = this.#components;
     this.#openedAtMs = undefined;
     const [lostAtMs, justTried] = [this.#lostAtMs, this.#lastAddress];
@@ -254,7 +254,7 @@ class Sessions {
     try {
       await runSession(
         {
-          ...{ channel, clock, log, options, symptoms: this.#deps.symptoms },
+          ...{ channel, clock, log, options, symptoms, followSites },
           describe: (inner) => this.#describer.describe(inner),
           described: this.#descriptionChanged,
           description,

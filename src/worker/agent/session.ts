@@ -51,6 +51,7 @@ export interface SessionCall extends Pick<Context, "clock" | "log"> {
   /** Accepts passages until `signal` aborts. Returns immediately if remote access is disabled. */
   readonly answerPassages: (signal: AbortSignal) => Promise<void>;
   readonly reportUsage?: ((channel: Channel, signal: AbortSignal) => Promise<void>) | undefined;
+  readonly followSites?: ((channel: Channel, signal: AbortSignal) => Promise<void>) | undefined;
   /**
    * Receives network changes until `signal` aborts. Returns immediately if overlays are
    * unsupported.
@@ -134,6 +135,7 @@ async function runOpenSession(
     (inner) => call.followNetworks(sessionId, inner),
     (inner) => call.answerPassages(inner),
     async (inner) => call.reportUsage?.(call.channel, inner),
+    async (inner) => call.followSites?.(call.channel, inner),
     endingSession((inner) => watchDescription(call, inner)),
     endingSession((inner) => call.report(sessionId, inner)),
   ]);

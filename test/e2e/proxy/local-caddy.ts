@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { createServer, type Server } from "node:http";
+import { createServer, type Server, type RequestListener } from "node:http";
 import { PORTS, renderCaddyConfig } from "../../../src/features/proxy/core/plan/caddy-config.ts";
 import type { ServedRoute, Site } from "../../../src/features/proxy/core/plan/site.ts";
 import { selfSigned } from "../../features/proxy/manager/issuance/openssl.ts";
@@ -9,6 +9,7 @@ import { run, until } from "../rig/shell.ts";
 import { send, type Target } from "./client.ts";
 import { canReload, reloadableConfig } from "../../../src/features/proxy/core/plan/caddy-reload.ts";
 import { countingConfig } from "../../../src/features/proxy/core/plan/caddy-counting.ts";
+import { waitingConfig } from "../../../src/features/proxy/core/waits/caddy-waiting.ts";
 
 const HOST = "shop.example.org";
 const ADDRESS = "127.0.0.1";
@@ -28,6 +29,10 @@ export class LocalCaddy {
   log = "";
   /** Set it before the start to count requests, as a node does. */
   tallyPath: string | undefined;
+  /** Set it before the start to let requests wait. It stands for the container's tmpfs. */
+  waitDirectory: string | undefined;
+  /** Replaces the replicas' usual answers. */
+  respond: RequestListener | undefined;
   #process: ChildProcess | undefined;
 
   async start(program: string, directory: string, site: LocalSite = {}): Promise<void> {
@@ -50,6 +55,7 @@ export class LocalCaddy {
       thumbprint: undefined,
     }).replaceAll('[{"dial":"replicas:80"}]', JSON.stringify(upstreams));
     const own = { http: 1, https: 2 };
+    if (this.waitDirectory !== undefined) config = waitingConfig(config, this.waitDirectory);
     if (this.tallyPath !== undefined) config = countingConfig(config, this.tallyPath);
     if (canReload(await run([program, "version"]))) config = reloadableConfig(config, own);
     for (const fixed of [...Object.values(PORTS), ...Object.values(own)]) {
@@ -89,7 +95,8 @@ export class LocalCaddy {
     const server = createServer((request, response) => {
       const { url = "", socket, headers } = request;
       this.handled.push(url);
-      if (url.startsWith("/crash")) server.close().closeAllConnections();
+      if (this.respond) this.respond(request, response);
+      else if (url.startsWith("/crash")) server.close().closeAllConnections();
       else if (url.startsWith("/cut")) response.write("part", () => socket.destroy());
       else if (url === "/events")
         response.setHeader("content-type", "text/event-stream").flushHeaders();

@@ -33,6 +33,7 @@ export interface TaskSetDeps
   readonly reporter: Reporter;
   readonly dependencies: DependencyStore;
   readonly earlier: EarlierTasks;
+  readonly onTaskChange?: (task: Task) => void;
 }
 
 /**
@@ -97,6 +98,7 @@ export class TaskSet {
         this.leases.onChanged(task);
         this.restarts.onChanged(task.id);
         running.onChanged(task);
+        deps.onTaskChange?.(task);
       },
       report: ({ id, status, desiredState }) =>
         deps.reporter.report(id, status, { mayWait: isIntermediate(status, desiredState) }),

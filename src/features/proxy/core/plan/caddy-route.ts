@@ -2,6 +2,7 @@ import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
 import type { User } from "../../../../model/proxy/protection.ts";
 import { forward } from "./caddy-forward.ts";
 import type { ServedRoute, Site } from "./site.ts";
+import { waitMark } from "../waits/caddy-waiting.ts";
 
 export const TO_HTTPS = redirectTo("https://{http.request.host}");
 const UNAVAILABLE = respond(503, "Service unavailable.\n");
@@ -49,6 +50,7 @@ function handlersOf(site: Site, route: ServedRoute): readonly object[] {
     ...guardsOf(site, route),
     ...(route.stripsPrefix && path !== "" ? strip : []),
     ...(route.compresses ? [COMPRESS] : []),
+    ...(route.waits ? waitMark(route.waits) : []),
     forward(site, route),
   ];
 }

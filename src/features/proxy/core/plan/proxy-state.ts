@@ -16,6 +16,7 @@ import { findProxy, isProxy } from "../../../../model/proxy/proxy-service.ts";
 import { timestampMs } from "../../../../model/time.ts";
 import { CONFIG_SECRET_PREFIX } from "./proxy-spec.ts";
 import { configIdOf, loadedConfigId, reloadReportOf } from "../../../../model/proxy/reload.ts";
+import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 
 /** A change waits at most this long for the tasks of the previous one, such as for a slow pull. */
 export const START_WAIT_MS = 30_000;
@@ -84,7 +85,8 @@ export function changesProxy(change: Change): boolean {
       return (
         change.action !== "update" ||
         change.previous.spec !== change.object.spec ||
-        isDown(change.previous) !== isDown(change.object)
+        isDown(change.previous) !== isDown(change.object) ||
+        hasFeature(change.previous, FEATURES.waits) !== hasFeature(change.object, FEATURES.waits)
       );
     default:
       return false;

@@ -22,6 +22,7 @@ import { NetworkChoice } from "./network-choice.ts";
 import { routeBackends, upstreamOf, type Backends } from "./route-backends.ts";
 import { routeClaims, type Claim, type MoveRecords, outgoingSpecOf } from "./route-claims.ts";
 import type { RouteSettings, ServedRoute } from "./site.ts";
+import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 
 export interface PlannedRoute extends ServedRoute, Backends, Omit<Claim, "route"> {
   /** False if the route is left out of the configuration. */
@@ -50,6 +51,7 @@ export function planRoutes(
 ): RouteTable {
   const choice = new NetworkChoice(tx, constraints);
   const protect = protectionBudget(tx);
+  const isUpgraded = allProxiesWait(tx);
   let count = 0;
   const routes = routeClaims(tx, current, records).map(({ route, ...claim }): PlannedRoute => {
     const { service, spec } = claim;
@@ -69,11 +71,13 @@ export function planRoutes(
     const exclusion = exclusionOf(claim.owner, count);
     if (exclusion === undefined) count++;
     const redirect = redirectOf(spec, route.host);
+    const confirms = LABELS.confirm.read(spec.annotations.labels);
     return {
       ...route,
       ...claim,
       ...backends,
       ...settingsOf(spec),
+      waits: isUpgraded || confirms ? { serviceId: service.id, confirms } : undefined,
       redirect,
       protection,
       isIncluded: exclusion === undefined,
@@ -87,6 +91,13 @@ export function planRoutes(
     joinedSubnets: networkIds.flatMap((id) => subnetsOf(tx.networks.get(id))),
     meshSubnets: subnetsOf(tx.networks.all().find(isIngress)),
   };
+}
+
+/** A node adds the rules for waiting only when it loads a configuration, so the marks follow the last upgrade. */
+function allProxiesWait(tx: ReadTx): boolean {
+  return tx.nodes
+    .all()
+    .every((node) => !hasFeature(node, FEATURES.proxy) || hasFeature(node, FEATURES.waits));
 }
 
 /** A moving route keeps its protection, and bypasses neither its service's new one nor its successor's. */

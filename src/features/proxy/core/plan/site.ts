@@ -2,6 +2,7 @@ import type { Result } from "../../../../base/result.ts";
 import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
 import type { Protection } from "../../../../model/proxy/protection.ts";
 import type { ListenerSettings } from "../../../../model/proxy/settings.ts";
+import { type WaitMark } from "../waits/caddy-waiting.ts";
 
 /** Where a route's requests go. At least one of the two is present. */
 export interface Upstream {
@@ -27,6 +28,8 @@ export interface RouteSettings {
 export interface ServedRoute extends Route, RouteSettings {
   /** Undefined if the proxy cannot reach the service. */
   readonly upstream: Upstream | undefined;
+  /** Absent while a node of an earlier release could load the configuration. */
+  readonly waits?: WaitMark | undefined;
   /** Subnets that are refused although an allowed range contains them. */
   readonly excluded?: readonly string[];
   /** For the tasks that an update of the port or network has not replaced yet. */

@@ -1,0 +1,142 @@
+import test from "ava";
+import { WAIT_LIMIT_MS } from "../../../src/features/proxy/core/waits/protocol.ts";
+import { ABSENCE_LIMIT_MS } from "../../../src/features/proxy/manager/waits/absences.ts";
+import { describeEndpoint } from "../../../src/manager/assignment/describe-networks.ts";
+import { withLastResort } from "../../../src/manager/overlays/last-resorts.ts";
+import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
+import type { SimMachine } from "../../simulator/machine.ts";
+import { shutDown } from "../../simulator/shut-down.ts";
+import { WaitScene, type Form } from "./scene.ts";
+import { NEWS_MS } from "../../../src/features/proxy/node/waits/waiting-room.ts";
+
+const DOWN_MS = 8000;
+
+function survivorOf({ cluster, home }: WaitScene): SimMachine {
+  return cluster.machines.find((each) => each !== home)!;
+}
+
+function failures(forms: readonly Form[]): readonly number[] {
+  return forms.flatMap(({ verdict, works, sentMs }) => (verdict === "go" && works ? [] : sentMs));
+}
+
+test.serial("waits: no form fails in a move, a shutdown or a stop-first update", async (t) => {
+  const scene = await WaitScene.up();
+  const { volumes, cluster } = scene;
+  const events = {
+    move: () => volumes.move("data", undefined),
+    database: () => volumes.restart("shop_db"),
+    site: () => volumes.restart("shop_web"),
+    shutdown: () => shutDown(cluster, scene.home),
+  };
+
+  for (const [name, event] of Object.entries(events)) {
+    const forms = await scene.formsDuring(survivorOf(scene), 30_000, event);
+
+    t.deepEqual(failures(forms), [], name);
+    t.true(
+      forms.some(({ waitedMs }) => waitedMs),
+      name,
+    );
+    t.is(forms.at(-1)?.waitedMs, undefined, name);
+  }
+});
+
+test.serial("waits: a power cut fails only the forms before the host counts as down", async (t) => {
+  const scene = await WaitScene.up();
+  const leaders: boolean[] = [];
+
+  for (let turn = 0; turn < 5; turn++) {
+    const { home } = scene;
+    leaders.push(scene.cluster.leader === home);
+    let downMs = 0;
+    const forms = await scene.formsDuring(survivorOf(scene), 40_000, async () => {
+      downMs = await scene.cutPower(home);
+    });
+
+    t.true(Math.max(...failures(forms)) < downMs + 100, `${failures(forms).join()} of ${downMs}`);
+    t.true(downMs < NEWS_MS, String(downMs));
+    await scene.volumes.recover(home.name);
+  }
+  t.deepEqual(new Set(leaders), new Set([true, false]));
+});
+
+test.serial("waits: forms keep waiting through an election during the failover", async (t) => {
+  const scene = await WaitScene.up();
+  const { cluster, home } = scene;
+
+  const forms = await scene.formsDuring(survivorOf(scene), 60_000, async () => {
+    home.losePower();
+    await cluster.sim.advance(10_000);
+    await cluster.sim.finish(cluster.managerOf(cluster.leader!)!.transferLeadership());
+  });
+
+  t.true(Math.max(...failures(forms)) < DOWN_MS, failures(forms).join());
+});
+
+test.serial("waits: a database stays in use until it stops, after the forms wait", async (t) => {
+  const scene = await WaitScene.up();
+  const { cluster, home } = scene;
+  const { task } = home.engine.running.find(
+    (each) => each.task.serviceAnnotations.name === "shop_db",
+  )!;
+
+  await cluster.sim.finish(cluster.operator.renew("shop_db"));
+  await cluster.sim.runUntil(() => scene.isAwayOn(home), 10_000, "the site to be away");
+  await cluster.sim.advance(1500);
+
+  t.is(home.engine.find(task.id)?.phase, "running");
+  t.like(
+    cluster.view((tx) =>
+      withLastResort(tx, describeEndpoint(tx, task.networks[0]!.network.id, task.id)),
+    ),
+    { serving: false, isLastResort: true },
+  );
+});
+
+test.serial("waits: none for data that nothing brings back, or for a stopped site", async (t) => {
+  const scene = await WaitScene.up({ standby: "" });
+  const { volumes, cluster } = scene;
+  const survivor = survivorOf(scene);
+  await volumes.do(() => cluster.operator.scale("shop_web", 0));
+  t.false(scene.isAwayOn(survivor));
+
+  scene.home.losePower();
+  await cluster.sim.advance(10_000);
+
+  t.false(scene.isAwayOn(survivor));
+});
+
+test.serial(
+  "waits: a failover that cannot happen ends them, also for the next leader",
+  async (t) => {
+    const scene = await WaitScene.up();
+    const { volumes, cluster, home } = scene;
+    const survivor = survivorOf(scene);
+    for (const { name } of cluster.machines)
+      await volumes.setAvailability(name, NodeSpec_Availability.PAUSE);
+    home.losePower();
+    await cluster.sim.advance(DOWN_MS);
+
+    t.like(await cluster.sim.finish(scene.ask(survivor, "enter")), { verdict: "refuse" });
+    await cluster.sim.advance(ABSENCE_LIMIT_MS);
+    t.false(scene.isAwayOn(survivor));
+    await cluster.sim.finish(cluster.managerOf(cluster.leader!)!.transferLeadership());
+    await cluster.sim.advance(10_000);
+    t.false(scene.isAwayOn(survivor));
+  },
+);
+
+test.serial("waits: without a leader they end, except for a site with confirm", async (t) => {
+  const scene = await WaitScene.up();
+  const { cluster, home } = scene;
+  const survivor = survivorOf(scene);
+  home.losePower();
+  await cluster.sim.advance(DOWN_MS);
+  t.true(scene.isAwayOn(survivor));
+
+  cluster.machines.find((each) => each !== home && each !== survivor)!.losePower();
+  await cluster.sim.advance(WAIT_LIMIT_MS + 10_000);
+
+  t.false(scene.isAwayOn(survivor));
+  t.like(await cluster.sim.finish(scene.ask(survivor, "begin")), { verdict: "refuse" });
+});
