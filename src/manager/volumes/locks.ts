@@ -28,6 +28,7 @@ import { hasAllObjects, splitSlot, successorTask } from "../specs/successor.ts";
 import { directoryPath } from "./core/directories.ts";
 import type { Context } from "../../system/context.ts";
 import { isRewinding, rewindProblem } from "./core/rewinding.ts";
+import { withNewGeneration } from "./core/confirmations.ts";
 
 // The transactions of the volume commands. No command ends its lock when it fails: `tidy` ends every
 // lock that has no running command, which also covers the loss of the leader. Its stored name is `hold`.
@@ -84,8 +85,8 @@ export function changeHome(
   const [former, nowMs] = [view.homes.get(name) ?? home, Math.floor(call.clock.wallMs())];
   const loss = node
     ? { losses: lossesAfterReturn(former, node.id, nowMs) }
-    : { forgottenMs: nowMs };
-  putHome(tx, { ...home, ...loss });
+    : { forgottenMs: nowMs, unprotectedMs: 0 };
+  putHome(tx, withNewGeneration({ ...home, ...loss, mountId: "" }, nowMs));
   replaceTasks(tx, call, displaced, `the home of volume ${name} changed`);
 }
 

@@ -217,6 +217,11 @@ export class Manager {
       ...this.store.view(volumeBackupMetrics),
       ...(this.#services.proxyMetrics?.() ?? []),
       ...(this.history?.metrics() ?? []),
+      gauge(
+        "skein_held_replies",
+        "Replies that wait on this leader for their writes to reach a standby.",
+        this.#services.heldReplyCount,
+      ),
       gauge("skein_dispatcher_sessions", "Open agent sessions.", this.#services.sessionCount),
     ];
   }

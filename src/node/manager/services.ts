@@ -1,7 +1,7 @@
 import { Cutovers } from "../../features/compose/manager/cutover/cutovers.ts";
 import type { SiteWatch } from "../../features/proxy/manager/checks/site-watch.ts";
 import { must } from "../../base/assert.ts";
-import { OperationalError } from "../../base/errors.ts";
+import { OperationalError, notLeading } from "../../base/errors.ts";
 import {
   createCertificateAuthority,
   type CertificateAuthority,
@@ -170,6 +170,10 @@ export class ManagerServices {
     return this.#dispatcher.sessionCount();
   }
 
+  get heldReplyCount(): number {
+    return this.#standbys.heldReplyCount;
+  }
+
   isNodeMissing(nodeId: string): boolean {
     return this.#dispatcher.isMissing(nodeId);
   }
@@ -317,9 +321,14 @@ export class ManagerServices {
   }
 
   #createStandbys(): LazyStandbys {
-    return new LazyStandbys(this.#deps.openStandby, this.#leases, {
+    const { raft, openStandby } = this.#deps;
+    return new LazyStandbys(openStandby, this.#leases, {
       leaderlessMs: () => this.outage.lengthMs(),
       hostAnswers: (id, signal) => hostAnswers(this.#deps, id, signal),
+      async checkLeader(signal) {
+        await raft.readIndex(signal);
+        if (!raft.leading) throw notLeading();
+      },
     });
   }
 

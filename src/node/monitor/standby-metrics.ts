@@ -14,6 +14,10 @@ export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFa
     .all()
     .flatMap(({ name: volume, failover }) => (failover ? { volume, ...failover } : []))
     .slice(0, maxSeries);
+  const unprotected = view.homes
+    .all()
+    .filter(({ unprotectedMs }) => unprotectedMs > 0)
+    .slice(0, maxSeries);
   const open = view.homes.all().flatMap(({ name: volume }): Sample[] => {
     const { length } = openFailoversOf(view, volume);
     return length > 0 ? [[{ volume }, length]] : [];
@@ -37,6 +41,14 @@ export function standbyMetrics(tx: ReadTx, maxSeries: number): readonly MetricFa
       statuses.map(([volume, { problem }]): Sample => [{ volume }, Number(problem !== "")]),
     ),
     ...checkMetrics(statuses),
+    gauge(
+      "skein_volume_unprotected_timestamp_seconds",
+      "Since this time, replies have left before the standby had their writes.",
+      unprotected.map(({ name, unprotectedMs }): Sample => [
+        { volume: name },
+        unprotectedMs / 1000,
+      ]),
+    ),
     gauge(
       "skein_volume_failover_timestamp_seconds",
       "Time of the failover that made the home.",

@@ -1,5 +1,6 @@
-import { notLeading } from "../../base/errors.ts";
+import { notLeading, OperationalError } from "../../base/errors.ts";
 import type * as Feature from "../../features/standby/manager/commands.ts";
+import type { LeaderCheck } from "../../features/standby/manager/held-replies.ts";
 import type { LeaseTimer } from "../../features/standby/manager/standby-call.ts";
 import type { CommandCall, MoveToStandby } from "../../features/volumes/manager/command-call.ts";
 import type { VolumeCommands } from "../../features/volumes/manager/volume-commands.ts";
@@ -7,7 +8,7 @@ import { summaryIn } from "../../manager/control-api/volumes.ts";
 import type { Change, ReadTx } from "../../manager/store/store.ts";
 import { standbyRecordOf } from "../../manager/volumes/core/standby.ts";
 import { STANDBYS, VOLUME_INVENTORIES, volumeView } from "../../manager/volumes/volume-records.ts";
-import type { Service } from "../../model/generated/types.ts";
+import type { Service, Task } from "../../model/generated/types.ts";
 import { Wake } from "../../system/async/wake.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { ProjectsService, VolumesService } from "../../wire/generated/services.ts";
@@ -20,8 +21,15 @@ import type { OpenHistory } from "../../features/volumes/manager/volume-history.
 import { onBehalfOf } from "../../manager/control-api/control-deps.ts";
 import { isRewinding } from "../../manager/volumes/core/rewinding.ts";
 import { wantsPool } from "../../model/task/history.ts";
+import { findProxy } from "../../model/proxy/proxy-service.ts";
+import { isTerminal } from "../../model/task/task-state.ts";
+import { LABELS } from "../../model/labels/table.ts";
 
 export type StandbyFeature = typeof Feature;
+
+interface LeaderDeps extends HomeWatchDeps {
+  readonly checkLeader: LeaderCheck;
+}
 
 interface Loaded {
   readonly feature: StandbyFeature;
@@ -32,7 +40,8 @@ interface Loaded {
 export class LazyStandbys {
   readonly #open: (() => Promise<StandbyFeature>) | undefined;
   readonly #leaseTimer: LeaseTimer;
-  readonly #watchDeps: HomeWatchDeps;
+  readonly #deps: LeaderDeps;
+  #running: Feature.Standbys | undefined;
   /** Loads the feature for the present term. */
   #load: (() => Promise<Loaded>) | undefined;
 
@@ -52,11 +61,15 @@ export class LazyStandbys {
   constructor(
     open: (() => Promise<StandbyFeature>) | undefined,
     leaseTimer: LeaseTimer,
-    watchDeps: HomeWatchDeps,
+    deps: LeaderDeps,
   ) {
-    this.#watchDeps = watchDeps;
+    this.#deps = deps;
     this.#open = open;
     this.#leaseTimer = leaseTimer;
+  }
+
+  get heldReplyCount(): number {
+    return this.#running?.replies.count ?? 0;
   }
 
   routes(volumes: VolumeCommands): readonly Route[] {
@@ -112,6 +125,13 @@ export class LazyStandbys {
           return {};
         }),
       ),
+      serve(VolumesService.ConfirmWrites, (request, context) =>
+        volumes.call(context, async ({ store, signal }) => {
+          if (store.view((tx) => mustHold(tx, callerIdOf(context), request.serviceId)))
+            await (await this.#loaded()).standbys.replies.hold(request, signal);
+          return {};
+        }),
+      ),
     ];
   }
 
@@ -123,7 +143,7 @@ export class LazyStandbys {
     const load = (): Promise<Loaded> =>
       (loaded ??= open().then((feature) => ({
         feature,
-        standbys: new feature.Standbys(term, this.#leaseTimer),
+        standbys: new feature.Standbys(term, this.#leaseTimer, this.#deps.checkLeader),
       })));
     const needed = new Wake();
     const unsubscribe = term.store.onCommit(({ changes }) => {
@@ -135,14 +155,17 @@ export class LazyStandbys {
       unsubscribe();
       if (term.signal.aborted) return;
       const { feature, standbys } = await load();
-      const homes = new feature.HomeWatch(term, this.#watchDeps);
+      const homes = new feature.HomeWatch(term, this.#deps);
       await homes.awaitAfterOutage();
       const watch = supervised(term, "standby", (signal) => homes.run(signal));
       const rewinds = supervised(term, "standby", (signal) =>
         feature.completeRewinds(standbys, { ...term, signal }),
       );
-      await runConcurrently(term.signal, [watch, rewinds, () => standbys.run()]);
+      const replies = (signal: AbortSignal): Promise<void> => standbys.replies.run(signal);
+      this.#running = standbys;
+      await runConcurrently(term.signal, [watch, rewinds, replies, () => standbys.run()]);
     } finally {
+      this.#running = undefined;
       this.#load = undefined;
     }
   }
@@ -150,6 +173,17 @@ export class LazyStandbys {
   #loaded(): Promise<Loaded> {
     return this.#load?.() ?? Promise.reject(notLeading());
   }
+}
+
+/** Throws unless the node runs the proxy. That may still ask for a service whose label was just removed. */
+function mustHold(tx: ReadTx, nodeId: string, serviceId: string): boolean {
+  const proxy = findProxy(tx.services);
+  const isOwn = (task: Task): boolean => task.nodeId === nodeId && !isTerminal(task.status.state);
+  if (!proxy || !tx.tasks.ofService(proxy.id).some(isOwn))
+    throw new OperationalError("permissionDenied", "Only a node that runs the proxy holds replies");
+  const service = tx.services.get(serviceId);
+  if (!service) throw new OperationalError("aborted", "the service was removed");
+  return LABELS.confirm.isSet(service.spec.annotations.labels);
 }
 
 function isInUse(tx: ReadTx): boolean {
@@ -168,7 +202,7 @@ function beginsUse(tx: ReadTx, change: Change): boolean {
 }
 
 function wantsStandby({ spec }: Service): boolean {
-  return wantsPool(spec.annotations.labels);
+  return wantsPool(spec.annotations.labels) || LABELS.confirm.isSet(spec.annotations.labels);
 }
 
 function hasPools(tx: ReadTx, nodeId: string): boolean {

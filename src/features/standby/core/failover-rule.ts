@@ -82,6 +82,8 @@ export function autoObstacle(view: VolumeView, group: StandbyGroup): string | un
     .flatMap((name) => view.nodes.get(offeredCopy(view, name)?.nodeId ?? "") ?? [])
     .find((each) => !isExcluded(group, each));
   if (newer) return `${displayName(newer)} has a newer copy than the standby`;
+  if (group.names.some((name) => view.homes.get(name)?.unprotectedMs))
+    return "its copy may lack writes that visitors saw confirmed";
   if (group.record.conflict !== "") return conflictObstacle(view, group, node);
   if (contactLagMsOf(group.record) > MAX_LAG_MS) return "its copy is too old";
   const obstacle = standbyObstacle(view, group, node);

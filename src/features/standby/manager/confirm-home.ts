@@ -11,11 +11,19 @@ import { formerStandbys, sharesDiskWithStore } from "../core/lost-standby.ts";
 import { takesRounds } from "../core/next-step.ts";
 import { takenMsOf } from "../core/snapshots.ts";
 import { askStandby, compareCopies, describePool, withoutConflict } from "./compare.ts";
-import { isRecordCurrent, linkRecord, refreshRecord, sameGroup, observe } from "./records.ts";
+import {
+  isRecordCurrent,
+  linkRecord,
+  refreshRecord,
+  sameGroup,
+  observe,
+  recordMount,
+} from "./records.ts";
 import { STALL_MS } from "./stall.ts";
 import type { StandbyCall } from "./standby-call.ts";
 import { replaceTasks } from "../../../manager/volumes/locks.ts";
 import { homeNodeOf } from "./standby-call.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 const POLL_MS = 250;
 /** Time for the nodes to report their pools to a new leader. */
@@ -43,7 +51,17 @@ export async function confirmHome(
     if (group.record?.nodeId) await confirm(call, group, taskId, termStartMs);
     if (group.record && group.poolId !== "")
       await confirmBySurvivors(call, group, taskId, termStartMs);
+    await noteMount(call, group);
   }
+}
+
+/** The next round would also notice a reboot, but would then fail the requests that the new task has served. */
+async function noteMount(call: StandbyCall, group: StandbyGroup): Promise<void> {
+  if (group.mode !== "auto" || group.poolId === "") return;
+  const services = call.store.view((tx) => tx.services.all());
+  if (!services.some(({ spec }) => LABELS.confirm.isSet(spec.annotations.labels))) return;
+  const facts = await describePool(call, homeNodeOf(call, group), group.poolId);
+  await call.update((tx) => recordMount(tx, call, group, facts?.mountId ?? ""));
 }
 
 /** Records a surviving copy with writes that the home lacks as its standby, so that the user must choose. */

@@ -5,7 +5,6 @@ import { isUp } from "../../../model/node/condition.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { describePool } from "./compare.ts";
-import { recordCopy } from "./round.ts";
 import {
   homeNodeOf,
   homePool,
@@ -15,6 +14,7 @@ import {
   type StandbyCall,
 } from "./standby-call.ts";
 import type { RoundOptions } from "./transfer.ts";
+import { recordRound } from "./round.ts";
 
 /**
  * Records that the standby is still current, if the home has not changed since the recorded snapshot and
@@ -38,6 +38,7 @@ export async function confirmCopy(
   });
   // A pool with a history has been promoted.
   if (copy?.snapshot !== snapshot || copy.history.length > 0) return false;
+  const start = call.coverage.beginRound();
   const copiedMs = Math.floor(call.clock.wallMs());
   const identities = call.store.view((tx) =>
     names.map((name) => recordedIdentity(VOLUME_HOMES.get(tx, name))),
@@ -46,16 +47,8 @@ export async function confirmCopy(
   const facts = (await call.relay.call(home, order, call.signal))[0]?.pool;
   if (facts?.snapshot !== snapshot) return false;
   const spaceWarning = spaceWarningOf(facts, copy, node);
-  await call.update((tx) =>
-    recordCopy(
-      tx,
-      call,
-      group,
-      record,
-      { snapshot, names, spaceWarning, isWhole: false, hasLastWrites: false },
-      copiedMs,
-    ),
-  );
-  call.matching.add(id);
+  const { mountId } = facts;
+  const round = { snapshot, names, spaceWarning, mountId, isWhole: false, hasLastWrites: false };
+  await recordRound(call, { ...group, record }, round, start, copiedMs);
   return true;
 }

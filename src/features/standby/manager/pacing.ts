@@ -8,6 +8,9 @@ const LAST_ROUND_MS = 1_000;
 const IDLE_ROUND_MS = 10_000;
 /** A stream without changes has 105 bytes and the snapshot's name. The smallest change adds about 60. */
 const IDLE_BYTES = 140;
+/** Visitors can cause this many rounds in a row, and then one per interval. Each writes about 1 MB. */
+const EXTRA_ROUNDS = 120;
+const EXTRA_ROUND_MS = 1_000;
 const COMPARE_MS = 10_000;
 const MEASURE_MS = 30_000;
 const CHOOSE_MS = 5_000;
@@ -48,6 +51,8 @@ export class Pacing {
   hasStoppedServices = false;
   readonly #dueMs = new Map<Step, number>();
   readonly #failures = new Map<Step, number>();
+  /** A token bucket for `hurry`, as the time at which it is full again. */
+  #refilledMs = -Infinity;
   #restarts = 0;
   #readyIds = "";
   /** When a node last came or went. */
@@ -74,6 +79,15 @@ export class Pacing {
   /** Makes a round due, unless the last one failed. Returns false if nothing has changed. */
   skipPause(): boolean {
     return this.failedRounds === 0 && this.#dueMs.delete("copy");
+  }
+
+  /** Makes a round due for replies that wait, unless they have caused too many. */
+  hurry(nowMs: number): void {
+    // They have probably written, so a check for changes would only delay the round.
+    this.isIdle = false;
+    const refilledMs = Math.max(this.#refilledMs, nowMs) + EXTRA_ROUND_MS;
+    if (refilledMs - nowMs <= EXTRA_ROUNDS * EXTRA_ROUND_MS && this.skipPause())
+      this.#refilledMs = refilledMs;
   }
 
   isDue(step: Step, nowMs: number): boolean {

@@ -165,9 +165,13 @@ export function changeHomes(
     );
   const node = tx.nodes.get(record?.nodeId ?? "") ?? notFound("node", record?.nodeId ?? "");
   for (const name of names) {
+    const generation = VOLUME_HOMES.get(tx, name)?.generation ?? 0;
     changeHome(tx, call, name, node);
     const home = VOLUME_HOMES.get(tx, name);
-    if (home && failover) VOLUME_HOMES.put(tx, name, withFailover(home, failover));
+    if (!home) continue;
+    // If no write is lost, the replies that still wait may be confirmed on the new home.
+    const next = !failover || isLossless(failover) ? { ...home, generation } : home;
+    VOLUME_HOMES.put(tx, name, failover ? withFailover(next, failover) : next);
   }
 }
 

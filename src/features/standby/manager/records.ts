@@ -18,6 +18,7 @@ import { needsRecord } from "../core/relocation.ts";
 import type { HomeContact } from "../core/write-times.ts";
 import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
 import type { StandbyCall } from "./standby-call.ts";
+import { withMount } from "../../../manager/volumes/core/confirmations.ts";
 
 /** A long wait for one of these does not show that the pool hangs. */
 const SLOW_ACTIONS = [
@@ -126,6 +127,20 @@ export function observe(
   observations: Partial<Observations>,
 ): void {
   changeRecord(tx, planned, (record) => observed(record, observations));
+}
+
+/** Begins a new generation if the home's pool has been mounted again. */
+export function recordMount(
+  tx: WriteTx,
+  { clock }: Pick<Deps, "clock">,
+  { names, strays, homeId }: StandbyGroup,
+  mountId: string,
+): void {
+  for (const home of names.flatMap((name) => VOLUME_HOMES.get(tx, name) ?? [])) {
+    if (home.nodeId !== homeId || strays.includes(home.name)) continue;
+    const next = withMount(home, mountId, clock.wallMs());
+    if (next !== home) VOLUME_HOMES.put(tx, home.name, next);
+  }
 }
 
 /** Leaves the record without a copy. That moves to a record which no home names, and is then deleted. */

@@ -18,13 +18,17 @@ import type { StandbyGroup } from "../core/groups.ts";
 import { expectsFailover } from "../core/next-step.ts";
 import { failureOutlastsRound } from "../core/record.ts";
 import { takenMsOf } from "../core/snapshots.ts";
-import { changeRecord, linkRecord, sameGroup } from "./records.ts";
+import { changeRecord, linkRecord, sameGroup, recordMount } from "./records.ts";
 import { standbyOf, type StandbyCall, type StandbyTarget } from "./standby-call.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { compareCopies, describePool, withoutConflict } from "./compare.ts";
 import { transfer, type RoundOptions, type Transfer } from "./transfer.ts";
 import { endWaivers } from "./end-waivers.ts";
 import { afterWholeCopy } from "../core/content-check.ts";
+import { type RoundStart } from "./coverage.ts";
+import { isRewinding } from "../../../manager/volumes/core/rewinding.ts";
+import { standbyRecordOf } from "../../../manager/volumes/core/standby.ts";
+import { type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 
 /** Sends a snapshot to the standby, and records it once it is on that disk. Returns the bytes sent. */
 export async function copyOnce(
@@ -35,6 +39,8 @@ export async function copyOnce(
   if (!call.matching.delete(planned.record?.id ?? "")) await compareFirst(call, planned, options);
   const group = withoutConflict(call, planned);
   const target = standbyOf(call, group);
+  const isPresent = !options.point && options.isRepeat !== true;
+  const start = isPresent ? call.coverage.beginRound() : undefined;
   const copy = await transfer(call, group, target, options);
   if (copy.isLost && options.isLast === true) return 0;
   if (copy.isLost) {
@@ -42,9 +48,39 @@ export async function copyOnce(
     return giveUpCopy(call, group, displayName(target.node));
   }
   await endWaivers(call, group, copy.names);
-  await call.update((tx) => recordCopy(tx, call, group, target.record, copy));
-  call.matching.add(target.record.id);
+  await recordRound(call, { ...group, record: target.record }, copy, start);
   return copy.bytes;
+}
+
+/** Also releases the replies that the round covers. A round that has sent an earlier instant has no `start`. */
+export async function recordRound(
+  call: StandbyCall,
+  group: StandbyGroup & { readonly record: Standby },
+  copy: Omit<Transfer, "isLost" | "bytes">,
+  start: RoundStart | undefined,
+  copiedMs?: number,
+): Promise<void> {
+  const covered = await call.update((tx) => {
+    recordCopy(tx, call, group, group.record, copy, copiedMs);
+    recordMount(tx, call, group, copy.mountId);
+    if (!start) return [];
+    const names = group.names.filter((name) => hasPresentData(volumeView(tx), name, copy.snapshot));
+    // A home that has sent its last writes takes no more.
+    const ticket = copy.hasLastWrites ? Infinity : start.ticket;
+    for (const name of names) call.coverage.protect(tx, name, ticket);
+    return names;
+  });
+  call.matching.add(group.record.id);
+  if (start) call.coverage.endRound(covered, start);
+}
+
+/** A rewind sends its result before it ends the generation. */
+function hasPresentData(view: VolumeView, name: string, snapshot: string): boolean {
+  const home = view.homes.get(name);
+  const record = standbyRecordOf(view, name);
+  return (
+    !!home && !isRewinding(home) && record?.snapshot === snapshot && record.names.includes(name)
+  );
 }
 
 /** Throws if a former leader has opened the copy for a failover. Its node may not have listed the volumes yet. */

@@ -15,6 +15,7 @@ import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { OrderRequest } from "../../volumes/manager/order-relay.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import type { BesideRounds } from "./turns.ts";
+import { type Coverage } from "./coverage.ts";
 
 export interface StandbyCall extends CommandCall {
   /** IDs of the records that no home names yet, but that a step in progress is about to link. */
@@ -26,6 +27,7 @@ export interface StandbyCall extends CommandCall {
   /** The successors that are being filled, by the ID of the home's pool. */
   readonly fills: Map<string, Fill>;
   readonly leaseTimer: LeaseTimer;
+  readonly coverage: Coverage;
 }
 
 export interface TurnCall extends StandbyCall {

@@ -42,6 +42,7 @@ import { confirmHome } from "./confirm-home.ts";
 import type { ConfirmHomeRequest } from "../../../model/generated/types.ts";
 import { Histories } from "./histories.ts";
 import { longWorkKeys, Turns, type BesideRounds, type Turn } from "./turns.ts";
+import { HeldReplies, type LeaderCheck } from "./held-replies.ts";
 
 /** No event tells that a lease has run out, or that a round is due. */
 const POLL_MS = 1_000;
@@ -50,6 +51,7 @@ const DISCARD_RETRY_MS = 15_000;
 
 /** Keeps every group's standby current during one term, with one step at a time for each group. */
 export class Standbys {
+  readonly replies: HeldReplies;
   readonly #term: StandbyCall;
   readonly #turns = new Turns(() => this.#wake.set());
   /** The fills that run beside the rounds, by `fillKey`. */
@@ -65,10 +67,12 @@ export class Standbys {
   readonly #startMs: number;
   readonly #wake = new Wake();
 
-  constructor(term: CommandCall, leaseTimer: LeaseTimer) {
+  constructor(term: CommandCall, leaseTimer: LeaseTimer, checkLeader: LeaderCheck) {
+    this.replies = new HeldReplies(term, checkLeader, () => this.#wake.set());
     this.#term = {
       ...term,
       leaseTimer,
+      coverage: this.replies.coverage,
       progress: new Map(),
       fills: new Map(),
       pending: new Set(),
@@ -221,6 +225,7 @@ export class Standbys {
       // A host that shuts down waits for the round in progress, and gets no other.
       if (!isShutDown(tx.nodes.get(group.homeId))) this.#background.start(this.interrupt(group));
     } else if (!isBusy) {
+      if (this.replies.awaitsRound(group.names)) pacing.hurry(clock.monotonicMs());
       // A move that lets the rounds continue has planned with the group as it is.
       const isMoving = isLocked && this.#turns.isTaken(longWorkKeys(group.names));
       const step = neededSteps(view, group, history).find(
@@ -294,7 +299,8 @@ export class Standbys {
     keys: readonly string[],
     work: (turn: Turn) => Promise<void>,
   ): void {
-    this.#background.start(this.#turns.take({ names, keys }, this.#term.signal, work));
+    const done = this.#turns.take({ names, keys }, this.#term.signal, work);
+    this.#background.start(done.finally(() => this.replies.awaitsRound(names) && this.#wake.set()));
   }
 
   /** A failover begins as soon as its leases have run out. */

@@ -33,6 +33,7 @@ import {
 } from "../core/relocation.ts";
 import { withCopyProgress } from "./progress.ts";
 import { longWorkKeys, type Turn } from "./turns.ts";
+import { clearUnprotected } from "./coverage.ts";
 
 const STALLS: Backoff = { firstMs: STALL_MS, maxMs: 32 * STALL_MS };
 
@@ -64,6 +65,7 @@ export const STEPS: Readonly<Record<Step, StepWork>> = {
     call.update((tx) => {
       const now = sameGroup(tx, group);
       releaseCopy(tx, call, now.record?.id ?? "", "no service asks for a standby");
+      for (const name of now.names) clearUnprotected(tx, name);
       // Without services, only the record says that the volumes keep a history.
       if (now.mode !== "history") linkRecord(tx, now, undefined);
     }),

@@ -61,6 +61,7 @@ export interface Transfer extends Pick<
   /** The node no longer has the pool, or the base of the difference. */
   readonly isLost: boolean;
   readonly isWhole: boolean;
+  readonly mountId: string;
   readonly bytes: number;
 }
 
@@ -200,7 +201,7 @@ async function relay(
   { snapshot, names, facts, links, replies }: Stream,
   { stallMs = STALL_MS, onBytes, onStandbyFault }: RoundOptions,
 ): Promise<Transfer> {
-  const { isWhole, history, usedBytes, hasLastWrites } = facts;
+  const { isWhole, history, usedBytes, hasLastWrites, mountId } = facts;
   let bytes = 0;
   let homeError: unknown;
   const limitMs = (): number => stallMs + flushMs(bytes);
@@ -233,5 +234,5 @@ async function relay(
   });
   const copy = reply?.pool ?? noFacts(node);
   const [{ isLost }, spaceWarning] = [copy, spaceWarningOf(facts, copy, node)];
-  return { snapshot, names, spaceWarning, isLost, isWhole, hasLastWrites, bytes };
+  return { snapshot, names, spaceWarning, isLost, isWhole, hasLastWrites, mountId, bytes };
 }

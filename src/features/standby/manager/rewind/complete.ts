@@ -20,6 +20,7 @@ import { ignoreOperational, noFacts, poolOrder, type StandbyCall } from "../stan
 import type { Standbys } from "../standbys.ts";
 import { pointMsOf } from "../../core/points.ts";
 import { copyPresent, keepBeforeRestore, keepPresent } from "./present-data.ts";
+import { withNewGeneration } from "../../../../manager/volumes/core/confirmations.ts";
 
 /** Also limits how often all homes are read. */
 const POLL_MS = 250;
@@ -147,8 +148,8 @@ function finish(
     const { name } = home;
     const rewind = { ...part.rewind, error, keptAs: error === "" ? keptNameOf(part, name) : "" };
     const failover = home.failover && { ...home.failover, unusedSnapshot: "" };
-    const next =
-      error === "" ? withLoss(home, "rewind", pointMsOf(rewind.pointId), exchangedMs) : home;
+    const rewound = withLoss(home, "rewind", pointMsOf(rewind.pointId), exchangedMs);
+    const next = error === "" ? withNewGeneration(rewound, exchangedMs) : home;
     VOLUME_HOMES.put(tx, name, { ...next, hold: undefined, rewind, failover });
     const record = standbyRecordOf(volumeView(tx), name);
     if (isStandbyStale) changeRecord(tx, record, (each) => withoutVolume(each, name));
