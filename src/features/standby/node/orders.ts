@@ -12,7 +12,7 @@ import { LOST, existing, existingHome, refuse, type PoolCall, type Replies } fro
 import { PoolConversions } from "./pool-conversions.ts";
 import type { Pools } from "./pools.ts";
 import { relocateVolumes } from "./relocate-order.ts";
-import { confirm, describe, receive, send, fill, takeSnapshot } from "./round-orders.ts";
+import { confirm, describe, receive, send, fill, pin } from "./round-orders.ts";
 import { isPointId } from "../core/points.ts";
 import { capturePoints, keepPoints } from "./point-orders.ts";
 import { readPoint, rewind, prepareClones } from "./rewind-orders.ts";
@@ -146,7 +146,7 @@ async function* repliesTo(conversions: PoolConversions, call: PoolCall): Replies
     case "pool-send":
       return yield* send(call);
     case "pool-pin":
-      return yield { pool: await takeSnapshot(call) };
+      return yield* pin(call);
     case "pool-fill":
       return yield* fill(call);
     case "pool-confirm":

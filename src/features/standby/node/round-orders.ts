@@ -48,7 +48,16 @@ export async function* send(call: PoolCall): Replies {
   const { host, pool, signal } = call;
   const facts = await takeSnapshot(call);
   yield { pool: facts };
+  // The standby gets ready meanwhile. It must not have a snapshot that the stored history lacks.
+  await settleSnapshot(call, facts);
   yield* partOf(host.send(pool.id, pool.snapshot, facts.isWhole ? undefined : pool.base, signal));
+}
+
+/** Replies with the pool's facts after a new snapshot. */
+export async function* pin(call: PoolCall): Replies {
+  const facts = await takeSnapshot(call);
+  await settleSnapshot(call, facts);
+  yield { pool: facts };
 }
 
 /** Replies with the stream of a snapshot that "pool-pin" has taken. */
@@ -60,8 +69,17 @@ export async function* fill(call: PoolCall): Replies {
   yield* partOf(host.send(pool.id, pool.snapshot, pool.base || undefined, signal));
 }
 
-/** Deletes the snapshots that the order does not name, takes a new one, and returns the pool's facts. */
-export async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
+/** Stores the new history, and deletes the snapshots that the order does not name. */
+async function settleSnapshot(
+  { host, pool, signal }: PoolCall,
+  { history }: PoolFacts,
+): Promise<void> {
+  await host.changeMark(pool.id, { history }, signal);
+  await host.keepSnapshots(pool.id, [pool.base, pool.snapshot, ...pool.pinned], signal);
+}
+
+/** Returns the pool's facts with the new snapshot. Call `settleSnapshot` next. */
+async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
   const { host, pool, order, volumes, signal } = call;
   const checkStopped = async (): Promise<void> => {
     for (const name of pool.isFinal ? order.names : []) await volumes.checkUnused(name, signal);
@@ -76,7 +94,12 @@ export async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
   // In a pool of release 0.4, only the snapshots show the history.
   await host.changeMark(pool.id, { history: before }, signal);
   const isWhole = pool.isWhole || !snapshots.includes(pool.base);
-  await host.keepSnapshots(pool.id, [pool.base, ...pool.pinned], signal);
+  // An interrupted attempt may have left a snapshot with this name.
+  await host.keepSnapshots(
+    pool.id,
+    snapshots.filter((each) => each !== pool.snapshot),
+    signal,
+  );
   await checkStopped();
   const hasLastWrites = call.isShutDown && !pool.isRepeat && !pool.point && (await areUnused(call));
   if (pool.isRepeat) await host.repeatSnapshot(pool.id, pool.snapshot, pool.base, signal);
@@ -85,7 +108,6 @@ export async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
   else await host.takeSnapshot(pool.id, pool.snapshot, signal);
   await checkStopped();
   const history = extended(before, pool.snapshot, pool.base);
-  await host.changeMark(pool.id, { history }, signal);
   return makePoolFacts({ usedBytes, spaceWarning, hasNewErrors, history, isWhole, hasLastWrites });
 }
 
@@ -135,12 +157,11 @@ async function reserveWhole(call: PoolCall, hasCopy: boolean): Promise<void> {
 
 /** Containers can outlive their engine and keep writing. Without an engine, the pool's own facts suffice. */
 async function checkVolumes(call: PoolCall, { names, mark }: PoolState): Promise<void> {
-  const { pool, order, volumes, clock } = call;
+  const { pool, order, clock } = call;
   const changed = (name: string): never => refuse(`volume ${name} has changed there`);
   const askEngine = async (signal: AbortSignal): Promise<void> => {
     for (const [at, name] of order.names.entries()) {
-      await checkSource({ ...call, signal }, name, pool.identities[at] ?? "");
-      const volume = await volumes.inspect(name, signal);
+      const volume = await checkSource({ ...call, signal }, name, pool.identities[at] ?? "");
       if (volume?.poolId !== pool.id || volume.isSuperseded) changed(name);
     }
   };

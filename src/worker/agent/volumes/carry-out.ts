@@ -9,7 +9,7 @@ import {
   type VolumeOrder,
   type VolumeReply,
 } from "../../../model/generated/types.ts";
-import type { Engine, EngineVolumes, DirectoryTarget } from "../../engine/engine.ts";
+import type { Engine, EngineVolume, EngineVolumes, DirectoryTarget } from "../../engine/engine.ts";
 import { isOtherData } from "../../../model/task/data-identity.ts";
 import { convertOrder } from "./convert-order.ts";
 import { oldFilesOrder } from "./old-files-order.ts";
@@ -125,15 +125,21 @@ export function checkReadable({ mayRead }: OrderCall): void {
     throw new OperationalError("permissionDenied", "its daemon runs with --no-remote-containers");
 }
 
-/** Throws unless the volume may be read, and has the recorded data. */
-export async function checkSource(call: OrderCall, name: string, identity: string): Promise<void> {
+/** Returns the volume. Throws unless it may be read, and has the recorded data. */
+export async function checkSource(
+  call: OrderCall,
+  name: string,
+  identity: string,
+): Promise<EngineVolume | undefined> {
   checkReadable(call);
+  const volume = await call.volumes.inspect(name, call.signal);
   // The leader's inventory may predate a reboot without the volume's disk.
-  if (isOtherData(identity, (await identify(call, name)).identity))
+  if (isOtherData(identity, volume?.identity ?? ""))
     throw new OperationalError(
       "failedPrecondition",
       `volume ${name} was created again: see "skein volume ls"`,
     );
+  return volume;
 }
 
 async function* read(call: OrderCall, name: string): Replies {

@@ -1,15 +1,4 @@
-import {
-  access,
-  constants,
-  mkdir,
-  rename,
-  rm,
-  rmdir,
-  stat,
-  statfs,
-  truncate,
-  writeFile,
-} from "node:fs/promises";
+import { mkdir, rename, rm, rmdir, stat, statfs, truncate, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { OperationalError, errnoOf } from "../../../../base/errors.ts";
 import { bytesText } from "../../../../model/board/text.ts";
@@ -25,6 +14,7 @@ import { countersOf, usageOf } from "./devices.ts";
 import { run } from "./programs.ts";
 import { checkReserved, extend, fillHoles, hostSpaceOf, turnOffDiscards } from "./reservation.ts";
 import { shrinkFileSystem } from "./shrink.ts";
+import { isReadOnly } from "./subvolumes.ts";
 
 const BTRFS_MAGIC = 0x9123683e;
 /** Half-done steps would leave a device attached, or a file that is larger than its file system. */
@@ -68,10 +58,7 @@ export class PoolFile {
 
   /** Btrfs turns read-only after a failed write. */
   isReadOnly(): Promise<boolean> {
-    return access(this.mountPoint, constants.W_OK).then(
-      () => false,
-      (error: unknown) => errnoOf(error) === "EROFS",
-    );
+    return isReadOnly(this.mountPoint);
   }
 
   /** Returns false if the file does not exist. */

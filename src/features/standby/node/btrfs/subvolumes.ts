@@ -12,7 +12,16 @@
 //   rewind.json        the journal of a rewind in progress
 //   copy.json          the pool's `CopyMark`
 
-import { lstat, mkdir, readdir, realpath, rm, writeFile } from "node:fs/promises";
+import {
+  access,
+  constants,
+  lstat,
+  mkdir,
+  readdir,
+  realpath,
+  rm,
+  writeFile,
+} from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errnoOf } from "../../../../base/errors.ts";
 import { exists, refusal } from "../../../../worker/engine/volumes/directories.ts";
@@ -256,9 +265,16 @@ export async function receiveSubvolume(
     await program.stop();
   }
   // A stream that was cut leaves a writable subvolume with the final name.
-  await ownPath(path);
-  const flag = await run("btrfs", ["property", "get", "-ts", path, "ro"], signal);
-  if (flag.trim() !== "ro=true") throw refusal("the snapshot has arrived only in part");
+  if (!(await isReadOnly(await ownPath(path))) || (await isReadOnly(directory)))
+    throw refusal("the snapshot has arrived only in part");
+}
+
+/** True in a read-only subvolume, and everywhere in a read-only pool. */
+export function isReadOnly(path: string): Promise<boolean> {
+  return access(path, constants.W_OK).then(
+    () => false,
+    (error: unknown) => errnoOf(error) === "EROFS",
+  );
 }
 
 /** With `names`, omits the other volumes. A snapshot that is read-only from the start would count as received, like its source. */

@@ -11,8 +11,10 @@ export async function isUnchanged(
 ): Promise<boolean> {
   // Writes in memory, and those in the log of `fsync`, count only after a commit.
   await run("btrfs", ["filesystem", "sync", file.mountPoint], signal);
-  const live = await describe(join(file.mountPoint, "live"), signal);
-  const taken = await describe(join(file.mountPoint, directory, snapshot), signal);
+  const [live, taken] = await Promise.all([
+    describe(join(file.mountPoint, "live"), signal),
+    describe(join(file.mountPoint, directory, snapshot), signal),
+  ]);
   return (
     live("UUID") !== undefined &&
     live("UUID") === taken("Parent UUID") &&
