@@ -11,6 +11,7 @@ import { rigTests } from "../rig/guard.ts";
 import { installMissing } from "../rig/prerequisites.ts";
 import { run } from "../rig/shell.ts";
 import { needPython } from "../skein/volume-files.ts";
+import { startPiped } from "../../../src/worker/engine/volumes/programs.ts";
 
 const rigTest = await rigTests();
 const { signal } = new AbortController();
@@ -171,3 +172,40 @@ rigTest("unchanged pool: every kind of write counts, and the check writes nothin
   await subvolumes.repeat("99-1", "0-1", signal);
   t.false(await isUnchanged(file, "99-1", signal), "a later snapshot of earlier data");
 });
+
+/** Keeps a file mapped, and writes each line of its input to the same page. It never syncs. */
+const MAPPED_WRITER = `import mmap, sys
+file = open("mapped", "r+b")
+memory = mmap.mmap(file.fileno(), 0)
+for line in sys.stdin.buffer:
+    memory[:len(line)] = line
+    print(flush=True)`;
+
+rigTest(
+  "unchanged pool: each write to a lasting mapping counts, and is in the next snapshot",
+  async (t) => {
+    await needPython();
+    for (const flag of ["-C", "+C"]) {
+      const { file, subvolumes, sh } = await newPool(t, "home");
+      await sh(`touch mapped; chattr ${flag} mapped; fallocate -l 1M mapped`);
+      const writer = await startPiped(
+        "env",
+        ["-C", subvolumes.live, "python3", "-c", MAPPED_WRITER],
+        signal,
+      );
+      t.teardown(() => writer.stop());
+      const written = writer.output[Symbol.asyncIterator]();
+      await subvolumes.take("0-1", signal);
+
+      for (let round = 1; round <= 10; round++) {
+        t.true(await isUnchanged(file, `${round - 1}-1`, signal));
+        writer.input.write(`${round}\n`);
+        await written.next();
+        // The check flushes the write, which the snapshot must also find without that.
+        if (round % 2 === 0) t.false(await isUnchanged(file, `${round - 1}-1`, signal));
+        await subvolumes.take(`${round}-1`, signal);
+        t.is(await sh(`head -n1 ../snapshots/${round}-1/mapped`), `${round}`);
+      }
+    }
+  },
+);
