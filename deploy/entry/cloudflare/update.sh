@@ -11,57 +11,70 @@ api() {
       --header "Content-Type: application/json" "$@") || fail "$reply"
 }
 
-list() {
-  api --get --data-urlencode "name=$1" --data per_page=500 "$records"
-}
-
-# Lists the records that serve a name: its own, or without any those of the nearest wildcard.
-list_serving() {
-  list "$1"
-  wildcard= parent=${1#\*.}
-  while [ "$(printf %s "$reply" | jq '.result | length')" = 0 ]; do
-    case $parent in *.*.*) parent=${parent#*.} ;; *) break ;; esac
-    wildcard=true
-    list "*.$parent"
+# Lists the zone, and keeps a line of JSON for each name with the records that serve it:
+# its own, or without any those of the nearest wildcard.
+load_records() {
+  listed= page=0 pages=1
+  while [ "$page" -lt "$pages" ]; do
+    page=$((page + 1))
+    api "$records?per_page=5000&page=$page"
+    listed=$listed$(printf %s "$reply" | jq -c '.result[] | {id, name, type, content, ttl, proxied}')
+    pages=$(printf %s "$reply" | jq '.result_info.total_pages // 1')
   done
+  serving=$(printf %s "$listed" | jq -cs '
+    (reduce .[] as $record ({}; .[$record.name] += [$record])) as $zone
+    | $ARGS.positional | unique[] as $name
+    | ($name | ltrimstr("*.") | split(".")) as $parts
+    | [range(1; ($parts | length) - 1) | $zone["*." + ($parts[.:] | join("."))] | values] as $wildcards
+    | {$name, own: ($zone[$name] // []), serving: ($zone[$name] // $wildcards[0] // [])}
+  ' --args $NAMES ${SKEIN_NAMES:-})
+  lines=$(printf %s "$serving" | jq -r '
+    .name as $name | (.own == []) as $isInherited
+    | (.serving[] | select(IN(.type; "A", "AAAA", "CNAME")) | "\($name) \(if $isInherited then "wildcard" else .type end) \(.content)"),
+      (select(env.PLAN and env.PLAN != "" and any(.serving[]; .proxied)) | "\($name) proxied true")')
 }
 
 # Prints lines of NAME TYPE VALUE. A value that comes from a wildcard has the type "wildcard".
 read_records() {
-  list_serving "$1"
-  printf %s "$reply" | jq -r --arg name "$1" --argjson wildcard "${wildcard:-false}" \
-    '.result[] | select(IN(.type; "A", "AAAA", "CNAME")) | "\($name) \(if $wildcard then "wildcard" else .type end) \(.content)"'
+  echo "$lines" | awk -v name="$1" '$1 == name'
 }
 
+# Prints the batches that set these names. Deletions get their own, because a batch executes them
+# first, and its changes spread one by one. The free plan allows 200 changes in each.
+batches() {
+  printf %s "$serving" | jq -cs --argjson ttl "$TTL" --argjson proxied "${PROXIED:-null}" --arg entry "$SKEIN_ENTRY" '
+    ($entry | split(" ")) as $addresses
+    | [ .[] | select(IN(.name; $ARGS.positional[]))
+      | .name as $name
+      | [.own[] | select(IN(.type; "A", "AAAA"))] as $present
+      | (if $proxied == null then any(.serving[]; .proxied) else $proxied end) as $proxied
+      # A proxied record always has the TTL 1, which means automatic.
+      | {ttl: (if $proxied then 1 else $ttl end), $proxied} as $settings
+      | (($addresses - [$present[].content])[]
+          | {posts: ({type: (if contains(":") then "AAAA" else "A" end), $name, content: .} + $settings)}),
+        ($present[]
+          | if IN(.content; $addresses[]) | not then {deletes: {id}}
+            # A record from before this job may have a long TTL, for which visitors would keep a dead address.
+            elif {ttl, proxied} != $settings then {patches: ({id} + $settings)}
+            else empty end) ]
+    | map(select(.deletes | not)), map(select(.deletes))
+    | range(0; length; 200) as $first
+    | reduce (.[$first:$first + 200][] | to_entries[]) as $change ({}; .[$change.key] += [$change.value])
+  ' --args "$@"
+}
+
+send_batches() {
+  planned=$(batches "$@")
+  for batch in $planned; do api --data "$batch" "$records/batch"; done
+}
+
+# One refused change fails its whole batch. The names are then sent one by one.
 write_records() {
-  list_serving "$1"
-  proxied=${PROXIED:-$(printf %s "$reply" | jq '.result | any(.proxied)')}
-  found=$(printf %s "$reply" | jq '[.result[] | select(.type == "A" or .type == "AAAA")]')
-  # The wildcard still serves other names.
-  [ -z "$wildcard" ] || found=[]
-  present=$(printf %s "$found" | jq -r '.[] | "\(.content)=\(.id)"')
-  # A proxied record always has the TTL 1, which means automatic.
-  if [ "$proxied" = true ]; then ttl=1; else ttl=$TTL; fi
-  settings="{\"ttl\": $ttl, \"proxied\": $proxied}"
-
-  for address in $SKEIN_ENTRY; do
-    echo "$present" | cut -d = -f 1 | grep -qxF "$address" && continue
-    case $address in *:*) type=AAAA ;; *) type=A ;; esac
-    record=$(jq -n --arg type "$type" --arg name "$1" --arg content "$address" \
-      --argjson ttl "$ttl" --argjson proxied "$proxied" '$ARGS.named')
-    api --data "$record" "$records"
-  done
-
-  for each in $present; do
-    contains "$SKEIN_ENTRY" "${each%=*}" || api --request DELETE "$records/${each#*=}"
-  done
-
-  # A record from before this job may have a long TTL, for which visitors would keep a dead address.
-  outdated=$(printf %s "$found" | jq -r --argjson settings "$settings" \
-    '.[] | select({ttl, proxied} != $settings and IN(.content; env.SKEIN_ENTRY | splits(" "))).id')
-  for id in $outdated; do
-    api --request PATCH --data "$settings" "$records/$id"
-  done
+  send_batches "$@" &
+  if wait $!; then return; fi
+  [ $# -gt 1 ] || exit 1
+  load_records
+  each send_batches "$@"
 }
 
 check_settings() {
@@ -82,6 +95,18 @@ check_settings() {
 fail() {
   echo "$1" >&2
   exit 1
+}
+
+# Calls a function for each name, because one name's failure must not keep a dead host in the others.
+# In the background, set -e still applies.
+each() {
+  step=$1 status=0
+  shift
+  for name; do
+    "$step" "$name" &
+    wait $! || status=1
+  done
+  return $status
 }
 
 contains() {
@@ -116,7 +141,7 @@ is_ours() {
 }
 
 # Exits with 3 for a name of another server, and with 4 for an alias.
-apply() {
+check_name() {
   before=$(read_records "$1")
   if [ -n "${PLAN:-}" ]; then echo "$before" && exit; fi
   old=$(values "$before")
@@ -128,7 +153,9 @@ apply() {
   if [ "${ALLOW_PRIVATE:-}" != true ] && has_public "$old" && ! has_public "$SKEIN_ENTRY"; then
     fail "$1 keeps $old, because the entry list has only private addresses: set each node's label skein.entry, or ALLOW_PRIVATE=true"
   fi
-  write_records "$1"
+}
+
+read_back() {
   after=$(read_records "$1")
   [ "$(values "$after")" = "$(printf '%s\n' $SKEIN_ENTRY | sort | xargs)" ] ||
     fail "$1 reads back as \"$(values "$after")\" instead of $SKEIN_ENTRY: check that it is a full name in this zone"
@@ -140,12 +167,18 @@ NAMES=$(printf '%s\n' ${NAMES:-} | tr A-Z a-z | sed 's/\.$//')
 case $TTL in "" | *[!0-9]*) fail "TTL must be a number of seconds" ;; esac
 case ${ALLOW_PRIVATE:-} in "" | true | false) ;; *) fail "ALLOW_PRIVATE must be true or false" ;; esac
 check_settings
+load_records
 
-# One name's failure must not keep a dead host in the others. In the background, set -e still applies.
-applied= left= failed=
+chosen= left= failed=
 for name in $NAMES ${SKEIN_NAMES:-}; do
-  apply "$name" &
-  wait $! && applied=true || case $? in 3) left=true ;; 4) ;; *) failed=true ;; esac
+  check_name "$name" &
+  wait $! && chosen="$chosen $name" || case $? in 3) left=true ;; 4) ;; *) failed=true ;; esac
 done
+if [ -n "$chosen" ] && [ -z "${PLAN:-}" ]; then
+  write_records $chosen &
+  wait $! || failed=true
+  load_records
+  each read_back $chosen
+fi
 [ -z "$failed" ] || exit 1
-[ -n "$applied" ] || [ -z "$left" ] || fail "No name leads to this cluster: run skein entry add NAME"
+[ -n "$chosen" ] || [ -z "$left" ] || fail "No name leads to this cluster: run skein entry add NAME"

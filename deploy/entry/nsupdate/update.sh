@@ -21,7 +21,7 @@ read_records() {
   echo "$replies" | awk -v name="$1" 'tolower($1) == name "." && $4 ~ /^(A|AAAA|CNAME)$/ { print name, $4, $5 }' | sort -u
 }
 
-write_records() {
+write_name() {
   {
     printf '%s\n' "server $SERVER" "zone $ZONE" "update delete $1 A" "update delete $1 AAAA"
     for address in $SKEIN_ENTRY; do
@@ -32,6 +32,13 @@ write_records() {
   } | nsupdate -v -t 10 -k "$key" || fail "Cannot update $1: check that the key may change it in the zone $ZONE"
 }
 
+write_records() {
+  each write_name "$@"
+}
+
+# The server is asked for each name.
+load_records() { :; }
+
 check_settings() {
   query "$ZONE" SOA > /dev/null
 }
@@ -39,6 +46,18 @@ check_settings() {
 fail() {
   echo "$1" >&2
   exit 1
+}
+
+# Calls a function for each name, because one name's failure must not keep a dead host in the others.
+# In the background, set -e still applies.
+each() {
+  step=$1 status=0
+  shift
+  for name; do
+    "$step" "$name" &
+    wait $! || status=1
+  done
+  return $status
 }
 
 contains() {
@@ -73,7 +92,7 @@ is_ours() {
 }
 
 # Exits with 3 for a name of another server, and with 4 for an alias.
-apply() {
+check_name() {
   before=$(read_records "$1")
   if [ -n "${PLAN:-}" ]; then echo "$before" && exit; fi
   old=$(values "$before")
@@ -85,7 +104,9 @@ apply() {
   if [ "${ALLOW_PRIVATE:-}" != true ] && has_public "$old" && ! has_public "$SKEIN_ENTRY"; then
     fail "$1 keeps $old, because the entry list has only private addresses: set each node's label skein.entry, or ALLOW_PRIVATE=true"
   fi
-  write_records "$1"
+}
+
+read_back() {
   after=$(read_records "$1")
   [ "$(values "$after")" = "$(printf '%s\n' $SKEIN_ENTRY | sort | xargs)" ] ||
     fail "$1 reads back as \"$(values "$after")\" instead of $SKEIN_ENTRY: check that it is a full name in this zone"
@@ -97,12 +118,18 @@ NAMES=$(printf '%s\n' ${NAMES:-} | tr A-Z a-z | sed 's/\.$//')
 case $TTL in "" | *[!0-9]*) fail "TTL must be a number of seconds" ;; esac
 case ${ALLOW_PRIVATE:-} in "" | true | false) ;; *) fail "ALLOW_PRIVATE must be true or false" ;; esac
 check_settings
+load_records
 
-# One name's failure must not keep a dead host in the others. In the background, set -e still applies.
-applied= left= failed=
+chosen= left= failed=
 for name in $NAMES ${SKEIN_NAMES:-}; do
-  apply "$name" &
-  wait $! && applied=true || case $? in 3) left=true ;; 4) ;; *) failed=true ;; esac
+  check_name "$name" &
+  wait $! && chosen="$chosen $name" || case $? in 3) left=true ;; 4) ;; *) failed=true ;; esac
 done
+if [ -n "$chosen" ] && [ -z "${PLAN:-}" ]; then
+  write_records $chosen &
+  wait $! || failed=true
+  load_records
+  each read_back $chosen
+fi
 [ -z "$failed" ] || exit 1
-[ -n "$applied" ] || [ -z "$left" ] || fail "No name leads to this cluster: run skein entry add NAME"
+[ -n "$chosen" ] || [ -z "$left" ] || fail "No name leads to this cluster: run skein entry add NAME"

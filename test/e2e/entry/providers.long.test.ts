@@ -11,11 +11,9 @@ import { planRecords } from "../../../src/commands/entry/record-plan.ts";
 import { temporaryFolder } from "../../node/state-backup/support.ts";
 import { rigTests } from "../rig/guard.ts";
 import { installPackages, onPath } from "../rig/prerequisites.ts";
+import { CloudflareZone, type Api } from "./cloudflare-zone.ts";
 
 const rigTest = await rigTests();
-
-type Reply = readonly [status: number, body: object];
-type Api = (method: string, url: URL, body: Record<string, unknown>) => Reply;
 
 /** Runs a recipe's script against `api`. Returns its error output, or "" if it succeeded. */
 async function runRecipe(
@@ -57,25 +55,13 @@ function cloudflare(
   settings: object = { ttl: 60, proxied: false },
   more: Readonly<Record<string, string>> = {},
 ) {
-  let result: Record<string, unknown>[] = [
-    { id: "r1", type: "A", content: "192.0.2.1", ...settings },
-    { id: "r2", type: "A", content: "192.0.2.11", ...settings },
-    { id: "r3", type: "TXT", content: "v=spf1 -all" },
-  ];
-  const changes: string[] = [];
-  const api: Api = (method, url, body) => {
-    if (url.pathname === "/zones")
-      return [200, { result: url.searchParams.get("name") === "shop.test" ? [{ id: "z" }] : [] }];
-    if (method === "GET")
-      return [200, { result: url.searchParams.get("name") === "*.shop.test" ? result : [] }];
-    if (isFull) return [400, { errors: [{ message: "Record quota exceeded" }] }];
-    changes.push([method, url.pathname, ...Object.values(body)].join(" "));
-    if (method === "POST" && body["name"] === "*.shop.test")
-      result.push({ id: `n${changes.length}`, ...body });
-    if (method === "DELETE")
-      result = result.filter(({ id }) => id !== url.pathname.split("/").at(-1));
-    return [200, { result: {} }];
-  };
+  const name = "*.shop.test";
+  const zone = new CloudflareZone([
+    { id: "r1", name, type: "A", content: "192.0.2.1", ...settings },
+    { id: "r2", name, type: "A", content: "192.0.2.11", ...settings },
+    { id: "r3", name, type: "TXT", content: "v=spf1 -all" },
+  ]);
+  zone.isRefused = () => isFull;
   const variables = {
     SKEIN_ENTRY,
     ZONE_ID: "z",
@@ -84,15 +70,15 @@ function cloudflare(
     PROXIED: "",
     ...more,
   };
-  return runRecipe(t, "cloudflare/update.sh", api, variables).then((error) => ({ error, changes }));
+  return runRecipe(t, "cloudflare/update.sh", zone.api, variables).then((error) => ({ error, changes: zone.batches.flat() }));
 }
 
 rigTest("cloudflare recipe: adds before it deletes, and keeps other records", async (t) => {
   t.deepEqual(await cloudflare(t, "192.0.2.11 2001:db8::1"), {
     error: "",
     changes: [
-      "POST /zones/z/dns_records AAAA *.shop.test 2001:db8::1 60 false",
-      "DELETE /zones/z/dns_records/r1",
+      "post AAAA *.shop.test 2001:db8::1 60 false",
+      "delete r1",
     ],
   });
   t.deepEqual(await cloudflare(t, "192.0.2.11 192.0.2.1"), { error: "", changes: [] });
@@ -101,12 +87,12 @@ rigTest("cloudflare recipe: adds before it deletes, and keeps other records", as
 rigTest("cloudflare recipe: shortens an existing TTL, and keeps a name proxied", async (t) => {
   t.deepEqual(await cloudflare(t, "192.0.2.11", false, { ttl: 3600, proxied: false }), {
     error: "",
-    changes: ["DELETE /zones/z/dns_records/r1", "PATCH /zones/z/dns_records/r2 60 false"],
+    changes: ["patch r2 60 false", "delete r1"],
   });
   const addresses = "192.0.2.1 192.0.2.11 192.0.2.2";
   t.deepEqual(await cloudflare(t, addresses, false, { ttl: 1, proxied: true }), {
     error: "",
-    changes: ["POST /zones/z/dns_records A *.shop.test 192.0.2.2 1 true"],
+    changes: ["post A *.shop.test 192.0.2.2 1 true"],
   });
 });
 
@@ -138,7 +124,7 @@ rigTest(
       NAMES: "www.eu *.Shop.test.",
     });
     t.regex(error, /^www.eu reads back as ""[^\n]*\n$/);
-    t.is(changes.at(-1), "DELETE /zones/z/dns_records/r2");
+    t.is(changes.at(-1), "delete r2");
   },
 );
 
@@ -160,23 +146,14 @@ for (const [type, content] of [
     async (t) => {
       const name = "blog.eu.shop.test";
       const wildcard = { id: "w", name: "*.shop.test", type, content, ttl: 1, proxied: true };
-      const written: Record<string, unknown>[] = [];
-      const api: Api = (method, { searchParams }, body) => {
-        if (method !== "GET") written.push(body);
-        return [
-          200,
-          {
-            result: [wildcard, ...written].filter((each) => each.name === searchParams.get("name")),
-          },
-        ];
-      };
+      const zone = new CloudflareZone([wildcard]);
       const run = async (more: Readonly<Record<string, string>>): Promise<string> => {
         const variables = { SKEIN_ENTRY: "192.0.2.2", ZONE_ID: "z", TTL: "60", ...more };
         let output = "";
         const error = await runRecipe(
           t,
           "cloudflare/update.sh",
-          api,
+          zone.api,
           variables,
           (stdout) => (output = stdout),
         );
@@ -188,13 +165,53 @@ for (const [type, content] of [
         lines: [`take   ${name} from server ${content}`, `add    ${name} A 192.0.2.2`],
         deletes: true,
       });
-      t.deepEqual(written, []);
+      t.deepEqual(zone.batches, []);
 
       t.is(await run({ NAMES: name, ALLOW_PRIVATE: "true" }), `${name}: 192.0.2.2\n`);
-      t.deepEqual(written, [{ type: "A", name, content: "192.0.2.2", ttl: 1, proxied: true }]);
+      t.deepEqual(zone.batches, [[`post A ${name} 192.0.2.2 1 true`]]);
     },
   );
 }
+
+/** Each of the names has the addresses .1 and .2. */
+function manyNames(t: ExecutionContext, count: number) {
+  const names = Array.from({ length: count }, (_, index) => `n${index}.shop.test`);
+  const zone = new CloudflareZone(
+    names.flatMap((name) =>
+      ["192.0.2.1", "192.0.2.2"].map((content) => ({ id: `${name}/${content}`, name, type: "A", content, ttl: 60, proxied: false })),
+    ),
+  );
+  const variables = { ZONE_ID: "z", TTL: "60", SKEIN_NAMES: names.join(" ") };
+  const run = (SKEIN_ENTRY: string): Promise<string> =>
+    runRecipe(t, "cloudflare/update.sh", zone.api, { ...variables, SKEIN_ENTRY });
+  return { zone, run };
+}
+
+rigTest("cloudflare recipe: a failover of 30 names is one batch between two listings", async (t) => {
+  const { zone, run } = manyNames(t, 30);
+
+  t.is(await run("192.0.2.2"), "");
+  t.deepEqual(zone.calls, ["GET", "POST", "GET"]);
+  t.is(zone.records.length, 30);
+});
+
+rigTest("cloudflare recipe: a large zone is read by pages, and deletions follow all additions", async (t) => {
+  const { zone, run } = manyNames(t, 210);
+
+  t.is(await run("192.0.2.2 192.0.2.3"), "");
+  t.deepEqual(
+    zone.batches.map((changes) => `${changes.length} ${[...new Set(changes.map((each) => each.split(" ")[0]))].join()}`),
+    ["200 post", "10 post", "200 delete", "10 delete"],
+  );
+});
+
+rigTest("cloudflare recipe: a refused name keeps its records, and the others are set", async (t) => {
+  const { zone, run } = manyNames(t, 3);
+  zone.isRefused = ({ name }) => name === "n1.shop.test";
+
+  t.regex(await run("192.0.2.2 192.0.2.3"), /quota exceeded[^]*\nn1\S+ reads back as "192.0.2.1 192.0.2.2"[^\n]*\n$/);
+  t.deepEqual(zone.batches.flat().filter((each) => each.startsWith("delete")), ["delete n0.shop.test/192.0.2.1", "delete n2.shop.test/192.0.2.1"]);
+});
 
 rigTest("hetzner recipe: a plan assigns nothing", async (t) => {
   t.deepEqual(await hetzner(t, "10.0.0.2", "success", "true"), { error: "", assigned: [] });
