@@ -26,6 +26,7 @@ import {
   refuseDeployer,
   replaceRecords,
 } from "./replace-records.ts";
+import { requestSites } from "./request-sites.ts";
 
 export const enable = defineCommand({
   name: "enable",
@@ -35,11 +36,13 @@ export const enable = defineCommand({
     "PROVIDER is cloudflare or nsupdate for DNS, or hetzner or keepalived for a floating IP. For DNS, " +
     "it takes the zone's names from the routes, shows the records that it will replace, reads them " +
     "back, and waits for their certificates. A job then follows the hosts and the routes. " +
+    "It ends with a request to the names, and warns if that fails. With plain DNS records, some " +
+    "visitors wait for minutes when a host dies: prefer a floating IP or --proxied. " +
     "To change a setting or the credentials, repeat the whole command.",
   examples: [
     [
-      "skein entry enable cloudflare --zone example.org --credentials-file token.txt",
-      "Use Cloudflare's DNS",
+      "skein entry enable cloudflare --zone example.org --proxied --credentials-file token.txt",
+      "Send visitors through Cloudflare",
     ],
     [
       "skein entry enable nsupdate --zone example.org --server ns1.example.org --credentials-file key.conf",
@@ -93,6 +96,11 @@ export const enable = defineCommand({
         `${Name} also applies the list. If you no longer need it, run 'skein service rm ${Name}'.\n`,
       );
     await awaitCertificates(context, names);
+    // A floating IP serves every route.
+    await requestSites(
+      context,
+      flags.zone === undefined ? routedNames(services.map(({ Spec }) => Spec.Labels)) : names,
+    );
   },
 });
 

@@ -12,6 +12,7 @@ import {
   refuseDeployer,
   replaceRecords,
 } from "./replace-records.ts";
+import { requestSites } from "./request-sites.ts";
 
 export const add = defineCommand({
   name: "add",
@@ -41,6 +42,7 @@ export const add = defineCommand({
     if (isNew) await changeNames(context, job, (names) => [...new Set([...names, name])]);
     await awaitJob(context, job.Spec.Name ?? "");
     await awaitCertificates(context, [name]);
+    await requestSites(context, [name]);
   },
 });
 

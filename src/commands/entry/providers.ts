@@ -64,7 +64,11 @@ export const PROVIDER_FLAGS = {
   ),
   proxied: switchFlag(
     "proxied",
-    "cloudflare: send visitors through Cloudflare (default: as each name does now)",
+    "cloudflare: send visitors through Cloudflare, which decrypts their traffic (default: as each name does now)",
+  ),
+  trustCloudflare: switchFlag(
+    "trust-cloudflare",
+    "cloudflare: add its ranges to the trusted proxies (default: ask on a terminal)",
   ),
   floatingIp: valueFlag(
     "floating-ip",
@@ -101,7 +105,7 @@ const PROVIDERS: Readonly<Record<string, Provider>> = {
     service: "update",
     secret: "token",
     required: ["zone", "credentialsFile"],
-    optional: ["ttl", "zoneId", "proxied"],
+    optional: ["ttl", "zoneId", "proxied", "trustCloudflare"],
     ttl: { least: 60, usual: 60 },
   },
   nsupdate: {

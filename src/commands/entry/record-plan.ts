@@ -10,6 +10,8 @@ export interface RecordPlan {
   /** Those names, and their aliases. */
   readonly served: readonly string[];
   readonly deletes: boolean;
+  /** True if the visitors of a name will pass through Cloudflare. */
+  readonly isProxied: boolean;
   /** The names that would lose their last public address. */
   readonly hidden: readonly string[];
 }
@@ -22,12 +24,23 @@ export function refusedText(name: string): string {
   return `${name} is left out, because a deployer has routed it. To allow it: skein entry add '${name}'`;
 }
 
-/** `printed` has a recipe's lines of NAME TYPE VALUE. A floating IP has the type `server`, and an inherited value `wildcard`. */
+/**
+ * `printed` has a recipe's lines of NAME TYPE VALUE. A floating IP has the type `server`, and an inherited
+ * value `wildcard`. A name keeps its line `proxied` unless `proxied` is given.
+ */
 export function planRecords(
   printed: string,
   wanted: readonly string[],
   addresses: readonly string[],
+  proxied?: boolean,
 ): RecordPlan {
+  const wasProxied = (name: string): boolean =>
+    printed.split("\n").includes(`${name} proxied true`);
+  const isProxied = (name: string): boolean => proxied ?? wasProxied(name);
+  const noteOf = (name: string): string => {
+    if (isProxied(name)) return " (proxied)";
+    return wasProxied(name) ? " (no longer proxied)" : "";
+  };
   const records = Array.from(
     printed.matchAll(/^(\S+) (A|AAAA|CNAME|server|wildcard) (\S+)$/gm),
     ([, name = "", type = "", value = ""]) => ({ name, type, value }),
@@ -42,7 +55,7 @@ export function planRecords(
       const exists = records.some(
         (each) => each.name === name && each.value === address && each.type !== "wildcard",
       );
-      return `${exists ? "keep  " : "add   "} ${name} ${address.includes(":") ? "AAAA" : "A"} ${address}`;
+      return `${exists ? "keep  " : "add   "} ${name} ${address.includes(":") ? "AAAA" : "A"} ${address}${noteOf(name)}`;
     }),
   );
   const wasPublic = (name: string): boolean =>
@@ -65,6 +78,7 @@ export function planRecords(
       ),
     ],
     deletes: deleted.length > 0,
+    isProxied: proxied ?? names.some(wasProxied),
     hidden: isPrivate(addresses) ? names.filter(wasPublic) : [],
   };
 }

@@ -10,12 +10,13 @@ import { switchFlag } from "../../cli/flags/flag.ts";
 import type { FlagValues } from "../../cli/flags/parse-flags.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
 import { NULL_OUTPUT } from "../../cli/progress/wait.ts";
-import { requireConsent } from "../../cli/prompts/confirm.ts";
+import { requireConsent, askOnTerminal } from "../../cli/prompts/confirm.ts";
 import { oneOffSpec } from "../../features/compose/cli/commands/one-off-spec.ts";
 import { runJob } from "../../features/compose/cli/commands/run.ts";
 import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import { isUp } from "../../model/node/condition.ts";
 import { PRIVATE_LIST, isPrivate, planRecords } from "./record-plan.ts";
+import { DECRYPTS, offerTrust, proxiedSetting } from "./cloudflare-proxy.ts";
 
 export const CONSENT_FLAGS = {
   allowPrivate: switchFlag("allow-private", "Let private addresses replace public ones"),
@@ -41,20 +42,25 @@ export async function replaceRecords(
   context: CommandContext,
   job: ServiceSpec,
   names: readonly string[],
-  { allowPrivate = false, yes = false }: FlagValues<typeof CONSENT_FLAGS>,
+  flags: FlagValues<typeof CONSENT_FLAGS> & { readonly trustCloudflare?: boolean },
 ): Promise<readonly string[]> {
+  const { allowPrivate = false, yes = false } = flags;
   const { stdout, stderr } = context;
   stdout.write("Reading the present records\n");
   const printed = await runOnce(context, job, names, "PLAN=true");
   const { Addresses: addresses } = await readActiveEntry(context);
-  const plan = planRecords(printed, names, addresses);
+  const plan = planRecords(printed, names, addresses, proxiedSetting(job));
   for (const line of escapeForTerminal(stdout, plan.lines)) stdout.write(`  ${line}\n`);
   if (plan.hidden.length > 0 && !allowPrivate)
     refuse(
       `Visitors from the Internet would no longer reach ${listNames(plan.hidden)}. If you want that, add --allow-private.\n${PRIVATE_LIST}`,
     );
   if (names.length > 0 && isPrivate(addresses) && !allowPrivate) stderr.write(`${PRIVATE_LIST}\n`);
+  if (plan.isProxied) stdout.write(`${DECRYPTS}\n`);
   if (plan.deletes && !yes) await requireConsent(context, "Replace these records?");
+  else if (plan.isProxied && !yes) await askOnTerminal(context, [], "Continue?");
+  // Before the records, so that no visitor arrives under Cloudflare's address.
+  if (plan.isProxied || flags.trustCloudflare) await offerTrust(context, flags);
   const written = await runOnce(context, job, plan.names, `ALLOW_PRIVATE=${allowPrivate}`);
   for (const line of escapeForTerminal(stdout, written.split("\n").filter(Boolean)))
     stdout.write(`Read back: ${line}\n`);

@@ -68,6 +68,7 @@ async function replaceInternet(scene: HostsScene) {
         /^curl/m,
         `curl -sS --noproxy '*' --cacert ../root.pem --resolve ${SITE}:443:${address}`,
       )
+      .replace(/^skein entry enable .*/m, "NODE_EXTRA_CA_CERTS=../root.pem $&")
       .replace("/var/lib/postgresql", HAS_CONDA ? "$&" : "$&/data")
       .replace("ns1.example.org", laptop.address)
       .replaceAll("shop.example.org", SITE)

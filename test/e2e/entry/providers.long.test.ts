@@ -70,16 +70,16 @@ function cloudflare(
     PROXIED: "",
     ...more,
   };
-  return runRecipe(t, "cloudflare/update.sh", zone.api, variables).then((error) => ({ error, changes: zone.batches.flat() }));
+  return runRecipe(t, "cloudflare/update.sh", zone.api, variables).then((error) => ({
+    error,
+    changes: zone.batches.flat(),
+  }));
 }
 
 rigTest("cloudflare recipe: adds before it deletes, and keeps other records", async (t) => {
   t.deepEqual(await cloudflare(t, "192.0.2.11 2001:db8::1"), {
     error: "",
-    changes: [
-      "post AAAA *.shop.test 2001:db8::1 60 false",
-      "delete r1",
-    ],
+    changes: ["post AAAA *.shop.test 2001:db8::1 60 false", "delete r1"],
   });
   t.deepEqual(await cloudflare(t, "192.0.2.11 192.0.2.1"), { error: "", changes: [] });
 });
@@ -162,7 +162,7 @@ for (const [type, content] of [
 
       t.regex(await run({ SKEIN_NAMES: name }), /is left alone/);
       t.like(planRecords(await run({ NAMES: name, PLAN: "true" }), [name], ["192.0.2.2"]), {
-        lines: [`take   ${name} from server ${content}`, `add    ${name} A 192.0.2.2`],
+        lines: [`take   ${name} from server ${content}`, `add    ${name} A 192.0.2.2 (proxied)`],
         deletes: true,
       });
       t.deepEqual(zone.batches, []);
@@ -178,7 +178,14 @@ function manyNames(t: ExecutionContext, count: number) {
   const names = Array.from({ length: count }, (_, index) => `n${index}.shop.test`);
   const zone = new CloudflareZone(
     names.flatMap((name) =>
-      ["192.0.2.1", "192.0.2.2"].map((content) => ({ id: `${name}/${content}`, name, type: "A", content, ttl: 60, proxied: false })),
+      ["192.0.2.1", "192.0.2.2"].map((content) => ({
+        id: `${name}/${content}`,
+        name,
+        type: "A",
+        content,
+        ttl: 60,
+        proxied: false,
+      })),
     ),
   );
   const variables = { ZONE_ID: "z", TTL: "60", SKEIN_NAMES: names.join(" ") };
@@ -187,31 +194,49 @@ function manyNames(t: ExecutionContext, count: number) {
   return { zone, run };
 }
 
-rigTest("cloudflare recipe: a failover of 30 names is one batch between two listings", async (t) => {
-  const { zone, run } = manyNames(t, 30);
+rigTest(
+  "cloudflare recipe: a failover of 30 names is one batch between two listings",
+  async (t) => {
+    const { zone, run } = manyNames(t, 30);
 
-  t.is(await run("192.0.2.2"), "");
-  t.deepEqual(zone.calls, ["GET", "POST", "GET"]);
-  t.is(zone.records.length, 30);
-});
+    t.is(await run("192.0.2.2"), "");
+    t.deepEqual(zone.calls, ["GET", "POST", "GET"]);
+    t.is(zone.records.length, 30);
+  },
+);
 
-rigTest("cloudflare recipe: a large zone is read by pages, and deletions follow all additions", async (t) => {
-  const { zone, run } = manyNames(t, 210);
+rigTest(
+  "cloudflare recipe: a large zone is read by pages, and deletions follow all additions",
+  async (t) => {
+    const { zone, run } = manyNames(t, 210);
 
-  t.is(await run("192.0.2.2 192.0.2.3"), "");
-  t.deepEqual(
-    zone.batches.map((changes) => `${changes.length} ${[...new Set(changes.map((each) => each.split(" ")[0]))].join()}`),
-    ["200 post", "10 post", "200 delete", "10 delete"],
-  );
-});
+    t.is(await run("192.0.2.2 192.0.2.3"), "");
+    t.deepEqual(
+      zone.batches.map(
+        (changes) =>
+          `${changes.length} ${[...new Set(changes.map((each) => each.split(" ")[0]))].join()}`,
+      ),
+      ["200 post", "10 post", "200 delete", "10 delete"],
+    );
+  },
+);
 
-rigTest("cloudflare recipe: a refused name keeps its records, and the others are set", async (t) => {
-  const { zone, run } = manyNames(t, 3);
-  zone.isRefused = ({ name }) => name === "n1.shop.test";
+rigTest(
+  "cloudflare recipe: a refused name keeps its records, and the others are set",
+  async (t) => {
+    const { zone, run } = manyNames(t, 3);
+    zone.isRefused = ({ name }) => name === "n1.shop.test";
 
-  t.regex(await run("192.0.2.2 192.0.2.3"), /quota exceeded[^]*\nn1\S+ reads back as "192.0.2.1 192.0.2.2"[^\n]*\n$/);
-  t.deepEqual(zone.batches.flat().filter((each) => each.startsWith("delete")), ["delete n0.shop.test/192.0.2.1", "delete n2.shop.test/192.0.2.1"]);
-});
+    t.regex(
+      await run("192.0.2.2 192.0.2.3"),
+      /quota exceeded[^]*\nn1\S+ reads back as "192.0.2.1 192.0.2.2"[^\n]*\n$/,
+    );
+    t.deepEqual(
+      zone.batches.flat().filter((each) => each.startsWith("delete")),
+      ["delete n0.shop.test/192.0.2.1", "delete n2.shop.test/192.0.2.1"],
+    );
+  },
+);
 
 rigTest("hetzner recipe: a plan assigns nothing", async (t) => {
   t.deepEqual(await hetzner(t, "10.0.0.2", "success", "true"), { error: "", assigned: [] });

@@ -88,6 +88,12 @@ export async function startVisitor(
   return visitor;
 }
 
+export async function cutPower({ rig }: HostsScene, { host }: SystemdHost): Promise<void> {
+  await rig.network.cut(host.name);
+  await host.crash();
+  await host.exec(["sh", "-ec", `${RESET_NETWORK}\n${DROP_SPARE_ADDRESSES}`]);
+}
+
 export interface Outages {
   readonly limitMs: number;
   /** Resolves when the loss of the host would hit visitors, and the cluster can bear it. */
@@ -108,9 +114,7 @@ export async function switchOffInTurn(
     const [{ host }, name] = [system, NAMES[scene.systems.indexOf(system)]];
     await untilInUse?.(system);
     const { outageMs, failures } = await visitor.during(async () => {
-      await scene.rig.network.cut(host.name);
-      await host.crash();
-      await host.exec(["sh", "-ec", `${RESET_NETWORK}\n${DROP_SPARE_ADDRESSES}`]);
+      await cutPower(scene, system);
       await untilPrinted(scene, "skein node ls", new RegExp(`${name} +Down`));
     });
     t.log(`${name} off: served after ${Math.round(outageMs)} ms, ${failures.length} failures`);

@@ -1,18 +1,35 @@
 import { spawn } from "node:child_process";
-import { resolve } from "node:path";
+import { writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import axe from "axe-core";
 import { chromium, type Browser, type Page } from "playwright-core";
+import type { Host } from "../rig/host.ts";
 import { installPackages, onPath } from "../rig/prerequisites.ts";
 
 export const DESKTOP = { width: 1400, height: 900 };
 export const PHONE = { width: 390, height: 844 };
 
+const CHROMIUM = "/usr/bin/chromium";
+
 /** Starts Debian's Chromium, installing it if necessary. It can resolve no host name. */
-export async function launchBrowser(): Promise<Browser> {
+export function launchBrowser(): Promise<Browser> {
+  return launch(CHROMIUM, ["127.0.0.1"]);
+}
+
+/** Starts it on a rig's host, where it looks up only `names`, with that host's resolver. */
+export async function launchBrowserOn(host: Host, names: readonly string[]): Promise<Browser> {
+  const path = join(host.directory, "chromium");
+  const words = (await host.inside([CHROMIUM])).map((word) => `'${word}'`);
+  await writeFile(path, `#!/bin/sh\nexec ${words.join(" ")} "$@"\n`, { mode: 0o755 });
+  return launch(path, names);
+}
+
+async function launch(executablePath: string, names: readonly string[]): Promise<Browser> {
   if (!(await onPath("chromium"))) await installPackages(["chromium"]);
-  const args = ["--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"];
-  return chromium.launch({ executablePath: "/usr/bin/chromium", args });
+  const rules = ["MAP * ~NOTFOUND", ...names.map((name) => `EXCLUDE ${name}`)];
+  const args = ["--disable-gpu", `--host-resolver-rules=${rules.join(", ")}`];
+  return chromium.launch({ executablePath, args });
 }
 
 /** Runs `skein board` against a daemon's socket. */
