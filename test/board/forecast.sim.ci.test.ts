@@ -147,3 +147,22 @@ test.serial("risks: a standby whose room was taken is a risk", async (t) => {
   t.regex(loss!.text, /^stays away, because its standby would not take over: .*memory/);
   t.true((await reportOf(scene)).risks.some(({ key }) => key === "failover:db"));
 });
+
+test.serial("risks: plain DNS records are advice, until the names are proxied", async (t) => {
+  const scene = await VolumeScene.up(1, { networkDrivers: ["overlay"] });
+  const { cluster } = scene;
+  const advised = async () =>
+    (await reportOf(scene)).advice?.find(({ key }) => key === "plain-dns");
+  for (const host of ["w1", "w2"])
+    await scene.labelNode(host, { [LABELS.entry.key]: publicAddressOf(cluster, host) });
+  await cluster.sim.finish(cluster.managers[0]!.store.update(storeEntryImage));
+  await scene.do(() => cluster.operator.call(ControlService.CreateService, { spec: ENTRY_JOB }));
+  await run(scene, `${CREATE} web -p 80:80 busybox`);
+  t.is(await advised(), undefined);
+
+  const zone = `--label-add ${LABELS.entryZone.key}=shop.test --label-add ${LABELS.entryNames.key}=www.shop.test`;
+  await run(scene, `skein service update ${zone} dns`);
+  t.regex((await advised())!.detail, /own addresses for www.shop.test/);
+  await run(scene, "skein service update --env-add PROXIED=true dns");
+  t.is(await advised(), undefined);
+});

@@ -8,6 +8,7 @@ import { serviceName } from "../rows.ts";
 import { reactivationFor, secondNode } from "./constraint-risks.ts";
 import type { Fate } from "./forecast.ts";
 import type { FoundRisk, RiskView } from "./risk-view.ts";
+import { proxySettings } from "../../../model/proxy/settings.ts";
 
 /** True if visitors reach the cluster through several nodes. */
 function hasVisitors({ tx }: RiskView): boolean {
@@ -48,16 +49,42 @@ export function entryOutlook(
 export function entryRisks(view: RiskView, stuckJobs: readonly Fate[] = []): readonly FoundRisk[] {
   if (!hasVisitors(view)) return [];
   if (view.entry.jobs.length > 0)
-    return [...groupBy(stuckJobs, ({ service }) => service.id).values()].flatMap(
-      (own) => stuckJobRisk(view, own) ?? [],
-    );
+    return [
+      ...[...groupBy(stuckJobs, ({ service }) => service.id).values()].flatMap(
+        (own) => stuckJobRisk(view, own) ?? [],
+      ),
+      ...plainDnsRisks(view),
+    ];
   return [
     {
       key: "entry",
       title: "Visitors would still be sent to a failed node",
       detail: "Its address stays in DNS, and clients that pick it get no answer.",
       advice:
-        "Accept this risk if a load balancer or keepalived checks the nodes. To let Skein update DNS:",
+        "Accept this risk if a load balancer or keepalived checks the nodes. To get a floating IP, or let Skein update DNS:",
+      command: "skein entry enable PROVIDER",
+    },
+  ];
+}
+
+/** Only a job with names is known to write DNS. A cluster that trusts a balancer has one in front of it. */
+function plainDnsRisks({ tx, entry }: RiskView): readonly FoundRisk[] {
+  const proxy = proxySettings(tx.clusters.all()[0]);
+  if (proxy?.trustedProxies ?? proxy?.proxyProtocolSenders) return [];
+  if (entry.nodes.filter(({ isListed }) => isListed).length < 2) return [];
+  const proxied = tx.services
+    .all()
+    .filter(({ spec }) => spec.task.container?.env.includes("PROXIED=true"))
+    .map(serviceName);
+  const names = entry.jobs.flatMap((job) => (proxied.includes(job.name) ? [] : job.names));
+  if (names.length === 0) return [];
+  return [
+    {
+      key: "plain-dns",
+      title: "Some visitors would wait for minutes if a node lost power",
+      detail: `DNS has the nodes' own addresses for ${listNames(names)}. A browser keeps waiting for a silent address, even after that has left DNS.`,
+      advice:
+        "To use an address that stays reachable, choose keepalived, hetzner, or cloudflare with --proxied:",
       command: "skein entry enable PROVIDER",
     },
   ];

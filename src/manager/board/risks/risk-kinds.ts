@@ -38,6 +38,7 @@ const COUNTS_FROM = {
   subvolumes: 2,
   architecture: 2,
   "old-copy": NEVER,
+  "plain-dns": NEVER,
   grace: NEVER,
   reboots: NEVER,
   "live-restore": NEVER,
