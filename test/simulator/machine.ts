@@ -12,8 +12,8 @@ import {
   type AlertRequest,
 } from "../../src/model/generated/types.ts";
 import type { SimHistory } from "./history-files.ts";
-import { type Context } from "../../src/system/context.ts";
-import { type MemberDeps } from "../../src/node/membership/member-deps.ts";
+import type { Context } from "../../src/system/context.ts";
+import type { MemberDeps } from "../../src/node/membership/member-deps.ts";
 
 /** Runs the daemon as `process` on `machine` until it is killed. A rejection indicates a bug. */
 export type Daemon = (machine: SimMachine, process: SimProcess) => Promise<void>;

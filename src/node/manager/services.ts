@@ -69,7 +69,7 @@ import { WriterWatch } from "../../manager/leader/writer/writer-watch.ts";
 import { alertCalls } from "../alerts/alert-calls.ts";
 import { AlertSender } from "../alerts/alert-sender.ts";
 import { History } from "../history/history.ts";
-import { type AwaySites } from "../../features/proxy/manager/waits/away-sites.ts";
+import type { AwaySites } from "../../features/proxy/manager/waits/away-sites.ts";
 
 /** All managers have the same weight when an agent picks one. Source: swarmkit remotes. */
 const PEER_WEIGHT = 10;

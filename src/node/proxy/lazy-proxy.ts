@@ -17,7 +17,7 @@ import { ProxyService } from "../../wire/generated/services.ts";
 import { certificateCalls } from "./certificate-calls.ts";
 import type { ProxyDeps } from "./proxy-deps.ts";
 import type { Overlays } from "../../manager/overlays/overlays.ts";
-import { type AwaySites } from "../../features/proxy/manager/waits/away-sites.ts";
+import type { AwaySites } from "../../features/proxy/manager/waits/away-sites.ts";
 import { OperationalError } from "../../base/errors.ts";
 
 /** Runs the proxy's loops on the leader. Their code loads only once the proxy is enabled. */

@@ -3,7 +3,7 @@ import type { SiteWatch } from "../../features/proxy/manager/checks/site-watch.t
 import type { LeaderDeps } from "../../manager/leader/loop-deps.ts";
 import type { IssuanceSeams } from "../../features/proxy/manager/issuance/seams.ts";
 import type { MetricFamily } from "../../system/metrics.ts";
-import { type AwaySites } from "../../features/proxy/manager/waits/away-sites.ts";
+import type { AwaySites } from "../../features/proxy/manager/waits/away-sites.ts";
 
 export interface ProxyDeps extends LeaderDeps {
   /** If absent, this manager obtains no certificates. */

@@ -2,7 +2,7 @@ import type { Result } from "../../../../base/result.ts";
 import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
 import type { Protection } from "../../../../model/proxy/protection.ts";
 import type { ListenerSettings } from "../../../../model/proxy/settings.ts";
-import { type WaitMark } from "../waits/caddy-waiting.ts";
+import type { WaitMark } from "../waits/caddy-waiting.ts";
 
 /** Where a route's requests go. At least one of the two is present. */
 export interface Upstream {
