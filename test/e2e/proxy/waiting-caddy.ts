@@ -15,6 +15,7 @@ import { until } from "../rig/shell.ts";
 import { caddyProgram } from "./caddy-image.ts";
 import { send, type Answer, type Target } from "./client.ts";
 import { LocalCaddy } from "./local-caddy.ts";
+import { ok } from "../../../src/base/result.ts";
 
 const SERVICE = "web";
 
@@ -51,7 +52,10 @@ export class WaitingCaddy {
       await rm(directory, { recursive: true });
     });
     caddy.waitDirectory = hasRules ? directory : undefined;
-    const routes = [{ waits: { serviceId: SERVICE, confirms } }];
+    caddy.tallyPath = hasRules ? join(directory, "tally.log") : undefined;
+    // The handlers of these settings precede the wait, and must leave it the same request.
+    const protection = ok({ allowed: ["127.0.0.0/8"], users: undefined });
+    const routes = [{ waits: { serviceId: SERVICE, confirms }, compresses: true, protection }];
     await caddy.start(await caddyProgram(hasRules ? "current" : "debian", directory), directory, {
       routes,
     });

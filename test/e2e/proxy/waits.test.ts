@@ -4,6 +4,7 @@ import { rigTests } from "../rig/guard.ts";
 import { until } from "../rig/shell.ts";
 import { connectHttp2, sendHttp2 } from "./client.ts";
 import { WaitingCaddy } from "./waiting-caddy.ts";
+import { TallyFile } from "../../../src/features/proxy/node/tally-file.ts";
 
 const rigTest = await rigTests();
 
@@ -40,6 +41,13 @@ rigTest(
       ],
     );
     t.is(await modern, 200);
+    const tally = new TallyFile(0);
+    let waits = 0;
+    await until("the tally has the waits", async () => {
+      for (const each of await tally.read(scene.caddy.tallyPath!)) waits += each.waits;
+      return waits === 5;
+    });
+    await tally.close();
     t.deepEqual(scene.forms.map(({ length }) => length).sort(), [0, 2, LARGE.length, 5]);
   },
 );
