@@ -14,7 +14,7 @@ import { nameOf } from "../store/filters.ts";
 import type { ReadTx } from "../store/store.ts";
 import { checkAddresses } from "../validation/validate-addresses.ts";
 import { checkFeatures } from "../validation/validate-features.ts";
-import { checkRoutes } from "../validation/validate-proxy.ts";
+import { checkRoutes, checkCaddyConfirms } from "../validation/validate-proxy.ts";
 import { checkReferences } from "../validation/validate-references.ts";
 import { checkRouteSettings } from "../validation/validate-route-settings.ts";
 import { checkPorts } from "../validation/validate-service.ts";
@@ -41,6 +41,7 @@ export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Se
   checkRoutes(tx, spec, old, { allowsMove: true });
   checkRouteSettings(tx, spec, old);
   checkConfirm(spec, old);
+  checkCaddyConfirms(tx.clusters.all()[0], spec);
   if (!old || changesNetworks(old, spec)) checkNetworks(tx, spec);
   checkTaskCount(tx, spec, old);
 }

@@ -22,6 +22,7 @@ import { proxySettings } from "../../model/proxy/settings.ts";
 import type { ReadTx } from "../store/store.ts";
 import { invalid, precondition } from "./refuse.ts";
 import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
+import { hasCaddy } from "../../model/proxy/caddy-version.ts";
 
 /**
  * Checks new and changed routes. `stored` is the spec before an update. With `allowsMove`, the spec may
@@ -65,6 +66,20 @@ export function checkProxySettings(tx: ReadTx, cluster: Cluster, stored: Cluster
   const constraints = proxySettings(cluster)?.constraints ?? [];
   if (!deepEqual(constraints, proxySettings(stored)?.constraints))
     checkConstraints(tx, constraints);
+  if (proxySettings(cluster)?.image !== proxySettings(stored)?.image)
+    for (const { spec } of tx.services.all()) checkCaddyConfirms(cluster, spec);
+}
+
+/** An older Caddy would refuse every form. */
+export function checkCaddyConfirms(
+  cluster: Cluster | undefined,
+  { annotations }: ServiceSpec,
+): void {
+  const image = proxySettings(cluster)?.image;
+  if (!image || hasCaddy(image, "11.0") || !LABELS.confirm.isSet(annotations.labels)) return;
+  precondition(
+    `${LABELS.confirm.key} of ${annotations.name} needs Caddy 2.11 or newer, not ${image}: remove the label, or use "skein proxy enable --image default"`,
+  );
 }
 
 /** A global service stops at once on the nodes that it excludes, and nothing rolls that back. */

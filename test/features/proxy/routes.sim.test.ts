@@ -15,8 +15,10 @@ import { localChannel } from "../../../src/node/manager/local-channel.ts";
 import { proxyCalls } from "../../../src/node/proxy/lazy-proxy.ts";
 import { explainRoutes, isBroken } from "../../../src/model/proxy/status-text.ts";
 import { ControlService } from "../../../src/wire/generated/services.ts";
-import { withImage, withReplicas } from "../../manager/support/cluster.ts";
+import { withImage, withReplicas, webService } from "../../manager/support/cluster.ts";
 import { RolloutScene, routedSpec } from "./rollout-scene.ts";
+import { STACK_LABEL } from "../../../src/model/labels/stack-labels.ts";
+import { checkProxySettings } from "../../../src/manager/validation/validate-proxy.ts";
 
 const explain = (scene: RolloutScene, id: string): string =>
   explainRoutes(scene.status, id).join("\n");
@@ -262,4 +264,21 @@ test("routes: the old port serves again after all nodes restart during a failed 
 
   t.is(scene.running("web")[0]?.spec.container?.image, "app:1");
   t.is(scene.serving('"port":"80"'), 3);
+});
+
+test("confirm: neither the label nor the image may leave it with an older Caddy", async (t) => {
+  const scene = await RolloutScene.start();
+  const { annotations, ...rest } = routedSpec("web", "shop.example.org");
+  const labels = { ...annotations!.labels, "skein.confirm": "true", [STACK_LABEL]: "shop" };
+  const { spec } = webService(1, { spec: { ...rest, annotations: { ...annotations!, labels } } });
+  const readCluster = () => scene.store.view((tx) => tx.clusters.all()[0]!);
+  const current = readCluster();
+  await scene.set({ "skein.proxy.image": "caddy:2.10-alpine" });
+  const message = /skein.confirm of web needs Caddy 2.11 or newer, not caddy:2.10-alpine/;
+
+  await t.throwsAsync(scene.create(spec), { message });
+  await scene.createService(webService(1, { id: "web", spec }));
+  t.throws(() => scene.store.view((tx) => checkProxySettings(tx, readCluster(), current)), {
+    message,
+  });
 });

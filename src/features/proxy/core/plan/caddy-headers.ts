@@ -1,17 +1,14 @@
 // From 2.11.4 on, Caddy drops request headers with "_". 2.11.6 also drops those with ".", limits all
 // to 16 KiB, and has lists of exceptions, which earlier releases reject as unknown fields.
 
-import { compareNames } from "../../../../model/board/text.ts";
-import { splitReference } from "../../../../model/images/reference.ts";
 import type { Site } from "./site.ts";
+import { hasCaddy } from "../../../../model/proxy/caddy-version.ts";
 
 /** The limit of the earlier releases. A single sign-on's cookies can exceed 16 KiB. */
 const MAX_HEADER_BYTES = 1 << 20;
 
-/** False if the tag names an earlier release. A tag such as `2-alpine` or `2.11` stands for the latest. */
 export function hasHeaderRules(image: string): boolean {
-  const [, minor, patch = "999"] = /^v?2\.(\d+)(?:\.(\d+))?/.exec(splitReference(image).tag) ?? [];
-  return minor === undefined || compareNames(`${minor}.${patch}`, "11.6") >= 0;
+  return hasCaddy(image, "11.6");
 }
 
 /** Fields of a server. A name with both characters belongs to the list for "_". */

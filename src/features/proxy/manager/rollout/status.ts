@@ -13,7 +13,7 @@ import {
   type SiteCheck,
 } from "../../../../model/generated/types.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
-import { PROXY_NAME } from "../../../../model/proxy/proxy-service.ts";
+import { PROXY_NAME, findProxy } from "../../../../model/proxy/proxy-service.ts";
 import { hasMisplacedRoute, routeName } from "../../../../model/proxy/routes.ts";
 import type { ProxySettings } from "../../../../model/proxy/settings.ts";
 import { troubleOf } from "../../../../model/task/health.ts";
@@ -37,6 +37,7 @@ import {
   hostPortProblems,
   strandedConfigs,
 } from "./observed.ts";
+import { reloadReportOf } from "../../../../model/proxy/reload.ts";
 
 export { listenerRequest } from "./observed.ts";
 
@@ -149,6 +150,9 @@ function problemOf(
     return `A proxy still serves it without its new password or allowed addresses. Run "skein explain ${PROXY_NAME}", and stop the service if it must be closed now.`;
   }
   if (route.problem !== undefined) return route.problem;
+  const proxies = route.waits?.confirms ? servingTasks(tx, findProxy(tx.services)) : [];
+  if (proxies.some(({ status }) => reloadReportOf(status) === undefined))
+    return `A proxy refuses its forms, because confirm needs Caddy 2.11 or newer and skeind 0.6.0. Run "skein proxy enable --image default", or upgrade the nodes.`;
   if (loaded.length > 0 && !loaded.some((config) => config.hasRoute(route))) {
     return `The proxy cannot load its new configuration. Run "skein explain ${PROXY_NAME}".`;
   }
