@@ -39,6 +39,11 @@ const PROTECTED = /^(host\d) host\d \(1?\d s\w* old\)$/m;
 const CHAT = `require("http").createServer((request, response) => request
   .on("data", (data) => require("fs").appendFileSync("posts", data)).on("end", () => response.end())).listen(8099)`;
 
+/** The leader's probes count as visits, so the number depends on the time. */
+function anyCount(text: string): string {
+  return text.replace(/^Visit \d+$/m, "Visit N");
+}
+
 /** Serves DNS, ACME, storage and a chat on the laptop. `adapt` puts them into the page's text. */
 async function replaceInternet(scene: HostsScene) {
   const { laptop } = scene;
@@ -97,7 +102,8 @@ rigTest(
       const text = adapt(block);
       if (language === "sh") t.log((output = await scene.sh(`exec 2>&1\n${text}`)));
       else if (language === "text")
-        for (const line of text.trimEnd().split("\n")) t.true(output.includes(line), line);
+        for (const line of text.trimEnd().split("\n"))
+          t.true(anyCount(output).includes(anyCount(line)), line);
       else if (language !== "console")
         await writeFile(join(scene.folder, /^# (.+)/.exec(text)![1]!), text);
     }
