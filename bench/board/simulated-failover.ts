@@ -89,7 +89,7 @@ export async function completeFailover(cluster: SimulatedCluster): Promise<void>
       startMs,
       endMs,
       steps: [{ atMs, text: `${VOLUME} failed over to host1` }],
-      lostWrites: [{ volume: VOLUME, fromMs: lostSinceMs, toMs: startMs }],
+      lostWrites: [{ volume: VOLUME, fromMs: lostSinceMs, toMs: startMs, keepsConfirmed: false }],
     });
   });
 }

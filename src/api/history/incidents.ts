@@ -42,5 +42,6 @@ function incidentJson(incident: Incident): Required<IncidentJson> {
       To: time(toMs),
     })),
     Requests: { Waited: waits, LongestWaitMs: longestWaitMs, Failed: failures },
+    KeptConfirmed: incident.lostWrites.flatMap((each) => (each.keepsConfirmed ? each.volume : [])),
   };
 }

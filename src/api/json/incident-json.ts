@@ -16,6 +16,8 @@ const FIELDS = {
 };
 const SINCE_0_6 = {
   Requests: objectOf({ Waited: COUNT, LongestWaitMs: COUNT, Failed: COUNT }),
+  /** The volumes among `LostWrites` that kept the writes of every confirmed reply. */
+  KeptConfirmed: TEXTS,
 };
 export const INCIDENT = objectOf({ ...FIELDS, ...SINCE_0_6 });
 

@@ -4,6 +4,7 @@ import type { Incident, ProjectRecord } from "../../model/generated/types.ts";
 import { authorOf, changesOf, reportedRecord, resultOf } from "../../model/projects/releases.ts";
 import { timestampMs } from "../../model/time.ts";
 import { requestsText } from "../../model/board/traffic.ts";
+import { EXCEPT_CONFIRMED } from "../../model/status/standby-status.ts";
 
 const MAX_ENTRIES = 300;
 
@@ -18,8 +19,8 @@ export function timelineOf(
 
 function incidentEntry(incident: Incident): TimelineEntry {
   const { id, subjectId, startMs, endMs, cause, sites, outages, steps, lostWrites } = incident;
-  const losses = lostWrites.map(({ volume, fromMs, toMs }) => ({
-    text: `${volume} lost up to ${ageText(toMs - fromMs + 999)} of writes`,
+  const losses = lostWrites.map(({ volume, fromMs, toMs, keepsConfirmed }) => ({
+    text: `${volume} lost up to ${ageText(toMs - fromMs + 999)} of writes${keepsConfirmed ? `, ${EXCEPT_CONFIRMED}` : ""}`,
   }));
   const requests = incident.requests
     ? [{ text: `Requests: ${requestsText(incident.requests)}` }]

@@ -2149,6 +2149,7 @@ export interface StandbyStatus {
   readonly progress?: StandbyProgress | undefined;
   readonly failoverMs: number;
   readonly awaitsGate: boolean;
+  readonly unprotectedMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2172,6 +2173,7 @@ export function makeStandbyStatus(fields: Partial<StandbyStatus> = {}): StandbyS
     difference: "",
     failoverMs: 0,
     awaitsGate: false,
+    unprotectedMs: 0,
     ...fields,
   };
 }
@@ -3340,6 +3342,7 @@ export interface Failover {
   readonly ordinal: number;
   readonly wasOutdated: boolean;
   readonly unusedSnapshot: string;
+  readonly keepsConfirmed: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3355,6 +3358,7 @@ export function makeFailover(fields: Partial<Failover> = {}): Failover {
     ordinal: 0,
     wasOutdated: false,
     unusedSnapshot: "",
+    keepsConfirmed: false,
     ...fields,
   };
 }
@@ -3834,6 +3838,7 @@ export interface LostWrites {
   readonly volume: string;
   readonly fromMs: number;
   readonly toMs: number;
+  readonly keepsConfirmed: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3844,6 +3849,7 @@ export function makeLostWrites(fields: Partial<LostWrites> = {}): LostWrites {
     volume: "",
     fromMs: 0,
     toMs: 0,
+    keepsConfirmed: false,
     ...fields,
   };
 }

@@ -28,6 +28,8 @@ export interface Gate {
   readonly feature: Feature & { readonly requirement: string };
   /** If false, only managers block the feature, and the scheduler avoids workers without it. */
   readonly includesWorkers: boolean;
+  /** Continues "Such a node", if it does more harm than to lack the tasks that need the feature. */
+  readonly harm?: string;
   /** True if `spec` has a use of the feature that `before` does not have. */
   readonly isAddedBy: (spec: ServiceSpec | undefined, before?: ServiceSpec) => boolean;
   /** For a feature that a label of the cluster turns on for all services. */
@@ -112,9 +114,9 @@ export const GATES = {
       !LABELS.poolSize.isSet(before?.annotations.labels),
   },
   confirmedReplies: {
-    // An older leader would confirm nothing, and the proxy of an older node would refuse every form.
     feature: FEATURES.confirmedReplies,
     includesWorkers: true,
+    harm: "refuses their writing requests if it runs the proxy",
     isAddedBy: (spec, before) =>
       LABELS.confirm.isSet(spec?.annotations.labels) &&
       !LABELS.confirm.isSet(before?.annotations.labels),
@@ -367,14 +369,14 @@ export function conflictOf(
   use: FeatureUse,
   all: readonly GatedNode[],
 ): FeatureConflict | undefined {
-  const { feature } = use.gate;
+  const { feature, harm = "gets no tasks that need it" } = use.gate;
   const nodes = all.filter((node) => isUnsupported(use.gate, node));
   if (nodes.length === 0) return undefined;
   const risk = nodes.some(({ isManager }) => isManager)
     ? ", and a manager ignores the setting while it leads"
     : "";
   const warning =
-    `no support for ${describeUse(use)} on ${listOfNodes(nodes)}. Such a node gets no tasks that need it${risk}. ` +
+    `no support for ${describeUse(use)} on ${listOfNodes(nodes)}. Such a node ${harm}${risk}. ` +
     `Run ${feature.requirement} on each, or remove it from the swarm`;
   return { feature, nodeIds: nodes.map(({ id }) => id), warning };
 }

@@ -37,6 +37,18 @@ export function standbySentence(
   return `volume ${name} has a standby on ${hostname} with the writes until ${instantText(copiedMs)}, which ${way}${match}${replacement && `. ${replacement}`}`;
 }
 
+export function unprotectedText(name: string, sinceMs: number): string {
+  return (
+    `volume ${name} has confirmed writes that no standby has, since ${instantText(sinceMs)}. ` +
+    `It fails over only on a command until a standby has caught up`
+  );
+}
+
+/** Returns the problem, unless that is only that replies are unprotected, as during a first copy. */
+export function faultOf(name: string, { problem, unprotectedMs }: StandbyStatus): string {
+  return unprotectedMs > 0 && problem === unprotectedText(name, unprotectedMs) ? "" : problem;
+}
+
 /** Describes the copy to a successor, or returns "". */
 export function replacementOf({ progress }: Pick<StandbyStatus, "progress">): string {
   if (progress?.step !== "replacing") return "";
@@ -54,12 +66,14 @@ export function isLossless({ atMs, lostSinceMs }: Failover): boolean {
   return atMs > 0 && lostSinceMs === atMs;
 }
 
+export const EXCEPT_CONFIRMED = "except those of confirmed replies";
+
 /** Completes "writes". `copy` names the former home's data. */
 export function lossText(failover: Failover, copy: string): string {
   const { lostSinceMs, hostname, wasOutdated } = failover;
   if (isLossless(failover))
     return `were not lost: ${hostname} sent the last ones before it shut down`;
-  const since = `since ${instantText(lostSinceMs)}`;
+  const since = `since ${instantText(lostSinceMs)}${failover.keepsConfirmed ? `, ${EXCEPT_CONFIRMED},` : ""}`;
   return wasOutdated
     ? `${since} are lost: ${copy} on ${hostname} came from an older disk`
     : `${since} are only in ${copy} on ${hostname}`;

@@ -7123,6 +7123,10 @@ export function writeStandbyStatus(w: Writer, m: model.StandbyStatus): Writer {
     w.uint32(880);
     w.bool(m.awaitsGate);
   }
+  if (m.unprotectedMs !== 0) {
+    w.uint32(1120);
+    rt.writeInt64(w, m.unprotectedMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7146,6 +7150,7 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
   let progress: model.StandbyStatus["progress"] = undefined;
   let failoverMs: model.StandbyStatus["failoverMs"] = 0;
   let awaitsGate: model.StandbyStatus["awaitsGate"] = false;
+  let unprotectedMs: model.StandbyStatus["unprotectedMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7236,6 +7241,11 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
         awaitsGate = r.bool();
         break;
       }
+      case 140: {
+        rt.checkWire(tag, 0);
+        unprotectedMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7260,6 +7270,7 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
     progress,
     failoverMs,
     awaitsGate,
+    unprotectedMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -11734,6 +11745,10 @@ export function writeFailover(w: Writer, m: model.Failover): Writer {
     w.uint32(170);
     w.string(m.unusedSnapshot);
   }
+  if (m.keepsConfirmed) {
+    w.uint32(1120);
+    w.bool(m.keepsConfirmed);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11748,6 +11763,7 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
   let ordinal: model.Failover["ordinal"] = 0;
   let wasOutdated: model.Failover["wasOutdated"] = false;
   let unusedSnapshot: model.Failover["unusedSnapshot"] = "";
+  let keepsConfirmed: model.Failover["keepsConfirmed"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11793,6 +11809,11 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
         unusedSnapshot = r.string();
         break;
       }
+      case 140: {
+        rt.checkWire(tag, 0);
+        keepsConfirmed = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11808,6 +11829,7 @@ export function readFailover(r: Reader, end: number, depth: number): model.Failo
     ordinal,
     wasOutdated,
     unusedSnapshot,
+    keepsConfirmed,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -13354,6 +13376,10 @@ export function writeLostWrites(w: Writer, m: model.LostWrites): Writer {
     w.uint32(24);
     rt.writeInt64(w, m.toMs);
   }
+  if (m.keepsConfirmed) {
+    w.uint32(32);
+    w.bool(m.keepsConfirmed);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -13363,6 +13389,7 @@ export function readLostWrites(r: Reader, end: number, depth: number): model.Los
   let volume: model.LostWrites["volume"] = "";
   let fromMs: model.LostWrites["fromMs"] = 0;
   let toMs: model.LostWrites["toMs"] = 0;
+  let keepsConfirmed: model.LostWrites["keepsConfirmed"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -13383,6 +13410,11 @@ export function readLostWrites(r: Reader, end: number, depth: number): model.Los
         toMs = rt.readUint64(r);
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 0);
+        keepsConfirmed = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -13393,6 +13425,7 @@ export function readLostWrites(r: Reader, end: number, depth: number): model.Los
     volume,
     fromMs,
     toMs,
+    keepsConfirmed,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -2,6 +2,7 @@ import type { IncidentJson } from "../../../api/json/incident-json.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { utcText } from "../../../model/time.ts";
 import { requestsText } from "../../../model/board/traffic.ts";
+import { EXCEPT_CONFIRMED } from "../../../model/status/standby-status.ts";
 
 /** Formats an incident as a paragraph. Times on its first day omit the date. */
 export function incidentText(incident: IncidentJson, nowMs: number): string {
@@ -16,7 +17,9 @@ export function incidentText(incident: IncidentJson, nowMs: number): string {
   const fact = (name: string, values: readonly string[]): readonly string[] =>
     values.length === 0 ? [] : [`  ${name.padEnd(9)} ${values.join(", ")}`];
   const lost = LostWrites.map(
-    ({ Volume, From }) => `writes to ${Volume}${From && ` after ${time(From)}`}`,
+    ({ Volume, From }) =>
+      `writes to ${Volume}${From && ` after ${time(From)}`}` +
+      (incident.KeptConfirmed?.includes(Volume) ? ` (${EXCEPT_CONFIRMED})` : ""),
   );
   const away = Outages.map((each) => `${each.Service} (${length(each)})`);
   const { Waited: waits = 0, LongestWaitMs = 0, Failed: failures = 0 } = incident.Requests ?? {};

@@ -30,6 +30,7 @@ import { giveUpCopy } from "./round.ts";
 import { STALL_MS, unlessStalled } from "./stall.ts";
 import { noFacts, poolOrder, standbyOf, type StandbyCall } from "./standby-call.ts";
 import { withFailover } from "../../../manager/volumes/core/failovers.ts";
+import { hasConfirmedWrites } from "../../../manager/volumes/core/confirmations.ts";
 
 const OPEN_MS = 4 * STALL_MS;
 
@@ -67,7 +68,8 @@ export async function failOver(
     const isWhole =
       hasLastWrites(volumeView(tx), group) && hasLastWrites(volumeView(tx), sameGroup(tx, group));
     const lostSinceMs = isWhole ? atMs : Math.min(copiedMs, atMs - 1);
-    const made = makeFailover({ atMs, lostSinceMs, ...former, unusedSnapshot });
+    const keepsConfirmed = group.names.every((name) => hasConfirmedWrites(volumeView(tx), name));
+    const made = makeFailover({ atMs, lostSinceMs, ...former, unusedSnapshot, keepsConfirmed });
     changeHomes(tx, call, group, made);
     startSuccessors(tx, group);
     return made;

@@ -14,6 +14,7 @@ import type { Task } from "../../../cli/engine-api/task.ts";
 import { isCurrent } from "../../../cli/progress/task-failure.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { OperationalError } from "../../../base/errors.ts";
+import { faultOf } from "../../../model/status/standby-status.ts";
 
 const POLL_MS = 500;
 /** A problem that lasts this long ends the wait. The leader repeats a failed step sooner. */
@@ -86,7 +87,8 @@ export async function followProtection(
     // An older leader reports no progress.
     if (
       hopeful.some(
-        ({ standby }) => !standby?.problem && (standby?.progress ?? standby?.state === "copying"),
+        ({ name, standby }) =>
+          standby && !faultOf(name, standby) && (standby.progress ?? standby.state === "copying"),
       )
     )
       activeMs = nowMs;
@@ -136,8 +138,8 @@ function isOpen(volume: VolumeSummary, modes: ReadonlyMap<string, string>): bool
     : (standby?.state ?? "missing") === "missing";
 }
 
-function problemOf({ problem, standby }: VolumeSummary): string {
-  return (standby?.problem ?? "") || problem;
+function problemOf({ name, problem, standby }: VolumeSummary): string {
+  return (standby ? faultOf(name, standby) : "") || problem;
 }
 
 /** Prints each step once, and one bar for all copies. */

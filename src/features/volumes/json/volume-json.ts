@@ -55,6 +55,7 @@ const standbyStatus = record(makeStandbyStatus, {
   progress: omitEmpty("Progress", standbyProgress),
   failoverMs: omitEmpty("FailoverMs", count),
   awaitsGate: omitEmpty("AwaitsGate", flag),
+  unprotectedMs: omitEmpty("UnprotectedSince", epochTime),
 });
 
 const historyPolicy = record(makeHistoryPolicy, {
@@ -81,6 +82,7 @@ const historyStatus = record(makeHistoryStatus, {
 const failover = record(makeFailover, {
   atMs: always("At", epochTime),
   lostSinceMs: always("LostSince", epochTime),
+  keepsConfirmed: omitEmpty("KeepsConfirmed", flag),
   wasOutdated: omitEmpty("Outdated", flag),
   nodeId: always("NodeID", text),
   hostname: always("Hostname", text),

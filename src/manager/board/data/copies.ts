@@ -5,6 +5,8 @@ import { backupWith } from "../../volumes/core/backup-advice.ts";
 import { completeStandby } from "../../volumes/core/standby.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import { hasNewerBackup } from "../../volumes/core/ways-out.ts";
+import { hasConfirmedWrites } from "../../volumes/core/confirmations.ts";
+import { EXCEPT_CONFIRMED } from "../../../model/status/standby-status.ts";
 
 export interface DataView {
   readonly volumes: VolumeView;
@@ -35,8 +37,9 @@ export function lossOf(view: DataView, nodeId: string, name: string): DataLoss {
     return { ...sized, copy: "none", text: `${size}has no other copy, and is lost with the node` };
   const ageMs = Math.max(0, Math.round(nowMs - (copiedMs || savedMs)));
   const writes = `${size}loses the writes of the last ${ageText(ageMs)}`;
+  const kept = hasConfirmedWrites(volumes, name) ? `, ${EXCEPT_CONFIRMED}` : "";
   return copiedMs > 0
-    ? { ...sized, copy: "standby", ageMs, text: `${writes}: ${hostname} has its standby` }
+    ? { ...sized, copy: "standby", ageMs, text: `${writes}${kept}: ${hostname} has its standby` }
     : {
         ...sized,
         copy: "backup",

@@ -6,7 +6,7 @@ import { NodeRole, type StandbyStatus } from "../../../model/generated/types.ts"
 import { isDown } from "../../../model/node/condition.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
-import { lossText } from "../../../model/status/standby-status.ts";
+import { lossText, faultOf } from "../../../model/status/standby-status.ts";
 import { needsManagers } from "../../../model/status/stored-texts.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
@@ -26,11 +26,13 @@ const FAILOVER_NEWS_MS = 600_000;
 export function standbyProblems({ tx, facts }: Situation): readonly Finding[] {
   return [...standbyStatuses(facts.volumes(tx))].flatMap(([name, status]) => {
     if (status.problem === "") return [];
+    const hasFault = faultOf(name, status) !== "";
     return {
       key: `standby/${name}`,
-      isPlanned: isBeingRearranged(facts.volumes(tx), name, status),
+      // Without a fault, a standby is catching up, as after each reboot.
+      isPlanned: !hasFault || isBeingRearranged(facts.volumes(tx), name, status),
       tone: "waiting",
-      title: titleOf(name, status),
+      title: hasFault ? titleOf(name, status) : `Confirmed writes to ${name} are unprotected`,
       detail: `${capitalized(status.problem)}.`,
       causeId: downStandbyId(facts.volumes(tx), name, status),
       ...adviceFor(tx, status),
@@ -40,12 +42,16 @@ export function standbyProblems({ tx, facts }: Situation): readonly Finding[] {
 
 function adviceFor(
   tx: Situation["tx"],
-  { problem }: StandbyStatus,
+  { problem, unprotectedMs }: StandbyStatus,
 ): { advice: string; command: string } {
+  const advice =
+    unprotectedMs > 0
+      ? "Keep its home running, and a second node ready for the copy. To see its progress:"
+      : "To see whether it recovers:";
   const ids = tx.nodes.all().flatMap(({ id, role }) => (role === NodeRole.MANAGER ? id : []));
   return needsManagers(problem) && ids.length < SAFE_MANAGERS
     ? { advice: "To have three managers:", command: moreManagersCommand(tx, ids) }
-    : { advice: "To see whether it recovers:", command: "skein volume ls" };
+    : { advice, command: "skein volume ls" };
 }
 
 /** Returns the down node that is the standby or the home, or without which no node can be the standby. */

@@ -58,7 +58,13 @@ export function reviewHome(review: Review, home: VolumeHome, before: VolumeHome 
         (!each.isClosed || reaches(each, nowMs - RELATED_MS)),
     );
   if (failover && failover.atMs !== before?.failover?.atMs && nowMs - failover.atMs < RELATED_MS) {
-    const { lostSinceMs: fromMs, atMs: toMs, nodeId: formerId, hostname } = failover;
+    const {
+      lostSinceMs: fromMs,
+      atMs: toMs,
+      nodeId: formerId,
+      hostname,
+      keepsConfirmed,
+    } = failover;
     const incident =
       incidentOf(formerId) ?? book.open("host", formerId, toMs, `The data left ${hostname}`);
     if (!incident) return;
@@ -67,7 +73,7 @@ export function reviewHome(review: Review, home: VolumeHome, before: VolumeHome 
       isLossless(failover) ||
       lostWrites.some((each) => each.volume === volume && each.toMs === toMs)
         ? {}
-        : { lostWrites: [...lostWrites, { volume, fromMs, toMs }] },
+        : { lostWrites: [...lostWrites, { volume, fromMs, toMs, keepsConfirmed }] },
     );
     reviewHost(review, formerId);
   } else if (before && before.nodeId !== nodeId) {

@@ -49,6 +49,6 @@ export function reviewLoss(
     keptAs ? `Rewound ${volume}, and kept its former data as ${keptAs}` : `Restored ${volume}`,
   );
   book.change(incident.id, ({ lostWrites }) => ({
-    lostWrites: [...lostWrites, { volume, fromMs, toMs }],
+    lostWrites: [...lostWrites, { volume, fromMs, toMs, keepsConfirmed: false }],
   }));
 }

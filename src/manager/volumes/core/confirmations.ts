@@ -5,6 +5,7 @@ import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { isAnchor } from "../../../model/task/named-volumes.ts";
 import { currentHome, mountedVolumes, type VolumeView } from "./volume-view.ts";
+import { holdsReplies } from "../../../model/task/confirm-gaps.ts";
 
 /** Returns the sorted volumes that `confirm` covers, or would cover, on this service. Omits those without data yet. */
 export function confirmedVolumesOf(view: VolumeView, service: Service): readonly string[] {
@@ -12,6 +13,15 @@ export function confirmedVolumesOf(view: VolumeView, service: Service): readonly
     .filter(({ name }) => currentHome(view, name)?.isCreated)
     .map(({ name }) => name)
     .sort();
+}
+
+/** True if the volume's standby has the writes of every reply that a proxy has held. */
+export function hasConfirmedWrites(view: VolumeView, name: string): boolean {
+  if (view.homes.get(name)?.unprotectedMs !== 0) return false;
+  return view.services
+    .all()
+    .filter(({ spec }) => holdsReplies(spec.annotations.labels))
+    .some((service) => confirmedVolumesOf(view, service).includes(name));
 }
 
 /** Returns a short text that changes whenever the covered data may have gone back. A new volume does not change it. */

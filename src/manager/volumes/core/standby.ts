@@ -10,7 +10,11 @@ import { isDown, isUp } from "../../../model/node/condition.ts";
 import { cutOffSymptomOf } from "../../../model/node/findings.ts";
 import { isDrainedByUser } from "../../../model/node/hold.ts";
 import { displayName } from "../../../model/node/node-name.ts";
-import { wholeSeconds, replacementOf } from "../../../model/status/standby-status.ts";
+import {
+  wholeSeconds,
+  replacementOf,
+  unprotectedText,
+} from "../../../model/status/standby-status.ts";
 import { instantText } from "../../../model/time.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
 import { isRecreated } from "./identity.ts";
@@ -23,6 +27,7 @@ import {
   hasOtherContents,
   standbyAheadOf,
 } from "./copy-faults.ts";
+import { capitalized } from "../../../model/board/text.ts";
 
 /** A copy that lags more is reported, and not promoted without a command. */
 export const MAX_LAG_MS = 60_000;
@@ -65,13 +70,24 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     mode === "history" && poolOn(view, currentHome(view, name)?.nodeId ?? "", name) !== "";
   const state = isCopied ? copyState : node ? "copying" : isLocal ? "local" : "missing";
   const cause = error === "" ? "" : `: ${error}`;
+  const unprotectedMs = currentHome(view, name)?.unprotectedMs ?? 0;
   const problems = {
     missing: error && `volume ${name} has no ${mode === "history" ? "history" : "standby"}${cause}`,
     local: error && `the pool of volume ${name} needs attention${cause}`,
     copying: error && `volume ${name} has no complete copy on ${hostname}${cause}`,
     behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind: ${lagCause(record, node)}`,
-    current: obstacleText(name, record, node) || (homeWaitText(view, name) ?? ""),
+    current: obstacleText(name, record, node, unprotectedMs) || (homeWaitText(view, name) ?? ""),
   };
+  const fault =
+    conflictProblem(view, name) ??
+    damageProblem(view, name, record) ??
+    withDifference(
+      view,
+      name,
+      record,
+      cutOffProblem(view, name, record) ??
+        (spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state]),
+    );
   return makeStandbyStatus({
     mode,
     state,
@@ -79,16 +95,8 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     hostname,
     copiedMs: isCopied ? record.copiedMs : 0,
     lagMs,
-    problem:
-      conflictProblem(view, name) ??
-      damageProblem(view, name, record) ??
-      withDifference(
-        view,
-        name,
-        record,
-        cutOffProblem(view, name, record) ??
-          (spaceWarning ? `volume ${name} runs out of space: ${spaceWarning}` : problems[state]),
-      ),
+    problem: unprotectedMs > 0 ? withUnprotected(name, unprotectedMs, fault) : fault,
+    unprotectedMs,
     volumes,
     progress: record.progress,
     failoverMs: record.failoverMs,
@@ -96,6 +104,12 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     ...faultsOf(record),
     isAhead: standbyAheadOf(view, name) !== undefined,
   });
+}
+
+/** One problem names both the cause and its consequence. */
+function withUnprotected(name: string, sinceMs: number, fault: string): string {
+  const text = unprotectedText(name, sinceMs);
+  return fault === "" ? text : `${fault}. ${capitalized(text)}`;
 }
 
 /** A difference in metadata must not hide a problem that is more urgent. */
@@ -130,9 +144,15 @@ function lagCause(record: Standby, node: Node | undefined): string {
   return [record.error || cause, replacementOf(record)].filter(Boolean).join(", and ");
 }
 
-function obstacleText(name: string, { failoverObstacle }: Standby, node: Node | undefined): string {
+function obstacleText(
+  name: string,
+  { failoverObstacle }: Standby,
+  node: Node | undefined,
+  unprotectedMs: number,
+): string {
   if (node && isDrainedByUser(node))
     return `the standby of volume ${name} is on ${displayName(node)}, which is drained: keep that node until another has a copy`;
+  if (unprotectedMs > 0) return "";
   return (
     failoverObstacle && `volume ${name} cannot fail over without a command: ${failoverObstacle}`
   );

@@ -13,6 +13,8 @@ import {
 import { homeOf, listVolumes } from "../../../volumes/cli/volume-client.ts";
 import { lossSummary, splitNote } from "../../core/up/loss-summary.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
+import { awaitHeldReplies, gapsNote } from "./report-confirm.ts";
+import { holdsReplies } from "../../../../model/task/confirm-gaps.ts";
 
 /** The leader refreshes its records every second. */
 const REFRESH_MS = 1_000;
@@ -58,7 +60,12 @@ async function report(context: CommandContext, stack: string, endMs: number): Pr
       standby?.copiedMs && standby.problem ? [[standby.volumes[0], standby.problem] as const] : [],
     ),
   );
-  for (const text of problems.values()) stderr.write(`WARNING: ${escapeControls(text)}\n`);
-  for (const line of [splitNote(own), lossSummary(own)])
+  const confirming = specs.flatMap(({ Name = "", Labels }) => (holdsReplies(Labels) ? Name : []));
+  const isAsked = confirming.length > 0;
+  const unloaded = isAsked ? await awaitHeldReplies(context, confirming, endMs) : undefined;
+  for (const text of [...problems.values(), unloaded])
+    if (text) stderr.write(`WARNING: ${escapeControls(text)}\n`);
+  const summary = lossSummary(own, { confirms: isAsked && unloaded === undefined });
+  for (const line of [splitNote(own), summary, isAsked && gapsNote(specs)])
     if (line) stdout.write(`${escapeControls(line)}\n`);
 }

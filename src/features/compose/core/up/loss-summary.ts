@@ -10,10 +10,12 @@ import { isStandbyMode } from "../../../../model/task/pool-mode.ts";
 const USUAL_LOSS_MS = 10_000;
 
 /** Says what the loss of each host with one of a project's volumes would cost now. */
-export function lossSummary(volumes: readonly VolumeSummary[]): string {
+export function lossSummary(volumes: readonly VolumeSummary[], { confirms = false } = {}): string {
   return [...groupBy(volumes, hostOf)]
     .map(([host, here]) => {
-      const fates = [...groupBy(here, fateOf)].map(([fate, same]) => `${namesOf(same)} ${fate}`);
+      const fates = [...groupBy(here, (each) => fateOf(each, confirms))].map(
+        ([fate, same]) => `${namesOf(same)} ${fate}`,
+      );
       return `If ${host} is lost, ${fates.join("; ")}.`;
     })
     .join(" ");
@@ -37,13 +39,17 @@ export function splitNote(volumes: readonly VolumeSummary[]): string | undefined
   );
 }
 
-function fateOf({ standby, backup, omissions }: VolumeSummary): string {
+function fateOf({ standby, backup, omissions }: VolumeSummary, confirms: boolean): string {
   if (!standby?.copiedMs)
     return backup?.last ? "would need a restore from the last backup" : "would be lost with it";
   const { mode, problem, hostname, failoverMs, lagMs } = standby;
   if (omissions.length > 0)
     return `would have only an incomplete copy on ${hostname} (see "skein risks")`;
-  const loss = `without about the last ${wholeSeconds(Math.max(USUAL_LOSS_MS, lagMs))} of writes`;
+  const usual = `about the last ${wholeSeconds(Math.max(USUAL_LOSS_MS, lagMs))}`;
+  const loss =
+    confirms && mode === "auto" && standby.unprotectedMs === 0
+      ? `with the writes of every confirmed reply, but without ${usual} of other writes`
+      : `without ${usual} of writes`;
   if (problem !== "") return `would have a copy on ${hostname}, ${loss}, but see the warning`;
   if (mode !== "auto") return `would wait for "skein volume failover" to ${hostname}, ${loss}`;
   if (failoverMs === 0) return `would fail over to ${hostname}, ${loss}`;

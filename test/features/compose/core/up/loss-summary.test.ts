@@ -35,3 +35,19 @@ test("splitNote: a volume without its first copy is apart only on another host",
   t.regex(splitNote([files, volume("db", "h2", 0)]) ?? "", /^db would not .* --join db h1/);
   t.is(splitNote([files, volume("db", "h1", 0)]), undefined);
 });
+
+test("lossSummary: confirm is promised only with an automatic standby that has its writes", (t) => {
+  const summaryOf = (more: object): string => {
+    const standby = makeStandbyStatus({
+      mode: "auto",
+      copiedMs: 1000,
+      failoverMs: 23_000,
+      ...more,
+    });
+    return lossSummary([{ ...volume("db", "h1", 1000), standby }], { confirms: true });
+  };
+
+  t.regex(summaryOf({}), /every confirmed reply, but without about the last 10 s of other writes/);
+  for (const more of [{ mode: "manual" }, { unprotectedMs: 5 }, { copiedMs: 0 }])
+    t.notRegex(summaryOf(more), /confirmed/);
+});
