@@ -19,7 +19,9 @@ test.serial("confirm: unprotected replies are one consequence of the lost standb
   for (const waitMs of [2000, 120_000]) {
     await cluster.sim.advance(waitMs);
     // The scene's site has no network.
-    const [problem, ...others] = (await problemsOf(cluster)).filter(({ key }) => !key.startsWith("route/"));
+    const [problem, ...others] = (await problemsOf(cluster)).filter(
+      ({ key }) => !key.startsWith("route/"),
+    );
     t.regex(problem!.key, /^down\//);
     t.deepEqual(others, []);
     t.is(problem!.consequences?.filter(({ detail }) => UNPROTECTED.test(detail)).length, 1);
@@ -33,7 +35,7 @@ test.serial("confirm: unprotected replies are one consequence of the lost standb
   const alone = [];
   for (let second = 0; second < 60; second++) {
     await cluster.sim.advance(1000);
-    alone.push(...(await problemsOf(cluster)).filter(({ title }) => /unprotected/.test(title)));
+    alone.push(...(await problemsOf(cluster)).filter(({ title }) => title.includes("unprotected")));
   }
   t.true(alone.every(({ isPlanned }) => isPlanned));
   t.notRegex(JSON.stringify(await problemsOf(cluster)), UNPROTECTED);
@@ -50,7 +52,8 @@ for (const isProtected of [true, false]) {
     home.losePower();
     if (!isProtected) standby.start();
     await cluster.sim.advance(60_000);
-    if (!isProtected) await cluster.sim.finish(cluster.operator.call(VolumesService.FailOver, { name: "db" }));
+    if (!isProtected)
+      await cluster.sim.finish(cluster.operator.call(VolumesService.FailOver, { name: "db" }));
     await cluster.sim.advance(5000);
 
     const shown = JSON.stringify([await problemsOf(cluster), await noticesOf(cluster)]);

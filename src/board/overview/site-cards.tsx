@@ -66,13 +66,13 @@ export function SiteCards({
   const shown = sites.toSorted((left, right) => rank(left) - rank(right)).slice(0, MAX_CARDS);
   return (
     <ul class="site-cards">
-      {shown.map(({ name, state, isChecked, detail, isRoute, serviceIds: [id = ""] }) => (
-        <li key={name} class={`card site is-${state}`}>
+      {shown.map(({ name, detail, isRoute, serviceIds: [id = ""], ...verdict }) => (
+        <li key={name} class={`card site is-${verdict.state}`}>
           <p>
             <a href={`#/services/${id}`}>
               <b>{name}</b>
             </a>
-            <span class="state">{siteStateText({ state, isChecked })}</span>
+            <span class="state">{siteStateText(verdict)}</span>
           </p>
           {isRoute ? (
             <Charts name={name} period={period} />

@@ -120,6 +120,7 @@ const SITE = object(
       flag,
       'False without evidence from requests: "working" then means that its tasks run.',
     ),
+    isAway: described(flag, "Its requests wait in the proxy instead of failing."),
   },
 );
 export type BoardSite = TypeOf<typeof SITE>;

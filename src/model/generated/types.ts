@@ -3481,6 +3481,20 @@ export function makeRecoveryAge(fields: Partial<RecoveryAge> = {}): RecoveryAge 
   };
 }
 
+export interface AwaySites {
+  readonly serviceIds: readonly string[];
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a AwaySites. Omitted fields are absent or zero. */
+export function makeAwaySites(fields: Partial<AwaySites> = {}): AwaySites {
+  return {
+    serviceIds: NOTHING,
+    ...fields,
+  };
+}
+
 export interface SiteCheck {
   readonly fault: string;
   readonly isFromVisitors: boolean;

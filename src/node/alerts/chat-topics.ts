@@ -8,6 +8,7 @@ import { adviceLines, affects } from "../../model/board/problem-text.ts";
 import { ageText } from "../../model/board/text.ts";
 import type { Incident } from "../../model/generated/types.ts";
 import { FAILOVER_PATIENCE_MS } from "../../model/node/timers.ts";
+import { siteStateText } from "../../model/board/site-state.ts";
 
 /** A good update may stop a site for this long. */
 const RESTART_MS = 30_000;
@@ -102,7 +103,7 @@ function siteTopic(site: BoardSite, causes: readonly Problem[], { outages = [] }
   return {
     key: SITE + site.name,
     tone: "failed",
-    title: `${site.name} is failing`,
+    title: `${site.name} is ${siteStateText(site)}`,
     detail: site.detail,
     ...(!isAutomatic && { stage: "needs a command", advice: steps.join("\n") }),
     ...(causes.length === 0 && { waitMs: RESTART_MS }),

@@ -12239,6 +12239,42 @@ export function readRecoveryAge(r: Reader, end: number, depth: number): model.Re
 
 export const RecoveryAgeCodec: Codec<model.RecoveryAge> = rt.codec("RecoveryAge", writeRecoveryAge, readRecoveryAge);
 
+export function writeAwaySites(w: Writer, m: model.AwaySites): Writer {
+  for (const item of m.serviceIds) {
+    w.uint32(10);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAwaySites(r: Reader, end: number, depth: number): model.AwaySites {
+  rt.checkDepth(depth);
+  let serviceIds: model.AwaySites["serviceIds"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (serviceIds = rt.grown(serviceIds)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    serviceIds,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AwaySitesCodec: Codec<model.AwaySites> = rt.codec("AwaySites", writeAwaySites, readAwaySites);
+
 export function writeSiteCheck(w: Writer, m: model.SiteCheck): Writer {
   if (m.fault !== "") {
     w.uint32(10);

@@ -30,6 +30,8 @@ export interface SiteFacts {
   dependencies(tx: ReadTx, service: Service): readonly ReleaseDependency[];
   /** Returns the result of the requests to a route. Without it, only the tasks count. */
   check?(tx: ReadTx, name: string): SiteCheck | undefined;
+  /** True while the proxies make the requests to the service wait. */
+  isAway?(tx: ReadTx, serviceId: string): boolean;
 }
 
 /** A route, or the first published port of a service without one. */
@@ -43,6 +45,8 @@ export interface SiteVerdict {
   readonly state: "working" | "failing" | "starting" | "stopped";
   /** False without evidence from requests. "working" then means only that its tasks run. */
   readonly isChecked: boolean;
+  /** True while its requests wait. It is then never "working". */
+  readonly isAway: boolean;
   /** Of its service, of those that it needs, and of the proxy. The likely root cause is first. */
   readonly outages: readonly Outage[];
 }
@@ -75,12 +79,14 @@ export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[]
         (each) => each.cause === "stopped" && each.service !== service,
       );
       const outages = !isDoubtful ? found : errors.length > 0 ? [...found, ...errors] : [];
+      const isAway = host !== "" && facts.isAway?.(tx, service.id) === true;
       return {
         name,
         host,
         service,
         needed,
-        state: stateOf(service, outages),
+        state: stateOf(service, outages, isAway),
+        isAway,
         isChecked: check !== undefined,
         outages,
       };
@@ -109,8 +115,12 @@ function failedRequests(service: Service, check: SiteCheck | undefined): readonl
   return [{ cause: "errors", service, nodeId: "", text }];
 }
 
-function stateOf(service: Service, outages: readonly Outage[]): SiteVerdict["state"] {
-  if (outages.length === 0) return "working";
+function stateOf(
+  service: Service,
+  outages: readonly Outage[],
+  isAway: boolean,
+): SiteVerdict["state"] {
+  if (outages.length === 0) return isAway ? "starting" : "working";
   if (outages.some((each) => each.service === service && each.cause === "stopped"))
     return "stopped";
   return outages.every(({ cause }) => cause === "new") ? "starting" : "failing";

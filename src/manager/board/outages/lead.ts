@@ -2,7 +2,7 @@
 
 import { listNames } from "../../../base/text.ts";
 import type { BoardOutage, BoardSite, Problem, Summary } from "../../../model/board/messages.ts";
-import { NOT_CHECKED, siteStateText } from "../../../model/board/site-state.ts";
+import { NOT_CHECKED, siteStateText, AWAY } from "../../../model/board/site-state.ts";
 import { capitalized, compareNames, counted, spelled } from "../../../model/board/text.ts";
 import { presenceOf } from "../../../model/node/condition.ts";
 import { displayName } from "../../../model/node/node-name.ts";
@@ -18,6 +18,7 @@ import { outlookOf } from "./outlook.ts";
 import { outageOf, type Outage } from "./service-outage.ts";
 
 const MAX_NAMED = 2;
+const REQUESTS_WAIT = "Requests wait for up to a minute instead of failing.";
 
 type Lead = Pick<Summary, "headline" | "outlook" | "sites" | "outages" | "problems">;
 
@@ -92,10 +93,15 @@ export function leadText(
           ...(headline ? [`${only?.title ?? problemCount(problems)}.`] : []),
           ...failovers(problems),
         ];
+  const waits = sites.some(({ isAway }) => isAway) ? [REQUESTS_WAIT] : [];
   const rest = problems.every((each) => each.canWait) ? "" : " about that";
   return {
     headline: headline ?? problemCount(problems),
-    outlook: [...sentences, ...(isAutomatic ? [`There is nothing to do${rest}.`] : [])].join(" "),
+    outlook: [
+      ...waits,
+      ...sentences,
+      ...(isAutomatic ? [`There is nothing to do${rest}.`] : []),
+    ].join(" "),
   };
 }
 
@@ -151,7 +157,8 @@ function siteOf(situation: Situation, verdict: SiteVerdict, fault: string | unde
   if (fault !== undefined && (row.state === "working" || verdict.outages[0]?.cause === "errors"))
     return { ...row, state: "failing", detail: fault };
   const outages = rootCauses(verdict).map((each) => describe(situation, each));
-  return { ...row, detail: outageSentences(outages).join(" ") };
+  if (!verdict.isAway) return { ...row, detail: outageSentences(outages).join(" ") };
+  return { ...row, isAway: true, detail: [REQUESTS_WAIT, ...outageSentences(outages)].join(" ") };
 }
 
 function outageSentences(outages: readonly BoardOutage[]): readonly string[] {
@@ -172,7 +179,7 @@ function failovers(problems: readonly Problem[]): readonly string[] {
 
 /** A published port need not have visitors, so it is named only if it fails. */
 function sitesHeadline(sites: readonly BoardSite[]): string | undefined {
-  for (const state of ["failing", "starting", "working", NOT_CHECKED]) {
+  for (const state of ["failing", AWAY, "starting", "working", NOT_CHECKED]) {
     const names = sites.flatMap((site) =>
       siteStateText(site) === state && (site.isRoute || state === "failing") ? site.name : [],
     );

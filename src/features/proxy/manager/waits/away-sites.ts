@@ -11,6 +11,7 @@ import { withDeadline } from "../../../../system/async/deadline.ts";
 import { Wake } from "../../../../system/async/wake.ts";
 import { findAbsences, type SiteAbsence } from "./absences.ts";
 import { untilReturned, type ReturnDeps } from "./site-return.ts";
+import { AWAY_SITES } from "../../../../manager/replicated-store/records/site-checks.ts";
 
 /** A service that never listens, or a page that always fails, delays the visitors no longer. */
 export const RETURN_LIMIT_MS = 20_000;
@@ -52,7 +53,8 @@ export class AwaySites {
       while (!signal.aborted) {
         const startMs = clock.monotonicMs();
         store.view((tx) => this.#judge(tx));
-        await clock.sleep(Math.min(POLL_MS, REST_FACTOR * (clock.monotonicMs() - startMs)), signal);
+        const restMs = Math.min(POLL_MS, REST_FACTOR * (clock.monotonicMs() - startMs));
+        await Promise.all([this.#record(), clock.sleep(restMs, signal)]);
         await this.#wake.wait(signal, this.#away.size > 0 ? { clock, ms: POLL_MS } : undefined);
       }
     } finally {
@@ -88,6 +90,17 @@ export class AwaySites {
     if (deepEqual(states, this.#states)) return;
     this.#states = states;
     this.#changed.changed();
+  }
+
+  /** Every manager's board gives the verdict, also without a stream from the leader. */
+  async #record(): Promise<void> {
+    const { store } = this.#deps;
+    const serviceIds = this.#states?.awayIds ?? [];
+    const stored = store.view((tx) => AWAY_SITES.get(tx, "")?.serviceIds ?? []);
+    if (deepEqual(serviceIds, stored)) return;
+    await store.update((tx) =>
+      serviceIds.length > 0 ? AWAY_SITES.put(tx, "", { serviceIds }) : AWAY_SITES.remove(tx, ""),
+    );
   }
 
   #begin({ site, absent }: SiteAbsence): void {
