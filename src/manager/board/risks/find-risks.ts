@@ -20,6 +20,7 @@ import type { FoundRisk, RiskView } from "./risk-view.ts";
 import { imageRisks } from "./image-risks.ts";
 import { architectureRisks } from "./architecture-risks.ts";
 import { omissionRisks } from "./omission-risks.ts";
+import { confirmRisks } from "./confirm-risks.ts";
 
 /** Lists the risks: to data first, then to isolation, then to availability. `all` covers every node. */
 export function findRisks(
@@ -35,6 +36,7 @@ export function findRisks(
     ...backupRisks(view),
     ...homelessRisks(view, fates),
     ...tx.services.all().flatMap(redisRisks),
+    ...confirmRisks(view),
     ...omissionRisks(view, fates),
     ...architectureRisks(view),
     ...tx.services.all().flatMap((service) => portRisks(view, service)),

@@ -37,6 +37,8 @@ const COUNTS_FROM = {
   sqlite: 2,
   subvolumes: 2,
   architecture: 2,
+  confirm: 2,
+  unconfirmed: NEVER,
   "old-copy": NEVER,
   "plain-dns": NEVER,
   grace: NEVER,

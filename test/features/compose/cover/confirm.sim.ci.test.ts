@@ -103,42 +103,58 @@ test.serial("confirm: an older manager or worker refuses the key before any chan
   );
 });
 
-test.serial("confirm: up names the gaps that the project has, and no others", async (t) => {
-  await using shop = await SharedCluster.up();
-  write(shop, CONFIRM);
+test.serial(
+  "confirm: up and risks name the gaps that the project has, and no others",
+  async (t) => {
+    await using shop = await SharedCluster.up();
+    const gapsIn = async (): Promise<string | undefined> =>
+      (await reportOf(shop)).advice?.find(({ key }) => key === "unconfirmed:shop")?.detail;
+    write(shop, CONFIRM);
 
-  const withoutProxy = await shop.must("admin", "up");
-  t.regex(withoutProxy, /WARNING: confirm takes effect only once every proxy has its/);
-  t.notRegex(withoutProxy, /confirmed reply|does not cover/);
+    const withoutProxy = await shop.must("admin", "up");
+    t.regex(withoutProxy, /WARNING: confirm takes effect only once every proxy has its/);
+    t.notRegex(withoutProxy, /confirmed reply|does not cover/);
+    t.is(await gapsIn(), undefined);
 
-  const tool = (more: object): object => plain({ image: IMAGES.tool, ...more });
-  write(shop, CONFIRM, {
-    db: { ...db(), command: ["postgres", "-c", "synchronous_commit=off"], ports: ["5432:5432"] },
-    worker: plain(),
-    queue: plain({
-      image: IMAGES.later,
-      command: ["redis-server"],
-      volumes: ["/data"],
-      "x-skein": { standby: "off" },
-    }),
-    api: tool({ "x-skein": { route: "api.test:80", probe: "off", confirm: false } }),
-  });
-  const gaps =
-    "does not cover the background work of shop_worker; the routes of shop_api; the published ports of shop_db; " +
-    "the data without standby: auto in /data; the memory of shop_db, which has synchronous_commit=off; " +
-    "the memory of shop_queue, which has no log.";
-  const text = await shop.must("admin", "up");
-  t.true(text.includes(`confirm ${gaps}`), text);
-});
+    const tool = (more: object): object => plain({ image: IMAGES.tool, ...more });
+    write(shop, CONFIRM, {
+      db: { ...db(), command: ["postgres", "-c", "synchronous_commit=off"], ports: ["5432:5432"] },
+      worker: plain(),
+      queue: plain({
+        image: IMAGES.later,
+        command: ["redis-server"],
+        volumes: ["/data"],
+        "x-skein": { standby: "off" },
+      }),
+      api: tool({ "x-skein": { route: "api.test:80", probe: "off", confirm: false } }),
+    });
+    const gaps =
+      "does not cover the background work of shop_worker; the routes of shop_api; the published ports of shop_db; " +
+      "the data without standby: auto in /data; the memory of shop_db, which has synchronous_commit=off; " +
+      "the memory of shop_queue, which has no log.";
+    const text = await shop.must("admin", "up");
+    t.true(text.includes(`confirm ${gaps}`), text);
+    t.is(await gapsIn(), `It ${gaps}`);
+  },
+);
 
-test.serial("confirm: up promises it once the proxies have it", async (t) => {
-  await using shop = await SharedCluster.up();
-  write(shop, CONFIRM);
+test.serial(
+  "confirm: up promises it once the proxies have it, and risks notices its end",
+  async (t) => {
+    await using shop = await SharedCluster.up();
+    write(shop, CONFIRM);
 
-  t.regex(
-    await shop.must("admin", "up --enable-proxy"),
-    /with the writes of every confirmed reply/,
-  );
-  const { nodes } = await reportOf(shop);
-  t.regex(nodes.flatMap(({ data }) => data)[0]!.text, /, except those of confirmed replies: /);
-});
+    t.regex(
+      await shop.must("admin", "up --enable-proxy"),
+      /with the writes of every confirmed reply/,
+    );
+    const { nodes } = await reportOf(shop);
+    t.regex(nodes.flatMap(({ data }) => data)[0]!.text, /, except those of confirmed replies: /);
+
+    await shop.must("admin", "service update --detach --label-rm skein.standby shop_db");
+    const { risks, advice = [] } = await reportOf(shop);
+    t.true(
+      [...risks, ...advice].some(({ title }) => title === "confirm has no effect on shop_web"),
+    );
+  },
+);
