@@ -9,7 +9,7 @@ import {
 import { imageKeyOf } from "../images/reference.ts";
 import { newlyRestrictedPort } from "../labels/restricted-ports.ts";
 import { LISTENER_SETTINGS, ROUTE_SETTINGS } from "../labels/rows/proxy.ts";
-import type { Labels } from "../labels/schema/label.ts";
+import type { Labels, Label } from "../labels/schema/label.ts";
 import { LABELS, usesContainerOptions } from "../labels/table.ts";
 import { isProxy } from "../proxy/proxy-service.ts";
 import { hasHooks } from "../task/hooks.ts";
@@ -85,9 +85,7 @@ export const GATES = {
     // Under an older leader, the copies would age without an alert.
     feature: FEATURES.standby,
     includesWorkers: false,
-    isAddedBy: (spec, before) =>
-      LABELS.standby.isSet(spec?.annotations.labels) &&
-      !LABELS.standby.isSet(before?.annotations.labels),
+    isAddedBy: addsLabel(LABELS.standby),
   },
   history: {
     // An older leader would move the volumes out of their pool, which deletes the points.
@@ -109,24 +107,18 @@ export const GATES = {
     // An older home would ignore the size, and its tasks can run nowhere else.
     feature: FEATURES.leanPools,
     includesWorkers: true,
-    isAddedBy: (spec, before) =>
-      LABELS.poolSize.isSet(spec?.annotations.labels) &&
-      !LABELS.poolSize.isSet(before?.annotations.labels),
+    isAddedBy: addsLabel(LABELS.poolSize),
   },
   confirmedReplies: {
     feature: FEATURES.confirmedReplies,
     includesWorkers: true,
     harm: "refuses their writing requests if it runs the proxy",
-    isAddedBy: (spec, before) =>
-      LABELS.confirm.isSet(spec?.annotations.labels) &&
-      !LABELS.confirm.isSet(before?.annotations.labels),
+    isAddedBy: addsLabel(LABELS.confirm),
   },
   autoscaling: {
     feature: FEATURES.autoscaling,
     includesWorkers: false,
-    isAddedBy: (spec, before) =>
-      LABELS.scale.isSet(spec?.annotations.labels) &&
-      !LABELS.scale.isSet(before?.annotations.labels),
+    isAddedBy: addsLabel(LABELS.scale),
   },
   containerOptions: {
     feature: FEATURES.containerOptions,
@@ -149,9 +141,7 @@ export const GATES = {
   runTimeouts: {
     feature: FEATURES.runTimeouts,
     includesWorkers: false,
-    isAddedBy: (spec, before) =>
-      LABELS.scheduleTimeout.isSet(spec?.annotations.labels) &&
-      !LABELS.scheduleTimeout.isSet(before?.annotations.labels),
+    isAddedBy: addsLabel(LABELS.scheduleTimeout),
   },
   entry: {
     // An older leader would run the job once without addresses, and leave dead hosts in DNS.
@@ -175,9 +165,7 @@ export const GATES = {
     // An older leader would start the job before its client reads the output, and never remove it.
     feature: FEATURES.oneOffJobs,
     includesWorkers: false,
-    isAddedBy: (spec, before) =>
-      LABELS.oneOff.isSet(spec?.annotations.labels) &&
-      !LABELS.oneOff.isSet(before?.annotations.labels),
+    isAddedBy: addsLabel(LABELS.oneOff),
   },
   imageStore: {
     feature: FEATURES.imageStore,
@@ -197,9 +185,7 @@ export const GATES = {
     // An older leader would place their tasks on nodes without containers.
     feature: FEATURES.deployers,
     includesWorkers: false,
-    isAddedBy: (spec, before) =>
-      LABELS.confined.isSet(spec?.annotations.labels) &&
-      !LABELS.confined.isSet(before?.annotations.labels),
+    isAddedBy: addsLabel(LABELS.confined),
   },
   proxy: {
     // Under an older leader, routes would stay as they are and certificates would expire.
@@ -227,6 +213,11 @@ export const GATES = {
     },
   },
 } as const satisfies Readonly<Record<string, Gate>>;
+
+function addsLabel(row: Label): Gate["isAddedBy"] {
+  return (spec, before) =>
+    row.isSet(spec?.annotations.labels) && !row.isSet(before?.annotations.labels);
+}
 
 function hasListenerSettings(labels: Labels | undefined): boolean {
   return (
