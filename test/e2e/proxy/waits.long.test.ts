@@ -2,6 +2,10 @@ import { MAX_WAITING } from "../../../src/features/proxy/node/waits/waiting-room
 import { rigTests } from "../rig/guard.ts";
 import { connectHttp2, sendHttp2 } from "./client.ts";
 import { WaitingCaddy } from "./waiting-caddy.ts";
+import { TallyFile } from "../../../src/features/proxy/node/tally-file.ts";
+import { NO_TRAFFIC, addTraffic, type TrafficSample } from "../../../src/model/board/traffic.ts";
+import type { SiteTraffic } from "../../../src/model/generated/types.ts";
+import { until } from "../rig/shell.ts";
 
 const rigTest = await rigTests();
 
@@ -67,4 +71,31 @@ rigTest("confirm: a proxy without the rules refuses forms", async (t) => {
   t.like(await scene.send(), { status: 200 });
   t.like(await scene.send({ body: "order" }), { status: 503 });
   t.deepEqual(scene.forms, []);
+});
+
+rigTest("waits: the tally counts them, and a visitor who leaves meanwhile as failed", async (t) => {
+  const scene = await WaitingCaddy.start(t);
+  const file = new TallyFile(Date.now() + 1);
+  t.teardown(() => file.close().then(() => undefined));
+  await scene.send({ body: "before" });
+  scene.setAway(true);
+  const waiting = [scene.send({ body: "form" }), scene.send()];
+  await scene.untilWaiting(2);
+  await t.throwsAsync(scene.send({ body: "impatient", timeoutMs: 1000 }));
+  await scene.untilWaiting(2);
+  scene.setAway(false);
+  await Promise.all(waiting);
+
+  const parts: SiteTraffic[] = [];
+  const sum = (): TrafficSample => parts.reduce((all, each) => addTraffic(all, each), NO_TRAFFIC);
+  await until("the requests are counted", async () => {
+    parts.push(...(await file.read(scene.caddy.tallyPath!)));
+    return sum().requests >= 4;
+  });
+  t.like(sum(), { requests: 4, waits: 3, errors: 1 });
+  t.true(
+    parts
+      .flatMap(({ visits }) => visits)
+      .every((each) => each.longestWaitMs > 0 === each.waits > 0),
+  );
 });
