@@ -3,6 +3,7 @@ import { chaos } from "../scripted-runs/chaos.ts";
 import { forcedBack } from "../scripted-runs/forced-back.ts";
 import { forcedClusters } from "../scripted-runs/forced.ts";
 import { standbyChaos } from "../scripted-runs/standby/chaos.ts";
+import { shopChaos } from "../scripted-runs/standby/shop-chaos.ts";
 import { CoreSim } from "../raft/support/core-sim.ts";
 import { NodeSim } from "../raft/support/node-sim.ts";
 import { TakeoverSim } from "../features/takeover/takeover-sim.ts";
@@ -86,6 +87,12 @@ export const PROFILES: readonly Profile[] = [
     about:
       "long outages and moves, with a database that may lose only the writes that a failover reports",
     run: standbyChaos,
+  },
+  {
+    name: "confirm",
+    about:
+      "visitors write under faults, and no automatic failover may lose what they saw confirmed",
+    run: shopChaos,
   },
   {
     name: "projects",

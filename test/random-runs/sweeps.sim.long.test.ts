@@ -4,7 +4,7 @@ import { replayOf } from "./attempt.ts";
 import { commitSeed } from "./first-seed.ts";
 import { runSweep } from "./sweep.ts";
 
-const SEED_COUNTS = { mixed: 200, projects: 200, standby: 50, sick: 500 };
+const SEED_COUNTS = { mixed: 200, projects: 200, standby: 50, confirm: 50, sick: 500 };
 const MAX_FAILURES = 5;
 
 for (const [profile, count] of Object.entries(SEED_COUNTS)) {

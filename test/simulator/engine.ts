@@ -146,6 +146,7 @@ export class SimEngineHost {
   /** Kills all running containers and drops pending requests. */
   losePower(): void {
     this.#boots++;
+    this.pools.bootCount++;
     this.watchdog.losePower();
     this.#busyUntilMs.clear();
     for (const container of this.#containers.values()) {

@@ -72,6 +72,8 @@ export class SimPools {
   nestedNames: readonly string[] = [];
   /** Overrides the digests of every snapshot, for a fault that no fresh copy repairs. */
   wrongDigests: Partial<Digests> = {};
+  /** Raised by each loss of power. */
+  bootCount = 0;
   checkMs = 1_000;
   digestMs = 1_000;
   /** The space that each point takes, beyond its data. */
@@ -280,6 +282,7 @@ export class SimPools {
       spaceWarning: this.spaceWarning,
       usedBytes: Math.max(1, this.#bytesIn(id)),
       hasNewErrors: false,
+      mountId: `${this.#hostname} ${id} ${this.bootCount}`,
     };
   }
 

@@ -13,6 +13,7 @@ import { STANDBY_MUTANTS } from "./standby.ts";
 import { TASK_DELIVERY_MUTANTS } from "./task-delivery.ts";
 import { TAKEOVER_MUTANTS } from "./takeover.ts";
 import { VOLUME_MUTANTS } from "./volumes.ts";
+import { CONFIRM_MUTANTS } from "./confirm.ts";
 
 const CORE = "src/raft/core";
 const CORE_TESTS = ["build/test/raft/core/*.test.js", "!build/test/raft/core/*.sim.test.js"];
@@ -41,6 +42,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...MIXED_MUTANTS,
   ...LEASE_MUTANTS,
   ...STANDBY_MUTANTS,
+  ...CONFIRM_MUTANTS,
   ...PROTECTION_MUTANTS,
   ...REWIND_MUTANTS,
   ...SICK_HOST_MUTANTS,

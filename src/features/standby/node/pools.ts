@@ -15,6 +15,8 @@ export interface PoolState extends PoolContents {
   readonly names: readonly string[];
   /** True if a read has failed since the latest check. */
   readonly hasNewErrors: boolean;
+  /** Changes when the pool is mounted again, which may have lost the writes that were only in memory. */
+  readonly mountId: string;
   readonly usedBytes: number;
   /** Why the pool lacks room, or would after a promotion. Otherwise "". */
   readonly spaceWarning: string;

@@ -23,24 +23,24 @@ export async function* describe({ host, pool, order, volumes, signal }: PoolCall
   }
   const state = await host.inspect(pool.id, signal);
   if (!state) return yield LOST;
-  const { mark, snapshots, names, hasVolumes, spaceWarning } = state;
+  const { mark, snapshots, names, hasVolumes, spaceWarning, mountId } = state;
   const history = hasVolumes ? historyOf(mark.history, snapshots) : [];
   const [{ isUnused }, snapshot] = [mark, newestOf(snapshots) ?? ""];
-  yield { pool: makePoolFacts({ history, names, isUnused, snapshot, spaceWarning }) };
+  yield { pool: makePoolFacts({ history, names, isUnused, snapshot, spaceWarning, mountId }) };
 }
 
 /** Replies with the order's base if the volumes have not changed since that snapshot. */
 export async function* confirm(call: PoolCall): Replies {
   const { host, pool, signal } = call;
   const state = await existingHome(call);
-  const { snapshots, hasNewErrors, spaceWarning } = state;
+  const { snapshots, hasNewErrors, spaceWarning, mountId } = state;
   await checkVolumes(call, state);
   // Only a round reports failed reads.
   const isCurrent =
     !hasNewErrors &&
     snapshots.includes(pool.base) &&
     (await host.isUnchanged(pool.id, pool.base, signal));
-  yield { pool: makePoolFacts({ snapshot: isCurrent ? pool.base : "", spaceWarning }) };
+  yield { pool: makePoolFacts({ snapshot: isCurrent ? pool.base : "", spaceWarning, mountId }) };
 }
 
 /** Replies with the pool's facts, and then with the stream of a new snapshot. */
@@ -85,7 +85,7 @@ async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
     for (const name of pool.isFinal ? order.names : []) await volumes.checkUnused(name, signal);
   };
   const state = await existingHome(call);
-  const { mark, snapshots, spaceWarning, hasNewErrors } = state;
+  const { mark, snapshots, spaceWarning, hasNewErrors, mountId } = state;
   const usedBytes = host.points.withoutHistory(pool.id, state.usedBytes);
   await checkVolumes(call, state);
   const before = historyOf(mark.history, snapshots);
@@ -108,7 +108,8 @@ async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
   else await host.takeSnapshot(pool.id, pool.snapshot, signal);
   await checkStopped();
   const history = extended(before, pool.snapshot, pool.base);
-  return makePoolFacts({ usedBytes, spaceWarning, hasNewErrors, history, isWhole, hasLastWrites });
+  const facts = { usedBytes, spaceWarning, hasNewErrors, mountId };
+  return makePoolFacts({ ...facts, history, isWhole, hasLastWrites });
 }
 
 /** A container may have survived its stop, or may not be a task. */

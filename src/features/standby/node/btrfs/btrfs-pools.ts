@@ -101,7 +101,8 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     const names = (await readCopy(file)).volumes.map(({ name }) => name);
     const hasNewErrors = mark.damage === "" && (await errorCountOf(file)) > mark.errorCount;
     const usedBytes = await room.usedBytes();
-    return { snapshots, hasVolumes, mark, names, hasNewErrors, usedBytes, spaceWarning };
+    const mountId = await file.mountId();
+    return { snapshots, hasVolumes, mark, names, hasNewErrors, mountId, usedBytes, spaceWarning };
   }
 
   changeMark(id: string, change: Partial<CopyMark>): Promise<void> {

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { readFile, readdir } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { exists } from "../../../../worker/engine/volumes/directories.ts";
@@ -21,6 +21,12 @@ export async function countersOf(mountPoint: string): Promise<string | undefined
   for (const id of await readdir(SYSFS).catch(() => []))
     if (await exists(join(SYSFS, id, "devices", device))) return join(SYSFS, id);
   return undefined;
+}
+
+/** Takes the result of `countersOf`. The kernel creates that directory at each mount, with a new inode number. */
+export function mountIdOf(counters: string | undefined): string {
+  const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+  return `${bootId} ${counters ? statSync(counters).ino : 0}`;
 }
 
 /** Corrects the result of `statfs`, which omits the writes that are still in memory. */

@@ -10,7 +10,7 @@ import { runToEnd } from "../../../../worker/engine/volumes/programs.ts";
 import { HOME, leastSizeFor, plannedSize, type Demand, type Space } from "../../core/space.ts";
 import type { Usage } from "../../core/write-trend.ts";
 import { DiskFull } from "../pools.ts";
-import { countersOf, usageOf } from "./devices.ts";
+import { countersOf, usageOf, mountIdOf } from "./devices.ts";
 import { run } from "./programs.ts";
 import { checkReserved, extend, fillHoles, hostSpaceOf, turnOffDiscards } from "./reservation.ts";
 import { shrinkFileSystem } from "./shrink.ts";
@@ -50,6 +50,11 @@ export class PoolFile {
     this.#counters = space && (this.#counters ?? (await countersOf(this.mountPoint)));
     if (!space) return undefined;
     return this.#counters ? usageOf(space, this.#counters) : { ...space, unassignedBytes: 0 };
+  }
+
+  /** It must be mounted. */
+  async mountId(): Promise<string> {
+    return mountIdOf((this.#counters ??= await countersOf(this.mountPoint)));
   }
 
   async bytes(): Promise<number> {
