@@ -32,6 +32,8 @@ const BENCHES: Readonly<Record<string, Bench>> = {
     (await import("./proxy-changes.ts")).benchProxyChanges(...args),
   "proxy-counting": async (...args) =>
     (await import("./proxy-counting.ts")).benchProxyCounting(...args),
+  "proxy-release": async (...args) =>
+    (await import("./proxy-release.ts")).benchProxyRelease(...args),
   pull: async (...args) => (await import("./pull.ts")).benchPull(...args),
   raft: benchRaft,
   "raft-soak": benchRaftSoak,

@@ -4,6 +4,8 @@ import { benchLag, benchMove } from "./standby/lag.ts";
 import { FIXED_RATE, type Print } from "./standby/scenes.ts";
 import { benchIdleProjects, benchSmallVolumes } from "./standby/space.ts";
 import { benchUndo } from "./standby/undo.ts";
+import { benchJournal } from "./standby/journal.ts";
+import { benchConfirm } from "./standby/confirm.ts";
 
 const PARTS: Readonly<Record<string, (rounds: number, print: Print) => Promise<object>>> = {
   idle: benchIdleProjects,
@@ -11,6 +13,8 @@ const PARTS: Readonly<Record<string, (rounds: number, print: Print) => Promise<o
   commits: (rounds, print) => benchCommits(`--rate ${FIXED_RATE}`, rounds, print),
   top: (rounds, print) => benchCommits("", rounds, print),
   history: benchHistory,
+  journal: benchJournal,
+  confirm: benchConfirm,
   lag: benchLag,
   move: benchMove,
   undo: benchUndo,

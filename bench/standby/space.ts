@@ -76,7 +76,7 @@ async function reserved(scene: StandbyScene): Promise<Figures> {
 }
 
 /** Returns the writes of the pools' devices, and those of the daemons. The latter include the Raft log, and part of the former. */
-async function writtenBytes(scene: StandbyScene): Promise<readonly number[]> {
+export async function writtenBytes(scene: StandbyScene): Promise<readonly number[]> {
   let [pools, daemons] = [0, 0];
   for (const path of await poolFiles(scene)) {
     const device = await run(["losetup", "--noheadings", "--output", "NAME", "--associated", path]);

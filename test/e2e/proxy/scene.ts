@@ -2,7 +2,7 @@ import type { ProxyStatusJson } from "../../../src/features/proxy/json/proxy-jso
 import type { Host } from "../rig/host.ts";
 import { until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
-import type { Daemon } from "../skein/daemon.ts";
+import { type Daemon, builtIn } from "../skein/daemon.ts";
 import { programService, providePrograms } from "../skein/programs.ts";
 import { CADDY_IMAGES, importCaddy } from "./caddy-image.ts";
 import { echo, type Target } from "./client.ts";
@@ -26,9 +26,13 @@ export class ProxyScene {
   }
 
   /** Names resolve to the last node. */
-  static async up(nodes: number, managers: number): Promise<ProxyScene> {
+  static async up(
+    nodes: number,
+    managers: number,
+    installation = builtIn("."),
+  ): Promise<ProxyScene> {
     const hosts = [...Array.from({ length: nodes }, () => ({})), { engine: "none" } as const];
-    const cluster = await Cluster.up({ hosts }, { managers, nodes });
+    const cluster = await Cluster.up({ hosts }, { managers, nodes, installation });
     try {
       const pebble = await Pebble.start(
         cluster.rig.host(nodes + 1),
