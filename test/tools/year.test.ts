@@ -44,7 +44,8 @@ const INCIDENT: IncidentJson = {
   Cause: "h3 stopped answering",
   Sites: [SITES.web],
   Outages: [],
-  Steps: [],
+  Requests: { Waited: 37, LongestWaitMs: 37_000, Failed: 3 },
+  Steps: [{ Time: timeAt(23), Text: "Marked h3 as down" }],
   LostWrites: [{ Volume: VOLUMES[0], From: timeAt(15), To: timeAt(60) }],
 };
 
@@ -53,7 +54,7 @@ const FAILOVER: Evidence = {
   startMs: 0,
   endMs: 100_000,
   servedMs: 62_000,
-  allowance: { outageSeconds: 60, lossSeconds: 30, alerts: true },
+  allowance: { outageSeconds: 60, failures: "any", lossSeconds: 30, alerts: true },
   visits: VISITS.map((visit) => (isAway(visit) ? { ...visit, error: "502" } : visit)),
   earlierVisits: [],
   versions: { [SITES.web]: 1 },
@@ -87,6 +88,15 @@ const QUIET = {
   stock: stockWithout(60),
   statuses: [],
 };
+/** The same failover with waiting: only the orders before second 23 fail. */
+const WAITING: Evidence = {
+  ...FAILOVER,
+  allowance: { ...FAILOVER.allowance, failures: "early forms" },
+  visits: FAILOVER.visits.map((visit, id) =>
+    isAway(visit) && id >= 23 ? { ...VISITS[id]!, endMs: 60_000 } : visit,
+  ),
+};
+const ONE_WAIT = { ...QUIET, visits: VISITS.with(20, { ...VISITS[20]!, endMs: 60_000 }) };
 const LEFTOVER = { key: "failover/shop_data", title: "shop_data failed over from h3" };
 
 const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, finding: RegExp])[] = [
@@ -147,6 +157,27 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
     { ...QUIET, survey: FAILOVER.survey },
     /^truth: .* served every visitor/,
   ],
+  ["a long wait without an incident", ONE_WAIT, /^truth: no incident, .* 40 s/],
+  [
+    "a long wait without an alert",
+    { ...ONE_WAIT, survey: FAILOVER.survey, alerts: [] },
+    /^truth: no alert, .* 40 s/,
+  ],
+  [
+    "an incident that counts no waits",
+    {
+      ...WAITING,
+      ...surveyed({
+        incidents: [{ ...INCIDENT, Requests: { Waited: 0, LongestWaitMs: 0, Failed: 3 } }],
+      }),
+    },
+    /^truth: visitors waited/,
+  ],
+  [
+    "a site called working while its visitors wait",
+    { ...WAITING, statuses: [statusAt(55, "working")] },
+    /^truth: status found nothing/,
+  ],
   ["an outdated standby", { servedMs: 95_000 }, /^protection: .* no current standby/],
   [
     "a repair",
@@ -192,15 +223,35 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
     /^cost: a visitor waited 98 s/,
   ],
   [
+    "an error where visitors may only wait",
+    { ...WAITING, allowance: { outageSeconds: 60, lossSeconds: 30, alerts: true } },
+    /^cost: 3 requests failed/,
+  ],
+  [
+    "a failed page before the host counts as down",
+    { ...WAITING, visits: WAITING.visits.with(21, { ...FAILOVER.visits[21]!, isOrder: false }) },
+    /^cost: 1 requests failed, first a page/,
+  ],
+  [
+    "a failed form after the host counts as down",
+    { ...WAITING, visits: WAITING.visits.with(24, FAILOVER.visits[24]!) },
+    /^cost: 1 requests failed, first a form/,
+  ],
+  [
     "a large loss",
     { allowance: { ...FAILOVER.allowance, lossSeconds: 3 } },
     /^cost: 5 confirmed orders of 4 s/,
   ],
-  ["a needless loss", { allowance: { outageSeconds: 60, alerts: true } }, /^cost: 5 confirmed/],
+  [
+    "a needless loss",
+    { allowance: { outageSeconds: 60, failures: "any", alerts: true } },
+    /^cost: 5 confirmed/,
+  ],
 ];
 
 test("year: a correct failover passes all checks", (t) => {
   t.deepEqual(judge(FAILOVER), []);
+  t.deepEqual(judge(WAITING), []);
 });
 
 for (const [fault, change, finding] of FAULTS)

@@ -1,8 +1,18 @@
+import type { IncidentJson } from "../../../src/api/json/incident-json.ts";
 import { groupBy } from "../../../src/base/object/group-by.ts";
-import { SITES, VOLUMES, type Evidence, type Span, type Visit } from "./evidence.ts";
+import {
+  SITES,
+  VOLUMES,
+  type Allowance,
+  type Evidence,
+  type Span,
+  type Visit,
+} from "./evidence.ts";
 
 /** A page that takes this long is slow, but no outage. */
-const SLOW_PAGE_SECONDS = 10;
+export const SLOW_PAGE_SECONDS = 10;
+/** Time for the proxies to hear of the leader's decision. */
+const SPREAD_MS = 500;
 
 export interface Costs {
   readonly requests: number;
@@ -40,18 +50,42 @@ export function costsOf(evidence: Evidence): Costs {
 /** Describes each cost above the event's allowance. */
 export function excessCosts(evidence: Evidence): readonly string[] {
   const { outageSeconds, lossSeconds } = evidence.allowance;
-  const { failed, waitMs, lost } = costsOf(evidence);
+  const { waitMs, lost } = costsOf(evidence);
   const times = lostOrders(evidence).map(({ endMs }) => endMs);
   const lossMs = Math.max(...times) - Math.min(...times);
   const limit = outageSeconds ?? SLOW_PAGE_SECONDS;
-  const error = evidence.visits.find((visit) => !isServed(visit))?.error;
+  const failed = excessFailures(evidence.visits, evidence.allowance, evidence.survey.incidents);
   return [
-    failed > 0 && outageSeconds === undefined && `${failed} requests failed, first with ${error}`,
+    failed.length > 0 && `${failed.length} requests failed, first ${failureText(failed[0]!)}`,
     waitMs > limit * 1000 && `a visitor waited ${secondsText(waitMs)}, and the limit is ${limit} s`,
     lost > 0 &&
       lossMs >= (lossSeconds ?? 0) * 1000 &&
       `${lost} confirmed orders of ${secondsText(lossMs)} are lost`,
   ].filter((text) => text !== false);
+}
+
+/** Returns the failed ones of one event's `visits`, except those that it may cost. */
+export function excessFailures(
+  visits: readonly Visit[],
+  { failures }: Allowance,
+  incidents: readonly IncidentJson[],
+): readonly Visit[] {
+  if (failures === "any") return [];
+  const failed = visits.filter((visit) => !isServed(visit));
+  if (failures === undefined) return failed;
+  const downMs = incidents
+    .flatMap(({ Steps }) => Steps)
+    .filter(({ Text }) => /^Marked \S+ as down/.test(Text))
+    .map(({ Time }) => Date.parse(Time))
+    .filter((atMs) => atMs >= (visits[0]?.startMs ?? 0));
+  const lateMs = downMs.length > 0 ? Math.min(...downMs) + SPREAD_MS : 0;
+  return failed.filter(({ isOrder, startMs }) => !isOrder || startMs >= lateMs);
+}
+
+export function failureText(visit: Visit): string {
+  const { isOrder, site, host, startMs, error } = visit;
+  const time = new Date(startMs).toISOString();
+  return `${isOrder ? "a form" : "a page"} of ${site} through ${host} at ${time}, after ${secondsText(lengthOf(visit))}: ${error}`;
 }
 
 export function missingOrders({ orders, stock }: Evidence): readonly Visit[] {

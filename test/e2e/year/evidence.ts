@@ -23,8 +23,10 @@ export interface Visit extends Span {
 
 /** The most that an event may cost. It may cost nothing that is omitted. */
 export interface Allowance {
-  /** Requests may fail or wait, but a visitor who reloads has a page within this time. */
+  /** Requests may wait, but each visitor has a page within this time, if need be by reloading. */
   readonly outageSeconds?: number;
+  /** Early forms are the orders that were sent before a host counted as down. */
+  readonly failures?: "early forms" | "any";
   /** The writes of this time, if Skein reports their loss. An ordered undo needs no allowance. */
   readonly lossSeconds?: number;
   readonly alerts?: true;

@@ -36,7 +36,10 @@ export async function takeSurvey(production: Production): Promise<Survey> {
   return { volumes, points, hosts, refusals, incidents, status };
 }
 
-export function rolesOf({ servers }: Production, { volumes }: Pick<Survey, "volumes">): Roles {
+export function rolesOf(
+  { servers }: Pick<Production, "servers">,
+  { volumes }: Pick<Survey, "volumes">,
+): Roles {
   const volume = volumes.find(({ name }) => name === VOLUMES[0]);
   const home = servers.find(({ name }) => name === volume?.copies[0]?.hostname);
   if (!home) throw new Error(`${VOLUMES[0]} has no home`);

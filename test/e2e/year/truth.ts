@@ -1,4 +1,13 @@
-import { isServed, lengthOf, outagesOf, overlaps, secondsText, spanOf } from "./costs.ts";
+import {
+  SLOW_PAGE_SECONDS,
+  isServed,
+  lengthOf,
+  outagesOf,
+  overlaps,
+  secondsText,
+  spanOf,
+  type Outage,
+} from "./costs.ts";
 import { SITES, type Evidence, type Span } from "./evidence.ts";
 
 /** Skein must notice within this time that a site has failed, or works again. */
@@ -12,8 +21,8 @@ const MIN_WITNESSES = 10;
 
 /** Describes each statement of Skein's that the visitors contradict, and each one that is missing. */
 export function untruths(evidence: Evidence): readonly string[] {
-  return [exitStatuses, releases, omittedSites, statuses, alerts, incidents].flatMap((check) =>
-    check(evidence),
+  return [exitStatuses, releases, omittedSites, statuses, alerts, incidents, waits].flatMap(
+    (check) => check(evidence),
   );
 }
 
@@ -74,12 +83,14 @@ function statuses(step: Evidence): readonly string[] {
 
 function alerts(evidence: Evidence): readonly string[] {
   const { alerts: posts, allowance, visits } = evidence;
-  if (!allowance.alerts && visits.every(isServed))
-    return posts.map(({ title }) => `a false alarm: ${title}`);
+  const isSmooth = visits.every(
+    (visit) => isServed(visit) && lengthOf(visit) <= SLOW_PAGE_SECONDS * 1000,
+  );
+  if (!allowance.alerts && isSmooth) return posts.map(({ title }) => `a false alarm: ${title}`);
   // An interruption that the operator has ordered needs no alert while it keeps to its limit.
   const expectedMs = allowance.alerts ? 0 : (allowance.outageSeconds ?? 0) * 1000;
-  return outagesOf(evidence)
-    .filter((outage) => lengthOf(outage) > Math.max(NOTICE_MS, expectedMs))
+  return longOutages(evidence)
+    .filter((outage) => lengthOf(outage) > expectedMs)
     .filter(({ endMs }) => !posts.some(({ atMs }) => atMs <= endMs))
     .map((outage) => `no alert, but ${outage.site} was away for ${secondsText(lengthOf(outage))}`);
 }
@@ -88,10 +99,8 @@ function incidents(evidence: Evidence): readonly string[] {
   const recorded = evidence.survey.incidents.flatMap(({ Sites, Start, End, Cause }) =>
     Sites.map((site) => ({ site, cause: Cause, ...spanOf(Start, End) })),
   );
-  const unrecorded = outagesOf(evidence).filter(
-    (outage) =>
-      lengthOf(outage) > NOTICE_MS &&
-      !recorded.some((each) => each.site === outage.site && overlaps(each, outage)),
+  const unrecorded = longOutages(evidence).filter(
+    (outage) => !recorded.some((each) => each.site === outage.site && overlaps(each, outage)),
   );
   const invented = recorded.filter(({ site, startMs, endMs }) =>
     startMs >= evidence.startMs
@@ -104,6 +113,26 @@ function incidents(evidence: Evidence): readonly string[] {
     ),
     ...invented.map(({ site, cause }) => `${site} served every visitor in the incident "${cause}"`),
   ];
+}
+
+function waits({ visits, survey }: Evidence): readonly string[] {
+  return visits
+    .filter((visit) => isServed(visit) && lengthOf(visit) > NOTICE_MS)
+    .flatMap((visit) => {
+      const own = survey.incidents.filter(({ Start, End }) => overlaps(spanOf(Start, End), visit));
+      if (!own[0] || own.some(({ Requests }) => (Requests?.Waited ?? 0) > 0)) return [];
+      return `visitors waited, but the incident "${own[0].Cause}" counts none`;
+    });
+}
+
+/** Returns the outages that Skein must report. A long wait is one, even while other visitors are served. */
+function longOutages(evidence: Evidence): readonly Outage[] {
+  const isLong = (span: Span): boolean => lengthOf(span) > NOTICE_MS;
+  const outages: Outage[] = outagesOf(evidence).filter(isLong);
+  for (const visit of evidence.visits.filter(isServed).filter(isLong))
+    if (!outages.some((each) => each.site === visit.site && overlaps(each, visit)))
+      outages.push(visit);
+  return outages;
 }
 
 function wasFine({ visits }: Evidence, site: string, span: Span): boolean {

@@ -4,17 +4,36 @@ import { createSecureContext } from "node:tls";
 import { messageOf } from "../../../src/base/errors.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import { chance } from "../../support/random.ts";
-import { send } from "../proxy/client.ts";
+import { send, type Answer, type Target } from "../proxy/client.ts";
 import { isServed } from "./costs.ts";
 import { SITES, uploadOf, type Stock, type Visit } from "./evidence.ts";
 
-const MEAN_GAP_MS = 250;
 const PATIENCE_MS = 60_000;
 
 interface Entrance {
   readonly name: string;
   readonly address: string;
 }
+
+/** An application, as its visitors use it. Half of them read its first page, and half send a form. */
+export interface Habits {
+  readonly sites: readonly string[];
+  readonly meanGapMs: number;
+  readonly formOf: (id: number, site: string) => Pick<Target, "path" | "headers" | "body">;
+  /** Returns the release that has served the visitor, or undefined for a bad answer. */
+  readonly versionOf: (answer: Answer, isOrder: boolean) => number | undefined;
+}
+
+export const SHOPPING: Habits = {
+  sites: Object.values(SITES),
+  meanGapMs: 250,
+  formOf: (id, site) => ({
+    path: `/orders/${id}`,
+    body: site === SITES.uploads ? uploadOf(id) : "",
+  }),
+  versionOf: ({ status, text }) =>
+    status === 200 && /^\d+$/.test(text) ? Number(text) : undefined,
+};
 
 /**
  * Reads pages and places orders through every host's proxy. Arrivals are a Poisson process, so a slow
@@ -27,12 +46,14 @@ export class Visitors {
   readonly #entrances: readonly Entrance[];
   readonly #ca: string;
   readonly #prng: Prng;
+  readonly #habits: Habits;
   #isOver = false;
 
-  constructor(entrances: readonly Entrance[], ca: string, prng: Prng) {
+  constructor(entrances: readonly Entrance[], ca: string, prng: Prng, habits = SHOPPING) {
     this.#entrances = entrances;
     this.#ca = ca;
     this.#prng = prng;
+    this.#habits = habits;
     void this.#arrive();
   }
 
@@ -47,7 +68,7 @@ export class Visitors {
   areServed(hosts: readonly string[], startMs: number): boolean {
     const visits = this.since(startMs);
     return hosts.every((host) =>
-      Object.values(SITES).every((site) => {
+      this.#habits.sites.every((site) => {
         const latest = visits.findLast((each) => each.host === host && each.site === site);
         return latest !== undefined && isServed(latest);
       }),
@@ -60,11 +81,11 @@ export class Visitors {
     await Promise.all(this.#open.keys());
   }
 
-  async readStock(): Promise<Stock> {
+  async readStock<T = Stock>(): Promise<T> {
     const { address } = this.#entrances[0]!;
     const answer = await send({ address, host: SITES.uploads, path: "/stock", ca: this.#ca });
     if (answer.status !== 200) throw new Error(`/stock: ${answer.status} ${answer.text}`);
-    return JSON.parse(answer.text) as Stock;
+    return JSON.parse(answer.text) as T;
   }
 
   [Symbol.dispose](): void {
@@ -79,21 +100,22 @@ export class Visitors {
       const agent = new Agent({ secureContext });
       const visit = this.#visit(id, entrance, agent).finally(() => this.#open.delete(visit));
       this.#open.set(visit, { host: entrance.name, agent });
-      await sleep(-Math.log(1 - this.#prng.unit()) * MEAN_GAP_MS);
+      await sleep(-Math.log(1 - this.#prng.unit()) * this.#habits.meanGapMs);
     }
   }
 
   async #visit(id: number, { name, address }: Entrance, agent: Agent): Promise<void> {
-    const site = this.#prng.pick(Object.values(SITES));
+    const { sites, formOf, versionOf } = this.#habits;
+    const site = this.#prng.pick(sites);
     const isOrder = chance(this.#prng, 0.5);
-    const form = { path: `/orders/${id}`, body: site === SITES.uploads ? uploadOf(id) : "" };
     const target = { address, host: site, ca: this.#ca, agent, timeoutMs: PATIENCE_MS };
     const startMs = Date.now();
-    const outcome = await send({ ...target, ...(isOrder && form) }).then(
-      ({ status, text }) =>
-        status === 200 && /^\d+$/.test(text)
-          ? { version: Number(text) }
-          : { error: `${status} ${text.trim().slice(0, 100)}`.trim() },
+    const outcome = await send({ ...target, ...(isOrder && formOf(id, site)) }).then(
+      (answer) => {
+        const version = versionOf(answer, isOrder);
+        if (version !== undefined) return { version };
+        return { error: `${answer.status} ${answer.text.trim().slice(0, 100)}`.trim() };
+      },
       (error: unknown) => ({ error: messageOf(error) }),
     );
     this.visits.push({ id, site, host: name, isOrder, startMs, endMs: Date.now(), ...outcome });

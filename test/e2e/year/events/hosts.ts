@@ -1,8 +1,9 @@
 import type { Allowance } from "../evidence.ts";
 import type { Roles, Step, YearEvent } from "../step.ts";
 
+const LOST_HOST: Allowance = { outageSeconds: 60, failures: "early forms", alerts: true };
 /** The README's promise: back in about a minute, without the last seconds of writes. */
-const FAILOVER: Allowance = { outageSeconds: 60, lossSeconds: 30, alerts: true };
+const FAILOVER: Allowance = { ...LOST_HOST, lossSeconds: 30 };
 /** The duration of a boot, a live migration or a switch's restart. */
 const AWAY_SECONDS = 30;
 
@@ -26,9 +27,11 @@ export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
     run: (step) => step.lose("home").separate(step.survivors, () => step.sleep(AWAY_SECONDS)),
   },
   "power-cut": { allowance: FAILOVER, run: powerCut("home") },
+  "power-cut-confirm": { allowance: LOST_HOST, run: powerCutWithConfirm },
   // The host may also run the only container of `web`.
-  "power-cut-standby": { allowance: { outageSeconds: 30, alerts: true }, run: powerCut("standby") },
-  "dead-disk": { allowance: { ...FAILOVER, repairs: 1 }, run: loseDisk },
+  "power-cut-standby": { allowance: { ...LOST_HOST, outageSeconds: 30 }, run: powerCut("standby") },
+  // The application answers with errors until the host has noticed.
+  "dead-disk": { allowance: { ...FAILOVER, failures: "any", repairs: 1 }, run: loseDisk },
   drain: { allowance: { outageSeconds: 30 }, run: (step) => drain(step, "home") },
   "drain-standby": { allowance: {}, run: (step) => drain(step, "standby") },
 };
@@ -46,6 +49,17 @@ async function upgradePackages(step: Step): Promise<void> {
 
 function powerCut(role: keyof Roles): YearEvent["run"] {
   return (step) => step.lose(role).cutPower(() => outlast(step));
+}
+
+/** The other events run without `confirm`, which is the default. */
+async function powerCutWithConfirm(step: Step): Promise<void> {
+  const { main } = step.shop;
+  const edit = (text: string): string => text.replace("standby: auto", "$&, confirm: true");
+  await step.release({ ...main, edit });
+  await step.sleep(10); // Orders for the cut to lose.
+  await powerCut("home")(step);
+  await step.isServedWithin(90, Object.values(step.roles));
+  await step.release(main);
 }
 
 async function loseDisk(step: Step): Promise<void> {

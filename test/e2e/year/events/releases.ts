@@ -17,13 +17,12 @@ export const RELEASE_EVENTS: Readonly<Record<string, YearEvent>> = {
     run: (step) => step.release(step.shop.change("uploads"), "uploads"),
   },
   "uploads-crashes": {
-    allowance: { outageSeconds: 30, alerts: true },
+    allowance: { outageSeconds: 30, failures: "any", alerts: true },
     run: badRelease("uploads", "crashes"),
   },
   "old-branch": { allowance: { outageSeconds: 30, alerts: true }, run: deployOldBranch },
   "read-replica": { allowance: {}, run: tryReadReplica },
-  preview: { allowance: {}, run: preview },
-  "preview-on-same-data": { allowance: {}, run: previewOnSameData },
+  preview: { allowance: {}, run: (step) => preview(step).then(() => previewOnSameData(step)) },
   "killed-up": { allowance: {}, run: killDeployment },
 };
 
