@@ -89,6 +89,25 @@ const RECIPES = {
     files: `${PHP_FILES} usr/lib/php/*/ctype.so usr/share/wordpress`,
     config: { Cmd: ["sh", "/entrypoint.sh"], StopSignal: "SIGQUIT" },
   },
+  "wordpress-apache": {
+    packages: [
+      "apache2",
+      "libapache2-mod-php",
+      "php-mysql",
+      "wordpress",
+      "wordpress-theme-twentytwentyone",
+    ],
+    files:
+      "usr/sbin/apache2 usr/lib/apache2/modules/libphp* usr/lib/apache2/modules/mod_mpm_prefork.so " +
+      "usr/lib/apache2/modules/mod_authz_core.so usr/lib/apache2/modules/mod_dir.so usr/lib/php/*/mysql*.so " +
+      "usr/lib/php/*/ctype.so usr/lib/php/*/opcache.so usr/share/zoneinfo/Etc usr/share/zoneinfo/UTC usr/share/wordpress",
+    config: { Cmd: ["apache2", "-DFOREGROUND", "-f", "/etc/apache2.conf"], StopSignal: "SIGWINCH" },
+  },
+  "python-sql": {
+    packages: ["python3", "python3-psycopg2", "python3-pymysql"],
+    files: PYTHON_FILES,
+    config: { Cmd: ["python3"] },
+  },
   python: {
     packages: ["python3", "python3-psycopg2", "python3-redis"],
     files: PYTHON_FILES,

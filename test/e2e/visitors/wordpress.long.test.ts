@@ -1,0 +1,103 @@
+// Load: busy
+import { setTimeout as sleep } from "node:timers/promises";
+import { commitSeed } from "../../random-runs/first-seed.ts";
+import { rigTests } from "../rig/guard.ts";
+import { excessFailures, failureText, isServed, lengthOf, secondsText } from "../year/costs.ts";
+import { VOLUMES, type Allowance } from "../year/evidence.ts";
+import type { Server } from "../year/server.ts";
+import type { Habits, Visitors } from "../year/visitors.ts";
+import { VisitedScene } from "./scene.ts";
+
+const rigTest = await rigTests();
+
+const SITE = "blog.internal";
+const FORM = { "content-type": "application/x-www-form-urlencoded" };
+const INSTALLATION = {
+  host: SITE,
+  path: "/wp-admin/install.php?step=2",
+  headers: FORM,
+  body: "weblog_title=Blog&user_name=anna&admin_email=anna@blog.internal",
+  timeoutMs: 120_000,
+};
+/** WordPress refuses a comment that it already has, so a form that arrives twice fails. */
+const COMMENTING: Habits = {
+  sites: [SITE],
+  meanGapMs: 400,
+  formOf: (id) => ({
+    path: "/wp-comments-post.php",
+    headers: FORM,
+    body: `comment_post_ID=1&author=Ben&email=ben@blog.internal&comment=Number+${id}`,
+  }),
+  versionOf: ({ status, headers, text }, isOrder) => {
+    const isGood = isOrder
+      ? status === 302 && /#comment-\d+$/.test(headers.location ?? "")
+      : status === 200 && /Hello world!.*<\/html>/s.test(text);
+    return isGood ? Number(headers["x-release"]) : undefined;
+  },
+};
+
+interface BlogEvent {
+  readonly allowance: Allowance;
+  /** Returns the host that was away. */
+  readonly run: (scene: VisitedScene, visitors: Visitors) => Promise<Server | undefined>;
+}
+
+const EVENTS: Readonly<Record<string, BlogEvent>> = {
+  "a move": {
+    allowance: {},
+    run: async (scene) => {
+      await scene.hosts.sh(`skein volume move ${VOLUMES[0]} ${(await scene.roles()).third.name}`);
+      return undefined;
+    },
+  },
+  "a stop-first release": {
+    allowance: {},
+    run: (scene) => scene.hosts.sh("RELEASE=2 skein up").then(() => undefined),
+  },
+  "a reboot": { allowance: {}, run: loseHome("reboot") },
+  "a power cut": { allowance: { failures: "early forms" }, run: loseHome("cutPower") },
+};
+
+rigTest(
+  "waiting: WordPress fails only the comments sent before a dead host counts as down",
+  async (t) => {
+    t.timeout(1_800_000);
+    await using scene = await VisitedScene.up();
+    await scene.deploy("blog", ["wordpress-apache", "mariadb"]);
+    await scene.prepare(INSTALLATION, /Success!|Already Installed/);
+    using visitors = scene.invite(commitSeed(), COMMENTING);
+    await scene.explain(visitors, async () => {
+      const failures: string[] = [];
+      await scene.untilServed(visitors);
+      for (const [name, { allowance, run }] of Object.entries(EVENTS)) {
+        await scene.untilCopied();
+        const startMs = Date.now();
+        const lost = await run(scene, visitors);
+        await scene.untilServed(visitors);
+        await visitors.finish(new Set(lost && [lost.name]));
+
+        const visits = visitors.since(startMs).filter(({ host }) => host !== lost?.name);
+        const served = visits.filter(isServed);
+        const wait = secondsText(Math.max(...served.map(lengthOf)));
+        t.log(
+          `${name}: ${visits.length - served.length} of ${visits.length} failed, longest wait ${wait}`,
+        );
+        const excess = excessFailures(visits, allowance, await scene.incidents());
+        failures.push(...excess.map((visit) => `${name}: ${failureText(visit)}`));
+      }
+      t.deepEqual(failures, []);
+      t.is(visitors.visits.findLast(isServed)?.version, 2);
+      return t.passed;
+    });
+  },
+);
+
+/** The host stays away until the site works without it. */
+function loseHome(fault: "reboot" | "cutPower"): BlogEvent["run"] {
+  return async (scene, visitors) => {
+    const { home } = await scene.roles();
+    await sleep(2000); // Visitors before the fault.
+    await scene.without(home, () => home[fault](() => scene.untilServed(visitors)));
+    return home;
+  };
+}
