@@ -8,6 +8,9 @@ import type { SimMachine } from "../../simulator/machine.ts";
 import { shutDown } from "../../simulator/shut-down.ts";
 import { WaitScene, type Form } from "./scene.ts";
 import { NEWS_MS } from "../../../src/features/proxy/node/waits/waiting-room.ts";
+import { featuresOf } from "../../simulator/releases.ts";
+import { findProxy } from "../../../src/model/proxy/proxy-service.ts";
+import { configIdOf } from "../../../src/model/proxy/reload.ts";
 
 const DOWN_MS = 8000;
 
@@ -139,4 +142,30 @@ test.serial("waits: without a leader they end, except for a site with confirm", 
 
   t.false(scene.isAwayOn(survivor));
   t.like(await cluster.sim.finish(scene.ask(survivor, "begin")), { verdict: "refuse" });
+});
+
+test.serial("waits: they begin with the upgrade of the last node", async (t) => {
+  const scene = await WaitScene.up();
+  const { cluster, volumes } = scene;
+  const older = cluster.machines.find((each) => each !== cluster.leader)!;
+  const current = older.features;
+  const restart = async (features: typeof current): Promise<readonly boolean[]> => {
+    older.features = features;
+    older.kill();
+    older.start();
+    await cluster.sim.advance(30_000);
+    const config = cluster.view((tx) =>
+      tx.secrets.get(configIdOf(findProxy(tx.services)?.spec.task)!),
+    );
+    const forms = await scene.formsDuring(cluster.leader!, 10_000, () =>
+      volumes.restart("shop_db"),
+    );
+    return [
+      new TextDecoder().decode(config!.spec.data).includes('"waits"'),
+      forms.some(({ waitedMs }) => waitedMs),
+    ];
+  };
+
+  t.deepEqual(await restart(featuresOf("0.5.0")), [false, false]);
+  t.deepEqual(await restart(current), [true, true]);
 });

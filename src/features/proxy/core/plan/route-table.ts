@@ -94,7 +94,7 @@ export function planRoutes(
 }
 
 /** A node adds the rules for waiting only when it loads a configuration, so the marks follow the last upgrade. */
-function allProxiesWait(tx: ReadTx): boolean {
+export function allProxiesWait(tx: ReadTx): boolean {
   return tx.nodes
     .all()
     .every((node) => !hasFeature(node, FEATURES.proxy) || hasFeature(node, FEATURES.waits));

@@ -18,6 +18,10 @@ import { LABELS } from "../../../../model/labels/table.ts";
 import { poolModeOf } from "../../../../model/task/pool-mode.ts";
 import { writesStorage } from "../../../../model/task/shared-storage.ts";
 import { timestampMs } from "../../../../model/time.ts";
+import { allProxiesWait } from "../../core/plan/route-table.ts";
+import { servingTasks } from "../../core/plan/proxy-state.ts";
+import { findProxy } from "../../../../model/proxy/proxy-service.ts";
+import { reloadReportOf } from "../../../../model/proxy/reload.ts";
 
 /** A site may work without a service that does not return, so requests wait for it no longer. */
 export const ABSENCE_LIMIT_MS = 120_000;
@@ -32,8 +36,12 @@ export interface SiteAbsence {
 
 /** Returns one entry for each routed service. */
 export function findAbsences(tx: ReadTx, nowMs: number): readonly SiteAbsence[] {
+  // Otherwise the verdict would announce waits that do not happen.
+  const canWait =
+    allProxiesWait(tx) &&
+    servingTasks(tx, findProxy(tx.services)).some(({ status }) => reloadReportOf(status));
   const reasonOf = memoize((service: Service) => {
-    const outage = outageOf(tx, service);
+    const outage = canWait ? outageOf(tx, service) : undefined;
     return outage && waitReason(tx, outage, nowMs);
   });
   const pooled = groupBy(
