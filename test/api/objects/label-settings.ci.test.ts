@@ -51,10 +51,10 @@ type Kind = "service" | "job" | "entry job" | "database" | "cluster";
 
 /**
  * A schedule needs a job, which excludes autoscaling and canaries. An entry job also needs a stored image.
- * A standby needs a volume and a single replica.
+ * A standby needs a volume and a single replica, and confirmed replies need a standby and a route.
  */
 function specialKindOf(key: string): Kind | undefined {
-  if (key === LABELS.standby.key) return "database";
+  if (key === LABELS.standby.key || key === LABELS.confirm.key) return "database";
   if (key === LABELS.runOn.key || key === LABELS.entryWait.key) return "entry job";
   return key.startsWith(LABELS.schedule.key) ? "job" : undefined;
 }
@@ -173,16 +173,23 @@ test("job settings: each flag and each key of x-skein sets its label", async (t)
 test("database settings: each flag and each key of x-skein sets its label", async (t) => {
   await using scene = await managing();
   const { options, labels, set, remove } = optionsOf("database");
+  const routed = { [LABELS.route.key]: "web.test" };
+  await run(scene, "network create -d overlay front");
 
-  t.like(await run(scene, `${CREATE} --mount src=data,dst=/data ${set} app`), { code: 0 });
-  t.deepEqual(await labelsAt(scene, "/services/web"), labels);
+  const needs = "--mount src=data,dst=/data --network front --route web.test";
+  t.like(await run(scene, `${CREATE} ${needs} ${set} app`), { code: 0 });
+  t.deepEqual(await labelsAt(scene, "/services/web"), { ...labels, ...routed });
   const { stdout } = await run(scene, "service inspect --pretty web");
   for (const { title } of options) t.true(stdout.includes(`\n ${title}:\t`), title);
   await run(scene, `service update -d ${remove} web`);
-  t.deepEqual(await labelsAt(scene, "/services/web"), {});
+  t.deepEqual(await labelsAt(scene, "/services/web"), routed);
 
   const settings = Object.fromEntries(options.map((each) => [each.composeKey!, each.example[0]]));
-  const db = { image: "app", volumes: ["data:/data"], "x-skein": settings };
+  const db = {
+    image: "app",
+    volumes: ["data:/data"],
+    "x-skein": { ...settings, route: "db.test" },
+  };
   await run(scene, DEPLOY, JSON.stringify({ services: { db }, volumes: { data: {} } }));
   t.like(await labelsAt(scene, "/services/shop_db"), labels);
 });
