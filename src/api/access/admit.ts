@@ -26,7 +26,7 @@ export interface Client extends Caller, Grant {}
 
 /** A way for HTTP requests to reach the daemon. */
 export interface Entrance {
-  readonly name: "api" | "board" | "metrics" | "passage" | "registry";
+  readonly name: "api" | "board" | "metrics" | "passage" | "registry" | "waits";
   readonly identify: (request: IncomingMessage) => Identity;
   /** Absent where a web page cannot connect, or can gain nothing. */
   readonly guard?: BrowserGuard | undefined;

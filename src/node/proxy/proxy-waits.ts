@@ -73,8 +73,7 @@ export class ProxyWaits {
         await import("../../features/proxy/node/waits/wait-files.ts");
       const { room } = (this.#follower ??= new SiteFollower(this.#deps, () => this.#setFlags()));
       this.#loaded.changed();
-      const onError = (error: unknown): void => log.error("a wait has failed", { error });
-      await WaitFiles.open(waitPathOf(pid), room, onError).then(
+      await WaitFiles.open(waitPathOf(pid), room, log).then(
         (files) => this.#files.set(pid, files),
         (error: unknown) =>
           log.warn("the proxy's requests cannot wait", { reason: messageOf(error) }),

@@ -1,5 +1,7 @@
 import { once } from "node:events";
-import { readFileSync, readdirSync } from "node:fs";
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { request, type IncomingMessage } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -28,6 +30,9 @@ import { SoloNode } from "../support/solo-node.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
 import { TestCa } from "../support/tls-files.ts";
 import { withFeatures } from "../support/with-features.ts";
+import { WaitFiles } from "../../../src/features/proxy/node/waits/wait-files.ts";
+import { WaitingRoom } from "../../../src/features/proxy/node/waits/waiting-room.ts";
+import { SOCKET_NAME } from "../../../src/features/proxy/core/waits/protocol.ts";
 
 const CONTEXT = { clock: realClock, entropy: realEntropy, log: SILENT_LOG };
 const UPGRADE = { Connection: "Upgrade", Upgrade: "tcp" };
@@ -125,6 +130,7 @@ test("admit: every HTTP server of the daemon is one that these tests cover", (t)
     "api/engine/remote/container-server.ts",
     "api/server.ts",
     "features/images/node/registry.ts",
+    "features/proxy/node/waits/wait-files.ts",
     "node/monitor/metrics-server.ts",
   ]);
 });
@@ -162,6 +168,19 @@ test("admit: sees the metrics port, whose clients are anonymous", async (t) => {
 
   t.deepEqual(await send({ host: "127.0.0.1", port, path: "/livez" }), [200, "ok\n"]);
   t.deepEqual(admitted(log), ["anonymous:127.0.0.1 read metrics"]);
+});
+
+test("admit: sees the proxy's socket, which answers only questions about waits", async (t) => {
+  const log = new RecordingLog();
+  const directory = mkdtempSync(join(tmpdir(), "waits-"));
+  const files = await WaitFiles.open(directory, new WaitingRoom(realClock), log);
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  t.teardown(() => files.close());
+  const socketPath = join(directory, SOCKET_NAME);
+
+  t.deepEqual(await send({ socketPath, path: "/enter?service=web&age=0" }), [204, ""]);
+  t.deepEqual(admitted(log), ["anonymous:proxy read service"]);
+  t.deepEqual(await send({ socketPath, path: "/services" }), [400, ""]);
 });
 
 test("admit: sees a manager's request on the node of the container", async (t) => {

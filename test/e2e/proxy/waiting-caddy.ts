@@ -16,6 +16,7 @@ import { caddyProgram } from "./caddy-image.ts";
 import { send, type Answer, type Target } from "./client.ts";
 import { LocalCaddy } from "./local-caddy.ts";
 import { ok } from "../../../src/base/result.ts";
+import { SILENT_LOG } from "../../manager/support/test-store.ts";
 
 const SERVICE = "web";
 
@@ -78,7 +79,7 @@ export class WaitingCaddy {
   }
 
   async startDaemon(): Promise<void> {
-    this.#files = await WaitFiles.open(this.caddy.waitDirectory!, this.room, console.error);
+    this.#files = await WaitFiles.open(this.caddy.waitDirectory!, this.room, SILENT_LOG);
   }
 
   stopDaemon(): void {

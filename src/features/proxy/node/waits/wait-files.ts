@@ -5,8 +5,12 @@ import { join } from "node:path";
 import { OperationalError } from "../../../../base/errors.ts";
 import { FLAG_PREFIX, QUESTIONS, SOCKET_NAME, WAIT_DIRECTORY } from "../../core/waits/protocol.ts";
 import { MAX_WAITING, type WaitingRoom } from "./waiting-room.ts";
+import { admit, type Entrance } from "../../../../api/access/admit.ts";
+import type { Log } from "../../../../system/log.ts";
 
 const WORD = /^[\w-]{0,64}$/;
+/** Only its container and the host's root can reach the socket. */
+const PROXY = { kind: "anonymous", name: "proxy" } as const;
 
 export function waitPathOf(pid: number): string {
   return `/proc/${pid}/root${WAIT_DIRECTORY}`;
@@ -31,13 +35,11 @@ export class WaitFiles {
     this.#server = server;
   }
 
-  static async open(
-    path: string,
-    room: WaitingRoom,
-    onError: (error: unknown) => void,
-  ): Promise<WaitFiles> {
+  static async open(path: string, room: WaitingRoom, log: Log): Promise<WaitFiles> {
+    const onError = (error: unknown): void => log.error("a wait has failed", { error });
+    const entrance: Entrance = { name: "waits", identify: () => PROXY, log };
     const server = createServer({ requestTimeout: 0 }, (request, response) => {
-      respond(room, request, response).catch((error: unknown) => {
+      respond(room, entrance, request, response).catch((error: unknown) => {
         response.destroy();
         onError(error);
       });
@@ -75,10 +77,12 @@ export class WaitFiles {
 
 async function respond(
   room: WaitingRoom,
-  { url = "" }: IncomingMessage,
+  entrance: Entrance,
+  request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const [path, text] = url.split("?");
+  admit(request, "read service", entrance);
+  const [path, text] = (request.url ?? "").split("?");
   const query = new URLSearchParams(text);
   const question = QUESTIONS.find((each) => `/${each}` === path);
   const serviceId = query.get("service") ?? "";
