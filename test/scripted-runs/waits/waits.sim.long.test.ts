@@ -3,7 +3,7 @@ import { WAIT_LIMIT_MS } from "../../../src/features/proxy/core/waits/protocol.t
 import { ABSENCE_LIMIT_MS } from "../../../src/features/proxy/manager/waits/absences.ts";
 import { describeEndpoint } from "../../../src/manager/assignment/describe-networks.ts";
 import { withLastResort } from "../../../src/manager/overlays/last-resorts.ts";
-import { NodeSpec_Availability } from "../../../src/model/generated/types.ts";
+import { NodeSpec_Availability, makePlacement } from "../../../src/model/generated/types.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
 import { shutDown } from "../../simulator/shut-down.ts";
 import { WaitScene, type Form } from "./scene.ts";
@@ -106,6 +106,27 @@ test.serial("waits: none for data that nothing brings back, or for a stopped sit
   scene.home.losePower();
   await cluster.sim.advance(10_000);
 
+  t.false(scene.isAwayOn(survivor));
+});
+
+test.serial("waits: none for a container that no other host can run", async (t) => {
+  const scene = await WaitScene.up();
+  const { volumes, cluster, home } = scene;
+  const [tied, survivor] = cluster.machines.filter((each) => each !== home) as [
+    SimMachine,
+    SimMachine,
+  ];
+  const placement = makePlacement({ constraints: [`node.id==${volumes.idOf(tied.name)}`] });
+  await volumes.do(() =>
+    cluster.operator.alter("shop_web", (spec) => ({ ...spec, task: { ...spec.task, placement } })),
+  );
+  await cluster.sim.advance(30_000);
+  t.is(volumes.hostOf("shop_web"), tied.name);
+
+  await scene.cutPower(tied);
+  await cluster.sim.advance(3000);
+
+  t.not((await cluster.sim.finish(scene.ask(survivor, "enter"))).verdict, "refuse");
   t.false(scene.isAwayOn(survivor));
 });
 

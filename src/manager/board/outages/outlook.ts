@@ -1,6 +1,10 @@
 import type { BoardOutage } from "../../../model/board/messages.ts";
 import { ageText } from "../../../model/board/text.ts";
-import { UpdateStatus_UpdateState, type Task } from "../../../model/generated/types.ts";
+import {
+  UpdateStatus_UpdateState,
+  type Task,
+  type Service,
+} from "../../../model/generated/types.ts";
 import { conditionOf, isDown } from "../../../model/node/condition.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { FAILOVER_SILENCE_MS } from "../../../model/node/timers.ts";
@@ -18,6 +22,7 @@ import { isBound } from "../../volumes/core/volume-rule.ts";
 import type { Situation } from "../situation.ts";
 import { currentOf, failuresOf } from "../tiles.ts";
 import type { Outage } from "./service-outage.ts";
+import type { ReadTx } from "../../store/store.ts";
 
 const ROUNDING_MS = 5000;
 /** After this delay, Skein no longer promises that a step succeeds without the operator. */
@@ -94,13 +99,18 @@ function replacementOutlook(
   const { tx, facts } = situation;
   const host = nodeName(tx, nodeId);
   if (isBound(facts.volumes(tx), task)) return manual(`It waits for ${host}, which has its data.`);
-  const cannotMove =
-    isPerNode(service) ||
-    isPinned(service, task, tx.nodes.all()) ||
-    !mayRestart(task, tasksInSlotOf(tx, task));
-  if (cannotMove) return manual(`It can run on no other node, and waits for ${host}.`);
+  if (cannotMove(tx, service, task))
+    return manual(`It can run on no other node, and waits for ${host}.`);
   const dueMs = downSinceMs(situation, nodeId) + downPatienceMs(tx, task);
   return countdown(situation, "another node", dueMs);
+}
+
+export function cannotMove(tx: ReadTx, service: Service, task: Task): boolean {
+  return (
+    isPerNode(service) ||
+    isPinned(service, task, tx.nodes.all()) ||
+    !mayRestart(task, tasksInSlotOf(tx, task))
+  );
 }
 
 /** The store has only the time of the node's latest change. */

@@ -55,6 +55,10 @@ export function works(tx: ReadTx, task: Task): boolean {
   return !isLost(tx, task) && workedLast(task);
 }
 
+export function findsNoNode(task: Task): boolean {
+  return isWanted(task) && isUnassigned(task) && task.status.err !== "";
+}
+
 function workedLast(task: Task): boolean {
   return isServing(task) && !hasStopped(task.status) && !troubleOf(task) && !hasNeverListened(task);
 }
@@ -93,8 +97,7 @@ function diagnose(tx: ReadTx, { spec, updateStatus }: Service, tasks: readonly T
   if (trouble)
     return ["unhealthy", trouble === "silent" ? "does not answer" : "fails its health check"];
   if (isCrashing || hasFailed(current)) return ["crash", "has exited"];
-  if (isWanted(current) && isUnassigned(current) && current.status.err !== "")
-    return ["unplaced", "waits for a node"];
+  if (findsNoNode(current)) return ["unplaced", "waits for a node"];
   return tasks.every(isWanted) ? ["new", "is starting"] : ["restarting", "is restarting"];
 }
 

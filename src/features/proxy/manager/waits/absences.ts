@@ -6,7 +6,11 @@ import {
   isStoppedByDeployment,
   projectOf,
 } from "../../../../manager/board/outages/maintenance.ts";
-import { outageOf, type Outage } from "../../../../manager/board/outages/service-outage.ts";
+import {
+  outageOf,
+  type Outage,
+  findsNoNode,
+} from "../../../../manager/board/outages/service-outage.ts";
 import { isJob } from "../../../../manager/orchestrator/mode.ts";
 import { createdAtMs, newestOf } from "../../../../manager/orchestrator/task-order.ts";
 import { isUpdating } from "../../../../manager/orchestrator/update/update-slots.ts";
@@ -22,6 +26,8 @@ import { allProxiesWait } from "../../core/plan/route-table.ts";
 import { servingTasks } from "../../core/plan/proxy-state.ts";
 import { findProxy } from "../../../../model/proxy/proxy-service.ts";
 import { reloadReportOf } from "../../../../model/proxy/reload.ts";
+import { cannotMove } from "../../../../manager/board/outages/outlook.ts";
+import { currentOf } from "../../../../manager/board/tiles.ts";
 
 /** A site may work without a service that does not return, so requests wait for it no longer. */
 export const ABSENCE_LIMIT_MS = 120_000;
@@ -68,8 +74,13 @@ function waitReason(tx: ReadTx, outage: Outage, nowMs: number): "data" | "replac
   if (nowMs - startMsOf(tx, outage) > ABSENCE_LIMIT_MS) return undefined;
   if (cause === "restarting" || (cause === "release" && isUpdating(service))) return "replacement";
   if (cause !== "hostDown" && cause !== "hostSick") return undefined;
-  if (!writesStorage(service.spec.task)) return "replacement";
+  if (!writesStorage(service.spec.task)) return isStuck(tx, service) ? undefined : "replacement";
   return LABELS.standby.read(service.spec.annotations.labels) === "auto" ? "data" : undefined;
+}
+
+function isStuck(tx: ReadTx, service: Service): boolean {
+  const task = currentOf(tx.tasks.ofService(service.id));
+  return task !== undefined && (findsNoNode(task) || cannotMove(tx, service, task));
 }
 
 /** Comes from the store, so that an election does not begin a long absence again. */
