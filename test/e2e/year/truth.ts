@@ -28,13 +28,11 @@ export function untruths(evidence: Evidence): readonly string[] {
 
 function exitStatuses({ deployments, visits }: Evidence): readonly string[] {
   return deployments.flatMap(({ site, version, code, startMs, endMs }) => {
-    const isLive = visits.some(
-      (each) =>
-        each.site === site &&
-        each.version === version &&
-        each.startMs >= startMs &&
-        each.startMs <= endMs,
-    );
+    const later = visits.filter((each) => each.site === site && each.startMs >= startMs);
+    const during = later.filter((each) => each.startMs <= endMs);
+    // A change of a label can end between two visits.
+    const witnesses = during.length > 0 ? during : later.slice(0, 1);
+    const isLive = witnesses.some((each) => each.version === version);
     if (isLive === (code === 0)) return [];
     return `up exited with ${code}, but ${site} ${isLive ? "serves" : "does not serve"} its release`;
   });
