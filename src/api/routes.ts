@@ -7,6 +7,7 @@ import type { LocalEngine } from "./engine/local-engine.ts";
 import type { EventRing } from "./events/event-ring.ts";
 import { eventRoutes } from "./events/events.ts";
 import { backupRoutes } from "./swarm/backup.ts";
+import { CLIENT_SCRIPT_ROUTE } from "./swarm/client-script.ts";
 import { explainRoutes } from "./swarm/explain.ts";
 import { JOB_ROUTES } from "./automation/jobs.ts";
 import { keptLogRoutes, logRoutes } from "./objects/logs.ts";
@@ -75,6 +76,7 @@ export function apiRoutes(
     ...monitoringRoutes(monitor),
     ...swarmRoutes({ node }),
     ...tokenRoutes(entropy),
+    CLIENT_SCRIPT_ROUTE,
     ...backupRoutes(node),
     ...serviceRoutes({ entropy, engine }),
     ...JOB_ROUTES,

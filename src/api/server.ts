@@ -68,9 +68,9 @@ export class ApiServer {
   readonly #engine: LocalEngine | undefined;
   readonly #proxy: EngineProxy;
   readonly #events: EventRing;
-  readonly #servers: AnyServer[] = [];
+  readonly #servers = new Set<AnyServer>();
   /** Tracked separately, because the HTTP server sees a TLS socket only after the handshake. */
-  readonly #tlsSockets = new Set<Socket>();
+  readonly #tlsSockets = new Map<Socket, AnyServer>();
   /** Streaming requests, which are aborted on shutdown without a grace period. */
   readonly #streams = new Set<AbortController>();
   readonly #tunnels = new Set<Tunnel>();
@@ -107,16 +107,29 @@ export class ApiServer {
     }
   }
 
+  /** Adds a token listener. Returns a function that closes it, and its connections after a grace period. */
+  async add(listener: Listener & { readonly needsToken: true }): Promise<() => void> {
+    const server = await this.#listen(listener, undefined);
+    return () => {
+      const cancel = this.#deps.clock.after(DRAIN_MS, () => {
+        for (const [socket, owner] of this.#tlsSockets) if (owner === server) socket.destroy();
+      });
+      this.#servers.delete(server);
+      void closeServer(server).then(cancel);
+      this.#deps.log.info("API no longer listening", { address: listener.address });
+    };
+  }
+
   /** Stops accepting connections, aborts streams and drains other requests. */
   async close(): Promise<void> {
     this.#closing = true;
     for (const stream of this.#streams) stream.abort(new OperationalError("cancelled", "Closing"));
     for (const tunnel of this.#tunnels) tunnel.drain();
     const drained = new AbortController();
-    const closed = Promise.all(this.#servers.map(closeServer)).then(() => drained.abort());
+    const closed = Promise.all([...this.#servers].map(closeServer)).then(() => drained.abort());
     await this.#deps.clock.sleep(DRAIN_MS, drained.signal);
     for (const server of this.#servers) server.closeAllConnections();
-    for (const each of [...this.#tlsSockets, ...this.#tunnels]) each.destroy();
+    for (const each of [...this.#tlsSockets.keys(), ...this.#tunnels]) each.destroy();
     this.#events.close();
     this.#engine?.close();
     await closed;
@@ -126,7 +139,7 @@ export class ApiServer {
     await this.close();
   }
 
-  async #listen(settings: Listener, tls: ServerOptions | undefined): Promise<void> {
+  async #listen(settings: Listener, tls: ServerOptions | undefined): Promise<AnyServer> {
     const { log } = this.#deps;
     const { address: host, needsToken } = settings;
     const tokens = needsToken && must(this.#deps.tokens, "auth=token needs the node's tokens");
@@ -174,7 +187,8 @@ export class ApiServer {
     await listenOn(server, host, { log, secured, group, inheritedSockets });
     // For example, accept fails when file descriptors run out.
     server.on("error", ({ message: reason }) => log.warn("API server", { address: host, reason }));
-    this.#servers.push(server);
+    this.#servers.add(server);
+    return server;
   }
 
   #trackTlsSockets(server: AnyServer, host: string): void {
@@ -182,7 +196,7 @@ export class ApiServer {
       this.#deps.log.warn("a client was refused", { address: host, reason: error.message }),
     );
     server.on("connection", (socket: Socket) => {
-      this.#tlsSockets.add(socket);
+      this.#tlsSockets.set(socket, server);
       socket.once("close", () => this.#tlsSockets.delete(socket));
     });
   }
@@ -367,6 +381,6 @@ function closeServer(server: AnyServer): Promise<void> {
 }
 
 /** Idle keep-alive connections would delay shutdown. */
-function closeIdle(servers: readonly AnyServer[]): void {
+function closeIdle(servers: Iterable<AnyServer>): void {
   for (const server of servers) server.closeIdleConnections();
 }

@@ -31,6 +31,7 @@ import {
 } from "./engine/host-networks.ts";
 import { currentMembership, forceNewCluster } from "./lifecycle/force-cluster.ts";
 import { Supervisor } from "./lifecycle/supervisor.ts";
+import type { ClusterSettings } from "./manager/cluster-settings.ts";
 import { DEFAULT_CLUSTER_SPEC } from "./manager/initial-objects.ts";
 import type { Manager } from "./manager/manager.ts";
 import { leadsNewCluster, prepareInit } from "./membership/create-cluster.ts";
@@ -71,6 +72,10 @@ export class Daemon implements NodeControl {
 
   get member(): Member | undefined {
     return this.#supervisor.running?.member;
+  }
+
+  get settings(): ClusterSettings {
+    return this.#supervisor.changes.settings;
   }
 
   get hostNetworks(): HostNetworks | undefined {

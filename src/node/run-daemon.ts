@@ -3,7 +3,6 @@ import { mutualTls } from "../api/http/tls.ts";
 import { ApiServer } from "../api/server.ts";
 import { OperationalError, messageOf } from "../base/errors.ts";
 import { x509Certificates } from "../security/certificates.ts";
-import { untilAborted } from "../system/async/deadline.ts";
 import type { Context } from "../system/context.ts";
 import type { Log } from "../system/log.ts";
 import { realClock } from "../system/real/clock.ts";
@@ -25,6 +24,7 @@ import { checkConfiguration } from "./config/check-config.ts";
 import type { Configuration } from "./config/configuration.ts";
 import { ConfigReloader } from "./config/reload.ts";
 import { tokenAccess } from "./config/token-access.ts";
+import { serveTokenPort } from "./config/token-port.ts";
 import type { DaemonOptions } from "./config/daemon-options.ts";
 import { Daemon } from "./daemon.ts";
 import { queryDocker } from "./engine/docker-socket.ts";
@@ -134,7 +134,7 @@ async function serveApi(
     markStarted();
     log.info("ready", { address: hosts.join(", ") });
     await notifyReady(log);
-    await untilAborted(signal);
+    await serveTokenPort({ ...context, daemon, api, hosts }, signal);
     log.info("stopping");
     // The API stays open for the tasks that use it.
     if (await isHostStopping())

@@ -65,7 +65,7 @@ const connectionOf = memoize((socket: Socket): Connection => {
 /** For other listeners. Ignoring a token would give its client the listener's rights instead. */
 export function callerWithoutToken({ headers, socket }: IncomingMessage): Identity {
   if (headers.authorization?.includes(TOKEN_PREFIX) !== true) return callerAt(socket);
-  return refuse("This address accepts no tokens: use one that skeind serves with ,auth=token");
+  return refuse("This address accepts no tokens: use a manager's port for tokens");
 }
 
 /** Removes the header, so that no route or engine receives it. */

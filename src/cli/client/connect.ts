@@ -32,6 +32,7 @@ export async function connect(
     (isForOneHost ? context?.namedHost : context?.host) ?? chooseHost(flags.host, cli.env);
   const token = cli.env["SKEIN_TOKEN"]?.trim();
   if (token) return (await import("./token-agent.ts")).tokenClient(host, token, cli);
+  if (/^tcp:.*,/.test(host)) refuse("several addresses need a token: set SKEIN_TOKEN, or name one");
   if (host.startsWith("ssh://")) {
     const { parseSshHost } = await import("./remote/ssh.ts");
     const { SshLogin } = await import("./remote/ssh-login.ts");

@@ -7,15 +7,11 @@ import { ago, humanDuration } from "../../cli/format/ago.ts";
 import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { printListing, type ListingStyle, type Row } from "../../cli/format/listing.ts";
 import type { CreatedTokenJson, TokenJson } from "../../api/json/token-json.ts";
+import { addressNote } from "./token-address.ts";
 
 const PATH = "/skein/tokens";
 const DAY_SECONDS = 86_400;
 const DEFAULT_DAYS = 90;
-
-const LISTENER_NOTE =
-  "A manager accepts tokens only at an address for them, and has none by default. If you have not yet, add\n" +
-  '  host: ["tcp://0.0.0.0:2376,auth=token"]\n' +
-  "to /etc/skein/skeind.yaml on each manager, and restart skeind. Clients set SKEIN_HOST=tcp://MANAGER:2376.\n";
 
 const STYLE: ListingStyle = {
   table: "{{.Name}}\t{{.Role}}\t{{.Stacks}}\t{{.Expires}}\t{{.Created}}\t{{.CreatedBy}}",
@@ -36,8 +32,8 @@ const create = defineCommand({
   usage: "[OPTIONS] [NAME]",
   summary: "Create a token, and print it once",
   details:
-    "A client sets SKEIN_TOKEN to it, and SKEIN_HOST to an address that a manager serves with " +
-    "'skeind --host tcp://0.0.0.0:2376,auth=token'. The name is the author of its changes.",
+    "A client sets SKEIN_TOKEN to it, and SKEIN_HOST to the managers' addresses with the port of " +
+    "'skein swarm update --token-port'. The name is the author of its changes.",
   examples: [
     ["skein token create --stack shop --for 90d ci", "Let a pipeline deploy the stack shop"],
     ["skein token create --role viewer grafana", "Let a dashboard read"],
@@ -65,7 +61,7 @@ const create = defineCommand({
     const created = await client.post<CreatedTokenJson>(PATH, body);
     stdout.write(`${created.Token}\n`);
     stderr.write(`Token ${created.Name} expires at ${created.ExpiresAt}. It is not shown again.\n`);
-    if (!client.hasToken) stderr.write(LISTENER_NOTE);
+    if (!client.hasToken) stderr.write(await addressNote(client));
   },
 });
 

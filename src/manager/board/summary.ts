@@ -12,6 +12,7 @@ import {
   rootProblems,
   spareManagers,
 } from "./problems/cluster-problems.ts";
+import { tokenPortProblems } from "./problems/token-port-problems.ts";
 import { leadOf } from "./outages/lead.ts";
 import { leaderlessLead } from "./outages/leaderless.ts";
 import { joinByCause, withoutCause } from "./problems/causes.ts";
@@ -64,6 +65,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...rebalanceProblems(situation),
     ...networkProblems(situation),
     ...exposureProblems(situation),
+    ...tokenPortProblems(situation),
     ...rootProblems(situation),
   ];
   const cluster = clusterTitle(tx);

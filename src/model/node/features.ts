@@ -115,6 +115,7 @@ export const FEATURES = {
   leftovers: sinceLevel(2, "removal of leftovers"),
   cutovers: sinceLevel(2, "cutovers by the leader"),
   waits: sinceLevel(2, "waiting requests"),
+  tokenPort: sinceLevel(2, "the cluster's port for tokens"),
   confirmedReplies: sinceLevel(2, "confirmed replies"),
 } as const satisfies Readonly<Record<string, Feature>>;
 

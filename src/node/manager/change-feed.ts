@@ -3,6 +3,7 @@ import type { Change, ChangeOf, Commit, Store } from "../../manager/store/store.
 import { STANDBYS } from "../../manager/volumes/volume-records.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 import { SCALING_RECORDS } from "../../manager/replicated-store/records/balancing-records.ts";
+import { ClusterSettings } from "./cluster-settings.ts";
 
 export interface ChangeSource {
   readonly store: Pick<Store, "onCommit"> & Partial<Pick<Store, "view">>;
@@ -16,6 +17,7 @@ type Listener = (change: ClusterChange) => void;
 
 /** Publishes cluster changes. Subscriptions survive restarts of this node's manager. */
 export class ChangeFeed {
+  readonly settings = new ClusterSettings();
   readonly #listeners = new Set<Listener>();
   readonly #taskListeners = new Set<(change: TaskChange) => void>();
 
@@ -33,7 +35,8 @@ export class ChangeFeed {
   /** Forwards the manager's commits once it has caught up. Returns a function that unsubscribes. */
   follow(manager: ChangeSource): () => void {
     let caughtUp = false;
-    return manager.store.onCommit((commit) => {
+    const stopSettings = this.settings.follow(manager.store);
+    const stop = manager.store.onCommit((commit) => {
       caughtUp ||= isNew(manager, commit);
       if (!caughtUp) return;
       for (const change of commit.changes) {
@@ -45,6 +48,10 @@ export class ChangeFeed {
         for (const listener of this.#listeners) listener(published);
       }
     });
+    return () => {
+      stop();
+      stopSettings();
+    };
   }
 
   #publishTask({ store }: ChangeSource, change: ChangeOf<"task">): void {

@@ -67,6 +67,7 @@ export class Member implements ManagerHost {
   isEngineMissing = false;
   /** Set while the agent continues after a disk failure. The managers get it as the node's fault. */
   diskFault: string | undefined;
+  tokenPortFailure: string | undefined;
   /** The cluster's `skein.cleanup`, as of the latest session. */
   cleansUp = false;
   disks: () => Promise<readonly Disk[]> = async () => [];

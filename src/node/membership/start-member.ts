@@ -33,6 +33,7 @@ import { FormerIdentities } from "../engine/former-identities.ts";
 import { NodeCleanup } from "../disks/node-cleanup.ts";
 import { nodeDisks } from "../disks/node-disks.ts";
 import type { NodeDescription } from "../../model/generated/types.ts";
+import { LABELS } from "../../model/labels/table.ts";
 import { LazyPools } from "../standby/lazy-pools.ts";
 import type { DockerVolumes } from "../../worker/engine/volumes/docker-volumes.ts";
 import { probeHost } from "../../system/real/probe-host.ts";
@@ -117,7 +118,7 @@ export function startMember(
     followSites: waits.follow,
     onTaskChange: waits.onTaskChange,
     ...hostSeams(deps, () => member),
-    describe: (signal) => describeMember(deps, { engine, hostNetworks, dataPath }, signal),
+    describe: (signal) => describeMember(deps, { engine, hostNetworks, member }, dataPath, signal),
     ...engineFallback(deps),
   };
   const member: Member = new Member(memberDeps, memberOptions);
@@ -140,11 +141,8 @@ export function startMember(
 
 async function describeMember(
   { options, networkLack, clock }: DaemonDeps,
-  {
-    engine,
-    hostNetworks,
-    dataPath,
-  }: Pick<RunningMember, "engine" | "hostNetworks"> & { readonly dataPath: NodeState["dataPath"] },
+  { engine, hostNetworks, member }: Pick<RunningMember, "engine" | "hostNetworks" | "member">,
+  dataPath: NodeState["dataPath"],
   signal: AbortSignal,
 ): Promise<NodeDescription> {
   const encryption = await hostNetworks?.networks.encryption(signal);
@@ -154,6 +152,7 @@ async function describeMember(
     ...options.labels,
     ...(await rebootLabels(clock.wallMs())),
     ...(await restartLabels()),
+    ...(member.tokenPortFailure && { [LABELS.tokenPortFailure.key]: member.tokenPortFailure }),
   };
   const description = await describeNode(engine, { ...options, labels }, support, signal);
   return hostNetworks ? withDataPath(description, dataPath) : description;

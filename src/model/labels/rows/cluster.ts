@@ -2,6 +2,7 @@ import { internalLabel, label } from "../schema/label.ts";
 import { NAME, listOf } from "../schema/container-types.ts";
 import { TEXT, choice, type ValueType } from "../schema/value-types.ts";
 import { parseBytes } from "../../../base/notation/byte-size.ts";
+import { parsePortNumber } from "../../../base/notation/host-port.ts";
 import { bytesText } from "../../board/text.ts";
 import { err, ok } from "../../../base/result.ts";
 import { durationText } from "../../duration-text.ts";
@@ -19,6 +20,23 @@ const LOG_AGE: ValueType<number> = {
       : err("it must be off, or hours or days from 1h to 90d, such as 7d");
   },
   format: (ms) => (ms === 0 ? "off" : durationText(ms)),
+};
+
+/** Lower ports belong to the host's programs and the proxy. The others are Skein's defaults. */
+const MIN_TOKEN_PORT = 1024;
+const OWN_PORTS = [2377, 2378];
+
+/** Read as 0 for "off". */
+const TOKEN_PORT: ValueType<number> = {
+  name: "port",
+  parse: (text) => {
+    if (text === "off") return ok(0);
+    const port = parsePortNumber(text) ?? 0;
+    return port >= MIN_TOKEN_PORT && !OWN_PORTS.includes(port)
+      ? ok(port)
+      : err("it must be off, or a port from 1024 to 65535 except 2377 and 2378, such as 2376");
+  },
+  format: (port) => (port === 0 ? "off" : String(port)),
 };
 
 /** The rows of `LABELS` that configure the cluster and its nodes. */
@@ -94,6 +112,25 @@ export const CLUSTER_LABELS = {
       option: { flag: "keep-logs", example: ["7d", "Let logs outlive their tasks and hosts"] },
     },
   }),
+  tokenPort: label({
+    key: "skein.token-port",
+    scopes: ["cluster"],
+    type: TOKEN_PORT,
+    default: "off",
+    description: "TCP port at which every manager accepts API tokens, on all its addresses",
+    setting: {
+      title: "Token port",
+      onInvalid: "reject",
+      replacesTasks: false,
+      support: { feature: "tokenPort", onlyManagers: true },
+      option: { flag: "token-port", example: ["2376", "Let pipelines connect with tokens"] },
+    },
+  }),
+  tokenPortFailure: internalLabel(
+    "io.skein.access.token-port-failure",
+    "engine",
+    "Why the manager cannot open the port for tokens",
+  ),
   cleanupSupport: internalLabel(
     "io.skein.disks.cleanup",
     "engine",
