@@ -6,6 +6,9 @@ import { startDocker } from "./docker-cli.ts";
 
 export interface ImageInspection {
   readonly Id?: string;
+  readonly Os?: string;
+  readonly Architecture?: string;
+  readonly Variant?: string;
   readonly RepoDigests?: readonly string[] | null;
   readonly RootFS?: { readonly Layers?: readonly string[] };
   readonly Config?: {

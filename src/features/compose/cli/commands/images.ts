@@ -41,7 +41,7 @@ export const build = defineCommand({
       ok<string>,
     ),
     noCache: switchFlag("no-cache", "Run every step again"),
-    pull: switchFlag("pull", "Pull newer base images"),
+    pull: switchFlag("pull", "Pull newer base images, also for later builds"),
     quiet,
     takeLock: TAKE_LOCK_FLAG,
     withDependencies: switchFlag("with-dependencies", "Include the services' dependencies"),
@@ -77,6 +77,7 @@ export const build = defineCommand({
           noBuild: false,
           build: true,
           args,
+          bases: flags.pull === true ? { updated: new Set() } : undefined,
         }),
     );
   },

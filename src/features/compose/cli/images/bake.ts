@@ -105,7 +105,7 @@ async function checkBase(
 }
 
 /** Returns the exit code of `docker`, or undefined if it is not installed. */
-async function runOnBuilder(
+export async function runOnBuilder(
   context: CommandContext,
   call: DockerCall,
 ): Promise<number | undefined> {

@@ -10,6 +10,7 @@ import type { Project } from "../files/read-project.ts";
 import { planBuild, type BuildPlan } from "./bake-file.ts";
 import { withBuiltImages } from "./bake.ts";
 import { builtWithArgs, repeatedArgs, withBuildArgs } from "./build-args.ts";
+import { pullBases } from "./pull-bases.ts";
 import { RecordedArgs, type BuildArgs } from "./recorded-args.ts";
 import { inspectOnBuilder, inspectOnManager } from "../../../images/cli/inspect-image.ts";
 import {
@@ -39,6 +40,8 @@ export interface BuildOptions {
   readonly build?: boolean | undefined;
   /** The values of `--build-arg`. Needs `build`. */
   readonly args?: BuildArgs;
+  /** Pulls the base images first. `updated` are the services whose own image is pulled too. */
+  readonly bases?: { readonly updated: ReadonlySet<string> } | undefined;
   /** Builds, but pushes nothing. */
   readonly plan?: boolean;
 }
@@ -100,7 +103,9 @@ export async function buildProject(
     pushed.push(image);
     return image.Reference;
   };
-  await withBuiltImages(context, withBuildArgs(project, plan, args), fresh, async (privateTags) => {
+  const withArgs = withBuildArgs(project, plan, args);
+  await prepareBases(context, withArgs, fresh, options);
+  await withBuiltImages(context, withArgs, fresh, async (privateTags) => {
     for (const image of images) {
       const source = privateTags.get(image) ?? image;
       const name = await storeNameOf(context, project.name, image);
@@ -116,6 +121,20 @@ export async function buildProject(
   });
   await warnOfOtherPlatforms(context, pushed, platformAdvice);
   return { project: { ...project, model: { ...project.model, services } }, inspections };
+}
+
+async function prepareBases(
+  context: CommandContext,
+  project: Project,
+  images: readonly string[],
+  { bases, plan: isPlan = false }: BuildOptions,
+): Promise<void> {
+  if (!bases) return;
+  const plan = planBuild(project);
+  const services = images.flatMap((image) => plan.targets.get(image)?.service ?? []);
+  const tags = [...project.model.services.values()].flatMap(({ build }) => build?.tags ?? []);
+  const local = [...localImages(project, plan).values(), ...tags];
+  await pullBases(context, project, { ...bases, services, local, isPlan });
 }
 
 function platformAdvice(platforms: readonly string[]): string {

@@ -58,7 +58,8 @@ export async function prepareImages(
   const pins = new ProjectPins(context, recorded, options.existing, options);
   const existing = options.existing.filter((each) => trust?.keeps(each) !== false);
   const local = await servicesWithLocalImage(context, project, pins, options);
-  const built = await buildProject(context, project, { ...options, selected: local });
+  const bases = options.pull === "always" ? { updated: selected } : undefined;
+  const built = await buildProject(context, project, { ...options, selected: local, bases });
   const chosen = await pinServices(context, built.project, pins, { ...options, existing, local });
   const [inspections, unpulled] = [new Map(built.inspections), new Map<string, string>()];
   const pulled = [...chosen].filter(([key]) => selected.has(key) && !local.has(key));
