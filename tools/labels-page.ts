@@ -1,5 +1,7 @@
-/** Generates the tables of docs/reference/labels.md from the table of labels. A test fails if they are stale. */
+/** Generates the reference of labels and `x-skein` from the table of labels. A test fails if it is stale. */
 import { writeFileSync } from "node:fs";
-import { PAGE, labelsPage } from "./labels-page/render.ts";
+import { settingsSchema } from "../src/features/compose/core/x-skein/schema.ts";
+import { KEYS_PAGE, PAGE, SCHEMA, labelsPage } from "./labels-page/render.ts";
 
-writeFileSync(PAGE, await labelsPage());
+for (const page of [PAGE, KEYS_PAGE]) writeFileSync(page, await labelsPage(page));
+writeFileSync(SCHEMA, settingsSchema());

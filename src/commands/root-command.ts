@@ -35,8 +35,11 @@ Start here:
   skein ps                      see where its tasks run
   skein logs web                read the output of its service web
 
-Run 'skein COMMAND --help' for examples and all options
+Run 'skein COMMAND --help' for examples, and 'skein help x-skein' for settings
 `;
+
+/** The only subject of `skein help` that is no command. */
+export const HELP_TOPIC = "x-skein";
 
 const HIDDEN = { summary: "", isHidden: true };
 
@@ -47,7 +50,11 @@ export function runRoot(args: readonly string[], cli: CliEnvironment): Promise<v
 export function rootCommand(cli: CliEnvironment): ParentCommand {
   const enter = (name: string) => (line: readonly string[], options: GlobalOptions) =>
     runWords([name, ...line], cli, options);
-  const help = async (line: readonly string[]): Promise<void> => runRoot([...line, "--help"], cli);
+  const help = async (line: readonly string[]): Promise<void> => {
+    if (line[0] !== HELP_TOPIC) return runRoot([...line, "--help"], cli);
+    const { printSettingsHelp } = await import("../features/compose/cli/x-skein-help.ts");
+    printSettingsHelp(cli.stdout, line.slice(1));
+  };
   return {
     path: PROGRAM,
     summary: "Run services on a swarm of Docker hosts",

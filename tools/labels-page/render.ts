@@ -1,27 +1,33 @@
 import { readFileSync } from "node:fs";
 import { format, resolveConfig } from "prettier";
+import { settingKeys } from "../../src/features/compose/core/x-skein/keys.ts";
 import type { Label, Support } from "../../src/model/labels/schema/label.ts";
 import { ALL_LABELS, settingsOf, type SettingLabel } from "../../src/model/labels/table.ts";
 
 export const PAGE = "docs/reference/labels.md";
+export const KEYS_PAGE = "docs/reference/x-skein.md";
+export const SCHEMA = "docs/reference/x-skein.schema.json";
 
 /** A generated table lies between its two comments. The rest of the page is prose. */
 const TABLE = /(<!-- generated: (\w+) -->)[^]*?(<!-- end -->)/g;
 
 const TABLES: Readonly<Record<string, () => readonly (readonly string[])[]>> = {
-  settings: () => [
-    ["label", "set on", "value", "default", "effect"],
-    ...settingsOf().map((row) => [
-      nameOf(row),
-      scopesOf(row),
-      row.type.choices?.map(code).join(", ") ?? row.type.name,
-      code(row.default),
-      row.description,
+  keys: () => [
+    ["key", "value", "default", "effect", "label", "replaces tasks", "applied by"],
+    ...settingKeys().map((key) => [
+      code(key.name) + (key.isProjectKey ? " (project)" : ""),
+      key.choices?.map(code).join(", ") ?? `${key.row.type.name}, such as ${code(key.example)}`,
+      code(key.default),
+      key.description,
+      nameOf(key.row),
+      ...rolloutOf(key.row),
     ]),
   ],
-  usage: () => [
-    ["label", "flag", "Compose key", "replaces tasks", "applied by", "invalid value"],
-    ...settingsOf().map(usageOf),
+  settings: () => [
+    ["label", "set on", "value", "default", "effect", "set with", "replaces tasks", "applied by"],
+    ...settingsOf()
+      .filter(({ setting, scopes }) => !setting.option?.composeKey || scopes.length > 1)
+      .map(settingOf),
   ],
   internal: () => [
     ["label", "on", "meaning"],
@@ -34,8 +40,8 @@ const TABLES: Readonly<Record<string, () => readonly (readonly string[])[]>> = {
 };
 
 /** Returns the page with its tables written from the table of labels. */
-export async function labelsPage(): Promise<string> {
-  const page = readFileSync(PAGE, "utf8").replace(
+export async function labelsPage(path = PAGE): Promise<string> {
+  const page = readFileSync(path, "utf8").replace(
     TABLE,
     (_, start: string, name: string, end: string) => {
       const [head = [], ...rows] = TABLES[name]?.() ?? [];
@@ -43,18 +49,29 @@ export async function labelsPage(): Promise<string> {
       return [start, lines.join("\n"), end].join("\n\n");
     },
   );
-  return format(page, { ...(await resolveConfig(PAGE)), parser: "markdown" });
+  return format(page, { ...(await resolveConfig(path)), parser: "markdown" });
 }
 
-function usageOf(row: SettingLabel): readonly string[] {
-  const { option, setBy, replacesTasks, support, since, onInvalid } = row.setting;
+function settingOf(row: SettingLabel): readonly string[] {
+  const { option, setBy, onInvalid } = row.setting;
+  const onlyWarns = onInvalid === "warn" && row.type.name !== "text";
+  const setters = [option ? `--${option.flag}` : setBy?.flag, setBy?.composeKey];
   return [
     nameOf(row),
-    code(option ? `--${option.flag}` : setBy?.flag),
-    code(option?.composeKey ? `x-skein.${option.composeKey}` : setBy?.composeKey),
+    scopesOf(row),
+    row.type.choices?.map(code).join(", ") ?? row.type.name,
+    code(row.default),
+    row.description + (onlyWarns ? ". An invalid value only warns" : ""),
+    setters.filter(Boolean).map(code).join(", "),
+    ...rolloutOf(row),
+  ];
+}
+
+function rolloutOf({ setting }: SettingLabel): readonly string[] {
+  const { replacesTasks, support, since } = setting;
+  return [
     replacesTasks ? "yes" : "no",
     supportText(support) + (since ? ` of ${since} or newer` : ""),
-    row.type.name === "text" ? "" : onInvalid === "reject" ? "error" : "warning",
   ];
 }
 

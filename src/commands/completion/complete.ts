@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { CliEnvironment } from "../../cli/cli-environment.ts";
 import type { CommandDefinition } from "../../cli/command.ts";
 import { findTarget, isGroup } from "../find-command.ts";
-import { rootCommand } from "../root-command.ts";
+import { HELP_TOPIC, rootCommand } from "../root-command.ts";
 import { parseFlags } from "../../cli/flags/parse-flags.ts";
 import { objectNames } from "./object-names.ts";
 
@@ -32,7 +32,8 @@ async function candidates(
   const args = operands[0] === "help" ? operands.slice(1) : operands;
   if (args.length === 0) {
     if (isFlag) return options.flatMap(({ long }) => long ?? []);
-    return branches.flatMap(({ name, isHidden }) => (isHidden ? [] : name));
+    const names = branches.flatMap(({ name, isHidden }) => (isHidden ? [] : name));
+    return operands[0] === "help" ? [...names, HELP_TOPIC] : names;
   }
   const { target, line = [] } = (await findTarget(args)) ?? {};
   if (target === undefined) return [];

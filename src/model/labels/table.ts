@@ -1,5 +1,5 @@
 // Every label and driver option that Skein reads or writes. Validation, warnings, flags, Compose
-// keys, `inspect --pretty` and docs/reference/labels.md are derived from the rows (CONTRIBUTING.md).
+// keys with their schema, `inspect --pretty` and the reference are derived from the rows (CONTRIBUTING.md).
 // Settings are labels because all managers and tools preserve labels.
 
 import { BALANCING_LABELS } from "./rows/balancing.ts";

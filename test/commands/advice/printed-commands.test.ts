@@ -37,6 +37,7 @@ async function problemOf({ words, isDelimited }: PrintedCommand): Promise<string
   if (GLOBAL_OPTIONS.includes(first))
     return afterOption.length === 0 ? undefined : problemOf({ words: afterOption, isDelimited });
   if (first === "--help" || (!isDelimited && PROSE.includes(first))) return undefined;
+  if (/^help x-skein( --json)?$/.test(words.join(" "))) return undefined;
   const found = await findTarget(isDelimited ? words : words.map(withoutPunctuation));
   if (!found) return "no such command";
   const { target, line } = found;

@@ -149,6 +149,11 @@ test("package: has the entry recipes to which the manual links", (t) => {
   t.true(files.has("share/doc/skein/deploy/entry/nsupdate/update.sh"));
 });
 
+test("package: has the schema of x-skein", (t) => {
+  const files = prefixFiles(buildRecord(), "arm64");
+  t.true(files.has("share/doc/skein/docs/reference/x-skein.schema.json"));
+});
+
 test("packageToUpgrade: builds without git are the same only if their sources are", (t) => {
   const isUpgraded = (packageVersion: string, ownVersion: string): boolean | string => {
     const commit = packageVersion.split(".").at(-1)!;

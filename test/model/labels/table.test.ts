@@ -19,7 +19,7 @@ import { ALL_LABELS, LABELS, settingsOf } from "../../../src/model/labels/table.
 import { gatesFor } from "../../../src/model/node/feature-gate.ts";
 import { featuresNeededBy } from "../../../src/model/node/feature-use.ts";
 import { FEATURES, type Feature } from "../../../src/model/node/features.ts";
-import { PAGE, labelsPage } from "../../../tools/labels-page/render.ts";
+import { KEYS_PAGE, PAGE, labelsPage } from "../../../tools/labels-page/render.ts";
 import { filesUnder } from "../../support/project-files.ts";
 
 const ROWS = "src/model/labels/rows/";
@@ -161,9 +161,9 @@ for (const scope of ["service", "container"] as const) {
   }
 }
 
-test("docs/reference/labels.md: matches the table of labels (regenerate with npm run docs)", async (t) => {
-  const page = readFileSync(PAGE, "utf8");
+test("labels.md and x-skein.md: match the table of labels (regenerate with npm run docs)", async (t) => {
+  const pages = [PAGE, KEYS_PAGE].map((path) => readFileSync(path, "utf8"));
 
-  t.is(page, await labelsPage());
-  for (const { key } of ALL_LABELS) t.true(page.includes(`\`${key}`), key);
+  t.deepEqual(pages, [await labelsPage(PAGE), await labelsPage(KEYS_PAGE)]);
+  for (const { key } of ALL_LABELS) t.true(pages.join().includes(`\`${key}`), key);
 });

@@ -116,7 +116,8 @@ function suggestion(scope: Scope, key: string): string | undefined {
 function settingList(scope: Scope): string {
   const keys = SETTINGS.filter(({ scopes }) => scopes.includes(scope)).map(({ key }) => key);
   if (keys.length === 0) return "Skein ignores it";
-  const rest = keys.length > MAX_LISTED ? " and the others in docs/reference/labels.md" : "";
+  const page = scope === "service" ? "docs/reference/x-skein.md" : "docs/reference/labels.md";
+  const rest = keys.length > MAX_LISTED ? ` and the others in ${page}` : "";
   return `its settings are ${keys.slice(0, MAX_LISTED).join(", ")}${rest}`;
 }
 

@@ -8,7 +8,7 @@ import type { Located, LocatedMap } from "../located.ts";
 import type { Report } from "../report.ts";
 
 /** The keys of a service's `x-skein` that the top level can set for every service with data, or with a route. */
-const PROJECT_KEYS = ["standby", "confirm", "history", "history_size", "pool_size"];
+export const PROJECT_KEYS = ["standby", "confirm", "history", "history_size", "pool_size"];
 
 /** Reads the top-level `x-skein` as service labels. */
 export function readProjectSettings(document: LocatedMap, report: Report): Labels {
