@@ -112,9 +112,12 @@ export const PLAN_FLAG = switchFlag(
 );
 
 /** Added to every command that has `--format`. */
-const OUTPUT_FLAG = choiceFlag("output", "Print one document with all fields", ["json", "yaml"], {
-  short: "o",
-});
+const OUTPUT_FLAGS = {
+  output: choiceFlag("output", "Print one document with all fields", ["json", "yaml"], {
+    short: "o",
+  }),
+  json: switchFlag("json", "Same as -o json"),
+};
 
 /** Defines a command. The compiler checks that `run` reads only declared flags. */
 export function defineCommand<const Table extends FlagTable>(
@@ -122,7 +125,7 @@ export function defineCommand<const Table extends FlagTable>(
 ): CommandDefinition {
   const { run, interspersed = true, ...rest } = spec;
   const { shortNames } = spec;
-  const flags: Table = "format" in spec.flags ? { ...spec.flags, output: OUTPUT_FLAG } : spec.flags;
+  const flags: Table = "format" in spec.flags ? { ...spec.flags, ...OUTPUT_FLAGS } : spec.flags;
   return {
     ...rest,
     interspersed,
@@ -132,12 +135,11 @@ export function defineCommand<const Table extends FlagTable>(
       if (!parsed.ok) return err({ message: () => parsed.error, exitCode: EXIT.usage });
       if (parsed.value.helpAsked) return ok(undefined);
       const { flags: given, operands } = parsed.value;
-      const { format, output, watch }: FlagValues<FlagTable> = given;
-      if (format !== undefined && output !== undefined) {
-        return err({
-          message: () => "use only one of --format and --output",
-          exitCode: EXIT.usage,
-        });
+      const { format, output: typed, json, watch }: FlagValues<FlagTable> = given;
+      const output = json === true ? "json" : typed;
+      if ((format !== undefined && output !== undefined) || (typed ?? output) !== output) {
+        const names = json === true ? "--format, --output and --json" : "--format and --output";
+        return err({ message: () => `use only one of ${names}`, exitCode: EXIT.usage });
       }
       const selected = output === "json" ? (flags["format"]?.jsonFormat ?? output) : output;
       const values = output === undefined ? given : { ...given, format: selected };

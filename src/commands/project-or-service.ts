@@ -100,7 +100,7 @@ function rollbackProblem(line: readonly string[]): string | undefined {
   if (helpAsked || name === undefined) return undefined;
   if (hasService)
     return `--${name} applies to the whole project: omit the service, or give a release in --to`;
-  const remedy = name === "timeout" ? "use --wait-timeout SECONDS" : "omit it";
+  const remedy = name === "timeout" ? "use --wait-timeout" : "omit it";
   return `--${name} applies to one service: for the project, ${remedy}`;
 }
 

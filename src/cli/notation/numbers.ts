@@ -1,3 +1,4 @@
+import { parseNonNegativeDuration } from "../../base/notation/duration.ts";
 import { err, ok, type Result } from "../../base/result.ts";
 
 export { parseBytes } from "../../base/notation/byte-size.ts";
@@ -9,6 +10,15 @@ export function parseCount(text: string): Result<number, string> {
   const value = Number(text);
   if (!Number.isSafeInteger(value)) return err("it is too large");
   return ok(value);
+}
+
+/** Parses a number of seconds or a duration. Rounds up, because 0 has a meaning of its own. */
+export function parseSeconds(text: string): Result<number, string> {
+  if (/^[-+]?\d+$/.test(text)) return parseCount(text);
+  const nanoseconds = parseNonNegativeDuration(text);
+  return nanoseconds.ok
+    ? ok(Math.ceil(nanoseconds.value / 1e9))
+    : err("it must be whole seconds or a duration, such as 90 or 5m");
 }
 
 export function parseInteger(text: string): Result<number, string> {

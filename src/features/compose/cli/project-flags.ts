@@ -1,13 +1,6 @@
 import { err, ok } from "../../../base/result.ts";
-import {
-  choiceFlag,
-  countFlag,
-  listFlag,
-  switchFlag,
-  textFlag,
-  valueFlag,
-} from "../../../cli/flags/flag.ts";
-import { parseCount } from "../../../cli/notation/numbers.ts";
+import { choiceFlag, listFlag, switchFlag, textFlag, valueFlag } from "../../../cli/flags/flag.ts";
+import { parseSeconds } from "../../../cli/notation/numbers.ts";
 import { MAX_STOP_TIMEOUT_S } from "../../../model/task/stopped.ts";
 
 export const ACCEPTED = {
@@ -49,11 +42,11 @@ export const PROJECT_FLAGS = {
 
 export const STOP_TIMEOUT_FLAG = valueFlag(
   "timeout",
-  "Kill the containers after this time, instead of their stop_grace_period",
+  "Kill the containers after this time (30 or 2m), instead of their stop_grace_period",
   (text) => {
-    const count = parseCount(text);
+    const count = parseSeconds(text);
     return count.ok && count.value > MAX_STOP_TIMEOUT_S
-      ? err(`it must be at most ${MAX_STOP_TIMEOUT_S}`)
+      ? err(`it must be at most ${MAX_STOP_TIMEOUT_S} seconds`)
       : count;
   },
   { short: "t", takes: "seconds" },
@@ -65,9 +58,10 @@ export const TAKE_LOCK_FLAG = switchFlag(
 );
 
 export const ROLLOUT_FLAGS = {
-  waitTimeout: countFlag(
+  waitTimeout: valueFlag(
     "wait-timeout",
-    "Stop waiting after this many seconds and exit with 1 (default: wait while there is progress)",
+    "Stop waiting after this time (300 or 5m) and exit with 1 (default: wait while there is progress)",
+    parseSeconds,
     { takes: "seconds", limitsWait: true },
   ),
   withRegistryAuth: switchFlag(

@@ -1,6 +1,12 @@
 import { defineCommand, refuse } from "../../../../cli/command.ts";
-import { countFlag, switchFlag, textFlag } from "../../../../cli/flags/flag.ts";
-import { ACCEPTED, PROJECT_FLAGS, STOP_TIMEOUT_FLAG, TAKE_LOCK_FLAG } from "../project-flags.ts";
+import { switchFlag, textFlag } from "../../../../cli/flags/flag.ts";
+import {
+  ACCEPTED,
+  PROJECT_FLAGS,
+  ROLLOUT_FLAGS,
+  STOP_TIMEOUT_FLAG,
+  TAKE_LOCK_FLAG,
+} from "../project-flags.ts";
 import { changeState } from "./change-state.ts";
 import { withProgress } from "./output.ts";
 
@@ -54,10 +60,7 @@ export const start = defineCommand({
   flags: {
     ...FLAGS,
     wait: switchFlag("wait", "Wait until the services are ready; always in effect"),
-    waitTimeout: countFlag("wait-timeout", "Stop waiting after this many seconds", {
-      takes: "seconds",
-      limitsWait: true,
-    }),
+    waitTimeout: ROLLOUT_FLAGS.waitTimeout,
   },
   run: (context, flags, keys) => changeState(withProgress(context, flags), "start", flags, keys),
 });
