@@ -7,6 +7,7 @@ import { nearest } from "../base/notation/nearest.ts";
 import type { TextOutput } from "../cli/cli-environment.ts";
 import { unsupportedCommand } from "./advice/compose-equivalents.ts";
 import { equivalentsBelow } from "./advice/equivalents.ts";
+import { commandsNamed } from "./advice/commands-named.ts";
 import { flagAdvice } from "./advice/flag-advice.ts";
 
 export interface Subcommand {
@@ -61,7 +62,8 @@ export async function runSubcommand(
   }
   command.action(async () => {
     const [unknown] = command.args;
-    if (unknown !== undefined) throw new ExitError(unknownCommand(parent, unknown), EXIT.failed);
+    if (unknown !== undefined)
+      throw new ExitError(await unknownCommand(parent, unknown), EXIT.failed);
     const printHelp = (): void => command.outputHelp();
     if (parent.otherwise) await parent.otherwise(command.opts(), printHelp);
     else printHelp();
@@ -128,12 +130,14 @@ function passThroughCommand(subcommand: Subcommand, globalOptions: () => GlobalO
   return subcommand.heading === undefined ? command : command.helpGroup(subcommand.heading);
 }
 
-function unknownCommand(parent: ParentCommand, word: string): string {
+async function unknownCommand(parent: ParentCommand, word: string): Promise<string> {
   const unsupported = unsupportedCommand(parent.path, word);
   if (unsupported !== undefined) return unsupported;
   const problem = `skein: unknown command: ${parent.path} ${word}`;
   const names = parent.branches.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
   const equivalents = equivalentsBelow(parent.path);
+  const deeper = equivalents.has(word) ? [] : await commandsNamed(parent.path, word);
+  if (deeper.length > 0) return `${problem}\n\nDid you mean:\n  ${deeper.join("\n  ")}`;
   const closest = nearest(word, [...names, ...equivalents.keys()]);
   const equivalent = names.includes(closest ?? "") ? undefined : equivalents.get(closest ?? "");
   if (equivalent !== undefined) return `${problem}\n\n${equivalent}`;

@@ -3,7 +3,7 @@ import { connect, followHost } from "../cli/client/connect.ts";
 import type { CommandContext, CommandDefinition } from "../cli/command.ts";
 import { spellingsOf } from "../cli/flags/flag.ts";
 import type { GlobalOptions } from "./command-tree.ts";
-import { ExitError } from "../cli/exit.ts";
+import { EXIT, ExitError } from "../cli/exit.ts";
 
 export const PROGRAM = "skein";
 
@@ -17,11 +17,13 @@ export async function runCommand(
   if (!prepared.ok) {
     const { usageHint } = await import("./command-tree.ts");
     const { unsupportedFlag } = await import("./advice/compose-equivalents.ts");
-    const { flagAdvice } = await import("./advice/flag-advice.ts");
+    const { flagAdvice, operandAdvice } = await import("./advice/flag-advice.ts");
     const { message, exitCode } = prepared.error;
-    const problem =
-      unsupportedFlag(path, line) ??
-      message(path) + flagAdvice(path, line, definition.flags.flatMap(spellingsOf));
+    const advice =
+      exitCode === EXIT.usage
+        ? flagAdvice(path, line, definition.flags.flatMap(spellingsOf))
+        : operandAdvice(path);
+    const problem = unsupportedFlag(path, line) ?? message(path) + advice;
     throw new ExitError(`${problem}\n\n${usageHint(path, definition)}`, exitCode);
   }
   if (prepared.value === undefined) {

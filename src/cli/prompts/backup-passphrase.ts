@@ -10,11 +10,14 @@ export const KEY_FILE_FLAG = textFlag(
   { takes: "file" },
 );
 
-/** With `confirm`, a terminal asks twice: a mistyped passphrase would make the backup useless. */
+/**
+ * With `confirm`, a terminal asks twice: a mistyped passphrase would make the backup useless.
+ * `advice` follows the error for a missing passphrase.
+ */
 export async function readPassphrase(
   context: CommandContext,
   keyFile: string | undefined,
-  { confirm = false } = {},
+  { confirm = false, advice = "" } = {},
 ): Promise<Uint8Array> {
   const passphrase =
     keyFile === undefined
@@ -22,7 +25,9 @@ export async function readPassphrase(
       : await readKeyFile(resolve(context.folder, keyFile));
   if (passphrase.length > 0) return passphrase;
   if (keyFile !== undefined) refuse(`the key file ${keyFile} is empty`);
-  return refuse("no passphrase was given: type one, set SKEIN_BACKUP_PASSPHRASE or use --key-file");
+  return refuse(
+    `no passphrase was given: type one, set SKEIN_BACKUP_PASSPHRASE or use --key-file${advice}`,
+  );
 }
 
 async function prompt(context: CommandContext, confirm: boolean): Promise<string> {

@@ -1,6 +1,12 @@
 /** Words that users know from Docker, Compose or kubectl, with the commands to use instead. */
 const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...commands: string[]])[] = [
-  ["attach ssh shell", "To enter a task on any node", "skein exec SERVICE sh"],
+  ["attach shell", "To enter a task on any node", "skein exec SERVICE sh"],
+  [
+    "ssh",
+    "To log in to a host, or enter a task on any node",
+    "ssh root@HOST",
+    "skein exec SERVICE sh",
+  ],
   ["rm remove delete", "To remove a service", "skein service rm SERVICE"],
   [
     "run create",
@@ -18,6 +24,12 @@ const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...comman
   ],
   ["push", "To store an image in the cluster", "skein image push IMAGE"],
   ["cp", "To copy files from or to a service", "skein compose cp SERVICE:PATH PATH"],
+  [
+    "set rotate update",
+    "Secrets and configs cannot change. To store one under a new name",
+    "skein secret create NAME FILE",
+    "skein config create NAME FILE",
+  ],
   ["update", "To change a service", "skein service update [OPTIONS] SERVICE"],
   [
     "inspect describe",
@@ -33,9 +45,45 @@ const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...comman
     "skein service ls",
     "skein node ls",
   ],
-  ["stats", "To watch the nodes, or see charts of CPU and memory", "skein top", "skein board"],
+  [
+    "stats dashboard ui",
+    "To watch the nodes, or see charts of CPU and memory",
+    "skein top",
+    "skein board",
+  ],
   ["up deploy apply", "To deploy a Compose file", "skein up", "skein stack deploy -c FILE STACK"],
   ["down destroy", "To remove a stack", "skein down", "skein stack rm STACK"],
+  [
+    "undo revert",
+    "To return to the previous release, also with its data, or to earlier data",
+    "skein rollback",
+    "skein rollback --data",
+    "skein volume restore VOLUME --at TIME",
+  ],
+  [
+    "snapshot snapshots",
+    "To list a volume's earlier states, or back up all volumes now",
+    "skein volume history VOLUME",
+    "skein backup run",
+  ],
+  [
+    "undrain uncordon activate",
+    "To let a node run tasks again",
+    "skein node update --availability active NODE",
+  ],
+  [
+    "validate lint",
+    "To check the Compose files, or see what they would change",
+    "skein compose config --quiet",
+    "skein up --plan",
+  ],
+  [
+    "prune cleanup",
+    "Old images are removed automatically. To free more space",
+    "skein volume rm --leftovers",
+    "skein image rm IMAGE",
+  ],
+  ["x-skein", "To list Skein's settings in a Compose file", "skein help x-skein"],
   ["failover", "To switch to a standby", "skein volume failover VOLUME"],
   [
     "standby",
@@ -51,11 +99,17 @@ const EQUIVALENTS: readonly (readonly [words: string, purpose: string, ...comman
   ],
   ["host hosts", "Hosts are called nodes", "skein node ls", "skein node add root@HOST"],
   ["login", "To use private images", "docker login", "skein up --with-registry-auth"],
-  ["docs man", "Each command has help with examples", "skein --help", "skein up --help"],
+  [
+    "docs man",
+    "Each command has help with examples",
+    "skein --help",
+    "skein up --help",
+    "skein help x-skein",
+  ],
   ["context", "Skein uses Docker's contexts", "docker context ls", "skein --context NAME info"],
 ];
 
-/** Returns the advice for words that are no subcommand of `path`. */
+/** Returns the advice for words that are no subcommand of `path`. Of two rows for a word, the later wins. */
 export function equivalentsBelow(path: string): ReadonlyMap<string, string> {
   return new Map(
     EQUIVALENTS.flatMap(([words, purpose, ...all]) => {

@@ -18,6 +18,8 @@ const FLAGS: readonly (readonly [commands: string, flags: string, advice: string
   ["service create,service update", "-m --memory", "Use --limit-memory"],
   ["service create,service update", "--cpus", "Use --limit-cpu"],
   ["service create", "--rm", "To run a command once, use --mode replicated-job"],
+  ["status", "-w --watch", "For a live view, use 'skein top'"],
+  ["logs,service logs,job logs", "--until", "Add --timestamps, and filter the lines"],
 ];
 
 /** Returns a line to append to the error of a rejected `line`, or "". `known` are the command's flags. */
@@ -35,4 +37,11 @@ export function flagAdvice(
       commands.split(",").includes(command) && flags.split(" ").includes(unknown ?? ""),
   );
   return row ? `\n${row[2]}` : "";
+}
+
+/** Returns a line to append to an error about the number of operands, or "". */
+export function operandAdvice(path: string): string {
+  return path === "skein status"
+    ? "\nFor one project, service or node, use 'skein explain NAME'"
+    : "";
 }

@@ -53,7 +53,11 @@ function isMistaken(context: CommandContext, word: string): boolean {
   if (MISTAKEN_COMMANDS.includes(word)) return true;
   const wouldAsk =
     context.ask !== undefined && context.env["SKEIN_BACKUP_PASSPHRASE"] === undefined;
-  return wouldAsk && /^[a-z]+$/.test(word) && nearest(word, LIKELY_COMMANDS) !== undefined;
+  return wouldAsk && resemblesCommand(word);
+}
+
+function resemblesCommand(word: string): boolean {
+  return /^[a-z]+$/.test(word) && nearest(word, LIKELY_COMMANDS) !== undefined;
 }
 
 /** The released spelling of `swarm export FILE`. */
@@ -71,7 +75,8 @@ export const backup = defineCommand({
         `"backup ${first}" is not a command. See "skein backup run", "skein backup ls", "skein volume restore" and "skein swarm restore". ` +
           `To write a state file of that name, run "skein swarm export ./${first}"`,
       );
-    return writeStateFile(context, flags, operands);
+    const advice = `\nThis would write a state file called ${first}. To back up the volumes now:\n  skein backup run`;
+    return writeStateFile(context, flags, operands, resemblesCommand(first) ? advice : "");
   },
 });
 
@@ -79,9 +84,10 @@ async function writeStateFile(
   context: CommandContext,
   { keyFile, stale }: FlagValues<typeof FLAGS>,
   operands: readonly string[],
+  advice = "",
 ): Promise<void> {
   const file = oneFile(operands);
-  const passphrase = await readPassphrase(context, keyFile, { confirm: true });
+  const passphrase = await readPassphrase(context, keyFile, { confirm: true, advice });
   const options = { query: { stale }, headers: passphraseHeaders(passphrase) };
   const manifest = await writeBackupFile(
     resolve(context.folder, file),

@@ -118,9 +118,9 @@ export const restore = defineCommand({
     if (from !== undefined)
       return restoreFrom(context, { ...source, from, printReport: print }, confirm);
     if (file === undefined || more.length > 0) refuse(ONE_SOURCE);
+    refuseVolumeName(folder, file, at);
     if ((credentialsFile ?? at ?? noVolumes) !== undefined)
       refuse("--credentials-file, --at and --no-volumes need --from");
-    refuseVolumeName(folder, file);
     await confirm();
     const headers = passphraseHeaders(await readPassphrase(context, keyFile));
     const upload = readBackupFile(resolve(folder, file));
@@ -132,10 +132,11 @@ export const restore = defineCommand({
   },
 });
 
-function refuseVolumeName(folder: string, file: string): void {
+function refuseVolumeName(folder: string, file: string, at: string | undefined): void {
+  const time = at === undefined ? "" : ` --at "${at}"`;
   if (/^[\w-]+$/.test(file) && file !== "-" && !existsSync(resolve(folder, file)))
     refuse(
-      `Cannot read the backup: there is no file ${file}. This command restores a whole cluster. To restore a volume:\n  skein volume restore ${file}`,
+      `Cannot read the backup: there is no file ${file}. This command restores a whole cluster. To restore a volume:\n  skein volume restore ${file}${time}`,
     );
 }
 
