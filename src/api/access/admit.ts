@@ -56,13 +56,14 @@ export function admit(
   authorize(caller, access, entrance);
   const [path = "/"] = request.url?.split("?", 1) ?? []; // The query may contain a token.
   const { method = "", headers } = request;
-  const { role, stacks } = grantOf(caller, entrance);
+  const { role, stacks, previews, domain } = grantOf(caller, entrance);
   const isUpgrade = headers.upgrade !== undefined;
   const refusal = refusalOf(role, { method, path: splitVersion(path).rest, access, isUpgrade });
   if (refusal !== undefined) forbid(`Access denied: ${refusal}`);
   log.debug("admitted a request", { caller: formatCaller(caller), access, method, path });
   const { kind, name } = caller;
-  return { kind, name, role, ...(stacks && { stacks }), ...lockOf(request) };
+  const patterns = previews && { previews, ...(domain !== undefined && { domain }) };
+  return { kind, name, role, ...(stacks && { stacks }), ...patterns, ...lockOf(request) };
 }
 
 function lockOf({ headers: { [LOCK_KEY]: lock } }: IncomingMessage): Pick<Caller, "lock"> {

@@ -78,7 +78,7 @@ export function audited(record: AuditRecord, control: ControlCall): ControlCall 
     // A stack's secret or config gets new data as a new version.
     if (spec && "data" in spec && !UPDATES.has(method) && record.access?.startsWith("update "))
       record.fields = ["Data"];
-    if (method.path === TokensService.Create.path)
+    if ([TokensService.Create.path, TokensService.CreateWithPatterns.path].includes(method.path))
       record.object = (request as CreateTokenRequest).name;
     const { before, json } = UPDATES.get(method) ?? {};
     if (!before || !json) {

@@ -5,10 +5,12 @@ import { memoize } from "../../base/object/memoize.ts";
 import { OperationalError } from "../../base/errors.ts";
 import type { ApiToken } from "../../model/generated/types.ts";
 import { TOKEN_PREFIX, parseToken, type TokenParts } from "../../model/access/api-token.ts";
-import { parseGrant } from "../../model/access/rules/role.ts";
+import { parseGrant, type Grant } from "../../model/access/rules/role.ts";
 import { ApiError } from "../api-error.ts";
 import { callerAt, type Identity } from "./admit.ts";
 import type { TokenAccess } from "./token-access.ts";
+import { isPattern } from "../../model/access/rules/patterns.ts";
+import { ok, type Result } from "../../base/result.ts";
 
 /** A fast hash is enough, because a secret has 256 random bits. */
 export function hashOfSecret(secret: string): string {
@@ -25,26 +27,36 @@ export async function withBearer(
   serve: (identify: () => Identity) => Promise<void>,
 ): Promise<void> {
   let token: ApiToken;
+  let previews: readonly string[] | undefined;
   let unwatch: () => void;
   try {
     const connection = connectionOf(request.socket);
     const { name, hash } = hashedToken(connection, takeHeader(request));
     const checker = tokens.checker();
     token = await checker.check(name, hash, connection.signal);
+    if (token.stacks.some(isPattern)) previews = await checker.previews(token, connection.signal);
     unwatch = checker.watch(token, () => request.socket.destroy());
   } catch (error) {
     return serve(() => {
       throw error;
     });
   }
-  const { name, role, stacks } = token;
   try {
     // `serve` would miss the end of a connection that closed during the check.
     if (!request.socket.destroyed)
-      await serve(() => ({ kind: "token", name, grant: parseGrant(role, stacks) }));
+      await serve(() => ({ kind: "token", name: token.name, grant: grantOf(token, previews) }));
   } finally {
     unwatch();
   }
+}
+
+function grantOf(
+  { role, stacks, domain }: ApiToken,
+  previews: readonly string[] | undefined,
+): Result<Grant, string> {
+  const grant = parseGrant(role, stacks, { isToken: true });
+  if (!grant.ok || !previews) return grant;
+  return ok({ ...grant.value, previews, ...(domain !== "" && { domain }) });
 }
 
 interface Connection {

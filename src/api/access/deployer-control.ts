@@ -18,7 +18,7 @@ export function asDeployerError(error: unknown): never {
 /** Hides the labels that only admins read, so that a client finds an unchanged service unchanged. */
 export function withoutConfinedLabel(service: Service): Service {
   const { spec } = service;
-  const hidden = [LABELS.confined.key, LABELS.deployersImage.key];
+  const hidden = [LABELS.confined.key, LABELS.preview.key, LABELS.deployersImage.key];
   const labels = Object.fromEntries(
     Object.entries(spec.annotations.labels).filter(([key]) => !hidden.includes(key)),
   );

@@ -5,6 +5,7 @@ export interface TokenAccess {
   /** Implemented by the manager's `TokenChecker`. */
   readonly checker: () => {
     check(name: string, hash: string, signal: AbortSignal): Promise<ApiToken>;
+    previews(token: ApiToken, signal: AbortSignal): Promise<readonly string[]>;
     watch(token: ApiToken, end: () => void): () => void;
   };
   /** Returns the listener's key and chain in PEM, as the same object until they are renewed. */

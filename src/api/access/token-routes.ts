@@ -17,6 +17,7 @@ import {
 } from "../json/token-json.ts";
 import { returns, arrayOf, booleanParameter, DONE } from "../description/operation.ts";
 import { objectOf, TEXT } from "../json/codec/schema.ts";
+import { isPattern, parseDomain } from "../../model/access/rules/patterns.ts";
 
 const MAX_DAYS = 3650;
 const SECRET_BYTES = 32;
@@ -83,17 +84,28 @@ async function createToken(request: ApiRequest, entropy: Entropy): Promise<Creat
   const body = tokenRequest.read(await request.json(), "");
   if (body.role === "" && body.stacks.length === 0)
     badRequest("Role: give a role, or the stacks of a deployer");
-  const grant = parseGrant(body.role || "deployer", body.stacks);
+  const grant = parseGrant(body.role || "deployer", body.stacks, { isToken: true });
   const { role, stacks = [] } = grant.ok ? grant.value : badRequest(`Role: ${grant.error}`);
+  const parsed = parseDomain(body.domain, stacks);
+  const domain = parsed.ok ? parsed.value : badRequest(`Domain: ${parsed.error}`);
   if (body.seconds < 1 || body.seconds > MAX_DAYS * 86_400)
     badRequest(`LifetimeSeconds: a token must last between 1 second and ${MAX_DAYS} days`);
   const randomHex = (bytes: number): string => Buffer.from(entropy.bytes(bytes)).toString("hex");
-  const name = checkedName(body.name || `${stacks[0] ?? role}-${randomHex(3)}`);
+  const name = checkedName(body.name || `${stacks[0]?.replace("-*", "") ?? role}-${randomHex(3)}`);
   const secret = randomHex(SECRET_BYTES);
-  const call = { name, role, stacks, hash: hashOfSecret(secret), lifetimeMs: body.seconds * 1000 };
-  const { expiresMs, rootCertificate } = await request
-    .control(TokensService.Create, call, request.signal)
-    .catch(needsUpgrade);
+  const call = {
+    name,
+    role,
+    stacks,
+    domain,
+    hash: hashOfSecret(secret),
+    lifetimeMs: body.seconds * 1000,
+  };
+  const { expiresMs, rootCertificate } = await (stacks.some(isPattern)
+    ? request
+        .control(TokensService.CreateWithPatterns, call, request.signal)
+        .catch(adviseUpgrade("create tokens for previews"))
+    : request.control(TokensService.Create, call, request.signal).catch(needsUpgrade));
   const rootDigest = rootDigestOf(new X509Certificate(rootCertificate).fingerprint256);
   const token = formatToken({ name, rootDigest, secret });
   return { Name: name, Token: token, ExpiresAt: new Date(expiresMs).toISOString() };
@@ -105,11 +117,13 @@ function checkedName(name: string): string {
   return badRequest("Name: use up to 80 letters, digits, dots, dashes and underscores");
 }
 
-function tokenJson({ name, role, stacks, createdMs, createdBy, expiresMs }: ApiToken): TokenJson {
+function tokenJson(token: ApiToken): TokenJson {
+  const { name, role, stacks, domain, createdMs, createdBy, expiresMs } = token;
   return {
     Name: name,
     Role: role,
     Stacks: stacks,
+    Domain: domain,
     CreatedAt: new Date(createdMs).toISOString(),
     CreatedBy: createdBy,
     ExpiresAt: new Date(expiresMs).toISOString(),

@@ -107,8 +107,11 @@ const VIEWS = new Map<unknown, View>([
  * so that no response or error can reveal more, and a call without a view is refused. A deployer is a
  * viewer outside its stacks, and the leader checks its changes.
  */
-export function controlFor({ role, stacks = [] }: Grant, control: ControlCall): ControlCall {
+export function controlFor(grant: Grant, control: ControlCall): ControlCall {
+  const { role } = grant;
   if (role === "admin") return control;
+  // The patterns stay, so that a token without previews does not count as a viewer.
+  const stacks = [...(grant.stacks ?? []), ...(grant.previews ?? [])];
   return async <Request, Response>(
     method: UnaryMethod<Request, Response>,
     request: Request,

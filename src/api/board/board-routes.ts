@@ -39,6 +39,7 @@ import type { Shells } from "./shells.ts";
 import { boardProjects } from "./board-projects.ts";
 import { DONE, returns } from "../description/operation.ts";
 import type { JsonSchema, SchemaBuilder } from "../json/codec/schema.ts";
+import { readableStacks } from "../../model/access/rules/role.ts";
 
 /** Earlier lines per task at the start of a log stream. */
 const LOG_TAIL = 20;
@@ -62,7 +63,7 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     summary: "List the cluster's problems and nodes",
     answers: success("Overview", OVERVIEW),
     handle: async ({ signal, caller }, { source }) =>
-      json(await source().overview(signal, caller.stacks)),
+      json(await source().overview(signal, readableStacks(caller))),
   },
   {
     method: "GET",
@@ -129,7 +130,7 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     summary: "List volumes with their homes, standbys and backups",
     answers: success("Volumes", VOLUME_LIST),
     handle: async ({ signal, caller }, { source }) =>
-      json(await source().volumes(signal, caller.stacks)),
+      json(await source().volumes(signal, readableStacks(caller))),
   },
   {
     method: "GET",
@@ -158,7 +159,7 @@ export const BOARD_ROUTES: readonly BoardRoute[] = [
     access: "read board",
     summary: "List the last 300 incidents and releases",
     answers: success("Timeline", TIMELINE),
-    handle: async ({ caller }, { source }) => json(source().timeline(caller.stacks)),
+    handle: async ({ caller }, { source }) => json(source().timeline(readableStacks(caller))),
   },
   {
     method: "GET",

@@ -6,23 +6,29 @@ interface TokenRequest {
   readonly name: string;
   readonly role: string;
   readonly stacks: readonly string[];
+  readonly domain: string;
   readonly seconds: number;
 }
 
 export const tokenRequest = named(
   "TokenRequest",
-  record<TokenRequest>((fields) => ({ name: "", role: "", stacks: [], seconds: 0, ...fields }), {
-    name: omitEmpty("Name", text),
-    role: omitEmpty("Role", text),
-    stacks: omitEmpty("Stacks", listOf(text)),
-    seconds: always("LifetimeSeconds", count),
-  }),
+  record<TokenRequest>(
+    (fields) => ({ name: "", role: "", stacks: [], domain: "", seconds: 0, ...fields }),
+    {
+      name: omitEmpty("Name", text),
+      role: omitEmpty("Role", text),
+      stacks: omitEmpty("Stacks", listOf(text)),
+      domain: omitEmpty("Domain", text),
+      seconds: always("LifetimeSeconds", count),
+    },
+  ),
 );
 
 export const TOKEN = objectOf({
   Name: TEXT,
   Role: TEXT,
   Stacks: TEXTS,
+  Domain: TEXT,
   CreatedAt: TEXT,
   CreatedBy: TEXT,
   ExpiresAt: TEXT,

@@ -8,17 +8,20 @@ import { LISTING_FLAGS } from "../../cli/format/listing-flags.ts";
 import { printListing, type ListingStyle, type Row } from "../../cli/format/listing.ts";
 import type { CreatedTokenJson, TokenJson } from "../../api/json/token-json.ts";
 import { addressNote } from "./token-address.ts";
+import { isPattern } from "../../model/access/rules/patterns.ts";
 
 const PATH = "/skein/tokens";
 const DAY_SECONDS = 86_400;
 const DEFAULT_DAYS = 90;
 
 const STYLE: ListingStyle = {
-  table: "{{.Name}}\t{{.Role}}\t{{.Stacks}}\t{{.Expires}}\t{{.Created}}\t{{.CreatedBy}}",
+  table:
+    "{{.Name}}\t{{.Role}}\t{{.Stacks}}\t{{.Expires}}\t{{.Created}}\t{{.CreatedBy}}\t{{.Domain}}",
   headings: {
     Name: "NAME",
     Role: "ROLE",
     Stacks: "STACKS",
+    Domain: "DOMAIN",
     Expires: "EXPIRES",
     ExpiresAt: "EXPIRES AT",
     Created: "CREATED",
@@ -36,13 +39,25 @@ const create = defineCommand({
     "'skein swarm update --token-port'. The name is the author of its changes.",
   examples: [
     ["skein token create --stack shop --for 90d ci", "Let a pipeline deploy the stack shop"],
+    [
+      "skein token create --stack 'shop-pr-*' --domain pr.example.org previews",
+      "Let it make previews",
+    ],
     ["skein token create --role viewer grafana", "Let a dashboard read"],
   ],
   seeAlso: ["skein token ca   print the CA that other clients need"],
   arity: { least: 0, most: 1 },
   flags: {
     role: choiceFlag("role", "Role; deployer with --stack", ["viewer", "deployer", "admin"]),
-    stack: listFlag("stack", "Stack that a deployer may change", ok<string>, {
+    stack: listFlag(
+      "stack",
+      "Stack that a deployer may change, or a pattern that ends in -*",
+      ok<string>,
+      {
+        takes: "name",
+      },
+    ),
+    domain: valueFlag("domain", "Domain below which previews may route names", ok<string>, {
       takes: "name",
     }),
     for: valueFlag(
@@ -55,9 +70,18 @@ const create = defineCommand({
     ),
   },
   run: async ({ client, stdout, stderr }, flags, [name = ""]) => {
-    const { role, stack = [], for: seconds = DEFAULT_DAYS * DAY_SECONDS } = flags;
+    const { role, stack = [], domain, for: seconds = DEFAULT_DAYS * DAY_SECONDS } = flags;
     if (role === undefined && stack.length === 0) refuse("give --stack NAME, or --role");
-    const body = { Name: name, Role: role, Stacks: stack, LifetimeSeconds: seconds };
+    // An older daemon would ignore the domain, but refuses a pattern.
+    if (domain !== undefined && !stack.some(isPattern))
+      refuse("--domain is for previews: give a pattern, as in --stack 'shop-pr-*'");
+    const body = {
+      Name: name,
+      Role: role,
+      Stacks: stack,
+      Domain: domain,
+      LifetimeSeconds: seconds,
+    };
     const created = await client.post<CreatedTokenJson>(PATH, body);
     stdout.write(`${created.Token}\n`);
     stderr.write(`Token ${created.Name} expires at ${created.ExpiresAt}. It is not shown again.\n`);
@@ -136,7 +160,8 @@ function parseLifetime(text: string): Result<number, string> {
 function rowOf(each: TokenJson, nowMs: number): Row {
   const leftMs = Date.parse(each.ExpiresAt) - nowMs;
   return {
-    ...each,
+    Domain: "", // An older daemon sends none.
+    ...(each as Omit<TokenJson, "Domain">),
     Stacks: each.Stacks.join(","),
     Expires: leftMs > 0 ? `in ${humanDuration(leftMs).toLowerCase()}` : "expired",
     Created: ago(each.CreatedAt, nowMs),

@@ -14,6 +14,7 @@ import {
   checkOwnProject,
   deny,
   ownStackOf,
+  stackOf,
   type StackScope,
 } from "../../model/access/rules/scope.ts";
 import { IMAGES, IMAGE_PUSHES } from "../images/image-records.ts";
@@ -28,6 +29,15 @@ import { ONE_OFF_LEASES } from "../replicated-store/records/one-off-leases.ts";
 import { formatCaller } from "../../model/access/caller.ts";
 import { checkNotTaken } from "./fencing-store.ts";
 import { checkDataWriters, checkReturningSpec } from "../../model/access/rules/admin-rules.ts";
+import { claimStack, refusePreview } from "./previews.ts";
+import { PREVIEWS } from "./token-records.ts";
+import { LABELS } from "../../model/labels/table.ts";
+import { deepEqual } from "../../base/object/deep-equal.ts";
+
+export interface Deployer {
+  readonly stacks: readonly string[];
+  readonly domain?: string | undefined;
+}
 
 /** Returns a store that confines the transactions of deployers, and keeps their data out of an admin's specs. */
 export function confiningStore(store: Store): Store {
@@ -37,7 +47,9 @@ export function confiningStore(store: Store): Store {
     update: (change, options) => {
       const { caller } = options ?? {};
       const wrap = (tx: WriteTx): WriteTx =>
-        caller?.stacks ? confinedTx(tx, caller.stacks, formatCaller(caller)) : adminTx(tx);
+        caller?.stacks
+          ? confinedTx(tx, { ...caller, stacks: caller.stacks }, formatCaller(caller))
+          : adminTx(tx);
       return store.update((tx) => change(wrap(tx)), options);
     },
   };
@@ -45,8 +57,9 @@ export function confiningStore(store: Store): Store {
 
 function adminTx(tx: WriteTx): WriteTx {
   const checked = <T>(kind: ObjectKind, object: T): T => {
+    checkNoPreview(tx, { action: "create", kind, object } as Change); // An object has the type of its kind.
     if (kind !== "service") return object;
-    const { id, spec } = object as Service; // An object has the type of its kind.
+    const { id, spec } = object as Service;
     const [facts, stored] = [factsOf(tx), tx.services.get(id)];
     checkDataWriters(facts, spec, stored?.spec);
     checkReturningSpec(facts, spec, stored);
@@ -60,11 +73,22 @@ function adminTx(tx: WriteTx): WriteTx {
   };
 }
 
+/** An admin may scale, stop and remove a preview. Anything that it deployed there would reach the token. */
+function checkNoPreview(tx: ReadTx, { kind, object }: Change): void {
+  if (kind !== "service" && kind !== "network" && kind !== "secret" && kind !== "config") return;
+  const stack = stackOf(object.spec.annotations) ?? "";
+  if (!PREVIEWS.get(tx, stack)) return;
+  const contentsOf = (service: Service | undefined): unknown =>
+    service && [service.spec.task.container, LABELS.preview.read(service.spec.annotations.labels)];
+  if (kind !== "service" || !deepEqual(contentsOf(object), contentsOf(tx.services.get(object.id))))
+    refusePreview(stack);
+}
+
 /**
  * Checks each write against the state that it changes. So the rules also hold for a spec that the
  * request does not contain, as in a rollback, and no other write can come between check and write.
  */
-export function confinedTx(tx: WriteTx, stacks: readonly string[], by: string): WriteTx {
+export function confinedTx(tx: WriteTx, deployer: Deployer, by: string): WriteTx {
   const storedOf = (kind: ObjectKind, id: string): ObjectTypes[ObjectKind] =>
     must<ObjectTypes[ObjectKind]>(tx[`${kind}s`].get(id), "routes write only objects that exist");
   // The casts are safe: an object has the type of its kind.
@@ -73,7 +97,7 @@ export function confinedTx(tx: WriteTx, stacks: readonly string[], by: string): 
     kind: ObjectKind,
     object: T,
     previous?: unknown,
-  ): T => checkedObject(tx, stacks, { action, kind, object, previous } as Change, by) as T;
+  ): T => checkedObject(tx, deployer, { action, kind, object, previous } as Change, by) as T;
   return {
     ...tx,
     create: (kind, object, newerThan) =>
@@ -84,27 +108,28 @@ export function confinedTx(tx: WriteTx, stacks: readonly string[], by: string): 
   };
 }
 
-export function scopeOf(tx: ReadTx, stacks: readonly string[], owned: Annotations): StackScope {
-  return { stack: ownStackOf(stacks, owned), facts: factsOf(tx) };
+function claimScope(tx: WriteTx, { stacks, domain }: Deployer, owned: Annotations): StackScope {
+  const stack = ownStackOf(claimStack(tx, stacks, stackOf(owned)), owned);
+  return { stack, facts: factsOf(tx), domain };
 }
 
 /** Returns the object to write. */
 function checkedObject(
   tx: WriteTx,
-  stacks: readonly string[],
+  deployer: Deployer,
   change: Change,
   by: string,
 ): Change["object"] {
   const { kind, action, object } = change;
-  if (kind === "resource") checkRecord(tx, stacks, change);
+  if (kind === "resource") checkRecord(tx, deployer, change);
   // An extension only declares a kind of record.
   if (kind === "resource" || (kind === "extension" && action === "create")) return object;
   if (kind !== "service" && kind !== "network" && kind !== "secret" && kind !== "config")
     deny(kind, "this needs the role admin");
-  const scope = scopeOf(tx, stacks, object.spec.annotations);
+  const scope = claimScope(tx, deployer, object.spec.annotations);
   checkNotTaken(tx, scope.stack);
   const stored = tx[`${kind}s`].get(object.id)?.spec.annotations;
-  if (stored && ownStackOf(stacks, stored) !== scope.stack)
+  if (stored && ownStackOf([...deployer.stacks, scope.stack], stored) !== scope.stack)
     deny("Labels", "a deployer cannot move an object to another stack");
   if (kind === "service") {
     const checked = checkedService(tx, scope, object, action === "remove");
@@ -147,7 +172,8 @@ function checkedService(
   };
 }
 
-function checkRecord(tx: WriteTx, stacks: readonly string[], change: Change): void {
+function checkRecord(tx: WriteTx, deployer: Deployer, change: Change): void {
+  const { stacks } = deployer;
   // These accompany the write of a service or an image, which is checked.
   if (
     changesRevisions(change) ||
@@ -159,9 +185,9 @@ function checkRecord(tx: WriteTx, stacks: readonly string[], change: Change): vo
     JOB_HISTORIES.keyChangedBy(change) ?? ONE_OFF_LEASES.keyChangedBy(change) ?? "",
   );
   const project = projectChangedBy(change);
-  if (image !== undefined) checkOwnImage(stacks, image);
-  else if (project !== undefined) checkOwnProject(stacks, project);
-  else if (job) confineJob(tx, scopeOf(tx, stacks, job.spec.annotations), job);
+  if (image !== undefined) checkOwnImage(claimStack(tx, stacks, image.split("/")[0]), image);
+  else if (project !== undefined) checkOwnProject(claimStack(tx, stacks, project), project);
+  else if (job) confineJob(tx, claimScope(tx, deployer, job.spec.annotations), job);
   else deny(change.object.id, "this needs the role admin");
 }
 

@@ -1,5 +1,6 @@
 import { OperationalError } from "../../base/errors.ts";
 import type {
+  Annotations,
   CheckStackRequest,
   FindOwnTaskRequest,
   PlanRequest,
@@ -8,7 +9,13 @@ import type {
   UpdateProjectRequest,
 } from "../../model/generated/types.ts";
 import { checkExecTarget } from "../../model/access/rules/exec-rules.ts";
-import { checkOwnProject, deny, ownStackOf, quoted } from "../../model/access/rules/scope.ts";
+import {
+  checkOwnProject,
+  deny,
+  ownStackOf,
+  quoted,
+  stackOf,
+} from "../../model/access/rules/scope.ts";
 import { volumeProblem } from "../../model/access/rules/volume-rules.ts";
 import { serve, type CallContext, type Route, type UnaryHandler } from "../../system/rpc.ts";
 import { deployerMethod } from "../../wire/deployer-methods.ts";
@@ -22,7 +29,8 @@ import {
 import { onBehalfOf } from "../control-api/control-deps.ts";
 import { containerIdOf, findContainer } from "../passages/find-container.ts";
 import type { ReadTx, Store, WriteTx } from "../store/store.ts";
-import { scopeOf } from "./confined-tx.ts";
+import { stacksWith } from "./previews.ts";
+import { previewsOf } from "./token-records.ts";
 import { claimVolumes, factsOf } from "./deployer-facts.ts";
 import { VOLUME_INVENTORIES } from "../volumes/volume-records.ts";
 import { hasClient } from "../../model/task/one-off.ts";
@@ -30,6 +38,8 @@ import { confinedUpdate } from "../../model/access/rules/record-rules.ts";
 import { reviewCall } from "./review-call.ts";
 import { checkNotTaken } from "./fencing-store.ts";
 import { PROJECTS } from "../replicated-store/records/project-records.ts";
+import { isPattern } from "../../model/access/rules/patterns.ts";
+import { MAX_STACKS } from "../../model/access/rules/role.ts";
 
 const OWNED_KINDS = ["service", "network", "secret", "config"] as const;
 
@@ -73,7 +83,7 @@ function checkRequest(tx: ReadTx, stacks: readonly string[], path: string, reque
     for (const kind of OWNED_KINDS) {
       const id = targets[`${kind}Id`];
       const stored = id === undefined ? undefined : tx[`${kind}s`].get(id);
-      if (stored) ownStackOf(stacks, stored.spec.annotations);
+      if (stored) checkedStackOf(tx, stacks, stored.spec.annotations);
     }
   };
   if (path === ChangesService.Plan.path) {
@@ -83,13 +93,25 @@ function checkRequest(tx: ReadTx, stacks: readonly string[], path: string, reque
     if (nodes.length > 0) deny("Nodes", "this needs the role admin");
     for (const { id } of services) checkTargets({ serviceId: id });
   } else if (path === StacksService.Check.path) {
-    for (const spec of (request as CheckStackRequest).services)
-      ownStackOf(stacks, spec.annotations);
+    const { services } = request as CheckStackRequest;
+    const byStack = new Map(services.map(({ annotations }) => [stackOf(annotations), annotations]));
+    // Each new name costs a pass over the store.
+    if (byStack.size > MAX_STACKS) deny("Services", `check at most ${MAX_STACKS} stacks at once`);
+    for (const annotations of byStack.values()) checkedStackOf(tx, stacks, annotations);
   } else if (Object.values(ProjectsService).some((method) => method.path === path)) {
     const { name, take } = request as LockProjectRequest;
-    checkOwnProject(stacks, name);
+    checkOwnProject(stacksWith(tx, stacks, name), name);
     if (take) deny("Take", "this needs the role admin");
   } else checkTargets(request as Targets);
+}
+
+function checkedStackOf(tx: ReadTx, stacks: readonly string[], annotations: Annotations): string {
+  return ownStackOf(stacksWith(tx, stacks, stackOf(annotations)), annotations);
+}
+
+/** Replaces the patterns by their previews. */
+function existingStacks(tx: ReadTx, stacks: readonly string[]): readonly string[] {
+  return [...stacks.filter((each) => !isPattern(each)), ...previewsOf(tx, stacks)];
 }
 
 function confinedRecord(tx: ReadTx, request: UpdateProjectRequest): UpdateProjectRequest {
@@ -99,7 +121,7 @@ function confinedRecord(tx: ReadTx, request: UpdateProjectRequest): UpdateProjec
 
 /** An owner never changes, so the check still holds while the nodes delete their copies. */
 function claimVolume(tx: WriteTx, stacks: readonly string[], name: string): void {
-  const scope = stacks
+  const scope = existingStacks(tx, stacks)
     .map((stack) => ({ stack, facts: factsOf(tx) }))
     .find((each) => volumeProblem(each, name) === undefined);
   if (!scope) deny("name", `${quoted(name)} is not a volume of ${stacks.join(" or ")}`);
@@ -112,11 +134,12 @@ function ownContainerId(
   stacks: readonly string[],
   { container, taskId, forExec, forAttach }: FindOwnTaskRequest,
 ): string {
-  const task = taskId === "" ? findContainer(tx, container, stacks) : tx.tasks.get(taskId);
+  const task =
+    taskId === "" ? findContainer(tx, container, existingStacks(tx, stacks)) : tx.tasks.get(taskId);
   const id = typeof task === "object" ? containerIdOf(task) : undefined;
   if (typeof task !== "object" || id === undefined)
     throw new OperationalError("notFound", `No such container: ${quoted(container || taskId)}`);
-  const scope = scopeOf(tx, stacks, task.serviceAnnotations);
+  const scope = { stack: checkedStackOf(tx, stacks, task.serviceAnnotations), facts: factsOf(tx) };
   if (forAttach && !hasClient(task))
     deny("attach", "a deployer can attach only to the jobs of compose run");
   if (forExec)

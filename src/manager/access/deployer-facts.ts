@@ -10,11 +10,11 @@ import { storedImages } from "../images/image-records.ts";
 import { ResourceKind } from "../replicated-store/resources.ts";
 import { VOLUME_HOMES, VOLUME_INVENTORIES } from "../volumes/volume-records.ts";
 import type { ReadTx, WriteTx } from "../store/store.ts";
-import { TOKENS } from "./token-records.ts";
+import { PREVIEWS, TOKENS } from "./token-records.ts";
 import { LABELS } from "../../model/labels/table.ts";
 
-/** By `volumeFamily`. Never removed, because a node that is down may still have a copy. */
-const VOLUME_OWNERS = new ResourceKind("skein.v1.VolumeOwner", VolumeOwnerCodec);
+/** By `volumeFamily`. Removed only with a preview, because a node that is down may still have a copy. */
+export const VOLUME_OWNERS = new ResourceKind("skein.v1.VolumeOwner", VolumeOwnerCodec);
 
 export function factsOf(tx: ReadTx): ClusterFacts {
   const { services, networks, secrets, configs } = tx;
@@ -25,6 +25,7 @@ export function factsOf(tx: ReadTx): ClusterFacts {
     configs,
     clusterLabels: () => tx.clusters.all()[0]?.spec.annotations.labels ?? {},
     tokenStacks: () => TOKENS.keys(tx).flatMap((name) => TOKENS.get(tx, name)?.stacks ?? []),
+    isPreview: (stack) => PREVIEWS.get(tx, stack) !== undefined,
     images: () => storedImages(tx),
     volumeNames: () => [
       ...VOLUME_HOMES.keys(tx),

@@ -3,7 +3,7 @@ import type { ApiRoot, ApiToken } from "../../model/generated/types.ts";
 import { unlessAborted, withDeadline } from "../../system/async/deadline.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Store } from "../store/store.ts";
-import { TOKENS, readApiRoot } from "./token-records.ts";
+import { TOKENS, previewsOf, readApiRoot } from "./token-records.ts";
 
 /** A request is checked against a store that was current at most this long before it arrived. */
 const MAX_STALE_MS = 500;
@@ -54,6 +54,13 @@ export class TokenChecker {
       refuse(`The token ${name} expired at ${new Date(token.expiresMs).toISOString()}`);
     if (arrivedMs - this.#confirmedMs > RECHECK_MS) void this.#confirm();
     return token;
+  }
+
+  /** Returns the previews that the token covers. Its previous request may have created one. */
+  async previews({ stacks }: ApiToken, signal = NEVER): Promise<readonly string[]> {
+    const { store, clock } = this.#deps;
+    await this.#confirmSince(clock.monotonicMs(), signal);
+    return store.view((tx) => previewsOf(tx, stacks));
   }
 
   /** Calls `end` once the token is invalid or cannot be checked. Returns a function that unsubscribes. */

@@ -16,6 +16,7 @@ import {
   routeKey,
   routeName,
   routesOf,
+  takenRouteText,
   isSameStack,
 } from "../../model/proxy/routes.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
@@ -47,6 +48,9 @@ export function checkRoutes(
   for (const route of routes) {
     const owner = owners.get(routeKey(route));
     if (owner && !(mayMove && isSameStack(owner, spec))) {
+      const stack = spec.annotations.labels[STACK_LABEL];
+      if (stack !== undefined && !isSameStack(owner, spec))
+        refuse(takenRouteText(route, owner.annotations.name, stack));
       refuse(
         `${routeName(route)} is already routed to the service ${owner.annotations.name}. Remove it there first`,
       );

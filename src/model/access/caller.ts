@@ -17,8 +17,10 @@ export interface Caller {
   readonly name: string;
   /** Id of the manager that stated this caller to the leader. */
   readonly via?: string;
-  /** The only stacks that the caller may change. Absent unless it is a deployer. */
+  /** The only stacks that the caller may change, with its patterns. Absent unless it is a deployer. */
   readonly stacks?: readonly string[];
+  /** Its previews may route the names below this. */
+  readonly domain?: string;
   /** `PROJECT LOCKID`, if its writes must fail once it has lost that lock. */
   readonly lock?: string;
 }
@@ -30,14 +32,16 @@ export const LOCK_KEY = "skein-lock";
 export const CALLER_KEY = "skein-caller";
 /** A deployer's stacks, separated by commas. Older leaders ignore it too. */
 const STACKS_KEY = "skein-caller-stacks";
+const DOMAIN_KEY = "skein-caller-domain";
 
 type Metadata = Readonly<Record<string, string>>;
 
 export function callerMetadata(caller: Caller): Metadata {
-  const { stacks, lock } = caller;
+  const { stacks, domain, lock } = caller;
   return {
     [CALLER_KEY]: formatCaller(caller),
     ...(stacks && { [STACKS_KEY]: stacks.join() }),
+    ...(domain !== undefined && { [DOMAIN_KEY]: domain }),
     ...(lock !== undefined && { [LOCK_KEY]: lock }),
   };
 }
@@ -45,10 +49,12 @@ export function callerMetadata(caller: Caller): Metadata {
 /** Returns undefined if `metadata` states no caller. */
 export function statedCaller(metadata: Metadata): Caller | undefined {
   const { [CALLER_KEY]: text, [STACKS_KEY]: stacks, [LOCK_KEY]: lock } = metadata;
+  const domain = metadata[DOMAIN_KEY];
   if (text === undefined) return undefined;
   return {
     ...parseCaller(text),
     ...(stacks !== undefined && { stacks: stacks.split(",") }),
+    ...(domain !== undefined && { domain }),
     ...(lock !== undefined && { lock }),
   };
 }

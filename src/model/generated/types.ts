@@ -5951,6 +5951,7 @@ export interface ApiToken {
   readonly createdMs: number;
   readonly expiresMs: number;
   readonly createdBy: string;
+  readonly domain: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -5965,6 +5966,7 @@ export function makeApiToken(fields: Partial<ApiToken> = {}): ApiToken {
     createdMs: 0,
     expiresMs: 0,
     createdBy: "",
+    domain: "",
     ...fields,
   };
 }
@@ -5991,6 +5993,7 @@ export interface CreateTokenRequest {
   readonly role: string;
   readonly stacks: readonly string[];
   readonly lifetimeMs: number;
+  readonly domain: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -6003,6 +6006,7 @@ export function makeCreateTokenRequest(fields: Partial<CreateTokenRequest> = {})
     role: "",
     stacks: NOTHING,
     lifetimeMs: 0,
+    domain: "",
     ...fields,
   };
 }
@@ -6149,6 +6153,19 @@ export interface StackDeployer {
 export function makeStackDeployer(fields: Partial<StackDeployer> = {}): StackDeployer {
   return {
     caller: "",
+    ...fields,
+  };
+}
+
+export interface Preview {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a Preview. Omitted fields are absent or zero. */
+export function makePreview(fields: Partial<Preview> = {}): Preview {
+  return {
+
     ...fields,
   };
 }

@@ -22,6 +22,7 @@ import { listNames } from "../../base/text.ts";
 import { hasBackups } from "../status/backup-status.ts";
 import { STANDBY_KIND } from "../status/standby-status.ts";
 import { hasAlerts } from "../status/alert-targets.ts";
+import { PREVIEW_KIND } from "../access/rules/patterns.ts";
 
 /** Refuses a feature while a node would ignore or misread it. Released features are never gated. */
 export interface Gate {
@@ -181,6 +182,12 @@ export const GATES = {
   chatFormats: { feature: FEATURES.chatFormats, includesWorkers: false, isAddedBy: () => false },
   // Under an older leader, no token could be revoked.
   tokens: { feature: FEATURES.tokens, includesWorkers: false, isAddedBy: () => false },
+  previews: {
+    // An older leader would let an admin deploy into a preview.
+    feature: FEATURES.previews,
+    includesWorkers: false,
+    isAddedBy: addsLabel(LABELS.preview),
+  },
   deployers: {
     // An older leader would place their tasks on nodes without containers.
     feature: FEATURES.deployers,
@@ -330,6 +337,10 @@ export function storedFeatureUses(store: {
     // A volume keeps its standby after its service is removed.
     ...(store.resources.all().some(({ kind }) => kind === STANDBY_KIND)
       ? [{ gate: GATES.standby, serviceNames: ["volumes"] }]
+      : []),
+    // The volumes of a preview outlast its services.
+    ...(store.resources.all().some(({ kind }) => kind === PREVIEW_KIND)
+      ? [{ gate: GATES.previews, serviceNames: ["previews"] }]
       : []),
     ...(hasAlerts(store.resources.all())
       ? [{ gate: GATES.alerts, serviceNames: ["skein swarm alerts"] }]

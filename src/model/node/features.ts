@@ -117,6 +117,7 @@ export const FEATURES = {
   waits: sinceLevel(2, "waiting requests"),
   tokenPort: sinceLevel(2, "the cluster's port for tokens"),
   confirmedReplies: sinceLevel(2, "confirmed replies"),
+  previews: sinceLevel(2, "tokens for previews"),
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

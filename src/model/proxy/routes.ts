@@ -39,6 +39,14 @@ export function routeNames(services: readonly Service[]): readonly string[] {
   return services.flatMap(({ spec }) => routesOf(spec).map(routeName));
 }
 
+/** A project that asks for another's route is more often a copy of it than its successor. */
+export function takenRouteText(route: Route, owner: string, stack: string): string {
+  return (
+    `${routeName(route)} is already routed to the service ${owner}. Give ${stack} a name of its own, ` +
+    `as with "route: \${SITE:-${route.host}}" and the variable SITE. Only to move the site, remove its route from ${owner}`
+  );
+}
+
 /** Equal for routes that match the same requests. Caddy ignores the case of paths. */
 export function routeKey(route: Route): string {
   return routeName(route).toLowerCase();

@@ -1,6 +1,7 @@
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { MAX_ROUTES } from "./routes.ts";
+import { isBelow } from "../access/rules/patterns.ts";
 
 /** Leaves room for names whose routes are gone for a while. */
 const MAX_ALLOWED = MAX_ROUTES + 50;
@@ -25,7 +26,7 @@ export function routedNames(services: readonly (Labels | undefined)[]): readonly
 
 /**
  * Selects an entry job's names. A deployer may route any name that no other stack has, such as the
- * mail server's, so its specs add none.
+ * mail server's, so its specs add none. Previews share one wildcard, which leaves no records behind.
  */
 export function zoneNames(
   job: Labels | undefined,
@@ -37,10 +38,14 @@ export function zoneNames(
   const ofAdmins = routedNames(services.filter((labels) => !LABELS.confined.isSet(labels)));
   const trusted = new Set([...ofAdmins, ...allowedBefore]);
   const followed = routed.filter((name) => trusted.has(name));
-  const names = new Set([...followed, ...(LABELS.entryNames.read(job) ?? []).filter(inZone)]);
+  const domains = services.flatMap((labels) => LABELS.preview.read(labels) ?? []).filter(inZone);
+  const added = [...(LABELS.entryNames.read(job) ?? []), ...domains.map((each) => `*.${each}`)];
+  const names = new Set([...followed, ...added.filter(inZone)]);
   return {
     names: [...names].sort(),
     allowed: [...new Set([...followed, ...allowedBefore])].slice(0, MAX_ALLOWED),
-    refused: routed.filter((name) => !names.has(name)),
+    refused: routed.filter(
+      (name) => !names.has(name) && !domains.some((each) => isBelow(each, name)),
+    ),
   };
 }

@@ -20670,6 +20670,10 @@ export function writeApiToken(w: Writer, m: model.ApiToken): Writer {
     w.uint32(58);
     w.string(m.createdBy);
   }
+  if (m.domain !== "") {
+    w.uint32(66);
+    w.string(m.domain);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -20683,6 +20687,7 @@ export function readApiToken(r: Reader, end: number, depth: number): model.ApiTo
   let createdMs: model.ApiToken["createdMs"] = 0;
   let expiresMs: model.ApiToken["expiresMs"] = 0;
   let createdBy: model.ApiToken["createdBy"] = "";
+  let domain: model.ApiToken["domain"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -20723,6 +20728,11 @@ export function readApiToken(r: Reader, end: number, depth: number): model.ApiTo
         createdBy = r.string();
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 2);
+        domain = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -20737,6 +20747,7 @@ export function readApiToken(r: Reader, end: number, depth: number): model.ApiTo
     createdMs,
     expiresMs,
     createdBy,
+    domain,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -20811,6 +20822,10 @@ export function writeCreateTokenRequest(w: Writer, m: model.CreateTokenRequest):
     w.uint32(40);
     rt.writeInt64(w, m.lifetimeMs);
   }
+  if (m.domain !== "") {
+    w.uint32(50);
+    w.string(m.domain);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -20822,6 +20837,7 @@ export function readCreateTokenRequest(r: Reader, end: number, depth: number): m
   let role: model.CreateTokenRequest["role"] = "";
   let stacks: model.CreateTokenRequest["stacks"] = rt.NOTHING;
   let lifetimeMs: model.CreateTokenRequest["lifetimeMs"] = 0;
+  let domain: model.CreateTokenRequest["domain"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -20852,6 +20868,11 @@ export function readCreateTokenRequest(r: Reader, end: number, depth: number): m
         lifetimeMs = rt.readUint64(r);
         break;
       }
+      case 6: {
+        rt.checkWire(tag, 2);
+        domain = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -20864,6 +20885,7 @@ export function readCreateTokenRequest(r: Reader, end: number, depth: number): m
     role,
     stacks,
     lifetimeMs,
+    domain,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -21259,6 +21281,35 @@ export function readStackDeployer(r: Reader, end: number, depth: number): model.
 }
 
 export const StackDeployerCodec: Codec<model.StackDeployer> = rt.codec("StackDeployer", writeStackDeployer, readStackDeployer);
+
+export function writePreview(w: Writer, m: model.Preview): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPreview(r: Reader, end: number, depth: number): model.Preview {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PreviewCodec: Codec<model.Preview> = rt.codec("Preview", writePreview, readPreview);
 
 export function writeVolumeOwner(w: Writer, m: model.VolumeOwner): Writer {
   if (m.stack !== "") {

@@ -846,6 +846,13 @@ export const TokensService = {
     response: codecs.CreateTokenResponseCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.CreateTokenRequest, model.CreateTokenResponse>,
+  CreateWithPatterns: {
+    path: "/skein.v1.Tokens/CreateWithPatterns",
+    kind: "unary",
+    request: codecs.CreateTokenRequestCodec,
+    response: codecs.CreateTokenResponseCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.CreateTokenRequest, model.CreateTokenResponse>,
   List: {
     path: "/skein.v1.Tokens/List",
     kind: "unary",

@@ -62,6 +62,7 @@ function usesOf(
     chatFormats: [`alerts set --receiver teams ${chatUrl}`, "alerts off", "no alerts"],
     tokens: ["token create --role viewer ci", "token revoke ci"],
     deployers: [`-H ${deployer} ${create(`--label ${STACK} --container-label ${STACK}`)}`, REMOVE],
+    previews: [create("--label skein.preview=pr.test"), REMOVE],
     routeSettings: [create("--route-allow 192.0.2.1"), REMOVE],
     proxy: [
       `proxy enable --detach --acme-directory https://127.0.0.1/unused --image ${stored}`,

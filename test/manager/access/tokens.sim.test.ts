@@ -26,7 +26,14 @@ const FAULTS = [
 ] as const;
 
 async function create({ operator }: SimCluster, name: string): Promise<void> {
-  const request = { name, hash: HASH, role: "viewer", stacks: [], lifetimeMs: 3_600_000 };
+  const request = {
+    name,
+    hash: HASH,
+    role: "viewer",
+    stacks: [],
+    domain: "",
+    lifetimeMs: 3_600_000,
+  };
   await operator.call(TokensService.Create, request);
 }
 

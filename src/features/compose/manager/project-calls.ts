@@ -29,6 +29,8 @@ import { keepsLock, withoutReplacedRewinds } from "../core/up/cutover-rules.ts";
 import { readRollbackPoint, withPromotion, servicesOf } from "./rollback-points.ts";
 import { updateProject } from "./update-project.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { refusePreview } from "../../../manager/access/previews.ts";
+import { PREVIEWS } from "../../../manager/access/token-records.ts";
 
 /** Each project is a series of the metrics. */
 const MAX_PROJECTS = 1000;
@@ -130,6 +132,8 @@ class ProjectLocks {
     }
     if (!PROJECT_NAME.test(name))
       invalid("name: use lowercase letters, digits, dashes and underscores");
+    // Its writes would be refused too, but only after the build.
+    if (command === "up" && !by.stacks && PREVIEWS.get(tx, name)) refusePreview(name);
     const stored = PROJECTS.get(tx, name);
     const isTaken = stored?.lock?.id !== id && this.isHeld(stored);
     const cutover = CUTOVERS.get(tx, name);

@@ -32,6 +32,7 @@ import {
   writeRollbackPoint,
 } from "./rollback-points.ts";
 import type { Caller } from "../../../model/access/caller.ts";
+import { removePreviewImages } from "../../../manager/access/previews.ts";
 
 /** With these limits, a record fits into one log entry. */
 const MAX_REQUEST_BYTES = 256 * 1024;
@@ -71,6 +72,7 @@ export function updateProject(tx: WriteTx, request: UpdateProjectRequest, caller
   if (unlock && isEmpty(next) && !CUTOVERS.get(tx, name)) PROJECTS.remove(tx, name);
   else PROJECTS.put(tx, name, next);
   pruneRollbackPoints(tx, stored, next);
+  if (request.clear) removePreviewImages(tx, name);
 }
 
 function cleared(project: LockedRecord, isByDeployer: boolean): LockedRecord {

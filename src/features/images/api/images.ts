@@ -44,6 +44,7 @@ import {
 import type { PushLine } from "../../../model/images/image-types.ts";
 import { buildsRoute } from "./builds.ts";
 import { KEPT_IMAGES_ROUTE } from "./kept-images.ts";
+import { matchesPattern } from "../../../model/access/rules/patterns.ts";
 
 const PROGRESS_MS = 250;
 
@@ -138,7 +139,8 @@ async function startPush(
 ): Promise<ApiResponse> {
   const target = { ...pushTarget(request.query.get("image") ?? ""), archive };
   // The leader checks this too, but only after the upload.
-  if (request.caller.stacks) checkOwnImage(request.caller.stacks, target.name);
+  const [{ stacks }, [stack = ""]] = [request.caller, target.name.split("/")];
+  if (stacks) checkOwnImage(matchesPattern(stacks, stack) ? [stack] : stacks, target.name);
   await listImages(request); // Fails early without a leader that has the store.
   return { kind: "lines", objects: push(deps, request, target) };
 }

@@ -11,7 +11,7 @@ export function changeCalls(deps: ChangeDeps): readonly Route[] {
         deps,
         request,
         context.signal,
-        onBehalfOf(context).caller.stacks,
+        onBehalfOf(context).caller,
       ),
     ),
     serve(ChangesService.ListRevisions, async ({ serviceId }) => {

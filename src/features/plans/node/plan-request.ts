@@ -36,13 +36,14 @@ import { requestRun } from "../../../manager/control-api/services/jobs.ts";
 import { startRequestedRunNow } from "../../../manager/leader/automation/schedules.ts";
 import { changeCluster, loadProxyPlanner } from "./plan-proxy.ts";
 import { UNCHECKED_MOVE, moveVolumes, afterMoves } from "./plan-volume-moves.ts";
+import type { Caller } from "../../../model/access/caller.ts";
 
 /** Rejects with the error that the real request would get. */
 export async function planRequest(
   deps: ChangeDeps,
   request: PlanRequest,
   signal: AbortSignal,
-  deployerStacks?: readonly string[],
+  { stacks, domain }: Pick<Caller, "stacks" | "domain"> = {},
 ): Promise<ChangePlan> {
   const { store, clock } = deps;
   const { cluster, volumes, nodes, services, stack = makeCheckStackRequest() } = request;
@@ -63,7 +64,7 @@ export async function planRequest(
   const changeProxy = await loadProxyPlanner(deps, cluster);
   let objects: readonly ObjectChange[] = [];
   const change = (batch: WriteTx): void => {
-    const tx = deployerStacks ? confinedTx(batch, deployerStacks, "plan") : batch;
+    const tx = stacks ? confinedTx(batch, { stacks, domain }, "plan") : batch;
     const settings = cluster ? changeCluster(tx, cluster) : [];
     const moved = moveVolumes(tx, deps, volumes);
     objects = [

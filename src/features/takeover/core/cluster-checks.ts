@@ -27,6 +27,7 @@ const FIXES = new Map<Gate, string>([
   ],
   [GATES.containerOptions, "Deploy them without those options, and without files from a project."],
   [GATES.deployers, "Deploy them again as an admin."],
+  [GATES.previews, 'Remove each with "skein down -v".'],
 ]);
 
 /** Checks that apply in both directions. */

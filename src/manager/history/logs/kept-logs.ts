@@ -12,7 +12,7 @@ import { selectedTasks } from "../../logbroker/selection.ts";
 import { byAge, createdAtMs } from "../../orchestrator/task-order.ts";
 import type { Store } from "../../store/store.ts";
 import type { Archive } from "../archive.ts";
-import { LOGS, ownerOf } from "./log-format.ts";
+import { LOGS, isReadableWith } from "./log-format.ts";
 import { keepLogsMs } from "./log-settings.ts";
 import { readLines, type LineQuery } from "./read-lines.ts";
 
@@ -120,7 +120,7 @@ export class KeptLogs {
   #foldersOf(name: string, stacks: readonly string[] | undefined): readonly string[] {
     return this.#archive
       .folders(`${LOGS}${name}@`)
-      .filter((each) => stacks?.includes(ownerOf(each).stack) !== false);
+      .filter((each) => !stacks || isReadableWith(stacks, each));
   }
 }
 

@@ -6,11 +6,14 @@ import { stackOf } from "../../../model/access/rules/scope.ts";
 import type { Annotations, LogMessage, LogStream } from "../../../model/generated/types.ts";
 import { ORIGIN_ATTRIBUTE } from "../../../model/log-position.ts";
 import type { Mark, Marks } from "../core/line-marks.ts";
+import { matchesPattern } from "../../../model/access/rules/patterns.ts";
+import { LABELS } from "../../../model/labels/table.ts";
 
 export const LOGS = "logs/";
 /** Engines split lines at 16 KiB. */
 const MAX_LINE_BYTES = 64 << 10;
 const NAME = /^\w[\w.-]{0,99}$/;
+const PREVIEW = "preview";
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 export interface LineSource {
@@ -38,15 +41,25 @@ export interface KeptLine {
   readonly message: LogMessage;
 }
 
-/** The folder stores the project, which decides who may read the lines after the service is gone. */
+/**
+ * The folder stores the project, which decides who may read the lines after the service is gone.
+ * A preview's is marked, because an admin's project may have had its name.
+ */
 export function folderOf(service: Annotations): string {
   const safe = (name = ""): string => (NAME.test(name) ? name : "");
-  return `${LOGS}${safe(service.name) || "_"}@${safe(stackOf(service))}`;
+  const mark = LABELS.preview.isSet(service.labels) ? `@${PREVIEW}` : "";
+  return `${LOGS}${safe(service.name) || "_"}@${safe(stackOf(service))}${mark}`;
 }
 
 export function ownerOf(folder: string): { readonly name: string; readonly stack: string } {
   const [name = "", stack = ""] = folder.slice(LOGS.length).split("@");
   return { name, stack };
+}
+
+export function isReadableWith(stacks: readonly string[], folder: string): boolean {
+  const { stack } = ownerOf(folder);
+  const isPreview = folder.split("@")[2] === PREVIEW;
+  return stacks.includes(stack) || (isPreview && matchesPattern(stacks, stack));
 }
 
 export function formatLine(

@@ -15,6 +15,7 @@ import type { LoopDeps } from "../loop-deps.ts";
 import type { Reconciler } from "../reconciler.ts";
 import { BACKUP_SETTINGS_KIND } from "../../../model/status/backup-status.ts";
 import { STANDBY_KIND } from "../../../model/status/standby-status.ts";
+import { PREVIEW_KIND } from "../../../model/access/rules/patterns.ts";
 
 const KEY = "cluster";
 /** Many nodes register at once after an election, and each pass reads all services. */
@@ -56,7 +57,7 @@ function isRelevant(change: Change, tx: ReadTx): boolean {
   if (change.kind === "resource" && change.object.kind === STANDBY_KIND)
     return change.action !== "update";
   if (change.kind === "resource")
-    return [TOKEN_KIND, BACKUP_SETTINGS_KIND].includes(change.object.kind);
+    return [TOKEN_KIND, PREVIEW_KIND, BACKUP_SETTINGS_KIND].includes(change.object.kind);
   if (change.kind !== "service") return change.kind === "cluster";
   const isUpdate = change.action === "update";
   if (isUpdate && change.previous.spec === change.object.spec) return false;

@@ -24,7 +24,7 @@ export const RELEASE_SPECS = new ResourceKind("skein.v1.ReleaseSpec", ServiceSpe
 /** By project. It lasts until the next command takes the lock. */
 export const CUTOVERS = new ResourceKind("skein.v1.Cutover", CutoverCodec);
 
-/** By stack. Never removed: an admin's deployment removes the services' labels, but may keep their images. */
+/** By stack. Removed only with a preview: an admin's deployment removes the services' labels, but may keep their images. */
 export const STACK_DEPLOYERS = new ResourceKind("skein.v1.StackDeployer", StackDeployerCodec);
 
 export function allProjects(tx: ReadTx): readonly ProjectRecord[] {

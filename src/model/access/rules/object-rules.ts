@@ -72,7 +72,12 @@ export function withConfinedLabel(scope: StackScope, spec: ServiceSpec): Service
   const shared = mountsOf(task).flatMap(({ source }) =>
     isShared(scope, "volume", source) ? source : [],
   );
-  const labels = { ...annotations.labels, [LABELS.confined.key]: shared.join() };
+  const { [LABELS.preview.key]: _stated, ...written } = annotations.labels;
+  const labels = {
+    ...written,
+    [LABELS.confined.key]: shared.join(),
+    ...(scope.facts.isPreview(scope.stack) && { [LABELS.preview.key]: scope.domain ?? "" }),
+  };
   return { ...spec, annotations: { ...annotations, labels } };
 }
 

@@ -12,8 +12,9 @@ import { SHARES, type ShareKind } from "../../labels/rows/access.ts";
 import type { Labels } from "../../labels/schema/label.ts";
 import { STACK_LABEL } from "../../labels/stack-labels.ts";
 import { LABELS } from "../../labels/table.ts";
-import type { Grant } from "./role.ts";
+import { readableStacks, type Grant } from "./role.ts";
 import { memoize } from "../../../base/object/memoize.ts";
+import { isPattern } from "./patterns.ts";
 
 const MAX_QUOTED_CHARS = 200;
 
@@ -31,6 +32,7 @@ export interface ClusterFacts {
   readonly configs: Objects<Config>;
   readonly clusterLabels: () => Labels;
   readonly tokenStacks: () => readonly string[];
+  readonly isPreview: (stack: string) => boolean;
   readonly images: () => readonly StoredImage[];
   readonly volumeNames: () => readonly string[];
   readonly volumeOwner: (family: string) => string | undefined;
@@ -42,6 +44,8 @@ export interface ClusterFacts {
 export interface StackScope {
   readonly stack: string;
   readonly facts: ClusterFacts;
+  /** The domain of the token that writes. */
+  readonly domain?: string | undefined;
 }
 
 /** The audit log records the message, so it may quote names but no other values. */
@@ -70,13 +74,21 @@ export function stackOf({ labels }: Annotations): string | undefined {
 
 export function isInStacks(stacks: readonly string[], annotations: Annotations): boolean {
   const stack = stackOf(annotations);
-  return stack !== undefined && stacks.includes(stack);
+  return stack !== undefined && hasStack(stacks, stack);
 }
 
 /** Returns the object's stack. Throws `permissionDenied` unless it is one of `stacks`. */
 export function ownStackOf(stacks: readonly string[], annotations: Annotations): string {
   const stack = stackOf(annotations);
-  if (stack !== undefined && stacks.includes(stack)) return stack;
+  return stack !== undefined && hasStack(stacks, stack) ? stack : refuseObject(stacks, annotations);
+}
+
+/** A pattern is not the name of a stack. */
+function hasStack(stacks: readonly string[], stack: string): boolean {
+  return stacks.includes(stack) && !isPattern(stack);
+}
+
+function refuseObject(stacks: readonly string[], annotations: Annotations): never {
   return deny(
     `Labels[${STACK_LABEL}]`,
     `${quoted(annotations.name)} is not in this deployer's stacks (${stacks.join(", ")}). This label names an object's stack`,
@@ -84,16 +96,18 @@ export function ownStackOf(stacks: readonly string[], annotations: Annotations):
 }
 
 export function checkOwnProject(stacks: readonly string[], name: string): void {
-  if (!stacks.includes(name))
+  if (!hasStack(stacks, name))
     deny("name", `${quoted(name)} is not in this deployer's stacks (${stacks.join(", ")})`);
 }
 
 /** Refuses an object outside a deployer's stacks. Other roles have no stacks. */
-export function checkStack({ stacks }: Grant, annotations: Annotations): void {
-  if (stacks) ownStackOf(stacks, annotations);
+export function checkStack(grant: Grant, annotations: Annotations): void {
+  const readable = readableStacks(grant);
+  if (readable && !isInStacks(readable, annotations)) refuseObject(grant.stacks ?? [], annotations);
 }
 
 export function isShared({ stack, facts }: StackScope, kind: ShareKind, name: string): boolean {
+  if (facts.isPreview(stack)) return false;
   const shares = SHARES.parse(facts.clusterLabels()[LABELS.share.key + stack] ?? "");
   return (
     shares.ok && shares.value.some((share) => share.kind === kind && matches(share.pattern, name))
@@ -108,6 +122,7 @@ export function requireShare(
   rule: string,
 ): void {
   if (isShared(scope, kind, name)) return;
+  if (scope.facts.isPreview(scope.stack)) deny(field, `${rule}, and a preview has no shares`);
   const label = LABELS.share.key + scope.stack;
   deny(field, `${rule}. An admin can add ${kind}:${quoted(name)} to the swarm's label ${label}`);
 }

@@ -26,7 +26,7 @@ const MOUNTS = `${CONTAINER}Mounts`;
 const SETTINGS = [
   ...["drain", "update", "placement", "patience", "at-most-one", "volumes", "scale", "rebalance"],
   ...["schedule", "affinity", "mesh", "publish", "route", "shm-size", "security-opt", "confined"],
-  ...["one-off", "backup", "history", "standby", "confirm", "pool-size", "probe"],
+  ...["one-off", "backup", "history", "standby", "confirm", "pool-size", "probe", "preview"],
 ];
 const SERVICE_LABELS = ALL_LABELS.filter(
   ({ key, scopes }) => scopes.includes("service") && SETTINGS.includes(key.split(".")[1] ?? ""),

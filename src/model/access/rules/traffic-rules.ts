@@ -14,6 +14,7 @@ import {
 import { CONTAINER, isOwnOverlay } from "./task-rules.ts";
 import { isAutomaticAlias } from "../../labels/stack-labels.ts";
 import { MAX_PROTECTION_ENTRIES, entryCount, protectionOf } from "../../proxy/protection.ts";
+import { isBelow } from "./patterns.ts";
 
 /** The routing mesh takes a port from the programs of every host, such as sshd. */
 const FREE_PORTS = [
@@ -40,6 +41,7 @@ export function checkRoutes(scope: StackScope, spec: ServiceSpec, stored?: Servi
   const kept = routesOf(stored).map(routeKey);
   const added = routesOf(spec).filter((route) => !kept.includes(routeKey(route)));
   if (added.length === 0) return;
+  if (scope.facts.isPreview(scope.stack)) for (const { host } of added) checkDomain(scope, host);
   const foreign = scope.facts.services
     .all()
     .filter((other) => stackOf(other.spec.annotations) !== scope.stack)
@@ -50,6 +52,15 @@ export function checkRoutes(scope: StackScope, spec: ServiceSpec, stored?: Servi
     const problem = host === wildcard ? "is a wildcard" : "is routed to another stack";
     requireShare(scope, ["route", host], "Labels[skein.route]", `${host} ${problem}`);
   }
+}
+
+/** Any other name may be production's, even while no service routes it. */
+function checkDomain({ stack, domain }: StackScope, host: string): void {
+  const field = "Labels[skein.route]";
+  if (domain === undefined)
+    deny(field, "this token has no domain for previews: an admin can create one with --domain");
+  if (!isBelow(domain, host))
+    deny(field, `a preview cannot route ${host}: use a name such as ${stack}.${domain}`);
 }
 
 /** Keeps a fifth of the cluster's routes, and of their users and addresses, for admins. */

@@ -44,6 +44,11 @@ export const ACCESS_LABELS = {
     "service",
     "Present if a deployer wrote the spec; lists its volumes that an admin has shared",
   ),
+  preview: internalLabel(
+    "skein.preview",
+    "service",
+    "Present in a preview; has the domain of the token that wrote the spec",
+  ),
   // Older leaders let a deployer change a service with a label of this prefix.
   deployersImage: internalLabel(
     "app.skein-compose.deployers-image",

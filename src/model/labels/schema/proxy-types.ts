@@ -24,7 +24,7 @@ const MAX_CERTIFICATES_LENGTH = 16_384;
 const HOST_LABEL = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 const PATH_SEGMENT = /^(?!\.\.?$)[\w.~@+=-]+$/;
 
-function hostError(host: string): string | undefined {
+export function hostError(host: string): string | undefined {
   const labels = host.replace(/^\*\./, "").split(".");
   if (host.length > MAX_HOST_LENGTH) return `has more than ${MAX_HOST_LENGTH} characters`;
   if (!isAscii(host)) {

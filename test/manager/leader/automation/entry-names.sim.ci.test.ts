@@ -24,7 +24,7 @@ test.serial(
       const awaiting = await scene.sim.finish(
         scene.store.update((tx) => {
           const [writer, stored] = [
-            by === "admin" ? tx : confinedTx(tx, ["shop"], "token:ci"),
+            by === "admin" ? tx : confinedTx(tx, { stacks: ["shop"] }, "token:ci"),
             tx.services.get("web"),
           ];
           if (stored) writer.update("service", { ...stored, spec: web.spec });

@@ -232,7 +232,9 @@ test.serial("entry: a deployer can neither create, run nor remove such a job", a
     (tx) => tx.remove("service", job.id),
   ];
   for (const write of writes) {
-    const done = scene.store.update((tx) => write(confinedTx(tx, ["shop"], "token:ci")));
+    const done = scene.store.update((tx) =>
+      write(confinedTx(tx, { stacks: ["shop"] }, "token:ci")),
+    );
     await t.throwsAsync(scene.sim.finish(done), { message: /skein\.run-on/ });
   }
 });

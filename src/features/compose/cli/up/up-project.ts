@@ -33,6 +33,7 @@ import { withSeccompProfiles } from "../files/seccomp-profiles.ts";
 import { checkExisting } from "./check-existing.ts";
 import { checkOrphans, checkUnpulled } from "./check-orphans.ts";
 import { checkOtherStacks } from "./check-other-stacks.ts";
+import { checkNewRoutes } from "./check-routes.ts";
 import { checkComposeContainers, removeComposeNetworks } from "./docker-compose.ts";
 import { keepEarlierSteps } from "./earlier-steps.ts";
 import { takePointBeforeFiles } from "./point-before-files.ts";
@@ -276,6 +277,7 @@ async function resolveProject(
   const deployed = new Set(
     [...selected].filter((key) => !options.runInstead || !options.services.includes(key)),
   );
+  await checkNewRoutes(context, subProject(written, deployed), existing);
   const asks = options.yes !== true && options.plan !== true;
   const effects = new EffectList(context, options);
   listLostSchedules(context, subProject(written, deployed), existing, effects);

@@ -58,7 +58,10 @@ function jobOf(state: CertificateState, record: ManagedName, nowMs: number): Tim
     return { kind: "advise", name, atMs: Math.max(atMs, advice?.nextCheckMs ?? 0) };
   }
   // A validation that cannot succeed would still count against the rate limit.
-  if (!state.answersChallenges || (!current && state.awaitingDns.includes(name))) return undefined;
+  const awaitsDns = state.awaitingDns.some(
+    (each) => each === name || (each.startsWith("*.") && name.endsWith(each.slice(1))),
+  );
+  if (!state.answersChallenges || (!current && awaitsDns)) return undefined;
   return currentAccount(state)?.url
     ? { kind: "order", name, atMs }
     : { kind: "register", name: "", atMs };

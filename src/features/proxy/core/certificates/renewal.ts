@@ -3,9 +3,12 @@
 import { makeManagedName, type ManagedName } from "../../../../model/generated/types.ts";
 import { DAY_MS, MINUTE_MS, isWaiting } from "./failures.ts";
 import { obstacleOf, wantedIssuers, type CertificateState } from "./state.ts";
+import { isBelow } from "../../../../model/access/rules/patterns.ts";
 
 /** A route that returns within this time needs no new order. Limits on duplicates last a week. */
 const KEEP_UNUSED_MS = 14 * DAY_MS;
+/** The name of a preview seldom returns, and each pull request has its own. */
+const KEEP_PREVIEW_MS = 60 * MINUTE_MS;
 /** A renewal takes along the certificates that are due within this part of their lifetime. */
 const BATCH_SHARE = 1 / 12;
 /** The longest wait of a new certificate for the rest of its batch. */
@@ -35,7 +38,7 @@ export function planRecords(state: CertificateState, nowMs: number): readonly Ma
   const unused = [...state.managed.values()]
     .filter(({ name }) => !issuers.has(name))
     .map((each) => ({ ...each, unusedSinceMs: each.unusedSinceMs || nowMs }))
-    .filter((each) => isWorthKeeping(each, nowMs));
+    .filter((each) => isWorthKeeping(state, each, nowMs));
   const used = Array.from(issuers, ([name, issuer]) => {
     const record = state.managed.get(name);
     return record?.issuer === issuer
@@ -46,10 +49,13 @@ export function planRecords(state: CertificateState, nowMs: number): readonly Ma
 }
 
 /** The failure is kept too, or deploying a stack again would end its backoff. */
-function isWorthKeeping(record: ManagedName, nowMs: number): boolean {
+function isWorthKeeping(state: CertificateState, record: ManagedName, nowMs: number): boolean {
   const { current, next, order, failure, unusedSinceMs } = record;
   const hasContent = ((next ?? current)?.notAfterMs ?? 0) > nowMs || (order ?? failure);
-  return Boolean(hasContent) && nowMs - unusedSinceMs < KEEP_UNUSED_MS;
+  const isPreview = state.previewDomains.some((domain) => isBelow(domain, record.name));
+  return (
+    Boolean(hasContent) && nowMs - unusedSinceMs < (isPreview ? KEEP_PREVIEW_MS : KEEP_UNUSED_MS)
+  );
 }
 
 function withRequests(records: readonly ManagedName[], nowMs: number): readonly ManagedName[] {

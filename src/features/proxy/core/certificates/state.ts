@@ -31,6 +31,8 @@ export interface CertificateState extends StoredCertificates {
   readonly answersChallenges: boolean;
   /** The names that an entry job is about to write. */
   readonly awaitingDns: readonly string[];
+  /** The domains of tokens for previews. */
+  readonly previewDomains: readonly string[];
 }
 
 export function certificateFor(

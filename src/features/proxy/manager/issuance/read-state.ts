@@ -7,6 +7,7 @@ import type { ReportInput } from "../../core/certificates/report.ts";
 import type { CertificateState } from "../../core/certificates/state.ts";
 import { answersChallenges } from "../../core/plan/proxy-state.ts";
 import { storedCertificates } from "./records.ts";
+import { allTokens } from "../../../../manager/access/token-records.ts";
 
 export function readState(tx: ReadTx, settings: ProxySettings): CertificateState {
   const stored = storedCertificates(tx);
@@ -16,6 +17,7 @@ export function readState(tx: ReadTx, settings: ProxySettings): CertificateState
     hosts: routedHosts(tx.services.all()),
     answersChallenges: !!stored.account && answersChallenges(tx, stored.account.thumbprint),
     awaitingDns: namesAwaitingDns(tx),
+    previewDomains: allTokens(tx).flatMap(({ domain }) => domain || []),
   };
 }
 
