@@ -9,6 +9,7 @@ import { run } from "./shell.ts";
 const VERSIONS = {
   "docker-compose": "5.5.1",
   "docker-buildx": "0.34.1",
+  actionlint: "1.7.12",
   caddy: "2.11.2",
   traefik: "3.7.1",
   ntfy: "2.17.0",

@@ -31,7 +31,7 @@ async function usedCheckout(t: ExecutionContext): Promise<string> {
 
 /** Fails the tests if a new page or recipe is not packaged. */
 function ownFiles(): readonly string[] {
-  return ["deploy/entry", "docs"]
+  return ["deploy/entry", "deploy/github", "docs"]
     .flatMap((folder) =>
       readdirSync(folder, { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)),
     )

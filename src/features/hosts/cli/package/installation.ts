@@ -8,6 +8,7 @@ import { below, type Files } from "./archives.ts";
 import { RECIPE_FILES, manualFiles } from "./documents.ts";
 
 const ROOT = fileURLToPath(new URL("../../../../../../", import.meta.url));
+const WORKFLOW = "deploy/github/deploy.yml";
 export const BUILD_RECORD_PATH = "build/package-files.json";
 export const UNIT_PATH = "lib/systemd/system/skeind.service";
 /** Loads LevelDB's native addon. The only module that a bundle needs from `node_modules`. */
@@ -65,7 +66,7 @@ export function prefixFiles(record: BuildRecord, nodeArchitecture: string): File
     ["share/doc/skein/changelog.gz", gzipSync(readFileSync(join(ROOT, "CHANGELOG.md")))],
     ["share/doc/skein/copyright", Buffer.from(record.licenses)],
     // Messages cite these pages, which link to the recipes.
-    ...below("share/doc/skein", readFiles(...manual, ...RECIPE_FILES, "SECURITY.md")),
+    ...below("share/doc/skein", readFiles(...manual, ...RECIPE_FILES, WORKFLOW, "SECURITY.md")),
   ]);
 }
 

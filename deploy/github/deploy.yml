@@ -1,0 +1,95 @@
+# Deploys each push to main, and keeps a preview of each open pull request.
+# Copy it to .github/workflows/, and edit `env`. docs/operate/access.md has the setup.
+name: Deploy
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+    types: [opened, reopened, synchronize, closed]
+
+env:
+  PROJECT: shop
+  PREVIEW_DOMAIN: pr.example.org
+  SKEIN_HOST: tcp://host1.example.org:2376,tcp://host2.example.org:2376,tcp://host3.example.org:2376
+
+permissions:
+  contents: read
+
+# One run at a time, so that a preview is removed after its last deployment.
+concurrency:
+  group: deploy-${{ github.event.number || 'production' }}
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  production:
+    if: github.event_name == 'push'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    environment: production
+    env:
+      SKEIN_TOKEN: ${{ secrets.SKEIN_TOKEN }}
+    steps:
+      - &install
+        name: Get skein from a manager
+        run: |
+          # The token contains the digest of the cluster's CA, and is sent to no other server.
+          if ! [[ $SKEIN_TOKEN =~ ^skein_.+_([0-9a-f]{32})_[0-9a-f]{64}$ ]]; then
+            echo "::error::This job's secret is missing, or is not the output of 'skein token create'"
+            exit 1
+          fi
+          digest=${BASH_REMATCH[1]}
+          folder=$(mktemp -d "$RUNNER_TEMP/skein.XXXXXX")
+          for host in ${SKEIN_HOST//,/ }; do
+            address=${host#tcp://}
+            [[ $address =~ :[0-9]+$ ]] || address+=:2376
+            chain=$(timeout 10 openssl s_client -connect "$address" -showcerts </dev/null 2>&1) || true
+            if ! openssl x509 -out "$folder/ca.pem" <<<"${chain#*END CERTIFICATE-----}" 2>/dev/null; then
+              echo "$address does not answer with a certificate"
+            elif [[ $(openssl x509 -in "$folder/ca.pem" -outform DER | sha256sum) != "$digest"* ]]; then
+              echo "$address is not in the token's cluster"
+            # Every manager's certificate has the name localhost.
+            elif curl --fail --silent --show-error --max-time 120 --noproxy '*' \
+              --cacert "$folder/ca.pem" --capath "$folder" --connect-to "::$address" \
+              --header @- --output "$folder/skein" https://localhost/skein/cli \
+              <<<"Authorization: Bearer $SKEIN_TOKEN"; then
+              chmod +x "$folder/skein"
+              echo "$folder" >>"$GITHUB_PATH"
+              exit 0
+            fi
+          done
+          echo "::error::No manager sent skein. Check the token, SKEIN_HOST, the firewalls and 'skein swarm update --token-port'"
+          exit 1
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - name: Deploy
+        run: skein up -p "$PROJECT" --remove-orphans
+
+  preview:
+    # GitHub gives no secrets to pull requests from forks or from Dependabot.
+    if: >-
+      github.event_name == 'pull_request' &&
+      github.event.pull_request.head.repo.full_name == github.repository &&
+      github.event.pull_request.user.login != 'dependabot[bot]'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    env:
+      SKEIN_TOKEN: ${{ secrets.SKEIN_PREVIEW_TOKEN }}
+      NUMBER: ${{ github.event.number }}
+    steps:
+      - *install
+      - if: github.event.action != 'closed'
+        uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - if: github.event.action != 'closed'
+        name: Deploy the preview
+        run: |
+          export SITE="$NUMBER.$PREVIEW_DOMAIN"
+          skein up -p "$PROJECT-pr-$NUMBER" --remove-orphans
+          echo "Preview: https://$SITE" >>"$GITHUB_STEP_SUMMARY"
+      - if: github.event.action == 'closed'
+        name: Remove the preview and its data
+        run: skein down -p "$PROJECT-pr-$NUMBER" --volumes
