@@ -60,11 +60,12 @@ async function openScene(t: ExecutionContext): Promise<Scene> {
   t.teardown(() => rig.down());
   const [leader, follower] = rig.hosts.map((host) => {
     const socket = `unix://${socketOf({ host })},role=deployer,stack=shop,stack=site`;
-    return new Daemon(host, ["-H", socket, "-H", `tcp://${host.address}:2376,auth=token`]);
+    return new Daemon(host, ["-H", socket]);
   }) as [Daemon, Daemon];
   const { host } = leader;
   await Promise.all([leader.start(), follower.start(), installBuildx(host)]);
   await leader.must("init", "--advertise-addr", host.address);
+  await leader.must("swarm", "update", "--token-port", "2376");
   const joinToken = await leader.must("join-token", "-q", "manager");
   await follower.must("join", "--token", joinToken, `${host.address}:2377`);
   await until("both nodes are ready", async () =>
