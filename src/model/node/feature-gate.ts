@@ -331,17 +331,13 @@ export function storedFeatureUses(store: {
   readonly clusters: { all(): readonly Cluster[] };
   readonly resources: { all(): readonly Resource[] };
 }): readonly FeatureUse[] {
+  const has = (kind: string): boolean => store.resources.all().some((each) => each.kind === kind);
   return [
     ...featureUses(store.services.all(), store.clusters.all()[0]),
     ...tokenUses(store.resources.all()),
-    // A volume keeps its standby after its service is removed.
-    ...(store.resources.all().some(({ kind }) => kind === STANDBY_KIND)
-      ? [{ gate: GATES.standby, serviceNames: ["volumes"] }]
-      : []),
-    // The volumes of a preview outlast its services.
-    ...(store.resources.all().some(({ kind }) => kind === PREVIEW_KIND)
-      ? [{ gate: GATES.previews, serviceNames: ["previews"] }]
-      : []),
+    // A volume keeps its standby, and a preview its volumes, after the services are removed.
+    ...(has(STANDBY_KIND) ? [{ gate: GATES.standby, serviceNames: ["volumes"] }] : []),
+    ...(has(PREVIEW_KIND) ? [{ gate: GATES.previews, serviceNames: ["previews"] }] : []),
     ...(hasAlerts(store.resources.all())
       ? [{ gate: GATES.alerts, serviceNames: ["skein swarm alerts"] }]
       : []),
