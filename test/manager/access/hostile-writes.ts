@@ -70,7 +70,7 @@ function vocabularyOf({ cluster }: SharedCluster, prng: Prng): Vocabulary {
 }
 
 /** A refusal is fine. Any other exception is a fault of the daemon. */
-function ignoreRefusal(error: unknown): void {
+export function ignoreRefusal(error: unknown): void {
   if (!(error instanceof OperationalError) || error.code === "internal") throw error;
 }
 

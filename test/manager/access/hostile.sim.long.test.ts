@@ -1,7 +1,10 @@
 // Load: busy
 import test, { type ExecutionContext } from "ava";
 import { Prng } from "../../../src/base/prng.ts";
+import { stackOf } from "../../../src/model/access/rules/scope.ts";
+import { routeName, routesOf } from "../../../src/model/proxy/routes.ts";
 import { SUSPECT, adminDay, type Step } from "./admin-day.ts";
+import { FREE, adminsState, previewerWrites, production } from "./hostile-previews.ts";
 import { deployerWrites, workerWrites } from "./hostile-writes.ts";
 import type { SharedCluster } from "./shared-cluster.ts";
 import { commitSeed } from "../../random-runs/first-seed.ts";
@@ -40,6 +43,28 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     const prng = new Prng(seed);
     await compare(t, /deployer token:ci/, (shop) => deployerWrites(shop, prng));
   });
+
+  test.serial(
+    `a hostile token for previews, seed ${seed}: gets only free names, and those below its domain`,
+    async (t) => {
+      await using shop = await production();
+      const [prng, before] = [new Prng(seed), adminsState(shop)];
+
+      for (let round = 0; round < 3; round++) await previewerWrites(shop, prng);
+
+      t.deepEqual(adminsState(shop), before);
+      const specs = shop.cluster.view((tx) => tx.services.all().map(({ spec }) => spec));
+      for (const stack of FREE) {
+        const own = specs.filter(({ annotations }) => stackOf(annotations) === stack);
+        t.not(own.length, 0);
+        for (const spec of own) {
+          t.regex(routesOf(spec).map(routeName).join(), /^\w+\.pr\.example\.org$/);
+          t.true(spec.task.container?.mounts.every(({ source }) => source.startsWith(`${stack}_`)));
+          t.deepEqual(spec.task.container?.secrets, []);
+        }
+      }
+    },
+  );
 
   test.serial(`a hostile worker, seed ${seed}: steers none of an admin's commands`, async (t) => {
     const prng = new Prng(seed);

@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { OperationalError } from "../../../src/base/errors.ts";
-import { callerMetadata } from "../../../src/model/access/caller.ts";
+import { callerMetadata, type Caller } from "../../../src/model/access/caller.ts";
 import { runSkein } from "../../../src/commands/program.ts";
 import {
   makeLockProjectRequest,
@@ -153,15 +153,19 @@ export class SharedCluster implements AsyncDisposable {
     return text;
   }
 
-  /** Calls the leader as the deployer, or as an admin. */
+  /** Calls the leader as the deployer, another one, or an admin. */
   call<Request, Response>(
-    role: "admin" | "deployer",
+    role: "admin" | "deployer" | Caller,
     method: UnaryMethod<Request, Response>,
     request: Request,
     lock?: string,
   ): Promise<Response> {
     const isAdmin = role === "admin";
-    const caller = isAdmin ? ({ kind: "local", name: "socket" } as const) : DEPLOYER;
+    const caller = isAdmin
+      ? ({ kind: "local", name: "socket" } as const)
+      : role === "deployer"
+        ? DEPLOYER
+        : role;
     const metadata = callerMetadata({ ...caller, ...(lock && { lock }) });
     return steppingChannel(this.cluster, this.#queue).unary(
       isAdmin ? method : deployerMethod(method)!,

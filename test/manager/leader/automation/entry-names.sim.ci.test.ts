@@ -51,3 +51,26 @@ test.serial(
     t.deepEqual(inputs(), ["", "shop.test", "", "", "shop.test", "mail.shop.test,shop.test"]);
   },
 );
+
+test.serial("entry names: previews share the wildcard of their domain", async (t) => {
+  const scene = await EntryScene.up();
+  await scene.deploy(labelled({ [LABELS.entryZone.key]: "shop.test" })(ENTRY_JOB));
+
+  for (const stack of ["pr-1", "pr-2"]) {
+    const labels = { [STACK_LABEL]: stack, [LABELS.route.key]: `${stack}.pr.shop.test` };
+    const annotations = makeAnnotations({ name: `${stack}_web`, labels });
+    const web = webService(0, { id: stack, spec: { annotations } });
+    const token = { stacks: ["pr-*"], domain: "pr.shop.test" };
+    await scene.sim.finish(
+      scene.store.update((tx) => confinedTx(tx, token, "token:ci").create("service", web)),
+    );
+    await scene.sim.advance(3000);
+  }
+
+  const zones = scene.starts.map(({ entry }) => [entry?.zone?.names, entry?.zone?.allowed]);
+  t.deepEqual(zones, [
+    [[], []],
+    [["*.pr.shop.test"], []],
+  ]);
+  t.deepEqual(scene.status().jobs[0]?.refusedNames, []);
+});

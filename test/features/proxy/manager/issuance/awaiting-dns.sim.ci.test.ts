@@ -18,5 +18,6 @@ test.serial(
       planJobs({ ...state, managed: new Map([[SHOP, record]]), awaitingDns }, 0).jobs.length;
 
     t.deepEqual([jobs(first, [SHOP]), jobs(first, []), jobs(renewal, [SHOP])], [0, 1, 1]);
+    t.deepEqual([jobs(first, ["*.example.org"]), jobs(first, ["*.pr.example.org"])], [0, 1]);
   },
 );
