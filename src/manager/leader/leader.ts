@@ -29,7 +29,6 @@ import { anchoredTasks } from "./volumes/anchored-tasks.ts";
 import { returningHosts } from "./volumes/returning-hosts.ts";
 import { encryption } from "./loops/encryption.ts";
 import { entryList } from "./automation/entry-list.ts";
-import { endedPreviews } from "./upkeep/ended-previews.ts";
 
 /** Delay before `lead` restarts after a failure. */
 const RESTART_MS = 500;
@@ -110,7 +109,6 @@ const CORE_LOOPS: readonly CreateReconciler[] = [
   oneOffJobs,
   entryList,
   taskHealth,
-  endedPreviews,
 ];
 
 /** Runs the control loops until `signal` aborts. A failed loop restarts alone. */

@@ -6,7 +6,7 @@ import { PREVIEWS } from "../../access/token-records.ts";
 import { PROJECTS, STACK_DEPLOYERS } from "../../replicated-store/records/project-records.ts";
 import type { Change } from "../../store/store.ts";
 import { VOLUME_INVENTORIES } from "../../volumes/volume-records.ts";
-import type { Reconciler } from "../reconciler.ts";
+import type { Reconciler } from "../../../manager/leader/reconciler.ts";
 
 const KEY = "previews";
 /** Each pass reads all tasks. */
