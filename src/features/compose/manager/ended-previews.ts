@@ -1,11 +1,14 @@
 import { previewNameOf } from "../../../model/access/rules/patterns.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { VOLUME_OWNERS } from "../../access/deployer-facts.ts";
-import { hasHadPreviews, usesByStack } from "../../access/previews.ts";
-import { PREVIEWS } from "../../access/token-records.ts";
-import { PROJECTS, STACK_DEPLOYERS } from "../../replicated-store/records/project-records.ts";
-import type { Change } from "../../store/store.ts";
-import { VOLUME_INVENTORIES } from "../../volumes/volume-records.ts";
+import { VOLUME_OWNERS } from "../../../manager/access/deployer-facts.ts";
+import { hasHadPreviews, usesByStack } from "../../../manager/access/previews.ts";
+import { PREVIEWS } from "../../../manager/access/token-records.ts";
+import {
+  PROJECTS,
+  STACK_DEPLOYERS,
+} from "../../../manager/replicated-store/records/project-records.ts";
+import type { Change } from "../../../manager/store/store.ts";
+import { VOLUME_INVENTORIES } from "../../../manager/volumes/volume-records.ts";
 import type { Reconciler } from "../../../manager/leader/reconciler.ts";
 
 const KEY = "previews";
