@@ -45,7 +45,10 @@ export function moveSender({ root, fingerprint, signal }: SideDeps, clock: Clock
       for (const [path, entry] of baseline) sumsByPath.set(path, await sumsOf(root, entry));
       for await (const record of splitRecords(digests)) {
         const entry = baseline.get(record.slice(record.indexOf(" ") + 1));
-        const own = entry && sumsByPath.get(entry.path);
+        if (!entry) continue;
+        // Within one node, only the reading of the digests begins the first pass.
+        if (!sumsByPath.has(entry.path)) sumsByPath.set(entry.path, await sumsOf(root, entry));
+        const own = sumsByPath.get(entry.path);
         if (own && record.startsWith(`${own.digest} `)) confirmed.set(entry.path, entry);
       }
     },

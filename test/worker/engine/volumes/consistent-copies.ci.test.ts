@@ -42,8 +42,8 @@ test("local copy: under a random writer, it equals the tree during the pause", a
   }
 });
 
-/** Runs the first pass from `directory/source`. `damage` changes the archive on its way. */
-async function startMove(directory: string, damage = (archive: Buffer) => archive) {
+/** Runs the first pass from `directory/source`. `damage` changes the archive on its way. Without it, the pass is one stream. */
+async function startMove(directory: string, damage?: (archive: Buffer) => Buffer) {
   const side = (root: string) => ({
     root,
     signal,
@@ -52,8 +52,10 @@ async function startMove(directory: string, damage = (archive: Buffer) => archiv
   const target = await mkdtemp(join(directory, "target"));
   const sender = moveSender(side(join(directory, "source")), realClock);
   const receiver = moveReceiver(side(target), await mkdtemp(join(directory, "scratch")));
-  const first = damage(await buffer(sender.firstPass()));
-  await sender.compare(receiver.firstPass(Readable.from([first])));
+  const first = damage
+    ? Readable.from([damage(await buffer(sender.firstPass()))])
+    : sender.firstPass();
+  await sender.compare(receiver.firstPass(first));
   /** Returns the size of the second archive. */
   const finish = async (): Promise<number> => {
     const { kept, archive } = await sender.secondPass();
