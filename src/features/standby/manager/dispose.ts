@@ -15,6 +15,7 @@ import { hasAwaitedPoints } from "./history/former-pools.ts";
 import type { PointHolder } from "./points.ts";
 import { changeRecord } from "./records.ts";
 import { ignoreOperational, poolOrder } from "./standby-call.ts";
+import { directoryNameOf } from "../../../model/task/origins.ts";
 
 /** Ends a record that no home names. It stays while its node is away, or has points to hand over. */
 export async function disposeOfCopy(call: CommandCall, record: Standby): Promise<void> {
@@ -66,7 +67,10 @@ async function evidenceOf(call: CommandCall, node: Node, record: Standby): Promi
     const view = volumeView(tx);
     const stored = names.flatMap((name) => view.homes.get(name) ?? []);
     const hasLostHome = stored.some(
-      ({ name, forgottenMs }) => forgottenMs > record.copiedMs || isLost(view, name),
+      ({ name, forgottenMs }) =>
+        // The data of a converted volume may have returned to its path.
+        !currentHome(view, directoryNameOf(name) ?? "") &&
+        (forgottenMs > record.copiedMs || isLost(view, name)),
     );
     return { copy, homes, hasVolumes: stored.length > 0, hasLostHome, hasAwaitedPoints: isAwaited };
   });
