@@ -114,7 +114,9 @@ export class SimVolumes {
   }
 
   #checkFree({ path, replace }: DirectoryTarget): void {
-    if (this.paths.get(path) && !replace) refuse(`${path} exists there`);
+    // A broken link counts as a missing path.
+    const data = this.paths.get(path) ?? "";
+    if (data !== "" && !data.startsWith(MOVED_LINK) && !replace) refuse(`${path} exists there`);
   }
 
   create(name: string, isPlain = true, data = ""): void {

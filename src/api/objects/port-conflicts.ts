@@ -2,12 +2,13 @@ import {
   PortConfig_PublishMode,
   type PortConfig,
   type ServiceSpec,
+  type Listener,
 } from "../../model/generated/types.ts";
 import { publicationOf, type Publication } from "../../model/labels/restricted-ports.ts";
 import { portConflicts } from "../../model/node/listeners.ts";
 import { ControlService, OverlaysService } from "../../wire/generated/services.ts";
 import type { ControlCall } from "../control-client.ts";
-import { arrayOf, returns } from "../description/operation.ts";
+import { arrayOf, returns, stringParameter } from "../description/operation.ts";
 import { json, type ApiRoute } from "../http/request.ts";
 import { TEXT } from "../json/codec/schema.ts";
 import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
@@ -18,17 +19,24 @@ export const CHECK_PORTS_ROUTE: ApiRoute = {
   path: "/swarm/check-ports",
   access: "read service",
   summary: "List the hosts' programs whose ports a service would take. Not part of Docker's API.",
+  query: {
+    freed: stringParameter("Ports whose programs are about to stop, such as 80/tcp,443/tcp."),
+    freedOn: stringParameter("The name of their host."),
+  },
   accepts: serviceSpec.schema,
   answers: returns(
     "One text for each port, at most 10.",
     arrayOf(() => TEXT),
   ),
-  handle: async ({ control, signal, json: readBody }) => {
+  handle: async ({ control, signal, query, json: readBody }) => {
     const { labels, ports: all } = publicationOf(serviceSpec.read(await readBody(), ""));
     const { services } = await control(ControlService.ListServices, {}, signal);
     const taken = services.flatMap(({ spec }) => publicationOf(spec).ports);
     const ports = all.filter(({ publishMode }) => publishMode === PortConfig_PublishMode.INGRESS);
-    return json(await conflictsOfNewPorts(control, { labels, ports }, taken, signal));
+    const freed = query.get("freed")?.split(",") ?? [];
+    const isFreed = (host: string, { port, protocol }: Listener): boolean =>
+      host === query.get("freedOn") && freed.includes(`${port}/${protocol}`);
+    return json(await conflictsOfNewPorts(control, { labels, ports }, taken, signal, isFreed));
   },
 };
 
@@ -50,6 +58,7 @@ async function conflictsOfNewPorts(
   { labels, ports: all }: Publication,
   published: readonly PortConfig[],
   signal: AbortSignal,
+  isFreed: (host: string, listener: Listener) => boolean = () => false,
 ): Promise<readonly string[]> {
   const keyOf = ({ publishedPort, protocol }: PortConfig): string => `${publishedPort}/${protocol}`;
   const kept = new Set(published.map(keyOf));
@@ -59,5 +68,9 @@ async function conflictsOfNewPorts(
   const found = await control(OverlaysService.FindListeners, request, signal).catch(
     ignoreUnimplemented,
   );
-  return portConflicts({ labels, ports }, found?.namespaces ?? []);
+  const namespaces = (found?.namespaces ?? []).map((each) => ({
+    ...each,
+    listeners: each.listeners.filter((listener) => !isFreed(each.nodeName, listener)),
+  }));
+  return portConflicts({ labels, ports }, namespaces);
 }

@@ -104,6 +104,7 @@ export interface ContainerSpec {
 }
 
 export interface ContainerSummary {
+  readonly Id: string;
   readonly Names: readonly string[];
   readonly Labels: Labels;
   readonly State: string;
@@ -115,4 +116,36 @@ export interface ContainerSummary {
         readonly Destination: string;
       }[]
     | null;
+}
+
+/** The parts of an inspection that say what a container uses. Its `Config` and `HostConfig` can create it again. */
+export interface ContainerDetails {
+  readonly Id: string;
+  /** Begins with a slash. */
+  readonly Name: string;
+  /** The image's ID. */
+  readonly Image: string;
+  /** Bytes outside its mounts. Only with the query `size`. */
+  readonly SizeRw?: number;
+  /** `Running` includes paused and restarting containers. */
+  readonly State: { readonly Running: boolean; readonly Health?: { readonly Status: string } };
+  readonly Config: { readonly Image: string; readonly Labels: Labels };
+  readonly HostConfig: {
+    readonly RestartPolicy?: object;
+    readonly Mounts?: readonly Mount[] | null;
+    /** By the container's port, such as "80/tcp". */
+    readonly PortBindings?: Readonly<
+      Record<string, readonly { readonly HostPort: string }[] | null>
+    > | null;
+  };
+  readonly Mounts: readonly {
+    readonly Type: string;
+    readonly Name?: string;
+    readonly Source: string;
+    readonly Destination: string;
+    readonly RW: boolean;
+  }[];
+  readonly NetworkSettings: {
+    readonly Networks: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  };
 }

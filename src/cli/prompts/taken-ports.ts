@@ -5,15 +5,23 @@ import { askOnTerminal } from "./confirm.ts";
 
 export type Publisher = Pick<ServiceSpec, "Labels" | "EndpointSpec">;
 
+/** The ports, such as "80/tcp", whose programs on one host the command stops first. */
+export interface FreedPorts {
+  readonly host: string;
+  readonly ports: readonly string[];
+}
+
 /** Describes the ports that the routing mesh would take from the hosts' programs. The texts begin with "port". */
 export async function findTakenPorts(
   { client }: CommandContext,
   { Labels, EndpointSpec }: Publisher,
+  freed?: FreedPorts,
 ): Promise<readonly string[]> {
   if (!EndpointSpec?.Ports?.length) return [];
   const spec = { Labels, EndpointSpec, TaskTemplate: { ContainerSpec: {} } };
+  const query = { freed: freed?.ports.join(), freedOn: freed?.host };
   try {
-    return await client.post<string[]>("/swarm/check-ports", spec);
+    return await client.post<string[]>("/swarm/check-ports", spec, { query });
   } catch (error) {
     // Docker and earlier releases cannot tell.
     if (

@@ -2511,6 +2511,11 @@ export interface ConvertRequest {
   readonly nodeId: string;
   readonly path: string;
   readonly check: boolean;
+  readonly form: string;
+  readonly target: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly containers: readonly ComposeContainer[];
+  readonly networks: readonly string[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2522,6 +2527,35 @@ export function makeConvertRequest(fields: Partial<ConvertRequest> = {}): Conver
     nodeId: "",
     path: "",
     check: false,
+    form: "",
+    target: "",
+    labels: NO_ENTRIES,
+    containers: NOTHING,
+    networks: NOTHING,
+    ...fields,
+  };
+}
+
+export interface ComposeContainer {
+  readonly service: string;
+  readonly imageName: string;
+  readonly image: string;
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly volumes: Readonly<Record<string, string>>;
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
+
+/** Creates a ComposeContainer. Omitted fields are absent or zero. */
+export function makeComposeContainer(fields: Partial<ComposeContainer> = {}): ComposeContainer {
+  return {
+    service: "",
+    imageName: "",
+    image: "",
+    name: "",
+    labels: NO_ENTRIES,
+    volumes: NO_ENTRIES,
     ...fields,
   };
 }
@@ -2644,6 +2678,7 @@ export interface VolumeOrder {
   readonly onlySizes: boolean;
   readonly pool?: PoolOrder | undefined;
   readonly link?: DirectLink | undefined;
+  readonly containers: readonly ComposeContainer[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2663,6 +2698,7 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
     path: "",
     identity: "",
     onlySizes: false,
+    containers: NOTHING,
     ...fields,
   };
 }
@@ -5143,6 +5179,7 @@ export interface Cutover {
   readonly error: string;
   readonly copiedBytes: number;
   readonly totalBytes: number;
+  readonly isHeld: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -5162,6 +5199,7 @@ export function makeCutover(fields: Partial<Cutover> = {}): Cutover {
     error: "",
     copiedBytes: 0,
     totalBytes: 0,
+    isHeld: false,
     ...fields,
   };
 }

@@ -39,3 +39,8 @@ export function isConvertedPart(mount: Mount): boolean {
 export function originsOf({ container }: TaskSpec): readonly Directory[] {
   return LABELS.origins.read(container?.labels) ?? [];
 }
+
+/** True for the names that `up` gives a project's directories, and the volumes that stand for them. */
+export function isPathName(project: string, name: string): boolean {
+  return name.startsWith(`${project.slice(0, 20)}_`) && /-[0-9a-f]{8}(?:\.dir|\.file)?$/.test(name);
+}

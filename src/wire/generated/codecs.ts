@@ -8408,6 +8408,29 @@ export function writeConvertRequest(w: Writer, m: model.ConvertRequest): Writer 
     w.uint32(32);
     w.bool(m.check);
   }
+  if (m.form !== "") {
+    w.uint32(42);
+    w.string(m.form);
+  }
+  if (m.target !== "") {
+    w.uint32(50);
+    w.string(m.target);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(58).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const item of m.containers) {
+    w.uint32(66);
+    writeComposeContainer(w.fork(), item).ldelim();
+  }
+  for (const item of m.networks) {
+    w.uint32(74);
+    w.string(item);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8418,6 +8441,11 @@ export function readConvertRequest(r: Reader, end: number, depth: number): model
   let nodeId: model.ConvertRequest["nodeId"] = "";
   let path: model.ConvertRequest["path"] = "";
   let check: model.ConvertRequest["check"] = false;
+  let form: model.ConvertRequest["form"] = "";
+  let target: model.ConvertRequest["target"] = "";
+  let labels: model.ConvertRequest["labels"] = rt.NO_ENTRIES;
+  let containers: model.ConvertRequest["containers"] = rt.NOTHING;
+  let networks: model.ConvertRequest["networks"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8443,6 +8471,31 @@ export function readConvertRequest(r: Reader, end: number, depth: number): model
         check = r.bool();
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 2);
+        form = r.string();
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        target = r.string();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        (containers = rt.grown(containers)).push(readComposeContainer(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 2);
+        (networks = rt.grown(networks)).push(r.string());
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -8454,11 +8507,113 @@ export function readConvertRequest(r: Reader, end: number, depth: number): model
     nodeId,
     path,
     check,
+    form,
+    target,
+    labels,
+    containers,
+    networks,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const ConvertRequestCodec: Codec<model.ConvertRequest> = rt.codec("ConvertRequest", writeConvertRequest, readConvertRequest);
+
+export function writeComposeContainer(w: Writer, m: model.ComposeContainer): Writer {
+  if (m.service !== "") {
+    w.uint32(10);
+    w.string(m.service);
+  }
+  if (m.imageName !== "") {
+    w.uint32(18);
+    w.string(m.imageName);
+  }
+  if (m.image !== "") {
+    w.uint32(26);
+    w.string(m.image);
+  }
+  if (m.name !== "") {
+    w.uint32(34);
+    w.string(m.name);
+  }
+  for (const key of Object.keys(m.labels).sort()) {
+    const item = m.labels[key];
+    if (item === undefined) continue;
+    w.uint32(42).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const key of Object.keys(m.volumes).sort()) {
+    const item = m.volumes[key];
+    if (item === undefined) continue;
+    w.uint32(50).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readComposeContainer(r: Reader, end: number, depth: number): model.ComposeContainer {
+  rt.checkDepth(depth);
+  let service: model.ComposeContainer["service"] = "";
+  let imageName: model.ComposeContainer["imageName"] = "";
+  let image: model.ComposeContainer["image"] = "";
+  let name: model.ComposeContainer["name"] = "";
+  let labels: model.ComposeContainer["labels"] = rt.NO_ENTRIES;
+  let volumes: model.ComposeContainer["volumes"] = rt.NO_ENTRIES;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        service = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        imageName = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        image = r.string();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        labels = rt.readEntry(r, labels, () => "", () => r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        volumes = rt.readEntry(r, volumes, () => "", () => r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    service,
+    imageName,
+    image,
+    name,
+    labels,
+    volumes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ComposeContainerCodec: Codec<model.ComposeContainer> = rt.codec("ComposeContainer", writeComposeContainer, readComposeContainer);
 
 export function writeConversion(w: Writer, m: model.Conversion): Writer {
   if (m.step !== "") {
@@ -8890,6 +9045,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.uint32(618);
     writeDirectLink(w.fork(), m.link).ldelim();
   }
+  for (const item of m.containers) {
+    w.uint32(626);
+    writeComposeContainer(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -8911,6 +9070,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let onlySizes: model.VolumeOrder["onlySizes"] = false;
   let pool: model.VolumeOrder["pool"] = undefined;
   let link: model.VolumeOrder["link"] = undefined;
+  let containers: model.VolumeOrder["containers"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -8991,6 +9151,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         link = readDirectLink(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 78: {
+        rt.checkWire(tag, 2);
+        (containers = rt.grown(containers)).push(readComposeContainer(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9013,6 +9178,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     onlySizes,
     pool,
     link,
+    containers,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -17713,6 +17879,10 @@ export function writeCutover(w: Writer, m: model.Cutover): Writer {
     w.uint32(96);
     rt.writeInt64(w, m.totalBytes);
   }
+  if (m.isHeld) {
+    w.uint32(104);
+    w.bool(m.isHeld);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -17731,6 +17901,7 @@ export function readCutover(r: Reader, end: number, depth: number): model.Cutove
   let error: model.Cutover["error"] = "";
   let copiedBytes: model.Cutover["copiedBytes"] = 0;
   let totalBytes: model.Cutover["totalBytes"] = 0;
+  let isHeld: model.Cutover["isHeld"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -17796,6 +17967,11 @@ export function readCutover(r: Reader, end: number, depth: number): model.Cutove
         totalBytes = rt.readUint64(r);
         break;
       }
+      case 13: {
+        rt.checkWire(tag, 0);
+        isHeld = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -17815,6 +17991,7 @@ export function readCutover(r: Reader, end: number, depth: number): model.Cutove
     error,
     copiedBytes,
     totalBytes,
+    isHeld,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -12,6 +12,7 @@ import type {
   Task,
   Timestamp,
   VolumeFacts,
+  ComposeContainer,
 } from "../../model/generated/types.ts";
 
 import { needsLease, type Deadline } from "../../model/node/leases.ts";
@@ -176,6 +177,8 @@ export async function checkLease(watchdog: Watchdog | undefined, task: Task): Pr
 /** The engine's named volumes. Errors are meant for the user who moves or removes one. */
 export interface EngineVolumes {
   readonly origins?: EngineOrigins;
+  /** Absent if Docker Compose cannot use this engine. */
+  readonly compose?: EngineCompose;
   /** Returns undefined if the volume does not exist. */
   inspect(name: string, signal: AbortSignal): Promise<EngineVolume | undefined>;
   /** Yields all complete volumes, at once and after every change. Ends if the engine is lost. */
@@ -372,4 +375,13 @@ export function containerSpecOf(task: Task): ContainerSpec {
     "invalidArgument",
     `Cannot run task "${task.id}": its spec has no container`,
   );
+}
+
+/** Leaves in an engine what Docker Compose needs to continue a project. */
+export interface EngineCompose {
+  tag(container: ComposeContainer, signal: AbortSignal): Promise<void>;
+  /** The container cannot start. Compose replaces it, and passes its volumes on. */
+  leave(container: ComposeContainer, signal: AbortSignal): Promise<void>;
+  /** Returns the names of the networks that carry overlays. */
+  overlays(signal: AbortSignal): Promise<readonly string[]>;
 }

@@ -203,7 +203,6 @@ volumes: { data: {} }
   await folder.run("docker compose up -d");
   const refused = await folder.attempt("skein up");
   t.regex(refused.stderr, /running under docker compose \(moving-db-1\)/);
-  t.regex(refused.stderr, /\/scratch of container moving-db-1 does not carry over/);
   t.is(refused.code, 1);
 
   // Unlike `down`, this leaves the container and the bridge network moving_default.
@@ -211,7 +210,9 @@ volumes: { data: {} }
   await until("the node has reported its volume", async () =>
     (await cluster.daemon(1).must("volume", "ls")).includes("moving_data"),
   );
-  await folder.run("skein up --wait-timeout 100");
+  const { code, stderr } = await folder.attempt("skein up --wait-timeout 100");
+  t.is(code, 0);
+  t.regex(stderr, /\/scratch of container moving-db-1 does not carry over/);
   t.regex(await logsWith(folder, "/data/starts"), /@h1 +\| 2 \/data\/starts/);
   await folder.run("skein down");
 });

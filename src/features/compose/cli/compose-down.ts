@@ -1,5 +1,5 @@
-import { defineCommand, PLAN_FLAG } from "../../../cli/command.ts";
-import { choiceFlag, switchFlag } from "../../../cli/flags/flag.ts";
+import { defineCommand, PLAN_FLAG, refuse } from "../../../cli/command.ts";
+import { choiceFlag, switchFlag, textFlag } from "../../../cli/flags/flag.ts";
 import { readProjectOrName } from "./files/read-project.ts";
 import { downProject } from "./up/down-project.ts";
 import { withProgress } from "./commands/output.ts";
@@ -16,6 +16,7 @@ export const down = defineCommand({
   examples: [
     ["skein compose down", "Remove the project and keep its data"],
     ["skein compose down -v", "Delete its data too"],
+    ["skein compose down --to-compose host1", "Hand it back to docker compose on host1"],
     ["skein compose down web", "Remove one service"],
     ["skein compose down -p shop", "Remove a project without its files"],
   ],
@@ -36,6 +37,11 @@ export const down = defineCommand({
       "Also delete the stored images built for services without image:, or for all",
       ["local", "all"],
     ),
+    toCompose: textFlag(
+      "to-compose",
+      "Leave the current data and images on this host, where docker compose expects them",
+      { takes: "host" },
+    ),
     timeout: STOP_TIMEOUT_FLAG,
     plan: PLAN_FLAG,
     takeLock: TAKE_LOCK_FLAG,
@@ -50,6 +56,18 @@ export const down = defineCommand({
       takeLock = false,
     } = flags;
     const { stack, project } = await readProjectOrName(context, flags, "down", services);
+    if (flags.toCompose !== undefined) {
+      if (services.length > 0 || volumes || (flags.rmi ?? flags.timeout) !== undefined)
+        refuse(
+          "--to-compose hands back the whole project: omit services, --volumes, --rmi and --timeout",
+        );
+      const { downToCompose } = await import("./up/down-to-compose.ts");
+      return downToCompose(withProgress(context, flags), { stack, project }, flags.toCompose, {
+        plan,
+        yes,
+        takeLock,
+      });
+    }
     await downProject(withProgress(context, flags), stack, project, {
       services,
       rmi: flags.rmi,

@@ -5,7 +5,7 @@ import type { FlagTable, FlagValues } from "../../../cli/flags/parse-flags.ts";
 import { LINE_FLAGS } from "./commands/logs.ts";
 import { withProgress } from "./commands/output.ts";
 import { readProject } from "./files/read-project.ts";
-import { upProject, withServices } from "./up/up-project.ts";
+import { upProject } from "./up/up-project.ts";
 import {
   ACCEPTED,
   PROJECT_FLAGS,
@@ -17,6 +17,7 @@ import {
 import { parseReplicas, withScales } from "../core/up/scale.ts";
 import { refuseWindows } from "./up/laptop-hints.ts";
 import type { ProxyChoice } from "./up/offer-proxy.ts";
+import { withServices } from "./up/select-services.ts";
 
 const ATTACHED = { heading: "For tests" };
 
@@ -53,6 +54,7 @@ const ABORTS = ["abortOnExit", "abortOnFailure", "exitCodeFrom"];
 /** No flag of a row's first list can be used with one of its second. */
 const CONFLICTS = [
   [ABORTS, ["detach", "wait", "plan"]],
+  [["adopt"], [...ABORTS, "dataFrom", "renewAnonVolumes", "pull"]],
   [["abortOnExit"], ["abortOnFailure"]],
   [["copyData"], ["noCopyData"]],
   [["dataFrom"], ["copyData", "noRecreate", "renewAnonVolumes"]],
@@ -81,6 +83,10 @@ export const IMAGE_FLAGS = {
 const FLAGS = {
   ...PROJECT_FLAGS,
   ...IMAGE_FLAGS,
+  adopt: switchFlag(
+    "adopt",
+    "Replace the containers that docker compose runs for this project, without asking",
+  ),
   copyData: switchFlag(
     "copy-data",
     "Copy the data of each mount whose source has changed, or fail",
@@ -146,6 +152,7 @@ export const up = defineCommand({
     ["skein compose up -f compose.yaml -f production.yaml", "Override settings with a second file"],
     ["skein compose up --enable-proxy", "In a script: also serve the routes with HTTPS"],
     ["skein compose up --plan", "See what would change"],
+    ["skein compose up --adopt", "In a script: take the project over from docker compose"],
     ["skein compose up --copy-data", "Keep the data of a volume that you have renamed"],
     ["skein compose up -p staging --data-from shop", "Rehearse a migration on a copy of the data"],
     ["skein compose up --no-deps web", "Deploy one service"],
@@ -177,6 +184,7 @@ export const up = defineCommand({
     const scaled = orRefuse(withScales(project.model.services, flags.scale ?? []));
     const options = {
       services,
+      adopt: isAttached || flags.renewAnonVolumes === true ? undefined : flags.adopt === true,
       noPoint: flags.noPoint === true,
       noRecreate: flags.noRecreate === true,
       forceRecreate,

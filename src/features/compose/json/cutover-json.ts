@@ -7,6 +7,7 @@ import {
   makeCutover,
   makeCutoverService,
   makeCutoverStep,
+  makeComposeContainer,
 } from "../../../model/generated/types.ts";
 import { releaseDependency } from "./project-json.ts";
 
@@ -21,11 +22,25 @@ const copy = record(makeCopyVolumeRequest, {
   fingerprint: HIDDEN,
 });
 
+const container = record(makeComposeContainer, {
+  service: omitEmpty("Service", text),
+  imageName: omitEmpty("ImageName", text),
+  image: HIDDEN,
+  name: omitEmpty("Name", text),
+  labels: omitEmpty("Labels", textMap),
+  volumes: omitEmpty("Volumes", textMap),
+});
+
 const convert = record(makeConvertRequest, {
   name: always("Name", text),
   nodeId: always("NodeID", text),
   path: always("Path", text),
   check: HIDDEN,
+  form: omitEmpty("Form", text),
+  target: omitEmpty("Target", text),
+  labels: omitEmpty("Labels", textMap),
+  containers: omitEmpty("Containers", listOf(container)),
+  networks: omitEmpty("Networks", listOf(text)),
 });
 
 const step = record(makeCutoverStep, {
@@ -57,6 +72,7 @@ export const cutoverJson = named(
     steps: always("Steps", listOf(step)),
     services: always("Services", listOf(service)),
     dependencies: always("Dependencies", listOf(releaseDependency)),
+    isHeld: omitEmpty("Held", flag),
     id: omitEmpty("ID", text),
     caller: HIDDEN,
     phase: omitEmpty("Phase", text),

@@ -5,7 +5,7 @@ import { hasRefusedContact } from "../../../model/proxy/settings.ts";
 import type { CommandContext } from "../../../cli/command.ts";
 import type { Swarm } from "../../../cli/engine-api/swarm.ts";
 import { ExitError } from "../../../cli/exit.ts";
-import { findTakenPorts } from "../../../cli/prompts/taken-ports.ts";
+import { findTakenPorts, type FreedPorts } from "../../../cli/prompts/taken-ports.ts";
 import { checkGateSupport } from "../../../cli/spec/feature-support.ts";
 import { updateSwarm } from "../../../cli/client/update-swarm.ts";
 import { readProxyStatus } from "./proxy-status.ts";
@@ -15,12 +15,15 @@ export const PROXY_TIMEOUT_NS = 600e9;
 export const PROXY_ON = { [LABELS.proxy.key]: "on" };
 
 /** Describes the hosts' programs whose ports the proxy would take. Returns "" if there are none. */
-export async function describeDisplaced(context: CommandContext): Promise<string> {
+export async function describeDisplaced(
+  context: CommandContext,
+  freed?: FreedPorts,
+): Promise<string> {
   const Ports = Object.values(PUBLISHED_PORTS).map(
     (port) =>
       ({ Protocol: "tcp", PublishMode: "ingress", PublishedPort: port, TargetPort: port }) as const,
   );
-  const taken = await findTakenPorts(context, { EndpointSpec: { Ports } });
+  const taken = await findTakenPorts(context, { EndpointSpec: { Ports } }, freed);
   return taken.map((text) => `The proxy's ${text}.`).join(" ");
 }
 

@@ -32,7 +32,7 @@ import { blocksSwitch, isFailing, isNotedFor } from "./sick-home.ts";
 import { spareHomeOf, awaitsSpareHome } from "./spare-home.ts";
 import { startObstacle } from "./start-obstacle.ts";
 import { isStandbyMode } from "../../../model/task/pool-mode.ts";
-import { isDeploying } from "../../../manager/volumes/core/pool-waits.ts";
+import { isDeploying, isInCutover } from "../../../manager/volumes/core/pool-waits.ts";
 import { isRelocationAwaited, misplacedNames, needsRecord } from "./relocation.ts";
 import { awaitsFreshCopy } from "./content-check.ts";
 
@@ -194,7 +194,8 @@ function isRelocationDue(
   const { mode, record, refusal, services } = group;
   if (mode !== undefined && (!record || refusal !== undefined)) return false;
   if (misplacedNames(view, group).length === 0) return false;
-  const waitMs = services.some((each) => isDeploying(view, each)) ? DEPLOYMENT_MS : SETTLE_MS;
+  const isBusy = services.some((each) => isDeploying(view, each) || isInCutover(view, each));
+  const waitMs = isBusy ? DEPLOYMENT_MS : SETTLE_MS;
   return (
     (settledStateOf(group) !== undefined && settledMs >= waitMs) || isRelocationAwaited(view, group)
   );

@@ -109,6 +109,7 @@ function queueOf({ order, staging }: OrderCall, pool: PoolOrder): string {
   if (id === "" || CONCURRENT_ACTIONS.includes(order.action)) return staging;
   if (order.action === "pool-fill") return fillQueueOf(pool);
   if (order.action === "pool-convert") return `conversion of ${order.path}`;
+  if (order.action === "pool-enter") return `entry of ${order.names.join()}`;
   if (["pool-send-point", "pool-receive-point"].includes(order.action)) return `points of ${id}`;
   return order.action === "pool-check" ? `check of ${id}` : id;
 }
@@ -163,6 +164,8 @@ async function* repliesTo(conversions: PoolConversions, call: PoolCall): Replies
       return relocateVolumes(call);
     case "pool-convert":
       return yield* conversions.carryOut(call);
+    case "pool-enter":
+      return conversions.enter(call);
     case "pool-discard":
       // A pool with volumes goes only when the user removes them.
       if ((await host.inspect(pool.id, signal))?.hasVolumes !== true)

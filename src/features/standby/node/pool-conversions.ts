@@ -7,8 +7,9 @@ import type { DirectoryTarget } from "../../../worker/engine/engine.ts";
 import type { ConversionCall } from "../../../worker/engine/origins/engine-origins.ts";
 import { refuse, type PoolCall, type Replies } from "./pool-call.ts";
 import type { PoolState } from "./pools.ts";
+import { moveFiles } from "./relocate-order.ts";
 
-/** Carries out "pool-convert", which copies a host's path into a pool. Several run at once, beside the pool's rounds. */
+/** Carries out "pool-convert" and "pool-enter", which copy a host's path or a volume of Compose into a pool. Several run at once, beside the pool's rounds. */
 export class PoolConversions {
   readonly #running = new Set<PoolCall>();
   /** A pool that has only staged copies counts as empty, so its deletion must not overlap with a start. */
@@ -16,6 +17,17 @@ export class PoolConversions {
 
   carryOut(call: PoolCall): Replies {
     return conversionReplies(call, (conversion) => this.#convert(call, conversion));
+  }
+
+  async enter(call: PoolCall): Promise<void> {
+    this.#running.add(call);
+    try {
+      await this.#changes.run(() => stateUnlessStandby(call));
+      await moveFiles(call, true);
+    } finally {
+      this.#running.delete(call);
+      await this.#changes.run(() => this.#dropIfUnused(call));
+    }
   }
 
   async #convert(call: PoolCall, conversion: ConversionCall): Promise<string> {
@@ -48,13 +60,23 @@ export class PoolConversions {
   }
 }
 
+async function stateUnlessStandby({
+  host,
+  pool,
+  signal,
+}: PoolCall): Promise<PoolState | undefined> {
+  const state = await host.inspect(pool.id, signal);
+  if (state && isStandby(state)) refuse(`its pool ${pool.id} has become a standby: try again`);
+  return state;
+}
+
 async function makeRoom(
-  { host, pool, volumes, staging, signal }: PoolCall,
+  call: PoolCall,
   name: string,
   bytes: number,
 ): Promise<DirectoryTarget | undefined> {
-  const state = await host.inspect(pool.id, signal);
-  if (state && isStandby(state)) refuse(`its pool ${pool.id} has become a standby: try again`);
+  const { host, pool, volumes, staging, signal } = call;
+  const state = await stateUnlessStandby(call);
   await host.reserve(pool.id, (state?.usedBytes ?? 0) + bytes, signal);
   if (await volumes.inspect(name, signal))
     await host.setAside(name, replacedName(name, staging), signal);

@@ -81,7 +81,12 @@ export interface Pools {
   /** Gives a volume's files to the new volume `kept`, and removes `name`. It need not be in a pool. */
   setAside(name: string, kept: string, signal: AbortSignal): Promise<void>;
   /** Checks that the volume can move into the pool, or with "" into the engine's directory. Returns where to stage it. */
-  expect(id: string, name: string, signal: AbortSignal): Promise<DirectoryTarget | undefined>;
+  expect(
+    id: string,
+    name: string,
+    signal: AbortSignal,
+    mayBeMounted?: boolean,
+  ): Promise<DirectoryTarget | undefined>;
   /** Replaces the volume's files with their staged copy, which keeps their identity. It cannot be cancelled. */
   adopt(id: string, name: string, staging: string): Promise<void>;
   /** Like `expect` and `adopt`, for a volume that does not exist yet. They may run beside a round. */

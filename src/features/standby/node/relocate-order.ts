@@ -18,36 +18,38 @@ interface LocalMove {
 
 /** Moves volumes into a pool, or out of theirs, with the two passes of a move between nodes. */
 export async function relocateVolumes(call: RelocateCall): Promise<void> {
-  const { host, pool, volumes, input, signal } = call;
+  const { host, pool } = call;
   try {
-    const moves = await copyLive(call);
-    await nextChunk(input()[Symbol.asyncIterator]()); // The services have stopped.
-    for (const { name, sender, receiver } of moves) {
-      await volumes.checkUnused(name, signal);
-      await receiver.secondPass(await sender.secondPass());
-      if ((await sender.fingerprint()) !== (await receiver.fingerprint()))
-        throw new OperationalError(
-          "dataLoss",
-          `the copy of ${name} differs from it: stop whatever writes to it, and check the disk`,
-        );
-    }
-    for (const { name, staging } of moves) {
-      signal.throwIfAborted();
-      await host.adopt(pool.id, name, staging);
-    }
+    await moveFiles(call, false);
   } finally {
     if (pool.id !== "") await host.dropIfEmpty(pool.id, new AbortController().signal);
   }
 }
 
-async function copyLive({
-  host,
-  pool,
-  order,
-  volumes,
-  signal,
-  ...call
-}: RelocateCall): Promise<readonly LocalMove[]> {
+/** With `mayBeMounted`, any container may mount the volumes until the second pass. */
+export async function moveFiles(call: RelocateCall, mayBeMounted: boolean): Promise<void> {
+  const { host, pool, volumes, input, signal } = call;
+  const moves = await copyLive(call, mayBeMounted);
+  await nextChunk(input()[Symbol.asyncIterator]()); // The services have stopped.
+  for (const { name, sender, receiver } of moves) {
+    await volumes.checkUnused(name, signal);
+    await receiver.secondPass(await sender.secondPass());
+    if ((await sender.fingerprint()) !== (await receiver.fingerprint()))
+      throw new OperationalError(
+        "dataLoss",
+        `the copy of ${name} differs from it: stop whatever writes to it, and check the disk`,
+      );
+  }
+  for (const { name, staging } of moves) {
+    signal.throwIfAborted();
+    await host.adopt(pool.id, name, staging);
+  }
+}
+
+async function copyLive(
+  { host, pool, order, volumes, signal, ...call }: RelocateCall,
+  mayBeMounted: boolean,
+): Promise<readonly LocalMove[]> {
   let bytes = 0;
   for (const name of order.names) bytes += (await volumes.measure(name, signal)).bytes;
   if (pool.id !== "")
@@ -64,7 +66,7 @@ async function copyLive({
   const moves: LocalMove[] = [];
   for (const [at, name] of order.names.entries()) {
     const staging = `${call.staging}-${at}`;
-    const target = await host.expect(pool.id, name, signal);
+    const target = await host.expect(pool.id, name, signal, mayBeMounted);
     const sender = await volumes.send(name, signal);
     const receiver = await volumes.receive(staging, signal, target);
     await sender.compare(receiver.firstPass(sender.firstPass()));

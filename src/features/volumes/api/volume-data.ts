@@ -6,6 +6,7 @@ import {
   type Conversion,
   type ImportVolumeRequest,
   type VolumeProgress,
+  makeConvertRequest,
 } from "../../../model/generated/types.ts";
 import { VolumesService } from "../../../wire/generated/services.ts";
 import { badRequest } from "../../../api/api-error.ts";
@@ -195,7 +196,7 @@ function convertRoute(node: Leader): ApiRoute {
     ),
     handle: async (request) => {
       const [path, check] = [request.query.get("path") ?? "", strictFlag(request, "check")];
-      const wanted = { ...(await targetOf(request)), path, check };
+      const wanted = makeConvertRequest({ ...(await targetOf(request)), path, check });
       const call = node.control().serverStream(VolumesService.Convert, wanted, optionsOf(request));
       return { kind: "lines", objects: conversionLines(await started(call)) };
     },

@@ -42,8 +42,12 @@ export function conversionPoolOf(
   cutover: Cutover,
   { name, nodeId }: ConvertRequest,
 ): string {
-  const requestOf = (directories: readonly string[]): ReturnType<typeof plannedRequestOf> =>
-    plannedRequestOf(view, cutover.name, directories.flatMap(convertedNames));
+  const requestOf = (sources: readonly string[]): ReturnType<typeof plannedRequestOf> =>
+    plannedRequestOf(
+      view,
+      cutover.name,
+      sources.flatMap((each) => [each, ...convertedNames(each)]),
+    );
   const request = requestOf([name]);
   const existing =
     request.volumes
@@ -53,7 +57,7 @@ export function conversionPoolOf(
   if (existing !== undefined) return existing;
   const pools = new Map<string, readonly string[]>();
   for (const [index, { convert }] of cutover.steps.entries()) {
-    if (convert?.nodeId !== nodeId) continue;
+    if (convert?.nodeId !== nodeId || !["", "pooled"].includes(convert.form)) continue;
     const { mode, own } = requestOf([convert.name]);
     const [id = `${cutover.id}${index}`, names = []] =
       [...pools].find(([, directories]) => {

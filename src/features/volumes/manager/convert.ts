@@ -295,10 +295,10 @@ async function recordVolume(
     await call.relay.call(node, { action: "remove", names: [name] }, call.signal);
 }
 
-async function recordDirectory(
+export async function recordDirectory(
   call: CommandCall,
   update: CommandCall["update"],
-  { node, name, directory, path }: Convert,
+  { node, name, directory, path }: Pick<Convert, "node" | "name" | "directory" | "path">,
 ): Promise<void> {
   const { relay, signal } = call;
   await relay.call(node, { action: "link", names: [directory], path }, signal);
@@ -313,7 +313,10 @@ async function recordDirectory(
   });
 }
 
-async function removeConverted(call: CommandCall, { node, name }: Convert): Promise<void> {
+export async function removeConverted(
+  call: CommandCall,
+  { node, name }: Pick<Convert, "node" | "name">,
+): Promise<void> {
   const { relay, log, signal } = call;
   const reportPools = watchPools(call, node.id, [name]);
   try {

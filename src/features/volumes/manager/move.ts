@@ -13,7 +13,11 @@ import { uncreatedOn, type MovePlan } from "../../../manager/volumes/core/move-p
 import { isSetAside } from "../../../manager/volumes/core/targets.ts";
 import { usesByName } from "../../../manager/volumes/core/summaries.ts";
 import { newId } from "../../../system/entropy.ts";
-import { volumeView, VOLUME_HOMES, releaseStandby } from "../../../manager/volumes/volume-records.ts";
+import {
+  volumeView,
+  VOLUME_HOMES,
+  releaseStandby,
+} from "../../../manager/volumes/volume-records.ts";
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { notFound, precondition, orPrecondition } from "../../../manager/validation/refuse.ts";
 import { chooseTarget, destinationOf } from "./choose-target.ts";
@@ -100,10 +104,7 @@ export async function moveVolume(
     await call.update((tx) => {
       for (const name of names) {
         checkLock(tx, name, lock);
-        const standby = standbyRecordOf(volumeView(tx), name);
-        changeHome(tx, call, name, tx.nodes.get(target.id) ?? notFound("node", target.id));
-        // The new home has all the writes of this copy, but no pool that could prove it.
-        if (standby?.conflict === "") releaseStandby(tx, standby.id, "its volumes were moved");
+        recordMove(tx, call, name, target);
       }
     });
     log.info("moved volumes", { volume: names.join(", "), nodeId: target.id, bytes });
@@ -113,10 +114,24 @@ export async function moveVolume(
   });
 }
 
+export function recordMove(tx: WriteTx, call: CommandCall, name: string, target: Node): void {
+  const standby = standbyRecordOf(volumeView(tx), name);
+  changeHome(tx, call, name, tx.nodes.get(target.id) ?? notFound("node", target.id));
+  // The new home has all the writes of this copy, but no pool that could prove it.
+  if (standby?.conflict === "") releaseStandby(tx, standby.id, "its volumes were moved");
+}
+
+export function lockForMove(tx: WriteTx, name: string, lock: VolumeHold, target: Node): void {
+  const home = VOLUME_HOMES.get(tx, name);
+  if (home && hasCopy(volumeView(tx), target.id, name) === false)
+    VOLUME_HOMES.put(tx, name, { ...home, unfinishedNodeId: target.id });
+  putLock(tx, name, lock, target);
+}
+
 /** The target's superseded copies may have writes of their own, so they stay as replaced data. */
-async function setAsideOldCopies(
+export async function setAsideOldCopies(
   call: CommandCall,
-  request: MoveVolumeRequest,
+  request: Pick<MoveVolumeRequest, "nodeId" | "replace">,
   target: Node,
   moved: readonly string[],
 ): Promise<void> {
@@ -247,10 +262,7 @@ function begin(
     );
   for (const name of planned.names) {
     recordHome(tx, name, source, running);
-    const home = VOLUME_HOMES.get(tx, name);
-    if (home && hasCopy(volumeView(tx), target.id, name) === false)
-      VOLUME_HOMES.put(tx, name, { ...home, unfinishedNodeId: target.id });
-    putLock(tx, name, lock, target);
+    lockForMove(tx, name, lock, target);
   }
   interruptUses(tx, call, running, `volume ${request.name} is being ${lock.activity}`);
 }

@@ -27,6 +27,7 @@ import { VolumeLocks } from "./volume-locks.ts";
 import { VolumeDrains } from "./volume-drains.ts";
 import { copyVolume } from "./copy-volume.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import { changeForm } from "./forms.ts";
 
 export interface VolumeCommandsDeps extends Pick<Context, "clock" | "entropy" | "log"> {
   readonly store: Store;
@@ -72,7 +73,10 @@ export class VolumeCommands {
     ),
     serve(VolumesService.Convert, (request, context) =>
       this.stream(context, (call) =>
-        progressOf<Conversion>((report) => convert(call, request, report), call.signal),
+        progressOf<Conversion>(
+          (report) => (request.form === "" ? convert : changeForm)(call, request, report),
+          call.signal,
+        ),
       ),
     ),
     serve(VolumesService.Drain, ({ nodeId }, context) =>

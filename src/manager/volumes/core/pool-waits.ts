@@ -68,6 +68,10 @@ export function isDeploying(view: VolumeView, service: Service): boolean {
   return lock?.isReleased === false && (state?.pending.length ?? 0) > 0;
 }
 
+export function isInCutover(view: VolumeView, service: Service): boolean {
+  return Boolean(view.projectOf?.(projectOf(service) ?? "")?.lock?.cutover);
+}
+
 function dueVolumeOf(view: VolumeView, { spec }: Service, task: Task): string | undefined {
   if (!spec.replicated || !wantsPool(spec.annotations.labels)) return undefined;
   return movableVolumeOf(view, task, "plain");

@@ -58,8 +58,7 @@ export async function* carryOut(call: OrderCall): Replies {
   }
   switch (order.action) {
     case "measure":
-      yield* measure(call);
-      return;
+      return yield* measure(call);
     case "space":
       yield { freeBytes: await volumes.freeBytes(signal, directoryOf(order)) };
       return;
@@ -68,11 +67,9 @@ export async function* carryOut(call: OrderCall): Replies {
         await call.engine.pull?.(makeImagePull({ image, registryAuth }), signal);
       return;
     case "read":
-      yield* read(call, name);
-      return;
+      return yield* read(call, name);
     case "send":
-      yield* send(call, name);
-      return;
+      return yield* send(call, name);
     case "receive":
       yield* receive(call, name);
       yield { facts: await identify(call, name) };
@@ -87,6 +84,10 @@ export async function* carryOut(call: OrderCall): Replies {
     case "list-old-files":
     case "remove-old-files":
       return yield* oldFilesOrder(call);
+    case "tag-images":
+    case "leave-containers":
+    case "list-networks":
+      return yield* prepareCompose(call);
     case "identify":
       return yield { facts: await identify(call, name) };
     case "guard":
@@ -105,6 +106,14 @@ export async function* carryOut(call: OrderCall): Replies {
     default:
       throw new OperationalError("unimplemented", `it cannot ${order.action} volumes: upgrade it`);
   }
+}
+
+async function* prepareCompose({ volumes, order, signal }: OrderCall): Replies {
+  if (order.action === "list-networks")
+    for (const name of (await volumes.compose?.overlays(signal)) ?? [])
+      if (order.names.includes(name)) yield { facts: makeVolumeFacts({ name }) };
+  for (const each of order.containers)
+    await volumes.compose?.[order.action === "tag-images" ? "tag" : "leave"](each, signal);
 }
 
 async function* measure(call: OrderCall): Replies {

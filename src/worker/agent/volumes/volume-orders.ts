@@ -37,6 +37,7 @@ const STAGING_ACTIONS = [
   "put-back",
   "pool-relocate",
   "pool-convert",
+  "pool-enter",
 ];
 /** These come often or take long, and change no volume's files. */
 const ROUND_ACTIONS = [
@@ -50,7 +51,14 @@ const ROUND_ACTIONS = [
   "pool-send-point",
   "pool-receive-point",
 ];
-const UNLOGGED_ACTIONS = ["measure", "space", "pool-measure", "pool-points", ...ROUND_ACTIONS];
+const UNLOGGED_ACTIONS = [
+  "measure",
+  "space",
+  "list-networks",
+  "pool-measure",
+  "pool-points",
+  ...ROUND_ACTIONS,
+];
 
 /** Carries out the leader's orders. They outlast the session in which they arrived. */
 export class VolumeOrders {

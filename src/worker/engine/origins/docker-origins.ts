@@ -16,6 +16,7 @@ import {
   holdsSingleFile,
   isConvertedPart,
   originsOf,
+  isPathName,
 } from "../../../model/task/origins.ts";
 import { replacedName } from "../../../model/task/replaced-name.ts";
 import { SerialQueue } from "../../../system/async/serial-queue.ts";
@@ -41,6 +42,8 @@ import {
   withByteCount,
 } from "./path-copies.ts";
 import { pathObstacle } from "./path-obstacle.ts";
+import { COMPOSE_LABELS } from "../../../model/labels/compose-labels.ts";
+import type { JsonView } from "../json-view.ts";
 
 const UNCANCELLED = new AbortController().signal;
 
@@ -89,7 +92,7 @@ export class DockerOrigins implements EngineOrigins {
     if (!stats.isFile() && !stats.isDirectory()) throw refusal("it is a socket, pipe or device");
     const users = await mounts.binding(path, signal);
     checkNone(
-      users.filter((each) => !each.at("Labels", LABELS.owner.key).exists),
+      users.filter((each) => !willStop(each, name)),
       path,
     );
     const totalBytes = (await isEmptyDirectory(real))
@@ -256,6 +259,12 @@ export class DockerOrigins implements EngineOrigins {
     const stats = await lstat(copy, { bigint: true }).catch(() => undefined);
     return [identity, stats?.ino, stats?.birthtimeNs].join(" ");
   }
+}
+
+/** True for a task, and for a container of Compose that `up` adopts with the directory's project. */
+function willStop(container: JsonView, directory: string): boolean {
+  const project = container.at("Labels", COMPOSE_LABELS.project).text();
+  return container.at("Labels", LABELS.owner.key).exists || isPathName(project, directory);
 }
 
 /** After a failover, the path may belong to something else on this host. */

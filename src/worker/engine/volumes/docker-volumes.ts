@@ -58,10 +58,12 @@ import { VolumeMounts, checkNone, containerName } from "./volume-mounts.ts";
 import type { SavedLogs } from "../saved-logs.ts";
 import { hasSubvolumes } from "./omissions.ts";
 import { deleteVolume } from "./mount-counts.ts";
+import { ComposeContainers } from "./compose-containers.ts";
 
 /** The engine creates, lists and removes volumes. Their files are read and written directly. */
 export class DockerVolumes implements EngineVolumes {
   readonly origins: DockerOrigins;
+  readonly compose: ComposeContainers;
   readonly #http: DockerHttp;
   readonly #owner: string;
   readonly #guard: PruneGuard;
@@ -84,6 +86,7 @@ export class DockerVolumes implements EngineVolumes {
     this.#clock = clock;
     this.mounts = new VolumeMounts(http, logs);
     this.origins = new DockerOrigins(this, this.mounts, clock);
+    this.compose = new ComposeContainers(http);
     this.#guard = new PruneGuard(http, owner);
     this.#watch = new VolumeWatch({ http, guard: this.#guard, clock, owner });
   }

@@ -20,12 +20,14 @@ import { withProject } from "../releases/project-lock.ts";
 import { isLive } from "../stack/remove-stack.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { composeNameOf } from "../up/project-services.ts";
-import { selectServices, upProject, type UpOptions } from "../up/up-project.ts";
+import { upProject } from "../up/up-project.ts";
 import { AttachedLogs } from "./attached-logs.ts";
 import type { LogOptions } from "./logs.ts";
 import { withProgress, type OutputFlags } from "./output.ts";
 import { serviceRunOf } from "./service-runs.ts";
 import { stopServices } from "./stop-services.ts";
+import { selectServices } from "../up/select-services.ts";
+import type { UpOptions } from "../up/up-options.ts";
 
 const INTERRUPTED = "The services keep running: stop them with 'skein compose stop'";
 

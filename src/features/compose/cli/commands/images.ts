@@ -8,7 +8,6 @@ import { readProject, type Project } from "../files/read-project.ts";
 import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
 import { withProgress, type OutputFlags } from "./output.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { selectServices, withServices } from "../up/up-project.ts";
 import { buildProject, findStored, localImages } from "../images/build-project.ts";
 import { withProject } from "../releases/project-lock.ts";
 import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
@@ -21,6 +20,7 @@ import { listImages } from "../../../images/cli/push-image.ts";
 import { ProjectPins } from "../images/project-pins.ts";
 import { canonicalImage, keepsPresent } from "../../../../model/images/pins.ts";
 import { isStoredImage, shortImageId } from "../../../../model/images/reference.ts";
+import { selectServices, withServices } from "../up/select-services.ts";
 
 const SHARED = { usage: "[OPTIONS] [SERVICE...]", arity: { least: 0, most: Infinity } };
 const quiet = switchFlag("quiet", "Print nothing to stdout", { short: "q" });

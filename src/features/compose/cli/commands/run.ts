@@ -12,7 +12,7 @@ import { ACCEPTED, PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { takeEarlyPoint } from "../releases/release-point.ts";
 import { hasSameContainer } from "../stack/same-spec.ts";
-import { selectServices, upProject } from "../up/up-project.ts";
+import { upProject } from "../up/up-project.ts";
 import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
 import { containerIdOf } from "./containers.ts";
 import { attachToJob, untilStarted } from "./one-off-session.ts";
@@ -35,6 +35,7 @@ import { reviewSpecs } from "../releases/project-trust.ts";
 import { gatherMounts, nodeWithPaths, parseVolume } from "./run-mounts.ts";
 import { hasDeployersImage } from "../../../../model/labels/stack-labels.ts";
 import { withProgress } from "./output.ts";
+import { selectServices } from "../up/select-services.ts";
 
 /** After this, the removal is left to the leader. */
 const DISCARD_MS = 5_000;

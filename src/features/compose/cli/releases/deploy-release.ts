@@ -3,7 +3,7 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import { removeServices, waitForRemoved } from "../stack/remove-stack.ts";
 import { recordRemoval } from "../up/former-specs.ts";
 import { composeNameOf } from "../up/project-services.ts";
-import { rollOut } from "../up/rollout.ts";
+import { rollOut, type RolloutOptions } from "../up/rollout.ts";
 import type { StackObserver } from "../up/stack-observer.ts";
 import { waitForJobs } from "../up/start-service.ts";
 import {
@@ -22,7 +22,8 @@ import { takePoint, withUndoAdvice, takeEarlyPoint } from "./release-point.ts";
 
 const NS_PER_MS = 1e6;
 
-export interface Deployment extends Pick<Release, "commit" | "restored" | "inherited"> {
+export interface Deployment
+  extends Pick<Release, "commit" | "restored" | "inherited">, Pick<RolloutOptions, "patienceMs"> {
   readonly observer: StackObserver;
   readonly plan: ProjectPlan;
   readonly removed: readonly Service[];
@@ -38,6 +39,8 @@ export interface Deployment extends Pick<Release, "commit" | "restored" | "inher
   readonly withData?: boolean;
   /** In nanoseconds. */
   readonly timeout: number | undefined;
+  /** Selects the removed services that go only after the last step. */
+  readonly servesUntilEnd?: ((service: Service) => boolean) | undefined;
   /** Runs between the removals and the first step. */
   readonly prepare: () => Promise<void>;
 }
@@ -123,11 +126,12 @@ async function ensurePoint(
 async function execute(
   context: CommandContext,
   held: HeldProject,
-  { observer, plan, removed, timeout, restored, prepare }: Deployment,
+  { observer, plan, removed, timeout, restored, prepare, servesUntilEnd, patienceMs }: Deployment,
 ): Promise<ReadonlySet<string>> {
   await recordRemoval(held, observer.stack, removed);
   // Managers without records refuse a route that another service still has.
-  const late = held.record ? removed.filter((each) => handsOverRoute(each, plan.steps)) : [];
+  const routed = held.record ? removed.filter((each) => handsOverRoute(each, plan.steps)) : [];
+  const late = removed.filter((each) => routed.includes(each) || servesUntilEnd?.(each));
   await removeServices(
     context,
     observer.stack,
@@ -136,11 +140,11 @@ async function execute(
   await held.confirm();
   await prepare();
   const command = restored > 0 ? "compose rollback" : "up";
-  const options = { observer, held, timeout, command, promotes: restored > 0 };
+  const options = { observer, held, timeout, command, patienceMs, promotes: restored > 0 };
   const unfinished = await rollOut(context, plan.steps, options);
   if (late.length > 0 && unfinished.size === 0) {
     await held.confirm();
-    await handOverRoutes(context, late);
+    if (routed.length > 0) await handOverRoutes(context, routed);
     await removeServices(context, observer.stack, late);
   }
   return unfinished;

@@ -2,7 +2,11 @@ import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import { confirm, DECLINED } from "../../../../cli/prompts/confirm.ts";
-import { findTakenPorts, type Publisher } from "../../../../cli/prompts/taken-ports.ts";
+import {
+  findTakenPorts,
+  type Publisher,
+  type FreedPorts,
+} from "../../../../cli/prompts/taken-ports.ts";
 import { namesNode } from "../../../../model/constraint.ts";
 import type { Labels } from "../../../../model/labels/schema/label.ts";
 import { effectLine, protectionEffects, type Effect } from "../../core/up/effects.ts";
@@ -50,9 +54,11 @@ export class EffectList {
   }
 
   /** A script gets the daemon's warning when it writes the service. */
-  async addTakenPorts(specs: readonly Publisher[]): Promise<void> {
+  async addTakenPorts(specs: readonly Publisher[], freed?: FreedPorts): Promise<void> {
     if (this.#asks && !this.#context.ask) return;
-    const taken = await Promise.all(specs.map((spec) => findTakenPorts(this.#context, spec)));
+    const taken = await Promise.all(
+      specs.map((spec) => findTakenPorts(this.#context, spec, freed)),
+    );
     for (const text of taken.flat())
       this.#effects.push({
         cost: "an interruption",

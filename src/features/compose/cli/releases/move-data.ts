@@ -9,7 +9,7 @@ import type { Deployment } from "./deploy-release.ts";
 import type { ServiceChange } from "../stack/service-change.ts";
 import { composeNameOf, isJobService } from "../up/project-services.ts";
 import { waitForJobs } from "../up/start-service.ts";
-import { type DataStep, cutoverServiceOf, runCutover } from "./watch-cutover.ts";
+import { type DataStep, cutoverServiceOf, runCutover, type CutoverOrder } from "./watch-cutover.ts";
 
 const STORAGE_KEYS = [LABELS.directories.key, LABELS.origins.key];
 
@@ -17,14 +17,17 @@ const STORAGE_KEYS = [LABELS.directories.key, LABELS.origins.key];
 export function dataMover(
   context: CommandContext,
   moves: readonly DataStep[] = [],
+  stopOthers?: CutoverOrder["stopOthers"],
 ): Deployment["cutOver"] {
-  return moves.length > 0 ? (deployment) => moveData(context, deployment, moves) : undefined;
+  if (moves.length === 0) return undefined;
+  return (deployment) => moveData(context, deployment, moves, stopOthers);
 }
 
 async function moveData(
   context: CommandContext,
   deployment: Deployment,
   moves: readonly DataStep[],
+  stopOthers: CutoverOrder["stopOthers"],
 ): Promise<Deployment> {
   const { observer, plan, dependencies, timeout = Infinity } = deployment;
   const { stack } = observer;
@@ -53,7 +56,8 @@ async function moveData(
       ...(change && cutoverServiceOf(afterStop(change))),
     });
   });
-  await runCutover(context, { stack, steps: moves, services, dependencies });
+  if (stopOthers) context.stdout.write("Copying the data while docker compose runs\n");
+  await runCutover(context, { stack, steps: moves, services, dependencies, stopOthers });
   return withApplied(deployment, applied, users);
 }
 

@@ -36,6 +36,8 @@ export interface DataStep extends Partial<CutoverStep> {
 export interface CutoverOrder extends Pick<Cutover, "services" | "dependencies"> {
   readonly stack: string;
   readonly steps: readonly DataStep[];
+  /** Stops the data's users that are not services, once all is prepared. */
+  readonly stopOthers?: (() => Promise<void>) | undefined;
 }
 
 /** Call it before the command's first change. */
@@ -58,20 +60,31 @@ export function cutoverServiceOf({
 /** Hands the work to the leader, and prints its progress until the services have their specs. */
 export async function runCutover(context: CommandContext, order: CutoverOrder): Promise<void> {
   const { client, clock, stderr, interrupt: signal } = context;
+  const { services, dependencies } = order;
   const path = `${projectPath(order.stack)}/cutover`;
   const steps = order.steps.map((each) => makeCutoverStep(each));
   const backoff = (error: unknown, count: number): number | undefined =>
     isTransient(error) && count <= MAX_RETRIES ? RETRY_MS : undefined;
-  await retry({ clock, signal, backoff }, () =>
-    client.post(path, cutoverJson.write(makeCutover({ ...order, steps }))),
-  );
+  const send = (isHeld: boolean): Promise<void> =>
+    retry({ clock, signal, backoff }, () =>
+      client.post(path, cutoverJson.write(makeCutover({ services, dependencies, steps, isHeld }))),
+    );
   const bar = new TransferBar(stderr, clock);
-  const last = await poll(
-    context,
-    { intervalMs: POLL_MS, interrupted: CONTINUES },
-    async () => cutoverJson.read(await client.get(path), ""),
-    progressPrinter(context, order, bar),
-  ).finally(() => bar.erase());
+  const print = progressPrinter(context, order, bar);
+  const watch = (): Promise<Cutover> =>
+    poll(
+      context,
+      { intervalMs: POLL_MS, interrupted: CONTINUES },
+      async () => cutoverJson.read(await client.get(path), ""),
+      (each) => print(each) || (each.isHeld && each.phase === "stopping"),
+    ).finally(() => bar.erase());
+  await send(order.stopOthers !== undefined);
+  let last = await watch();
+  if (last.phase !== "done") {
+    await order.stopOthers?.();
+    await send(false);
+    last = await watch();
+  }
   for (const [index, result] of last.steps.entries())
     if (result.isDone) await order.steps[index]?.onDone(result);
   if (last.error === "") return;

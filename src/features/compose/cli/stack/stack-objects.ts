@@ -16,6 +16,7 @@ export interface PreparedStack extends CheckedStack {
 export async function prepareStack(
   { client, stdout, stderr }: CommandContext,
   checked: CheckedStack,
+  { withNetworks = true } = {},
 ): Promise<PreparedStack> {
   const { planned, data, removed } = checked;
   const { stack, model } = planned;
@@ -25,7 +26,9 @@ export async function prepareStack(
     say(`Removing service ${spec.Name ?? id}`);
     await client.delete(servicePath(id));
   }
-  const missingNetworks = await createNetworks(client, stack, model, { say, warn });
+  const missingNetworks = withNetworks
+    ? await createNetworks(client, stack, model, { say, warn })
+    : new Set<string>();
   const secrets = await applyVersions(client, "secrets", stack, { specs: data.secrets, say });
   const configs = await applyVersions(client, "configs", stack, { specs: data.configs, say });
   return {

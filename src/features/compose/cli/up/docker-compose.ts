@@ -1,55 +1,24 @@
-import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
-import { isAnonymousVolume } from "../../../../model/task/named-volumes.ts";
-import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { CommandContext } from "../../../../cli/command.ts";
 import type { Labels } from "../../../../cli/engine-api/common.ts";
-import type { ContainerSummary } from "../../../../cli/engine-api/container.ts";
 import type { NetworkResource } from "../../../../cli/engine-api/network.ts";
 import { filterQuery } from "../../../../cli/flags/filter-flag.ts";
 import type { StackContext } from "../stack/container-spec.ts";
 import { networksToCreate } from "../stack/stack-networks.ts";
 import { jsonLines } from "../../../../cli/client/json-lines.ts";
 import { listOnOwnHost } from "./own-host.ts";
+import { COMPOSE_LABELS } from "../../../../model/labels/compose-labels.ts";
+import type { EngineClient } from "../../../../cli/client/client.ts";
 
-function projectFilter(project: string): { readonly filters: string | undefined } {
-  return { filters: filterQuery([["label", `com.docker.compose.project=${project}`]]) };
+export function projectFilter(project: string): { readonly filters: string | undefined } {
+  return { filters: filterQuery([["label", `${COMPOSE_LABELS.project}=${project}`]]) };
 }
 
-/**
- * Refuses while the project runs under `docker compose`, because both would write to its volumes,
- * and warns of data that does not carry over. Only the engine of the user's host can be asked.
- */
-export async function checkComposeContainers(
-  { client, stderr }: CommandContext,
-  project: string,
-): Promise<void> {
-  if (await client.isDeployer()) return;
-  const all = await listOnOwnHost<ContainerSummary>(client, "/containers/json", {
-    ...projectFilter(project),
-    all: true,
-  });
-  // A task inherits the project's label from an image that docker compose has built.
-  const containers = all.filter(({ Labels: labels }) => labels[STACK_LABEL] === undefined);
-  for (const container of containers) {
-    for (const { Name: volume = "", Destination: path } of container.Mounts ?? []) {
-      if (!isAnonymousVolume(volume)) continue;
-      stderr.write(
-        `WARNING: ${path} of container ${nameOf(container)} does not carry over. ` +
-          `To keep its data, copy the anonymous volume ${volume} to a named one, and mount that\n`,
-      );
-    }
-  }
-  const running = containers.filter(({ State: state }) =>
-    ["running", "paused", "restarting"].includes(state),
-  );
-  if (running.length === 0) return;
-  refuse(
-    `project ${project} is running under docker compose (${running.map(nameOf).sort().join(", ")}): ` +
-      "run 'docker compose stop', and its named volumes will be used",
-  );
-}
-
-function nameOf({ Names: [name = ""] }: ContainerSummary): string {
-  return name.replace(/^\//, "");
+export async function listComposeNetworks(
+  client: EngineClient,
+  stack: string,
+): Promise<readonly NetworkResource[]> {
+  const networks = await listOnOwnHost<NetworkResource>(client, "/networks", projectFilter(stack));
+  return networks.filter(({ Scope: scope }) => scope === "local");
 }
 
 /** `docker compose stop` leaves local networks with the names that the stack's overlays need. */
@@ -57,11 +26,11 @@ export async function removeComposeNetworks(
   { client, stdout }: CommandContext,
   { stack, model }: StackContext,
 ): Promise<void> {
-  const networks = await listOnOwnHost<NetworkResource>(client, "/networks", projectFilter(stack));
+  const networks = await listComposeNetworks(client, stack);
   if (networks.length === 0) return;
   const needed = await networksToCreate(client, stack, model);
-  for (const { Id: id, Name: name, Scope: scope } of networks) {
-    if (scope !== "local" || !needed.has(name)) continue;
+  for (const { Id: id, Name: name } of networks) {
+    if (!needed.has(name)) continue;
     stdout.write(`Removing network ${name} of docker compose\n`);
     await client.delete(`/networks/${id}`);
   }

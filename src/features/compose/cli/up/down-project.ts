@@ -25,6 +25,7 @@ import { stopServices } from "../commands/stop-services.ts";
 import { recordRemoval } from "./former-specs.ts";
 import { hasPreStop } from "./report-hooks.ts";
 import { chooseImages, removeImages } from "./down-images.ts";
+import { readProjectStorage, reportData } from "./project-data.ts";
 
 export interface DownOptions {
   /** Removes only these, unless it is empty. */
@@ -54,9 +55,11 @@ export async function downProject(
   options: DownOptions,
 ): Promise<void> {
   const { plan, takeLock } = options;
-  await withProject(context, stack, { plan, takeLock, command: "down" }, (held, locked) =>
-    removeProject(locked, held, { stack, project }, options),
-  );
+  await withProject(context, stack, { plan, takeLock, command: "down" }, async (held, locked) => {
+    await removeProject(locked, held, { stack, project }, options);
+    if (plan !== true && !options.volumes && !options.services?.length)
+      reportData(locked, (await readProjectStorage(locked, held, stack, [])).data);
+  });
 }
 
 export async function removeProject(

@@ -8,7 +8,6 @@ import { foreignCopies, isInScope, isOwn, keptCopies } from "../../core/up/delet
 import type { HeldProject } from "../releases/held-project.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import type { Project } from "../files/read-project.ts";
-import { isPathName } from "./host-paths.ts";
 import { composeNameOf, isDisabled } from "./project-services.ts";
 import { isAmong, otherUserOf, type VolumeRemoval } from "./project-volumes.ts";
 import { declaredVolumes, isEntryOf } from "./recorded-volumes.ts";
@@ -16,6 +15,7 @@ import { ownNodeIdOf } from "./own-host.ts";
 import { askOnTerminal } from "../../../../cli/prompts/confirm.ts";
 import { describeCluster, mustNameCluster } from "../../../../cli/prompts/remote-cluster.ts";
 import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
+import { isPathName } from "../../../../model/task/origins.ts";
 
 export interface DownScope {
   readonly stack: string;

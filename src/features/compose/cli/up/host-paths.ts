@@ -124,8 +124,3 @@ export function clusterName(project: string, path: string): string {
     .replace(/^-|-$/g, "");
   return `${project.slice(0, 20)}_${hint.slice(0, 16) || "dir"}-${hash}`;
 }
-
-/** True for the results of `clusterName`: a project's directories, and the volumes that stand for them. */
-export function isPathName(project: string, name: string): boolean {
-  return name.startsWith(`${project.slice(0, 20)}_`) && /-[0-9a-f]{8}(?:\.dir|\.file)?$/.test(name);
-}

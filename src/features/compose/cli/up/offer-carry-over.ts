@@ -23,10 +23,10 @@ import type { HeldProject } from "../releases/held-project.ts";
 import { formerSpecs, warnOfUnknownSpecs } from "./former-specs.ts";
 import { wantedSpecs } from "./changed-sources.ts";
 import { checkCopy, type CheckInput, type CopyCheck } from "./check-copy.ts";
-import { isPathName } from "./host-paths.ts";
 import { readPathCluster } from "./path-cluster.ts";
 import type { PathPlan } from "./plan-paths.ts";
 import { composeNameOf, isJobService } from "./project-services.ts";
+import { isPathName } from "../../../../model/task/origins.ts";
 
 const COPY_LATER =
   'deploy the former mount with "skein up --no-copy-data", and then the new one with "skein up --copy-data"';

@@ -3,11 +3,13 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import { confirm } from "../../../../cli/prompts/confirm.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { PUBLISHED_PORTS } from "../../../../model/proxy/proxy-service.ts";
-import { ignoreFailure } from "../../../images/cli/inspect-image.ts";
+import { ignoreFailure, pullAndInspect } from "../../../images/cli/inspect-image.ts";
 import { readProxyStatus } from "../../../proxy/cli/proxy-status.ts";
 import { describeDisplaced } from "../../../proxy/cli/proxy-switch.ts";
 import type { Services } from "../../core/up/order.ts";
 import { serviceLabelsOf } from "../../core/up/service-labels.ts";
+import type { FreedPorts } from "../../../../cli/prompts/taken-ports.ts";
+import type { Swarm } from "../../../../cli/engine-api/swarm.ts";
 
 const OFFER =
   "Routes need the proxy, which is not enabled. It opens ports 80 and 443 on the hosts, and orders " +
@@ -18,11 +20,18 @@ const DISPLACED_REMEDY =
 /** `offer` asks on a terminal if a service has a route. */
 export type ProxyChoice = "enable" | "offer";
 
+/** Those that may have the proxy's ports until the deployment ends that. */
+export interface Predecessors {
+  readonly isReplaced: (service: Service) => boolean;
+  readonly freed: FreedPorts | undefined;
+}
+
 /** Returns true if the deployment must enable the proxy. Changes nothing. */
 export async function mustEnableProxy(
   context: CommandContext,
   services: Services,
   choice: ProxyChoice | undefined,
+  { isReplaced, freed }: Predecessors,
 ): Promise<boolean> {
   const names = [...services.keys()];
   const isDisabled = async (): Promise<boolean> =>
@@ -32,10 +41,12 @@ export async function mustEnableProxy(
     if (await context.client.isDeployer())
       refuse('--enable-proxy needs an admin: omit it, and ask one to run "skein proxy enable"');
     if (!(await isDisabled())) return false;
-    const user = await portUser(context, services);
+    const user = await portUser(context, services, isReplaced);
     if (user !== undefined)
-      refuse(`--enable-proxy: ${user} publishes port 80 or 443. Deploy it without those first`);
-    const displaced = await describeDisplaced(context);
+      refuse(
+        `--enable-proxy: ${user} publishes port 80 or 443: remove those ports from the files, or the service with --remove-orphans`,
+      );
+    const displaced = await describeDisplaced(context, freed);
     if (displaced) refuse(`${displaced} Nothing was changed.\n${DISPLACED_REMEDY}`);
     return true;
   }
@@ -43,9 +54,9 @@ export async function mustEnableProxy(
     LABELS.route.isSet(serviceLabelsOf(each)),
   );
   if (!choice || !context.ask || !hasRoutes || (await context.client.isDeployer())) return false;
-  if (!(await isDisabled().catch(ignoreFailure)) || (await portUser(context, services)))
+  if (!(await isDisabled().catch(ignoreFailure)) || (await portUser(context, services, isReplaced)))
     return false;
-  const displaced = await describeDisplaced(context);
+  const displaced = await describeDisplaced(context, freed);
   if (displaced) {
     context.stderr.write(
       `WARNING: routes need the proxy, which stays disabled. ${displaced}\n${DISPLACED_REMEDY}\n`,
@@ -56,16 +67,30 @@ export async function mustEnableProxy(
   return (await confirm(context, "Enable the HTTPS proxy?")) === true;
 }
 
-/** Returns a service of the files or of the cluster that publishes one of the proxy's ports. */
+/** Returns a service of the files or of the cluster that will publish one of the proxy's ports. */
 async function portUser(
   { client }: CommandContext,
   services: Services,
+  isReplaced: Predecessors["isReplaced"],
 ): Promise<string | undefined> {
-  const isProxyPort = (port: number | undefined, protocol = "tcp"): boolean =>
-    protocol !== "udp" && Object.values(PUBLISHED_PORTS).some((each) => each === port);
   for (const [key, { ports = [] }] of services)
     if (ports.some(({ published, protocol }) => isProxyPort(published, protocol))) return key;
-  return (await client.get<Service[]>("/services")).find(({ Spec: spec }) =>
-    spec.EndpointSpec?.Ports?.some((each) => isProxyPort(each.PublishedPort, each.Protocol)),
-  )?.Spec.Name;
+  const all = await client.get<Service[]>("/services");
+  return all.find((each) => hasProxyPort(each) && !isReplaced(each))?.Spec.Name;
+}
+
+export function hasProxyPort({ Spec: spec }: Service): boolean {
+  return (spec.EndpointSpec?.Ports ?? []).some((each) =>
+    isProxyPort(each.PublishedPort, each.Protocol),
+  );
+}
+
+/** Shortens the time between the end of the project's own proxy and the start of Skein's. */
+export async function pullProxyImage(context: CommandContext): Promise<void> {
+  const { Spec: spec } = await context.client.get<Swarm>("/swarm");
+  await pullAndInspect(context, LABELS.proxyImage.read(spec.Labels), false);
+}
+
+function isProxyPort(port: number | undefined, protocol = "tcp"): boolean {
+  return protocol !== "udp" && Object.values(PUBLISHED_PORTS).some((each) => each === port);
 }

@@ -28,9 +28,13 @@ import { reportSharedNodes } from "./report-shared-nodes.ts";
 import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
 
 export interface UpRequest
-  extends Pick<CheckedStack, "removed">, Pick<Deployment, "timeout" | "isRelease" | "noPoint"> {
+  extends
+    Pick<CheckedStack, "removed">,
+    Pick<Deployment, "timeout" | "isRelease" | "noPoint" | "servesUntilEnd" | "patienceMs"> {
   readonly held: HeldProject;
   readonly moves?: readonly DataStep[];
+  /** Stops Compose, when only the last changes are left to move. */
+  readonly stopOthers?: (() => Promise<void>) | undefined;
   readonly project: Project;
   /** The project's services to deploy. */
   readonly deployed: Services;
@@ -114,7 +118,7 @@ export async function executeUp(
     observer,
     plan,
     prepare,
-    cutOver: dataMover(context, request.moves),
+    cutOver: dataMover(context, request.moves, request.stopOthers),
   });
   if (request.isRelease === false) return;
   request.onReleased?.(plan);

@@ -30,6 +30,8 @@ export interface RolloutOptions {
   readonly command: string;
   /** Promote each canary once it is ready, as a rollback does. */
   readonly promotes: boolean;
+  /** Limits the time for which a crash is put down to another service's start. */
+  readonly patienceMs?: number | undefined;
 }
 
 /** A service is "trying" until its canary awaits promotion. Its dependents are then "deferred". */
@@ -192,6 +194,8 @@ class Rollout {
    * ready. A service that holds others back gets that patience only for its own dependencies.
    */
   #mayRecover(step: Step): boolean {
+    const { patienceMs = Infinity } = this.#options;
+    if (this.#context.clock.monotonicMs() - this.#startMs > patienceMs) return false;
     const isAwaited = this.#isAwaitedHealthy(step.key);
     return this.#steps.some(({ key, action }) => {
       const stage = this.#stages.get(key);

@@ -18,9 +18,9 @@ import { runsAnywhere } from "../../core/up/service-labels.ts";
 import { containerIdOf, tasksOf } from "../commands/containers.ts";
 import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
-import { isPathName } from "./host-paths.ts";
 import { composeNameOf, isJobService } from "./project-services.ts";
 import type { EffectList } from "../releases/effect-list.ts";
+import { isPathName } from "../../../../model/task/origins.ts";
 
 /** `Config` includes the volumes that the image declares. */
 interface Container extends ImageInspection {

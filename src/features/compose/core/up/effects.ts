@@ -6,7 +6,8 @@ import { historyMsOf, MIN_HISTORY_BYTES } from "../../../../model/task/history.t
 
 /** Something that a deployment does beyond replacing containers. A terminal asks first. */
 export interface Effect {
-  readonly cost: "data" | "history" | "protection" | "an interruption";
+  readonly cost:
+    "data" | "history" | "protection" | "an interruption" | "their files outside volumes";
   /** Continues "this release". */
   readonly text: string;
   /** The question if this is the only effect. */

@@ -5,9 +5,9 @@ import { serviceNameOf, STACK_LABEL } from "../../../../model/labels/stack-label
 import { LABELS } from "../../../../model/labels/table.ts";
 import { isInside } from "../../../../model/task/directories.ts";
 import type { Ancestor, HostPath, PathCluster, PathHistory, Storage } from "./host-path.ts";
+import { COMPOSE_LABELS } from "../../../../model/labels/compose-labels.ts";
 
 const STARTED_STATES = ["running", "complete", "shutdown", "failed"];
-export const COMPOSE_PROJECT = "com.docker.compose.project";
 
 /** Everything that shows where earlier deployments, with any tool, have put a project's paths. */
 export interface Traces {
@@ -32,7 +32,8 @@ export function historyOf(path: HostPath, traces: Traces): PathHistory {
     hasHome: recorded?.subpath === "" || (moved !== undefined && path.kind !== "file"),
     deployedAs: service && deployedAs(path, service),
     hasOtherWriter: writersOf(path.source, traces).some(
-      ({ Labels: labels }) => (labels[STACK_LABEL] ?? labels[COMPOSE_PROJECT]) !== project.name,
+      ({ Labels: labels }) =>
+        (labels[STACK_LABEL] ?? labels[COMPOSE_LABELS.project]) !== project.name,
     ),
   };
 }
@@ -124,8 +125,9 @@ function composeStorage(
   { project, cluster, containers }: Traces,
 ): Storage | undefined {
   for (const { Labels: labels, Mounts: mounts } of containers) {
-    const folder = labels[`${COMPOSE_PROJECT}.working_dir`];
-    if (labels[COMPOSE_PROJECT] !== project.name || !folder || relative === undefined) continue;
+    const folder = labels[`${COMPOSE_LABELS.project}.working_dir`];
+    if (labels[COMPOSE_LABELS.project] !== project.name || !folder || relative === undefined)
+      continue;
     const directory = resolved(folder, relative);
     const isMounted = mounts?.some((each) =>
       use.type === "bind" ? each.Source === directory : each.Destination === use.target,

@@ -2,9 +2,10 @@ import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import { displayName } from "../../../../model/node/node-name.ts";
 import { rootsOf, type Comparisons, type PathDecision } from "./decide-paths.ts";
 import type { HostPath } from "./host-path.ts";
-import { COMPOSE_PROJECT, type Traces } from "./path-history.ts";
+import type { Traces } from "./path-history.ts";
 import { replacingAdvice } from "./path-changes.ts";
 import { UNKNOWN } from "./path-records.ts";
+import { COMPOSE_LABELS } from "../../../../model/labels/compose-labels.ts";
 
 /** Paths whose data may exist where the command cannot see it. */
 export interface Substitution {
@@ -26,7 +27,7 @@ export function unseenPaths(
     services.some(({ Spec }) => Spec.Name === serviceNameOf(project, key)) ||
     containers.some(
       ({ Labels }) =>
-        Labels[COMPOSE_PROJECT] === project && Labels["com.docker.compose.service"] === key,
+        Labels[COMPOSE_LABELS.project] === project && Labels[COMPOSE_LABELS.service] === key,
     );
   const isNew = (path: HostPath): boolean =>
     copies.has(path)

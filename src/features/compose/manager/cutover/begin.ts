@@ -29,11 +29,16 @@ export function beginCutover(
   request: Cutover,
   caller: Caller,
 ): void {
-  const { name, dependencies } = request;
+  const { name, dependencies, isHeld } = request;
   const project = PROJECTS.get(tx, name);
   if (!project?.lock || caller.lock !== `${name} ${project.lock.id}`)
     precondition(lostLockText(name));
-  if (CUTOVERS.get(tx, name)?.caller[LOCK_KEY] === caller.lock) return;
+  const begun = CUTOVERS.get(tx, name);
+  if (begun?.caller[LOCK_KEY] === caller.lock) {
+    if (begun.isHeld && begun.phase === "stopping" && !isHeld)
+      putCutover(tx, { ...begun, isHeld }, clock.wallMs());
+    return;
+  }
   // An older leader would leave the services stopped.
   if (!managersHave(tx.nodes.all(), FEATURES.cutovers))
     precondition(`all managers need ${FEATURES.cutovers.requirement}: run "skein upgrade"`);
@@ -47,7 +52,11 @@ export function beginCutover(
     isFinished: false,
   }));
   const own = { id: newId(entropy), caller: callerMetadata(caller), phase: "preparing" };
-  putCutover(tx, makeCutover({ name, dependencies, steps, services, ...own }), clock.wallMs());
+  putCutover(
+    tx,
+    makeCutover({ name, dependencies, isHeld, steps, services, ...own }),
+    clock.wallMs(),
+  );
 }
 
 /** Also keeps the project's lock and release in step. */
@@ -76,6 +85,7 @@ function checkCutover(tx: ReadTx, request: Cutover, { stacks }: Caller): void {
   const { name: stack, steps, services } = request;
   if (CutoverCodec.encode(request).length > MAX_BYTES)
     invalid(`Services: at most ${MAX_BYTES} bytes: split the project`);
+  if (stacks && request.isHeld) deny("Held", "an adoption needs the role admin");
   if (hasCycle(request.dependencies)) invalid("Dependencies: they form a cycle: remove one");
   for (const { release, copy, convert } of steps) {
     if ([release, copy, convert].filter(Boolean).length !== 1)

@@ -1,4 +1,7 @@
-import { PROJECTS } from "../../../../manager/replicated-store/records/project-records.ts";
+import {
+  PROJECTS,
+  CUTOVERS,
+} from "../../../../manager/replicated-store/records/project-records.ts";
 import { precondition } from "../../../../manager/validation/refuse.ts";
 import {
   type Release,
@@ -10,6 +13,9 @@ import { ProjectsService } from "../../../../wire/generated/services.ts";
 import type { CutoverCall } from "./cutover-call.ts";
 import { startCutoverServices, stopCutoverServices } from "./services.ts";
 import { prepareStep, rewoundHomes, runCutoverStep } from "./steps.ts";
+import type { ReadTx } from "../../../../manager/store/store.ts";
+import { withDeadline } from "../../../../system/async/deadline.ts";
+import { untilStored } from "../../../volumes/manager/command-call.ts";
 
 /** An older rewind no longer begins: its record may come from a backup of the cluster's state. */
 const EXPIRY_MS = 900_000;
@@ -43,6 +49,7 @@ async function changeData(call: CutoverCall): Promise<void> {
     await call.save({ phase: "stopping", obstacle: "" });
   }
   if (call.cutover.phase === "stopping") {
+    if (call.cutover.isHeld) await untilReleased(call);
     await stopCutoverServices(call);
     if (isRollback(call))
       await keepPresentData(call).catch((cause: unknown) => call.failureOf(cause));
@@ -53,6 +60,18 @@ async function changeData(call: CutoverCall): Promise<void> {
     const done = { ...step, ...(await runCutoverStep(call, step)), isDone: true };
     await call.save({ steps: call.cutover.steps.with(index, done), obstacle: "" });
   }
+}
+
+/** Throws if the command ends first. No data has changed then. */
+async function untilReleased(call: CutoverCall): Promise<void> {
+  const { store, clock, signal, cutover } = call;
+  const isReleased = (tx: ReadTx): boolean => {
+    if (CUTOVERS.get(tx, cutover.name)?.isHeld !== true) return true;
+    if (PROJECTS.get(tx, cutover.name)?.lock?.isReleased === false) return false;
+    return precondition("the command ended before it had stopped docker compose");
+  };
+  await withDeadline(clock, EXPIRY_MS, signal, (inner) => untilStored(store, isReleased, inner));
+  await call.save({ isHeld: false });
 }
 
 function isRollback({ cutover }: CutoverCall): boolean {

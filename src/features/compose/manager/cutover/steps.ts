@@ -72,7 +72,12 @@ async function prepareConversion(call: CutoverCall, convert: ConvertRequest): Pr
   const isBack = directoryNameOf(convert.name) !== undefined;
   // The open call locks the directory, which a copy may have to read or fill first.
   const hasCopies = call.cutover.steps.some(({ copy }) => copy);
-  if (isBack || hasCopies || call.conversions.size >= MAX_OPEN_CONVERSIONS) {
+  // A change of form can keep two orders open on one node.
+  if (convert.form !== "" && call.conversions.size >= MAX_OPEN_CONVERSIONS / 2) return;
+  if (
+    convert.form === "" &&
+    (isBack || hasCopies || call.conversions.size >= MAX_OPEN_CONVERSIONS)
+  ) {
     await call.follow(VolumesService.Convert, { ...convert, check: true });
     return;
   }
@@ -127,9 +132,10 @@ async function retried<T>(
       if (isAway || PASSING_CODES.includes(errorCodeOf(error)))
         endMs ??= clock.monotonicMs() + (step.copy ? COPY_OUTAGE_MS : OUTAGE_MS);
       // Until such a step has ended, it is unknown which spec matches the data.
-      const isOpen = step.convert
-        ? call.cutover.phase === "moving" && (isAway || isConverted(call, step.convert))
-        : rewoundHomes(call).some(isRewinding);
+      const isOpen =
+        step.convert?.form === ""
+          ? call.cutover.phase === "moving" && (isAway || isConverted(call, step.convert))
+          : rewoundHomes(call).some(isRewinding);
       if (!isOpen && clock.monotonicMs() > (endMs ?? -Infinity)) throw error;
       if (obstacle !== call.cutover.obstacle) await call.save({ obstacle });
       await clock.sleep(RETRY_MS, signal);

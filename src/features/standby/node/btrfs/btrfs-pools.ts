@@ -298,11 +298,12 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     id: string,
     name: string,
     signal: AbortSignal,
+    mayBeMounted = false,
   ): Promise<DirectoryTarget | undefined> {
     const volume = await this.volumes.find(name, signal);
     if (!volume || poolOf(volume) === id) throw refusal(`volume ${name} has changed there`);
     if (poolOf(volume) !== "") await this.rewinds.settle(poolOf(volume), signal);
-    await this.volumes.mounts.checkOnlyTasks(name, signal);
+    if (!mayBeMounted) await this.volumes.mounts.checkOnlyTasks(name, signal);
     return id === "" ? undefined : this.expectNew(id, name, signal, labelsOf(volume));
   }
 
