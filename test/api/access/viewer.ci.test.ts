@@ -1,3 +1,4 @@
+import { readFile } from "node:fs/promises";
 import test from "ava";
 import { listenersOf } from "../../../src/api/access/listener.ts";
 import { until } from "../../node/machines.ts";
@@ -49,13 +50,15 @@ test.serial("viewer: no route reveals a secret or changes anything", async (t) =
   const { admin, viewer } = await openRoleScene(t);
   const ids = await plantSecrets(admin);
   const leaks = new Set<string>();
+  // One route sends the command itself, whose code has the prefixes of tokens.
+  const program = await readFile("build/bin/cli.js", "utf8");
 
   for (const { method, path } of allRoutes()) {
     if (/\/board\/api\/(events|.*logs)$/.test(path)) continue; // These streams have no end.
     for (const id of path.includes("{") ? ids : [""]) {
       const line = `${method} ${path.replace(/\{.*?\}/g, id)}?since=1&until=${Date.now() / 1000}`;
       const { status, text } = await viewer(line);
-      t.notRegex(text, LEAK, line);
+      t.notRegex(text.replace(program, ""), LEAK, line);
       if (method !== "GET" && method !== "HEAD") t.is(status, 403, line);
       else if (LEAK.test((await admin(line)).text)) leaks.add(path);
     }
