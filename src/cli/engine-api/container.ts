@@ -123,6 +123,7 @@ export interface ContainerDetails {
   readonly Id: string;
   /** Begins with a slash. */
   readonly Name: string;
+  readonly Created: string;
   /** The image's ID. */
   readonly Image: string;
   /** Bytes outside its mounts. Only with the query `size`. */

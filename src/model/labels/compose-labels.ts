@@ -7,3 +7,6 @@ export const COMPOSE_LABELS = {
   /** Compose ignores a container without it, and replaces one with another value. */
   configHash: "com.docker.compose.config-hash",
 } as const;
+
+/** Marks the containers without an image that `down --to-compose` leaves. */
+export const STAND_IN_HASH = "none";

@@ -380,8 +380,11 @@ export function containerSpecOf(task: Task): ContainerSpec {
 /** Leaves in an engine what Docker Compose needs to continue a project. */
 export interface EngineCompose {
   tag(container: ComposeContainer, signal: AbortSignal): Promise<void>;
-  /** The container cannot start. Compose replaces it, and passes its volumes on. */
-  leave(container: ComposeContainer, signal: AbortSignal): Promise<void>;
+  /**
+   * Replaces the project's stopped containers by stand-ins, which cannot start and have only the
+   * anonymous volumes. Those of `wanted` take precedence. Throws if a container runs.
+   */
+  leave(project: string, wanted: readonly ComposeContainer[], signal: AbortSignal): Promise<void>;
   /** Returns the names of the networks that carry overlays. */
   overlays(signal: AbortSignal): Promise<readonly string[]>;
 }

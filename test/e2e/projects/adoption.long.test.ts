@@ -128,6 +128,61 @@ rigTest("adoption: other mounts, images or services are refused before any stop"
   await folder.run("docker compose down --timeout 0 --remove-orphans");
 });
 
+rigTest(
+  "adoption: a file that the container writes does not become a read-only copy",
+  async (t) => {
+    const folder = await ProjectFolder.create((await sharedCluster()).daemon(1), "file");
+    const write = (mode: string): Promise<void> => {
+      const db = {
+        ...BASE,
+        command: ["sh", "-c", "echo x >>/users; sleep 999"],
+        volumes: [`./users:/users${mode}`],
+      };
+      return folder.write("compose.yaml", JSON.stringify({ services: { db } }));
+    };
+    await folder.write("users", "x\n");
+    await write("");
+    await folder.run("docker compose up -d");
+    await until("it has written", async () => (await folder.read("users")) === "x\nx\n");
+
+    t.regex(
+      (await folder.attempt("skein up --adopt --yes")).stderr,
+      /add :rw if the container writes/,
+    );
+    await write(":rw");
+    await folder.run("skein up --adopt");
+
+    t.is(await folder.read("users"), "x\nx\nx\n");
+    await folder.run("skein down");
+  },
+);
+
+for (const next of ["skein down --to-compose h1 --yes", "skein up --adopt --yes"]) {
+  rigTest(`adoption: after Ctrl-C and "${next}", Compose gets the current data`, async (t) => {
+    const slow = { ...COUNTER, deploy: { update_config: { monitor: "8s" } } };
+    const folder = await underCompose(`cut-${next[6]}`, {
+      services: { db: slow },
+      volumes: { data: {} },
+    });
+    await untilStarts(folder, "docker", 1);
+    await folder.runShell(
+      "set -m; skein up --adopt >log 2>&1 & until grep -q '1 of 1 running' log; do sleep 0.1; done; kill -INT -- -$!; wait",
+    );
+    await until("up has ended", async () =>
+      (await folder.read("log")).includes("compose is stopped"),
+    );
+
+    t.notRegex((await folder.attempt(next)).stderr, /does not carry over/);
+    // This leaves a container with a new anonymous volume.
+    if (next.includes("--adopt")) await folder.attempt("docker compose create");
+    await folder.run("skein down --to-compose h1 --yes");
+    await folder.run("docker compose up -d");
+
+    await untilStarts(folder, "docker", 3);
+    await folder.run("docker compose down --timeout 0");
+  });
+}
+
 rigTest("adoption: a service with data keeps the image that runs, not its tag's", async (t) => {
   const { host } = (await sharedCluster()).daemon(1);
   const db = { ...COUNTER, image: "rig.invalid/engine:1" };

@@ -28,6 +28,7 @@ const FORMS = new Map([
   ["pooled", enterPool],
   ["named", giveName],
   ["plain", makePlain],
+  ["cleared", clearContainers],
   ["containers", leaveContainers],
   ["vacant", untilVacant],
 ]);
@@ -91,10 +92,19 @@ async function giveName(call: CommandCall, step: FormStep): Promise<void> {
   });
 }
 
-/** Lets Compose find the services' images and anonymous volumes. `name` is the project. */
+/** Compose's stopped containers would keep volumes in their pools, and start on a network or data that is gone. */
+async function clearContainers(
+  { relay, signal }: CommandCall,
+  { node, cutover, untilDue }: FormStep,
+): Promise<void> {
+  await relay.call(node, { action: "leave-containers", names: [cutover.name] }, signal);
+  await untilDue(signal);
+}
+
+/** Lets Compose find the services' images and anonymous volumes. */
 async function leaveContainers(
   { store, relay, signal }: CommandCall,
-  { node, containers, untilDue }: FormStep,
+  { node, cutover, containers, untilDue }: FormStep,
 ): Promise<void> {
   for (const container of containers.filter(({ imageName }) => imageName !== "")) {
     const service = store.view((tx) => tx.services.byName(container.service));
@@ -105,8 +115,11 @@ async function leaveContainers(
   }
   await untilDue(signal);
   const stopped = containers.filter(({ name }) => name !== "");
-  if (stopped.length > 0)
-    await relay.call(node, { action: "leave-containers", containers: stopped }, signal);
+  await relay.call(
+    node,
+    { action: "leave-containers", names: [cutover.name], containers: stopped },
+    signal,
+  );
 }
 
 /** Waits until the node's engine has lost the project's overlays, which Compose would take for its own networks. */

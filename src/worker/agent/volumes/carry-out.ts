@@ -108,12 +108,13 @@ export async function* carryOut(call: OrderCall): Replies {
   }
 }
 
-async function* prepareCompose({ volumes, order, signal }: OrderCall): Replies {
-  if (order.action === "list-networks")
-    for (const name of (await volumes.compose?.overlays(signal)) ?? [])
-      if (order.names.includes(name)) yield { facts: makeVolumeFacts({ name }) };
-  for (const each of order.containers)
-    await volumes.compose?.[order.action === "tag-images" ? "tag" : "leave"](each, signal);
+async function* prepareCompose({ volumes: { compose }, order, signal }: OrderCall): Replies {
+  const { action, names, containers } = order;
+  if (action === "leave-containers") await compose?.leave(names[0] ?? "", containers, signal);
+  else if (action === "tag-images") for (const each of containers) await compose?.tag(each, signal);
+  else
+    for (const name of (await compose?.overlays(signal)) ?? [])
+      if (names.includes(name)) yield { facts: makeVolumeFacts({ name }) };
 }
 
 async function* measure(call: OrderCall): Replies {

@@ -15,6 +15,7 @@ import {
   isRunning,
   planAdoptedData,
   type AdoptedData,
+  keyOf,
 } from "../../core/up/adoption.ts";
 import type { Services } from "../../core/up/order.ts";
 import type { CoverPlan } from "../cover/plan-cover.ts";
@@ -23,9 +24,13 @@ import { withProject } from "../releases/project-lock.ts";
 import { requireCutovers, type DataStep } from "../releases/watch-cutover.ts";
 import { wantedSpecs } from "./changed-sources.ts";
 import { listComposeNetworks } from "./docker-compose.ts";
-import type { ComposeProject } from "./find-compose.ts";
+import type { ComposeProject, AdoptOptions } from "./find-compose.ts";
 import { handBack } from "./hand-back.ts";
 import { restartCompose } from "./restart-compose.ts";
+import { anonymousVolumeName, templateOf } from "../../core/project/volumes.ts";
+import type { Project } from "../files/read-project.ts";
+import { checkWrittenFiles } from "./written-files.ts";
+import { groupBy } from "../../../../base/object/group-by.ts";
 
 /** Smaller layers have only the likes of PID files. */
 const NOTABLE_BYTES = 64 << 10;
@@ -34,6 +39,7 @@ const NOTABLE_BYTES = 64 << 10;
 export class Adoption {
   readonly compose: ComposeProject;
   readonly #stack: string;
+  readonly #written: Project;
   #services: Services = new Map();
   #data: AdoptedData = { carried: [], pooled: [] };
   #networks: readonly NetworkResource[] = [];
@@ -41,14 +47,16 @@ export class Adoption {
   /** Set if the deployment enables the proxy. */
   hasEnabledProxy = false;
 
-  constructor(stack: string, compose: ComposeProject) {
-    this.#stack = stack;
+  constructor(written: Project, compose: ComposeProject) {
+    this.#stack = written.name;
+    this.#written = written;
     this.compose = compose;
   }
 
   /** Checks that all data carries over, and says what will happen. Changes nothing. */
   async plan(context: CommandContext, cover: CoverPlan, effects: EffectList): Promise<void> {
     const { containers, host } = this.compose;
+    await checkWrittenFiles(context, this.#written, cover.project, containers);
     const specs = wantedSpecs(context, cover.unmoved);
     const existing = new Set((await listVolumes(context.client)).map(({ name }) => name));
     const services = (this.#services = cover.project.model.services);
@@ -59,6 +67,11 @@ export class Adoption {
     const lines = this.#data.carried.map(
       ({ place, target }) => `${place} carries over to volume ${target}. The original stays.`,
     );
+    for (const [key, own] of groupBy(containers.filter(isRunning), keyOf))
+      if (own.length > (services.get(key)?.deploy?.replicas ?? 1) && services.has(key))
+        lines.push(
+          `WARNING: ${key} gets fewer replicas. To keep them, add --scale ${key}=${own.length}`,
+        );
     for (const each of containers.filter(({ SizeRw: bytes = 0 }) => bytes > NOTABLE_BYTES))
       lines.push(
         `WARNING: ${containerNameOf(each)} has ${formatBytes(each.SizeRw ?? 0)} outside its volumes, which are deleted with it. "docker diff ${containerNameOf(each)}" lists the files`,
@@ -110,7 +123,7 @@ export class Adoption {
   /** Starts Compose again, if the deployment has stopped it. Returns the error to report. */
   async undo(context: CommandContext, cause: unknown): Promise<unknown> {
     const { containers, nodeId, host } = this.compose;
-    if (this.#state === "running" || !containers.some(isRunning)) return cause;
+    if (this.#state === "running") return cause;
     const byHand = `To finish, run "skein up --adopt" again. To return, run "skein down --to-compose ${host}" and "docker compose up -d"`;
     if (context.interrupt.aborted)
       return new ExitError(`docker compose is stopped. ${byHand}`, EXIT.interrupted, { cause });
@@ -129,11 +142,9 @@ export class Adoption {
     } catch (error) {
       return new ExitError(`docker compose stays stopped: ${messageOf(error)}\n${byHand}`);
     }
-    return new ExitError(
-      "The adoption has failed, and docker compose runs again, on the current data",
-      EXIT.failed,
-      { cause },
-    );
+    const state = containers.some(isRunning) ? "runs again" : "can start again";
+    const text = `The adoption has failed, and docker compose ${state}, on the current data`;
+    return new ExitError(text, EXIT.failed, { cause });
   }
 }
 
@@ -152,19 +163,29 @@ export async function removeContainers(
  * Says what becomes of stopped containers that `up` does not adopt. They would keep volumes out of
  * pools, and start with the engine. Returns the work to do before the rollout.
  */
-export function offerRemoval(
+export async function offerRemoval(
   context: CommandContext,
+  stack: string,
   { containers }: ComposeProject,
   effects: EffectList,
-  hasConsent: boolean,
-): () => Promise<void> {
+  { adopt, yes }: Pick<AdoptOptions, "adopt" | "yes">,
+): Promise<() => Promise<void>> {
+  const hasConsent = adopt !== undefined && (adopt || yes === true || context.ask !== undefined);
+  // An interrupted adoption has made these copies.
+  const copies =
+    adopt === true ? (await listVolumes(context.client)).map(({ name }) => templateOf(name)) : [];
+  const leftBehind = (container: ContainerDetails): ContainerDetails["Mounts"] =>
+    anonymousMountsOf(container).filter(
+      ({ Destination: path }) =>
+        !copies.includes(anonymousVolumeName(stack, keyOf(container), path)),
+    );
   for (const each of containers)
-    for (const { Name: volume = "", Destination: path } of anonymousMountsOf(each))
+    for (const { Name: volume = "", Destination: path } of leftBehind(each))
       context.stderr.write(
         `WARNING: ${path} of container ${containerNameOf(each)} does not carry over. ` +
-          `To keep its data, deploy the project with --adopt at first, or copy the anonymous volume ${volume} to a named one\n`,
+          `To keep its data, copy the anonymous volume ${volume} to a named one, and mount that. A first "up --adopt" does so itself\n`,
       );
-  const removed = containers.filter((each) => hasConsent && anonymousMountsOf(each).length === 0);
+  const removed = containers.filter((each) => hasConsent && leftBehind(each).length === 0);
   if (removed.length > 0)
     effects.add({
       cost: "their files outside volumes",

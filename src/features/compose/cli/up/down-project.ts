@@ -42,6 +42,8 @@ export interface DownOptions {
   readonly plan?: boolean;
   readonly yes?: boolean;
   readonly takeLock?: boolean;
+  /** True if the command has removed the services already. */
+  readonly wasFound?: boolean;
 }
 
 /**
@@ -111,7 +113,8 @@ export async function removeProject(
   else if (
     !named &&
     !(await removeStack(context, stack, { detach: false, timeout: undefined })) &&
-    all.length === 0
+    all.length === 0 &&
+    options.wasFound !== true
   ) {
     context.stderr.write(`Nothing found in project: ${stack}\n`);
   }

@@ -27,7 +27,8 @@ import {
   type ProjectData,
   type ProjectStorage,
 } from "./project-data.ts";
-import { STAND_IN_HASH } from "../../core/up/adoption.ts";
+import { scopedName } from "../../core/model.ts";
+import { isExternal } from "../../core/fields/read-resources.ts";
 
 type Options = Pick<DownOptions, "plan" | "yes" | "takeLock">;
 type Scope = Pick<HandBack, "stack" | "project">;
@@ -73,6 +74,8 @@ async function run(
     routed.length > 0 && routed.every(({ Spec: spec }) => spec.Labels?.[STACK_LABEL] === stack);
   const lines = [
     ...data.flatMap((each) => describe(each, target)),
+    `Any stopped containers of docker compose on ${host} are removed. Their volumes stay.`,
+    ...externalWarnings(target),
     ...(freesProxy ? ["The proxy has no other routes, and is disabled."] : []),
   ];
   for (const line of lines) stderr.write(`${escapeForTerminal(stderr, line)}\n`);
@@ -112,6 +115,19 @@ function describe(
   ].filter((line) => line !== false);
 }
 
+function externalWarnings({
+  stack,
+  project,
+  host,
+}: Omit<HandBack, "freesProxy">): readonly string[] {
+  return [...(project?.model.networks ?? [])].flatMap(([key, network]) => {
+    const name = scopedName(stack, key, network);
+    return isExternal(network) && !["host", "bridge", "none"].includes(name)
+      ? `WARNING: Compose cannot use the overlay ${name}. Before you start it, run "skein network rm ${name}", and on ${host} "docker network create ${name}"`
+      : [];
+  });
+}
+
 /** Compose would otherwise take an older image of that name, or a newer one. */
 function tagsOf(
   { stack, project }: Scope,
@@ -144,13 +160,7 @@ function stoppedContainersOf(
         if (templateOf(volume) !== templateOf(source.name)) continue;
         const number = /\.([1-9]\d{0,5})$/.exec(volume)?.[1] ?? "1";
         const name = `${stack}-${key}-${number}`;
-        const labels = {
-          [COMPOSE_LABELS.project]: stack,
-          [COMPOSE_LABELS.service]: key,
-          [COMPOSE_LABELS.number]: number,
-          [COMPOSE_LABELS.oneOff]: "False",
-          [COMPOSE_LABELS.configHash]: STAND_IN_HASH,
-        };
+        const labels = { [COMPOSE_LABELS.service]: key, [COMPOSE_LABELS.number]: number };
         const volumes = { ...containers.get(name)?.volumes, [path]: volume };
         containers.set(name, makeComposeContainer({ name, labels, volumes }));
       }

@@ -27,6 +27,7 @@ export interface HandBack {
   readonly project?: Project | undefined;
   readonly nodeId: string;
   readonly host: string;
+  /** If absent, the containers of Compose stay as they are. */
   readonly containers?: readonly ComposeContainer[];
   /** Disables the proxy, so that Compose can publish its ports. */
   readonly freesProxy: boolean;
@@ -63,7 +64,12 @@ export async function handBack(
   }
   const networks = (await networksOf(context, stack)).map(({ Name: name }) => name);
   if (freesProxy) await changeLabels(context, { [LABELS.proxy.key]: null });
-  await removeProject(context, held, { stack, project }, { removeOrphans: true, volumes: false });
+  await removeProject(
+    context,
+    held,
+    { stack, project },
+    { removeOrphans: true, volumes: false, wasFound: true },
+  );
   return (outer) => untilVacant(outer, request, networks);
 }
 
@@ -115,7 +121,7 @@ export function dataToHandBack(
 function stepsOf(
   data: readonly ProjectData[],
   services: readonly string[],
-  { stack, nodeId, host, containers = [] }: HandBack,
+  { nodeId, host, containers }: HandBack,
 ): readonly DataStep[] {
   const common = { failure: "cannot hand the data back", onDone: (): void => undefined };
   const steps: DataStep[] = data.map((each) => ({
@@ -127,8 +133,15 @@ function stepsOf(
     services: each.origin === "" ? [] : services,
     ...common,
   }));
-  const convert = makeConvertRequest({ form: "containers", name: stack, nodeId, containers });
-  if (containers.length > 0) steps.push({ convert, title: undefined, ...common });
+  const engineStep = (form: string, wanted: readonly ComposeContainer[]): DataStep => ({
+    convert: makeConvertRequest({ form, name: `/${form}`, nodeId, containers: wanted }),
+    title: undefined,
+    ...common,
+  });
+  if (containers) {
+    steps.unshift(engineStep("cleared", []));
+    steps.push(engineStep("containers", containers));
+  }
   // Any failure starts them again.
   return steps.map((step) => (step === steps.at(-1) ? { ...step, services } : step));
 }

@@ -51,7 +51,7 @@ export async function findHandover(
   const predecessors = { isReplaced, freed: compose };
   return {
     compose,
-    adoption: compose?.isAdopted ? new Adoption(stack, compose) : undefined,
+    adoption: compose?.isAdopted ? new Adoption(project, compose) : undefined,
     enablesProxy: await mustEnableProxy(context, services, options.proxy, predecessors),
   };
 }
@@ -66,9 +66,8 @@ export async function planHandover(
     await adoption.plan(context, cover, effects);
     return (checked) => besideCompose(context, checked, adoption, enablesProxy);
   }
-  const hasConsent = options.adopt === true || options.yes === true || context.ask !== undefined;
   const removeLeftovers =
-    compose && offerRemoval(context, compose, effects, hasConsent && options.adopt !== undefined);
+    compose && (await offerRemoval(context, cover.project.name, compose, effects, options));
   return async (checked) => {
     await removeLeftovers?.();
     return afterOwnProxy(context, checked, enablesProxy);

@@ -5,11 +5,11 @@ import { canonicalImage, hasDigest } from "../../../../model/images/pins.ts";
 import { splitReference } from "../../../../model/images/reference.ts";
 import { writesStorage } from "../../../../model/task/shared-storage.ts";
 import { inspectOnManager } from "../../../images/cli/inspect-image.ts";
-import { anonymousMountsOf, keyOf, STAND_IN_HASH } from "../../core/up/adoption.ts";
+import { anonymousMountsOf, keyOf } from "../../core/up/adoption.ts";
 import type { Project } from "../files/read-project.ts";
 import { wantedSpecs } from "./changed-sources.ts";
 import { withServices } from "./select-services.ts";
-import { COMPOSE_LABELS } from "../../../../model/labels/compose-labels.ts";
+import { COMPOSE_LABELS, STAND_IN_HASH } from "../../../../model/labels/compose-labels.ts";
 
 export interface RunningImages {
   readonly project: Project;
@@ -61,7 +61,7 @@ export async function keepRunningImages(
     else if (isTagged && service.pull_policy === "never" && !build) continue;
     else services.set(key, { ...service, image: id });
     if (build || !isTagged)
-      context.stderr.write(`${key} has data, so it keeps the image that docker compose runs\n`);
+      context.stderr.write(`${key} keeps the image that docker compose has run on the data\n`);
   }
   return { project: withServices(project, services), recorded: [...recorded.values()] };
 }

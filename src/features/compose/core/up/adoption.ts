@@ -14,9 +14,6 @@ import { stopOrder, type Services } from "./order.ts";
 import { isGlobal, runsAnywhere, serviceLabelsOf } from "./service-labels.ts";
 import { sourcesOf, sourceText, type DataSource } from "./source-changes.ts";
 
-/** Marks the containers without an image that `down --to-compose` leaves. */
-export const STAND_IN_HASH = "none";
-
 export interface AdoptionInput {
   readonly stack: string;
   readonly containers: readonly ContainerDetails[];
