@@ -2,6 +2,9 @@ import { readFileSync } from "node:fs";
 import test from "ava";
 import { findCommand } from "../src/commands/find-command.ts";
 import { projectFiles } from "./support/project-files.ts";
+import { HELP_TOPIC } from "../src/commands/root-command.ts";
+import { printSettingsHelp } from "../src/features/compose/cli/x-skein-help.ts";
+import { NULL_OUTPUT } from "../src/cli/progress/wait.ts";
 
 const CODE_BLOCK = /^ *```\w*\n([^]*?)^ *```/gm;
 const WORD = /(?:[^\s"'|;&<>()]|"[^"]*"|'[^']*')+/g;
@@ -27,6 +30,11 @@ function commandsOf(page: string): string[][] {
 }
 
 async function problemOf(words: readonly string[]): Promise<string | undefined> {
+  // This is no command. It throws for a wrong argument.
+  if (words[0] === "help" && words[1] === HELP_TOPIC) {
+    printSettingsHelp(NULL_OUTPUT, words.slice(2));
+    return undefined;
+  }
   const found = await findCommand(words);
   if (!found) return "no such command";
   const prepared = found.target.prepare(found.line);
