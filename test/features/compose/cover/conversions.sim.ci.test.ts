@@ -7,6 +7,7 @@ import { plain, type SharedCluster, killedAfter } from "../../../manager/access/
 import { featuresOf } from "../../../simulator/releases.ts";
 import { awayIn, LINE, openCluster, reportOf, RETURN } from "./cover-scene.ts";
 import { problemsOf } from "../../../board/cluster-board.ts";
+import { makeConvertRequest } from "../../../../src/model/generated/types.ts";
 
 const PATH = "/srv/data";
 const DIRECTORY = clusterName("shop", PATH);
@@ -109,7 +110,7 @@ for (const name of [DIRECTORY, VOLUME]) {
           shop.write({ db }, RETURN);
         }
         await shop.must("admin", "compose stop");
-        const request = { name, nodeId: scene.idOf("m1"), path: PATH, check: false };
+        const request = makeConvertRequest({ name, nodeId: scene.idOf("m1"), path: PATH });
         cluster.operator
           .read(VolumesService.Convert, request, 10_000, () => undefined)
           .catch(() => undefined);
@@ -234,7 +235,7 @@ test.serial(
     await scene.addCopy(VOLUME, "w1");
 
     for (const name of [DIRECTORY, VOLUME]) {
-      const request = { name, nodeId: scene.idOf("w1"), path: PATH, check: false };
+      const request = makeConvertRequest({ name, nodeId: scene.idOf("w1"), path: PATH });
       const call = cluster.operator.read(VolumesService.Convert, request, 20_000, () => undefined);
       await t.throwsAsync(cluster.sim.finish(call), {
         message: name === VOLUME ? /the data of \S+ is in/ : /has moved/,
