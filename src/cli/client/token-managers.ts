@@ -1,5 +1,3 @@
-import { once } from "node:events";
-import { request, type IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { must } from "../../base/assert.ts";
 import { OperationalError, messageOf } from "../../base/errors.ts";
@@ -8,6 +6,7 @@ import { childController } from "../../system/async/deadline.ts";
 import type { CliEnvironment } from "../cli-environment.ts";
 import { connectPinned, noAnswer, type Endpoint } from "./pinned-tls.ts";
 import { chooseManager } from "./remote/choose-manager.ts";
+import { send, transportTo } from "../../rpc/engine-api/http-client.ts";
 
 /** The time for which only the first manager is tried. */
 const HEAD_START_MS = 1_000;
@@ -126,14 +125,8 @@ export class TokenManagers {
     try {
       const socket = await connectPinned(ping.endpoint, rootDigest, clock, signal);
       const headers = { Authorization: `Bearer ${token}` };
-      const call = request({
-        method: "HEAD",
-        path: "/_ping",
-        headers,
-        createConnection: () => socket,
-      });
-      call.on("error", () => undefined).end(); // `once` reports it.
-      const [response] = (await once(call, "response")) as [IncomingMessage];
+      const transport = transportTo({ createConnection: () => socket });
+      const response = await send(transport, { method: "HEAD", path: "/_ping", headers });
       ping.identity = response;
       if (response.statusCode !== 503) ping.view = response;
     } catch (error) {

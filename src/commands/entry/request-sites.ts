@@ -1,8 +1,7 @@
 // Only a request from outside passes DNS, the firewalls and a CDN, as a visitor's does.
 
-import { once } from "node:events";
-import { get as getHttp, type IncomingMessage } from "node:http";
-import { get as getHttps } from "node:https";
+import { Agent } from "node:https";
+import { urlToHttpOptions } from "node:url";
 import { messageOf } from "../../base/errors.ts";
 import type { CommandContext } from "../../cli/command.ts";
 import { escapeForTerminal } from "../../cli/format/terminal-text.ts";
@@ -12,6 +11,7 @@ import { readProxyStatus } from "../../features/proxy/cli/proxy-status.ts";
 import type { CertificateJson } from "../../features/proxy/json/proxy-json.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { CERTIFICATES_PATH } from "../../features/proxy/cli/cert.ts";
+import { send, transportTo } from "../../rpc/engine-api/http-client.ts";
 
 /** The names of a zone share their way in, so a few of them show its faults. */
 const MAX_NAMES = 10;
@@ -104,17 +104,13 @@ async function follow(
   earlier: readonly string[],
   signal: AbortSignal,
 ): Promise<Result> {
-  const request = (url.protocol === "https:" ? getHttps : getHttp)(url, {
-    ca,
-    signal,
-    agent: false,
-  });
-  request.on("error", () => undefined); // `once` reports it.
-  const [{ statusCode: status = 0, headers, socket }] = (await once(request, "response")) as [
-    IncomingMessage,
-  ];
+  // The agent selects the protocol.
+  const agent = url.protocol === "https:" && new Agent({ ca });
+  const transport = transportTo({ ...urlToHttpOptions(url), agent });
+  const response = await send(transport, { path: url.pathname + url.search, signal });
+  const { statusCode: status = 0, headers, socket } = response;
   const answer = `answers with status ${status} from ${socket.remoteAddress ?? url.host}.`;
-  request.destroy();
+  response.destroy();
   const { location } = headers;
   const next =
     location !== undefined && status >= 300 && status < 400 ? new URL(location, url) : undefined;
