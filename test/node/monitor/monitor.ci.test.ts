@@ -11,9 +11,9 @@ import { Chat } from "../../e2e/sick/chat.ts";
 
 const [HOST] = address.split(":");
 
-/** These need a second node, a pool, a stored image or a sick host. Simulations check their names. */
+/** These need a second node, a pool, an image, a proxy or a sick host. Simulations check their names. */
 const SIMULATED_METRIC =
-  /^skein_(volume_(standby_|failover_|history_|rewinding$)|entry_|node_fault$)/;
+  /^skein_(volume_(standby_|failover_|history_|rewinding$|unprotected_)|site_waits_|entry_|node_fault$)/;
 
 async function enableAlerts(t: ExecutionContext, skeind: Skeind): Promise<void> {
   const chat = new Chat();

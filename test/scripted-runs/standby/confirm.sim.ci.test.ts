@@ -1,4 +1,5 @@
 import test from "ava";
+import { standbyMetrics } from "../../../src/node/monitor/standby-metrics.ts";
 import { Shop } from "./shop.ts";
 
 const SMALL = { managers: 1, workers: 2 };
@@ -27,6 +28,10 @@ test.serial("confirm: without the standby, replies leave and nothing fails over"
   standby.losePower();
   t.is(await shop.outcomeOf(shop.visit()), "confirmed");
   t.true(shop.isUnprotected);
+  t.regex(
+    JSON.stringify(cluster.view((tx) => standbyMetrics(tx, 10))),
+    /"skein_volume_unprotected_timestamp_seconds"[^\]]*"volume":/,
+  );
   home.losePower();
   standby.start();
   await cluster.sim.advance(40_000);
