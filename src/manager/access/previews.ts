@@ -39,7 +39,7 @@ export function stacksWith(tx: ReadTx, stacks: readonly string[], stack = ""): r
   return [...stacks, stack];
 }
 
-/** These keep a name from patterns, but no preview from its end. */
+/** A token or an admin's image reserves the name. Neither keeps an existing preview alive. */
 function signOfAdmin(tx: ReadTx, stack: string): string | undefined {
   const facts = factsOf(tx);
   if (facts.tokenStacks().some((each) => each.toLowerCase() === stack)) return "a token";
