@@ -30,7 +30,7 @@ export interface DataStep extends Partial<CutoverStep> {
   readonly title: string | undefined;
   /** Begins the error. */
   readonly failure: string;
-  readonly onDone: (result: CutoverStep) => Promise<void> | void;
+  readonly onDone?: (result: CutoverStep) => Promise<void> | void;
 }
 
 export interface CutoverOrder extends Pick<Cutover, "services" | "dependencies"> {
@@ -86,7 +86,7 @@ export async function runCutover(context: CommandContext, order: CutoverOrder): 
     last = await watch();
   }
   for (const [index, result] of last.steps.entries())
-    if (result.isDone) await order.steps[index]?.onDone(result);
+    if (result.isDone) await order.steps[index]?.onDone?.(result);
   if (last.error === "") return;
   const failed = order.steps[last.steps.findIndex(({ isDone }) => !isDone)];
   const error = escapeForTerminal(stderr, last.error);

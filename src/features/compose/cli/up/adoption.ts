@@ -87,17 +87,17 @@ export class Adoption {
   /** The copies that the leader begins while Compose runs. */
   get steps(): readonly DataStep[] {
     const { nodeId } = this.compose;
-    const common = { failure: "cannot copy the data", onDone: (): void => undefined };
+    const failure = "cannot copy the data";
     return [
       ...this.#data.pooled.map((name) => ({
         convert: makeConvertRequest({ form: "pooled", name, nodeId }),
         title: `Copying the last changes of volume ${name} into its pool`,
-        ...common,
+        failure,
       })),
       ...this.#data.carried.map(({ name, target, labels, place }) => ({
         convert: makeConvertRequest({ form: "named", name, nodeId, target, labels }),
         title: `Copying the last changes of ${place} to volume ${target}`,
-        ...common,
+        failure,
       })),
     ];
   }

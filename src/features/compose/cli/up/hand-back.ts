@@ -88,7 +88,6 @@ async function untilVacant(
       convert,
       title: undefined,
       failure: "the data is back, but Compose cannot start yet",
-      onDone: (): void => undefined,
     },
   ];
   await withProject(context, stack, { command: "down" }, (_held, locked) =>
@@ -123,7 +122,7 @@ function stepsOf(
   services: readonly string[],
   { nodeId, host, containers }: HandBack,
 ): readonly DataStep[] {
-  const common = { failure: "cannot hand the data back", onDone: (): void => undefined };
+  const failure = "cannot hand the data back";
   const steps: DataStep[] = data.map((each) => ({
     convert: makeConvertRequest({ form: "plain", name: each.name, nodeId, path: each.origin }),
     title: mustChange(each, nodeId)
@@ -131,12 +130,12 @@ function stepsOf(
       : undefined,
     // They cannot start again once a volume has become a path.
     services: each.origin === "" ? [] : services,
-    ...common,
+    failure,
   }));
   const engineStep = (form: string, wanted: readonly ComposeContainer[]): DataStep => ({
     convert: makeConvertRequest({ form, name: `/${form}`, nodeId, containers: wanted }),
     title: undefined,
-    ...common,
+    failure,
   });
   if (containers) {
     steps.unshift(engineStep("cleared", []));
