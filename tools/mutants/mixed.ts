@@ -56,7 +56,7 @@ export const MIXED_MUTANTS: readonly Mutant[] = [
   {
     name: "mixed: loss by an older home",
     bug: "A home whose disk has gone back in time starts, and overwrites its standby.",
-    file: "src/features/standby/core/history.ts",
+    file: "src/features/standby/core/lineage.ts",
     find: "isInOrder(first, snapshot) && isInOrder(snapshot, last)",
     replace: "true",
     ...PROFILE_ONLY,

@@ -2,7 +2,7 @@ import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import type { PoolFacts, Standby } from "../../../model/generated/types.ts";
 import type { StandbyGroup } from "./groups.ts";
-import { includes, latestIn } from "./history.ts";
+import { includes, latestIn } from "./lineage.ts";
 import { roundOf, takenMsOf } from "./snapshots.ts";
 
 /** What the two disks say. A side is undefined if it was not asked, as in release 0.4, or has not answered. */

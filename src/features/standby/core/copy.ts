@@ -1,5 +1,5 @@
 import type { Labels } from "../../../model/labels/schema/label.ts";
-import type { History } from "./history.ts";
+import type { Lineage } from "./lineage.ts";
 
 /** The facts that a pool's layout does not show. A pool of release 0.4 gets them with its next round. */
 export interface CopyMark {
@@ -7,8 +7,8 @@ export interface CopyMark {
   readonly clusterId: string;
   /** Volumes that another copy has replaced. */
   readonly supersededNames: readonly string[];
-  /** Undefined until the pool has been a home under this release. */
-  readonly history: History | undefined;
+  /** The lineage, under its stored name. Undefined until the pool has been a home under this release. */
+  readonly history: Lineage | undefined;
   /** What the latest check could not read, or "". */
   readonly damage: string;
   /** The file system's count of failed reads after that check. */

@@ -1,5 +1,5 @@
 import type { PoolFacts, Standby } from "../../../model/generated/types.ts";
-import { includes, type History } from "./history.ts";
+import { includes, type Lineage } from "./lineage.ts";
 import { roundOf } from "./snapshots.ts";
 
 /** What the disks and the store say of a copy that no home names. */
@@ -7,7 +7,7 @@ export interface CopyEvidence {
   /** Undefined for a node of release 0.4. */
   readonly copy: Pick<PoolFacts, "snapshot" | "history" | "names"> | undefined;
   /** The pools of the volumes' present and former homes. */
-  readonly homes: readonly { readonly host: string; readonly history: History }[];
+  readonly homes: readonly { readonly host: string; readonly lineage: Lineage }[];
   /** False once all its volumes have been removed. */
   readonly hasVolumes: boolean;
   /** True if a home has lost its data, or was given up, since the copy. */
@@ -26,7 +26,7 @@ export function disposalOf(record: Standby, evidence: CopyEvidence): Disposal {
   const { copy, homes, hasVolumes, hasLostHome, hasAwaitedPoints } = evidence;
   const { snapshot } = copy ?? record;
   if (hasAwaitedPoints) return { action: "wait", reason: "its points are not copied yet" };
-  // A home that has never had a standby has no history.
+  // A home that has never had a standby has no lineage.
   const isHome = !!copy?.history.length || (snapshot === "" && !!copy?.names.length);
   if (isHome) return { action: "leave", reason: "it has volumes" };
   if (snapshot === "")
@@ -34,7 +34,7 @@ export function disposalOf(record: Standby, evidence: CopyEvidence): Disposal {
   if (hasVolumes && record.homeCheck?.damage && !record.copyCheck?.damage)
     return { action: "keep", reason: "its home was damaged" };
   const holderOf = (each: string): string | undefined =>
-    homes.find(({ history }) => includes(history, each))?.host;
+    homes.find(({ lineage }) => includes(lineage, each))?.host;
   const holder = holderOf(snapshot);
   if (holder !== undefined) return { action: "delete", reason: `${holder} has all its writes` };
   // The store may have gone back in time. An order covers only the writes that it knew.

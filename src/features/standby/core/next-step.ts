@@ -97,7 +97,7 @@ const URGENCY = [
 ] as const;
 
 /** What the leader has timed and counted for a group. */
-export interface GroupHistory extends HomeSilence {
+export interface GroupTimers extends HomeSilence {
   /** Time since this leader first saw the standby's node down, or 0. */
   readonly standbyDownMs: number;
   readonly standbyFaults: number;
@@ -118,34 +118,34 @@ export interface GroupHistory extends HomeSilence {
 export function neededSteps(
   view: VolumeView,
   group: StandbyGroup,
-  history: GroupHistory,
+  timers: GroupTimers,
 ): readonly Step[] {
   const { mode, record, poolId } = group;
-  if (isFailoverDue(view, group, history)) return ["failOver"];
+  if (isFailoverDue(view, group, timers)) return ["failOver"];
   if (awaitsPromotion(view, group)) return [];
   const home = usableHome(view, group);
-  if (!home) return stepsWithoutHome(view, group, history);
+  if (!home) return stepsWithoutHome(view, group, timers);
   const node = view.nodes.get(record?.nodeId ?? "");
   const isPooled = poolId !== "";
   const isWanted = wantsStandby(group);
-  const fills = neededFills(view, group, history);
+  const fills = neededFills(view, group, timers);
   const failover = reversibleFailover(view, group);
   const isNeeded: Readonly<Record<Exclude<Step, "failOver" | "compare">, boolean>> = {
     keep: !!failover && runsOnHome(group),
     return:
       !!failover &&
-      Math.abs(history.wallMs - failover.atMs) >= START_MS &&
+      Math.abs(timers.wallMs - failover.atMs) >= START_MS &&
       !!formerHomeOf(view, group),
     // The record stays until the volumes have left their pool, and shows why they cannot.
     drop:
       (mode === undefined && record !== undefined && !isPooled && !needsRecord(view, group)) ||
       (mode === "history" && !!record?.nodeId),
     switch: isWanted && mustLeave(view, group, home, node),
-    relocate: isReady(home) && isRelocationDue(view, group, history),
-    spread: fills.spread && Math.min(history.steadyMs, history.settledMs) >= SPREAD_MS,
+    relocate: isReady(home) && isRelocationDue(view, group, timers),
+    spread: fills.spread && Math.min(timers.steadyMs, timers.settledMs) >= SPREAD_MS,
     retire: spareHomeOf(view, group) !== undefined,
     choose: fills.choose && !awaitsSpareHome(view, group),
-    renew: fills.renew && (history.steadyMs >= RENEWAL_MS || awaitsFreshCopy(record)),
+    renew: fills.renew && (timers.steadyMs >= RENEWAL_MS || awaitsFreshCopy(record)),
     refill: fills.refill,
     copy: isPooled && group.refusal === undefined && takesRounds(node),
     measure: isPooled && record !== undefined,
@@ -162,17 +162,17 @@ export function isFill(step: Step): step is FillStep {
 export function neededFills(
   view: VolumeView,
   group: StandbyGroup,
-  history: GroupHistory,
+  timers: GroupTimers,
 ): Readonly<Record<FillStep, boolean>> {
   const { record, poolId } = group;
   const node = view.nodes.get(record?.nodeId ?? "");
   const isWanted = wantsStandby(group) && poolId !== "" && record?.conflict === "";
   const hasCopy = isWanted && isUp(node) && record.snapshot !== "";
   return {
-    choose: isWanted && (!node || needsSuccessor(view, group, node, history)),
+    choose: isWanted && (!node || needsSuccessor(view, group, node, timers)),
     spread: hasCopy,
     renew: hasCopy && needsRenewal(view, group),
-    refill: hasCopy && history.rejections >= MAX_REJECTIONS && !record.homeCheck?.damage,
+    refill: hasCopy && timers.rejections >= MAX_REJECTIONS && !record.homeCheck?.damage,
   };
 }
 
@@ -189,7 +189,7 @@ export function needsRenewal(view: VolumeView, { record, homeId, poolId }: Stand
 function isRelocationDue(
   view: VolumeView,
   group: StandbyGroup,
-  { settledMs }: GroupHistory,
+  { settledMs }: GroupTimers,
 ): boolean {
   const { mode, record, refusal, services } = group;
   if (mode !== undefined && (!record || refusal !== undefined)) return false;
@@ -261,12 +261,12 @@ function isBlocked(view: VolumeView, { names }: StandbyGroup): boolean {
 function stepsWithoutHome(
   view: VolumeView,
   group: StandbyGroup,
-  history: GroupHistory,
+  timers: GroupTimers,
 ): readonly Step[] {
   const { homeId, record } = group;
   const [home, node] = [view.nodes.get(homeId), view.nodes.get(record?.nodeId ?? "")];
   if (record?.conflict) return isUp(home) ? ["compare"] : [];
-  if (isSendingLastWrites(view, group, history)) return ["copy"];
+  if (isSendingLastWrites(view, group, timers)) return ["copy"];
   return canSend(view, group) && !isBlocked(view, group) && takesRounds(node) ? ["copy"] : [];
 }
 
@@ -274,7 +274,7 @@ function stepsWithoutHome(
 function isSendingLastWrites(
   view: VolumeView,
   group: StandbyGroup,
-  { failedRounds }: GroupHistory,
+  { failedRounds }: GroupTimers,
 ): boolean {
   const isShuttingDown = isShutDown(view.nodes.get(group.homeId));
   return (
@@ -309,7 +309,7 @@ function needsSuccessor(
   view: VolumeView,
   group: StandbyGroup,
   node: Node,
-  { standbyDownMs, standbyFaults, stalls }: GroupHistory,
+  { standbyDownMs, standbyFaults, stalls }: GroupTimers,
 ): boolean {
   const isExpected = hasHoldLabel(node) || isRebootAnnounced(node);
   const isAway = standbyDownMs >= (isExpected ? REBOOT_MS : STANDBY_ABSENCE_MS);

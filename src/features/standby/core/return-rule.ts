@@ -11,7 +11,7 @@ export const START_MS = 15_000;
 export interface FormerHome {
   readonly node: Node;
   readonly poolId: string;
-  /** The promoted snapshot. A disk whose history lacks it has gone back in time. */
+  /** The promoted snapshot. A disk whose lineage lacks it has gone back in time. */
   readonly snapshot: string;
 }
 

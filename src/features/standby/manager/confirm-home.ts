@@ -6,7 +6,7 @@ import { presenceOf } from "../../../model/node/condition.ts";
 import { STANDBY_ABSENCE_MS } from "../../../model/node/timers.ts";
 import { newId } from "../../../system/entropy.ts";
 import { standbyGroups, type StandbyGroup } from "../core/groups.ts";
-import { skips } from "../core/history.ts";
+import { skips } from "../core/lineage.ts";
 import { formerStandbys, sharesDiskWithStore } from "../core/lost-standby.ts";
 import { takesRounds } from "../core/next-step.ts";
 import { takenMsOf } from "../core/snapshots.ts";

@@ -59,7 +59,7 @@ async function evidenceOf(call: CommandCall, node: Node, record: Standby): Promi
       const asked = describePool(call, pool.node, pool.poolId);
       // The present home usually has the proof, so it is worth another attempt.
       const facts = await (pool.isPresent ? asked : asked.catch(ignoreOperational));
-      return { host: displayName(pool.node), history: facts?.history ?? [] };
+      return { host: displayName(pool.node), lineage: facts?.history ?? [] };
     }),
   );
   call.signal.throwIfAborted();

@@ -36,7 +36,7 @@ export async function confirmCopy(
     onStandbyFault?.(error);
     throw error;
   });
-  // A pool with a history has been promoted.
+  // A pool with a lineage has been promoted.
   if (copy?.snapshot !== snapshot || copy.history.length > 0) return false;
   const start = call.coverage.beginRound();
   const copiedMs = Math.floor(call.clock.wallMs());

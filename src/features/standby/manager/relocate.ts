@@ -54,7 +54,7 @@ export async function relocate(
   async function* permission(): AsyncGenerator<VolumeChunk> {
     await call.update((tx) => {
       const running = runningIn(tx);
-      // The copy belongs to the history of the pool that the volumes leave.
+      // The copy belongs to the lineage of the pool that the volumes leave.
       if (id !== group.poolId) releaseCopy(tx, call, group.record?.id ?? "", LEFT);
       for (const name of names) putLock(tx, name, lock);
       interruptUses(tx, call, running, `volume ${names.join(", ")} is being ${activity}`);

@@ -5,7 +5,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { isStandbyMode } from "../../../model/task/pool-mode.ts";
 import { newId } from "../../../system/entropy.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import { includes, latestIn } from "../core/history.ts";
+import { includes, latestIn } from "../core/lineage.ts";
 import { takenMsOf } from "../core/snapshots.ts";
 import { spareHomeOf } from "../core/spare-home.ts";
 import { describePool } from "./compare.ts";

@@ -7,7 +7,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
 import { untilListed, untilStopped, untilStored } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import { includes } from "../core/history.ts";
+import { includes } from "../core/lineage.ts";
 import { formerHomeOf, type FormerHome } from "../core/return-rule.ts";
 import { describePool } from "./compare.ts";
 import { markFormerCopies } from "./promote.ts";

@@ -90,7 +90,7 @@ async function keepOpenedCopy(
   { record, node }: StandbyTarget,
 ): Promise<void> {
   if (!call.store.view((tx) => expectsFailover(volumeView(tx), sameGroup(tx, group)))) return;
-  // A pool with a history has been promoted.
+  // A pool with a lineage has been promoted.
   if ((await describePool(call, node, record.poolId))?.history.length)
     throw new OperationalError(
       "aborted",
@@ -110,7 +110,7 @@ async function compareFirst(
     throw error;
   });
   await compareCopies(call, group, copy);
-  // A round for a missing pool would fail, and its snapshot would hide a gap in the home's history.
+  // A round for a missing pool would fail, and its snapshot would hide a gap in the home's lineage.
   const isMissing = copy?.isLost === true && record.snapshot !== "";
   if (withoutConflict(call, group).record?.nodeId === "" || isMissing)
     await giveUpCopy(call, group, displayName(node));

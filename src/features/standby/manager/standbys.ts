@@ -15,7 +15,7 @@ import {
   type Step,
   isFill,
   neededFills,
-  type GroupHistory,
+  type GroupTimers,
 } from "../core/next-step.ts";
 import { blocksSwitch, isFailing } from "../core/sick-home.ts";
 import { disposeOfCopy } from "./dispose.ts";
@@ -181,10 +181,10 @@ export class Standbys {
       const pacing = this.#pacings.get(key) ?? new Pacing();
       pacings.set(key, pacing);
       pacing.seeReadyNodes(readyIds, this.#term.clock.monotonicMs());
-      const history = this.#historyOf(tx, group, pacing);
-      for (const [step, isNeeded] of Object.entries(neededFills(volumeView(tx), group, history)))
+      const timers = this.#timersOf(tx, group, pacing);
+      for (const [step, isNeeded] of Object.entries(neededFills(volumeView(tx), group, timers)))
         if (isNeeded) fillKeys.add(fillKey(step, group));
-      this.#startStep(tx, group, pacing, history);
+      this.#startStep(tx, group, pacing, timers);
     }
     for (const [key, { abort }] of this.#fills)
       if (!fillKeys.has(key)) abort(new OperationalError("cancelled", "The copy is not needed"));
@@ -200,7 +200,7 @@ export class Standbys {
     }
   }
 
-  #historyOf(tx: ReadTx, group: StandbyGroup, pacing: Pacing): GroupHistory {
+  #timersOf(tx: ReadTx, group: StandbyGroup, pacing: Pacing): GroupTimers {
     const { clock } = this.#term;
     const nowMs = clock.monotonicMs();
     return {
@@ -216,19 +216,19 @@ export class Standbys {
     };
   }
 
-  #startStep(tx: ReadTx, group: StandbyGroup, pacing: Pacing, history: GroupHistory): void {
+  #startStep(tx: ReadTx, group: StandbyGroup, pacing: Pacing, timers: GroupTimers): void {
     const { clock, locks } = this.#term;
     const view = volumeView(tx);
     const isBusy = this.#turns.isTaken(group.names);
     const isLocked = group.names.some((name) => locks.has(name));
-    if ((isBusy || isLocked) && isFailoverDue(view, group, history)) {
+    if ((isBusy || isLocked) && isFailoverDue(view, group, timers)) {
       // A host that shuts down waits for the round in progress, and gets no other.
       if (!isShutDown(tx.nodes.get(group.homeId))) this.#background.start(this.interrupt(group));
     } else if (!isBusy) {
       if (this.replies.awaitsRound(group.names)) pacing.hurry(clock.monotonicMs());
       // A move that lets the rounds continue has planned with the group as it is.
       const isMoving = isLocked && this.#turns.isTaken(longWorkKeys(group.names));
-      const step = neededSteps(view, group, history).find(
+      const step = neededSteps(view, group, timers).find(
         (each) =>
           (each === "copy" || !isMoving) &&
           pacing.isDue(each, clock.monotonicMs()) &&

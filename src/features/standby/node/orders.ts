@@ -6,7 +6,7 @@ import { isPoolId } from "../../../model/task/pools.ts";
 import { childController, unlessAborted } from "../../../system/async/deadline.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { identify, type OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
-import { historyOf } from "../core/history.ts";
+import { lineageOf } from "../core/lineage.ts";
 import { isSnapshotName, snapshotToPromote } from "../core/snapshots.ts";
 import { LOST, existing, existingHome, refuse, type PoolCall, type Replies } from "./pool-call.ts";
 import { PoolConversions } from "./pool-conversions.ts";
@@ -206,9 +206,9 @@ async function* promote(call: PoolCall): Replies {
     // After a restore, the leader may not know that this pool has been a home since.
     if (volume?.isSuperseded === true) return yield LOST;
   }
-  const history = historyOf(state?.mark.history ?? [], state?.snapshots ?? []);
+  const lineage = lineageOf(state?.mark.history ?? [], state?.snapshots ?? []);
   const isUnused = state?.hasVolumes === false || state?.mark.isUnused === true;
-  await host.changeMark(pool.id, { history, isUnused }, signal);
+  await host.changeMark(pool.id, { history: lineage, isUnused }, signal);
   await host.promote(pool.id, snapshot, order.names, signal);
   for (const name of order.names)
     yield { facts: await identify(call, name), pool: makePoolFacts({ snapshot }) };

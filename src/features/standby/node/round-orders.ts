@@ -4,7 +4,7 @@ import { subvolumeRefusal } from "../../../model/status/omissions.ts";
 import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
 import { archiveIn, checkSource, partOf } from "../../../worker/agent/volumes/carry-out.ts";
 import { isTemporary } from "../../../worker/engine/engine.ts";
-import { extended, historyOf, includes } from "../core/history.ts";
+import { extended, lineageOf, includes } from "../core/lineage.ts";
 import { canReceive, keptOnStandby, newestOf } from "../core/snapshots.ts";
 import { LOST, existing, existingHome, refuse, type PoolCall, type Replies } from "./pool-call.ts";
 import { DiskFull, type PoolState } from "./pools.ts";
@@ -24,9 +24,11 @@ export async function* describe({ host, pool, order, volumes, signal }: PoolCall
   const state = await host.inspect(pool.id, signal);
   if (!state) return yield LOST;
   const { mark, snapshots, names, hasVolumes, spaceWarning, mountId } = state;
-  const history = hasVolumes ? historyOf(mark.history, snapshots) : [];
+  const lineage = hasVolumes ? lineageOf(mark.history, snapshots) : [];
   const [{ isUnused }, snapshot] = [mark, newestOf(snapshots) ?? ""];
-  yield { pool: makePoolFacts({ history, names, isUnused, snapshot, spaceWarning, mountId }) };
+  yield {
+    pool: makePoolFacts({ history: lineage, names, isUnused, snapshot, spaceWarning, mountId }),
+  };
 }
 
 /** Replies with the order's base if the volumes have not changed since that snapshot. */
@@ -48,7 +50,7 @@ export async function* send(call: PoolCall): Replies {
   const { host, pool, signal } = call;
   const facts = await takeSnapshot(call);
   yield { pool: facts };
-  // The standby gets ready meanwhile. It must not have a snapshot that the stored history lacks.
+  // The standby gets ready meanwhile. It must not have a snapshot that the stored lineage lacks.
   await settleSnapshot(call, facts);
   yield* partOf(host.send(pool.id, pool.snapshot, facts.isWhole ? undefined : pool.base, signal));
 }
@@ -69,12 +71,12 @@ export async function* fill(call: PoolCall): Replies {
   yield* partOf(host.send(pool.id, pool.snapshot, pool.base || undefined, signal));
 }
 
-/** Stores the new history, and deletes the snapshots that the order does not name. */
+/** Stores the new lineage, and deletes the snapshots that the order does not name. */
 async function settleSnapshot(
   { host, pool, signal }: PoolCall,
-  { history }: PoolFacts,
+  { history: lineage }: PoolFacts,
 ): Promise<void> {
-  await host.changeMark(pool.id, { history }, signal);
+  await host.changeMark(pool.id, { history: lineage }, signal);
   await host.keepSnapshots(pool.id, [pool.base, pool.snapshot, ...pool.pinned], signal);
 }
 
@@ -88,10 +90,10 @@ async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
   const { mark, snapshots, spaceWarning, hasNewErrors, mountId } = state;
   const usedBytes = host.points.withoutHistory(pool.id, state.usedBytes);
   await checkVolumes(call, state);
-  const before = historyOf(mark.history, snapshots);
+  const before = lineageOf(mark.history, snapshots);
   if (pool.base !== "" && !includes(before, pool.base))
     refuse('its data is older than the standby\'s: see "skein volume ls"');
-  // In a pool of release 0.4, only the snapshots show the history.
+  // In a pool of release 0.4, only the snapshots show the lineage.
   await host.changeMark(pool.id, { history: before }, signal);
   const isWhole = pool.isWhole || !snapshots.includes(pool.base);
   // An interrupted attempt may have left a snapshot with this name.
@@ -107,9 +109,9 @@ async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
     await host.points.store.toSnapshot(pool.id, pool.point.id, pool.snapshot, signal);
   else await host.takeSnapshot(pool.id, pool.snapshot, signal);
   await checkStopped();
-  const history = extended(before, pool.snapshot, pool.base);
+  const lineage = extended(before, pool.snapshot, pool.base);
   const facts = { usedBytes, spaceWarning, hasNewErrors, mountId };
-  return makePoolFacts({ ...facts, history, isWhole, hasLastWrites });
+  return makePoolFacts({ ...facts, history: lineage, isWhole, hasLastWrites });
 }
 
 /** A container may have survived its stop, or may not be a task. */

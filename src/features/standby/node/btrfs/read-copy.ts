@@ -7,7 +7,7 @@ import { JsonView } from "../../../../worker/engine/json-view.ts";
 import { exists } from "../../../../worker/engine/volumes/directories.ts";
 import { readMark } from "../../../../worker/engine/volumes/marks.ts";
 import { NO_MARK, type CopiedVolume, type Copy, type CopyMark } from "../../core/copy.ts";
-import { historyOf, latestIn } from "../../core/history.ts";
+import { lineageOf, latestIn } from "../../core/lineage.ts";
 import { newestOf, takenMsOf } from "../../core/snapshots.ts";
 import type { PoolFile } from "./pool-file.ts";
 import { Subvolumes, entriesOf } from "./subvolumes.ts";
@@ -28,7 +28,7 @@ export async function readCopy({
   const subvolumes = new Subvolumes(mountPoint);
   const { clusterId, damage, history, supersededNames } = await readCopyMark(mountPoint);
   const [snapshots, isLive] = [await subvolumes.complete(), await exists(subvolumes.live)];
-  const snapshot = isLive ? latestIn(historyOf(history, snapshots)) : (newestOf(snapshots) ?? "");
+  const snapshot = isLive ? latestIn(lineageOf(history, snapshots)) : (newestOf(snapshots) ?? "");
   const directory = isLive ? subvolumes.live : join(mountPoint, "snapshots", snapshot);
   const volumes: CopiedVolume[] = [];
   for (const name of isLive || snapshot !== "" ? await volumeNamesIn(directory) : []) {
