@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import test from "ava";
 import { readRecipe } from "../../src/commands/entry/deploy-recipe.ts";
-import { chooseRecipe, projectOf } from "../../src/commands/entry/providers.ts";
+import { chooseRecipe, entryProjectName } from "../../src/commands/entry/providers.ts";
 import { recipeFile } from "../../src/features/hosts/cli/package/installation.ts";
 import { inProcessCli, skein } from "../cli/run-in-process.ts";
 
@@ -40,7 +40,7 @@ test("entry enable: a paused cluster takes no visitors", async (t) => {
 
 test("entry enable: similar and long zones get short projects of their own", (t) => {
   const projects = ["a-b.test", "a.b.test", `${"a".repeat(60)}.one`, `${"a".repeat(60)}.two`].map(
-    projectOf,
+    entryProjectName,
   );
   t.is(new Set(projects).size, 4);
   t.true(projects.every((name) => name.length <= 36));

@@ -18,7 +18,13 @@ import {
   removeRecipe,
   withRecipeSpec,
 } from "./deploy-recipe.ts";
-import { PROJECT_PREFIX, PROVIDER_FLAGS, chooseRecipe, parseName, projectOf } from "./providers.ts";
+import {
+  PROJECT_PREFIX,
+  PROVIDER_FLAGS,
+  chooseRecipe,
+  parseName,
+  entryProjectName,
+} from "./providers.ts";
 import { refusedText } from "./record-plan.ts";
 import {
   CONSENT_FLAGS,
@@ -161,11 +167,11 @@ export const disable = defineCommand({
     const projects = [...stacks].filter((stack) =>
       subject === undefined
         ? stack.startsWith(PROJECT_PREFIX)
-        : stack === projectOf(zone.ok ? zone.value : subject),
+        : stack === entryProjectName(zone.ok ? zone.value : subject),
     );
     if (subject !== undefined && projects.length === 0)
       refuse(`Nothing is enabled for "${subject}": give a zone, hetzner or keepalived, or omit it`);
-    if (!yes && projects.includes(projectOf("keepalived")))
+    if (!yes && projects.includes(entryProjectName("keepalived")))
       await askOnTerminal(context, ["The address of keepalived will stop answering."], "Continue?");
     for (const project of projects) {
       await removeRecipe(context, project);

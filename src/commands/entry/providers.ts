@@ -132,7 +132,7 @@ export interface Recipe extends Pick<Provider, "service" | "secret"> {
 }
 
 /** `subject` is a zone, or a provider without zones. Different subjects get different projects. */
-export function projectOf(subject: string): string {
+export function entryProjectName(subject: string): string {
   const name = subject.replaceAll("-", "--").replaceAll(".", "-");
   const short = `${name.slice(0, MAX_SUBJECT_LENGTH - 9)}-${fnv1a(subject).toString(16).slice(-8)}`;
   return PROJECT_PREFIX + (name.length > MAX_SUBJECT_LENGTH ? short : name);
@@ -169,5 +169,5 @@ export function chooseRecipe(provider: string, flags: Flags): Recipe {
     ADDRESS: flags.address,
     ROUTER_ID: routerId?.toString(),
   };
-  return { ...row, provider, project: projectOf(flags.zone ?? provider), variables };
+  return { ...row, provider, project: entryProjectName(flags.zone ?? provider), variables };
 }

@@ -14,7 +14,7 @@ const FILES_PER_MESSAGE = 200;
 const BACKOFF = { firstMs: 500, maxMs: 5000 };
 /** For a manager of an earlier release, or a full disk. */
 const LONG_RETRY_MS = 60_000;
-/** A manager that is starting does not serve the calls yet either. */
+/** Refusals in a row before `LONG_RETRY_MS` applies. A manager that is starting refuses the calls too. */
 const PROMPT_RETRIES = 10;
 const READ_TIMEOUT_MS = 60_000;
 /** 8 MB/s, so that a new manager's copying does not delay the syncs of its Raft log. */

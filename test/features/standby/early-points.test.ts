@@ -1,6 +1,6 @@
 import test from "ava";
 import { sortedPoints } from "../../../src/features/standby/core/points.ts";
-import { expiredPoints, lastResorts } from "../../../src/features/standby/core/retention.ts";
+import { expiredPoints, sparedPoints } from "../../../src/features/standby/core/retention.ts";
 import { makeHistoryPolicy, makePoint } from "../../../src/model/generated/types.ts";
 
 test("retention: early points displace no release's, and one that a release uses stays with it", (t) => {
@@ -12,5 +12,5 @@ test("retention: early points displace no release's, and one that a release uses
   const points = sortedPoints([...releases, used, ...runs]);
 
   t.deepEqual(expiredPoints(points, makeHistoryPolicy({ keepMs: 1e9 }), 1e8), runs);
-  t.deepEqual(lastResorts(points), [releases.at(-1), used]);
+  t.deepEqual(sparedPoints(points), [releases.at(-1), used]);
 });

@@ -6,7 +6,7 @@ import type { HostFacts } from "./host-facts.ts";
 import { addressOf } from "./nodes.ts";
 
 interface Host {
-  /** In the cluster. */
+  /** The address at which the other nodes reach this host. */
   readonly address: string;
   readonly facts: HostFacts;
   readonly loginAddresses?: readonly string[];

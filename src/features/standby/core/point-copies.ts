@@ -1,6 +1,6 @@
 import type { HistoryPolicy, Point } from "../../../model/generated/types.ts";
 import { sortedPoints } from "./points.ts";
-import { expiredPoints, lastResorts } from "./retention.ts";
+import { expiredPoints, sparedPoints } from "./retention.ts";
 
 export interface PointListing {
   readonly role: "home" | "standby" | "former";
@@ -37,7 +37,7 @@ export function missingCopies<Pool extends PointListing>(
   );
   const all = sortedPoints([...byId.values()]);
   const idsOf = (points: readonly Point[]): readonly string[] => points.map(({ id }) => id);
-  const [expired, spared] = [idsOf(expiredPoints(all, policy, nowMs)), idsOf(lastResorts(all))];
+  const [expired, spared] = [idsOf(expiredPoints(all, policy, nowMs)), idsOf(sparedPoints(all))];
   const rankOf = ({ id, release }: Point): number => spared.indexOf(id) + Number(release !== 0);
   return offers
     .filter(({ point }) => !expired.includes(point.id))

@@ -18,7 +18,7 @@ export function expiredPoints(
   const timed = points.filter(({ release }) => release === 0);
   const releases = points.filter(isRelease);
   const early = points.filter(({ isEarly }) => isEarly);
-  const latest = new Set([...latestReleases(points), ...lastResorts(points)]);
+  const latest = new Set([...latestReleases(points), ...sparedPoints(points)]);
   return points.filter((point) => {
     const keepMs = policy.mayShorten ? policy.keepMs : Math.max(policy.keepMs, point.keepMs);
     if (keepMs === 0) return true;
@@ -42,7 +42,7 @@ export function expiredPoints(
 
 /** Returns the point to delete first for the budget. History gets coarser before it gets shorter. */
 export function sparePoint(points: readonly Point[]): Point | undefined {
-  const [newest, needed, releases] = [points.at(-1), lastResorts(points), latestReleases(points)];
+  const [newest, needed, releases] = [points.at(-1), sparedPoints(points), latestReleases(points)];
   if (!newest) return undefined;
   const spare = points.filter((each) => each !== newest && !needed.includes(each));
   const lossOf = (point: Point): number => {
@@ -59,7 +59,7 @@ export function sparePoint(points: readonly Point[]): Point | undefined {
 
 /** Returns the point to delete first if the live data or the host needs the space. */
 export function leastNeededPoint(points: readonly Point[]): Point | undefined {
-  const needed = lastResorts(points);
+  const needed = sparedPoints(points);
   return sparePoint(points) ?? points.find((each) => !needed.includes(each)) ?? needed[0];
 }
 
@@ -71,7 +71,7 @@ export function withSeries(points: readonly Point[], added: Point): Point {
 }
 
 /** The points that the budget spares, the most needed last. */
-export function lastResorts(points: readonly Point[]): readonly Point[] {
+export function sparedPoints(points: readonly Point[]): readonly Point[] {
   const releases = points.filter(isRelease).toReversed();
   const needed = [
     releases[0],

@@ -10,7 +10,7 @@ import { isJob } from "../../orchestrator/mode.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { publishedPorts } from "../published-ports.ts";
 import { serviceName } from "../rows.ts";
-import { projectOf } from "./maintenance.ts";
+import { stackNameOf } from "./maintenance.ts";
 import { outageOf, type Outage, type OutageCause } from "./service-outage.ts";
 
 /** A web server also exits, or fails its check, while its database's host is down. */
@@ -57,7 +57,7 @@ export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[]
   const outagesOf = memoize((service: Service) => [outageOf(tx, service) ?? []].flat());
   const projects = groupBy(
     tx.services.all().filter((each) => isOfProject(each.spec.annotations) && !isJob(each)),
-    projectOf,
+    stackNameOf,
   );
   const verdicts = tx.services.all().flatMap((service) => {
     const sites = service === proxy || isJob(service) ? [] : namesOf(service, proxy !== undefined);
@@ -67,7 +67,7 @@ export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[]
     const needed =
       named.length + declared.length > 0
         ? named
-        : presumedNeeds(service, projects.get(projectOf(service)));
+        : presumedNeeds(service, projects.get(stackNameOf(service)));
     return sites.map(({ name, host }): SiteVerdict => {
       const found = [...needed, service, ...(proxy && host ? [proxy] : [])]
         .flatMap((each) => outagesOf(each))

@@ -24,7 +24,7 @@ export interface Maintenance {
 export function maintenanceOf(view: VolumeView, service: Service): Maintenance | undefined {
   const subjectId = subjectOf(service);
   if (hasStop(service.spec)) {
-    const release = unfinishedRewind(view, projectOf(service));
+    const release = unfinishedRewind(view, stackNameOf(service));
     if (release) {
       const cause = `${subjectId} was rolled back to release ${release.restored}, with its data`;
       return { subjectId, cause, losesWrites: true };
@@ -77,18 +77,18 @@ export function unfinishedRewind(view: VolumeView, project: string): Release | u
 }
 
 export function isStoppedByDeployment(view: VolumeView, service: Service): boolean {
-  const lock = hasStop(service.spec) ? view.projectOf?.(projectOf(service))?.lock : undefined;
+  const lock = hasStop(service.spec) ? view.projectOf?.(stackNameOf(service))?.lock : undefined;
   if (lock?.cutover) return true;
   // A command of release 0.5 stops services itself.
   if (!lock || lock.isReleased || !["up", "rollback"].includes(lock.command)) return false;
   return timestampMs(service.meta.updatedAt) >= timestampMs(lock.at);
 }
 
-export function projectOf({ spec }: Service): string {
+export function stackNameOf({ spec }: Service): string {
   return spec.annotations.labels[STACK_LABEL] ?? "";
 }
 
 /** The services of a project share one incident. */
 export function subjectOf(service: Service): string {
-  return projectOf(service) || service.spec.annotations.name;
+  return stackNameOf(service) || service.spec.annotations.name;
 }

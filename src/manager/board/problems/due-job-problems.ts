@@ -4,12 +4,12 @@ import { dueRuns } from "../../../model/projects/due-runs.ts";
 import { timestampMs, pointTimeText } from "../../../model/time.ts";
 import { lostRunsOf } from "../../volumes/core/lost-runs.ts";
 import type { Finding, Situation } from "../situation.ts";
-import { projectOf } from "../outages/maintenance.ts";
+import { stackNameOf } from "../outages/maintenance.ts";
 
 /** Reports code that runs on data from before its migration. */
 export function dueJobProblems({ tx, facts }: Situation): readonly Finding[] {
   const view = facts.volumes(tx);
-  return [...groupBy(tx.services.all(), projectOf)].flatMap(([project, services]) => {
+  return [...groupBy(tx.services.all(), stackNameOf)].flatMap(([project, services]) => {
     const releases = view.projectOf?.(project)?.releases;
     const [member] = services;
     if (!releases || !member) return [];

@@ -9,7 +9,7 @@ import { serviceKeyOf } from "../../../model/labels/stack-labels.ts";
 import { RESULTS, hasSucceeded, rollbackTargets } from "../../../model/projects/releases.ts";
 import { hasDataAdvice, taskFailureIn } from "../../../model/status/stored-texts.ts";
 import { wantsPool } from "../../../model/task/history.ts";
-import { isStoppedByDeployment, projectOf, unfinishedRewind } from "../outages/maintenance.ts";
+import { isStoppedByDeployment, stackNameOf, unfinishedRewind } from "../outages/maintenance.ts";
 import type { Remedy, Situation } from "../situation.ts";
 import { listNames } from "../../../base/text.ts";
 import { timestampMs } from "../../../model/time.ts";
@@ -25,7 +25,7 @@ const ROLLBACKS = [ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED];
 
 /** Reports services that are stopped for their data. */
 export function unfinishedProblems(situation: Situation): readonly Problem[] {
-  return [...new Set(situation.tx.services.all().map(projectOf))].flatMap((project) => {
+  return [...new Set(situation.tx.services.all().map(stackNameOf))].flatMap((project) => {
     const cutover = situation.facts.volumes(situation.tx).cutoverOf?.(project);
     if (cutover && cutover.phase !== "done") return cutoverProblem(cutover);
     const newest = unfinishedRewind(situation.facts.volumes(situation.tx), project);
@@ -63,7 +63,7 @@ function stopProblem({ tx, facts }: Situation, project: string): Problem | undef
   if (!lock || lock.isReleased) return undefined;
   const names = tx.services
     .all()
-    .filter((each) => projectOf(each) === project && isStoppedByDeployment(view, each))
+    .filter((each) => stackNameOf(each) === project && isStoppedByDeployment(view, each))
     .map(({ spec }) => spec.annotations.name);
   if (names.length === 0) return undefined;
   return {
@@ -79,7 +79,7 @@ function stopProblem({ tx, facts }: Situation, project: string): Problem | undef
 /** For an update that has paused because the old version may not match the data. */
 export function dataRemedy(service: Service): Remedy | undefined {
   if (!hasDataAdvice(service.updateStatus?.message)) return undefined;
-  const project = projectOf(service);
+  const project = stackNameOf(service);
   const fix = "The new version may have changed the data. Deploy a fix, or";
   return wantsPool(service.spec.annotations.labels)
     ? { advice: `${fix} return to the old version and its data:`, command: undoCommand(project) }
@@ -91,7 +91,7 @@ export function rolledBackProblems(situation: Situation): readonly Problem[] {
   return situation.tx.services.all().flatMap((service) => {
     const { state, message, startedAt } = service.updateStatus ?? {};
     const failure = state === ROLLBACK_COMPLETED ? taskFailureIn(message) : undefined;
-    const newest = failure && releasesOf(situation, projectOf(service)).at(-1);
+    const newest = failure && releasesOf(situation, stackNameOf(service)).at(-1);
     if (!newest || newest.result === RESULTS.failed) return [];
     if (timestampMs(startedAt) < timestampMs(newest.at)) return [];
     const { name } = service.spec.annotations;
@@ -111,18 +111,18 @@ export function rolledBackProblems(situation: Situation): readonly Problem[] {
 /** For a job of a failed release. Running it again could damage the data further. */
 export function undoRemedy(situation: Situation, service: Service): Remedy | undefined {
   if (!service.spec.replicatedJob) return undefined;
-  const releases = releasesOf(situation, projectOf(service));
+  const releases = releasesOf(situation, stackNameOf(service));
   const good = releases.findLast(hasSucceeded);
   if (!good?.point || good === releases.at(-1)) return undefined;
   return {
     advice: `Correct the job and run "skein up". If it has damaged the data, return to release ${good.number}:`,
-    command: undoCommand(projectOf(service)),
+    command: undoCommand(stackNameOf(service)),
   };
 }
 
 /** Returns the newest release of the service's project if it may be why the service fails, and can be undone. */
 export function recentRelease(situation: Situation, service: Service): Release | undefined {
-  const releases = releasesOf(situation, projectOf(service));
+  const releases = releasesOf(situation, stackNameOf(service));
   const newest = releases.at(-1);
   if (!newest?.at || newest.restored > 0 || rollbackTargets(releases).length === 0)
     return undefined;
@@ -130,7 +130,7 @@ export function recentRelease(situation: Situation, service: Service): Release |
   const atMs = timestampMs(newest.at);
   const isSuspect =
     situation.nowMs - atMs < RECENT_RELEASE_MS &&
-    newest.changed.includes(serviceKeyOf(projectOf(service), name, labels)) &&
+    newest.changed.includes(serviceKeyOf(stackNameOf(service), name, labels)) &&
     !ROLLBACKS.some((state) => state === service.updateStatus?.state) &&
     !hasHostFaultSince(situation, atMs);
   return isSuspect ? newest : undefined;
@@ -148,7 +148,7 @@ function hasHostFaultSince({ tx, facts, nowMs }: Situation, sinceMs: number): bo
 export function releaseAdvice(situation: Situation, service: Service): string {
   const release = recentRelease(situation, service);
   if (!release) return "";
-  const command = `skein compose rollback -p ${projectOf(service)}`;
+  const command = `skein compose rollback -p ${stackNameOf(service)}`;
   return `If this began with release ${release.number}, run "${command}". Adding --data also undoes its migrations and all later writes.`;
 }
 

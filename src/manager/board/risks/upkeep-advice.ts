@@ -82,7 +82,7 @@ function rebootAdvice(all: readonly Node[]): readonly FoundRisk[] {
   const times = [...byTime.keys()].filter((time) => /^(now|[0-2]\d:[0-5]\d)$/.test(time));
   const nodes = times.flatMap((time) => {
     const own = byTime.get(time) ?? [];
-    return own.length > 1 || times.some((other) => other !== time && areClose(time, other))
+    return own.length > 1 || times.some((other) => other !== time && mayRebootTogether(time, other))
       ? own
       : [];
   });
@@ -97,8 +97,8 @@ function rebootAdvice(all: readonly Node[]): readonly FoundRisk[] {
   ];
 }
 
-/** False if one is "now". */
-function areClose(left: string, right: string): boolean {
+/** Takes two times such as "02:00". False if one is "now". */
+function mayRebootTogether(left: string, right: string): boolean {
   const minutesOf = (time: string): number => Number(time.slice(0, 2)) * 60 + Number(time.slice(3));
   const gap = Math.abs(minutesOf(left) - minutesOf(right));
   return Math.min(gap, DAY_MINUTES - gap) < REBOOT_GAP_MINUTES;

@@ -24,7 +24,7 @@ export function defersUpdate(view: VolumeView, service: Service, task: Task): bo
   const hadPool = wantsPool(task.serviceAnnotations.labels);
   if (hadPool === wantsPool(service.spec.annotations.labels) || !isServing(task)) return false;
   if (hasCanary(service) || updatesStartFirst(service)) return false;
-  const name = (hadPool ? leavingVolumeOf : dueVolumeOf)(view, service, task);
+  const name = (hadPool ? volumeToUnpoolOf : volumeToPoolOf)(view, service, task);
   return currentHome(view, name ?? "")?.nodeId === task.nodeId;
 }
 
@@ -34,7 +34,7 @@ export function awaitedVolumeOf(
   service: Service,
   task: Task,
 ): string | undefined {
-  const name = task.nodeId === "" ? dueVolumeOf(view, service, task) : undefined;
+  const name = task.nodeId === "" ? volumeToPoolOf(view, service, task) : undefined;
   if (name === undefined || !isDeploying(view, service)) return undefined;
   return view.tasks.ofService(service.id).some(isServing) ? undefined : name;
 }
@@ -72,13 +72,13 @@ export function isInCutover(view: VolumeView, service: Service): boolean {
   return Boolean(view.projectOf?.(projectOf(service) ?? "")?.lock?.cutover);
 }
 
-function dueVolumeOf(view: VolumeView, { spec }: Service, task: Task): string | undefined {
+function volumeToPoolOf(view: VolumeView, { spec }: Service, task: Task): string | undefined {
   if (!spec.replicated || !wantsPool(spec.annotations.labels)) return undefined;
   return movableVolumeOf(view, task, "plain");
 }
 
 /** The points end with the pool. So an update that changes more, and might fail, comes first. */
-function leavingVolumeOf(view: VolumeView, service: Service, task: Task): string | undefined {
+function volumeToUnpoolOf(view: VolumeView, service: Service, task: Task): string | undefined {
   if (
     !service.spec.replicated ||
     isRollback(service) ||

@@ -10,9 +10,9 @@ const PREFIX = "skein-origin-";
 
 export interface OriginRecord {
   readonly path: string;
-  /** Set once the volume was copied back: identifies the volume and the copy. */
+  /** Set once the volume was copied back to `path`: identifies the volume and that directory. */
   readonly returned?: string;
-  /** The fingerprint that both had then. */
+  /** The fingerprint of the volume and of the directory just after that copy. */
   readonly fingerprint?: string;
 }
 

@@ -69,7 +69,7 @@ export class PathState {
     return this.#isConfirmed && this.fault !== undefined;
   }
 
-  /** Such a fault also interrupts sessions, so its history must outlast those interruptions. */
+  /** Packet loss also interrupts the peer's session, so this path's score must survive while the peer is down. */
   get #losesPackets(): boolean {
     return this.#score > 0 && this.#fault !== "pathBlocked" && !this.isSilent;
   }

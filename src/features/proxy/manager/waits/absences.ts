@@ -4,7 +4,7 @@ import { judgeSites } from "../../../../manager/board/outages/judge-sites.ts";
 import {
   awaitedLock,
   isStoppedByDeployment,
-  projectOf,
+  stackNameOf,
 } from "../../../../manager/board/outages/maintenance.ts";
 import {
   outageOf,
@@ -52,13 +52,13 @@ export function findAbsences(tx: ReadTx, nowMs: number): readonly SiteAbsence[] 
   });
   const pooled = groupBy(
     tx.services.all().filter((each) => !isJob(each) && poolModeOf(each.spec.annotations.labels)),
-    projectOf,
+    stackNameOf,
   );
   const sites = judgeSites(tx, { dependencies: declaredDependencies }).filter(({ host }) => host);
   const needs = new Map(sites.map(({ service, needed }) => [service, [service, ...needed]]));
   return [...needs].map(([site, needed]) => {
     // An application may name its database only in its code.
-    const data = projectOf(site) === "" ? [] : (pooled.get(projectOf(site)) ?? []);
+    const data = stackNameOf(site) === "" ? [] : (pooled.get(stackNameOf(site)) ?? []);
     const watched = [...new Set([...needed, ...data])];
     const absent = watched.filter((each) =>
       needed.includes(each) ? reasonOf(each) !== undefined : reasonOf(each) === "data",
