@@ -3,8 +3,9 @@ import { Command, InvalidArgumentError } from "commander";
 import { messageOf } from "../src/base/errors.ts";
 import { onPath } from "../test/e2e/rig/prerequisites.ts";
 import { secondsText } from "../test/e2e/year/costs.ts";
-import { EVENTS, scheduleOf } from "../test/e2e/year/events/list.ts";
-import { runYear } from "../test/e2e/year/run.ts";
+import { EVENTS, eventsNamed, scheduleOf } from "../test/e2e/year/events/list.ts";
+import { rentHosts } from "../test/e2e/year/install.ts";
+import { newFolder, runYear } from "../test/e2e/year/run.ts";
 import { tableOf, type StepResult } from "../test/e2e/year/table.ts";
 import { positiveInteger } from "./positive-integer.ts";
 import { prepareRigs } from "./test/prepare-rigs.ts";
@@ -12,6 +13,7 @@ import { prepareRigs } from "./test/prepare-rigs.ts";
 const DEFAULT_STEPS = 30;
 const MAX_STEPS = 1000;
 const NAMES = Object.keys(EVENTS);
+const DESCRIBE_ENGINE = "docker info --format 'Docker {{.ServerVersion}} with {{.Driver}}'";
 
 const command = new Command("year")
   .description("Judge releases, undos and failing hosts by what a project's visitors get.")
@@ -43,13 +45,16 @@ if (!(await onPath("micromamba"))) command.error("This test needs micromamba, fo
 const interrupt = new AbortController();
 for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => interrupt.abort());
 
-const folder = `build/year/${new Date().toISOString().replace(/\W|\d+Z/g, "")}`;
+const folder = newFolder();
 const selection = only ? ` --only ${only.join()}` : "";
 console.log(`To repeat these events: npm run year -- --seed ${seed} --steps ${steps}${selection}`);
 console.log(`Installing three hosts. Commands and logs: ${folder}`);
 const results: StepResult[] = [];
 try {
-  for await (const result of runYear({ seed, events, folder, node, signal: interrupt.signal })) {
+  await using scene = await rentHosts(node);
+  console.log(await scene.systems[0]!.sh(DESCRIBE_ENGINE));
+  const year = { seed, events: eventsNamed(events), folder, signal: interrupt.signal };
+  for await (const result of runYear(scene, year)) {
     const { event, costs, findings } = result;
     const heading = `${findings.length === 0 ? "✔" : "✘"} ${results.push(result)}/${steps} ${event}`;
     console.log(

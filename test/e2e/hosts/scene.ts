@@ -64,8 +64,10 @@ export class HostsScene {
   /** The laptop's working directory. */
   readonly folder: string;
   systems: readonly SystemdHost[] = [];
+  readonly #node: string;
 
-  private constructor(rig: Rig) {
+  private constructor(rig: Rig, node: string) {
+    this.#node = node;
     this.rig = rig;
     this.laptop = rig.host(rig.hosts.length);
     this.folder = join(this.laptop.directory, "shop");
@@ -74,7 +76,7 @@ export class HostsScene {
   static async up(spec: SceneSpec): Promise<HostsScene> {
     await installSsh();
     const hosts = Array.from({ length: spec.count + 1 }, () => ({ engine: "none" as const }));
-    const scene = new HostsScene(await Rig.up({ hosts }));
+    const scene = new HostsScene(await Rig.up({ hosts }), spec.node ?? process.execPath);
     try {
       await scene.#start(spec);
       return scene;
@@ -148,6 +150,13 @@ export class HostsScene {
     return names;
   }
 
+  /** Gives the laptop the `skein` of a checkout. It installs this build's package, or one from `packages`. */
+  installClient(checkout = ".", packages?: string): Promise<void> {
+    const setting = packages === undefined ? "" : `env SKEIN_PACKAGES='${packages}' `;
+    const program = resolve(checkout, "build/bin/skein.js");
+    return this.#addProgram("skein", `${setting}'${this.#node}' '${program}'`);
+  }
+
   async addLoopDevices(): Promise<void> {
     for (const system of this.systems) {
       await system.write("/etc/systemd/system/rig-loop.service", LOOP_UNIT);
@@ -164,6 +173,11 @@ export class HostsScene {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.rig.down();
+  }
+
+  #addProgram(name: string, command: string): Promise<void> {
+    const path = join(this.laptop.directory, "bin", name);
+    return writeFile(path, `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
   }
 
   #command(script: string): readonly string[] {
@@ -205,12 +219,8 @@ export class HostsScene {
     }
     await writeFile(file("config"), `${config.join("\n")}\n`);
     await writeFile(file("known"), `* ${await read("host-key.pub")}`);
-    const programs = {
-      ssh: `/usr/bin/ssh -F '${file("config")}'`,
-      skein: `'${spec.node ?? process.execPath}' '${resolve("build/bin/skein.js")}'`,
-    };
-    for (const [name, command] of Object.entries(programs))
-      await writeFile(file(`bin/${name}`), `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
+    await this.#addProgram("ssh", `/usr/bin/ssh -F '${file("config")}'`);
+    await this.installClient();
     // This machine's /var/lib/skein would make the laptop a node.
     await laptop.exec(["sh", "-c", "[ ! -e /var/lib/skein ] || mount -t tmpfs tmpfs /var/lib"]);
     const prepare = prepareScript(await read("id.pub"), await read("host-key"));

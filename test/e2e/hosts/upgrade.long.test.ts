@@ -17,7 +17,7 @@ rigTest(
   "upgrade: from the package of 25dc23c with autolock, no task restarts and no request fails, nor in the reboots after it",
   async (t) => {
     t.timeout(1_200_000);
-    const released = await releasedPackages();
+    const released = await releasedPackages("25dc23c");
     await using scene = await HostsScene.up({ count: 3, isFresh: true });
     const { systems } = scene;
     await scene.sh(`skein node add --from ${released} root@h1 root@h2 root@h3

@@ -62,10 +62,17 @@ export function releasedClone(release: Release): Promise<string> {
   return builtClone(commit, script);
 }
 
-/** Returns a directory with the Debian package of 25dc23c, as that release builds it. */
-export async function releasedPackages(): Promise<string> {
-  const [commit] = RELEASES["25dc23c"];
-  const script = `${DEPENDENCIES}; rm -rf node_modules/.cache; npm run release -- ${process.arch}`;
+/** These write the Debian package into `dist`. That of bfc91230 is its tests', which lacks restic. */
+const PACKAGE_SCRIPTS = {
+  "25dc23c": `npm run release -- ${process.arch}`,
+  bfc91230: `npm run build; mkdir dist
+    cp "$(node -e 'import("./build/test/e2e/release/current-package.js").then((each) => each.currentPackage()).then(console.log)')" dist`,
+};
+
+/** Returns `dist` in a built clone of a release, with the Debian package as that release builds it. */
+export async function releasedPackages(release: keyof typeof PACKAGE_SCRIPTS): Promise<string> {
+  const [commit] = RELEASES[release];
+  const script = `${DEPENDENCIES}; rm -rf node_modules/.cache; ${PACKAGE_SCRIPTS[release]}`;
   return join(await builtClone(commit, script, `${cloneOf(commit)}-packages`), "dist");
 }
 

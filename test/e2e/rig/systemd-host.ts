@@ -3,6 +3,7 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { importImage } from "./engine-image.ts";
 import type { Host } from "./host.ts";
+import { DEFAULT_ENGINE, engineTree } from "./newer-engine.ts";
 import { installPackages } from "./prerequisites.ts";
 import { groupOf, joinableDirectory, startTimeOf } from "./processes.ts";
 import { until, type Outcome } from "./shell.ts";
@@ -57,6 +58,14 @@ for path; do
   mkdir -p "$root$path"
   mount --bind -o ro "$path" "$root$path"
 done`;
+
+/** Arguments: an engine's root, and the host's. runc stays, because newer builds need a newer C library. */
+const ENGINE_SCRIPT = `for path in sbin/dockerd sbin/docker-proxy bin/containerd bin/containerd-shim-runc-v2; do
+  mount --bind -o ro "$0/usr/$path" "$1/usr/$path"
+done`;
+
+/** New installations of Docker 29 use it by default. */
+const CONTAINERD_STORE = `sed -i 's|^{|{ "features": { "containerd-snapshotter": true },|' etc/docker/daemon.json`;
 
 /** These run in the host's directory. */
 const BIND_DATA = `for name in docker containerd skein; do
@@ -113,8 +122,12 @@ export class SystemdHost {
     const paths = [process.cwd(), dirname(process.execPath)];
     await host.exec(["sh", "-c", MOUNT_SCRIPT, "mount", host.directory, ...paths]);
     await host.exec(["sh", "-ec", BIND_DATA], { cwd: host.directory });
-    const install = ["sh", "-c", [INSTALL_SCRIPT, PRIORITY_SCRIPT, prepare].join("\n"), "install"];
     const root = join(host.directory, "root");
+    const tree = await engineTree(DEFAULT_ENGINE);
+    if (tree !== undefined) await host.exec(["sh", "-ec", ENGINE_SCRIPT, tree, root]);
+    const store = DEFAULT_ENGINE === "newest" ? CONTAINERD_STORE : "";
+    const script = [INSTALL_SCRIPT, PRIORITY_SCRIPT, store, prepare].join("\n");
+    const install = ["sh", "-c", script, "install"];
     await host.exec(["chroot", root, ...install, process.cwd(), process.execPath]);
     const system = new SystemdHost(host);
     await system.boot();

@@ -1,33 +1,38 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Prng } from "../../../src/base/prng.ts";
+import type { HostsScene } from "../hosts/scene.ts";
 import { until } from "../rig/shell.ts";
 import { Chat } from "../sick/chat.ts";
 import { costsOf } from "./costs.ts";
-import { EVENTS } from "./events/list.ts";
-import { install, rentHosts } from "./install.ts";
+import { install } from "./install.ts";
 import { Laptop } from "./laptop.ts";
 import { takeSurvey } from "./observe.ts";
 import { Server } from "./server.ts";
+import type { YearEvent } from "./step.ts";
 import type { StepResult } from "./table.ts";
 import { Visitors } from "./visitors.ts";
 import { Year } from "./year.ts";
 
 export interface YearOptions {
   readonly seed: number;
-  readonly events: readonly string[];
+  readonly events: readonly (readonly [name: string, event: YearEvent])[];
   /** Gets the commands' output, and each step's evidence and daemon logs. */
   readonly folder: string;
-  /** The laptop's Node.js. */
-  readonly node: string;
-  readonly signal: AbortSignal;
+  readonly signal?: AbortSignal;
 }
 
-/** Installs a cluster, and yields the result of each event. */
-export async function* runYear(options: YearOptions): AsyncGenerator<StepResult> {
-  const { seed, events, folder, node, signal } = options;
+export function newFolder(): string {
+  return `build/year/${new Date().toISOString().replace(/\W|\d+Z/g, "")}`;
+}
+
+/** Installs a cluster on hosts from `rentHosts`, and yields the result of each event. */
+export async function* runYear(
+  scene: HostsScene,
+  options: YearOptions,
+): AsyncGenerator<StepResult> {
+  const { seed, events, folder, signal = new AbortController().signal } = options;
   await mkdir(folder, { recursive: true });
-  await using scene = await rentHosts(node);
   const chat = new Chat();
   using _chat = { [Symbol.dispose]: () => chat.close() };
   const laptop = new Laptop(scene, join(folder, "transcript.log"));
@@ -39,15 +44,16 @@ export async function* runYear(options: YearOptions): AsyncGenerator<StepResult>
   const production = { servers, laptop, shop, visitors, signal };
   const year = new Year(production, chat, await takeSurvey(production));
   const seeds = new Prng(seed);
-  for (const [index, event] of events.entries()) {
-    const path = join(folder, `${index + 1}-${event}`);
+  for (const [index, [name, event]] of events.entries()) {
+    const path = join(folder, `${index + 1}-${name}`);
     const startMs = Date.now();
-    laptop.note(`# Step ${index + 1}: ${event}`);
+    laptop.note(`# Step ${index + 1}: ${name}`);
     const { evidence, findings } = await year
-      .endure(EVENTS[event]!, new Prng(seeds.uint32()))
+      .endure(event, new Prng(seeds.uint32()))
       .finally(() => saveLogs(servers, startMs, path));
     await writeFile(`${path}.json`, JSON.stringify(evidence));
-    yield { event, costs: costsOf(evidence), findings };
+    for (const { check, text } of findings) laptop.note(`# Failed ${check}: ${text}`);
+    yield { event: name, costs: costsOf(evidence), findings };
   }
 }
 

@@ -1,9 +1,14 @@
 import { Prng } from "../../../../src/base/prng.ts";
+import type { YearOptions } from "../run.ts";
 import { DATA_EVENTS } from "./data.ts";
 import { HOST_EVENTS } from "./hosts.ts";
 import { RELEASE_EVENTS } from "./releases.ts";
 
 export const EVENTS = { ...RELEASE_EVENTS, ...DATA_EVENTS, ...HOST_EVENTS };
+
+export function eventsNamed(names: readonly string[]): YearOptions["events"] {
+  return names.map((name) => [name, EVENTS[name]!]);
+}
 
 /** Returns `count` of the names in a random order. None comes again before all have had their turn. */
 export function scheduleOf(
