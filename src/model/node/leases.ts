@@ -73,7 +73,10 @@ export function gatedLifetimeMs(leaseMs: number): number {
   return Math.ceil(leaseMs * MAX_CLOCK_RATIO) + GATE_MARGIN_MS;
 }
 
-/** Returns the gated lease for a restart of the daemon: the longest that a recovery also waits for. */
+/**
+ * Returns the gated lease for a restart of the daemon: the longest that a recovery also waits for.
+ * Even the only manager grants no more for its reboot: a cluster restored from a backup would start a second writer.
+ */
 export function restartLeaseMs(task: Task, leaseMs: number): number {
   return Math.floor((leaseLifetimeMs(task, leaseMs) - GATE_MARGIN_MS) / MAX_CLOCK_RATIO);
 }
