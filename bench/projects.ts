@@ -54,7 +54,8 @@ export async function benchProjects(
   const docker = await sideOf("docker", new Daemon(cluster.rig.host(2)));
   const results: Record<string, unknown> = {};
   for (const size of sizes.split(",").map(Number)) {
-    const [ours, theirs]: [Timings, Timings] = [{}, {}];
+    const ours: Timings = {};
+    const theirs: Timings = {};
     const traffic: Record<string, unknown> = {};
     for (let round = 0; round < (size > 20 && !argv.includes("--rounds") ? 1 : rounds); round++) {
       await timeCommands(skein, size, { timings: ours, print }, async () => {
@@ -123,7 +124,8 @@ async function countTraffic(
   { folder }: Side,
   command: string,
 ): Promise<object> {
-  let [requests, roundTrips] = [0, 0];
+  let requests = 0;
+  let roundTrips = 0;
   const server = createServer((client) => {
     const daemon = connect(socket).on("error", () => client.destroy());
     let depth = 0;

@@ -79,7 +79,9 @@ export async function cutPower(cluster: SimulatedCluster): Promise<void> {
 
 export async function completeFailover(cluster: SimulatedCluster): Promise<void> {
   const endMs = Date.now();
-  const [startMs, atMs, lostSinceMs] = [endMs - 26_000, endMs - 3000, endMs - 29_000];
+  const startMs = endMs - 26_000;
+  const atMs = endMs - 3000;
+  const lostSinceMs = endMs - 29_000;
   await cluster.store.update((tx) => {
     const old = tx.tasks.ofService("shop_db").find(({ nodeId }) => nodeId === "m3")!;
     placeData(tx, 1, 2, model.makeFailover({ atMs, lostSinceMs, nodeId: "m3", hostname: "host3" }));

@@ -77,7 +77,8 @@ async function reserved(scene: StandbyScene): Promise<Figures> {
 
 /** Returns the writes of the pools' devices, and those of the daemons. The latter include the Raft log, and part of the former. */
 export async function writtenBytes(scene: StandbyScene): Promise<readonly number[]> {
-  let [pools, daemons] = [0, 0];
+  let pools = 0;
+  let daemons = 0;
   for (const path of await poolFiles(scene)) {
     const device = await run(["losetup", "--noheadings", "--output", "NAME", "--associated", path]);
     const counters = readFileSync(`${device.replace("/dev", "/sys/block")}/stat`, "utf8");

@@ -77,7 +77,8 @@ class WindowPacer {
   /** Returns once the connection is quiet. */
   async #followTransfer(): Promise<void> {
     let bytesPerMs: readonly number[] = [];
-    let [fastestPingMs, count] = [Infinity, 0];
+    let fastestPingMs = Infinity;
+    let count = 0;
     do {
       if (count++ % ROUND_TRIP_SAMPLES === 0) fastestPingMs = await this.#pingWithoutQueue();
       const startBytes = this.#bytesRead;

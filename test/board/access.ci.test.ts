@@ -47,7 +47,8 @@ async function serve(
     tls: await mutualTls(await ca.issue("server")),
   });
   const socket = `${path}/api.sock`;
-  const [host, plain] = [`unix://${socket}`, address.replace(/\d+$/, "4379")];
+  const host = `unix://${socket}`;
+  const plain = address.replace(/\d+$/, "4379");
   const api = await ApiServer.open(withFeatures({ ...context, node: daemon, board: board.serve }), [
     host,
     `tcp://${plain}`,

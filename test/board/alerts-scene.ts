@@ -73,7 +73,8 @@ export class AlertsScene {
       this.#requests.set(url, [...(this.#requests.get(url) ?? []), `${name}: ${title}`]);
       return makeAlertOutcome({ status: 200, ...this.refusals.get(url) });
     };
-    const [{ clock, log }, board] = [machine.process!, boardOf(this.cluster, machine)];
+    const { clock, log } = machine.process!;
+    const board = boardOf(this.cluster, machine);
     const manager = this.cluster.managerOf(machine);
     void runAlerts({ clock, log, localUrl, manager: () => manager, sourceOf: () => board }, never);
   }

@@ -66,7 +66,8 @@ test.serial(
   async (t) => {
     const scene = await VolumeScene.up();
     await scene.create("db", ["data"], STANDBY);
-    const [home, { risks }] = [scene.hostOf("db"), await reportOf(scene)];
+    const home = scene.hostOf("db");
+    const { risks } = await reportOf(scene);
     const usual = await failureOf(scene, home);
 
     await run(scene, "skein swarm update --patience 1m");

@@ -73,8 +73,10 @@ test.serial("risks: a manager without a leader refuses to predict", async (t) =>
 test.serial("status: a new leader names the host whose tasks it has no report of", async (t) => {
   const scene = await VolumeScene.up();
   await scene.create("db", ["data"]);
-  const [{ cluster }, host] = [scene, scene.hostOf("db")];
-  const [manager, id] = [cluster.leader!, scene.idOf(host)];
+  const { cluster } = scene;
+  const host = scene.hostOf("db");
+  const manager = cluster.leader!;
+  const id = scene.idOf(host);
   const outlook = async () =>
     (await cluster.sim.finish(boardOf(cluster).overview(never))).summary.outlook;
   t.is(await outlook(), "");

@@ -35,7 +35,8 @@ async function startShop(standby: string, managers = 1): Promise<VolumeScene> {
 
 /** Runs a command on the board's present answers. */
 async function run(cluster: SimCluster, line: string, machine = cluster.leader!) {
-  const [board, args] = [boardOf(cluster, machine), line.split(" ")];
+  const board = boardOf(cluster, machine);
+  const args = line.split(" ");
   const routes = {
     "GET /board/api/overview": { json: await cluster.sim.finish(board.overview(never)) },
     "GET /board/api/volumes": {
@@ -85,7 +86,8 @@ test.serial(
 
 test.serial("explain: every kind names a failover that needs a command", async (t) => {
   const scene = await startShop("manual");
-  const [{ cluster }, home] = [scene, scene.hostOf("shop_db")];
+  const { cluster } = scene;
+  const home = scene.hostOf("shop_db");
   await scene.lose(home);
 
   for (const name of [

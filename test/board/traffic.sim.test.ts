@@ -79,7 +79,8 @@ function leadWith(
   afterMs: number,
   history: readonly Partial<Release>[] = [],
 ) {
-  const [at, nowMs] = [timestampOf(process.clock.wallMs()), process.clock.wallMs() + afterMs];
+  const at = timestampOf(process.clock.wallMs());
+  const nowMs = process.clock.wallMs() + afterMs;
   const releases = history.map((each) => makeRelease({ at, result: RESULTS.succeeded, ...each }));
   const facts = {
     dependencies: () => [],

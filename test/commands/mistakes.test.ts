@@ -88,7 +88,8 @@ test("mistakes: each answer names the right spelling, and nothing changes", asyn
 
 test("mistakes: only a machine that is no node is told to create or select a cluster", (t) => {
   const error = new OperationalError("unavailable", "Cannot connect", { reason: "unreachable" });
-  const [laptop, node] = [inProcessCli({}), inProcessCli({ files: { "/var/lib/skein": "" } })];
+  const laptop = inProcessCli({});
+  const node = inProcessCli({ files: { "/var/lib/skein": "" } });
 
   t.regex(messageOf(withSetupAdvice(error, DEFAULT_HOST, laptop)), /node add.* -H ssh:/s);
   t.is(withSetupAdvice(error, DEFAULT_HOST, node), error);

@@ -39,7 +39,8 @@ async function openScene(
   t: ExecutionContext,
   flags: (port: number) => readonly string[] = () => [],
 ): Promise<Scene> {
-  const [state, port] = [await scratchDirectory(t), await reservePort()];
+  const state = await scratchDirectory(t);
+  const port = await reservePort();
   const skeind = start(t, state, "", flags(port));
   await init(skeind);
   const admin = (line: string) => output(line, { SKEIN_HOST: `unix://${skeind.socket}` });
@@ -141,7 +142,8 @@ test.serial("token port: a listener of the host keeps its port and role", async 
 
 test.serial("several managers: a command skips those that refuse or hang", async (t) => {
   const { port, token, admin, listAt } = await openScene(t);
-  const [closed, hung] = [await reservePort(), await reservePort()];
+  const closed = await reservePort();
+  const hung = await reservePort();
   await occupy(t, hung);
   await admin(`swarm update --token-port ${port}`);
 

@@ -54,7 +54,9 @@ for (const name of ["default", "raft-only", "raft-core"]) {
       t.is(error, undefined);
       return run;
     };
-    const [one, same, other] = [await play(7), await play(7), await play(8)];
+    const one = await play(7);
+    const same = await play(7);
+    const other = await play(8);
 
     t.not(one.fingerprint, "");
     t.is(one.fingerprint, same.fingerprint);

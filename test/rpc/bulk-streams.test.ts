@@ -134,7 +134,8 @@ test("bulk streams: the window grows to its limit on a path that has become long
     for await (const _ of replies);
     return {};
   });
-  const [link, limit] = [{ delayMs: 0 }, 3 * MIN_WINDOW_BYTES];
+  const link = { delayMs: 0 };
+  const limit = 3 * MIN_WINDOW_BYTES;
   const { address } = await listen(t, { routes: [receive] });
   const session = rawSession(t, await delayed(t, address, link), worker);
   const windows: number[] = [];

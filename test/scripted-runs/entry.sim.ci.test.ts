@@ -109,7 +109,8 @@ test.serial("entry: a late run on a node that was cut off is followed by another
     frozen.pause();
     await untilDnsLacks([frozen], 2 * LEAVE_LIMIT_MS);
     await untilApplied();
-    const [current, count] = [writes.at(-1), writes.length];
+    const current = writes.at(-1);
+    const count = writes.length;
     frozen.resume();
     await sim.advance(30_000);
     t.true(writes.length > count);

@@ -348,7 +348,8 @@ export class SimPools {
   }
 
   #demote(id: string, snapshot: string, names: readonly string[]): void {
-    const [files, saved] = [this.#filesIn(id), this.#snapshot(id, snapshot)];
+    const files = this.#filesIn(id);
+    const saved = this.#snapshot(id, snapshot);
     if (Object.entries(files).some(([name, data]) => saved[name] !== data || !names.includes(name)))
       refuse("its files have changed");
     for (const name of Object.keys(files)) this.#volumes.remove(name);

@@ -1,6 +1,6 @@
 /**
- * `npm run board:pictures [-- FOLDER]`: writes docs/operate/board.png from a scripted failover on simulated hosts.
- * With a folder, also saves every view there in two widths, also of five real daemons and of large clusters.
+ * `npm run board:pictures [-- FOLDER]`: writes docs/operate/board.png from a power cut on the hosts of `npm run year`.
+ * With a folder, saves every view there instead, in two widths, also of five real daemons and of large clusters.
  */
 import { existsSync } from "node:fs";
 import type { Page } from "playwright-core";
@@ -10,6 +10,7 @@ import { visitShop } from "../../test/e2e/board/shop-views.ts";
 import { installPackages } from "../../test/e2e/rig/prerequisites.ts";
 import { DESKTOP, PHONE, find, launchBrowser, runTunnel } from "../../test/e2e/skein/browser.ts";
 import { DemoCluster } from "./demo-cluster.ts";
+import { pictureFailover } from "./real-failover.ts";
 
 const [folder] = process.argv.slice(2);
 
@@ -59,25 +60,25 @@ async function realCluster(page: Page): Promise<void> {
   await save(page, "stale");
 }
 
+async function saveViews(page: Page): Promise<void> {
+  await visitShop(page, (name) => save(page, name));
+  await visitFailover(page, (name) => save(page, name));
+  await realCluster(page);
+  for (const [nodes, tasks] of [
+    [20, 200],
+    [200, 5000],
+  ] as const) {
+    using cluster = new SimulatedCluster();
+    await page.goto(await cluster.start(nodes, tasks));
+    await page.getByText("comes closest").waitFor();
+    await saveLenses(page, String(nodes));
+  }
+}
+
 if (!existsSync("/usr/share/doc/fonts-inter"))
   await installPackages(["fonts-inter", "fonts-jetbrains-mono"]);
 await using browser = await launchBrowser();
 const page = await browser.newPage({ viewport: DESKTOP, ignoreHTTPSErrors: true });
 page.setDefaultTimeout(180_000);
-if (folder !== undefined) await visitShop(page, (name) => save(page, name));
-await visitFailover(page, async (name) => {
-  if (folder !== undefined) await save(page, name);
-  if (name === "after") await page.screenshot({ path: "docs/operate/board.png" });
-});
-if (folder !== undefined) await realCluster(page);
-for (const [nodes, tasks] of folder === undefined
-  ? []
-  : ([
-      [20, 200],
-      [200, 5000],
-    ] as const)) {
-  using cluster = new SimulatedCluster();
-  await page.goto(await cluster.start(nodes, tasks));
-  await page.getByText("comes closest").waitFor();
-  await saveLenses(page, String(nodes));
-}
+if (folder === undefined) await pictureFailover(page, "docs/operate/board.png");
+else await saveViews(page);

@@ -1,6 +1,6 @@
 /**
  * The long tests that must pass on a release's commit, each with the failure that it guards against.
- * Every release waits for them, so tests that need qemu or search at random stay in the nightly run.
+ * Every release waits for them, so tests that need qemu or search many seeds stay in the nightly run.
  */
 const REASONS = {
   // Data
@@ -16,11 +16,14 @@ const REASONS = {
   "backups/one-writer": "two clusters write to the same backups",
   "release/released-backups": "an earlier release's backups cannot be restored",
   "release/upgrade-paths": "an upgrade separates a service from its data",
+  "year/upgrade": "an upgrade under visitors loses a write or a point, or replaces the database",
   "hosts/recover": "the recovery from a lost quorum loses the database, or leaves two writers",
   // Isolation
   "standby/data-from": "a project's copy sends mail, or writes to the original's files",
   "firewall/firewalls": "a cluster needs or opens more than the documented ports",
   // Availability
+  "year/year": "a release, an undo or a failing host costs the visitors more than it may",
+  "entry/readme": "the README's Compose file and commands do not work as they stand",
   "reboot/reboot": "a host's reboot fails requests, or kills Postgres",
   "release/npm-package": "the package does not install or run on a fresh host",
 };

@@ -71,7 +71,8 @@ function serviceDifferences(before: Service, now: Service): Readonly<Record<stri
     spec.replicated && String(spec.replicated.replicas);
   const image = ({ spec }: Service): string | undefined => spec.task.container?.image;
   const canary = ({ updateStatus }: Service): string => canaryPhase(updateStatus) ?? "none";
-  const [old, current] = [state(before), state(now)];
+  const old = state(before);
+  const current = state(now);
   const message = now.updateStatus?.message;
   return {
     ...(isScheduledJob(now.spec) &&
@@ -101,7 +102,8 @@ function nodeDifferences(before: Node, now: Node): Readonly<Record<string, strin
       reachability: enumName(RaftMemberStatus_Reachability, managerStatus.reachability),
     }),
   });
-  const [old, current] = [attributesOf(before), attributesOf(now)];
+  const old = attributesOf(before);
+  const current = attributesOf(now);
   return Object.assign(
     {},
     ...Object.keys(current).map((name) => difference(name, old[name], current[name])),

@@ -251,7 +251,8 @@ async function updateService(
       : spec;
   await checkManagerFeatures(control, next, current.spec, request.signal);
   const warnings = await clusterWarnings(control, next, current.spec, request.signal);
-  const [updated, rollback] = [updatedSpec(spec, current, request), rollbackOf(request)];
+  const updated = updatedSpec(spec, current, request);
+  const rollback = rollbackOf(request);
   // The leader would take an unchanged login as a request to run the job again.
   const isLogin = registryAuth(request) !== "" && rollback === UpdateServiceRequest_Rollback.NONE;
   if (isLogin && isJobSpec(updated) && deepEqual(updated, current.spec))

@@ -50,7 +50,9 @@ function Memory({ node, tasks }: { node: BoardNode; tasks: readonly BoardTask[] 
   const free = total - node.reservedMemory;
   let bottom = (VESSEL_PX * free) / total;
   const ribbons = tasks.map(({ memory }, at) => {
-    const [top, row, next] = [bottom, at * ROW_PX, (at + 1) * ROW_PX];
+    const top = bottom;
+    const row = at * ROW_PX;
+    const next = (at + 1) * ROW_PX;
     bottom += (VESSEL_PX * memory) / total;
     return (
       <path

@@ -76,7 +76,8 @@ export const portForward = defineCommand({
 
 function parsePorts(text: string): readonly [local: number, remote: number] {
   const [first = "", last = first, ...more] = text.split(":");
-  const [local, remote] = [first === "" ? 0 : parsePortNumber(first), parsePortNumber(last)];
+  const local = first === "" ? 0 : parsePortNumber(first);
+  const remote = parsePortNumber(last);
   if (local !== undefined && remote !== undefined && more.length === 0) return [local, remote];
   return refuse(
     `invalid port ${JSON.stringify(text)}: write PORT or LOCAL:PORT, each from 1 to 65535`,

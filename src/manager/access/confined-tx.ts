@@ -60,7 +60,8 @@ function adminTx(tx: WriteTx): WriteTx {
     checkNoPreview(tx, { action: "create", kind, object } as Change); // An object has the type of its kind.
     if (kind !== "service") return object;
     const { id, spec } = object as Service;
-    const [facts, stored] = [factsOf(tx), tx.services.get(id)];
+    const facts = factsOf(tx);
+    const stored = tx.services.get(id);
     checkDataWriters(facts, spec, stored?.spec);
     checkReturningSpec(facts, spec, stored);
     return object;

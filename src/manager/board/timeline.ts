@@ -44,7 +44,8 @@ function incidentEntry(incident: Incident): TimelineEntry {
 
 function releaseEntries(project: ProjectRecord): readonly TimelineEntry[] {
   return reportedRecord(project, true).releases.map((release) => {
-    const [atMs, result] = [Math.round(timestampMs(release.at)), resultOf(release)];
+    const atMs = Math.round(timestampMs(release.at));
+    const result = resultOf(release);
     const commit = release.commit && `, commit ${release.commit}`;
     return {
       key: `${project.name}.${release.number}`,

@@ -82,7 +82,8 @@ export function changeHome(
   const view = volumeView(tx);
   const uses = usesByName(view).get(name) ?? [];
   const { home, displaced } = orPrecondition(planHomeChange(view, name, node, uses));
-  const [former, nowMs] = [view.homes.get(name) ?? home, Math.floor(call.clock.wallMs())];
+  const former = view.homes.get(name) ?? home;
+  const nowMs = Math.floor(call.clock.wallMs());
   const loss = node
     ? { losses: lossesAfterReturn(former, node.id, nowMs) }
     : { forgottenMs: nowMs, unprotectedMs: 0 };

@@ -76,7 +76,8 @@ function intersect<T>(
 }
 
 function isWithinSubnet(innerText: string, outerText: string): boolean {
-  const [inner, outer] = [parseIpSubnet(innerText), parseIpSubnet(outerText)];
+  const inner = parseIpSubnet(innerText);
+  const outer = parseIpSubnet(outerText);
   return !!inner && !!outer && inner.prefixBits >= outer.prefixBits && overlap(inner, outer);
 }
 

@@ -87,7 +87,8 @@ function postProblems(
 /** Only a leader pings, so a lost quorum is silence too. A clone's ping would hide the original's silence. */
 async function ping(deps: AlertsDeps, url: string, signal: AbortSignal): Promise<void> {
   const { clock, log } = deps;
-  let [lastMs, hasFailed] = [-Infinity, false];
+  let lastMs = -Infinity;
+  let hasFailed = false;
   for (;;) {
     await clock.sleep(POLL_MS, signal);
     if (signal.aborted) return;

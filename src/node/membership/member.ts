@@ -320,7 +320,8 @@ export class Member implements ManagerHost {
 
   /** A node that joined the old cluster after the split is unknown to the newer cluster. */
   #isRemoval(error: unknown): boolean {
-    const [code, reason] = [errorCodeOf(error), reasonOf(error)];
+    const code = errorCodeOf(error);
+    const reason = reasonOf(error);
     if (code === "permissionDenied") return reason === "nodeRemoved";
     return code === "notFound" && reason === "unknownNode" && (this.state.seenEpoch ?? 0) > 0;
   }

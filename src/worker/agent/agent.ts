@@ -236,9 +236,9 @@ class Sessions {
     const { clock, log, options, symptoms, followSites } = this.#deps;
     const { managers, reporter, tasks, pulls, logs, passages, orders } = this.#components;
     this.#openedAtMs = undefined;
-    const [lostAtMs, justTried] = [this.#lostAtMs, this.#lastAddress];
+    const lastSession = { lostAtMs: this.#lostAtMs, justTried: this.#lastAddress };
     const search = { ...this.#deps, managers, prng: this.#prng, onNoSession: this.#onNoSession };
-    const target = await findLeader(search, { lostAtMs, justTried }, signal);
+    const target = await findLeader(search, lastSession, signal);
     if (target === undefined) throw new Error("No manager is known");
     const { channel, address } = target;
     this.#lastAddress = address;

@@ -98,7 +98,9 @@ function runIn(
 ): Promise<ProgramResult | undefined> {
   if (signal.aborted) return Promise.resolve(undefined);
   return new Promise((resolve) => {
-    let [stdout, stderr, hasStdoutEnded] = ["", "", false];
+    let stdout = "";
+    let stderr = "";
+    let hasStdoutEnded = false;
     const finish = (result?: ProgramResult): void => {
       signal.removeEventListener("abort", stop);
       for (const pipe of [shell.stdout, shell.stderr]) pipe?.removeAllListeners("data");

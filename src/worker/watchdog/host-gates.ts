@@ -68,7 +68,8 @@ export class HostGates implements Gates {
     const nowMs = awakeTimeMs();
     const leftMs = Math.min(MAX_OPEN_MS, untilMs - bootTimeMs() - TICK_MS);
     if (leftMs <= 0 && known?.identity === identity) return this.#close(taskId, known, signal);
-    const [earliestMs, latestMs] = [nowMs + leftMs * (1 - EARLY_SHARE), nowMs + leftMs];
+    const earliestMs = nowMs + leftMs * (1 - EARLY_SHARE);
+    const latestMs = nowMs + leftMs;
     const fits = ({ endMs }: StartedTimer): boolean => endMs <= latestMs;
     const started = known?.identity === identity ? this.#started.get(taskId) : undefined;
     // The end of a waiver shortens the lease.

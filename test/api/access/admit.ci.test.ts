@@ -60,7 +60,8 @@ async function serve(t: ExecutionContext, { daemon, path }: Machine) {
   const context = { ...CONTEXT, log, certificates: x509Certificates(realClock) };
   const options = { boardListen: "127.0.0.1:0", boardWrite: true };
   const board = await lazyBoard({ ...context, daemon, options, tls });
-  const [socketPath, port] = [`${path}/api.sock`, await reservePort()];
+  const socketPath = `${path}/api.sock`;
+  const port = await reservePort();
   const hosts = [`unix://${socketPath}`, `tcp://127.0.0.1:${port}`];
   const api = await ApiServer.open(
     withFeatures({ ...context, node: daemon, board: board.serve }),
@@ -249,10 +250,12 @@ test.serial("caller: the leader logs it with each write, also through a follower
 });
 
 test("admit: the image store's port admits only a current token", async (t) => {
-  const [log, port] = [new RecordingLog(), await reservePort()];
+  const log = new RecordingLog();
+  const port = await reservePort();
   const registry = new LoopbackRegistry(port, log);
   const answer: Parameters<typeof registry.grant>[0] = async ({ response }) => void response.end();
-  const [grant, revoked] = [await registry.grant(answer), await registry.grant(answer)];
+  const grant = await registry.grant(answer);
+  const revoked = await registry.grant(answer);
   await revoked.revoke();
   const statusWith = async (login: string | undefined, method = "GET"): Promise<number> => {
     const { password = "" } = JSON.parse(Buffer.from(login ?? "e30=", "base64").toString()) as {

@@ -110,7 +110,8 @@ async function checkOwnTask(t: ExecutionContext, scene: Scene, id: string): Prom
   const attach = await sender({ socketPath: socketOf(follower) })(`POST /containers/${id}/attach`);
   t.is(attach.status, 403);
   t.regex((await run(`docker exec --privileged ${id} true`)).stderr, /denied: Privileged/);
-  const [socketPath, line] = [socketOf(follower), `POST /containers/${id}/exec`];
+  const socketPath = socketOf(follower);
+  const line = `POST /containers/${id}/exec`;
   const exec = { Cmd: ["true"], privileged: true };
   for (const headers of [
     { "Transfer-Encoding": "chunked" },

@@ -111,7 +111,8 @@ export async function switchOffInTurn(
 ): Promise<void> {
   for (const next of scene.systems) {
     const system = (await choose?.()) ?? next;
-    const [{ host }, name] = [system, NAMES[scene.systems.indexOf(system)]];
+    const { host } = system;
+    const name = NAMES[scene.systems.indexOf(system)];
     await untilInUse?.(system);
     const { outageMs, failures } = await visitor.during(async () => {
       await cutPower(scene, system);

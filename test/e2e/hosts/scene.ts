@@ -209,10 +209,8 @@ export class HostsScene {
       "BatchMode yes",
     ];
     for (const [index, host] of rig.hosts.entries()) {
-      const [name, address] = [
-        names[index] ?? host.name,
-        isPublic ? `203.0.113.${index + 1}` : host.address,
-      ];
+      const name = names[index] ?? host.name;
+      const address = isPublic ? `203.0.113.${index + 1}` : host.address;
       if (isPublic) await host.exec(["ip", "address", "add", `${address}/24`, "dev", "eth0"]);
       await host.exec(["hostname", name]);
       config.push(`Host ${name}`, `HostName ${address}`);

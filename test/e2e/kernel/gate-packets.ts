@@ -16,7 +16,8 @@ const LEASE_MS = 4_000;
 const containerId = "/";
 const files = new DeadlineFiles(mkdtempSync("/dev/shm/skein-test-"));
 process.on("exit", () => rmSync(files.directory, { recursive: true }));
-let [pid, untilMs] = [0, 0];
+let pid = 0;
+let untilMs = 0;
 let beforeScript: ((script: string) => unknown) | undefined;
 
 const inside = (script: string): Promise<string> =>

@@ -50,7 +50,8 @@ class Project {
     const files = { [this.#file]: await readFile(this.#file, "utf8") };
     const host = `unix://${this.manager.socket}`;
     const cli = inProcessCli({ host, files, folder: this.folder, columns: 200, input });
-    const [controller, write] = [new AbortController(), cli.stdout.write.bind(cli.stdout)];
+    const controller = new AbortController();
+    const write = cli.stdout.write.bind(cli.stdout);
     cli.stdout.write = (text) => {
       write(text);
       if (onOutput(text)) controller.abort();

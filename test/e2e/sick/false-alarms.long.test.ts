@@ -17,7 +17,8 @@ const siteTest = await siteTests();
 
 const STRAIN_MS = Number(process.env["MINUTES"] ?? 30) * 60_000;
 const ROUND_TRIP_MS = 80;
-const [DISK_BYTES_PER_SECOND, DISK_WRITES_PER_SECOND] = [20_000_000, 300];
+const DISK_BYTES_PER_SECOND = 20_000_000;
+const DISK_WRITES_PER_SECOND = 300;
 const BUILD = `printf 'FROM ${IMAGE}\\nRUN head -c 300000000 /dev/urandom >/large' |
   DOCKER_BUILDKIT=0 docker build --no-cache --network none --tag large - && docker rmi large`;
 
@@ -66,7 +67,8 @@ siteTest(
 
 async function strain(t: ExecutionContext, site: SickSite): Promise<void> {
   const endMs = Date.now() + STRAIN_MS;
-  const [h1, h2] = [site.daemonOf("h1"), site.daemonOf("h2")];
+  const h1 = site.daemonOf("h1");
+  const h2 = site.daemonOf("h2");
   const run = ({ host, socket }: Daemon, command: readonly string[]): Promise<Outcome> =>
     host.attempt(command, {
       env: { SKEIN_HOST: `unix://${socket}` },
@@ -74,7 +76,9 @@ async function strain(t: ExecutionContext, site: SickSite): Promise<void> {
     });
   const skein = (line: string) => run(h1, [...h1.installation.skein, ...line.split(" ")]);
   const repeat = async (what: string, work: (done: number) => Promise<Outcome>): Promise<void> => {
-    let [done, failed, lastOutput] = [0, 0, ""];
+    let done = 0;
+    let failed = 0;
+    let lastOutput = "";
     while (Date.now() < endMs) {
       const { code, stdout, stderr } = await work(done);
       if (code === 0) done++;

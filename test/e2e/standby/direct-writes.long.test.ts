@@ -32,7 +32,8 @@ for count in itertools.count():
 
 async function startWriter(t: ExecutionContext) {
   await needPython();
-  const [{ pool: home }, { pool: standby }] = [await mountPool(t, "4G"), await mountPool(t, "4G")];
+  const { pool: home } = await mountPool(t, "4G");
+  const { pool: standby } = await mountPool(t, "4G");
   await home.createLive(undefined, signal);
   await copy(home, standby, "0-1");
   const writer = spawn("python3", ["-c", PAGE_WRITER], { cwd: home.live, stdio: "inherit" });

@@ -111,7 +111,8 @@ rigTest("standby: a rollback and leave put the current data at its paths", async
 
 rigTest("standby: one line takes every kind of mount through a power cut, and back", async (t) => {
   await using cluster = await Cluster.up({ hosts: 3 }, { managers: 3, nodes: 3 });
-  const [scene, home] = [new StandbyScene(cluster), cluster.daemon(1)];
+  const scene = new StandbyScene(cluster);
+  const home = cluster.daemon(1);
   const id = await home.host.docker("create", IMAGE);
   const archive = join(home.host.directory, "image.tar");
   await home.host.docker("commit", "-c", "VOLUME /cache", id, WITH_VOLUME);

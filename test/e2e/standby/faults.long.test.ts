@@ -52,7 +52,8 @@ sceneTest(
   "fstrim and full disks do not stop the service, and its pool grows ahead of need",
   "manual",
   async (t, scene) => {
-    const [home, standby] = [await scene.home("shop_data"), await scene.untilCopied("shop_data")];
+    const home = await scene.home("shop_data");
+    const standby = await scene.untilCopied("shop_data");
     const container = await counterOn(home);
     const sizesOn = async (daemon: Daemon) =>
       (await onDisk(daemon, POOL_SIZES)).split("\n").map(Number);
@@ -100,7 +101,8 @@ sceneTest(
   "a stream that is cut is never promoted, and a missing pool never starts empty",
   "manual",
   async (t, scene) => {
-    const [home, standby] = [await scene.home("shop_data"), await scene.untilCopied("shop_data")];
+    const home = await scene.home("shop_data");
+    const standby = await scene.untilCopied("shop_data");
     const copied = await countOf(scene);
     await scene.untilCopied("shop_data");
     const when = "[ -e /run/skein-pools/*/snapshots/*/shop_more/data/big ]";

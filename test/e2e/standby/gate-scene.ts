@@ -18,7 +18,8 @@ export type Replies = () => Promise<readonly number[]>;
 /** An echo server `shop_db` with `standby: auto` and the volume `db`. */
 export class GateScene extends StandbyScene {
   async deploy(home: Daemon): Promise<void> {
-    const [constraint, port] = [`node.hostname==${home.name}`, `published=${PORT},target=${PORT}`];
+    const constraint = `node.hostname==${home.name}`;
+    const port = `published=${PORT},target=${PORT}`;
     const flags = `--detach --name shop_db --stop-signal SIGKILL --standby auto --mount src=db,dst=/data`;
     await this.skein(
       `service create ${flags} --publish mode=host,${port} --constraint ${constraint} ${IMAGE} nc -ll -p ${PORT} -e cat`,
@@ -57,7 +58,8 @@ export class GateScene extends StandbyScene {
   async failOverFromFrozen(home: Daemon): Promise<string> {
     const standby = await this.untilCopied("db");
     await this.untilGated();
-    const [server, replies] = [await this.processOn(home), await this.connect(home)];
+    const server = await this.processOn(home);
+    const replies = await this.connect(home);
     const watchdog = await watchdogOf(home);
     home.pause();
     process.kill(watchdog, "SIGSTOP");

@@ -71,7 +71,8 @@ sceneTest(
       scene,
       "echo kept > /more/kept; ln /more/kept /more/link; chown 7 /more /more/kept; chmod 750 /more",
     );
-    const [files, before] = [await inCounter(scene, describe), await countOf(scene)];
+    const files = await inCounter(scene, describe);
+    const before = await countOf(scene);
     const optionsOf = (): Promise<string> =>
       home.host.docker("volume", "inspect", "--format={{.Options.device}}", "shop_more");
 

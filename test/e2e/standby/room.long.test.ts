@@ -81,7 +81,8 @@ rigTest("room: a refused allocation is reported, and succeeds when it is repeate
 });
 
 rigTest("room: a pool gives space back with its files, snapshots and reservation", async (t) => {
-  const [home, standby] = [await newPool(t, "home"), await newPool(t, "standby")];
+  const home = await newPool(t, "home");
+  const standby = await newPool(t, "standby");
   await home.room.reserve(5 * GIB);
   // Scatters the remaining files over the whole pool.
   await home.sh(`for n in $(seq 10); do
@@ -122,7 +123,8 @@ rigTest("room: an interrupted shrink is completed, and a growth cancels one", as
 });
 
 rigTest("room: a standby grows with its stream, and is usable on a full disk", async (t) => {
-  const [home, standby] = [await newPool(t, "home"), await newPool(t, "standby")];
+  const home = await newPool(t, "home");
+  const standby = await newPool(t, "standby");
   t.is(await standby.file.bytes(), GIB / 2);
   await home.sh("dd if=/dev/zero of=file bs=1M count=600");
   await copy(home, standby, "1-1");

@@ -45,7 +45,8 @@ rigTest("undo: a rewind keeps all metadata, and outlasts a crash in each phase",
     await folder.write("compose.yaml", PROJECT);
     await folder.run("skein up");
     await inVolumes(`${MANY_FILES}; ${AWKWARD_FILES}`);
-    const [good, home] = [await describe(), await scene.home("shop_data")];
+    const good = await describe();
+    const home = await scene.home("shop_data");
     const standby = await scene.untilCopied("shop_data");
     await folder.replace("compose.yaml", "86400", "86401");
     await folder.run("skein up");

@@ -20,7 +20,8 @@ testNeeding("micromamba", "CAP_SYS_ADMIN")(
   async (t) => {
     t.timeout(240_000);
     await useRestic();
-    const [folder, location] = [temporaryFolder(t), temporaryFolder(t)];
+    const folder = temporaryFolder(t);
+    const location = temporaryFolder(t);
     execFileSync("mount", ["-t", "tmpfs", "-o", "size=2m", "tmpfs", location]);
     t.teardown(() => void execFileSync("umount", ["--lazy", location]));
     const destination = { location, credentials: "", key: "0123456789abcdef" };

@@ -90,7 +90,8 @@ test("promotedIds: refuses all if a name has no node, or two", (t) => {
 });
 
 test("isNewNodeId: refuses a former ID, a prefix and a name", (t) => {
-  const [former, fresh] = ["a".repeat(25), "b".repeat(25)];
+  const former = "a".repeat(25);
+  const fresh = "b".repeat(25);
 
   t.deepEqual(
     [fresh, former, "aaaa", "host-1", ""].filter((id) => isNewNodeId(id, [former])),

@@ -28,7 +28,8 @@ function temporaryFolder(t: ExecutionContext): string {
 }
 
 testNeeding("dpkg-deb")("debianPackage: dpkg reads it, and two builds are equal", async (t) => {
-  const [record, folder] = [buildRecord(), temporaryFolder(t)];
+  const record = buildRecord();
+  const folder = temporaryFolder(t);
   const build = (): Promise<Buffer> =>
     debianPackage(record, "arm64", prefixFiles(record, "arm64"), { level: 0 });
   const bytes = await build();

@@ -7,10 +7,8 @@ import {
 import { HOME, LEAN } from "../../../src/features/standby/core/space.ts";
 
 test("isShrinkDue: sooner on a tight disk, and later after a long or futile step", (t) => {
-  const [tight, roomy] = [
-    { sizeBytes: 1e11, freeBytes: 1e9 },
-    { sizeBytes: 1e11, freeBytes: 5e10 },
-  ];
+  const tight = { sizeBytes: 1e11, freeBytes: 1e9 };
+  const roomy = { sizeBytes: 1e11, freeBytes: 5e10 };
   const timer = { surplusSinceMs: 0, nextStepMs: 0, futileSteps: 0 };
   t.deepEqual(
     [isShrinkDue(timer, HOME, tight, 20_000), isShrinkDue(timer, HOME, roomy, 20_000)],

@@ -26,10 +26,8 @@ function vocabularyOf({ cluster }: SharedCluster, prng: Prng): Vocabulary {
     cluster.view((tx) => tx[kind].all().map(({ id }) => id));
   // One at a time, so that the fields of an entry often agree.
   const tag = prng.pick([IMAGES.tool, IMAGES.later]);
-  const [keys, volumes] = [
-    ["agent", "later", "web"],
-    ["bank_db", "bank_ledger", "shop_data"],
-  ];
+  const keys = ["agent", "later", "web"];
+  const volumes = ["bank_db", "bank_ledger", "shop_data"];
   const nodeIds = idsOf("nodes");
   return {
     ...{

@@ -48,7 +48,8 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     `a hostile token for previews, seed ${seed}: gets only free names, and those below its domain`,
     async (t) => {
       await using shop = await production();
-      const [prng, before] = [new Prng(seed), adminsState(shop)];
+      const prng = new Prng(seed);
+      const before = adminsState(shop);
 
       for (let round = 0; round < 3; round++) await previewerWrites(shop, prng);
 

@@ -15,7 +15,8 @@ test.serial(
     await scene.talk(2000);
     const promised = [...printed];
     await scene.talk(2000);
-    const [lost, offMs] = [scene.manager, scene.nowMs];
+    const lost = scene.manager;
+    const offMs = scene.nowMs;
     lost.losePower();
     await scene.talk(12_000);
 
@@ -59,7 +60,8 @@ test.serial(
   "history: a site's errors are an incident while they last, although its tasks run",
   async (t) => {
     const { cluster, nowMs: firstMs } = await HistoryScene.boot(1, 1);
-    const [book, services] = [new IncidentBook([]), new ServiceIncidents()];
+    const book = new IncidentBook([]);
+    const services = new ServiceIncidents();
     for (const [round, isErring] of [false, true, true, false].entries())
       cluster.view((tx) => {
         const nowMs = Math.round(firstMs) + round * 20_000;

@@ -137,7 +137,8 @@ test.serial(
       timeline: board.timeline([stack]),
     });
 
-    const [own, other] = [await factsOf("shop"), await factsOf("blog")];
+    const own = await factsOf("shop");
+    const other = await factsOf("blog");
 
     t.like(own, {
       summary: {

@@ -11,7 +11,8 @@ import { VOLUME_HOMES } from "../../../src/manager/volumes/volume-records.ts";
 
 /** Returns the host's former node id. */
 async function joinAgain(scene: VolumeScene, host: string): Promise<string> {
-  const [{ cluster }, formerId] = [scene, scene.idOf(host)];
+  const { cluster } = scene;
+  const formerId = scene.idOf(host);
   const machine = cluster.machine(host);
   machine.losePower();
   cluster.wipe(machine, "state");

@@ -271,7 +271,8 @@ test.serial("support dump: has the diagnostics and none of the planted secrets",
 test.serial(
   "monitoring: readiness, metrics and dumps follow a promotion and a lost quorum",
   async (t) => {
-    const [{ skeind: first }, { skeind: second, folder }] = [startIn(t), startIn(t)];
+    const { skeind: first } = startIn(t);
+    const { skeind: second, folder } = startIn(t);
     await init(first);
     await untilText(second, "/livez", "ok");
     await call(second, "POST", "/swarm/join", {

@@ -38,7 +38,8 @@ export const STANDBY: Feature = {
   pending(tx, { run }) {
     const view = volumeView(tx);
     const isAboutToMove = standbyGroups(view).some((group) => {
-      const [node, home] = [tx.nodes.get(group.homeId), view.homes.get("db")];
+      const node = tx.nodes.get(group.homeId);
+      const home = view.homes.get("db");
       const isPlaced = group.strays.length === (group.mode === undefined ? group.names.length : 0);
       const isRefused = group.record?.error.includes("complete the update of db first") === true;
       return (

@@ -120,7 +120,8 @@ async function gatherVolumes(cluster: SimCluster): Promise<void> {
   const homeOf = (name: string): string | undefined =>
     cluster.leader && cluster.view((tx) => VOLUME_HOMES.get(tx, name)?.nodeId);
   await sim.advance(SETTLE_MS);
-  const [nodeId, extraId] = [homeOf("data"), homeOf("extra")];
+  const nodeId = homeOf("data");
+  const extraId = homeOf("extra");
   if (nodeId === undefined || extraId === undefined || extraId === nodeId) return;
   const request = { name: "extra", nodeId, replace: true };
   // If the move was needed, its failure shows when the cluster does not converge.

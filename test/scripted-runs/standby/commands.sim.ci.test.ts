@@ -24,7 +24,8 @@ function metricsOf({ volumes }: Scene): string {
 
 test.serial("standby: the lists, plans and explain name it", async (t) => {
   const scene = await Scene.up(databaseSpec("manual"));
-  const [home, { hostname }] = [scene.home, await scene.status()];
+  const home = scene.home;
+  const { hostname } = await scene.status();
   const skein = (line: string): Promise<string> => runLine(scene.volumes.cluster, `skein ${line}`);
 
   t.regex(
@@ -52,7 +53,8 @@ test.serial(
   "standby: the board's advice brings a database back, and then clears its notice",
   async (t) => {
     const scene = await Scene.up(databaseSpec("manual"));
-    const [{ home, volumes }, { hostname }] = [scene, await scene.status()];
+    const { home, volumes } = scene;
+    const { hostname } = await scene.status();
     await volumes.lose(home);
     const [problem] = await problemsOf(volumes.cluster);
     const [command = ""] = problem!.procedures!.at(-1)!.steps.flatMap((step) => step.command ?? []);

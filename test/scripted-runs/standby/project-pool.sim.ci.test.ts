@@ -7,7 +7,8 @@ test.serial(
   "project pool: simultaneous and later services share it and fail over together, without another project",
   async (t) => {
     const scene = await VolumeScene.up();
-    const [starts, names] = [watchStarts(scene), ["shop_cache", "shop_db", "shop_files"]];
+    const starts = watchStarts(scene);
+    const names = ["shop_cache", "shop_db", "shop_files"];
     await deploy(scene, member("shop_db"), member("shop_files"));
     await deploy(scene, member("shop_cache"), member("blog_db"));
     t.deepEqual(await copiedWith(scene, "shop_db"), names);

@@ -144,7 +144,8 @@ test.serial(
   "history: a pool without a standby gains and loses one without a restart",
   async (t) => {
     const scene = await VolumeScene.up();
-    const [history, starts] = [{ [LABELS.history.key]: "7d" }, watchStarts(scene)];
+    const history = { [LABELS.history.key]: "7d" };
+    const starts = watchStarts(scene);
     const poolCount = (): number =>
       scene.cluster.machines.reduce((sum, { engine }) => sum + engine.pools.byId.size, 0);
     await deploy(scene, member("shop_db", history));

@@ -31,7 +31,8 @@ test.serial(
   "restart policy: none does not apply to a lost quorum, a reboot, a failover or a drain",
   async (t) => {
     const scene = await sceneWith("auto", { condition: NONE });
-    const [{ home, volumes }, { hostname: standby }] = [scene, await scene.status()];
+    const { home, volumes } = scene;
+    const { hostname: standby } = await scene.status();
 
     await volumes.lose("m1");
     t.deepEqual(scene.machine(home).engine.running, []);

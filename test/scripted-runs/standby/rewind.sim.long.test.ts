@@ -26,7 +26,8 @@ for (const [when, isReached] of Object.entries(MOMENTS)) {
       `rewind: the ${victim} is off ${when}, and the data is wholly old or new`,
       async (t) => {
         const scene = await RewindScene.up(victim === "leader" ? 3 : 1);
-        const [{ cluster, home }, standby] = [scene, await scene.standby()];
+        const { cluster, home } = scene;
+        const standby = await scene.standby();
         const { sim } = cluster;
         const machine =
           victim === "leader"
@@ -69,7 +70,8 @@ test.serial("rewind: a command that is killed at any time can be repeated at onc
 
 test.serial("rewind: a standby that has missed it is not promoted", async (t) => {
   const scene = await RewindScene.up();
-  const [{ cluster, home, volumes }, standby] = [scene, await scene.standby()];
+  const { cluster, home, volumes } = scene;
+  const standby = await scene.standby();
   cluster.machine(standby).losePower();
   await cluster.sim.advance(5_000);
 

@@ -19,7 +19,8 @@ test.serial(
     const spec = databaseSpec("auto");
     const container = { ...spec.task.container!, stopGracePeriod: durationOf(120_000) };
     const scene = await Scene.up({ ...spec, task: { ...spec.task, container } });
-    const [home, { hostname: standby }] = [scene.home, await scene.status()];
+    const home = scene.home;
+    const { hostname: standby } = await scene.status();
 
     scene.machine(home).losePower();
     await scene.advance(45_000);
@@ -39,7 +40,8 @@ test.serial(
 
 test.serial("standby: a home without a gate has stopped before the standby starts", async (t) => {
   const scene = await Scene.up(undefined, withoutGates);
-  const [home, { hostname: standby }] = [scene.home, await scene.status()];
+  const home = scene.home;
+  const { hostname: standby } = await scene.status();
 
   scene.isolate(home);
   await scene.advance(25_000);
@@ -82,7 +84,8 @@ test.serial("standby: each host in turn fails, and no former home is overwritten
 
 test.serial("standby: auto leaves a copy that is too old to the user", async (t) => {
   const scene = await Scene.up();
-  const [home, { hostname: standby }] = [scene.home, await scene.status()];
+  const home = scene.home;
+  const { hostname: standby } = await scene.status();
   for (const { engine } of scene.volumes.cluster.machines)
     engine.pools.refusal = "its disk is full";
   await scene.advance(90_000);
@@ -160,7 +163,8 @@ test.serial("standby: a manual failover is refused while the database runs", asy
 
 test.serial("standby: moves and a drain swap the roles, and send only differences", async (t) => {
   const scene = await Scene.up();
-  const [first, { hostname: second }] = [scene.home, await scene.status()];
+  const first = scene.home;
+  const { hostname: second } = await scene.status();
   const bases: (string | undefined)[] = [];
   for (const { engine } of scene.volumes.cluster.machines)
     engine.pools.onSend = (base) => bases.push(base);
@@ -279,7 +283,8 @@ test.serial(
   "standby: a host that is powered off sends its last writes, and fails over without a loss",
   async (t) => {
     const scene = await Scene.up();
-    const [home, { hostname: standby }] = [scene.home, await scene.status()];
+    const home = scene.home;
+    const { hostname: standby } = await scene.status();
 
     await shutDown(scene.volumes.cluster, scene.machine(home), true);
     await scene.advance(40_000);
@@ -295,7 +300,8 @@ test.serial(
     const scene = await Scene.up(databaseSpec(undefined));
     const { engine } = scene.machine(scene.home);
     engine.volumes.corrupt = (text) => `${text}!`;
-    const [{ onStart }, starts] = [engine, new Set<string>()];
+    const { onStart } = engine;
+    const starts = new Set<string>();
     engine.onStart = (task) => {
       onStart(task);
       starts.add(task.id);
@@ -327,7 +333,8 @@ test.serial(
   "standby: auto fails over after a blackout from which the home does not return",
   async (t) => {
     const scene = await Scene.up();
-    const [{ home }, { hostname: standby }] = [scene, await scene.status()];
+    const { home } = scene;
+    const { hostname: standby } = await scene.status();
     const { machines } = scene.volumes.cluster;
 
     for (const machine of machines) machine.losePower();
@@ -343,7 +350,8 @@ test.serial(
 
 test.serial("standby: a failover takes the last writes from a home that is up", async (t) => {
   const scene = await Scene.up(databaseSpec("manual"));
-  const [{ home, volumes }, { hostname: standby }] = [scene, await scene.status()];
+  const { home, volumes } = scene;
+  const { hostname: standby } = await scene.status();
   await runLine(volumes.cluster, "skein service scale --detach db=0");
   await scene.advance(30_000);
 
@@ -355,7 +363,8 @@ test.serial("standby: a failover takes the last writes from a home that is up", 
 
 test.serial("standby: no command or advice deletes the only copy within reach", async (t) => {
   const scene = await Scene.up(databaseSpec("manual"));
-  const [{ volumes }, { hostname: standby }] = [scene, await scene.status()];
+  const { volumes } = scene;
+  const { hostname: standby } = await scene.status();
   const refusal =
     /would delete the standby copy of volume data: first run "skein volume failover data"/;
   await volumes.lose(scene.home);

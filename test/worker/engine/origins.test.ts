@@ -75,10 +75,8 @@ test("origins: a part of a volume cannot lead out of it", async (t) => {
 
 test("origins: a change of either side after a put-back is noticed", async (t) => {
   const { signal } = new AbortController();
-  const [files, real] = [
-    join(await folderFor(t), "data/rows"),
-    join(await folderFor(t), "data/rows"),
-  ];
+  const files = join(await folderFor(t), "data/rows");
+  const real = join(await folderFor(t), "data/rows");
   for (const path of [files, real]) await utimes(path, 1, 1);
   const returned = { volume: VOLUME, files, real, fingerprint: await fingerprintOf(files, signal) };
   t.false(await checkReturned(returned, signal));

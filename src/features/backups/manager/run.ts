@@ -124,7 +124,8 @@ async function checkStore(call: BackupCall): Promise<void> {
   const newest = (await listBackups(call, accessOf(call, STATE_RECORD))).at(-1);
   if (await checkWriter(call)) return;
   // An earlier release adopts without a claim.
-  const [settings, tag] = [call.store.view(settingsOf), call.store.view(ownTag)];
+  const settings = call.store.view(settingsOf);
+  const tag = call.store.view(ownTag);
   const own = call.store.view((tx) => BACKUP_RECORDS.get(tx, STATE_RECORD)?.last);
   if (own?.tags.includes(tag) && newest?.tags.includes(tag) === false)
     precondition(

@@ -38,10 +38,8 @@ export const connect = defineCommand({
   },
   run: async (context, flags, [login = ""]) => {
     orRefuse(sshArgsOf(login));
-    const [name, host] = [
-      flags.name ?? DEFAULT_CONTEXT,
-      await contextHost(context, `ssh://${login}`),
-    ];
+    const name = flags.name ?? DEFAULT_CONTEXT;
+    const host = await contextHost(context, `ssh://${login}`);
     const former = await conflictingHost(context, flags.name, host);
     const replace = former?.startsWith("ssh://") ? `, or replace it with --name ${name}` : "";
     if (former)

@@ -72,7 +72,8 @@ export function manualProblem(view: VolumeView, group: StandbyGroup): string | u
 
 /** Says why the leader would not promote the standby if the home stayed silent from now on. */
 export function autoObstacle(view: VolumeView, group: StandbyGroup): string | undefined {
-  const [home, node] = [view.nodes.get(group.homeId), view.nodes.get(group.record?.nodeId ?? "")];
+  const home = view.nodes.get(group.homeId);
+  const node = view.nodes.get(group.record?.nodeId ?? "");
   const problem = promotionProblem(view, group);
   if (problem !== undefined || !node || !group.record) return problem;
   if (group.record.copyCheck?.damage) return "its copy is damaged";

@@ -264,7 +264,8 @@ function stepsWithoutHome(
   timers: GroupTimers,
 ): readonly Step[] {
   const { homeId, record } = group;
-  const [home, node] = [view.nodes.get(homeId), view.nodes.get(record?.nodeId ?? "")];
+  const home = view.nodes.get(homeId);
+  const node = view.nodes.get(record?.nodeId ?? "");
   if (record?.conflict) return isUp(home) ? ["compare"] : [];
   if (isSendingLastWrites(view, group, timers)) return ["copy"];
   return canSend(view, group) && !isBlocked(view, group) && takesRounds(node) ? ["copy"] : [];

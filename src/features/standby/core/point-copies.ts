@@ -37,7 +37,8 @@ export function missingCopies<Pool extends PointListing>(
   );
   const all = sortedPoints([...byId.values()]);
   const idsOf = (points: readonly Point[]): readonly string[] => points.map(({ id }) => id);
-  const [expired, spared] = [idsOf(expiredPoints(all, policy, nowMs)), idsOf(sparedPoints(all))];
+  const expired = idsOf(expiredPoints(all, policy, nowMs));
+  const spared = idsOf(sparedPoints(all));
   const rankOf = ({ id, release }: Point): number => spared.indexOf(id) + Number(release !== 0);
   return offers
     .filter(({ point }) => !expired.includes(point.id))

@@ -42,12 +42,15 @@ export function expiredPoints(
 
 /** Returns the point to delete first for the budget. History gets coarser before it gets shorter. */
 export function sparePoint(points: readonly Point[]): Point | undefined {
-  const [newest, needed, releases] = [points.at(-1), sparedPoints(points), latestReleases(points)];
+  const newest = points.at(-1);
+  const needed = sparedPoints(points);
+  const releases = latestReleases(points);
   if (!newest) return undefined;
   const spare = points.filter((each) => each !== newest && !needed.includes(each));
   const lossOf = (point: Point): number => {
     const at = points.indexOf(point);
-    const [previous, next] = [points[at - 1], points[at + 1]];
+    const previous = points[at - 1];
+    const next = points[at + 1];
     const share =
       previous && next && !releases.includes(point)
         ? (next.takenMs - previous.takenMs) / (newest.takenMs - previous.takenMs + 1)

@@ -37,7 +37,8 @@ export function rankOffers(
   offers: readonly Offer[],
 ): readonly Offer[] {
   const { homeId, names, record } = group;
-  const [home, loads] = [view.nodes.get(homeId), failoverLoads(view, group)];
+  const home = view.nodes.get(homeId);
+  const loads = failoverLoads(view, group);
   const standbys = Counter.of((view.standbys?.() ?? []).map(({ nodeId }) => nodeId));
   const enoughBytes = Math.min(
     AMPLE_BYTES,

@@ -53,7 +53,8 @@ export class Checks {
 
   startDue(tx: ReadTx, groups: readonly StandbyGroup[]): void {
     const { clock, locks } = this.#term;
-    const [nowMs, earlier] = [clock.monotonicMs(), this.#notBeforeMs];
+    const nowMs = clock.monotonicMs();
+    const earlier = this.#notBeforeMs;
     this.#notBeforeMs = new Map();
     for (const group of groups) {
       // A new check would cancel that of a move.

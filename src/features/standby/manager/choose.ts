@@ -63,10 +63,8 @@ export async function spreadStandby(call: TurnCall, planned: StandbyGroup): Prom
   if (stateOf(record) !== "complete" || record.error !== "" || record.homeCheck?.damage) return;
   const tasks = followerTasks(planned, call.clock.wallMs());
   const emptier = call.store.view((tx) => {
-    const [found, loads] = [
-      candidatesOf(volumeView(tx), planned, tasks),
-      failoverLoads(volumeView(tx), planned),
-    ];
+    const found = candidatesOf(volumeView(tx), planned, tasks);
+    const loads = failoverLoads(volumeView(tx), planned);
     return found.ok
       ? found.value.filter(({ id }) => loads.get(id) + 1 < loads.get(present.id))
       : [];

@@ -72,7 +72,8 @@ export class Histories {
   }
 
   startDue(tx: ReadTx, groups: readonly StandbyGroup[]): void {
-    const [{ clock }, earlier] = [this.#term, this.#pairs];
+    const { clock } = this.#term;
+    const earlier = this.#pairs;
     const nowMs = clock.monotonicMs();
     this.#pairs = new Map();
     for (const group of groups.filter(({ poolId }) => poolId !== "")) {
@@ -99,8 +100,10 @@ export class Histories {
   }
 
   #start(tx: ReadTx, key: string, group: StandbyGroup, backfill: Backfill): void {
-    const [call, nowMs] = [this.#term, Math.floor(this.#term.clock.wallMs())];
-    const [{ home, standby }, policy] = [holdersOf(tx, group), policyOf(volumeView(tx), group)];
+    const call = this.#term;
+    const nowMs = Math.floor(this.#term.clock.wallMs());
+    const { home, standby } = holdersOf(tx, group);
+    const policy = policyOf(volumeView(tx), group);
     const snapshot = isCopyCurrent(group, nowMs) ? (group.record?.snapshot ?? "") : "";
     const takenMs = snapshot === "" ? nowMs : takenMsOf(snapshot);
     const { keepMs } = policy;

@@ -25,7 +25,8 @@ export async function confirmCopy(
   group: StandbyGroup,
   { stallMs, onStandbyFault }: RoundOptions,
 ): Promise<boolean> {
-  const [home, { record, node }] = [homeNodeOf(call, group), standbyOf(call, group)];
+  const home = homeNodeOf(call, group);
+  const { record, node } = standbyOf(call, group);
   const { id, snapshot, names } = record;
   const pooled = group.names.filter((name) => !group.strays.includes(name));
   // A home that shuts down waits for a snapshot.

@@ -39,11 +39,13 @@ export class StandbyPulls {
   }
 
   startDue(tx: ReadTx, groups: readonly StandbyGroup[]): void {
-    const [earlier, nowMs] = [this.#pulls, this.#term.clock.monotonicMs()];
+    const earlier = this.#pulls;
+    const nowMs = this.#term.clock.monotonicMs();
     this.#pulls = new Map();
     for (const group of groups) {
       const { id = "", nodeId = "" } = group.record ?? {};
-      const [node, last] = [tx.nodes.get(nodeId), earlier.get(id)];
+      const node = tx.nodes.get(nodeId);
+      const last = earlier.get(id);
       if (!node || !isUp(node)) continue;
       const isUrgent = isFailing(tx.nodes.get(group.homeId));
       const key = JSON.stringify([isUrgent, imagesOf(group), neededImages(group)]);

@@ -85,7 +85,8 @@ export function isAncestor(tx: ReadTx, name: string, { names, takenMs }: Point):
 /** Gives a new pool its record before the first minute's point does. Only a pool with one is kept for its points. */
 export function recordFirstPoint(tx: WriteTx, group: StandbyGroup, { takenMs }: Point): void {
   const { home, standby } = holdersOf(tx, group);
-  const [policy, names] = [policyOf(volumeView(tx), group), pooledNames(group)];
+  const policy = policyOf(volumeView(tx), group);
+  const names = pooledNames(group);
   const status = makeHistoryStatus({
     policy,
     names,
@@ -104,7 +105,8 @@ export async function keepCommonPoint(call: CommandCall, name: string): Promise<
   const { home, standby } = call.store.view((tx) => holdersOf(tx, group));
   const { keepMs } = call.store.view((tx) => policyOf(volumeView(tx), group));
   if (!home || !standby || keepMs === 0) return;
-  const [{ snapshot }, takenMs] = [group.record, takenMsOf(group.record.snapshot)];
+  const { snapshot } = group.record;
+  const takenMs = takenMsOf(group.record.snapshot);
   const order = { snapshot, point: makePoint({ id: pointId(takenMs), takenMs, keepMs }) };
   await call.update((tx) => recordFirstPoint(tx, group, order.point));
   await Promise.all(

@@ -101,7 +101,8 @@ export function refreshRecord(tx: WriteTx, deps: Deps, name: string): void {
 /** Makes `record` the group's standby. Without one, the group has none. `disposalOf` then decides on the former copy. */
 export function linkRecord(tx: WriteTx, group: StandbyGroup, record: Standby | undefined): void {
   if (record) STANDBYS.put(tx, record.id, record);
-  const [node, standbyId] = [tx.nodes.get(group.homeId), record?.id ?? ""];
+  const node = tx.nodes.get(group.homeId);
+  const standbyId = record?.id ?? "";
   for (const name of group.names) {
     if (node) recordHome(tx, name, node, group.uses);
     const home = VOLUME_HOMES.get(tx, name);

@@ -99,7 +99,8 @@ async function capture(
   point: Point,
 ): Promise<void> {
   const homes = new Map(groups.map((group) => [group.homeId, homeNodeOf(call, group)]));
-  const [waiting, progress] = [new Set(homes.keys()), new Condition()];
+  const waiting = new Set(homes.keys());
+  const progress = new Condition();
   async function* resumption(signal: AbortSignal): AsyncGenerator<VolumeChunk> {
     while (waiting.size > 0) {
       await progress.wait(signal);

@@ -21,7 +21,8 @@ export async function renewBeforeSwitch(
     return call.store.view((tx) => withNewStandby(tx, group));
   } catch (error) {
     if (errorCodeOf(error) !== "failedPrecondition") throw error;
-    const [volume, reason] = [group.names[0] ?? "", messageOf(error)];
+    const volume = group.names[0] ?? "";
+    const reason = messageOf(error);
     // On a failing host, all of the data is at risk.
     if (isFailing(homeNodeOf(call, group))) {
       call.log.warn("cannot renew a standby copy", { volume, reason });

@@ -25,7 +25,9 @@ export async function returnHome(
   onStop: () => void,
 ): Promise<void> {
   const former = call.store.view((tx) => requireFormerHome(tx, group));
-  const [{ names }, { node }, home] = [group, former, homeNodeOf(call, group)];
+  const { names } = group;
+  const { node } = former;
+  const home = homeNodeOf(call, group);
   const keep = (): Promise<void> => call.update((tx) => keepFailover(tx, group));
   if (!(await isUnused(call, group)) || !(await isIntact(call, former))) return keep();
   const lock = { id: newId(call.entropy), activity: `moved back to ${displayName(node)}` };

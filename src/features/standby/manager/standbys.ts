@@ -279,7 +279,8 @@ export class Standbys {
       if (signal.aborted) return;
       pacing.failed(step, clock.monotonicMs());
       ignoreOperational(error);
-      const [reason, volume] = [messageOf(error), group.names.join(", ")];
+      const reason = messageOf(error);
+      const volume = group.names.join(", ");
       log[reason === group.record?.error ? "debug" : "warn"]("a step of a standby failed", {
         command: step,
         volume,

@@ -233,6 +233,7 @@ async function relay(
     throw error;
   });
   const copy = reply?.pool ?? noFacts(node);
-  const [{ isLost }, spaceWarning] = [copy, spaceWarningOf(facts, copy, node)];
+  const { isLost } = copy;
+  const spaceWarning = spaceWarningOf(facts, copy, node);
   return { snapshot, names, spaceWarning, isLost, isWhole, hasLastWrites, mountId, bytes };
 }

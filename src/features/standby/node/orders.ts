@@ -54,7 +54,8 @@ export class PoolOrders {
   /** Cancels the pool's earlier order: that may wait a long time for a leader that has lost its power. */
   async *carryOut(call: OrderCall): Replies {
     const pool = checked(must(call.order.pool, "a pool order"));
-    const [key, number] = [queueOf(call, pool), ++this.#orderCount];
+    const key = queueOf(call, pool);
+    const number = ++this.#orderCount;
     const endsFill = CLEARING_ACTIONS.includes(call.order.action) && pool.pinned.length === 0;
     const earlier = this.#cancel(endsFill ? [key, fillQueueOf(pool)] : [key]);
     const { controller, release } = childController(call.signal);

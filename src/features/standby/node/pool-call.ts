@@ -27,7 +27,8 @@ export async function existing({ host, pool, signal }: PoolCall): Promise<PoolSt
 
 /** Like `existing`, and records the size that the order sets. */
 export async function existingHome(call: PoolCall): Promise<PoolState> {
-  const [state, { id, minBytes }] = [await existing(call), call.pool];
+  const state = await existing(call);
+  const { id, minBytes } = call.pool;
   if (state.mark.minBytes === minBytes) return state;
   await call.host.changeMark(id, { minBytes }, call.signal);
   return existing(call);

@@ -25,7 +25,8 @@ export async function* describe({ host, pool, order, volumes, signal }: PoolCall
   if (!state) return yield LOST;
   const { mark, snapshots, names, hasVolumes, spaceWarning, mountId } = state;
   const lineage = hasVolumes ? lineageOf(mark.history, snapshots) : [];
-  const [{ isUnused }, snapshot] = [mark, newestOf(snapshots) ?? ""];
+  const { isUnused } = mark;
+  const snapshot = newestOf(snapshots) ?? "";
   yield {
     pool: makePoolFacts({ history: lineage, names, isUnused, snapshot, spaceWarning, mountId }),
   };

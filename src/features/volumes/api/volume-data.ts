@@ -112,7 +112,8 @@ function archiveRoutes(node: Leader): readonly ApiRoute[] {
       },
       answers: sends("The archive. A failure resets the connection.", "application/x-tar"),
       handle: async (request) => {
-        const [stop, live] = [strictFlag(request, "stop"), strictFlag(request, "live")];
+        const stop = strictFlag(request, "stop");
+        const live = strictFlag(request, "live");
         const source = { ...(await targetOf(request)), stop, live };
         const call = node.control().serverStream(VolumesService.Export, source, optionsOf(request));
         return {
@@ -195,7 +196,8 @@ function convertRoute(node: Leader): ApiRoute {
       'JSON lines of progress. The last one has a `Step` other than "copying", or an `Error`.',
     ),
     handle: async (request) => {
-      const [path, check] = [request.query.get("path") ?? "", strictFlag(request, "check")];
+      const path = request.query.get("path") ?? "";
+      const check = strictFlag(request, "check");
       const wanted = makeConvertRequest({ ...(await targetOf(request)), path, check });
       const call = node.control().serverStream(VolumesService.Convert, wanted, optionsOf(request));
       return { kind: "lines", objects: conversionLines(await started(call)) };

@@ -72,13 +72,16 @@ export async function followProtection(
   }: { readonly names?: readonly string[] | undefined; readonly endMs?: number },
 ): Promise<Protection> {
   const { client, clock, program, stderr } = context;
-  const [display, awaited] = [new Display(context), new Set<string>()];
+  const display = new Display(context);
+  const awaited = new Set<string>();
   const openOf = (all: readonly VolumeSummary[]): readonly VolumeSummary[] =>
     all.filter((each) => (names?.includes(each.name) ?? true) && isOpen(each, modes));
   const isAlone = (await client.get<unknown[]>("/nodes")).length === 1;
-  let [hopefulMs, activeMs] = [clock.monotonicMs(), clock.monotonicMs()];
+  let hopefulMs = clock.monotonicMs();
+  let activeMs = clock.monotonicMs();
   const isOver = (all: readonly VolumeSummary[]): boolean => {
-    const [open, nowMs] = [openOf(all), clock.monotonicMs()];
+    const open = openOf(all);
+    const nowMs = clock.monotonicMs();
     const hopeful = open.filter((each) => each.standby?.progress ?? !problemOf(each));
     for (const name of hopeful.flatMap(({ services }) => services))
       if (modes.has(name)) awaited.add(name);
@@ -161,10 +164,8 @@ class Display {
       JSON.stringify([homeOf(each)?.nodeId, each.standby?.nodeId, each.standby?.progress]),
     );
     for (const group of byStep.values()) {
-      const [names, { progress, state, hostname = "" } = {}] = [
-        listNames(group.map(({ name }) => name)),
-        group[0]?.standby,
-      ];
+      const names = listNames(group.map(({ name }) => name));
+      const { progress, state, hostname = "" } = group[0]?.standby ?? {};
       if (progress?.step === "pooling")
         this.#say(`Copying ${names} into a pool, with one restart at the end`);
       else if (state === "copying") this.#say(`Copying ${names} to the standby on ${hostname}`);
@@ -173,10 +174,8 @@ class Display {
       if (progress?.step === "copying") copies.push(progress);
     }
     if (copies.length === 0) return;
-    const [bytes, total] = [
-      copies.reduce((sum, each) => sum + each.bytes, 0),
-      copies.reduce((sum, each) => sum + each.totalBytes, 0),
-    ];
+    const bytes = copies.reduce((sum, each) => sum + each.bytes, 0);
+    const total = copies.reduce((sum, each) => sum + each.totalBytes, 0);
     (this.#bar ??= new TransferBar(stdout, clock)).show(bytes, total || undefined);
   }
 

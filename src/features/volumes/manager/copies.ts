@@ -56,7 +56,8 @@ export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeReques
     await findDirectory(call, name, nodeId);
     const marked = store.view((tx) => {
       usesOf(tx, name);
-      const [view, node] = [volumeView(tx), optionalNode(tx, nodeId)];
+      const view = volumeView(tx);
+      const node = optionalNode(tx, nodeId);
       if (!node) return undefined;
       const problem = unreachableProblem(view, node);
       if (problem !== undefined && isMarked(view, nodeId, name)) precondition(problem);
@@ -83,7 +84,8 @@ function outdatedGroup(tx: ReadTx, name: string, nodeId: string): readonly strin
 /** The user may have put a directory's files on a node that does not list them yet. */
 async function findDirectory(call: CommandCall, name: string, nodeId: string): Promise<void> {
   const node = call.store.view((tx) => {
-    const [view, chosen] = [volumeView(tx), optionalNode(tx, nodeId)];
+    const view = volumeView(tx);
+    const chosen = optionalNode(tx, nodeId);
     if (!chosen || directoryPath(view, name) === "") return undefined;
     const isLinked = linkedPath(view, nodeId, name) === directoryPath(view, name);
     if (isLinked && hasCopy(view, nodeId, name) === true) return undefined;

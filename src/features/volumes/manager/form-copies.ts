@@ -54,7 +54,8 @@ export async function copyAroundStop(
   const totalBytes = size?.facts?.bytes ?? 0;
   const [room] = await relay.call(node, { action: "space", path, replace }, signal);
   checkSpace(node, room?.freeBytes ?? 0, [{ name, bytes: totalBytes }]);
-  let [copiedBytes, reportedBytes] = [0, 0];
+  let copiedBytes = 0;
+  let reportedBytes = 0;
   const report = (step: string, addedBytes = 0): void => {
     if (step === "copying") copiedBytes += addedBytes;
     if (copiedBytes - reportedBytes < REPORT_BYTES) return;

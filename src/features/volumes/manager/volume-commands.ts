@@ -124,11 +124,9 @@ export class VolumeCommands {
     ...loops: readonly ((term: CommandCall) => Promise<void>)[]
   ): Promise<void> {
     const { store } = this.#deps;
-    const [changed, lifetime, relay] = [
-      new Wake(),
-      new AbortController(),
-      new OrderRelay(this.#deps),
-    ];
+    const changed = new Wake();
+    const lifetime = new AbortController();
+    const relay = new OrderRelay(this.#deps);
     const locks = new VolumeLocks(() => changed.set());
     const update: CommandCall["update"] = (change) => store.update(change);
     const term = { ...this.#deps, relay, locks, update, signal: lifetime.signal };

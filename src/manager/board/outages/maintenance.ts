@@ -49,7 +49,8 @@ function hostMaintenance(
   const stopped = view.tasks.ofService(id).filter((each) => !isWanted(each) && !isUnassigned(each));
   const node = view.nodes.get(newestOf(stopped)?.nodeId ?? "");
   if (!node) return undefined;
-  const [subjectId, name] = [node.id, displayName(node)];
+  const subjectId = node.id;
+  const name = displayName(node);
   if (isDrainedByUser(node) || (isLocked && isMovingVolumes(node)))
     return { subjectId, cause: `${name} was drained` };
   const work = isRebooting(node) ? "reboot" : "takeover or hand-back";

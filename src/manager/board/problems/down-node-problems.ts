@@ -31,7 +31,8 @@ function strandedProblem(
   task: Task,
   host: string,
 ): Finding | undefined {
-  const [service, row] = [tx.services.get(task.serviceId), projection.services.get(task.serviceId)];
+  const service = tx.services.get(task.serviceId);
+  const row = projection.services.get(task.serviceId);
   const slotTasks = tasksInSlotOf(tx, task);
   if (!service || !row || isPerNode(service) || currentOf(slotTasks) !== task) return undefined;
   const cannotMove =

@@ -44,7 +44,8 @@ export function isBeingRearranged(view: VolumeView, name: string, status: Standb
     status.difference !== ""
   )
     return false;
-  const [home, node] = [view.homes.get(name), view.nodes.get(status.nodeId)];
+  const home = view.homes.get(name);
+  const node = view.nodes.get(status.nodeId);
   if (home?.hold !== undefined || (node && isDrainedByUser(node))) return true;
   return view.tasks
     .onNode(home?.nodeId ?? "")

@@ -126,7 +126,9 @@ function failingSlot({ tx, nowMs }: Situation, tile: BoardTask): FailingSlot | u
   const ended = failuresOf(task, tasksInSlotOf(tx, task));
   const own = tile.health === "running" ? ended.filter((each) => !isExcused(each)) : ended;
   const failures = isWanted(task) ? withoutInterruptions(own) : ended;
-  const [first, previous, last] = [failures[0], failures.at(-2), failures.at(-1)];
+  const first = failures[0];
+  const previous = failures.at(-2);
+  const last = failures.at(-1);
   if (!first || !last) return undefined;
   const count = failures.length;
   if (!isWanted(task)) return { tile, first, last, count, isRestarting: false };

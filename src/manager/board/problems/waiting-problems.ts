@@ -176,7 +176,8 @@ function idleNode(situation: Situation, spec: TaskSpec, row: BoardService): Boar
 }
 
 function earlierSpec({ facts }: Situation, service: Service): Remedy | undefined {
-  const [before, now] = [service.previousSpec?.task, service.spec.task];
+  const before = service.previousSpec?.task;
+  const now = service.spec.task;
   if (!before || deepEqual(before, now) || facts.previousSpecFits(service) !== true)
     return undefined;
   const memory = reservedBy(before).memoryBytes;

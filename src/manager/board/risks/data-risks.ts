@@ -40,7 +40,8 @@ function standbyRisk(view: RiskView, group: readonly Fate[]): FoundRisk | undefi
     task,
     volumes: [volume = ""],
   } = owner;
-  const [name, host] = [serviceName(service), nodeName(view.tx, task.nodeId)];
+  const name = serviceName(service);
+  const host = nodeName(view.tx, task.nodeId);
   const users = listNames([...new Set(group.map((each) => serviceName(each.service)))].sort());
   const mode = view.managers.length >= 3 ? "auto" : "manual";
   const change = (purpose: string) =>
@@ -102,7 +103,8 @@ function blockedRisk(
   users: string,
 ): FoundRisk | undefined {
   const { tx, managers } = view;
-  const [home, volume = ""] = [tx.nodes.get(task.nodeId), volumes[0]];
+  const home = tx.nodes.get(task.nodeId);
+  const volume = volumes[0] ?? "";
   const obstacle = failoverObstacleOf(view, volume) ?? firstCopyObstacleOf(view, volume);
   if (!home || obstacle === undefined || hasHoldLabel(home)) return undefined;
   if (managers.length < 3 && managers.some(({ nodeId }) => nodeId === home.id)) return undefined;

@@ -38,10 +38,8 @@ export function nodeFailure(
   const isManager = view.managers.some((each) => each.nodeId === node.id && each.isReachable);
   const keepsQuorum = !isManager || spareManagers(view.managers) > 0;
   const stopped = keepsQuorum ? [] : forecast.leased.filter(({ nodeId }) => nodeId !== node.id);
-  const [own, others] = [
-    groupBy(fates, ({ service }) => service.id),
-    groupBy(stopped, ({ serviceId }) => serviceId),
-  ];
+  const own = groupBy(fates, ({ service }) => service.id);
+  const others = groupBy(stopped, ({ serviceId }) => serviceId);
   const services = [...new Set([...own.keys(), ...others.keys()])]
     .flatMap((id) => view.tx.services.get(id) ?? [])
     .flatMap((service) => {

@@ -52,7 +52,8 @@ function replicaRisks(
   const isServer = routesOf(spec).length > 0 || (endpoint?.ports.length ?? 0) > 0;
   if (!first || !isServer || writesStorage(spec.task) || needsLease(first.task)) return [];
   if (!fates.every((fate) => isReplaced(fate) && fate.task.nodeId === first.task.nodeId)) return [];
-  const [name, host] = [serviceName(service), nodeName(tx, first.task.nodeId)];
+  const name = serviceName(service);
+  const host = nodeName(tx, first.task.nodeId);
   const risk = {
     key: `replicas:${name}` as const,
     title: `${name} runs only on ${host}`,

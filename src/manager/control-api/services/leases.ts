@@ -107,7 +107,9 @@ export class Leases {
   }
 
   #grant(tx: WriteTx, node: Node, claim: LeaseClaim, recoveredMs: number): Partial<LeaseResult> {
-    const [view, task, epoch] = [volumeView(tx), tx.tasks.get(claim.taskId), this.#deps.epoch()];
+    const view = volumeView(tx);
+    const task = tx.tasks.get(claim.taskId);
+    const epoch = this.#deps.epoch();
     if (isLeaseWithheld(view, node, task))
       return { refusal: `${LEASE_WAIT}: its node has reported a fault` };
     const found = this.#find(tx, claim.taskId);

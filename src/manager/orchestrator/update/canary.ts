@@ -90,7 +90,8 @@ function finishEarlierUpdate(view: SlotsView, { clean, dirty }: UpdateSlot): rea
 /** Slots with an earlier canary go first, so that at most two specs remain. */
 export function chooseSlots(view: SlotsView, slots: readonly UpdateSlot[]): CanarySlots {
   const { service } = view;
-  const [count, stable] = [canaryCountOf(service), stableService(service)];
+  const count = canaryCountOf(service);
+  const stable = stableService(service);
   const isCanary = ({ clean }: UpdateSlot): boolean =>
     clean.some((task) => isCanaryTask(service, task));
   const isEarlier = ({ dirty }: UpdateSlot): boolean =>

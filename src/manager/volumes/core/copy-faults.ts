@@ -33,7 +33,8 @@ export function conflictProblem(view: VolumeView, name: string): string | undefi
 }
 
 export function damageProblem(view: VolumeView, name: string, record: Standby): string | undefined {
-  const [atHome, inCopy] = [record.homeCheck?.damage, record.copyCheck?.damage];
+  const atHome = record.homeCheck?.damage;
+  const inCopy = record.copyCheck?.damage;
   if (!atHome && !inCopy) return undefined;
   const [home, standby] = hostsOf(view, name, record);
   if (!atHome)

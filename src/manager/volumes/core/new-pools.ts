@@ -195,10 +195,8 @@ function sitesOf(view: VolumeView): readonly Site[] {
       : uses
           .filter(isInUse)
           .flatMap(({ task }) => LABELS.newVolumesPool.read(task.annotations.labels) ?? []);
-    const [poolId, services] = [
-      poolOn(view, nodeId, name) || promisedId,
-      uses.map(({ service }) => service),
-    ];
+    const poolId = poolOn(view, nodeId, name) || promisedId;
+    const services = uses.map(({ service }) => service);
     return poolId !== "" || services.some(modeOf) ? { name, nodeId, poolId, services } : [];
   });
   return [

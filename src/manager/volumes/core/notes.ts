@@ -67,7 +67,8 @@ export function standbyNotes(view: VolumeView, service: Service): readonly Volum
   if (!mountsNamedVolume(service.spec.task)) return [];
   const names = new Set(usesBy(service, view.tasks.ofService(service.id)).map(({ name }) => name));
   return [...names].flatMap((volume) => {
-    const [status, failovers] = [standbyStatusOf(view, volume), openFailoversOf(view, volume)];
+    const status = standbyStatusOf(view, volume);
+    const failovers = openFailoversOf(view, volume);
     const history = historyRecordOf(view, volume);
     const texts = [
       status && (status.problem || standbySentence(volume, status)),

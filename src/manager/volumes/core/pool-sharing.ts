@@ -71,7 +71,8 @@ export function replicasOf(services: readonly Service[]): readonly Task[] {
 
 /** Counts the placeholders that the node could not run beside the tasks of other services. */
 export function misfitCount(view: VolumeView, node: Node, tasks: readonly Task[]): number {
-  const [info, ownIds] = [new NodeInfo(node), new Set(tasks.map(({ serviceId }) => serviceId))];
+  const info = new NodeInfo(node);
+  const ownIds = new Set(tasks.map(({ serviceId }) => serviceId));
   for (const task of view.tasks.onNode(node.id))
     if (isActive(task) && isLive(task) && !ownIds.has(task.serviceId))
       info.add({ task, generic: task.assignedGenericResources });

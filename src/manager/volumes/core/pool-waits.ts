@@ -87,7 +87,9 @@ function volumeToUnpoolOf(view: VolumeView, service: Service, task: Task): strin
     return undefined;
   const name = movableVolumeOf(view, task, "pooled");
   if (name === undefined) return undefined;
-  const [uses, names, users] = [usesByName(view), new Set([name]), new Set<string>()];
+  const uses = usesByName(view);
+  const names = new Set([name]);
+  const users = new Set<string>();
   for (const each of names) {
     for (const [user, mounted] of mountsBeside(view, each, uses.get(each) ?? [])) {
       if (wantsPool(user.spec.annotations.labels)) return undefined;

@@ -86,7 +86,8 @@ export function dataProblem(view: VolumeView, home: VolumeHome): string | undefi
 }
 
 function recreatedProblem(view: VolumeView, home: VolumeHome, node: Node): string {
-  const [{ name }, host] = [home, nodeArgument(view, node.id)];
+  const { name } = home;
+  const host = nodeArgument(view, node.id);
   const ways =
     lastCopyAdviceOf(view, name) ??
     `${survivorAdvice(view, name)}run ${restoreCommandOf(view, name) ?? `"skein volume import --replace --node ${host} ${name}" with an archive`}, ` +

@@ -105,7 +105,8 @@ export class RunningTasks {
     let last: { readonly text: string; readonly atMs: number } | undefined;
     let leaderSinceMs = clock.monotonicMs();
     while (watch.isUnhealthy && !signal.aborted) {
-      const [verdict, nowMs] = [verdictOf(watch.task), clock.monotonicMs()];
+      const verdict = verdictOf(watch.task);
+      const nowMs = clock.monotonicMs();
       const text = verdict ? verdictText(verdict) : "";
       if (last?.text !== text) last = { text, atMs: nowMs };
       if (!hasLeader()) leaderSinceMs = nowMs;

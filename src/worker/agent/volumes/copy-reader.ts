@@ -76,7 +76,8 @@ export class CopyReader {
   }
 
   #next({ nestedNames: _nested, ...copy }: PoolReport): Seen {
-    const [before, nowMs] = [this.#seen?.get(copy.poolId), this.#clock.monotonicMs()];
+    const before = this.#seen?.get(copy.poolId);
+    const nowMs = this.#clock.monotonicMs();
     // Another node has written the names.
     const names = copy.names.filter((name) => volumeNameProblem(name) === undefined);
     const sinceMs = before?.snapshot === copy.snapshot ? before.sinceMs : nowMs;

@@ -29,7 +29,8 @@ export async function reportVolumes(deps: VolumeReportDeps, signal: AbortSignal)
     clock,
     log,
   } = deps;
-  const [copies, reports] = [pools && new CopyReader(pools, clock), new SerialQueue()];
+  const copies = pools && new CopyReader(pools, clock);
+  const reports = new SerialQueue();
   let listed: VolumeInventory | undefined;
   let reported: VolumeInventory | undefined;
   const report = async (): Promise<void> => {
@@ -82,7 +83,8 @@ function inventoryOf(volumes: readonly EngineVolume[]): VolumeInventory {
   );
   const namesOf = (isPlain: boolean): readonly string[] =>
     listed.flatMap((each) => (each.isPlain === isPlain ? each.name : [])).sort();
-  const [names, otherNames] = [namesOf(true), namesOf(false)];
+  const names = namesOf(true);
+  const otherNames = namesOf(false);
   const flagged = (
     flag: "isSuperseded" | "isFull" | "isGuarded" | "isSqliteFile",
   ): readonly string[] =>

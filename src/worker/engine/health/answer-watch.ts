@@ -69,7 +69,8 @@ class WaitingConnections {
     if (segments === this.#segments && ![...this.#polls.values()].includes(1)) return [];
     this.#segments = segments;
     const { connections } = await readSockets(this.#pid, this.#ports);
-    const [before, atMs] = [this.#polls, this.#clock.monotonicMs()];
+    const before = this.#polls;
+    const atMs = this.#clock.monotonicMs();
     this.#polls = new Map(connections.map(({ id }) => [id, (before.get(id) ?? 0) + 1]));
     this.#lasting = [
       ...this.#lasting.filter((each) => atMs - each.atMs < MEMORY_MS),

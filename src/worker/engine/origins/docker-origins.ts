@@ -71,7 +71,8 @@ export class DockerOrigins implements EngineOrigins {
     signal: AbortSignal,
     checksRoom = true,
   ): Promise<Conversion> {
-    const [volumes, mounts] = [this.#volumes, this.#mounts];
+    const volumes = this.#volumes;
+    const mounts = this.#mounts;
     const { real, volume: linked } = await locate(path);
     for (const volume of convertedNames(name)) {
       if ((await volumes.inspect(volume, signal))?.isSuperseded !== false) continue;
@@ -105,7 +106,8 @@ export class DockerOrigins implements EngineOrigins {
   async convert(call: ConversionCall): Promise<string> {
     const volumes = this.#volumes;
     const { name, path, staging, signal } = call;
-    const [{ real }, records] = [await locate(path), await this.records(signal)];
+    const { real } = await locate(path);
+    const records = await this.records(signal);
     if (!holdsSingleFile(name)) await mkdir(real, { recursive: true });
     await this.#copy(call, real, () => this.#checkUnused(call, real));
     // The path stays the data until the link exists, so an interruption before that loses nothing.
@@ -158,9 +160,11 @@ export class DockerOrigins implements EngineOrigins {
   }
 
   async putBack(call: ConversionCall): Promise<void> {
-    const [volumes, mounts] = [this.#volumes, this.#mounts];
+    const volumes = this.#volumes;
+    const mounts = this.#mounts;
     const { name, path, staging, signal } = call;
-    const [{ real }, records] = [await locate(path), await this.records(signal)];
+    const { real } = await locate(path);
+    const records = await this.records(signal);
     const files = await volumes.realPath(name, signal);
     const checkUnused = async (): Promise<void> => {
       await volumes.checkUnused(name, signal);

@@ -49,7 +49,8 @@ export async function makeBackupCopies(
   signal: AbortSignal,
 ): Promise<BackupCopies> {
   await checkTar(signal);
-  const [paths, paused] = [[] as string[], [] as PausedCopy[]];
+  const paths = [] as string[];
+  const paused = [] as PausedCopy[];
   const commands: (() => Promise<void>)[] = [];
   const reserve = spaceChecker();
   try {
@@ -148,7 +149,8 @@ async function capture(
     if ((await running()).length > 0)
       throw new OperationalError("aborted", "a container started during the copy: try again");
   };
-  const [containerIds, staging] = [await running(), copies[0]?.staging];
+  const containerIds = await running();
+  const staging = copies[0]?.staging;
   if (!staging || containerIds.length === 0) return work(signal).then(() => 0);
   const limitMs = Math.min(...copies.map(({ source }) => source.pauseLimitMs));
   try {

@@ -214,7 +214,8 @@ export class DockerVolumes implements EngineVolumes {
   }
 
   async replace(staging: string, name: string, kept: string, signal: AbortSignal): Promise<void> {
-    const [staged, current] = [await this.#get(staging, signal), await this.#get(name, signal)];
+    const staged = await this.#get(staging, signal);
+    const current = await this.#get(name, signal);
     if (this.#pools && poolOf(current) !== "") {
       await this.#pools.setAside(name, kept, signal);
       return this.publish(staging, name, labelsOf(current), signal);

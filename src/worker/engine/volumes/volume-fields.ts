@@ -43,7 +43,8 @@ export async function describe(
 }
 
 export async function directoryOf(volume: JsonView): Promise<string> {
-  const [own, path] = [await visible(volume.at("Mountpoint").text()), filesOf(volume)];
+  const own = await visible(volume.at("Mountpoint").text());
+  const path = filesOf(volume);
   if (path !== own && !(await exists(path))) throw refusal(`${path} does not exist there`);
   return path;
 }

@@ -59,7 +59,8 @@ export class VolumeWatch {
   }
 
   async *#untilChanged(signal: AbortSignal): AsyncGenerator<readonly EngineVolume[]> {
-    const [{ http, guard, clock }, version] = [this.#deps, this.#version];
+    const { http, guard, clock } = this.#deps;
+    const version = this.#version;
     const volumes = complete((await http.call({ path: "/volumes" }, signal)).at("Volumes").items());
     this.latest = volumes;
     const poll = { clock, ms: Math.max(POLL_MS, volumes.length * POLL_MS_PER_VOLUME) };

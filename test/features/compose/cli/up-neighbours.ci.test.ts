@@ -33,7 +33,8 @@ for (const flag of ["-V", "--force-recreate"]) {
       return [ID, Spec.TaskTemplate.ForceUpdate];
     };
     await up(swarm, services);
-    const [db, web] = [await identity("db"), await identity("web")];
+    const db = await identity("db");
+    const web = await identity("web");
 
     await up(swarm, services, flag, "web");
     t.deepEqual(await identity("db"), db);

@@ -25,7 +25,8 @@ async function withDirectory(services: object = { db }): Promise<SharedCluster> 
 
 test.serial("cover: the advice of risks covers every writer of a shared volume", async (t) => {
   await using shop = await openCluster();
-  const [php, top] = [plain({ volumes: ["data:/data"] }), { volumes: { data: {} } }];
+  const php = plain({ volumes: ["data:/data"] });
+  const top = { volumes: { data: {} } };
   shop.write({ nginx: php, php }, top);
   await shop.must("admin", "up");
   t.regex(
@@ -103,7 +104,8 @@ for (const name of [DIRECTORY, VOLUME]) {
       async (t) => {
         await using shop = await withDirectory();
         const { scene, cluster } = shop;
-        const [isBack, volumes] = [name === VOLUME, scene.volumesOn("m1")];
+        const isBack = name === VOLUME;
+        const volumes = scene.volumesOn("m1");
         if (isBack) {
           await shop.must("admin", "up --yes");
           volumes.write(VOLUME, "new");

@@ -70,7 +70,8 @@ for (const [title, top, services, covered, omitted] of [
       folder: "/shop",
     });
     const project = await readProject(cli, {});
-    const [{ model }, specs] = [project, wantedSpecs(cli, project)];
+    const { model } = project;
+    const specs = wantedSpecs(cli, project);
 
     const { labels, omissions } = decideCover({
       model,

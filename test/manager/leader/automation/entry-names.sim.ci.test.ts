@@ -23,10 +23,8 @@ test.serial(
       });
       const awaiting = await scene.sim.finish(
         scene.store.update((tx) => {
-          const [writer, stored] = [
-            by === "admin" ? tx : confinedTx(tx, { stacks: ["shop"] }, "token:ci"),
-            tx.services.get("web"),
-          ];
+          const writer = by === "admin" ? tx : confinedTx(tx, { stacks: ["shop"] }, "token:ci");
+          const stored = tx.services.get("web");
           if (stored) writer.update("service", { ...stored, spec: web.spec });
           else writer.create("service", web);
           return namesAwaitingDns(tx);

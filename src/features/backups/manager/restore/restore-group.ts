@@ -128,7 +128,8 @@ async function untilReported(
 ): Promise<void> {
   const isReported = (tx: ReadTx): boolean =>
     names.every((name) => {
-      const [view, facts] = [volumeView(tx), written.get(name)];
+      const view = volumeView(tx);
+      const facts = written.get(name);
       if (hasCopy(view, target.id, name) !== true) return !facts;
       return (
         !isMarked(view, target.id, name) && identityOn(view, target.id, name) === facts?.identity

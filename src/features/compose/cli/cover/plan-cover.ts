@@ -43,7 +43,8 @@ export async function planCover(
   for (const [name, { convertedTo }] of paths.cluster?.data ?? [])
     if (convertedTo !== undefined) converted.set(name, convertedTo);
   const unmoved = { ...project, model: withConverted(model, converted) };
-  const [checks, obstacles] = [new Map<string, Conversion>(), new Map<string, string>()];
+  const checks = new Map<string, Conversion>();
+  const obstacles = new Map<string, string>();
   const kept = keptConversions(model, converted);
   if (!hasCover(model)) {
     reportKept(context, kept);
@@ -171,10 +172,8 @@ function reportOmissions(
   existing: readonly Service[],
 ): void {
   const isRequired = ({ key, isObstacle }: Omission): boolean => {
-    const [service, deployed] = [
-      model.services.get(key),
-      existing.find((each) => composeNameOf(stack, each) === key),
-    ];
+    const service = model.services.get(key);
+    const deployed = existing.find((each) => composeNameOf(stack, each) === key);
     return (
       isObstacle &&
       [service && serviceLabelsOf(service), deployed?.Spec.Labels].some((labels) =>

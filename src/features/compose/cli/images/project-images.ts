@@ -61,7 +61,8 @@ export async function prepareImages(
   const bases = options.pull === "always" ? { updated: selected } : undefined;
   const built = await buildProject(context, project, { ...options, selected: local, bases });
   const chosen = await pinServices(context, built.project, pins, { ...options, existing, local });
-  const [inspections, unpulled] = [new Map(built.inspections), new Map<string, string>()];
+  const inspections = new Map(built.inspections);
+  const unpulled = new Map<string, string>();
   const pulled = [...chosen].filter(([key]) => selected.has(key) && !local.has(key));
   // A digest's volumes never change, so an image that is deployed needs no request.
   const inUse = new Set(existing.map(({ Spec: spec }) => pinOfSpec(spec).reference));
@@ -107,7 +108,8 @@ async function servicesWithLocalImage(
     const key = plan.targets.get(image)?.service;
     // Anyone could publish an image under the default name.
     if (key === undefined || image === defaultImageName(project.name, key)) return false;
-    const [tag, policy] = [canonicalImage(image), project.model.services.get(key)?.pull_policy];
+    const tag = canonicalImage(image);
+    const policy = project.model.services.get(key)?.pull_policy;
     if (!noBuild && (build || ["build", "never"].includes(policy ?? "build"))) return false;
     if (pullsAlways(pull ?? policy))
       return noBuild || (await pins.pull(tag)) || pins.get(tag) !== undefined;

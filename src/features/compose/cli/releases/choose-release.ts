@@ -37,7 +37,8 @@ export async function chooseRelease(
     trust && usable.length > 1 && releases.some(({ isByDeployer }) => isByDeployer)
       ? `the releases of ${trust.deployer} lead to no earlier one: choose from 'skein compose history' with --to`
       : `project ${name} has no earlier release that succeeded: see 'skein compose history'`;
-  const [newest, targets] = [releases.at(-1), rollbackTargets(releases)];
+  const newest = releases.at(-1);
+  const targets = rollbackTargets(releases);
   if (!newest || !hasSucceeded(newest)) return targets[0] ?? refuse(none);
   // The services may have gone back first, or the client may have missed the end of its own rollback.
   if (withData === true && newest.restored > 0) {
@@ -56,7 +57,8 @@ export async function chooseRelease(
   };
   const current = await specsOf(newest);
   const drifted = [...observed].flatMap(([fullName, { service }]) => {
-    const [key, spec] = [composeNameOf(name, service), current[fullName]];
+    const key = composeNameOf(name, service);
+    const spec = current[fullName];
     if (newest.inherited.includes(key) || (spec && hasSameContainer(spec, service.Spec))) return [];
     const isDeployers = trust && LABELS.confined.key in (service.Spec.Labels ?? {});
     return isDeployers ? `${key} (by ${trust.deployer})` : key;

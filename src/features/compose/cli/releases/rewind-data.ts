@@ -64,7 +64,8 @@ export function rewindNotes(
 
 /** Names the uses of unreleased code around the release's point. */
 export function earlyNotes(chosen: Release, releases: readonly Release[]): readonly string[] {
-  const [next, newest] = [releases.find(({ number }) => number > chosen.number), releases.at(-1)];
+  const next = releases.find(({ number }) => number > chosen.number);
+  const newest = releases.at(-1);
   const { earlyMs, point } = chosen;
   if (!point) return [];
   const restore = (atMs: number): string =>

@@ -187,7 +187,8 @@ async function compare(
   for (const each of specs) {
     const released = serviceSpec.write(each) as ServiceSpec; // The API's own codec.
     const { name, labels } = each.annotations;
-    const [key, before] = [serviceKeyOf(stack, name, labels), observed.get(name)];
+    const key = serviceKeyOf(stack, name, labels);
+    const before = observed.get(name);
     const current =
       before && modeOf(before.service.Spec) === modeOf(released) ? before.service : undefined;
     if (current) removed.delete(current);

@@ -80,7 +80,8 @@ export async function offerCarryOver(
   const recorded = withoutDeleted(held.record?.copies ?? [], cluster.data);
   const planned = planCopies(changes, { model: project.model, cluster, filled, mounted, recorded });
   const stoppable = replacedServices(scope, options).filter((each) => !isJobService(each));
-  const [copies, declined]: [DataCopy[], DataCopy[]] = [[], []];
+  const copies: DataCopy[] = [];
+  const declined: DataCopy[] = [];
   const pairOf = ({ from, to }: PlannedCopy): string =>
     [from, to].map((each) => each && sourceText(each)).join("\0");
   for (const group of groupBy(planned, pairOf).values()) {
@@ -130,7 +131,8 @@ async function findChanges(
   if (existing.length === 0) warnOfUnknownSpecs(context, held, withData);
   return keys
     .flatMap((key) => {
-      const [before, after] = [former.get(key), wanted.get(key)];
+      const before = former.get(key);
+      const after = wanted.get(key);
       return before && after ? sourceChanges(stack, key, before, after) : [];
     })
     .filter(({ key, to }) => to?.kind !== "anonymous" || !renewing.has(key));

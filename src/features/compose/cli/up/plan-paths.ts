@@ -196,7 +196,8 @@ async function compare(
   recorded: readonly PathRecord[] | undefined,
 ): Promise<Comparisons> {
   const { isOnNode, ownId, data } = layout.cluster;
-  const [folders, volumes] = [new Map<string, FolderState>(), new Map<string, VolumeState>()];
+  const folders = new Map<string, FolderState>();
+  const volumes = new Map<string, VolumeState>();
   for (const [path, storage] of rootsOf(layout)) {
     const { name, directory, nodeId } = storage;
     if ((data.get(name)?.convertedTo ?? directoryNameOf(name)) !== undefined) continue;

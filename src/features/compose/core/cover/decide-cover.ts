@@ -68,7 +68,8 @@ export function decideCover(input: CoverInput): Cover {
     wantsPool(model.settings) || wantsCover(service, model);
   const namesOf = (_: unknown, key: string): readonly string[] =>
     all.find((each) => each.key === key)?.places.flatMap(({ name }) => name ?? []) ?? [];
-  const [labels, directories] = [new Map<string, Labels>(), new Map<string, Directory>()];
+  const labels = new Map<string, Labels>();
+  const directories = new Map<string, Directory>();
   const omissions: Omission[] = [];
   for (const { services } of groupsBy(model, namesOf)) {
     const group = all.filter(({ key }) => services.includes(key));

@@ -55,7 +55,8 @@ export class RegistryClient {
     info: JsonView,
     signal: AbortSignal,
   ): Promise<RegistryClient> {
-    const [registry, { name }] = [registryOf(image), splitReference(image)];
+    const registry = registryOf(image);
+    const { name } = splitReference(image);
     if (!isImageName(name) || !/^[\w[][\w.:\]-]*$/.test(registry))
       throw new OperationalError("invalidArgument", "the image's name is invalid");
     const isDefault = registry === DEFAULT_REGISTRY;
@@ -90,7 +91,8 @@ export class RegistryClient {
 
   async #authorize(challenge: string): Promise<string> {
     const { login, name } = this.#repository;
-    const [user, password] = [login.at("username").text(), login.at("password").text()];
+    const user = login.at("username").text();
+    const password = login.at("password").text();
     const pair = user
       ? Buffer.from(`${user}:${password}`).toString("base64")
       : login.at("auth").text();

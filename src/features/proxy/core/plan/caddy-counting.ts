@@ -143,7 +143,8 @@ export class Tally {
     const { ts, status, duration, site: name, app, probe } = fields;
     if (typeof ts !== "number" || typeof status !== "number" || typeof duration !== "number")
       return undefined;
-    const [timeMs, isError] = [ts * 1000, status >= 500];
+    const timeMs = ts * 1000;
+    const isError = status >= 500;
     const window = isError ? this.#errors : this.#others;
     if (timeMs >= window.endMs) [window.endMs, window.lines] = [timeMs + SAMPLING.windowMs, 0];
     const requests = weightOf(++window.lines);

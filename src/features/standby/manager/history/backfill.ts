@@ -75,7 +75,8 @@ export class Backfill {
 
   /** Omits the pools that do not answer, except the home's. */
   async #list(group: StandbyGroup, known: Listings): Promise<readonly Pool[]> {
-    const [call, names] = [this.#call, pooledNames(group)];
+    const call = this.#call;
+    const names = pooledNames(group);
     const { home, standby } = call.store.view((tx) => holdersOf(tx, group));
     const list = async (
       holder: PointHolder | undefined,
@@ -159,8 +160,10 @@ export class Backfill {
     policy: HistoryPolicy,
     all: readonly Copy[],
   ): Promise<boolean> {
-    const [{ clock, log }, { point, source, target, bases }] = [this.#call, copy];
-    const [names, count] = [pooledNames(group), this.#failures.get(routeOf(copy))?.count ?? 0];
+    const { clock, log } = this.#call;
+    const { point, source, target, bases } = copy;
+    const names = pooledNames(group);
+    const count = this.#failures.get(routeOf(copy))?.count ?? 0;
     // The base may be the cause of a failure.
     const basePointId = bases[count % bases.length]?.id ?? "";
     const fields = { volume: names.join(", "), nodeId: target.node.id };
@@ -177,10 +180,8 @@ export class Backfill {
       return true;
     } catch (error) {
       ignoreOperational(error);
-      const [reason, dueMs] = [
-        shortened(messageOf(error), MAX_TEXT_CHARS),
-        clock.monotonicMs() + backoffMs(RETRIES, count + 1),
-      ];
+      const reason = shortened(messageOf(error), MAX_TEXT_CHARS);
+      const dueMs = clock.monotonicMs() + backoffMs(RETRIES, count + 1);
       this.#failures.set(routeOf(copy), { count: count + 1, dueMs, reason });
       return false;
     } finally {

@@ -86,7 +86,8 @@ function checked(
   tx: ReadTx,
   { name, point }: VolumePoint,
 ): { readonly node: Node; readonly running: readonly VolumeUse[] } {
-  const [view, uses] = [volumeView(tx), usesOf(tx, name)];
+  const view = volumeView(tx);
+  const uses = usesOf(tx, name);
   const node = orPrecondition(sourceOf(view, name, uses));
   // An older leader would end the lock, and start the services before the standby has the result.
   const older = tx.nodes
@@ -110,7 +111,8 @@ function checked(
 
 /** Throws if the rewind waits for a repair or a failover. */
 function hasEnded(tx: ReadTx, name: string): boolean {
-  const [view, home] = [volumeView(tx), VOLUME_HOMES.get(tx, name)];
+  const view = volumeView(tx);
+  const home = VOLUME_HOMES.get(tx, name);
   if (!home || !isRewinding(home)) return true;
   if (
     !isDownOrRemoved(tx.nodes.get(home.nodeId)) &&

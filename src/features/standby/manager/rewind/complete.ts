@@ -40,7 +40,8 @@ interface Part {
 /** Carries out the stored rewinds during one term, including those of earlier leaders. */
 export async function completeRewinds(standbys: Standbys, term: CommandCall): Promise<void> {
   const { store, clock, log, signal } = term;
-  const [changed, busy] = [new Wake(), new Set<string>()];
+  const changed = new Wake();
+  const busy = new Set<string>();
   const background = new WaitGroup((error) => log.error("a rewind failed", { error }));
   const unsubscribe = store.onCommit(({ changes }) => {
     if (changes.some((change) => VOLUME_HOMES.isChangedBy(change))) changed.set();
@@ -63,7 +64,8 @@ export async function completeRewinds(standbys: Standbys, term: CommandCall): Pr
 }
 
 function partsOf(tx: ReadTx): ReadonlyMap<string, Part> {
-  const [view, parts] = [volumeView(tx), new Map<string, Part>()];
+  const view = volumeView(tx);
+  const parts = new Map<string, Part>();
   for (const { name, nodeId, rewind } of view.homes.all().filter(isRewinding)) {
     const poolId = poolOn(view, nodeId, name);
     const key = [rewind?.id, rewind?.pointId, nodeId, poolId].join();
@@ -97,7 +99,9 @@ async function attempt(standbys: Standbys, term: CommandCall, part: Part): Promi
 }
 
 function usableNode(tx: ReadTx, part: Part): Node | undefined {
-  const [view, node, homes] = [volumeView(tx), tx.nodes.get(part.nodeId), homesOf(tx, part)];
+  const view = volumeView(tx);
+  const node = tx.nodes.get(part.nodeId);
+  const homes = homesOf(tx, part);
   const isSound =
     homes.length === part.names.length && !homes.some((home) => dataProblem(view, home));
   return node && isSound && !unreachableProblem(view, node) ? node : undefined;

@@ -49,10 +49,8 @@ export async function adopt(
   staging: string,
 ): Promise<void> {
   const { volumes } = deps;
-  const [volume, staged] = [
-    await volumes.find(name, UNCANCELLED),
-    await volumes.find(staging, UNCANCELLED),
-  ];
+  const volume = await volumes.find(name, UNCANCELLED);
+  const staged = await volumes.find(staging, UNCANCELLED);
   if (!volume || !staged) throw refusal(`volume ${name} was removed there`);
   const from = await directoryOf(staged);
   const { identity: former = "" } = (await volumes.engine.inspect(name, UNCANCELLED)) ?? {};

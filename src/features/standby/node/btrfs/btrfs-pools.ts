@@ -96,7 +96,8 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     const { file, room, subvolumes } = this.pool(id);
     if (!(await file.mount()) || !(await file.space())) return undefined;
     const spaceWarning = await room.warning();
-    const [snapshots, hasVolumes] = [await subvolumes.complete(), await exists(subvolumes.live)];
+    const snapshots = await subvolumes.complete();
+    const hasVolumes = await exists(subvolumes.live);
     const mark = await readCopyMark(file.mountPoint);
     const names = (await readCopy(file)).volumes.map(({ name }) => name);
     const hasNewErrors = mark.damage === "" && (await errorCountOf(file)) > mark.errorCount;
@@ -227,7 +228,8 @@ export class BtrfsPools implements Pools, AdoptionDeps {
     base: string | undefined,
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
-    const [pool, { controller, release }] = [this.pool(id), childController(signal)];
+    const pool = this.pool(id);
+    const { controller, release } = childController(signal);
     pool.sending.add(controller);
     try {
       yield* pool.subvolumes.send(snapshot, base, controller.signal);

@@ -46,7 +46,8 @@ export async function* withCheckedClones(
 ): AsyncGenerator<Uint8Array> {
   const check = new CloneCheck(snapshot, base);
   const modes = new LostModes(snapshot);
-  let [batch, bytes]: [Buffer[], number] = [[], 0];
+  let batch: Buffer[] = [];
+  let bytes = 0;
   try {
     for await (const part of partsOf(stream)) {
       const parsed = part === HEADER ? undefined : parseCommand(part);
@@ -119,7 +120,8 @@ class CloneCheck {
       : this.#files.get(source.path) !== undefined;
     if (!isDoubtful) return;
     const file = this.#files.get(path) ?? this.#files.put(path, { clones: [] });
-    const [offset, length] = [numberOf(ATTRIBUTE.offset), numberOf(ATTRIBUTE.length)];
+    const offset = numberOf(ATTRIBUTE.offset);
+    const length = numberOf(ATTRIBUTE.length);
     file.clones.push({ offset, length, source: isOfBase ? source : undefined });
   }
 

@@ -77,7 +77,8 @@ export class PooledVolumes {
   async bindReceived(poolId: string, name: string, signal: AbortSignal): Promise<void> {
     const path = await ownPath(pooledPath(poolId, name));
     const file = await ownPath(join(dirname(path), "labels"));
-    const [data, stats] = [await stat(path), await stat(file)];
+    const data = await stat(path);
+    const stats = await stat(file);
     if (!data.isDirectory() || !stats.isFile() || stats.size > MAX_LABELS_BYTES)
       throw refusal(`its copy of volume ${name} is damaged`);
     // This node follows links among the files that it keeps beside the data.
@@ -110,7 +111,8 @@ export class PooledVolumes {
 
   /** Between the steps, `name` lacks its directory, so no container can start on it. */
   async setAside(volume: JsonView, kept: string, signal: AbortSignal): Promise<void> {
-    const [name, poolId] = [nameOf(volume), poolOf(volume)];
+    const name = nameOf(volume);
+    const poolId = poolOf(volume);
     if (!isPlain(volume) || linkOf(volume) !== "")
       throw refusal(`its volume ${name} has a driver or options: remove it`);
     await this.mounts.removeUsers(name, signal);

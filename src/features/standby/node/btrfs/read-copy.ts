@@ -27,7 +27,8 @@ export async function readCopy({
 }: Pick<PoolFile, "path" | "mountPoint">): Promise<MountedCopy> {
   const subvolumes = new Subvolumes(mountPoint);
   const { clusterId, damage, history, supersededNames } = await readCopyMark(mountPoint);
-  const [snapshots, isLive] = [await subvolumes.complete(), await exists(subvolumes.live)];
+  const snapshots = await subvolumes.complete();
+  const isLive = await exists(subvolumes.live);
   const snapshot = isLive ? latestIn(lineageOf(history, snapshots)) : (newestOf(snapshots) ?? "");
   const directory = isLive ? subvolumes.live : join(mountPoint, "snapshots", snapshot);
   const volumes: CopiedVolume[] = [];
@@ -40,7 +41,8 @@ export async function readCopy({
   }
   const isSuperseded = volumes.length > 0 && volumes.every((each) => each.isSuperseded);
   const role = isSuperseded ? "superseded" : isLive ? "home" : "standby";
-  const [poolId, copiedMs] = [basename(mountPoint), takenMsOf(snapshot)];
+  const poolId = basename(mountPoint);
+  const copiedMs = takenMsOf(snapshot);
   return { poolId, clusterId, role, volumes, snapshot, copiedMs, damage, directory };
 }
 

@@ -119,7 +119,8 @@ async function moveOut(
   signal: AbortSignal,
 ): Promise<void> {
   const { pools, volumes, clock, entropy, onProgress } = deps;
-  const [id, freeBefore] = [newId(entropy), await volumes.freeBytes(signal)];
+  const id = newId(entropy);
+  const freeBefore = await volumes.freeBytes(signal);
   const move = async (): Promise<void> => {
     const replies = pools.carryOut({
       order: makeVolumeOrder({ id, action: "pool-relocate", names: [name], pool: makePoolOrder() }),

@@ -165,7 +165,8 @@ export class BtrfsRewinds implements PoolRewinds {
   }
 
   async #empty(poolId: string, { name, kept }: Exchange): Promise<void> {
-    const [from, to] = [pooledPath(poolId, name), pooledPath(poolId, kept)];
+    const from = pooledPath(poolId, name);
+    const to = pooledPath(poolId, kept);
     const { uid, gid, mode } = await lstat(from);
     await mkdir(to, { recursive: true });
     await chown(to, uid, gid);
@@ -178,7 +179,8 @@ export class BtrfsRewinds implements PoolRewinds {
 }
 
 async function fill(poolId: string, name: string): Promise<void> {
-  const [from, to] = [clonePath(poolId, name), pooledPath(poolId, name)];
+  const from = clonePath(poolId, name);
+  const to = pooledPath(poolId, name);
   await moveEntries(from, to);
   // The clone is empty by now, so this copies only its owner, mode and extended attributes.
   await run("cp", ["-aT", from, to], UNCANCELLED);

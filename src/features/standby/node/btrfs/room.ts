@@ -89,7 +89,8 @@ export class Room {
   /** Like `ensure`, but also reports a failed write, a missed size, and too little room for a promotion. */
   async warning(): Promise<string> {
     const lack = await this.ensure();
-    const [{ path }, usage] = [this.#file, await this.#file.usage()];
+    const { path } = this.#file;
+    const usage = await this.#file.usage();
     if (lack !== "") return `${lack}. The pool is ${path}`;
     if (!usage || this.#shrinking) return "";
     const room = { path, usage, demand: this.#demand };
@@ -127,11 +128,13 @@ export class Room {
 
   /** Shrinks the pool by one step, if that is due. Calls must not overlap. */
   async giveBack(signal: AbortSignal): Promise<void> {
-    const [usage, startMs] = [await this.#file.usage(), this.#clock.monotonicMs()];
+    const usage = await this.#file.usage();
+    const startMs = this.#clock.monotonicMs();
     const burstBytes = this.#trend ? burstBytesOf(this.#trend) : 0;
     if (!usage) return;
     // After an interruption, the file is larger than its file system.
-    const [sizeBytes, usedBytes] = [await this.#file.bytes(), usedBytesOf(usage)];
+    const sizeBytes = await this.#file.bytes();
+    const usedBytes = usedBytesOf(usage);
     const space = { sizeBytes, freeBytes: sizeBytes - usedBytes };
     if (!hasSurplus(space, { ...this.#demand, burstBytes })) {
       this.#timer = { ...this.#timer, ...NO_SURPLUS };

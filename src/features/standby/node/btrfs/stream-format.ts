@@ -68,7 +68,8 @@ export function attribute(type: number, value: Uint8Array): Buffer {
 
 /** Yields the header, and then each command. Throws for another version, whose attributes differ. */
 export async function* partsOf(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
-  let [rest, hasHeader] = [Buffer.alloc(0), false];
+  let rest = Buffer.alloc(0);
+  let hasHeader = false;
   for await (const chunk of stream) {
     rest = Buffer.concat([rest, chunk]);
     while (rest.length >= PREFIX_BYTES) {
@@ -77,7 +78,8 @@ export async function* partsOf(stream: AsyncIterable<Uint8Array>): AsyncGenerato
       if (!hasHeader && !HEADER.equals(rest.subarray(0, length)))
         throw refusal("its btrfs-progs sends an unknown format: upgrade Skein");
       yield hasHeader ? rest.subarray(0, length) : HEADER;
-      [rest, hasHeader] = [rest.subarray(length), true];
+      rest = rest.subarray(length);
+      hasHeader = true;
     }
   }
 }

@@ -21,7 +21,8 @@ async function copyOf(web: object, rest: object = {}, taken?: Entries) {
   const volumes = new Map([
     [DATA, makeVolumeSummary({ name: DATA, history: makeHistoryStatus() })],
   ]);
-  const [report, ownName] = [new Report(), (name: string): string => clusterName("shop", name)];
+  const report = new Report();
+  const ownName = (name: string): string => clusterName("shop", name);
   const facts = { project: "shop", paths, volumes, isFilling: true, ownName };
   const { model: stored, sources } = withOwnStorage(project.model, facts, report);
   const model = isolated(stored, { project: "shop", isConnected: !!taken, taken }, report);
