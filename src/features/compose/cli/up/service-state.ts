@@ -4,7 +4,10 @@ import { describeDownNodes } from "../../../../cli/progress/assess.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { isCurrent, lastFailure } from "../../../../cli/progress/task-failure.ts";
 
-/** How long dependents with `service_started` wait for the health of a started container. */
+/**
+ * How long dependents with `service_started` wait for the health of a started container. Some become
+ * healthy only once their dependent runs.
+ */
 const HEALTH_GRACE_MS = 10_000;
 /** After a crash, an unchanged service is monitored like a changed one for this long. */
 const RECENT_CRASH_MS = 60_000;
