@@ -11,6 +11,8 @@ import { NEWS_MS } from "../../../src/features/proxy/node/waits/waiting-room.ts"
 import { featuresOf } from "../../simulator/releases.ts";
 import { findProxy } from "../../../src/model/proxy/proxy-service.ts";
 import { configIdOf } from "../../../src/model/proxy/reload.ts";
+import { LABELS } from "../../../src/model/labels/table.ts";
+import { waitReason } from "../../../src/model/status/reasons.ts";
 
 const DOWN_MS = 8000;
 
@@ -43,6 +45,30 @@ test.serial("waits: no form fails in a move, a shutdown or a stop-first update",
     t.is(forms.at(-1)?.waitedMs, undefined, name);
   }
 });
+
+test.serial(
+  "waits: they begin while the next database waits for the old one's lease",
+  async (t) => {
+    const scene = await WaitScene.up();
+    const { cluster } = scene;
+    const { labels } = cluster.view((tx) => tx.services.byName("shop_db")!.spec.annotations);
+    const { [LABELS.standby.key]: _standby, ...others } = labels;
+
+    void cluster.operator.alter("shop_db", (spec) => ({
+      ...spec,
+      annotations: { ...spec.annotations, labels: others },
+    }));
+    await cluster.sim.runUntil(
+      () =>
+        cluster.view((tx) => tx.tasks.all().some(({ status }) => waitReason(status) === "lease")),
+      10_000,
+      "the wait for the lease",
+    );
+    await cluster.sim.advance(500);
+
+    t.true(scene.isAwayOn(survivorOf(scene)));
+  },
+);
 
 test.serial("waits: a power cut fails only the forms before the host counts as down", async (t) => {
   const scene = await WaitScene.up();

@@ -6,6 +6,7 @@ import {
 import { LABELS } from "../../../model/labels/table.ts";
 import { conditionOf } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
+import { waitReason } from "../../../model/status/reasons.ts";
 import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { troubleOf } from "../../../model/task/health.ts";
 import { hasNeverListened } from "../../../model/task/readiness.ts";
@@ -55,7 +56,9 @@ export function works(tx: ReadTx, task: Task): boolean {
   return !isLost(tx, task) && workedLast(task);
 }
 
+/** A task that waits for its predecessor's lease has not looked for a node yet. */
 export function findsNoNode(task: Task): boolean {
+  if (waitReason(task.status) === "lease") return false;
   return isWanted(task) && isUnassigned(task) && task.status.err !== "";
 }
 
