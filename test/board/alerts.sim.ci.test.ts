@@ -1,6 +1,8 @@
 import test from "ava";
 import { runLine } from "../features/volumes/command-line.ts";
-import { AlertsScene, CHAT } from "./alerts-scene.ts";
+import { AlertsScene, CHAT, MONITOR } from "./alerts-scene.ts";
+import { boardOf } from "./cluster-board.ts";
+import { never } from "./scene.ts";
 
 test.serial(
   "alerts: one command ends the risk, and posts outlast the leader's internet",
@@ -24,3 +26,16 @@ test.serial(
     );
   },
 );
+
+test.serial("risks: the ping and kept logs are advice, until they are set", async (t) => {
+  const { cluster } = await AlertsScene.up();
+  const advised = async () =>
+    (await cluster.sim.finish(boardOf(cluster).risks(never))).advice?.map(({ key }) => key);
+  t.deepEqual(await advised(), ["ping", "kept-logs"]);
+
+  await runLine(cluster, `skein swarm alerts set --ping ${MONITOR}`);
+  t.deepEqual(await advised(), ["kept-logs"]);
+
+  await runLine(cluster, "skein swarm update --keep-logs 7d");
+  t.is(await advised(), undefined);
+});

@@ -1,7 +1,15 @@
 import test from "ava";
 import { classifyRisks } from "../../src/manager/board/risks/risk-kinds.ts";
 
-const FOUND = ["standby:db", "alerts", "architecture:data", "grace:db"].map((key) => ({
+const FOUND = [
+  "standby:db",
+  "alerts",
+  "architecture:data",
+  "history:db",
+  "grace:db",
+  "ping",
+  "kept-logs",
+].map((key) => ({
   key,
   title: "",
   detail: "",
@@ -11,7 +19,7 @@ const FOUND = ["standby:db", "alerts", "architecture:data", "grace:db"].map((key
 for (const [level, open] of [
   [0, ["standby:db"]],
   [1, ["standby:db", "alerts"]],
-  [2, ["standby:db", "alerts", "architecture:data"]],
+  [2, ["standby:db", "alerts", "architecture:data", "history:db"]],
 ] as const) {
   test(`risk kinds: in a cluster created at level ${level}, later kinds are advice`, (t) => {
     const { risks, advice = [] } = classifyRisks(FOUND, [], level);

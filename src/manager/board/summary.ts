@@ -27,7 +27,7 @@ import type { Situation } from "./situation.ts";
 import { volumeRiskProblems, volumeDrainProblems } from "./problems/volume-problems.ts";
 import { rebalanceProblems } from "./problems/balancing-problems.ts";
 import { backupProblems } from "./problems/backup-problems.ts";
-import { failoverNotices, standbyProblems } from "./problems/standby-problems.ts";
+import { failoverNotices, loneNodeNotices, standbyProblems } from "./problems/standby-problems.ts";
 import { writerProblems } from "./problems/writer-problems.ts";
 import { leftoverNotices } from "./problems/leftover-notices.ts";
 import { survivorProblems } from "./problems/survivor-problems.ts";
@@ -85,7 +85,11 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
     ...leadOf(situation, problems),
     detail: `${counted(running, "task runs", "tasks run")} on ${up < nodes.length ? `${figure(up)} of ` : ""}${counted(nodes.length, "node")}. The cluster ${tolerance}.`,
     managers,
-    notices: [...failovers.map(withoutCause), ...leftoverNotices(situation)],
+    notices: [
+      ...failovers.map(withoutCause),
+      ...leftoverNotices(situation),
+      ...loneNodeNotices(situation),
+    ],
   };
 }
 

@@ -75,6 +75,7 @@ export const NAMED_KINDS = [
   "architecture",
   "port",
   "peers",
+  "history",
   "standby",
   "failover",
   "image",

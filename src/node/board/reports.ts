@@ -7,6 +7,7 @@ import { nodeFailure } from "../../manager/board/risks/node-failure.ts";
 import type { FoundRisk, RiskView } from "../../manager/board/risks/risk-view.ts";
 import { oldCopyAdvice } from "../../manager/board/risks/old-copy-advice.ts";
 import { upkeepAdvice } from "../../manager/board/risks/upkeep-advice.ts";
+import { watchingAdvice } from "../../manager/board/risks/watching-advice.ts";
 import { readEntryStatus } from "../../manager/control-api/services/entry.ts";
 import { dependenciesOf } from "../../manager/orchestrator/health/dependencies.ts";
 import { isJob } from "../../manager/orchestrator/mode.ts";
@@ -138,6 +139,7 @@ export class Reports {
       ...alertRisks(view, alertFacts(view.tx)),
       ...oldCopyAdvice(view),
       ...upkeepAdvice(view.tx),
+      ...watchingAdvice(view, alertsOf(view.tx).pingUrl !== ""),
     ]);
     return {
       ...store.view((tx) => classified(tx, found)),

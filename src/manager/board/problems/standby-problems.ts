@@ -1,5 +1,6 @@
 import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
+import type { Problem } from "../../../model/board/messages.ts";
 import { capitalized } from "../../../model/board/text.ts";
 import { satisfiesAll } from "../../../model/constraint.ts";
 import { NodeRole, type StandbyStatus } from "../../../model/generated/types.ts";
@@ -10,7 +11,7 @@ import { lossText, faultOf } from "../../../model/status/standby-status.ts";
 import { needsManagers } from "../../../model/status/stored-texts.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
-import { standbyStatuses } from "../../volumes/core/standby.ts";
+import { awaitsSecondNode, standbyStatuses } from "../../volumes/core/standby.ts";
 import type { VolumeView } from "../../volumes/core/volume-view.ts";
 import { SAFE_MANAGERS, moreManagersCommand } from "../more-managers.ts";
 import type { Finding, Situation } from "../situation.ts";
@@ -25,7 +26,7 @@ const FAILOVER_NEWS_MS = 600_000;
 /** Reports the standbys that could not take over, or whose home runs out of space. */
 export function standbyProblems({ tx, facts }: Situation): readonly Finding[] {
   return [...standbyStatuses(facts.volumes(tx))].flatMap(([name, status]) => {
-    if (status.problem === "") return [];
+    if (status.problem === "" || awaitsSecondNode(facts.volumes(tx), name, status)) return [];
     const hasFault = faultOf(name, status) !== "";
     return {
       key: `standby/${name}`,
@@ -38,6 +39,26 @@ export function standbyProblems({ tx, facts }: Situation): readonly Finding[] {
       ...adviceFor(tx, status),
     };
   });
+}
+
+/** A cluster of one node can use the same Compose file as a larger one, so this is no problem. */
+export function loneNodeNotices({ tx, facts }: Situation): readonly Problem[] {
+  if (tx.nodes.size > 1) return [];
+  const view = facts.volumes(tx);
+  const names = [...standbyStatuses(view)].flatMap(([name, status]) =>
+    awaitsSecondNode(view, name, status) ? name : [],
+  );
+  if (names.length === 0) return [];
+  return [
+    {
+      key: "lone-node",
+      tone: "waiting",
+      title: `There is no standby of ${listNames(names.sort())}`,
+      detail: "The cluster has only one node.",
+      advice: "Skein makes one once you add a node:",
+      command: "skein node add root@HOST",
+    },
+  ];
 }
 
 function adviceFor(

@@ -1,7 +1,9 @@
 import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { hasHoldLabel } from "../../../model/node/hold.ts";
+import { wantsPool } from "../../../model/task/history.ts";
 import { namedVolumesOf, PER_SLOT } from "../../../model/task/named-volumes.ts";
 import { isOfProject } from "../../../model/task/project-habits.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
@@ -14,9 +16,46 @@ import { changeOf, type FoundRisk, type RiskView } from "./risk-view.ts";
 
 /** Reports the data that keeps its services away while its node is down. A standby that lags is a problem. */
 export function standbyRisks(view: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
+  return dataGroups(fates).flatMap((group) => standbyRisk(view, group) ?? []);
+}
+
+/** Reports the data that has no points. `history: off` is a choice, and no risk. */
+export function historyRisks({ tx }: RiskView, fates: readonly Fate[]): readonly FoundRisk[] {
+  const hasChosen = ({ service: { spec } }: Fate): boolean =>
+    wantsPool(spec.annotations.labels) || LABELS.history.isSet(spec.annotations.labels);
+  return dataGroups(fates).flatMap((group) => {
+    const owner = group[0] && ownerOf(group, group[0]);
+    if (!owner || group.some(hasChosen) || stayingPathOf(owner, group) !== undefined) return [];
+    if (!hasFeature(tx.nodes.get(owner.task.nodeId), FEATURES.history)) return [];
+    const name = serviceName(owner.service);
+    return {
+      key: `history:${name}`,
+      title: `${name} has no history`,
+      detail:
+        'After a bad migration or a mistake, "skein rollback --data" has no point to return to.',
+      ...changeOf(owner.service, {
+        purpose: "To keep a week of points",
+        compose: (key) => `set "x-skein: { history: 7d }" at the top level or for ${key}`,
+        flags: "--history 7d",
+      }),
+    };
+  });
+}
+
+/** Groups the tasks that are bound to their data by the service that owns it. */
+function dataGroups(fates: readonly Fate[]): readonly (readonly Fate[])[] {
   const bound = fates.filter(({ obstacles }) => obstacles.includes("data"));
-  const groups = groupBy(bound, (fate) => ownerOf(bound, fate).service.id);
-  return [...groups.values()].flatMap((group) => standbyRisk(view, group) ?? []);
+  return [...groupBy(bound, (fate) => ownerOf(bound, fate).service.id).values()];
+}
+
+/** Returns a host path of the owner that `skein up` would not move into a pool. */
+function stayingPathOf({ service, task }: Fate, group: readonly Fate[]): string | undefined {
+  const isConvertible = (path: string): boolean =>
+    isOfProject(service.spec.annotations) &&
+    group.some((each) =>
+      namedVolumesOf(each.task).some((use) => use.path === path && !use.mount.readonly),
+    );
+  return namedVolumesOf(task).find(({ path }) => path !== undefined && !isConvertible(path))?.path;
 }
 
 /** Returns the fate of the service that should have the standby: one that has it, or else the first writer. */
@@ -65,13 +104,7 @@ function standbyRisk(view: RiskView, group: readonly Fate[]): FoundRisk | undefi
     title: `${name} has no standby`,
     detail: `If ${host} fails, ${users} must wait for it. ${volume} ${lossOf(view, task.nodeId, volume).text}.`,
   };
-  const mounts = namedVolumesOf(task);
-  const isConvertible = (path: string): boolean =>
-    isOfProject(service.spec.annotations) &&
-    group.some((each) =>
-      namedVolumesOf(each.task).some((use) => use.path === path && !use.mount.readonly),
-    );
-  const staying = mounts.find(({ path }) => path !== undefined && !isConvertible(path))?.path;
+  const staying = stayingPathOf(owner, group);
   if (staying !== undefined) {
     const advice = `A standby cannot copy ${staying}. Put its files into a volume or a config, and then add one.`;
     return { ...risk, advice, serviceId: service.id };
@@ -79,7 +112,7 @@ function standbyRisk(view: RiskView, group: readonly Fate[]): FoundRisk | undefi
   // Such a volume stands for an image's VOLUME, or for an anonymous one.
   const mayBeCache =
     isOfProject(service.spec.annotations) &&
-    mounts.every(({ mount }) => PER_SLOT.test(mount.source));
+    namedVolumesOf(task).every(({ mount }) => PER_SLOT.test(mount.source));
   const cache = mayBeCache ? 'If it is only a cache, give it "x-skein: { volumes: any }". ' : "";
   return { ...risk, ...change(`${cache}To keep a copy on a second node`) };
 }

@@ -10,7 +10,7 @@ import { spareManagers } from "../problems/cluster-problems.ts";
 import { serviceName } from "../rows.ts";
 import { backupRisks } from "./backup-risks.ts";
 import { constraintRisks } from "./constraint-risks.ts";
-import { homelessRisks, standbyRisks } from "./data-risks.ts";
+import { historyRisks, homelessRisks, standbyRisks } from "./data-risks.ts";
 import { entryRisks, refusedNameRisks } from "./entry-risks.ts";
 import type { Fate } from "./forecast.ts";
 import { peerRisks, roomRisks, serviceRisks } from "./placement-risks.ts";
@@ -35,6 +35,8 @@ export function findRisks(
   return [
     ...backupRisks(view),
     ...homelessRisks(view, fates),
+    // With more nodes, the advice is a standby, which has a history too.
+    ...(tx.nodes.size === 1 ? historyRisks(view, fates) : []),
     ...tx.services.all().flatMap(redisRisks),
     ...confirmRisks(view),
     ...omissionRisks(view, fates),

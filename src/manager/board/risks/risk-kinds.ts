@@ -38,6 +38,7 @@ const COUNTS_FROM = {
   subvolumes: 2,
   architecture: 2,
   confirm: 2,
+  history: 2,
   unconfirmed: NEVER,
   "old-copy": NEVER,
   "plain-dns": NEVER,
@@ -46,6 +47,8 @@ const COUNTS_FROM = {
   "live-restore": NEVER,
   libraries: NEVER,
   health: NEVER,
+  ping: NEVER,
+  "kept-logs": NEVER,
 };
 
 type RiskKind = keyof typeof COUNTS_FROM;

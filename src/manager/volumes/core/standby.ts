@@ -72,7 +72,7 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
   const cause = error === "" ? "" : `: ${error}`;
   const unprotectedMs = currentHome(view, name)?.unprotectedMs ?? 0;
   const problems = {
-    missing: error && `volume ${name} has no ${mode === "history" ? "history" : "standby"}${cause}`,
+    missing: error && missingText(name, record),
     local: error && `the pool of volume ${name} needs attention${cause}`,
     copying: error && `volume ${name} has no complete copy on ${hostname}${cause}`,
     behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind: ${lagCause(record, node)}`,
@@ -104,6 +104,20 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     ...faultsOf(record),
     isAhead: standbyAheadOf(view, name) !== undefined,
   });
+}
+
+function missingText(name: string, { mode, error }: Standby): string {
+  return `volume ${name} has no ${mode === "history" ? "history" : "standby"}: ${error}`;
+}
+
+/** True if the volume has its pool, and its only problem is that the cluster has no second node. */
+export function awaitsSecondNode(view: VolumeView, name: string, status: StandbyStatus): boolean {
+  const record = standbyRecordOf(view, name);
+  return (
+    record?.errorStep === "choose" &&
+    status.problem === missingText(name, record) &&
+    view.nodes.all().length === 1
+  );
 }
 
 /** One problem names both the cause and its consequence. */
