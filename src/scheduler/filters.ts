@@ -47,7 +47,7 @@ const ready: Filter = (task) => ({
 export const HEALTHY: Check = {
   changesWithTasks: false,
   admits: ({ node }) => !isAvoided(node),
-  explain: (count) => `${countOf(count, "node")} half broken`,
+  explain: (count) => `${countOf(count, "node")} unfit`,
 };
 
 function describeUnready(nodes: readonly NodeInfo[]): string {

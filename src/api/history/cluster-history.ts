@@ -47,5 +47,5 @@ export interface HistoryHolder {
 export function requireHistory(node: HistoryHolder & { control(): unknown }): ClusterHistory {
   if (node.history) return node.history;
   node.control(); // Throws the reason why this node is no manager.
-  throw new ApiError(404, "This manager keeps no history");
+  throw new ApiError(404, "This manager keeps no events, samples or logs");
 }

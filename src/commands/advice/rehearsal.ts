@@ -10,7 +10,7 @@ export function confirmCopyStart(
   host: string,
   advice: string,
 ): Promise<void> {
-  const warning = `This starts a second copy of all services on ${host}, with their real secrets. They may send mail or charge cards. ${advice}`;
+  const warning = `This starts all services a second time on ${host}, with their real secrets. They may send mail or charge cards. ${advice}`;
   return askOnTerminal(context, [warning], "Start the services?");
 }
 

@@ -36,7 +36,7 @@ const list = defineCommand({
   usage: "[OPTIONS]",
   summary: "List nodes in the swarm",
   details:
-    "The current node is marked with *. A warning below the table names the fault of each sick host.",
+    "The current node is marked with *. A warning below the table names each host with a fault.",
   examples: [
     ["skein node ls", "All nodes"],
     ["skein node ls --filter role=manager", "The managers"],

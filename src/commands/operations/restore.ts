@@ -70,7 +70,7 @@ export const restore = defineCommand({
       "rehearse",
       "Prove the backups on a spare host, without starting a service",
     ),
-    keep: switchFlag("keep", "With --rehearse: keep the copy's state on that host"),
+    keep: switchFlag("keep", "With --rehearse: keep the restored copy's state on that host"),
     dryRun: switchFlag("dry-run", "Print the outcome without changing anything"),
     advertiseAddr: ADDRESS_FLAGS.advertiseAddr,
     dataPathAddr: ADDRESS_FLAGS.dataPathAddr,
@@ -149,7 +149,7 @@ function rehearseOn(
   if (from === undefined || login === undefined || more.length > 0)
     refuse("--rehearse needs one spare host and the backups: --rehearse root@HOST --from LOCATION");
   if (options.query["adopt"] === true || options.noVolumes === true)
-    refuse("--rehearse restores a complete copy: omit --adopt and --no-volumes");
+    refuse("--rehearse restores everything: omit --adopt and --no-volumes");
   if (options.openPorts === true) refuse("--rehearse needs no open port: omit --open-ports");
   checkNoAddresses(options.query);
   return withShells(context, (open) => rehearse(context, open, { ...options, from }, login));

@@ -95,7 +95,7 @@ export class FindingWriter {
       const reason = finding?.symptoms.map(({ kind }) => kind).join(",");
       if (!finding) log.info("node has no finding any more", fields);
       else if (finding.returnsAtMs !== undefined) log.info("unfit node is recovering", fields);
-      else log.warn("node is half broken", { ...fields, state: finding.verdict, reason });
+      else log.warn("node has a fault", { ...fields, state: finding.verdict, reason });
     }
   }
 

@@ -87,7 +87,7 @@ export class Mirror {
         }
       } catch (error) {
         const level = error instanceof OperationalError || signal.aborted ? "debug" : "error";
-        log[level]("cannot copy a manager's history", { address, error });
+        log[level]("cannot copy a manager's kept events, samples and logs", { address, error });
         refusals = errorCodeOf(error) === "unavailable" ? 0 : refusals + 1;
       } finally {
         channel?.close();

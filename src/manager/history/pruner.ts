@@ -32,7 +32,7 @@ export async function runPruner(deps: PrunerDeps, wake: Wake, signal: AbortSigna
       () => FILE_SPAN_MS,
       (error: unknown) => {
         if (!(error instanceof OperationalError) && !signal.aborted) throw error;
-        log.debug("cannot delete old history yet", { error });
+        log.debug("cannot delete old events, samples and logs yet", { error });
         return RETRY_MS;
       },
     );

@@ -85,8 +85,8 @@ export function liveHolders(view: KeptView, record: KeptImage | undefined): read
 export function copyProblem(view: KeptView, record: KeptImage, failedId = ""): string | undefined {
   const holders = liveHolders(view, record);
   if (holders.some(({ id }) => id !== failedId)) return undefined;
-  if (holders[0]) return `only ${displayName(holders[0])} has the copy`;
-  return record.error || "no manager that is up has the copy";
+  if (holders[0]) return `only ${displayName(holders[0])} has the kept image`;
+  return record.error || "no manager that is up has the kept image";
 }
 
 /** Returns the error of a standby, or of a node for an entry job, that has failed to get the image. */
@@ -115,7 +115,7 @@ export function keepingObstacle(
     missingImageError(view.missingOn(node.id), service, node) ??
     (record && copyProblem(view, record, failedId));
   if (problem !== undefined || !record || hasFeature(node, FEATURES.keptImages)) return problem;
-  return `${displayName(node)} needs ${FEATURES.keptImages.requirement} to use the copy`;
+  return `${displayName(node)} needs ${FEATURES.keptImages.requirement} to use the kept image`;
 }
 
 /** Shared layers count once. */

@@ -98,7 +98,7 @@ export const FEATURES = {
   copyMarks: sinceLevel(1, "comparisons and checks of standby copies"),
   /** Includes the order that confirms an unchanged pool. */
   leanPools: sinceLevel(1, "sizes of pools"),
-  symptoms: sinceLevel(1, "healing of half-broken hosts"),
+  symptoms: sinceLevel(1, "healing of unfit hosts"),
   history: sinceLevel(1, "history of volumes"),
   directCopies: sinceLevel(1, "direct moves and rounds"),
   exactCopies: sinceLevel(1, "checked differences for standbys"),

@@ -26,7 +26,7 @@ export function jobMetrics(tx: ReadTx, limit: number): readonly MetricFamily[] {
     ),
     gauge(
       "skein_job_last_success_timestamp_seconds",
-      "End of the last successful run in the scheduled job's history.",
+      "End of the last successful run that the scheduled job still keeps.",
       jobs.flatMap(({ labels, success }): Sample[] =>
         success ? [[labels, success.endedMs / 1000]] : [],
       ),

@@ -154,7 +154,7 @@ export class StoreMetrics {
       gauge("skein_network_free_addresses", "Free addresses in the fuller IP family.", free),
       gauge(
         "skein_feature_unsupported_nodes",
-        "Nodes that do not support a gated feature in use.",
+        "Nodes that lack a feature that is in use.",
         new Set(conflicts.flatMap(({ nodeIds }) => nodeIds)).size,
       ),
     ];

@@ -134,7 +134,7 @@ export class HistoryDirectory implements HistoryFiles {
 
   #pathOf(name: string): string {
     if (parseFileName(name)) return join(this.#path, name);
-    throw new OperationalError("invalidArgument", "name: give a listed file of the history");
+    throw new OperationalError("invalidArgument", "name: give a listed file");
   }
 
   async #run<T>(operation: () => Promise<T>): Promise<T> {

@@ -96,7 +96,9 @@ test("restore: on a terminal, asks only before a copy starts the services", asyn
   };
   const asks = async (flags: string, options: RunOptions = TERMINAL): Promise<boolean> => {
     const { stderr } = await skein(`restore ${flags}`.split(" "), { routes, ...options });
-    return /all services on spare, with their real secrets.*Nothing was changed/s.test(stderr);
+    return /all services a second time on spare, with their real secrets.*Nothing was changed/s.test(
+      stderr,
+    );
   };
 
   t.true(await asks("state.backup"));

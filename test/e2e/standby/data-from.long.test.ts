@@ -60,7 +60,10 @@ rigTest(
       t.is(await mail("staging"), "");
       t.is(await read("staging"), "test\ntest");
 
-      t.regex((await folder.attempt("skein up --data-from staging -y")).stderr, /not a copy/);
+      t.regex(
+        (await folder.attempt("skein up --data-from staging -y")).stderr,
+        /not a project copy/,
+      );
       t.regex((await folder.attempt("skein up -p staging --data-from shop")).stderr, /add --yes/);
       await folder.run("skein up -p staging --data-from shop -y");
       t.is(await read("staging"), "real\nreal");

@@ -77,7 +77,7 @@ test("backups on S3: bad settings store nothing, an outage is reported, and a re
     `restore --listen-addr ${address} --advertise-addr ${address} --key-file key state.backup`,
   );
   await ready();
-  await run("backups run", 1, /this cluster is a copy/);
+  await run("backups run", 1, /this cluster is a restored copy/);
   await run(again, 1, /has the backups of another cluster/);
   await run(`${again} --adopt`);
 

@@ -129,10 +129,10 @@ test.serial("kept images: an older node and a single holder are risks", async (t
   w1.start();
   for (const host of ["m2", "m3"]) blobsOf(scene.cluster.machine(host)).isFull = true;
   await scene.deploy(projectSpec("shop_db", DB));
-  t.regex(scene.risks(), /w1 needs .*0\.5\.0.* to use the copy/);
+  t.regex(scene.risks(), /w1 needs .*0\.5\.0.* to use the kept image/);
 
   await scene.cluster.sim.advance(60_000);
-  t.regex(scene.risks(), /only m1 has the copy/);
+  t.regex(scene.risks(), /only m1 has the kept image/);
 });
 
 test.serial(

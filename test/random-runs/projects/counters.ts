@@ -17,7 +17,7 @@ export const COUNTERS: Readonly<Record<string, Counter>> = {
   "data: directories converted": ({ ledgers }) =>
     ledgers.filter(({ sources }) => sources.size > 1).length,
   "printed: a release's point": printed(/Took a point/),
-  "printed: no copy of a volume": printed(/no copy of/),
+  "printed: a volume is left out": printed(/no standby or history of/),
   "virtual seconds": ({ cluster }) => Math.round(cluster.sim.nowMs / 1000),
 };
 

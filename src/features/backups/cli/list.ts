@@ -76,7 +76,7 @@ export function printNotes({ stderr }: CommandContext, overview: BackupOverview)
     nextRunMs === 0 ? "" : ` (${timeZone}), next at ${new Date(nextRunMs).toISOString()}`;
   stderr.write(
     isReadOnly
-      ? `WARNING: this cluster is a copy, and is not backed up. It only reads ${location}\n`
+      ? `WARNING: this cluster is a restored copy, and is not backed up. It only reads ${location}\n`
       : `Location:  ${location}\nSchedule:  ${schedule}${next}\nKeep:      ${keep}\n`,
   );
   if (pause !== "") stderr.write(`WARNING: backups are paused: ${pause}\n`);

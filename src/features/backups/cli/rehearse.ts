@@ -62,7 +62,7 @@ export async function rehearse(
   if (earlier.length > 0) await leaveCluster(spare.client);
   await prepareHost({ context: laptop, contentsOf }, shell, host);
   await restoreState(spare, source, options);
-  const kept = `${host.name} keeps the copy. To erase its state, run 'skein --host ${spare.client.host} leave --force'.\n`;
+  const kept = `${host.name} keeps the restored copy. To erase its state, run 'skein --host ${spare.client.host} leave --force'.\n`;
   await restoreLost(spare, options, []).catch((error: unknown) => {
     stderr.write(kept);
     throw error;
@@ -70,7 +70,9 @@ export async function rehearse(
   if (!given.keep) await leaveCluster(spare.client);
   stdout.write("The rehearsal has succeeded.\n");
   stdout.write(
-    given.keep ? kept : `Erased the copy's state. The restored files stay on ${host.name}.\n`,
+    given.keep
+      ? kept
+      : `Erased the restored copy's state. The restored files stay on ${host.name}.\n`,
   );
 }
 

@@ -53,7 +53,7 @@ export async function restoreFrom(
   }
   if ((await fetchOverview(client)).isReadOnly)
     context.stderr.write(
-      'WARNING: this cluster is a copy, and is not backed up. If the original is gone, run "skein backup enable --adopt"\n',
+      'WARNING: this cluster is a restored copy, and is not backed up. If the original is gone, run "skein backup enable --adopt"\n',
     );
   const lost = adopt && !dryRun ? await succeedNamesake(context) : [];
   await restoreLost(context, options, lost);

@@ -82,7 +82,7 @@ export async function restoreOnHosts(
 async function announceResume({ client, stdout }: CommandContext): Promise<void> {
   if ((await fetchOverview(client)).isReadOnly)
     refuse(
-      `${client.host} has a copy from a rehearsal. To erase it, run 'skein --host ${client.host} leave --force'.\n${UNCHANGED}`,
+      `${client.host} has a restored copy from a rehearsal. To erase it, run 'skein --host ${client.host} leave --force'.\n${UNCHANGED}`,
     );
   stdout.write(`${client.host} already has the state.\n`);
 }

@@ -130,7 +130,7 @@ export class Backups {
     return this.#startCommand(this.#extend(command, report), async (call) => {
       if (call.store.view(isReadOnly))
         precondition(
-          'this cluster is a copy, and only reads the backups: run "skein backup enable" with another location',
+          'this cluster is a restored copy, and only reads the backups: run "skein backup enable" with another location',
         );
       call.store.view(checkNotPaused);
       const covered = async (): Promise<readonly string[]> => {

@@ -94,12 +94,12 @@ const FLAGS = {
   noCopyData: switchFlag("no-copy-data", "Leave the data of such a mount in its former source"),
   dataFrom: textFlag(
     "data-from",
-    "Run as an isolated copy of this project, on a fresh copy of its data",
+    "Run as an isolated project copy, with the latest data of this project",
     { takes: "project" },
   ),
   connected: switchFlag(
     "connected",
-    "With --data-from: let the copy reach the outside, and have routes and ports of its own",
+    "With --data-from: let the project copy reach the outside, and have routes and ports of its own",
   ),
   enableProxy: switchFlag(
     "enable-proxy",
@@ -154,7 +154,7 @@ export const up = defineCommand({
     ["skein compose up --plan", "See what would change"],
     ["skein compose up --adopt", "In a script: take the project over from docker compose"],
     ["skein compose up --copy-data", "Keep the data of a volume that you have renamed"],
-    ["skein compose up -p staging --data-from shop", "Rehearse a migration on a copy of the data"],
+    ["skein compose up -p staging --data-from shop", "Rehearse a migration in a project copy"],
     ["skein compose up --no-deps web", "Deploy one service"],
     [
       "skein compose up --remove-orphans --wait-timeout 300",
@@ -229,7 +229,7 @@ function checkFlags(values: FlagValues<FlagTable>): boolean {
   for (const [one, other] of CONFLICTS.map((row) => row.map(firstOf)))
     if (one && other) refuse(`--${one} and --${other} conflict: use only one`);
   if (firstOf(["connected"]) && !firstOf(["dataFrom"]))
-    refuse("--connected applies to a copy: add --data-from PROJECT");
+    refuse("--connected applies to a project copy: add --data-from PROJECT");
   const isAttached = firstOf(ABORTS) !== undefined;
   for (const [key, remedy] of isAttached ? [] : Object.entries(NEED_ABORT)) {
     const name = firstOf([key]);

@@ -26,7 +26,7 @@ export const KEPT_IMAGES_ROUTE: ApiRoute = {
   method: "GET",
   path: KEPT_IMAGES_PATH,
   access: "read image",
-  summary: "List the copies that the cluster keeps of registries' images.",
+  summary: "List the images that the cluster keeps from registries.",
   answers: returns("One for each stack, image and platform.", arrayOf(KEPT_IMAGE)),
   handle: async ({ control, signal }) => {
     const { images, managerCount } = await control(KeptImagesService.List, {}, signal).catch(

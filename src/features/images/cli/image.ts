@@ -79,7 +79,7 @@ const list = defineCommand({
   flags: {
     ...LISTING_FLAGS,
     quiet: switchFlag("quiet", "Print only references", { short: "q" }),
-    kept: switchFlag("kept", "List the copies of registries' images instead"),
+    kept: switchFlag("kept", "List the images that the cluster keeps from registries instead"),
   },
   run: async (context, { quiet = false, kept, format }) => {
     if (kept) return printKeptImages(context, quiet ? "{{.Reference}}" : format);

@@ -108,7 +108,7 @@ function verificationRisks(view: VolumeView, covered: readonly string[]): readon
     {
       key: "verification",
       title: `${counted(names.length, "backup has", "backups have")} never been verified`,
-      detail: `Nothing has read the stored copy of ${titlesOf(names)}.`,
+      detail: `Nothing has read the backup of ${titlesOf(names)}.`,
       advice: "To read it now:",
       command: "skein backup verify",
     },

@@ -17,7 +17,7 @@ export function confirmRisks({ tx }: RiskView): readonly FoundRisk[] {
         {
           key: `confirm:${name}`,
           title: `confirm has no effect on ${listNames(confirming.map(serviceName).sort())}`,
-          detail: `No service of ${name} has standby: auto, so no reply waits for a copy.`,
+          detail: `No service of ${name} has standby: auto, so no reply waits for a standby.`,
           advice: "Set standby: auto on the services with its data, or remove confirm.",
         },
       ];

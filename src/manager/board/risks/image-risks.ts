@@ -32,7 +32,7 @@ export function imageRisks(view: RiskView): readonly FoundRisk[] {
       key: `image:${name}`,
       title: `${name} may not get its image after a failure`,
       detail: `A new task may not start, because ${obstacle}.`,
-      advice: "Skein tries again once that is repaired. To see the cluster's copies:",
+      advice: "Skein tries again once that is repaired. To see the kept images:",
       command: "skein image ls --kept",
       serviceId: service.id,
     };

@@ -88,7 +88,7 @@ export const CLUSTER_LABELS = {
     type: { name: "bytes", parse: parseBytes, format: bytesText },
     default: "10g",
     description:
-      "Space on each manager for copies of the images of projects and standbys, so that a failover needs no registry. 0 keeps none",
+      "Space on each manager for the kept images of projects and standbys, so that a failover needs no registry. 0 keeps none",
     setting: {
       title: "Kept images",
       onInvalid: "reject",
@@ -146,13 +146,13 @@ export const CLUSTER_LABELS = {
     scopes: ["cluster"],
     type: choice("heal", "report"),
     default: "heal",
-    description: "Take the roles and tasks from a half-broken host, or only report it",
+    description: "Take the roles and tasks from an unfit host, or only report it",
     setting: {
-      title: "Sick hosts",
+      title: "Unfit hosts",
       onInvalid: "reject",
       replacesTasks: false,
       support: { feature: "symptoms", onlyManagers: true },
-      option: { flag: "sick-hosts", example: ["report", "Move nothing off half-broken hosts"] },
+      option: { flag: "sick-hosts", example: ["report", "Move nothing off unfit hosts"] },
     },
   }),
   finding: internalLabel(

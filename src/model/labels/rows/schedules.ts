@@ -74,10 +74,7 @@ export const SCHEDULE_LABELS = {
     type: RUN_COUNT,
     default: "5",
     description: "Number of runs of a scheduled job that keep their tasks and logs",
-    setting: setting("Schedule history", "schedule-history", [
-      "14",
-      "Keep two weeks of daily runs",
-    ]),
+    setting: setting("Kept runs", "schedule-history", ["14", "Keep two weeks of daily runs"]),
   }),
   runTimeoutSupport: internalLabel(
     "io.skein.jobs.timeouts",

@@ -82,8 +82,8 @@ export class CutOffWatch {
     const { watchdog, gates, log } = this.#deps;
     for (const { task, leaseMs } of this.#leased()) {
       const taskId = task.id;
-      if (isCutOff) log.warn("no other node answers, closing the gate of a task", { taskId });
-      else log.info("another node answers, opening the gate of a task", { taskId });
+      if (isCutOff) log.warn("no other node answers, closing the network of a task", { taskId });
+      else log.info("another node answers, opening the network of a task", { taskId });
       const untilMs = isCutOff ? 0 : (watchdog?.get(taskId)?.stopAtMs ?? 0);
       gates.onGrant(task, { untilMs, leaseMs, allowsGate: true });
     }

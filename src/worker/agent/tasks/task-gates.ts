@@ -49,7 +49,7 @@ export class TaskGates {
   onGrant(task: Task, grant: GateGrant): void {
     const { gates, clock, log } = this.#deps;
     const progress = this.#progress.get(task.id) ?? {
-      warning: new RepeatedWarning(log, "cannot set the gate of a task"),
+      warning: new RepeatedWarning(log, "cannot tie a task's network to its lease"),
     };
     const isDue = clock.monotonicMs() >= (progress.retryAtMs ?? -Infinity);
     const isWanted = grant.allowsGate && isDue && task.status.state === TaskState.RUNNING;

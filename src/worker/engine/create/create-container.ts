@@ -127,7 +127,7 @@ async function pullImage(
     const wanted = makeServiceImage({ serviceId: task.serviceId, image });
     const reference = await pullOrCopy(pulls, wanted, refresh, signal);
     if (reference === image) return {};
-    log.info("using the cluster's copy of the image", fields);
+    log.info("using the kept image", fields);
     return { copy: reference };
   } catch (error) {
     if (signal.aborted || isTemporary(error)) throw error;

@@ -54,7 +54,7 @@ export async function pullOrCopy(
     if (signal.aborted || isTemporary(error)) throw error;
     // The registry may only be slow.
     if (failure === undefined) return pull(signal).then(() => image);
-    const text = `${messageOf(failure)}; the cluster's copy is unavailable too`;
+    const text = `${messageOf(failure)}; the kept image is unavailable too`;
     throw new OperationalError("notFound", text, { cause: error });
   }
 }

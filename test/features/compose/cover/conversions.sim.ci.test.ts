@@ -150,7 +150,10 @@ test.serial("cover: a directory stays while a manager is older", async (t) => {
   shop.cluster.machine("m3").features = featuresOf("0.4.0");
   await shop.scene.recover("m3");
 
-  t.regex(await shop.must("admin", "up --yes"), /WARNING: db: no copy of .*skein upgrade/);
+  t.regex(
+    await shop.must("admin", "up --yes"),
+    /WARNING: db: no standby or history of .*skein upgrade/,
+  );
   shop.write({ db: { ...db, ...LINE } });
   t.regex((await shop.run("admin", "up --yes")).text, /skein upgrade"\nNothing was changed/);
   t.is(shop.scene.volumesOn("m1").paths.get(PATH), "old");

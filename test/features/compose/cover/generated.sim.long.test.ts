@@ -92,7 +92,7 @@ for (const [at, services] of [
             .split("\n")
             .filter(
               (line) =>
-                line.includes(`${key}: no copy of`) ||
+                line.includes(`${key}: no standby or history of`) ||
                 line.includes(`WARNING: volume ${name} has no `),
             );
           t.true(lines.some(isNamedIn), `up names ${name} of ${key}: ${printed}`);
@@ -101,7 +101,8 @@ for (const [at, services] of [
       }
       const risks = report.risks.filter(({ key }) => !OTHER_RISKS.test(key));
       if (risks.length === 0) t.deepEqual(awayIn(report), []);
-      if (!printed.includes("no copy of")) t.deepEqual(awayIn(report), [], JSON.stringify(risks));
+      if (!printed.includes("no standby or history of"))
+        t.deepEqual(awayIn(report), [], JSON.stringify(risks));
       t.notRegex(await shop.must("admin", "up"), /Updating|Copying/);
     },
   );

@@ -101,7 +101,7 @@ test.serial("cover: a database that gets a read replica still fails over", async
     reports: plain({ volumes: ["more:/data"], environment: { PRIMARY_HOST: "db" } }),
   });
 
-  t.notRegex(await shop.must("admin", "up"), /no copy of shop_db/);
+  t.notRegex(await shop.must("admin", "up"), /no standby or history of shop_db/);
   await shop.scene.lose(home);
 
   t.not(shop.scene.hostOf("shop_db"), home);

@@ -184,11 +184,11 @@ function reportOmissions(
   const required = omissions.find(isRequired);
   if (required)
     refuse(
-      `services.${required.key}: its data cannot have a copy, because ${required.reason}\nNothing was changed. To deploy it without one, set its x-skein to { standby: off }`,
+      `services.${required.key}: its data cannot have a standby or history, because ${required.reason}\nNothing was changed. To deploy it without one, set its x-skein to { standby: off }`,
     );
   for (const [reason, group] of groupBy(omissions, (each) => each.reason)) {
     for (const [key, own] of groupBy(group, (each) => each.key)) {
-      const line = `${key}: no copy of ${[...new Set(own.map(({ place }) => place))].join(", ")}, because ${reason}`;
+      const line = `${key}: no standby or history of ${[...new Set(own.map(({ place }) => place))].join(", ")}, because ${reason}`;
       stderr.write(`${own[0]?.isObstacle ? "WARNING: " : ""}${escapeForTerminal(stderr, line)}\n`);
     }
   }

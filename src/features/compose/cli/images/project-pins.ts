@@ -111,11 +111,11 @@ export class ProjectPins {
     const published = await this.#lookUp(reference);
     if (!latest) return published;
     stderr.write(
-      `Using the manager's copy of ${tag}. The registry has another: --pull always deploys that\n`,
+      `Using the manager's version of ${tag}. The registry has another: --pull always deploys that\n`,
     );
     if (!published)
       stderr.write(
-        `WARNING: other nodes cannot pull this copy of ${tag}: set pull_policy: never to send it to them\n`,
+        `WARNING: other nodes cannot pull this version of ${tag}: set pull_policy: never to send it to them\n`,
       );
     return published ?? { reference, platforms: [] };
   }

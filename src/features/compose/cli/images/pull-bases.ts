@@ -39,7 +39,7 @@ export async function pullBases(
         stderr.write(`Updated the base image ${tag}\n`);
     } else {
       stderr.write(
-        `WARNING: up builds on the engine's present copy of ${tag}, because ${reason ?? "its pull failed"}\n`,
+        `WARNING: up builds on the engine's present version of ${tag}, because ${reason ?? "its pull failed"}\n`,
       );
     }
   }

@@ -134,7 +134,7 @@ export function ownVolumes(
   const foreign = found.find((volume) => !created.some((entry) => isEntryOf(entry, volume)));
   return foreign
     ? refuse(
-        `volume ${foreign.name} exists, and is not part of this copy: choose another name with -p`,
+        `volume ${foreign.name} exists, and is not part of this project copy: choose another name with -p`,
       )
     : found;
 }

@@ -61,7 +61,9 @@ export async function openCopy(
   const limits = isConnected
     ? `it runs no schedule, takes no route or port of ${original}, and CAN reach the outside`
     : "it has no schedules, routes or published ports, and cannot reach the outside";
-  stderr.write(`${escapeForTerminal(stderr, `${project} is a copy of ${original}: ${limits}`)}\n`);
+  stderr.write(
+    `${escapeForTerminal(stderr, `${project} is a project copy of ${original}: ${limits}`)}\n`,
+  );
   const offer = (resolved: Project): Promise<Fill> =>
     offerFill(context, held, { ...facts, model: resolved.model }, options);
   return { project: { ...written, model }, ...(isFilling && { offerFill: offer }) };
@@ -76,14 +78,15 @@ async function checkProjects(
   const parsed = parseProjectName(original);
   if (!parsed.ok) refuse(`--data-from: ${parsed.error}`);
   const example = `"skein up -p staging --data-from ${original}"`;
-  if (original === project) refuse(`--data-from: give the copy its own name, as in ${example}`);
+  if (original === project)
+    refuse(`--data-from: give the project copy its own name, as in ${example}`);
   if (await client.isDeployer())
     refuse("--data-from reads another project's data, which needs an admin");
   await checkGateSupport(client, [GATES.history]);
   const servicesOf = (name: string) => listStackObjects<Service>(client, "services", name);
   if (!record?.dataFrom && (releases.length > 0 || (await servicesOf(project)).length > 0))
     refuse(
-      `--data-from would replace the data of ${project}, which is not a copy: choose a new name with -p`,
+      `--data-from would replace the data of ${project}, which is not a project copy: choose a new name with -p`,
     );
   if (
     !(await readProjectRecord(client, original))?.state &&

@@ -44,7 +44,7 @@ import { removeContainers, type Adoption } from "./adoption.ts";
 import { planHandover, type Handover, findHandover } from "./handover.ts";
 
 const NO_RECORD =
-  "The managers keep no record of projects, so this deployment has no lock and no history: upgrade them to 0.3.0 or newer\n";
+  "The managers keep no record of projects, so this deployment has no lock and records no release: upgrade them to 0.3.0 or newer\n";
 
 /** Deploys a project as a stack, in dependency order. Resolves when its services are ready. */
 export async function upProject(

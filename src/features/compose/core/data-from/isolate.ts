@@ -12,7 +12,7 @@ import type { Report } from "../report.ts";
 import { serviceLabelsOf } from "../up/service-labels.ts";
 import { withDataNames } from "../project/cluster-names.ts";
 
-export const OVERRIDE = "change it for the copy in a second file (-f)";
+export const OVERRIDE = "change it for the project copy in a second file (-f)";
 
 /** Each also stands for the settings below it. */
 const DROPPED = [
@@ -84,7 +84,7 @@ function checkConfined(
     report.error(
       keyAt(service, key),
       `${path}.${key}`,
-      `gives a copy access to its host: ${OVERRIDE}`,
+      `gives a project copy access to its host: ${OVERRIDE}`,
     );
 }
 

@@ -107,7 +107,7 @@ function replacementOf(
 ): Replacement | undefined {
   const { source, kind, hasFiles, ancestry } = path;
   if (kind === "special" || systemPathKindOf(source) === "socket" || WITH_SOCKETS.test(source)) {
-    reportPath(report, path, `gives a copy access to its host: ${OVERRIDE}`);
+    reportPath(report, path, `gives a project copy access to its host: ${OVERRIDE}`);
     return undefined;
   }
   if (source !== "/tmp" && isOnEveryNode(source, "read")) return undefined;

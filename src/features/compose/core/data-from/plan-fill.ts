@@ -57,7 +57,7 @@ export function planFill(input: FillInput): Result<FillPlan, string> {
   )) {
     const nodes = possibleNodes(services, readLocations(input, services), input);
     if (!nodes.ok)
-      return err(`the copy needs a node for ${volumes.join(", ")}, but ${nodes.error}`);
+      return err(`the project copy needs a node for ${volumes.join(", ")}, but ${nodes.error}`);
     const active = preferActive(nodes.value);
     const nodeFor = (ids: readonly (string | undefined)[]): string =>
       ids.find((id) => active.some((node) => node.id === id)) ?? active[0].id;

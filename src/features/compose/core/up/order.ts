@@ -26,7 +26,7 @@ export function checkOrder({ services, disabledServices }: ProjectModel, report:
       const path = `services.${name}.depends_on`;
       const target = services.get(other);
       if (target && condition !== "service_started" && hasTrigger(serviceLabelsOf(target))) {
-        const remedy = "depend on a copy without the schedule";
+        const remedy = "depend on a second service without the schedule";
         report.error(
           at,
           path,

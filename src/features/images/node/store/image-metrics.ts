@@ -30,11 +30,15 @@ function keptMetrics(tx: ReadTx): readonly MetricFamily[] {
   const [records, view] = [keptImages(tx), keptView(tx)];
   const failed = records.filter((each) => copyProblem(view, each) !== undefined).length;
   return [
-    gauge("skein_kept_images", "Available copies of registries' images.", records.length - failed),
+    gauge(
+      "skein_kept_images",
+      "Available images that the cluster keeps from registries.",
+      records.length - failed,
+    ),
     gauge("skein_kept_images_failed", "Images that the cluster has failed to keep.", failed),
     gauge(
       "skein_kept_images_bytes",
-      "Size of the copies. Shared layers count once.",
+      "Size of the kept images. Shared layers count once.",
       keptBytes(records),
     ),
     gauge("skein_kept_images_limit_bytes", "Limit of that size.", view.limitBytes),

@@ -53,7 +53,7 @@ test.serial(`up: works with or without a record on the manager of ${SOURCE}`, as
   const lacksRecords = RELEASE === "25dc23c";
   for (const line of ["up", "up --with-registry-auth"])
     t.is(
-      (await scene.run(line, 0, daemon.socket)).includes("no lock and no history"),
+      (await scene.run(line, 0, daemon.socket)).includes("no lock and records no release"),
       lacksRecords,
     );
 
