@@ -84,8 +84,8 @@ export const rollback = defineCommand({
   usage: "[OPTIONS] SERVICE",
   summary: "Revert changes to a service's configuration",
   details:
-    "Restores the specification from before the last update. A second rollback undoes the " +
-    "first.",
+    "Restores the specification from before the last update. A second rollback brings that " +
+    "update back. To go further back, use --to.",
   examples: [
     ["skein service rollback web", "Undo the last update and wait"],
     ["skein service rollback --to 3 web", "Return to a revision of skein service history"],
