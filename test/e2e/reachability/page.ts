@@ -18,7 +18,7 @@ export function reachabilityPage(): Promise<string> {
 
 Use this page to find out whether a connection is possible, on hosts without firewall rules of your own.
 
-Suppose that \`web\` and \`db\` share the network \`back\`, and that \`web\` publishes port 8080. \`back\` is an _overlay_, a [network that spans the hosts](networks.md).
+Suppose that \`web\` and \`db\` share the network \`back\`, and that \`web\` publishes port 8080. \`back\` is an [overlay network](networks.md), which spans the hosts.
 
 - \`web\` reaches every port of \`db\`, by name or by address, whichever nodes they run on.
 - A container on another overlay can neither resolve \`db\` nor connect to its address. It reaches \`web\` as any other machine does: at port 8080 of a node.
@@ -27,14 +27,14 @@ Suppose that \`web\` and \`db\` share the network \`back\`, and that \`web\` pub
 
 ## Sources
 
-First find the _source_, the side that opens the connection. A _task_ is one container of a service. The _target_ is the task that is called: here, one on an overlay with IPv6.
-It publishes a port in both possible ways: on the _routing mesh_, by which every node forwards the port over the network \`ingress\`, and with \`mode=host\`, on its own node only.
+First find the source, which opens the connection. The target is the [task](../glossary.md#task) that it calls: here, one on an overlay with IPv6.
+It publishes a port in both possible ways: on the [routing mesh](../glossary.md#routing-mesh), and with \`mode=host\`, on its own node only.
 
 ${table(["source", "meaning"], Object.entries(SOURCES))}
 
 ## What each source reaches
 
-Take the source's column, and the row of the address that it calls. A _virtual IP_ is the one address of a whole service, to which its name resolves.
+Take the source's column, and the row of the address that it calls. A service's name resolves to its virtual IP.
 For example, a task on another overlay cannot call the target's service: the column "other" has "no" in the row "virtual IP".
 
 ${table(["", ...SOURCE_NAMES], rows)}
@@ -43,7 +43,7 @@ ${table(["", ...SOURCE_NAMES], rows)}
 - "Same node" means that the connection works only if the address is on the source's own node. An empty cell is a case that does not apply.
 - A source that reaches a task's address or a virtual IP reaches all of its ports, published or not.
 - A source that reaches a node's address reaches both kinds of published port there, and the host's own programs.
-  The _advertised_ address is the one that the other nodes use, and a _second_ address is another one of that host. \`docker0\` is Docker's default bridge.
+  The other nodes use a host's advertised address, and none uses its second address. \`docker0\` is Docker's default bridge.
 - The DNS rows say whether the source's own resolver answers A and AAAA queries for that name.
 
 ## Exceptions
