@@ -6,8 +6,11 @@ import { encodeReason, reasonIn } from "../status/reasons.ts";
 export const CONFIG_FILE = "caddy.json";
 /** After this, a node gives a reload up. */
 export const RELOAD_LIMIT_MS = 25_000;
-/** Time in which clients leave the previous configuration. The next reload has to wait for it. */
-export const RELOAD_OVERLAP_MS = 1000;
+/**
+ * Time in which clients leave the previous configuration, or a stopping proxy. It outlasts a TLS
+ * handshake with one lost packet. The next reload has to wait for it.
+ */
+export const RELOAD_OVERLAP_MS = 2000;
 
 export interface ReloadReport {
   /** After a failure, the task may serve either configuration, and does not reload again. */

@@ -19,12 +19,7 @@ import {
   stepDuringShutdown,
   type ShutdownPhase,
 } from "../../task/host-shutdown.ts";
-import {
-  RELOAD_OVERLAP_MS,
-  awaitsReload,
-  missingNetworks,
-  reloadReportOf,
-} from "../../../model/proxy/reload.ts";
+import { awaitsReload, missingNetworks, reloadReportOf } from "../../../model/proxy/reload.ts";
 import { isOfProject } from "../../../model/task/project-habits.ts";
 import { isProxy } from "../../../model/proxy/proxy-service.ts";
 import { observe, observeCached } from "./observe.ts";
@@ -307,8 +302,6 @@ export class TaskRunner {
         await permits.run(signal, async () => engine.restart?.(task, signal));
         return undefined;
       case "shutDown":
-        // A proxy that reloads has a shorter shutdown delay, but slow nodes still send it connections.
-        if (reloadReportOf(task.status)) await this.#deps.clock.sleep(RELOAD_OVERLAP_MS, signal);
         // The host waits only for the longest grace period, so all of them must run at once.
         if (this.#shutdownPhase) await engine.shutDown(task, signal);
         else await stopPermits.run(signal, () => engine.shutDown(task, signal));
