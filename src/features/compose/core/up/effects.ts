@@ -52,6 +52,12 @@ function lossesOf({ before, after, isTied }: LabelChange): readonly Effect[] {
     losses.push({ cost: "protection", text: "takes no more points of" });
   if (LABELS.confirm.isSet(before) && !LABELS.confirm.isSet(after))
     losses.push({ cost: "protection", text: "no longer confirms the replies of" });
+  const drops = (label: typeof LABELS.routeAuth | typeof LABELS.routeAllow): boolean =>
+    LABELS.route.isSet(after) && label.isSet(before) && !label.isSet(after);
+  if (drops(LABELS.routeAuth))
+    losses.push({ cost: "protection", text: "removes the password from the routes of" });
+  if (drops(LABELS.routeAllow))
+    losses.push({ cost: "protection", text: "lets every address use the routes of" });
   // Points outlast the label that asked for them.
   if (ordersDeletion(after) && !ordersDeletion(before))
     losses.push({ cost: "history", text: "deletes any points of" });
