@@ -21,7 +21,7 @@ import { prepareHost } from "../../hosts/cli/add-steps.ts";
 import {
   contextHost,
   restoredContextName,
-  selectContext,
+  switchContext,
 } from "../../hosts/cli/cluster-context.ts";
 import type { OpenShell } from "../../hosts/cli/host-shell.ts";
 import { demoteNode, removeLostNode } from "../../hosts/cli/lost-nodes.ts";
@@ -232,7 +232,6 @@ async function selectCluster(
     addresses,
   );
   const host = await contextHost(context, client.host);
-  await selectContext(context, name, host);
-  context.stdout.write(`Selected the context "${name}" (${host}), also for docker.\n`);
+  await switchContext(context, name, host);
   return name;
 }

@@ -103,6 +103,19 @@ export async function offerDocker(context: CommandContext, name: string): Promis
   return (await confirm(context, "Make the cluster docker's default?")) === true;
 }
 
+/** Selects the context, asks on a terminal whether `docker` should follow, and prints the result. */
+export async function switchContext(
+  context: CommandContext,
+  name: string,
+  host: string,
+): Promise<void> {
+  const movesDocker = !(await canOfferDocker(context)) || (await offerDocker(context, name));
+  await selectContext(context, name, host, { movesDocker });
+  context.stdout.write(
+    `Selected the context "${name}" (${host})${movesDocker ? ", also for docker" : ""}\n`,
+  );
+}
+
 /**
  * Returns the name of the context for a restored cluster: one that led to that cluster or to one of
  * `hosts`, or else an unused one. Another cluster's context stays as it is.
@@ -129,7 +142,7 @@ export async function selectContext(
   context: CommandContext,
   name: string,
   host: string,
-  { movesDocker } = { movesDocker: true },
+  { movesDocker }: { readonly movesDocker: boolean },
 ): Promise<void> {
   const { meta, managers } = contextPaths(name, context);
   await rm(managers, { force: true }); // They may be those of another cluster.

@@ -6,12 +6,10 @@ import type { Info } from "../../../cli/engine-api/system.ts";
 import { valueFlag } from "../../../cli/flags/flag.ts";
 import {
   DEFAULT_CONTEXT,
-  canOfferDocker,
   conflictingHost,
   contextHost,
-  offerDocker,
   parseContextName,
-  selectContext,
+  switchContext,
 } from "./cluster-context.ts";
 import { sshArgsOf } from "./logins.ts";
 
@@ -48,12 +46,8 @@ export const connect = defineCommand({
     try {
       if ((await client.get<Info>("/info")).Swarm?.ControlAvailable !== true)
         refuse(`${login} is no manager. Name one, or create a cluster: 'skein node add ${login}'`);
-      const movesDocker = !(await canOfferDocker(context)) || (await offerDocker(context, name));
-      await selectContext(context, name, host, { movesDocker });
+      await switchContext(context, name, host);
       await learnManagers(client, contextPaths(name, context).managers, host);
-      context.stdout.write(
-        `Selected the context "${name}" (${host})${movesDocker ? ", also for docker" : ""}\n`,
-      );
     } finally {
       client.close();
     }
