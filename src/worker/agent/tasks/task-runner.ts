@@ -19,7 +19,7 @@ import {
   stepDuringShutdown,
   type ShutdownPhase,
 } from "../../task/host-shutdown.ts";
-import { awaitsReload, missingNetworks, reloadReportOf } from "../../../model/proxy/reload.ts";
+import { awaitsReload, missingNetworks } from "../../../model/proxy/reload.ts";
 import { isOfProject } from "../../../model/task/project-habits.ts";
 import { isProxy } from "../../../model/proxy/proxy-service.ts";
 import { observe, observeCached } from "./observe.ts";
