@@ -1,4 +1,4 @@
-import { messageOf } from "../../base/errors.ts";
+import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import { makeEngineDescription, type NodeDescription } from "../../model/generated/types.ts";
 import type { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
@@ -16,6 +16,8 @@ export interface NodeDescriberDeps extends Pick<Context, "clock" | "log"> {
 
 /** Docker Engine restarts within 2 to 15 s, and its containers may keep running. */
 const ENGINE_RESTART_MS = 15_000;
+/** A package upgrade stops the engine for longer. With `live-restore`, its containers still serve. */
+const ENGINE_UPGRADE_MS = 30_000;
 const RETRY_MS = 1_000;
 
 /** Produces the node description, with a fallback while the engine is unreachable. */
@@ -62,8 +64,14 @@ export class NodeDescriber {
       this.#unreachableSinceMs ??= startMs;
       this.#cancelRetry?.();
       this.#cancelRetry = clock.after(RETRY_MS, () => described.set());
-      const isRestarting = clock.monotonicMs() - this.#unreachableSinceMs < ENGINE_RESTART_MS;
+      const isRestarting = clock.monotonicMs() - this.#unreachableSinceMs < this.#waitMs(error);
       return isRestarting ? this.#last : describeWithoutEngine();
     }
+  }
+
+  #waitMs(error: unknown): number {
+    const isStopped = errorCodeOf(error) === "unavailable";
+    const hasLiveRestore = this.#last && !LABELS.liveRestore.isSet(this.#last.engine?.labels);
+    return isStopped && hasLiveRestore ? ENGINE_UPGRADE_MS : ENGINE_RESTART_MS;
   }
 }

@@ -37,7 +37,7 @@ test.serial(
     const scene = await Scene.up();
     const [{ home, volumes }, { hostname: standby }] = [scene, await scene.status()];
     await scene.loseEngine(home);
-    await scene.advance(20_000);
+    await scene.advance(18_000);
 
     const output = await runLine(volumes.cluster, "skein volume failover --yes data");
 

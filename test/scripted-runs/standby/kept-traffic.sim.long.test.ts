@@ -3,12 +3,12 @@ import { outageOf } from "../../../src/manager/board/outages/service-outage.ts";
 import { stopDaemon } from "../../simulator/shut-down.ts";
 import { GatedSite } from "./gated-site.ts";
 
-test.serial("stopped engine: for 25 s, the database keeps its traffic and its home", async (t) => {
+test.serial("stopped engine: for 40 s, the database keeps its traffic and its home", async (t) => {
   const site = await GatedSite.up();
 
   site.home.engine.setDown(true);
-  await site.advance(18_000);
-  for (let second = 18; second < 25; second++) {
+  await site.advance(33_000);
+  for (let second = 33; second < 40; second++) {
     t.true(site.isLastResort);
     t.falsy(site.cluster.view((tx) => outageOf(tx, tx.services.byName("db")!)));
     await site.advance(1_000);
@@ -34,7 +34,7 @@ test.serial("stopped engine: the traffic ends if the standby takes no writes", a
   const standby = await site.standby();
 
   site.home.engine.setDown(true);
-  await site.advance(17_000);
+  await site.advance(32_000);
   standby.engine.pools.refusal = "its disk is full";
   await site.advance(8_000);
 

@@ -9,6 +9,7 @@ import { Wake } from "../../../src/system/async/wake.ts";
 import { NodeDescriber } from "../../../src/worker/agent/node-describer.ts";
 import { Scene } from "../../manager/dispatcher/scene.ts";
 import { WorkerHost } from "./scene.ts";
+import { OperationalError } from "../../../src/base/errors.ts";
 
 const MISSING = "Docker Engine does not answer";
 const describeWithoutEngine = (): ReturnType<typeof makeNodeDescription> =>
@@ -46,6 +47,34 @@ test.serial(
     t.is(scene.node("n1").description?.engine?.labels[LABELS.engineMissing.key], undefined);
   },
 );
+
+for (const [engine, labels, code, state] of [
+  ["is stopped, with live-restore", {}, "unavailable", "READY"],
+  [
+    "is stopped, without live-restore",
+    { [LABELS.liveRestore.key]: "false" },
+    "unavailable",
+    "DOWN",
+  ],
+  ["hangs", {}, "deadlineExceeded", "DOWN"],
+] as const) {
+  test.serial(`agent: a node is ${state} after 40 s if its engine ${engine}`, async (t) => {
+    const { scene, worker } = await begin();
+    const description = makeNodeDescription({ engine: makeEngineDescription({ labels }) });
+    const describe = (): Promise<typeof description> =>
+      worker.isEngineUp
+        ? Promise.resolve(description)
+        : Promise.reject(new OperationalError(code, MISSING));
+    worker.extraDeps = { describe, describeWithoutEngine };
+    await worker.start();
+    await scene.sim.runUntil(() => scene.stateOf("n1") === "READY", 5_000, "a session");
+
+    worker.isEngineUp = false;
+    await scene.sim.advance(40_000); // The next description is due within 20 s.
+
+    t.is(scene.stateOf("n1"), state);
+  });
+}
 
 test.serial("agent: a daemon that starts before its engine keeps its node's state", async (t) => {
   const { scene, worker } = await begin();
