@@ -38,7 +38,7 @@ rigTest("readme: its Compose file serves the tutorial's site, and has a standby"
   const output = await scene.sh(`exec 2>&1\n${commands}`);
 
   t.log(output);
-  t.notRegex(output, /warning/i);
+  t.notRegex(output, /^WARNING/m);
   t.regex(await scene.sh("skein volume ls --format '{{.Standby}}'"), /^host\d/);
   const site = `--resolve shop.internal:443:${scene.systems[1]!.host.address} https://shop.internal`;
   const visit = `skein proxy cert root > ../root.pem; curl -sS --noproxy '*' --cacert ../root.pem ${site}`;
