@@ -1,3 +1,4 @@
+import type { IncidentJson } from "../../../src/api/json/incident-json.ts";
 import {
   SLOW_PAGE_SECONDS,
   isServed,
@@ -8,7 +9,7 @@ import {
   spanOf,
   type Outage,
 } from "./costs.ts";
-import { SITES, type Evidence, type Span } from "./evidence.ts";
+import { SITES, type Evidence, type Span, type Visit } from "./evidence.ts";
 
 /** Skein must notice within this time that a site has failed, or works again. */
 export const NOTICE_MS = 30_000;
@@ -114,10 +115,17 @@ function incidents(evidence: Evidence): readonly string[] {
 }
 
 function waits({ visits, survey }: Evidence): readonly string[] {
+  return uncountedWaits(visits, survey.incidents);
+}
+
+export function uncountedWaits(
+  visits: readonly Visit[],
+  recorded: readonly IncidentJson[],
+): readonly string[] {
   return visits
     .filter((visit) => isServed(visit) && lengthOf(visit) > NOTICE_MS)
     .flatMap((visit) => {
-      const own = survey.incidents.filter(({ Start, End }) => overlaps(spanOf(Start, End), visit));
+      const own = recorded.filter(({ Start, End }) => overlaps(spanOf(Start, End), visit));
       if (!own[0] || own.some(({ Requests }) => (Requests?.Waited ?? 0) > 0)) return [];
       return `visitors waited, but the incident "${own[0].Cause}" counts none`;
     });

@@ -7,6 +7,7 @@ import { SITES, type Evidence, type Survey, type Visit } from "./evidence.ts";
 import { rolesOf, takeSurvey, watchStatus } from "./observe.ts";
 import { awaitStandby, restoreService } from "./recover.ts";
 import { Step, type Production, type YearEvent } from "./step.ts";
+import { NOTICE_MS, uncountedWaits } from "./truth.ts";
 import { burdens } from "./upkeep.ts";
 
 export interface Verdict {
@@ -44,6 +45,7 @@ export class Year {
       await restoreService(step, servers, errors);
       servedMs = Date.now();
       await awaitStandby(step, servedMs);
+      await this.#awaitCounts(step);
     });
     const evidence = {
       ...(await this.#collect(step)),
@@ -61,6 +63,16 @@ export class Year {
     this.#visits = evidence.visits;
     const failures = errors.map((error) => ({ check: "event", text: messageOf(error) }));
     return { evidence, findings: [...failures, ...findings] };
+  }
+
+  /** The proxies' counts reach an incident some time after their requests have ended. */
+  async #awaitCounts(step: Step): Promise<void> {
+    const { visitors, laptop } = this.#production;
+    const areCounted = async (): Promise<boolean> => {
+      const incidents = await laptop.incidents().catch(() => []);
+      return uncountedWaits(visitors.since(this.#startMs), incidents).length === 0;
+    };
+    await step.within(NOTICE_MS / 1000, areCounted, 3);
   }
 
   async #collect(step: Step): Promise<Omit<Evidence, "allowance" | "servedMs" | "statuses">> {
