@@ -187,8 +187,9 @@ async function complete(
   const { client, stdout } = context;
   const [isRestoring, isResumed] = [stage !== "complete", stage !== "other"];
   const hosts = withPredecessors(probed, await client.get<Node[]>("/nodes"), isRestoring);
+  const asking = options.yes === true ? { ...context, ask: undefined } : context;
   // The plan's refusals advise commands for this cluster.
-  const selected = isResumed ? undefined : await selectCluster(context, open, hosts);
+  const selected = isResumed ? undefined : await selectCluster(asking, open, hosts);
   const plan = await planHosts(context, open, {
     ...options,
     hosts,
@@ -199,7 +200,7 @@ async function complete(
   stdout.write(`\n${addPlanLines(plan).join("\n")}\n`);
   if (options.query["dryRun"] === true) return;
   if (isResumed) await askToContinue(context, options);
-  const name = selected ?? (await selectCluster(context, open, hosts));
+  const name = selected ?? (await selectCluster(asking, open, hosts));
   const contentsOf = await loadPackagesOf(context, plan, { needsRestic: true });
   await addHosts(context, open, { ...options, plan, contentsOf });
   const replaced = hosts.flatMap(({ replaces }) => replaces ?? []);
