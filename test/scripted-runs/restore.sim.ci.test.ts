@@ -32,7 +32,7 @@ for (const fate of ["lost", "removed"]) {
     await scene.advance(60_000);
     if (fate === "removed") await volumes.do(() => cluster.operator.removeNode(volumes.idOf(home)));
 
-    await t.throwsAsync(volumes.setHome("data"), { message: /would delete the standby copy/ });
+    await t.throwsAsync(volumes.setHome("data"), { message: /would delete the standby/ });
     for (const name of VOLUMES) await volumes.setHome(name, hostname);
     await scene.advance(60_000);
 

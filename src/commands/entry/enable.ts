@@ -47,11 +47,11 @@ export const enable = defineCommand({
     "To change a setting or the credentials, repeat the whole command.",
   examples: [
     [
-      "skein entry enable cloudflare --zone example.org --proxied --credentials-file token.txt",
+      "skein entry enable cloudflare --zone example.org --proxied --credentials-file ../token.txt",
       "Send visitors through Cloudflare",
     ],
     [
-      "skein entry enable nsupdate --zone example.org --server ns1.example.org --credentials-file key.conf",
+      "skein entry enable nsupdate --zone example.org --server ns1.example.org --credentials-file ../key.conf",
       "Use your own name server",
     ],
     ["skein entry enable keepalived --address 192.168.1.50", "Share one address in a LAN"],

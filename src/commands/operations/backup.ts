@@ -32,7 +32,7 @@ export const exportState = defineCommand({
     "networks, nodes, join tokens and the root key, but no volumes or images.",
   examples: [
     ["skein swarm export swarm.backup", "Ask for a passphrase"],
-    ["skein swarm export --key-file backup.key swarm.backup", "For a script"],
+    ["skein swarm export --key-file ../backup.key swarm.backup", "For a script"],
   ],
   seeAlso: [
     "skein backup enable   back up the state with the volumes and images, on a schedule",

@@ -17,7 +17,7 @@ const verify = defineCommand({
     "For a file from 'skein swarm export', the command checks every byte itself, without a daemon.",
   examples: [
     ["skein backup verify", "Check the state, the images and all volumes"],
-    ["skein backup verify --key-file backup.key swarm.backup", "Check a state file and its key"],
+    ["skein backup verify --key-file ../backup.key swarm.backup", "Check a state file and its key"],
   ],
   seeAlso: ["skein backup ls   show what is saved"],
   arity: { least: 0, most: Infinity },

@@ -35,14 +35,14 @@ export const restore = defineCommand({
     "With --adopt, --from and hosts, it installs Skein on them over SSH, and restores the state, the " +
     "images and the volumes. Each host takes the place of the lost node with its name. Without hosts, " +
     "it restores on the selected machine, which becomes the only manager. Without --adopt, the result " +
-    "is an independent copy that starts all services again. With --from, it continues if it is repeated.",
+    "is a second cluster that starts all services again. With --from, it continues if it is repeated.",
   examples: [
     [
-      "skein restore --adopt --from /mnt/backups --key-file backup.key root@a root@b root@c",
+      "skein restore --adopt --from /mnt/backups --key-file ../backup.key root@a root@b root@c",
       "Recover from the loss of all hosts",
     ],
     [
-      "skein restore --rehearse root@spare --from /mnt/backups --key-file backup.key",
+      "skein restore --rehearse root@spare --from /mnt/backups --key-file ../backup.key",
       "Prove that the backups work",
     ],
     ["skein restore --adopt --dry-run swarm.backup", "List the workers that can be adopted"],

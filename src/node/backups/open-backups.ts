@@ -59,7 +59,7 @@ async function pinImages({ store }: Manager, pin: BlobPin): Promise<readonly str
     ...storedImages(tx).map((image) => ({ image, name: imageKey(image) })),
     ...keptImages(tx).flatMap(({ copy, source }) =>
       copy && !copy.unusedSince
-        ? { image: copy, name: `the kept copy of ${textBefore(source, "@")}` }
+        ? { image: copy, name: `the kept image ${textBefore(source, "@")}` }
         : [],
     ),
   ]);

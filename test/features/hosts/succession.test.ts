@@ -182,6 +182,6 @@ test("standbyRefusal: a complete standby copy is not replaced by a backup", (t) 
       makeVolumeSummary({ name: "db", standby: makeStandbyStatus({ hostname: "b", copiedMs }) }),
     ]);
 
-  t.regex(refusalWith(1) ?? "", /^b has a standby copy of db.*skein volume failover db/);
+  t.regex(refusalWith(1) ?? "", /^b has a standby of db.*skein volume failover db/);
   t.is(refusalWith(0), undefined);
 });

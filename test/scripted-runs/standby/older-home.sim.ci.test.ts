@@ -90,7 +90,7 @@ for (const [title, options] of Object.entries<Options>({
     t.deepEqual(starts, []);
     t.regex(await problem(), /run "skein volume failover data" to use the copy on w/);
     t.regex(await scene.explain("db"), /"skein volume failover data"/);
-    t.regex(await scene.importVolume("data", "other"), /would delete the standby copy/);
+    t.regex(await scene.importVolume("data", "other"), /would delete the standby/);
     await runLine(scene.cluster, "skein volume failover --yes --detach data");
     await sim.advance(40_000);
     t.deepEqual([starts, await problem()], [["new"], ""]);

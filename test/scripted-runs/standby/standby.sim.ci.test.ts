@@ -365,8 +365,7 @@ test.serial("standby: no command or advice deletes the only copy within reach", 
   const scene = await Scene.up(databaseSpec("manual"));
   const { volumes } = scene;
   const { hostname: standby } = await scene.status();
-  const refusal =
-    /would delete the standby copy of volume data: first run "skein volume failover data"/;
+  const refusal = /would delete the standby of volume data: first run "skein volume failover data"/;
   await volumes.lose(scene.home);
 
   t.notRegex(volumes.waitOf("db"), /forget|import/);

@@ -22,7 +22,7 @@ export const enable = defineCommand({
     "a private key and the server's lines of known_hosts.",
   examples: [
     [
-      "skein backup enable s3:https://s3.example.com/shop --credentials-file s3.env",
+      "skein backup enable s3:https://s3.example.com/shop --credentials-file ../s3.env",
       "Back up every night",
     ],
     ["skein backup enable --schedule @hourly --keep hourly=24,daily=30", "Back up more often"],

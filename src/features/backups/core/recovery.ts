@@ -76,5 +76,5 @@ export function standbyRefusal(lostVolumes: readonly VolumeSummary[]): string | 
   }
   const { name, standby } = lostVolumes.find((each) => (each.standby?.copiedMs ?? 0) > 0) ?? {};
   if (name === undefined || !standby) return undefined;
-  return `${standby.hostname} has a standby copy of ${name}. First run 'skein volume failover ${name}', or 'skein volume restore ${name}' if that copy is lost too`;
+  return `${standby.hostname} has a standby of ${name}. First run 'skein volume failover ${name}', or 'skein volume restore ${name}' if that copy is lost too`;
 }

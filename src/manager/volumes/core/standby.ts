@@ -209,7 +209,7 @@ export function isPromotedOn(view: VolumeView, nodeId: string, name: string): bo
 /** Says why the volume must not get other data yet. */
 export function lastCopyProblem(view: VolumeView, name: string): string | undefined {
   const advice = lastCopyAdviceOf(view, name);
-  return advice && `this would delete the standby copy of volume ${name}: first ${advice}`;
+  return advice && `this would delete the standby of volume ${name}: first ${advice}`;
 }
 
 /** Returns each group's status under the name of its first volume. A volume that the copy lacks has its own. */

@@ -58,5 +58,5 @@ function survivorWarning(view: VolumeView, { name, snapshot }: ChosenBackup): st
 function standbyWarning(view: VolumeView, { name, snapshot }: ChosenBackup): string {
   const { copiedMs = 0, hostname = "" } = standbyStatusOf(view, name) ?? {};
   if (!isLost(view, name) || copiedMs <= snapshot.timeMs) return "";
-  return `the restore gives up the newer standby copy from ${instantText(copiedMs)} on ${hostname}, which is down`;
+  return `the restore gives up the newer standby from ${instantText(copiedMs)} on ${hostname}, which is down`;
 }
