@@ -25,7 +25,8 @@ for (const fate of ["lost", "removed"]) {
     const scene = await Scene.up(databaseSpec("manual"));
     const { volumes, home } = scene;
     const { cluster } = volumes;
-    const [{ hostname }, backup] = [await scene.status(), await backupOf(cluster)];
+    const { hostname } = await scene.status();
+    const backup = await backupOf(cluster);
     t.is(await volumes.move("data", hostname), "");
     scene.machine(home).losePower();
     await restore(cluster, backup);
@@ -45,7 +46,8 @@ for (const fate of ["lost", "removed"]) {
 test.serial("restore: the advice leads to a volume that has moved past its standby", async (t) => {
   const scene = await Scene.up(databaseSpec("manual", ["data"]));
   const { volumes, home } = scene;
-  const [{ hostname }, backup] = [await scene.status(), await backupOf(volumes.cluster)];
+  const { hostname } = await scene.status();
+  const backup = await backupOf(volumes.cluster);
   const third = ["w1", "w2", "w3"].find((host) => host !== home && host !== hostname);
   t.is(await volumes.move("data", third), "");
   scene.machine(home).losePower();

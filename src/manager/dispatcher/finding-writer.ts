@@ -49,7 +49,8 @@ export class FindingWriter {
   }
 
   onChange(change: Change): void {
-    const [observations, { clock }] = [this.#observations, this.#deps];
+    const observations = this.#observations;
+    const { clock } = this.#deps;
     if (change.kind === "node" && change.action === "remove") observations.forget(change.object.id);
     if (change.action !== "update") return;
     if (change.kind === "node") {
@@ -91,7 +92,8 @@ export class FindingWriter {
       return nodes;
     });
     for (const node of written) {
-      const [finding, fields] = [findingOf(node), { nodeId: node.id, hostname: displayName(node) }];
+      const finding = findingOf(node);
+      const fields = { nodeId: node.id, hostname: displayName(node) };
       const reason = finding?.symptoms.map(({ kind }) => kind).join(",");
       if (!finding) log.info("node has no finding any more", fields);
       else if (finding.returnsAtMs !== undefined) log.info("unfit node is recovering", fields);

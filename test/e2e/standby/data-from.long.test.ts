@@ -24,7 +24,8 @@ rigTest(
   "data-from: a copy has the data, and reaches neither a mail server nor the original's files",
   async (t) => {
     await using cluster = await Cluster.up({ hosts: 2 }, { managers: 1, nodes: 1 });
-    const [scene, outside] = [new StandbyScene(cluster, 1), cluster.rig.host(2)];
+    const scene = new StandbyScene(cluster, 1);
+    const outside = cluster.rig.host(2);
     await outside.docker("run", "-d", "--network", "host", IMAGE, "sh", "-c", MAIL_SERVER);
     const folder = await ProjectFolder.create(scene.manager, "shop");
     const shell = (project: string, script: string) =>

@@ -14,7 +14,8 @@ import { blobsOf } from "../../simulator/blobs.ts";
 import { KeptScene, pinned, projectSpec } from "./kept-scene.ts";
 import { imageOf } from "./scene.ts";
 
-const [DB, WEB] = [pinned("db"), pinned("web")];
+const DB = pinned("db");
+const WEB = pinned("web");
 
 test.serial(
   "kept images: the manager with the task copies once, and no service changes",
@@ -44,7 +45,8 @@ test.serial(
     scene.isRefused = ({ needsProof }) => needsProof;
     await scene.deploy(projectSpec("shop_db", DB, "w1", "login"));
     await scene.deploy(projectSpec("blog_db", DB, "w2"));
-    const [shop, blog] = [scene.idOf("shop_db"), scene.idOf("blog_db")];
+    const shop = scene.idOf("shop_db");
+    const blog = scene.idOf("blog_db");
     const forged = makeKeptImage({ ...scene.attempts[0]?.job.id, copy: imageOf("x").record });
 
     for (const id of [shop, blog, ""]) t.false(await scene.finds("w2", id, DB));

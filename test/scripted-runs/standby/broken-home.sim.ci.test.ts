@@ -8,7 +8,8 @@ test.serial(
   "dead engine: the standby takes over when the lease has run out, even without rounds",
   async (t) => {
     const scene = await Scene.up();
-    const [{ home }, { hostname: standby }] = [scene, await scene.status()];
+    const { home } = scene;
+    const { hostname: standby } = await scene.status();
 
     await scene.loseEngine(home);
     scene.machine(standby).engine.pools.refusal = "its disk is full";
@@ -35,7 +36,8 @@ test.serial(
   "dead engine: volume failover names the lease that it waits for, and ends",
   async (t) => {
     const scene = await Scene.up();
-    const [{ home, volumes }, { hostname: standby }] = [scene, await scene.status()];
+    const { home, volumes } = scene;
+    const { hostname: standby } = await scene.status();
     await scene.loseEngine(home);
     await scene.advance(18_000);
 

@@ -160,7 +160,8 @@ test.serial("older home: one of release 0.4 does not overwrite its standby", asy
 test.serial("older home: pools of release 0.4 and a restored store raise no alarm", async (t) => {
   const scene = await Scene.up();
   const { cluster } = scene.volumes;
-  const [{ home }, { hostname }] = [scene, await scene.status()];
+  const { home } = scene;
+  const { hostname } = await scene.status();
   const backup = await cluster.sim.finish(backUp(cluster.managers[0]!));
   await scene.advance(30_000);
   const bases: (string | undefined)[] = [];
@@ -180,7 +181,8 @@ test.serial("older home: pools of release 0.4 and a restored store raise no alar
 
 test.serial("older home: a standby that goes back in time is copied again", async (t) => {
   const scene = await Scene.up();
-  const [{ home }, standby] = [scene, scene.machine((await scene.status()).hostname)];
+  const { home } = scene;
+  const standby = scene.machine((await scene.status()).hostname);
   const image = takeImage(standby);
   await scene.advance(30_000);
 

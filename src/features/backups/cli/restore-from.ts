@@ -41,7 +41,8 @@ export async function restoreFrom(
   confirm: () => Promise<void>,
 ): Promise<void> {
   const { client, stdout } = context;
-  const [dryRun, adopt] = [options.query["dryRun"] === true, options.query["adopt"] === true];
+  const dryRun = options.query["dryRun"] === true;
+  const adopt = options.query["adopt"] === true;
   if ((await stageOf(context, options)) === "restoring") {
     stdout.write("The state is already restored. Continuing with the volumes.\n");
   } else {
@@ -83,7 +84,8 @@ export async function readSource(
   options: RestoreFromOptions,
   confirm: () => Promise<void>,
 ): Promise<unknown> {
-  const [location, point] = [locationOf(options), pointOf(context, options)];
+  const location = locationOf(options);
+  const point = pointOf(context, options);
   const credentials = await credentialsOf(context, options);
   const problem = locationProblem(location, credentials);
   if (problem !== undefined) refuse(problem);

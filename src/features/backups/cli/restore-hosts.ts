@@ -185,7 +185,8 @@ async function complete(
   stage: Stage,
 ): Promise<void> {
   const { client, stdout } = context;
-  const [isRestoring, isResumed] = [stage !== "complete", stage !== "other"];
+  const isRestoring = stage !== "complete";
+  const isResumed = stage !== "other";
   const hosts = withPredecessors(probed, await client.get<Node[]>("/nodes"), isRestoring);
   const asking = options.yes === true ? { ...context, ask: undefined } : context;
   // The plan's refusals advise commands for this cluster.

@@ -55,7 +55,8 @@ export function unnamedNodes(
 /** Takes services that were listed with their status. */
 export function startWait(services: readonly Service[]): string | undefined {
   const short = services.filter(isLasting).flatMap(({ ID, Spec, ServiceStatus: status }) => {
-    const [running, desired] = [status?.RunningTasks ?? 0, status?.DesiredTasks ?? 0];
+    const running = status?.RunningTasks ?? 0;
+    const desired = status?.DesiredTasks ?? 0;
     return running < desired ? `${Spec.Name ?? ID} runs ${running} of ${desired} tasks` : [];
   });
   return short.length > 0 ? short.sort().join(", ") : undefined;

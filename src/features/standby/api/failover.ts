@@ -14,7 +14,8 @@ export function failoverRoute(node: Pick<NodeControl, "control">): ApiRoute {
     query: { copy: stringParameter("ID of a surviving copy to use instead of the standby.") },
     answers: returns("The volume.", volumeSummary.schema),
     handle: async (request) => {
-      const [name, poolId] = [param(request, "name"), request.query.get("copy")];
+      const name = param(request, "name");
+      const poolId = request.query.get("copy");
       const call =
         poolId === null
           ? node.control().unary(VolumesService.FailOver, { name }, optionsOf(request))

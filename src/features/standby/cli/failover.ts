@@ -55,7 +55,8 @@ export const failoverCommand = defineCommand({
     if (!standby) refuse(`Volume ${name} has no standby: see "skein volume ls"`);
     const lack = standby.problem || `volume ${name} has no complete copy yet`;
     if (standby.copiedMs === 0) refuse(escapeForTerminal(stdout, `Cannot fail over: ${lack}`));
-    const [volumes, former] = [standby.volumes.join(", "), homeOf(before)?.hostname ?? ""];
+    const volumes = standby.volumes.join(", ");
+    const former = homeOf(before)?.hostname ?? "";
     const age = humanDuration(clock.wallMs() - standby.copiedMs).toLowerCase();
     print(
       `The copy of ${volumes} on ${standby.hostname} is from ${instantText(standby.copiedMs)}, ${age} ago.`,

@@ -93,7 +93,8 @@ export function standbyGroups(view: VolumeView): readonly StandbyGroup[] {
 
 function seedOf(view: VolumeView, uses: UsesByName, name: string, nodeId: string): Seed {
   const members = membersOf(view, uses, name, nodeId);
-  const [mode, node] = [keptModeOf(view, members), view.nodes.get(nodeId)];
+  const mode = keptModeOf(view, members);
+  const node = view.nodes.get(nodeId);
   const project =
     refusalOf(view, members) === undefined ? commonProjectOf(members.services) : undefined;
   // A service that has just joined the pool must not keep the others from failing over.
@@ -148,7 +149,8 @@ function describe(
 }
 
 function membersOf(view: VolumeView, uses: UsesByName, seed: string, homeId: string): Members {
-  const [names, services] = [new Set([seed]), new Set<Service>()];
+  const names = new Set([seed]);
+  const services = new Set<Service>();
   for (const name of names) {
     for (const [service, mounted] of mountsBeside(view, name, uses.get(name) ?? [])) {
       services.add(service);
@@ -189,7 +191,8 @@ function refusalOf(view: VolumeView, { names, services }: Members): string | und
   const isDeployers = ({ spec }: Service): boolean =>
     LABELS.confined.isSet(spec.annotations.labels);
   const own = services.filter((service) => !isDeployers(service));
-  const [allowed, wanted] = [modeOf(own), modeOf(services)];
+  const allowed = modeOf(own);
+  const wanted = modeOf(services);
   const [other] = allowed === wanted || isStandbyMode(allowed) ? [] : own;
   const label = isStandbyMode(wanted) ? LABELS.standby : LABELS.history;
   return (

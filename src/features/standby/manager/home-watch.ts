@@ -66,10 +66,8 @@ export class HomeWatch {
 
   async #check(nodeId: string, signal: AbortSignal): Promise<void> {
     const { store, clock, relay } = this.#term;
-    const [stored, nowMs] = [
-      store.view((tx) => AWAITED_HOMES.get(tx, nodeId)),
-      clock.monotonicMs(),
-    ];
+    const stored = store.view((tx) => AWAITED_HOMES.get(tx, nodeId));
+    const nowMs = clock.monotonicMs();
     if (!stored) return;
     const known = this.#waits.get(nodeId);
     const wait =

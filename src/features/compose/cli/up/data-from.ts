@@ -33,7 +33,8 @@ export async function openCopy(
   options: DataFromOptions,
 ): Promise<OpenedCopy> {
   const { client, stderr } = context;
-  const [{ name: project }, isFilling] = [written, options.dataFrom !== undefined];
+  const { name: project } = written;
+  const isFilling = options.dataFrom !== undefined;
   const original = options.dataFrom ?? held.record?.dataFrom ?? "";
   if (!isFilling && original === "") return { project: written };
   if (isFilling) await checkProjects(context, held, project, original);

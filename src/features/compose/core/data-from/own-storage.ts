@@ -56,7 +56,8 @@ export function withOwnStorage(
   facts: StorageFacts,
   report: Report,
 ): OwnStorage {
-  const [volumes, sources] = [new Map(model.volumes), new Map<string, string>()];
+  const volumes = new Map(model.volumes);
+  const sources = new Map<string, string>();
   const own = (use: VolumeUse, key: string): VolumeUse => {
     const path = facts.paths.find((each) => each.use === use);
     if (!path) {
@@ -70,7 +71,8 @@ export function withOwnStorage(
     }
     const found = replacementOf(path, facts, report);
     if (!found) return { ...use, read_only: true };
-    const [{ at, target, read_only: isReadOnly = false }, { name, source }] = [use, found];
+    const { at, target, read_only: isReadOnly = false } = use;
+    const { name, source } = found;
     volumes.set(name, { at, name });
     if (source !== undefined) sources.set(name, source);
     const subpath = holdsSingleFile(name) ? SINGLE_FILE : found.subpath;

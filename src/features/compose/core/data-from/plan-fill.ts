@@ -51,7 +51,8 @@ export function ownVolumeNames(
 
 /** Puts each copy on a node that has the point, if the constraints allow: preferably the standby, which serves no client. */
 export function planFill(input: FillInput): Result<FillPlan, string> {
-  const [fills, empty] = [[] as VolumeFill[], [] as string[]];
+  const fills = [] as VolumeFill[];
+  const empty = [] as string[];
   for (const { services, volumes } of groupsBy(input.model, (each) =>
     ownVolumeNames(input, [each]),
   )) {

@@ -27,7 +27,8 @@ export function imageMetrics(tx: ReadTx, nodeId: string): readonly MetricFamily[
 }
 
 function keptMetrics(tx: ReadTx): readonly MetricFamily[] {
-  const [records, view] = [keptImages(tx), keptView(tx)];
+  const records = keptImages(tx);
+  const view = keptView(tx);
   const failed = records.filter((each) => copyProblem(view, each) !== undefined).length;
   return [
     gauge(

@@ -88,7 +88,8 @@ export class BtrfsPoints implements PointStore {
     input: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<void> {
-    const [{ file, subvolumes, room, pointWrites }, { point }] = [this.#poolOf(poolId), transfer];
+    const { file, subvolumes, room, pointWrites } = this.#poolOf(poolId);
+    const { point } = transfer;
     const keep = (path: string): Promise<void> =>
       pointWrites.run(async () => {
         if (await this.#index(poolId, point, path))
@@ -105,7 +106,8 @@ export class BtrfsPoints implements PointStore {
 
   /** Describes a point that will be taken of `source`. Returns false if it exists. */
   async #index(poolId: string, point: Point, source: string): Promise<boolean> {
-    const [names, points] = [await volumeNamesIn(source), await this.list(poolId)];
+    const names = await volumeNamesIn(source);
+    const points = await this.list(poolId);
     if (points.some(({ id }) => id === point.id)) return false;
     const path = join(this.#poolOf(poolId).file.mountPoint, INDEX_FILE);
     await writeFileAtomically(path, JSON.stringify([...points, { ...point, names }]), "open");

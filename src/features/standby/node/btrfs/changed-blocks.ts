@@ -55,10 +55,8 @@ class WriteFilter {
     // The range has every command that creates or renames an entry.
     if ((type >= COMMAND.mkfile && type <= COMMAND.link) || type === COMMAND.truncate)
       this.#changedPaths.add(path);
-    const [data, offset] = [
-      attributes.get(ATTRIBUTE.data),
-      attributes.get(ATTRIBUTE.offset)?.readBigUInt64LE(),
-    ];
+    const data = attributes.get(ATTRIBUTE.data);
+    const offset = attributes.get(ATTRIBUTE.offset)?.readBigUInt64LE();
     if (type !== COMMAND.write || !data || offset === undefined) return [bytes];
     if (offset > Number.MAX_SAFE_INTEGER || this.#isChanged(path)) return [bytes];
     const before = await this.#base.read(path, Number(offset), data.length);

@@ -29,7 +29,8 @@ export async function checkReserved(path: string): Promise<void> {
 
 /** Reserves the blocks that a trim or a sparse copy has released, if the host can spare them. */
 export async function fillHoles(path: string, signal: AbortSignal): Promise<void> {
-  const [{ size, blocks }, host] = [await stat(path), await hostSpaceOf(path)];
+  const { size, blocks } = await stat(path);
+  const host = await hostSpaceOf(path);
   const holeBytes = size - blocks * BLOCK_BYTES;
   if (holeBytes <= 0 || holeBytes > spareBytesOf(host)) return;
   const stepBytes = Math.ceil((host.freeBytes - holeBytes) / 2);

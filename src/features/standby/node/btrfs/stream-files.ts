@@ -32,7 +32,8 @@ export function changedRanges(
 ): readonly (readonly [number, number])[] {
   const ranges: [number, number][] = [];
   for (let start = 0; start < after.length; start += BLOCK_BYTES) {
-    const [end, last] = [Math.min(start + BLOCK_BYTES, after.length), ranges.at(-1)];
+    const end = Math.min(start + BLOCK_BYTES, after.length);
+    const last = ranges.at(-1);
     if (before.subarray(start, end).equals(after.subarray(start, end))) continue;
     if (last?.[1] === start) last[1] = end;
     else ranges.push([start, end]);
