@@ -188,9 +188,8 @@ async function complete(
   const isRestoring = stage !== "complete";
   const isResumed = stage !== "other";
   const hosts = withPredecessors(probed, await client.get<Node[]>("/nodes"), isRestoring);
-  const asking = options.yes === true ? { ...context, ask: undefined } : context;
   // The plan's refusals advise commands for this cluster.
-  const selected = isResumed ? undefined : await selectCluster(asking, open, hosts);
+  const selected = isResumed ? undefined : await selectCluster(context, open, hosts, options);
   const plan = await planHosts(context, open, {
     ...options,
     hosts,
@@ -201,7 +200,7 @@ async function complete(
   stdout.write(`\n${addPlanLines(plan).join("\n")}\n`);
   if (options.query["dryRun"] === true) return;
   if (isResumed) await askToContinue(context, options);
-  const name = selected ?? (await selectCluster(asking, open, hosts));
+  const name = selected ?? (await selectCluster(context, open, hosts, options));
   const contentsOf = await loadPackagesOf(context, plan, { needsRestic: true });
   await addHosts(context, open, { ...options, plan, contentsOf });
   const replaced = hosts.flatMap(({ replaces }) => replaces ?? []);
@@ -223,6 +222,7 @@ async function selectCluster(
   context: CommandContext,
   open: OpenShell,
   hosts: readonly ProbedHost[],
+  { yes }: Options,
 ): Promise<string> {
   const { client } = context;
   const addresses: string[] = [];
@@ -234,6 +234,6 @@ async function selectCluster(
     addresses,
   );
   const host = await contextHost(context, client.host);
-  await switchContext(context, name, host);
+  await switchContext(context, name, host, yes);
   return name;
 }

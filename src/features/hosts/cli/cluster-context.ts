@@ -108,8 +108,9 @@ export async function switchContext(
   context: CommandContext,
   name: string,
   host: string,
+  yes = false,
 ): Promise<void> {
-  const movesDocker = !(await canOfferDocker(context)) || (await offerDocker(context, name));
+  const movesDocker = yes || !(await canOfferDocker(context)) || (await offerDocker(context, name));
   await selectContext(context, name, host, { movesDocker });
   context.stdout.write(
     `Selected the context "${name}" (${host})${movesDocker ? ", also for docker" : ""}\n`,
