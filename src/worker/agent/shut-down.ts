@@ -1,3 +1,4 @@
+import { Mount_Type, type Task } from "../../model/generated/types.ts";
 import { stopMsOf } from "../../model/task/hooks.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Context } from "../../system/context.ts";
@@ -58,15 +59,28 @@ export async function shutDown(
   const limitMs = Math.max(0, ...started.map(stopMsOf)) + KILL_MS;
   await hooks.extendTimeout?.(limitMs);
   tasks.enterShutdown("stopping");
-  await within(clock, limitMs, () => !tasks.delaysShutdown, signal);
-  const count = tasks.tasks.filter(isStoppedWithHost).length;
-  if (count > 0) log.warn("the engine has not stopped all tasks", { count });
-  if (sessions.isShutdownStored) {
-    await within(clock, MANAGERS_MS, () => !reporter.hasUnsent, signal);
-    if (pools && !(await within(clock, LAST_ROUND_MS, pools.watchSends(), signal)))
+  const endMs = clock.monotonicMs() + limitMs;
+  const untilReported = async (isAwaited: (task: Task) => boolean): Promise<void> => {
+    const hasStopped = (): boolean => !tasks.delayingShutdown.some(isAwaited);
+    await within(clock, endMs - clock.monotonicMs(), hasStopped, signal);
+    if (sessions.isShutdownStored)
+      await within(clock, MANAGERS_MS, () => !reporter.hasUnsent, signal);
+  };
+  if (pools) {
+    // The proxy stops only once its waiting requests have ended, and they wait for this round.
+    await untilReported(mountsDisk);
+    const isStored = sessions.isShutdownStored;
+    if (isStored && !(await within(clock, LAST_ROUND_MS, pools.watchSends(), signal)))
       log.warn("a standby has not received the last writes");
   }
+  await untilReported(() => true);
+  const count = tasks.tasks.filter(isStoppedWithHost).length;
+  if (count > 0) log.warn("the engine has not stopped all tasks", { count });
   await clock.sleep(COMMIT_MS, signal);
+}
+
+function mountsDisk({ spec }: Task): boolean {
+  return spec.container?.mounts.some(({ type }) => type !== Mount_Type.TMPFS) === true;
 }
 
 async function within(

@@ -1,5 +1,6 @@
 import test from "ava";
 import { shutDown } from "../../simulator/shut-down.ts";
+import { mounting } from "../../support/volumes.ts";
 import { Scene } from "./scene.ts";
 
 test.serial("hand-over: a reboot moves the database at once, and leaves nothing", async (t) => {
@@ -22,6 +23,26 @@ test.serial("hand-over: a reboot moves the database at once, and leaves nothing"
     volumes.cluster.machines.reduce((sum, { engine }) => sum + engine.pools.byId.size, 0),
     2,
   );
+});
+
+test.serial("hand-over: it does not wait for a container without mounts to stop", async (t) => {
+  const scene = await Scene.up();
+  const { home, volumes } = scene;
+  const { cluster } = volumes;
+  const standby = (await scene.status()).hostname;
+  const spec = mounting("slow", [], { constraints: [`node.hostname==${home}`] });
+  const stopGracePeriod = { seconds: 60, nanos: 0 };
+  const container = { ...spec.task.container!, command: ["stubborn"], stopGracePeriod };
+  await volumes.do(() => cluster.operator.declare({ ...spec, task: { ...spec.task, container } }));
+  t.is(volumes.hostOf("slow"), home);
+  const startMs = cluster.sim.nowMs;
+  const startWallMs = cluster.leader!.process!.clock.wallMs();
+
+  await shutDown(cluster, scene.machine(home));
+
+  t.true(cluster.sim.nowMs - startMs > 30_000);
+  t.true(scene.ledger.failovers[0]!.atMs - startWallMs < 10_000);
+  t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [[standby], []]);
 });
 
 test.serial("hand-over: without the last round, a reboot gets three minutes", async (t) => {

@@ -114,8 +114,10 @@ export class TaskSet {
     return [...this.#runners.values()].flatMap(({ task }) => task ?? []);
   }
 
-  get delaysShutdown(): boolean {
-    return [...this.#runners.values()].some((runner) => runner.delaysShutdown);
+  get delayingShutdown(): readonly Task[] {
+    return [...this.#runners.values()].flatMap(({ task, delaysShutdown }) =>
+      task && delaysShutdown ? task : [],
+    );
   }
 
   enterShutdown(phase: ShutdownPhase): void {
