@@ -4,6 +4,7 @@ import { messageOf } from "../../../src/base/errors.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { runLine } from "../../features/volumes/command-line.ts";
 import { featuresOf } from "../../simulator/releases.ts";
+import { VOLUMES } from "./ledger.ts";
 import { RewindScene } from "./rewind-scene.ts";
 
 type Moment = (scene: RewindScene, home: string, standby: string) => boolean;
@@ -66,6 +67,23 @@ test.serial("rewind: a command that is killed at any time can be repeated at onc
     t.is(scene.dataOn(scene.home), "good,good");
     await scene.write("bad", 2_000);
   }
+});
+
+test.serial("rewind: the standby soon has the point that would undo it", async (t) => {
+  const scene = await RewindScene.up(1);
+  const { cluster, home } = scene;
+  const pointsOn = (host: string): readonly string[] =>
+    [...cluster.machine(host).engine.pools.byId.values()]
+      .flatMap(({ points }) => [...(points?.keys() ?? [])])
+      .sort();
+
+  const command = scene.rewind();
+  await cluster.sim.runUntil(() => scene.isRewinding, 30_000, "the rewind");
+  for (const name of VOLUMES) scene.volumes.volumesOn(home).write(name, "last");
+  await cluster.sim.finish(command);
+  await cluster.sim.advance(8_000);
+
+  t.deepEqual(pointsOn(await scene.standby()), pointsOn(home));
 });
 
 test.serial("rewind: a standby that has missed it is not promoted", async (t) => {

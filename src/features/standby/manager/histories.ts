@@ -4,7 +4,7 @@ import { shortened } from "../../../base/text.ts";
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { historyKey } from "../../../manager/volumes/core/history.ts";
 import { MAX_TEXT_CHARS } from "../../../manager/volumes/core/standby-state.ts";
-import { HISTORIES, volumeView } from "../../../manager/volumes/volume-records.ts";
+import { HISTORIES, volumeView, VOLUME_HOMES } from "../../../manager/volumes/volume-records.ts";
 import {
   makeHistoryStatus,
   makePoint,
@@ -31,7 +31,7 @@ import {
   type PointHolder,
 } from "./points.ts";
 import { ignoreOperational, type StandbyCall } from "./standby-call.ts";
-import { Backfill } from "./history/backfill.ts";
+import { Backfill, type Listings } from "./history/backfill.ts";
 import { sweepHistories } from "./history/former-pools.ts";
 
 export const POINT_MS = 60_000;
@@ -46,6 +46,8 @@ interface Pair {
   /** Monotonic time of the next point. */
   readonly dueMs: number;
   readonly backfill: Backfill;
+  /** The rewind after which the standby has last been offered the home's points. */
+  readonly rewindId: string;
 }
 
 /** Has each group's pools keep a point every minute, beside its rounds, and records how far they reach. */
@@ -79,10 +81,17 @@ export class Histories {
     for (const group of groups.filter(({ poolId }) => poolId !== "")) {
       const key = historyKey(group.homeId, group.poolId);
       const id = group.record?.snapshot ? keysOf(group).join() : key;
-      const pair = earlier.get(id) ?? {
+      const rewindId = VOLUME_HOMES.get(tx, group.names[0] ?? "")?.rewind?.id ?? "";
+      let pair = earlier.get(id) ?? {
+        rewindId,
         dueMs: Math.min(nowMs + FIRST_POINT_MS, earlier.get(key)?.dueMs ?? Infinity),
         backfill: new Backfill(this.#term, this.#copyingNodeIds),
       };
+      // No round carries the point from before a rewind, which is the only way back.
+      if (pair.rewindId !== rewindId && isSettled(tx, group)) {
+        pair = { ...pair, rewindId };
+        this.#backfill(group, pair.backfill, async () => new Map());
+      }
       const isDue = pair.dueMs <= nowMs && this.#isFree(key, group.homeId) && isSettled(tx, group);
       this.#pairs.set(id, isDue ? { ...pair, dueMs: nowMs + POINT_MS } : pair);
       if (isDue) this.#start(tx, key, group, pair.backfill);
@@ -133,9 +142,12 @@ export class Histories {
       this.#run(keyOf(standby), "", () =>
         keep(keyOf(standby), standby, snapshot === "" ? { policy, nowMs } : order),
       );
+    this.#backfill(group, backfill, () => Promise.all([atHome, onStandby]).then(() => listings));
+  }
+
+  #backfill(group: StandbyGroup, backfill: Backfill, list: () => Promise<Listings>): void {
     void this.#run(`backfill ${keysOf(group).join()}`, "", async () => {
-      await Promise.all([atHome, onStandby]);
-      await backfill.run(group, listings, this.#steadyMs());
+      await backfill.run(group, await list(), this.#steadyMs());
     });
   }
 
