@@ -41,7 +41,7 @@ test.serial("hand-over: it does not wait for a container without mounts to stop"
   await shutDown(cluster, scene.machine(home));
 
   t.true(cluster.sim.nowMs - startMs > 30_000);
-  t.true(scene.ledger.failovers[0]!.atMs - startWallMs < 10_000);
+  t.true(scene.ledger.failovers[0]!.atMs - startWallMs < 20_000);
   t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [[standby], []]);
 });
 
