@@ -21,7 +21,8 @@ export async function* changedBlocks(
   base: string,
 ): AsyncGenerator<Uint8Array> {
   const filter = new WriteFilter(base);
-  let [batch, bytes]: [Buffer[], number] = [[], 0];
+  let batch: Buffer[] = [];
+  let bytes = 0;
   try {
     for await (const part of partsOf(stream)) {
       batch.push(...(part === HEADER ? [part] : await filter.apply(part)));
