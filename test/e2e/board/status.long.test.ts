@@ -47,13 +47,10 @@ rigTest(
     await cluster
       .daemon(3)
       .host.docker("kill", ...(await cluster.containersOn(cluster.daemon(3), "web")));
-    t.is(
-      await untilPrinted("status", /are away\.\nRequests wait .* web was on h3, which is down/),
-      3,
-    );
+    t.is(await untilPrinted("status", /are failing\.\nweb was on h3, which is down/), 3);
     await send({ ...scene.target(SITE, 2), path: "/api" });
     await untilPrinted("ps web", /Down with its node/);
-    await untilPrinted(`explain ${SITE}`, /shop\.test is away/);
+    await untilPrinted(`explain ${SITE}`, /shop\.test is failing/);
     await untilCounted("errors", 1);
 
     await cluster.daemon(2).kill();
