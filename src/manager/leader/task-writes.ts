@@ -16,6 +16,7 @@ import { tasksInSlotOf } from "../orchestrator/explain/cluster-view.ts";
 import { findFormerLeaseWait } from "../orchestrator/moves/leases.ts";
 import { updatesStartFirst } from "../orchestrator/moves/replacement.ts";
 import { isUnassigned, newestOf, isWanted } from "../orchestrator/task-order.ts";
+import { isHalted } from "../orchestrator/update/canary-specs.ts";
 import { leasesOf } from "../replicated-store/records/lease-records.ts";
 import type { WriteTx } from "../store/store.ts";
 import type { AddressAllocator } from "../allocator/address-allocator.ts";
@@ -75,7 +76,10 @@ export function startMove(
   return createTask(tx, deps, service, slot, desiredState, reason);
 }
 
-/** Stops the trials of `splitSlot`, and returns the target that passes on the old task's spec. */
+/**
+ * Stops the trials of `splitSlot`. In a halted update, the returned target passes on the old task's
+ * spec: the slot's newest task may be a trial, or from a release that was rolled back.
+ */
 export function endTrials(
   tx: WriteTx,
   deps: LoopDeps,
@@ -84,7 +88,8 @@ export function endTrials(
 ): Partial<TaskTarget> {
   const reason = `the update is paused, and task ${old.id} needs a replacement that can run`;
   for (const trial of trials) requestStop(tx, deps, trial, TaskState.SHUTDOWN, reason);
-  return trials.length > 0 ? { spec: old } : {};
+  const service = tx.services.get(old.serviceId);
+  return service && isHalted(service) ? { spec: old } : {};
 }
 
 /** Completes the move of task `oldId` by stopping it, or cancels the move by stopping a replacement. */

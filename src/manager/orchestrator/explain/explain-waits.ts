@@ -29,7 +29,8 @@ export function explainSilence(view: ClusterView, task: Task): string {
   const cause = isShutDown(view.nodes.get(task.nodeId)) ? " for a shutdown or reboot" : limit;
   const start = `${slotName(view, task)} ${state} on ${nodeName(view, task.nodeId)}, which is down${cause}`;
   const slotTasks = tasksInSlotOf(view, task);
-  const exhausted = exhaustedReplacementOf(task, slotTasks);
+  const service = view.services.get(task.serviceId);
+  const exhausted = service && exhaustedReplacementOf({ service, task, slotTasks });
   if (exhausted)
     return `${start}. Its replacement, task ${exhausted.id}, may not restart, so it waits for the node.`;
   if (view.isBound?.(task) === true)
@@ -37,7 +38,6 @@ export function explainSilence(view: ClusterView, task: Task): string {
   const replacement = slotTasks.find((other) => isWanted(other) && byAge(other, task) > 0);
   if (replacement)
     return `${start}. It stays if the node returns before task ${replacement.id} runs.`;
-  const service = view.services.get(task.serviceId);
   if (service && isPinned(service, task, view.nodes.all()))
     return `${start}. It can run on no other node, so it waits for this one.`;
   const isReplaceable = mayRestart(task, slotTasks);

@@ -7,8 +7,8 @@ import { isTerminal } from "../../../model/task/task-state.ts";
 import { isJob, isPerNode } from "../mode.ts";
 import { isVacated } from "../node-fitness.ts";
 import { mayRestart, patienceOf } from "../restart.ts";
-import { byAge, isWanted, newestOf, stateOf, isServing } from "../task-order.ts";
-import type { MoveStep, MoveView } from "./replacement.ts";
+import { isWanted, stateOf, isServing } from "../task-order.ts";
+import { successorsOf, type MoveStep, type MoveView, type SlotView } from "./replacement.ts";
 import { isHalted } from "../update/canary-specs.ts";
 import type { ClusterView } from "../explain/cluster-view.ts";
 import { LABELS } from "../../../model/labels/table.ts";
@@ -58,14 +58,14 @@ export function isPinned(service: Service, task: Task, nodes: readonly Node[]): 
  */
 export function nextDownNodeStep(view: DownNodeView): MoveStep {
   const { service, task, slotTasks, downMs, patienceMs } = view;
-  const newer = slotTasks.filter((other) => byAge(other, task) > 0);
+  const newer = successorsOf(view);
   const successor = newer.find(hasRun);
   if (successor) {
     const because = `its node is down and task ${successor.id} runs in its place`;
     return { kind: "stop", taskId: task.id, because };
   }
   // The restart policy takes care of replacements that fail.
-  if (newer.some(isWanted) || exhaustedReplacementOf(task, slotTasks)) return { kind: "none" };
+  if (newer.some(isWanted) || exhaustedReplacementOf(view)) return { kind: "none" };
   if (downMs < patienceMs) return { kind: "wait", inMs: patienceMs - downMs };
   if (isPinned(service, task, view.allNodes())) return { kind: "none" };
   if (mayRestart(task, slotTasks)) return { kind: "createReplacement" };
@@ -75,10 +75,10 @@ export function nextDownNodeStep(view: DownNodeView): MoveStep {
 }
 
 /** Returns the task's last replacement if that has ended or is stopping, and may not restart. */
-export function exhaustedReplacementOf(task: Task, slotTasks: readonly Task[]): Task | undefined {
-  const last = newestOf(slotTasks.filter((other) => byAge(other, task) > 0));
+export function exhaustedReplacementOf(view: SlotView): Task | undefined {
+  const last = successorsOf(view).at(-1);
   if (last === undefined || (isWanted(last) && !isTerminal(stateOf(last)))) return undefined;
-  return mayRestart(last, slotTasks) ? undefined : last;
+  return mayRestart(last, view.slotTasks) ? undefined : last;
 }
 
 /** A short task may be reported as complete without having been reported as running. */

@@ -7,9 +7,11 @@ import {
 import { drainLimitMs, drainsStartFirst } from "../../../model/labels/service-options.ts";
 import { durationText } from "../../../model/duration-text.ts";
 import { isDown } from "../../../model/node/condition.ts";
+import { isRestart } from "../explain/cause.ts";
 import { availabilityOf, isInvalidNode } from "../node-fitness.ts";
-import { byAge, createdAtMs, isWanted, isServing, type AgeOf } from "../task-order.ts";
-import { resolveCancelledMove, type MoveStep, type MoveView } from "./replacement.ts";
+import { createdAtMs, isWanted, isServing, type AgeOf } from "../task-order.ts";
+import { exhaustedReplacementOf } from "./down-node.ts";
+import { resolveCancelledMove, successorsOf, type MoveStep, type MoveView } from "./replacement.ts";
 
 export interface DrainView extends MoveView {
   readonly ageMs: AgeOf;
@@ -36,19 +38,21 @@ export function leavesGracefully(service: Service, task: Task, node: Node | unde
  * replacement instead.
  */
 export function nextDrainStep(view: DrainView): MoveStep {
-  const { service, task, slotTasks, node } = view;
+  const { service, task, node } = view;
   if (!isWanted(task)) return { kind: "none" };
   if (!isInvalidNode(node)) return resolveCancelledMove(view);
   if (!leavesGracefully(service, task, node)) return { kind: "none" };
 
-  const newer = slotTasks.filter((other) => byAge(other, task) > 0);
+  const newer = successorsOf(view);
   const running = newer.find(isServing);
   if (running) {
     const because = `its node is drained and task ${running.id} runs in its place`;
     return { kind: "stop", taskId: task.id, because };
   }
-  const [first] = newer.toSorted(byAge);
-  if (first === undefined) return { kind: "createReplacement" };
+  // An earlier, cancelled move may have left failed replacements.
+  const first = newer.findLast((other) => !isRestart(other)) ?? newer[0];
+  const isTried = newer.some(isWanted) || exhaustedReplacementOf(view) !== undefined;
+  if (first === undefined || !isTried) return { kind: "createReplacement" };
   const limitMs = drainLimitMs(service);
   const remainingMs = limitMs - view.ageMs(first, createdAtMs(first));
   if (remainingMs > 0) return { kind: "wait", inMs: remainingMs };

@@ -24,11 +24,14 @@ export type MoveStep =
   | { readonly kind: "wait"; readonly inMs: number }
   | { readonly kind: "stop"; readonly taskId: string; readonly because: string };
 
-export interface MoveView {
+export interface SlotView {
   readonly service: Service;
   readonly task: Task;
   /** All tasks in the slot, including `task`. */
   readonly slotTasks: readonly Task[];
+}
+
+export interface MoveView extends SlotView {
   readonly node: Node | undefined;
 }
 
@@ -41,6 +44,15 @@ export function currentUpdateConfig({ spec, updateStatus }: Service): UpdateConf
 /** True if the service's current update or rollback lets old and new tasks overlap. */
 export function updatesStartFirst(service: Service): boolean {
   return currentUpdateConfig(service)?.order === UpdateConfig_UpdateOrder.START_FIRST;
+}
+
+/** Returns the slot's newer tasks, oldest first, without those that a rolled-back update has left. */
+export function successorsOf({ service, task, slotTasks }: SlotView): readonly Task[] {
+  const isAbandoned = (other: Task): boolean =>
+    !isWanted(other) &&
+    !hasSpecVersion(other, task.specVersion) &&
+    isDirty(service, other, undefined);
+  return slotTasks.filter((other) => byAge(other, task) > 0 && !isAbandoned(other)).sort(byAge);
 }
 
 /** Returns the tasks that were created to move `task`, as opposed to those of an update. */

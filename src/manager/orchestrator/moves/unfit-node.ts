@@ -5,17 +5,9 @@ import { LAST_RESORT_MS } from "../../../model/node/timers.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
 import { isInvalidNode } from "../node-fitness.ts";
 import { mayRestart } from "../restart.ts";
-import {
-  byAge,
-  createdAtMs,
-  isLive,
-  isServing,
-  isWanted,
-  stateOf,
-  type AgeOf,
-} from "../task-order.ts";
+import { createdAtMs, isLive, isServing, isWanted, stateOf, type AgeOf } from "../task-order.ts";
 import { exhaustedReplacementOf, isPinned, type DownNodeView } from "./down-node.ts";
-import { replacementsOf, type MoveStep } from "./replacement.ts";
+import { replacementsOf, successorsOf, type MoveStep } from "./replacement.ts";
 
 /** A job's run may not be safe to repeat, and data moves only with a standby. */
 export function leavesUnfitNode(service: Service, task: Task, node: Node | undefined): boolean {
@@ -34,8 +26,8 @@ export function nextUnfitNodeStep(view: DownNodeView, ageMs: AgeOf): MoveStep {
     const because = `its node is unfit and task ${successor.id} takes its place`;
     return { kind: "stop", taskId: task.id, because };
   }
-  const isReplaced = slotTasks.some((other) => isWanted(other) && byAge(other, task) > 0);
-  if (isReplaced || exhaustedReplacementOf(task, slotTasks) || !mayRestart(task, slotTasks))
+  const isReplaced = successorsOf(view).some(isWanted);
+  if (isReplaced || exhaustedReplacementOf(view) || !mayRestart(task, slotTasks))
     return { kind: "none" };
   const inMs = remainingMs(view, ageMs);
   if (inMs > 0) return { kind: "wait", inMs };
