@@ -2,8 +2,8 @@
 import type { HostsScene } from "../hosts/scene.ts";
 import { releasedPackages } from "../release/builds.ts";
 import { rigTests } from "../rig/guard.ts";
+import { returnBeforeMigration } from "./events/data.ts";
 import { eventsNamed } from "./events/list.ts";
-import { VOLUMES } from "./evidence.ts";
 import { rentHosts } from "./install.ts";
 import { newFolder, runYear, type YearOptions } from "./run.ts";
 import type { Step } from "./step.ts";
@@ -38,18 +38,16 @@ rigTest(
       t.is(await databaseOf(scene), before);
     }
 
-    const returnToOldPoint = (step: Step): Promise<void> =>
-      step.undo(oldPointMs - 1000, () =>
-        step.laptop.must(
-          `volume restore --yes ${VOLUMES.join(" ")} --at ${new Date(oldPointMs).toISOString()}`,
-        ),
-      );
+    const returnToOldPoint = (step: Step): Promise<void> => returnBeforeMigration(step, oldPointMs);
 
     const events: YearOptions["events"] = [
       ["old-points", { allowance: {}, run: takePoints }],
       ["upgrade", { allowance: {}, run: upgrade }],
       ...eventsNamed(["power-cut"]),
-      ["undo-to-old-point", { allowance: { outageSeconds: 30 }, run: returnToOldPoint }],
+      [
+        "undo-to-old-point",
+        { allowance: { outageSeconds: 30, alerts: true }, run: returnToOldPoint },
+      ],
     ];
     const folder = newFolder();
     t.log(`Commands and logs: ${folder}`);

@@ -55,11 +55,16 @@ async function returnToPoint(step: Step): Promise<void> {
   });
 }
 
-/** The new code fails on the old schema, until `up` repeats the migration. */
 async function restoreBeforeMigration(step: Step): Promise<void> {
   const { laptop, shop } = step;
   await step.release(shop.change("web", { schema: shop.main.web.schema + 1 }));
   const { atMs } = (await laptop.points()).findLast(({ isRelease }) => isRelease)!;
+  await returnBeforeMigration(step, atMs);
+}
+
+/** The new code runs on the old schema, until `up` repeats the migration. */
+export async function returnBeforeMigration(step: Step, atMs: number): Promise<void> {
+  const { laptop, shop } = step;
   await step.undo(atMs - 1000, () =>
     laptop.must(`${RESTORE} --at ${new Date(atMs).toISOString()}`),
   );
