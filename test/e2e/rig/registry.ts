@@ -5,7 +5,7 @@ import { cached } from "./cache.ts";
 import type { Host } from "./host.ts";
 import { run, until } from "./shell.ts";
 
-const PORT = 5000;
+export const REGISTRY_PORT = 5000;
 /** Credentials for a locked registry. `hash` is the bcrypt hash of the password. */
 export const ACCOUNT = {
   user: "ship",
@@ -27,7 +27,7 @@ export async function startRegistry(
   host: Host,
   { locked = false, listen = host.address }: RegistryOptions = {},
 ): Promise<string> {
-  const port = locked ? PORT + 1 : PORT;
+  const port = locked ? REGISTRY_PORT + 1 : REGISTRY_PORT;
   const program = await registryProgram();
   const directory = join(host.directory, `registry-${port}`);
   await mkdir(directory, { recursive: true });

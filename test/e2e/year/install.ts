@@ -4,13 +4,13 @@ import { HostsScene } from "../hosts/scene.ts";
 import { tagOf } from "../projects/debian-images.ts";
 import { CADDY_IMAGES, importCaddy } from "../proxy/caddy-image.ts";
 import { NETWORK, addressOf } from "../rig/network.ts";
-import { startRegistry } from "../rig/registry.ts";
+import { REGISTRY_PORT, startRegistry } from "../rig/registry.ts";
 import type { Chat } from "../sick/chat.ts";
 import type { Laptop } from "./laptop.ts";
 import { addDisk } from "./server.ts";
 import { Shop } from "./shop.ts";
 
-const TRUST_REGISTRY = `sed -i 's|{|{ "insecure-registries": ["${NETWORK}"],|' etc/docker/daemon.json`;
+const HOSTS = 3;
 const IMAGES = {
   "python:3": tagOf("python"),
   "postgres:18": tagOf("postgres18"),
@@ -20,11 +20,17 @@ const IMAGES = {
 /** Starts three hosts without Skein, and a laptop. */
 export function rentHosts(node: string): Promise<HostsScene> {
   return HostsScene.up({
-    count: 3,
+    count: HOSTS,
     isFresh: true,
     node,
-    equip: (host) => addDisk(host).then(() => TRUST_REGISTRY),
+    equip: (host) => addDisk(host).then(() => trustRegistry(host.record.slot)),
   });
+}
+
+/** The builder of Docker 20.10 ignores ranges, so a host with a new disk needs the exact address. */
+function trustRegistry(slot: number): string {
+  const registry = `${addressOf(slot, HOSTS + 1)}:${REGISTRY_PORT}`;
+  return `sed -i 's|{|{ "insecure-registries": ["${NETWORK}", "${registry}"],|' etc/docker/daemon.json`;
 }
 
 /** Follows the tutorial, without its DNS. The laptop serves the images and stores the backups. */

@@ -84,8 +84,8 @@ export class Server {
   }
 
   /** The new disk is empty. The installed packages stay. */
-  replaceDisk(): Promise<void> {
-    return this.#powerCycle(() => this.#changeDisk(() => addDisk(this.system.host)));
+  replaceDisk(during: During): Promise<void> {
+    return this.#powerCycle(() => this.#changeDisk(() => addDisk(this.system.host)).then(during));
   }
 
   async #powerCycle(during: During): Promise<void> {

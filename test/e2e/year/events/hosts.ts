@@ -4,7 +4,7 @@ import type { Roles, Step, YearEvent } from "../step.ts";
 const LOST_HOST: Allowance = { outageSeconds: 60, failures: "early forms", alerts: true };
 /** The README's promise: back in about a minute, without the last seconds of writes. */
 const FAILOVER: Allowance = { ...LOST_HOST, lossSeconds: 30 };
-/** The duration of a boot, a live migration or a switch's restart. */
+/** The duration of a boot, a live migration, a switch's restart or a change of disk. */
 const AWAY_SECONDS = 30;
 
 export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
@@ -66,7 +66,7 @@ async function loseDisk(step: Step): Promise<void> {
   const home = step.lose("home");
   await home.disk.fail();
   await outlast(step);
-  await home.replaceDisk();
+  await home.replaceDisk(() => step.sleep(AWAY_SECONDS));
   await step.repair(`node replace --yes ${home.name} root@${home.name}`);
 }
 
