@@ -27,9 +27,9 @@ export function rentHosts(node: string): Promise<HostsScene> {
   });
 }
 
-/** The builder of Docker 20.10 ignores ranges, so a host with a new disk needs the exact address. */
+/** The builder of Docker 20.10 ignores ranges, so a host with a new disk needs the URL. */
 function trustRegistry(slot: number): string {
-  const registry = `${addressOf(slot, HOSTS + 1)}:${REGISTRY_PORT}`;
+  const registry = `http://${addressOf(slot, HOSTS + 1)}:${REGISTRY_PORT}`;
   return `sed -i 's|{|{ "insecure-registries": ["${NETWORK}", "${registry}"],|' etc/docker/daemon.json`;
 }
 

@@ -85,7 +85,8 @@ export class Step {
   /** Runs `up`, and lets the visitors try the service. Returns the exit status. */
   async deploy(commit: Commit, service: Service = "web"): Promise<number> {
     await this.shop.checkOut(commit);
-    const { code } = await this.laptop.attempt("up");
+    const { code, stdout, stderr } = await this.laptop.attempt("up");
+    if (`${stdout}${stderr}`.includes("The build failed")) throw new Error("the build failed");
     const { version } = commit[service];
     const site = SITES[service];
     const startMs = Date.now();
