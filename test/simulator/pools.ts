@@ -68,6 +68,8 @@ export class SimPools {
   spaceWarning = "";
   /** Makes every use of the disk wait. */
   isHung = false;
+  /** Makes the inspection of a pool fail. */
+  isBusy: (id: string) => boolean = () => false;
   /** The volumes in which the last round of a move finds a subvolume. */
   nestedNames: readonly string[] = [];
   /** Overrides the digests of every snapshot, for a fault that no fresh copy repairs. */
@@ -171,7 +173,8 @@ export class SimPools {
     const step = this.#writing(request, STEP_MS / 2);
     return {
       points: this.#points(request, step, copier),
-      inspect: (id, signal) => request(signal, () => this.#inspect(id)),
+      inspect: (id, signal) =>
+        request(signal, () => (this.isBusy(id) ? refuse("EBUSY") : this.#inspect(id))),
       changeMark: (id, change, signal) => request(signal, () => this.#changeMark(id, change)),
       check: (id, _isUrgent, signal) => {
         const read = (): string => {

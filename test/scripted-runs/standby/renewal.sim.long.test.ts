@@ -73,3 +73,18 @@ test.serial(
     t.true(isExact());
   },
 );
+
+test.serial("renewal: the old copy is deleted, even if the move ends first", async (t) => {
+  const { scene, cluster, standby } = await upgradedScene(t);
+  const { pools } = standby.engine;
+  const usedId = () => cluster.view((tx) => standbyRecordOf(volumeView(tx), "data")?.poolId);
+  const oldId = usedId();
+  pools.isBusy = (id) => id === oldId && usedId() !== oldId;
+
+  await runLine(cluster, "skein volume move data");
+  pools.isBusy = () => false;
+  await scene.advance(60_000);
+
+  t.deepEqual((await scene.volumes.volume("data"))?.survivors, []);
+  t.is(pools.byId.size, 1);
+});

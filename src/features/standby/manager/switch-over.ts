@@ -5,7 +5,7 @@ import type { MovePlan } from "../../../manager/volumes/core/move-plan.ts";
 import { reversed } from "../../../manager/volumes/core/standby-state.ts";
 import { targetsOf } from "../../../manager/volumes/core/targets.ts";
 import { checkLock, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
-import { STANDBYS, volumeView } from "../../../manager/volumes/volume-records.ts";
+import { STANDBYS, releaseStandby, volumeView } from "../../../manager/volumes/volume-records.ts";
 import {
   makeMoveVolumeRequest,
   type Standby,
@@ -97,6 +97,8 @@ export async function switchOver(
       changeHomes(tx, call, group);
       STANDBYS.remove(tx, record.id);
       STANDBYS.put(tx, next.id, next);
+      // After a renewal, only the former home could prove that the old copy has no other writes.
+      releaseStandby(tx, planned.record?.id ?? "", "a move has replaced it");
     });
     call.log.info("moved volumes", { volume: group.names.join(", "), nodeId: node.id });
     isSwapped = await reverse(call, plan, next);
