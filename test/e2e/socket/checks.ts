@@ -8,7 +8,7 @@ export const SOCKET_MOUNT = "/var/run/docker.sock:/var/run/docker.sock";
 export const RUN_USER = `docker run -d --name user --restart always --stop-signal KILL -v ${SOCKET_MOUNT} ${IMAGE}`;
 /** Prints the names and contents of all files that a move may change. */
 export const LIST_CONFIG =
-  "cd /etc; touch default/docker; find systemd/system docker default/docker ! -type d -printf '%p %m %U\\n' -type f -exec cat {} ';'";
+  "cd /etc; touch default/docker; find $(find systemd/system docker default/docker ! -type d | sort) -printf '%p %m %U\\n' -type f -exec cat {} ';'";
 
 /** Checks which daemon answers at Docker's path, and that the container `user` has that socket. */
 export async function checkServedBy(
