@@ -37,14 +37,18 @@ export async function prepareHost(host: Host, address = MANAGER_ADDRESS): Promis
 }
 
 /**
- * Gives images the names under which the fixture has them, `skein/NAME`. These belong to Docker Hub,
- * so its host names get an address without a route, and the engine needs no lookup.
+ * Gives Docker Hub's host names an address without a route, so the engine needs no lookup. Call it
+ * before the engine starts, which caches /etc/hosts.
  */
-export async function useStoredNames(host: Host, images: readonly string[]): Promise<void> {
+export async function blockDockerHub(host: Host): Promise<void> {
   const script = `ip route add unreachable 198.51.100.1
     { cat /etc/hosts; echo 198.51.100.1 docker.io registry-1.docker.io; } > "$1/hosts"
     mount --bind "$1/hosts" /etc/hosts`;
   await host.exec(["sh", "-ec", script, "sh", host.directory]);
+}
+
+/** Gives images the names under which the fixture has them, `skein/NAME`. These belong to Docker Hub. */
+export async function useStoredNames(host: Host, images: readonly string[]): Promise<void> {
   for (const image of images) await host.docker("tag", image, image.replace(/^[^/]+/, "skein"));
 }
 

@@ -9,6 +9,7 @@ import { CADDY_IMAGES, importCaddy } from "../proxy/caddy-image.ts";
 import { send } from "../proxy/client.ts";
 import {
   FIXTURE,
+  blockDockerHub,
   prepareHost,
   servedSerial,
   skeinOn,
@@ -54,6 +55,7 @@ rigTest("state of 25dc23c: the project starts from its stored image, with its fi
   await run(["tar", "-xzf", FIXTURE, "-C", host.directory]);
   facts = JSON.parse(readFileSync(join(host.directory, "facts.json"), "utf8")) as Facts;
   await prepareHost(host);
+  await blockDockerHub(host);
   await host.startEngine();
   await importCaddy([host], "current");
   await useStoredNames(host, [IMAGE, CADDY_IMAGES.current]);
