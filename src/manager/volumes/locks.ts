@@ -82,13 +82,25 @@ export function changeHome(
   const view = volumeView(tx);
   const uses = usesByName(view).get(name) ?? [];
   const { home, displaced } = orPrecondition(planHomeChange(view, name, node, uses));
-  const former = view.homes.get(name) ?? home;
   const nowMs = Math.floor(call.clock.wallMs());
-  const loss = node
-    ? { losses: lossesAfterReturn(former, node.id, nowMs) }
-    : { forgottenMs: nowMs, unprotectedMs: 0 };
+  const loss = node ? {} : { forgottenMs: nowMs, unprotectedMs: 0 };
   putHome(tx, withNewGeneration({ ...home, ...loss, mountId: "" }, nowMs));
   replaceTasks(tx, call, displaced, `the home of volume ${name} changed`);
+}
+
+/** Like `changeHome`, but the node's copy is used as it is, without the writes of the present home. */
+export function chooseHome(
+  tx: WriteTx,
+  call: TaskDeps,
+  name: string,
+  node: Node | undefined,
+): void {
+  const home = VOLUME_HOMES.get(tx, name);
+  if (home && node) {
+    const losses = lossesAfterReturn(home, node.id, Math.floor(call.clock.wallMs()));
+    VOLUME_HOMES.put(tx, name, { ...home, losses });
+  }
+  changeHome(tx, call, name, node);
 }
 
 export function checkRestartable(tx: ReadTx, uses: readonly VolumeUse[]): void {

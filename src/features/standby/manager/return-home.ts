@@ -1,7 +1,7 @@
 import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { precondition } from "../../../manager/validation/refuse.ts";
 import { isInUse } from "../../../manager/volumes/core/copies.ts";
-import { changeHome, checkLock, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
+import { checkLock, chooseHome, interruptUses, putLock } from "../../../manager/volumes/locks.ts";
 import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { newId } from "../../../system/entropy.ts";
@@ -54,7 +54,7 @@ export async function returnHome(
     requireFormerHome(tx, group);
     for (const name of names) {
       checkLock(tx, name, lock);
-      changeHome(tx, call, name, node);
+      chooseHome(tx, call, name, node);
     }
   });
   call.log.warn("returned to the former home, because no task had started on the new one", {

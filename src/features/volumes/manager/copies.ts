@@ -18,7 +18,7 @@ import {
 } from "../../../manager/volumes/volume-records.ts";
 import { precondition, orPrecondition } from "../../../manager/validation/refuse.ts";
 import { untilInventory, untilListed, type CommandCall, untilStopped } from "./command-call.ts";
-import { changeHome } from "../../../manager/volumes/locks.ts";
+import { chooseHome } from "../../../manager/volumes/locks.ts";
 import { checkReplaceable, optionalNode, usesOf } from "../../../manager/control-api/volumes.ts";
 import { markCopies, linkDirectory } from "./tidy.ts";
 import {
@@ -44,7 +44,7 @@ export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeReques
       return call.update((tx) => {
         const standbyId = VOLUME_HOMES.get(tx, name)?.standbyId ?? "";
         for (const each of outdatedGroup(tx, name, nodeId))
-          changeHome(tx, call, each, optionalNode(tx, nodeId));
+          chooseHome(tx, call, each, optionalNode(tx, nodeId));
         releaseStandby(tx, standbyId, "volume choose has given up its writes");
       });
     const chosen = store.view((tx) => optionalNode(tx, nodeId));
@@ -68,7 +68,7 @@ export function setHome(call: CommandCall, { name, nodeId }: SetVolumeHomeReques
         : undefined;
     });
     if (marked) await relay.call(marked, { action: "unmark", names: [name] }, signal);
-    await call.update((tx) => changeHome(tx, call, name, optionalNode(tx, nodeId)));
+    await call.update((tx) => chooseHome(tx, call, name, optionalNode(tx, nodeId)));
     // If this fails, `tidy` repeats it.
     await markCopies(call, name).catch(() => undefined);
   });

@@ -75,3 +75,21 @@ test.serial(
     t.is(dataOf(shop), "V=1;order;V=2;");
   },
 );
+
+test.serial("due jobs: a move to the host of an earlier failover keeps a migration", async (t) => {
+  await using shop = await openShop();
+  const former = shop.scene.hostOf("shop_db");
+  await shop.cluster.sim.advance(20_000);
+  await shop.scene.lose(former);
+  await shop.cluster.sim.advance(30_000);
+  await shop.scene.recover(former);
+  await shop.must("admin", "volume rm --yes --superseded shop_db");
+  write(shop, "2");
+  await shop.must("admin", "up");
+
+  await shop.must("admin", `volume move shop_db ${former}`);
+
+  t.deepEqual(await dueTitles(shop), []);
+  await shop.must("admin", "up");
+  t.is(dataOf(shop), "V=1;order;V=2;");
+});
