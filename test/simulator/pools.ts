@@ -15,7 +15,7 @@ import { newestOf, takenMsOf } from "../../src/features/standby/core/snapshots.t
 import type { PoolCopy } from "../../src/model/generated/types.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import { PoolPoints, type PointTransfer } from "../../src/features/standby/node/pool-points.ts";
-import { simPointStore, type SimPoints } from "./points.ts";
+import { simPointStore } from "./points.ts";
 import { Copier } from "./copier.ts";
 import type { Files } from "./sizes.ts";
 import { refuse } from "./refuse.ts";
@@ -27,8 +27,8 @@ import {
   keepSnapshots,
   receiveSnapshot,
   streamOf,
-  type SimSnapshots,
 } from "./snapshots.ts";
+import type { SimPool } from "./sim-pool.ts";
 import { simRewinds } from "./rewinds.ts";
 
 /** A stream has this many chunks, so that a fault can hit in between. */
@@ -46,17 +46,6 @@ type EngineCalls =
   | "expectNew"
   | "adoptNew"
   | "dropIfEmpty";
-
-interface SimPool extends SimSnapshots {
-  hasVolumes: boolean;
-  /** Absent in a pool of release 0.4. */
-  mark?: CopyMark;
-  /** The name of a file that cannot be read. */
-  rot?: string;
-  /** No difference from these snapshots can be sent. */
-  unsendableBases?: readonly string[];
-  points?: SimPoints;
-}
 
 /** The pools of one host. They survive a power loss. */
 export class SimPools {
