@@ -191,12 +191,17 @@ export class RpcServer {
     const drained = this.#servers.map(
       (server) => new Promise<void>((resolve) => server.tryShutdown(() => resolve())),
     );
-    const force = this.#clock.after(DRAIN_MS, () => {
-      for (const server of this.#servers) server.forceShutdown();
-      for (const connection of this.#connections) connection.destroy();
+    await new Promise<void>((resolve) => {
+      const cancel = this.#clock.after(DRAIN_MS, () => {
+        for (const server of this.#servers) server.forceShutdown();
+        for (const connection of this.#connections) connection.destroy();
+        // gRPC never reports the end of a session that its keepalive has destroyed.
+        resolve();
+      });
+      void Promise.all([closed, ...drained])
+        .then(cancel)
+        .then(resolve);
     });
-    await Promise.all([closed, ...drained]);
-    force();
     // Node.js 24 reports the streams of a closed connection as cancelled only in a later turn.
     this.#deps.calls.abortAll();
   }
