@@ -16,6 +16,7 @@ import {
 import { stoppedBecause } from "../../../../src/model/labels/task-cause.ts";
 import { node } from "../../../support/build.ts";
 import { TestCluster, webService, withImage } from "../../support/cluster.ts";
+import { setAvailability } from "../../support/holds.ts";
 
 const { ACTIVE, DRAIN } = NodeSpec_Availability;
 const START_FIRST = makeUpdateConfig({
@@ -46,14 +47,6 @@ async function failRelease(
     throw new Error(`The release was not rolled back: ${updateStatus?.message}`);
   const { slot } = cluster.tasks("web").find((task) => imageOf(task) === "bad")!;
   return cluster.running("web").find((task) => task.slot === slot)!;
-}
-
-function setAvailability(
-  cluster: TestCluster,
-  id: string,
-  availability: NodeSpec_Availability,
-): Promise<void> {
-  return cluster.setNode(id, (one) => ({ ...one, spec: { ...one.spec, availability } }));
 }
 
 /** Drains the task's node, and returns why the task has stopped. */
