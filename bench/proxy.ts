@@ -1,5 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { TALLY_PATH } from "../src/features/proxy/core/plan/caddy-counting.ts";
+import { FLAG_PREFIX } from "../src/features/proxy/core/waits/protocol.ts";
 import { CADDY_IMAGES } from "../test/e2e/proxy/caddy-image.ts";
 import { ProxyScene } from "../test/e2e/proxy/scene.ts";
 import { installPackages, onPath } from "../test/e2e/rig/prerequisites.ts";
@@ -7,7 +9,7 @@ import { attempt, until } from "../test/e2e/rig/shell.ts";
 import { median } from "./swarm/statistics.ts";
 
 const NAMES = Array.from({ length: 200 }, (_, index) => `s${100 + index}.test`);
-/** Caddy tries the routes in order, so the last name is the slowest. */
+/** Caddy tries routes and groups in order, so the last name is the slowest. */
 const MEASURED = NAMES.at(-1)!;
 const PORTS = { skein: 443, byHand: 8443 } as const;
 export const PROTOCOLS = {
@@ -24,7 +26,8 @@ const CADDYFILE = [
 
 /**
  * Compares the requests per second of the proxy with those of the same Caddy under a Caddyfile. Both
- * have 200 sites, and the same host, network and application.
+ * have 200 sites, and the same host, network and application. Only the proxy counts requests and has
+ * the rules for waiting requests.
  */
 export async function benchProxy(rounds: number, print: (text: string) => void): Promise<unknown> {
   if (!(await onPath("h2load"))) await installPackages(["nghttp2-client"]);
@@ -36,6 +39,7 @@ export async function benchProxy(rounds: number, print: (text: string) => void):
     await until(`port ${port} answers`, answers, { withinMs: 120_000 });
   }
   await scene.untilSettled();
+  await checkDefaults(scene);
   const results: Record<string, unknown> = {};
   for (const [protocol, options] of Object.entries(PROTOCOLS)) {
     const rates = { skein: [] as number[], byHand: [] as number[] };
@@ -51,6 +55,13 @@ export async function benchProxy(rounds: number, print: (text: string) => void):
     results[protocol] = { skein, byHand, ratio: Number((skein / byHand).toFixed(2)) };
   }
   return results;
+}
+
+/** An older Caddy would run without these rules, and look faster. */
+async function checkDefaults(scene: ProxyScene): Promise<void> {
+  const config = await scene.loadedConfig();
+  if (!config.includes(TALLY_PATH) || !config.includes(FLAG_PREFIX))
+    throw new Error("The proxy does not count requests or let them wait: it needs Caddy 2.11");
 }
 
 async function startBoth(scene: ProxyScene): Promise<void> {

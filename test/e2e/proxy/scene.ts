@@ -1,4 +1,5 @@
 import type { ProxyStatusJson } from "../../../src/features/proxy/json/proxy-json.ts";
+import { CONFIG_FILE } from "../../../src/model/proxy/reload.ts";
 import type { Host } from "../rig/host.ts";
 import { until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
@@ -109,6 +110,12 @@ export class ProxyScene {
     return (
       await Promise.all(cluster.daemons.map((each) => cluster.containersOn(each, service)))
     ).flat();
+  }
+
+  /** The configuration of the manager's proxy, with the rules that its node has added. */
+  async loadedConfig(): Promise<string> {
+    const [id = ""] = await this.cluster.containersOn(this.manager, "skein-proxy");
+    return this.manager.host.docker("exec", id, "cat", `/run/secrets/${CONFIG_FILE}`);
   }
 
   async untilContainers(service: string, count: number): Promise<void> {
