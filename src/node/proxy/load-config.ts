@@ -12,6 +12,7 @@ import {
   steeringRules,
 } from "../../features/proxy/core/plan/caddy-reload.ts";
 import { TALLY_PATH, countingConfig } from "../../features/proxy/core/plan/caddy-counting.ts";
+import { groupedConfig } from "../../features/proxy/core/plan/caddy-groups.ts";
 import { waitingConfig } from "../../features/proxy/core/waits/caddy-waiting.ts";
 import { WAIT_DIRECTORY } from "../../features/proxy/core/waits/protocol.ts";
 
@@ -53,7 +54,7 @@ export async function loadConfig(
   const hasOwn = (open: readonly number[]): boolean =>
     open.includes(own.http) && open.includes(own.https);
   const waiting = waitingConfig(config.text, WAIT_DIRECTORY);
-  await caddy.submit(reloadableConfig(countingConfig(waiting, TALLY_PATH), own));
+  await caddy.submit(reloadableConfig(groupedConfig(countingConfig(waiting, TALLY_PATH)), own));
   await untilPorts(hasOwn);
   if (earlier.length === 0) return;
   await kernel

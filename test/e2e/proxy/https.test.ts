@@ -19,9 +19,10 @@ const rigTest = await rigTests();
 const SHOP = "shop.example.org";
 /** The long form asserts the time limits, which need an idle machine. */
 const IS_FULL = process.env["FULL_HTTPS"] === "1";
-const ROUTE_COUNT = IS_FULL ? 200 : 12;
+const ROUTE_COUNT = IS_FULL ? 200 : 24;
 const CHANGE_COUNT = IS_FULL ? 10 : 2;
 const MAX_FAILED_SHARE = 0.002;
+const GROUP = /"host":\["[^"]+",[^\]]+\]\}\],"handle":\[\{"handler":"subroute"/;
 
 let scene: ProxyScene;
 let held: Awaited<ReturnType<typeof holdConnections>>;
@@ -213,18 +214,31 @@ rigTest(`https: ${ROUTE_COUNT} routes are served, also by Debian's older Caddy`,
   const plan = await scene.manager.skein("proxy", "disable", "--plan");
   t.regex(plan.stdout, /remove service skein-proxy.*tasks to stop/s);
   t.is(await scene.skein("proxy enable --plan"), "No changes.");
-  await importCaddy(scene.hosts, "debian");
   const names = Array.from({ length: ROUTE_COUNT - 1 }, (_, index) => `s${index}.corp.test`);
-  await scene.skein(`proxy enable -d --private-domain corp.test --image ${CADDY_IMAGES.debian}`);
+  const checkNames = async (): Promise<void> => {
+    const ca = await scene.skein("cert root");
+    for (const [index, name] of names.entries())
+      t.like(await echo({ ...scene.target(name, 1 + (index % 3)), ca }), { name: "web" });
+  };
+  await scene.skein("proxy enable -d --private-domain corp.test");
+  await scene.untilSettled();
+  const proxies = await scene.containers();
+
   await scene.skein(`service update --detach --route ${[SHOP, ...names].join(",")} web`);
   const areIssued = async () => (await scene.status()).Routes.every((each) => each.ExpiresAt);
   await until("all names have certificates", areIssued, { withinMs: 120_000, everyMs: 500 });
   await scene.untilSettled();
 
   t.is((await scene.status()).Routes.length, ROUTE_COUNT);
-  const ca = await scene.skein("cert root");
-  for (const [index, name] of names.entries())
-    t.like(await echo({ ...scene.target(name, 1 + (index % 3)), ca }), { name: "web" });
+  await checkNames();
+  t.deepEqual(await scene.containers(), proxies);
+  t.regex(await scene.loadedConfig(), GROUP);
+
+  await importCaddy(scene.hosts, "debian");
+  await scene.skein(`proxy enable -d --image ${CADDY_IMAGES.debian}`);
+  await scene.untilReplaced("skein-proxy", proxies);
+  await scene.untilSettled();
+  await checkNames();
 });
 
 rigTest("https: after a power cut, requests to the other hosts succeed again", async (t) => {

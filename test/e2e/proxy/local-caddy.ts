@@ -9,6 +9,7 @@ import { run, until } from "../rig/shell.ts";
 import { send, type Target } from "./client.ts";
 import { canReload, reloadableConfig } from "../../../src/features/proxy/core/plan/caddy-reload.ts";
 import { countingConfig } from "../../../src/features/proxy/core/plan/caddy-counting.ts";
+import { groupedConfig } from "../../../src/features/proxy/core/plan/caddy-groups.ts";
 import { waitingConfig } from "../../../src/features/proxy/core/waits/caddy-waiting.ts";
 
 const HOST = "shop.example.org";
@@ -18,6 +19,11 @@ const ADDRESS = "127.0.0.1";
 export type LocalSite = Partial<Omit<Site, "routes">> & {
   readonly routes?: readonly Partial<ServedRoute>[];
 };
+
+/** Names before and after the usual one, enough to put its routes into a group. */
+export const OTHER_SITES = Array.from({ length: 40 }, (_, index) => ({
+  host: `${index % 2 === 0 ? "a" : "z"}${index}.example.org`,
+}));
 
 /** Caddy with the proxy's configuration on loopback, before four servers in this process. */
 export class LocalCaddy {
@@ -31,6 +37,8 @@ export class LocalCaddy {
   tallyPath: string | undefined;
   /** Set it before the start to let requests wait. It stands for the container's tmpfs. */
   waitDirectory: string | undefined;
+  /** Clear it before the start to keep the routes of many sites in one list. */
+  isGrouped = true;
   /** Replaces the replicas' usual answers. */
   respond: RequestListener | undefined;
   #process: ChildProcess | undefined;
@@ -57,6 +65,7 @@ export class LocalCaddy {
     const own = { http: 1, https: 2 };
     if (this.waitDirectory !== undefined) config = waitingConfig(config, this.waitDirectory);
     if (this.tallyPath !== undefined) config = countingConfig(config, this.tallyPath);
+    if (this.isGrouped) config = groupedConfig(config);
     if (canReload(await run([program, "version"]))) config = reloadableConfig(config, own);
     for (const fixed of [...Object.values(PORTS), ...Object.values(own)]) {
       const port = await reservePort();

@@ -14,7 +14,7 @@ import { VolumesService } from "../../../src/wire/generated/services.ts";
 import { until } from "../rig/shell.ts";
 import { caddyProgram } from "./caddy-image.ts";
 import { send, type Answer, type Target } from "./client.ts";
-import { LocalCaddy } from "./local-caddy.ts";
+import { LocalCaddy, OTHER_SITES } from "./local-caddy.ts";
 import { ok } from "../../../src/base/result.ts";
 import { SILENT_LOG } from "../../manager/support/test-store.ts";
 
@@ -42,7 +42,7 @@ export class WaitingCaddy {
 
   static async start(
     t: ExecutionContext,
-    { confirms = false, hasRules = true } = {},
+    { confirms = false, hasRules = true, isGrouped = process.env["GROUPED_SITES"] === "1" } = {},
   ): Promise<WaitingCaddy> {
     const scene = new WaitingCaddy();
     const { caddy } = scene;
@@ -58,7 +58,7 @@ export class WaitingCaddy {
     const protection = ok({ allowed: ["127.0.0.0/8"], users: undefined });
     const routes = [{ waits: { serviceId: SERVICE, confirms }, compresses: true, protection }];
     await caddy.start(await caddyProgram(hasRules ? "current" : "debian", directory), directory, {
-      routes,
+      routes: isGrouped ? [...routes, ...OTHER_SITES] : routes,
     });
     caddy.respond = (request, response) =>
       void text(request).then(
