@@ -87,6 +87,15 @@ test("docs: each mechanism of the tour is defined in the first file named for it
   }
 });
 
+test("docs: the README's times beside Docker's are those of the benchmarks", (t) => {
+  const measured = findInProse("docs/internals/performance.md", /\| ([\d.]+ s +\| Docker: \S+ s)/g);
+  const quoted = findInProse("README.md", /\| ([\d.]+ s +\| \S+ s)/g);
+  const figures = (cells: string): string => cells.match(/[\d.]+/g)!.join(" and ");
+
+  t.true(quoted.length > 0);
+  for (const cells of quoted) t.true(measured.map(figures).includes(figures(cells)), cells);
+});
+
 test("docs: docs/reference/skeind.md lists exactly the options of the daemon", (t) => {
   const { options } = daemonCommand("0", () => Promise.resolve());
   const firstCells = findInProse("docs/reference/skeind.md", /^\| (`--[^|]+)/gm).join();
