@@ -4,6 +4,8 @@ import { deepEqual } from "../../base/object/deep-equal.ts";
 import { err, type Result } from "../../base/result.ts";
 import type { Network, Node, Service, Task } from "../../model/generated/types.ts";
 import {
+  attachmentChanges,
+  heldBy,
   heldByNode,
   heldByService,
   heldByTask,
@@ -147,8 +149,8 @@ export class AddressAllocator {
   onNodeChange({ before, after }: ObjectChange<Node>): readonly string[] {
     this.#nodeCount += Number(after !== undefined) - Number(before !== undefined);
     assert(this.#nodeCount >= 0, "a node is removed only after it was added");
-    if (before && before.attachments === after?.attachments) return [];
-    const [previous, current] = [heldByNode(before), heldByNode(after)];
+    const { left, joined } = attachmentChanges(before, after);
+    const [previous, current] = [heldBy(left), heldBy(joined)];
     for (const { networkId } of previous) this.#attachedNodes.add(networkId, -1);
     for (const { networkId } of current) this.#attachedNodes.add(networkId);
     return this.#replaceAddresses(previous, current);

@@ -1,9 +1,12 @@
+import { deepEqual } from "../../base/object/deep-equal.ts";
 import {
   EndpointSpec_ResolutionMode,
   PortConfig_PublishMode,
   TaskState,
+  makeNetwork,
   type EndpointSpec,
   type Network,
+  type NetworkAttachment,
   type NetworkAttachmentConfig,
   type Node,
   type Service,
@@ -45,10 +48,7 @@ export function networksOf(spec: ServiceSpec | undefined): readonly NetworkAttac
 export function heldByTask(task: Task | undefined): readonly HeldAddresses[] {
   if (!task || task.networks.length === 0) return NO_ADDRESSES;
   if (task.status.state > TaskState.RUNNING) return NO_ADDRESSES;
-  return task.networks.map(({ network, addresses }) => ({
-    networkId: network.id,
-    addresses,
-  }));
+  return heldBy(task.networks);
 }
 
 export function heldByService(service: Service | undefined): readonly HeldAddresses[] {
@@ -58,9 +58,38 @@ export function heldByService(service: Service | undefined): readonly HeldAddres
 }
 
 export function heldByNode(node: Node | undefined): readonly HeldAddresses[] {
-  if (!node || node.attachments.length === 0) return NO_ADDRESSES;
-  return node.attachments.map(({ network, addresses }) => ({
-    networkId: network.id,
-    addresses,
-  }));
+  return node ? heldBy(node.attachments) : NO_ADDRESSES;
+}
+
+export function heldBy(attachments: readonly NetworkAttachment[]): readonly HeldAddresses[] {
+  return attachments.map(({ network, addresses }) => ({ networkId: network.id, addresses }));
+}
+
+/**
+ * The copy of a network in a node's attachment. A node is written and sent whole whenever it joins
+ * a network, and Docker reads only the id, except of ingress. Source: moby executor.Configure.
+ */
+export function copyForNode(network: Network): Network {
+  return isIngress(network) ? network : makeNetwork({ id: network.id });
+}
+
+/** Compares two versions of a node. An attachment with other addresses is in both lists. */
+export function attachmentChanges(
+  before: Node | undefined,
+  after: Node | undefined,
+): Readonly<Record<"left" | "joined", readonly NetworkAttachment[]>> {
+  const [previous, current] = [before?.attachments ?? [], after?.attachments ?? []];
+  const left: NetworkAttachment[] = [];
+  // The allocator keeps the order and appends. Any other order only makes the lists longer.
+  let keptCount = 0;
+  for (const each of previous) {
+    if (isSameAttachment(each, current[keptCount])) keptCount++;
+    else left.push(each);
+  }
+  return { left, joined: current.slice(keptCount) };
+}
+
+function isSameAttachment(one: NetworkAttachment, other: NetworkAttachment | undefined): boolean {
+  if (one === other) return true;
+  return one.network.id === other?.network.id && deepEqual(one.addresses, other.addresses);
 }

@@ -2,7 +2,13 @@ import { TaskState, type Network, type Node, type Task } from "../../../model/ge
 import { timestampOf } from "../../../model/time.ts";
 import { allocateNode, extendTask, isServiceAllocated } from "../../allocator/allocate.ts";
 import { allocateNetwork } from "../../allocator/allocate-network.ts";
-import { isIngress, isNodeLocal, needsIngress, networksOf } from "../../allocator/attachments.ts";
+import {
+  copyForNode,
+  isIngress,
+  isNodeLocal,
+  needsIngress,
+  networksOf,
+} from "../../allocator/attachments.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import { LEASE_HOLDERS } from "../../replicated-store/records/lease-records.ts";
 import type { Change, ChangeOf, ReadTx, WriteTx } from "../../store/store.ts";
@@ -237,7 +243,12 @@ function reconcileNode(
   };
   for (const used of allocator.networksUsedOn(id)) idleSinceMs.delete(`${id}/${used}`);
   const result = allocateNode(node, allocator, tx, shouldKeep);
-  if (result.node !== node) tx.update("node", result.node);
+  if (result.node !== node) {
+    const attachments = result.node.attachments.map((each) =>
+      node.attachments.includes(each) ? each : { ...each, network: copyForNode(each.network) },
+    );
+    tx.update("node", { ...node, attachments });
+  }
   for (const reason of result.faults)
     log.warn("node address allocation failed", { nodeId: id, reason });
   return requeueAfterMs;

@@ -5,6 +5,7 @@ import {
   type Task,
 } from "../../../model/generated/types.ts";
 import { withEncryption } from "../../../model/labels/encryption.ts";
+import { copyForNode } from "../../allocator/attachments.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { Reconciler } from "../reconciler.ts";
@@ -25,6 +26,8 @@ export function encryption(): Reconciler {
     *keysFor(change, tx) {
       if (change.kind === "cluster") yield* outdatedKeys(tx);
       if (change.kind !== "network" || change.action !== "update") return;
+      if (isEncrypted(change.previous.driverState) === isEncrypted(change.object.driverState))
+        return;
       for (const { id } of tx.nodes.all()) yield `node/${id}`;
       yield* tx.tasks.all().flatMap((task) => taskKey(task, tx) ?? []);
     },
@@ -35,7 +38,7 @@ export function encryption(): Reconciler {
       const changed = network && withEncryption(network, tx.clusters.all()[0]);
       if (changed && changed !== network) tx.update("network", changed);
       const node = kind === "node" ? tx.nodes.get(id) : undefined;
-      const attachments = node && updated(node.attachments, tx);
+      const attachments = node && updated(node.attachments, tx, copyForNode);
       if (attachments) tx.update("node", { ...node, attachments });
       const task = kind === "task" ? tx.tasks.get(id) : undefined;
       const networks = task && updated(task.networks, tx);
@@ -50,7 +53,7 @@ function* outdatedKeys(tx: ReadTx): Iterable<string> {
   for (const network of tx.networks.all())
     if (withEncryption(network, cluster) !== network) yield `network/${network.id}`;
   for (const { id, attachments } of tx.nodes.all())
-    if (updated(attachments, tx)) yield `node/${id}`;
+    if (updated(attachments, tx, copyForNode)) yield `node/${id}`;
 }
 
 function taskKey({ id, networks, status }: Task, tx: ReadTx): string | undefined {
@@ -61,9 +64,10 @@ function taskKey({ id, networks, status }: Task, tx: ReadTx): string | undefined
 function updated(
   attachments: readonly NetworkAttachment[],
   tx: ReadTx,
+  copyOf = (network: Network): Network => network,
 ): readonly NetworkAttachment[] | undefined {
   const current = ({ network }: NetworkAttachment): Network =>
-    tx.networks.get(network.id) ?? network;
+    copyOf(tx.networks.get(network.id) ?? network);
   const isOutdated = (each: NetworkAttachment): boolean =>
     isEncrypted(each.network.driverState) !== isEncrypted(current(each).driverState);
   if (!attachments.some(isOutdated)) return undefined;
