@@ -311,8 +311,8 @@ function noteReplacements({ tx, book, nowMs }: Review, service: Service): void {
   for (const { id, subjectId, startMs, outages } of book.filter(isRecent)) {
     if (outages.some(({ serviceId }) => serviceId === service.id)) continue;
     const successor = tx.tasks
-      .onNode(subjectId)
-      .filter(({ serviceId }) => serviceId === service.id)
+      .ofService(service.id)
+      .filter(({ nodeId }) => nodeId === subjectId)
       .flatMap((task) => tasksInSlotOf(tx, task))
       .find((task) => isServing(task) && task.nodeId !== subjectId && createdAtMs(task) > startMs);
     if (successor)
