@@ -60,9 +60,10 @@ export class TurnLimit {
   readonly #clock: Clock;
   readonly #perTurn: number;
   readonly #backlogShare: number;
-  /** Callers that have continued since the last yield. */
+  /** Weight of the callers that have continued since the last yield. */
   #count = 0;
-  readonly #waiting = new Set<() => void>();
+  /** Each with its weight. */
+  readonly #waiting = new Map<() => void, number>();
   #isScheduled = false;
 
   /** At least `backlogShare` of the waiting callers continue, which bounds their delay. */
@@ -72,16 +73,22 @@ export class TurnLimit {
     this.#perTurn = perTurn;
   }
 
-  /** Also resolves when `signal` aborts, which frees the caller's position in the queue. */
-  wait(signal?: AbortSignal): Promise<void> {
-    if (signal?.aborted || this.#count++ < this.#perTurn) return Promise.resolve();
+  /**
+   * Also resolves when `signal` aborts, which frees the caller's position in the queue. A caller with
+   * more work than usual counts as `weight` callers.
+   */
+  wait(signal?: AbortSignal, weight = 1): Promise<void> {
+    if (signal?.aborted) return Promise.resolve();
+    const hasRoom = this.#count < this.#perTurn;
+    this.#count += weight;
+    if (hasRoom) return Promise.resolve();
     return new Promise((resolve) => {
       const release = (): void => {
         this.#waiting.delete(release);
         signal?.removeEventListener("abort", release);
         resolve();
       };
-      this.#waiting.add(release);
+      this.#waiting.set(release, weight);
       signal?.addEventListener("abort", release);
       if (!this.#isScheduled) this.#releaseInNextTurn();
     });
@@ -93,9 +100,10 @@ export class TurnLimit {
       this.#isScheduled = false;
       this.#count = 0;
       const limit = Math.max(this.#perTurn, this.#waiting.size * this.#backlogShare);
-      for (const release of this.#waiting) {
+      for (const [release, weight] of this.#waiting) {
         release();
-        if (++this.#count >= limit) break;
+        this.#count += weight;
+        if (this.#count >= limit) break;
       }
       if (this.#waiting.size > 0) this.#releaseInNextTurn();
     });

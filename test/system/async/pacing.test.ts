@@ -33,6 +33,19 @@ test("TurnLimit: an aborted caller continues at once and frees its position", as
   t.deepEqual(getEventListeners(live.signal, "abort"), []);
 });
 
+test("TurnLimit: a heavy caller fills its turn, and light ones share the next", async (t) => {
+  const limit = new TurnLimit(realClock, 4);
+  let count = 0;
+  const waits = [9, 9, 1, 1, 1].map((weight) => limit.wait(undefined, weight).then(() => count++));
+
+  await waits[0];
+  t.is(count, 1);
+  await setImmediate();
+  t.is(count, 2);
+  await setImmediate();
+  t.is(count, 5);
+});
+
 test("TurnLimit: a share of a long backlog continues in each turn", async (t) => {
   const limit = new TurnLimit(realClock, 1, 1 / 4);
   let count = 0;
