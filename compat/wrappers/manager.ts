@@ -12,6 +12,8 @@ import type { Scheduler } from "../../src/scheduler/scheduler.ts";
 import type { GroupCommit } from "../../src/manager/replicated-store/group-commit.ts";
 import type { assignmentMessages } from "../../src/manager/dispatcher/streams.ts";
 import type { createOverlays } from "../../src/manager/overlays/overlays.ts";
+import { Descriptions } from "../../src/manager/overlays/descriptions.ts";
+import type { Watcher } from "../../src/manager/overlays/watcher.ts";
 import type { waitingTask } from "../../src/manager/allocator/allocate.ts";
 import { TurnLimit } from "../../src/system/async/pacing.ts";
 import type { runLeader } from "../../src/manager/leader/leader.ts";
@@ -128,6 +130,15 @@ export function wrapCreateOverlays(current: typeof createOverlays): typeof creat
     Object.assign(stops, { isHeld: (taskId: string) => stops.isStopDeferred(taskId) });
     return overlays;
   };
+}
+
+export function wrapWatcherTake(current: Watcher["take"]): Watcher["take"] {
+  return mapArguments(current, (tx, usage, version, descriptions = new Descriptions()) => [
+    tx,
+    usage,
+    version,
+    descriptions,
+  ]);
 }
 
 export function wrapWaitingTask(current: typeof waitingTask): typeof waitingTask {

@@ -6,6 +6,10 @@ import { replication } from "../../compat/manager/control/replication.ts";
 import { createTask } from "../../compat/manager/control/task-writes.ts";
 import { decideDrain } from "../../compat/manager/orchestrator/drain.ts";
 import {
+  makeNetwork,
+  makeNetworkAttachment,
+  makeNodeStatus,
+  makeStoreSnapshot,
   makeTask,
   NodeSpec_Availability,
   TaskState,
@@ -17,6 +21,9 @@ import { task } from "../manager/orchestrator/tasks.ts";
 import { TestCluster, webService, withReplicas } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
 import { callMethod, released } from "./released.ts";
+import { NetworkUsage } from "../../src/manager/assignment/network-usage.ts";
+import { StoreState } from "../../src/manager/store/store-state.ts";
+import { Watcher } from "../../src/manager/overlays/watcher.ts";
 import { createOverlays } from "../../src/manager/overlays/overlays.ts";
 import { waitingTask } from "../../src/manager/allocator/allocate.ts";
 import { timestampOf } from "../../src/model/time.ts";
@@ -73,6 +80,23 @@ test("compat: nextDrainStep measures the drain limit against a view's nowMs", (t
   };
   t.like(released(nextDrainStep)({ ...view, nowMs: 3000 }), { kind: "wait" });
   t.like(released(nextDrainStep)({ ...view, nowMs: 1e9 }), { kind: "stop" });
+});
+
+test.serial("compat: a Watcher takes its changes without the leader's descriptions", (t) => {
+  const network = makeNetwork({ id: "net" });
+  const attached = (id: string) => ({
+    ...node(id),
+    status: makeNodeStatus({ addr: "192.0.2.1" }),
+    attachments: [makeNetworkAttachment({ network, addresses: ["10.0.0.2/24"] })],
+  });
+  const state = new StoreState();
+  state.restore(
+    makeStoreSnapshot({ networks: [network], nodes: [attached("n1"), attached("n2")] }),
+  );
+
+  const change = callMethod(new Watcher("n1"), "take", state.view, new NetworkUsage(state.view), 1);
+
+  t.like(change, { complete: true, peers: [{ nodeId: "n2" }] });
 });
 
 test.serial("compat: overlays still offer stops.isHeld, and waitingTask needs no reason", (t) => {

@@ -1,8 +1,19 @@
-import type { Network, Node, Service, Task } from "../../model/generated/types.ts";
+import type {
+  Network,
+  NetworkAttachment,
+  Node,
+  Service,
+  Task,
+} from "../../model/generated/types.ts";
 import { dataPathAddressOf } from "../../model/labels/data-path.ts";
 import { presenceOf, serves } from "../../model/node/condition.ts";
 import { wireGuardKeyOf } from "../../model/node/wireguard-keys.ts";
-import { isIngress, needsIngress, networksOf } from "../allocator/attachments.ts";
+import {
+  attachmentChanges,
+  isIngress,
+  needsIngress,
+  networksOf,
+} from "../allocator/attachments.ts";
 import type { Change, ReadTx } from "../store/store.ts";
 import { isOnNetwork, isServing, isStartingMember, isStopping } from "./describe-networks.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
@@ -49,11 +60,16 @@ export class NetworkUsage {
     return this.#networks.get(networkId) ?? NO_MEMBERS;
   }
 
-  /** Networks that the node must set up. Ingress is included only while a port is published. */
+  /** The ingress network while no port is published. Every node is on it, but none needs it. */
+  get idleNetworkId(): string | undefined {
+    const id = this.#ingressId;
+    return id !== undefined && this.on(id).services.size === 0 ? id : undefined;
+  }
+
+  /** Networks that the node must set up. */
   activeNetworksOf(node: Node | undefined): ReadonlySet<string> {
-    const idle = this.#ingressId !== undefined && this.on(this.#ingressId).services.size === 0;
-    const ids = nodeNetworks(node).filter((id) => !idle || id !== this.#ingressId);
-    return new Set(ids);
+    const { idleNetworkId } = this;
+    return new Set(nodeNetworks(node).filter((id) => id !== idleNetworkId));
   }
 
   /** Updates the index and returns the overlay entries that the change affects. */
@@ -93,17 +109,16 @@ export class NetworkUsage {
     tx: ReadTx,
   ): readonly NetworkEntryKey[] {
     const id = after?.id ?? before?.id ?? "";
-    const [left, joined] = [nodeNetworks(before), nodeNetworks(after)];
-    if (before?.attachments !== after?.attachments)
-      this.#updateMembership("nodes", id, left, joined);
+    const { left, joined } = attachmentChanges(before, after);
+    this.#updateMembership("nodes", id, networkIdsOf(left), networkIdsOf(joined));
     const addressChanged =
       dataPathAddressOf(before) !== dataPathAddressOf(after) ||
       hasFeature(before, FEATURES.meshIpv6) !== hasFeature(after, FEATURES.meshIpv6);
     const stateChanged =
       presenceOf(before) !== presenceOf(after) || serves(before) !== serves(after);
     const rekeyed = wireGuardKeyOf(before) !== wireGuardKeyOf(after);
-    const changed = addressChanged || rekeyed || before?.attachments !== after?.attachments;
-    const all = changed ? [...new Set([...left, ...joined])] : [];
+    const changed = addressChanged || rekeyed ? (after?.attachments ?? []) : joined;
+    const all = [...new Set(networkIdsOf(left.concat(changed)))];
     const peerKeys = all.map((networkId): NetworkEntryKey => ({ networkId, kind: "peer", id }));
     if (!addressChanged && !stateChanged) return peerKeys;
     // Endpoints include their node's address and depend on its state.
@@ -179,7 +194,11 @@ export class NetworkUsage {
 }
 
 export function nodeNetworks(node: Node | undefined): readonly string[] {
-  return node?.attachments.map(({ network }) => network.id) ?? [];
+  return networkIdsOf(node?.attachments ?? []);
+}
+
+function networkIdsOf(attachments: readonly NetworkAttachment[]): readonly string[] {
+  return attachments.map(({ network }) => network.id);
 }
 
 function taskNetworks(task: Task | undefined): readonly string[] {

@@ -1,4 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
+import { MultiMap } from "../../base/object/multi-map.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import { isDown } from "../../model/node/condition.ts";
 import { unsupportedNetworkReason } from "../../model/node/network-support.ts";
@@ -21,13 +22,10 @@ import { forwardAbort, untilAborted } from "../../system/async/deadline.ts";
 import type { Change, ChangeOf, Commit, ReadTx, Store } from "../store/store.ts";
 import { NetworkUsage, type NetworkEntryKey } from "../assignment/network-usage.ts";
 import { Checks, type CheckTarget } from "./checks.ts";
-import {
-  STREAMS_PER_TURN,
-  TASKS_PER_TURN,
-  TurnLimit,
-  forEachInTurns,
-} from "../../system/async/pacing.ts";
+import { Descriptions } from "./descriptions.ts";
+import { STREAMS_PER_TURN, TurnLimit, forEachInTurns } from "../../system/async/pacing.ts";
 import { isOnNetwork, isServing } from "../assignment/describe-networks.ts";
+import { indexOverlays } from "./index-overlays.ts";
 import { LastResorts, servesSites } from "./last-resorts.ts";
 import { Watcher } from "./watcher.ts";
 import { Withdrawals } from "./withdrawals.ts";
@@ -35,6 +33,8 @@ import { ListenerQueries } from "./listener-queries.ts";
 
 /** Batching window for changes sent to a node. */
 const BATCH_DELAY_MS = 5;
+/** Sending this many entries takes about as long as waking a stream. */
+const ENTRIES_PER_STREAM = 100;
 /**
  * Stands for the HTTPS proxies among the nodes that a withdrawal waits for. They cache a task's
  * address and never acknowledge, so a routed task stops only at the limit. So does its database,
@@ -59,6 +59,7 @@ export class LeadingOverlays {
   readonly #clock: Clock;
   readonly #usage: NetworkUsage;
   readonly #lastResorts: LastResorts;
+  readonly #descriptions = new Descriptions();
   /** Resolves once `#usage` has all tasks. An incomplete state would remove routes from nodes. */
   readonly #indexed: Promise<void>;
   readonly #term = new AbortController();
@@ -67,8 +68,8 @@ export class LeadingOverlays {
   readonly #checks: Checks;
   readonly #listeners: ListenerQueries;
   readonly #sendLimit: TurnLimit;
-  /** Networks that some node has received. Every node is on ingress, but only needs it for a port. */
-  readonly #sentNetworkIds = new Set<string>();
+  /** By network. A node that has left one still needs its changes, until its removal is sent. */
+  readonly #receivers = new MultiMap<Watcher>();
   readonly #unsubscribe: () => void;
   /** Incremented by every commit that affects an overlay. */
   #version = 1;
@@ -85,12 +86,10 @@ export class LeadingOverlays {
     this.#listeners = new ListenerQueries(store, clock);
     this.#usage = store.view((tx) => new NetworkUsage(tx, []));
     this.#lastResorts = store.view((tx) => new LastResorts(tx));
-    const tasks = store.view((tx) => tx.tasks.all());
-    const index = ({ id, networks }: Task): void => {
-      const current = networks.length > 0 ? store.view((tx) => tx.tasks.get(id)) : undefined;
-      if (current) this.#usage.addTask(current);
-    };
-    this.#indexed = forEachInTurns(clock, tasks, TASKS_PER_TURN, index, this.#term.signal);
+    this.#indexed = indexOverlays(
+      { store, clock, usage: this.#usage, descriptions: this.#descriptions },
+      this.#term.signal,
+    );
     this.#unsubscribe = store.onCommit((commit) => this.#onCommit(commit));
   }
 
@@ -130,16 +129,27 @@ export class LeadingOverlays {
         await watcher.wake.wait(signal);
         if (signal.aborted) break;
         await this.#clock.sleep(BATCH_DELAY_MS, signal);
-        await this.#sendLimit.wait(signal);
+        const count = this.#store.view((tx) => watcher.countUnsent(tx, this.#usage));
+        await this.#sendLimit.wait(signal, 1 + count / ENTRIES_PER_STREAM);
         if (signal.aborted || this.#watchers.get(nodeId) !== watcher) break;
-        const change = this.#store.view((tx) => watcher.take(tx, this.#usage, this.#version));
-        for (const id of watcher.networkIds) this.#sentNetworkIds.add(id);
+        const change = this.#take(watcher);
         if (change) yield change;
       }
     } finally {
       if (this.#watchers.get(nodeId) === watcher) this.#watchers.delete(nodeId);
+      for (const id of watcher.networkIds) this.#receivers.delete(id, watcher);
       release();
     }
+  }
+
+  #take(watcher: Watcher): OverlayChange | undefined {
+    const before = watcher.networkIds;
+    const change = this.#store.view((tx) =>
+      watcher.take(tx, this.#usage, this.#version, this.#descriptions),
+    );
+    for (const id of before) if (!watcher.hasNetwork(id)) this.#receivers.delete(id, watcher);
+    for (const id of watcher.networkIds) if (!before.has(id)) this.#receivers.add(id, watcher);
+    return change;
   }
 
   /** Records that the node has applied all changes up to `version`. */
@@ -195,31 +205,26 @@ export class LeadingOverlays {
   }
 
   #onCommit({ changes }: Commit): void {
+    const { idleNetworkId } = this.#usage;
     const entries = this.#store.view((tx) => [
       ...changes.flatMap((change) => this.#usage.applyChange(change, tx)),
       ...this.#lastResorts.applyChanges(changes, tx),
     ]);
     if (entries.length > 0) this.#version++;
-    for (const entry of entries) this.#notifyWatchers(entry);
+    for (const entry of entries) this.#onEntryChange(entry);
+    // Publishing the first port enables the mesh on all nodes; removing the last disables it.
+    if (idleNetworkId !== this.#usage.idleNetworkId)
+      for (const { wake } of this.#watchers.values()) wake.set();
     this.#deferStops(changes);
-    for (const change of changes) {
-      if (change.kind === "network" && change.action === "remove")
-        this.#sentNetworkIds.delete(change.object.id);
+    for (const change of changes)
       if (change.kind === "node" && isLost(change)) this.#withdrawals.onNodeLost(change.object.id);
-    }
   }
 
-  #notifyWatchers(entry: NetworkEntryKey): void {
-    const { nodes } = this.#usage.on(entry.networkId);
-    if (this.#sentNetworkIds.has(entry.networkId)) {
-      for (const nodeId of nodes) this.#watchers.get(nodeId)?.mark(entry);
-    }
+  #onEntryChange(entry: NetworkEntryKey): void {
+    this.#descriptions.forget(entry);
+    for (const watcher of this.#receivers.get(entry.networkId)) watcher.mark(entry);
     // A peer change may also change that node's own set of networks.
     if (entry.kind === "peer") this.#watchers.get(entry.id)?.wake.set();
-    // Publishing the first port enables the mesh on all nodes; removing the last disables it.
-    if (entry.kind === "service" && this.#usage.on(entry.networkId).services.size <= 1) {
-      for (const nodeId of nodes) this.#watchers.get(nodeId)?.wake.set();
-    }
   }
 
   /**

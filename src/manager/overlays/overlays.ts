@@ -9,6 +9,7 @@ import type { Clock } from "../../system/clock.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { OverlaysService } from "../../wire/generated/services.ts";
 import type { Store } from "../store/store.ts";
+import { SharingChangeCodec } from "./change-codec.ts";
 import { LeadingOverlays } from "./leading-overlays.ts";
 
 /** Tasks whose stop request must not be sent to the agent yet. */
@@ -61,7 +62,7 @@ export function createOverlays(deps: OverlaysDeps): Overlays {
     readerRoutes,
     routes: [
       ...readerRoutes,
-      serve(OverlaysService.Watch, (_request, context) =>
+      serve({ ...OverlaysService.Watch, response: SharingChangeCodec }, (_request, context) =>
         term.current().watch(callerIdOf(context), context.signal),
       ),
       serve(OverlaysService.Applied, async ({ version }, context) => {

@@ -6,18 +6,13 @@ import {
 import { Wake } from "../../system/async/wake.ts";
 import type { ReadTx } from "../store/store.ts";
 import type { NetworkUsage, NetworkEntryKey, EntryKind } from "../assignment/network-usage.ts";
-import {
-  describeEndpoint,
-  describeNetwork,
-  describePeer,
-  describeService,
-} from "../assignment/describe-networks.ts";
-import { withCondition, withLastResort } from "./last-resorts.ts";
+import { describeNetwork } from "../assignment/describe-networks.ts";
+import type { Descriptions } from "./descriptions.ts";
 
-/**
- * Tracks unsent overlay changes for one node. When the node's set of networks changes, which is
- * rare, the full state is resent.
- */
+/** Ids of some entries of one network. */
+type EntryIds = Readonly<Record<EntryKind, Set<string>>>;
+
+/** Tracks unsent overlay changes for one node. Only its first message has the full state. */
 export class Watcher {
   readonly nodeId: string;
   readonly wake = new Wake();
@@ -26,26 +21,30 @@ export class Watcher {
   /** The highest version that the node has applied. */
   applied = -1;
   #networkIds: ReadonlySet<string> | undefined;
-  #dirty = new Map<string, NetworkEntryKey>();
+  /** By network. */
+  #dirty = new Map<string, EntryIds>();
   #checks: OverlayCheck[] = [];
 
   constructor(nodeId: string) {
     this.nodeId = nodeId;
   }
 
-  get networkIds(): Iterable<string> {
-    return this.#networkIds ?? [];
+  /** The networks that have been sent to the node. */
+  get networkIds(): ReadonlySet<string> {
+    return this.#networkIds ?? new Set();
   }
 
-  /** True if the network has been sent to the node. */
   hasNetwork(networkId: string): boolean {
     return this.#networkIds?.has(networkId) === true;
   }
 
   /** Marks an entry as changed, if the node has its network. */
-  mark(entry: NetworkEntryKey): void {
-    if (!this.hasNetwork(entry.networkId)) return;
-    this.#dirty.set(`${entry.kind}/${entry.networkId}/${entry.id}`, entry);
+  mark({ networkId, kind, id }: NetworkEntryKey): void {
+    if (!this.hasNetwork(networkId)) return;
+    const ids = this.#dirtyOn(networkId);
+    // The node's own addresses are in the network's entry.
+    if (kind === "peer" && id === this.nodeId) ids.network.add(networkId);
+    else ids[kind].add(id);
     this.wake.set();
   }
 
@@ -57,79 +56,94 @@ export class Watcher {
     return true;
   }
 
-  /** Returns and clears the unsent changes, or undefined if there are none. */
-  take(tx: ReadTx, usage: NetworkUsage, version: number): OverlayChange | undefined {
-    const networkIds = usage.activeNetworksOf(tx.nodes.get(this.nodeId));
-    const before = this.#networkIds;
-    const checks = this.#checks.splice(0);
-    const dirty = [...this.#dirty.values()];
-    this.#dirty.clear();
-    this.#networkIds = networkIds;
-    if (!before || !sameSet(before, networkIds)) {
-      const all = [...networkIds].flatMap((id) => allEntriesOf(id, usage));
-      return describeAll(tx, this.nodeId, all, { version, complete: true, checks });
+  /** Estimates the number of entries in the next message. */
+  countUnsent(tx: ReadTx, usage: NetworkUsage): number {
+    let count = 0;
+    for (const { peer, endpoint, service } of this.#dirty.values())
+      count += peer.size + endpoint.size + service.size;
+    for (const networkId of this.#joinedOrLeft(usage.activeNetworksOf(tx.nodes.get(this.nodeId)))) {
+      const { nodes, tasks, services } = usage.on(networkId);
+      count += nodes.size + tasks.size + services.size;
     }
-    if (dirty.length === 0 && checks.length === 0) return undefined;
-    return describeAll(tx, this.nodeId, dirty, { version, complete: false, checks });
+    return count;
+  }
+
+  /** Returns and clears the unsent changes, or undefined if there are none. */
+  take(
+    tx: ReadTx,
+    usage: NetworkUsage,
+    version: number,
+    descriptions: Descriptions,
+  ): OverlayChange | undefined {
+    const networkIds = usage.activeNetworksOf(tx.nodes.get(this.nodeId));
+    for (const networkId of this.#joinedOrLeft(networkIds)) this.#markAll(networkId, usage);
+    const [complete, dirty] = [this.#networkIds === undefined, this.#dirty];
+    this.#networkIds = networkIds;
+    this.#dirty = new Map();
+    if (!complete && dirty.size === 0 && this.#checks.length === 0) return undefined;
+    const collect = <T>(kind: EntryKind, describe: (networkId: string, id: string) => T) =>
+      partition(dirty, kind, (networkId, id) =>
+        networkIds.has(networkId) ? describe(networkId, id) : undefined,
+      );
+    const networks = collect("network", (id) => describeNetwork(tx, id, this.nodeId));
+    const peers = collect("peer", (on, id) => descriptions.get(tx, "peer", on, id));
+    const endpoints = collect("endpoint", (on, id) => descriptions.get(tx, "endpoint", on, id));
+    const services = collect("service", (on, id) => descriptions.get(tx, "service", on, id));
+    return makeOverlayChange({
+      version,
+      complete,
+      checks: this.#checks.splice(0),
+      hasRestrictedPorts: true,
+      networks: networks.present,
+      peers: peers.present,
+      endpoints: endpoints.present,
+      services: services.present,
+      ...(!complete && {
+        removedNetworks: networks.removedKeys,
+        removedPeers: peers.removedKeys,
+        removedEndpoints: endpoints.removedKeys,
+        removedServices: services.removedKeys,
+      }),
+    });
+  }
+
+  #joinedOrLeft(networkIds: ReadonlySet<string>): readonly string[] {
+    const joined = [...networkIds].filter((id) => !this.hasNetwork(id));
+    return joined.concat([...this.networkIds].filter((id) => !networkIds.has(id)));
+  }
+
+  /** A node keeps a removed network's entries unless the message names each of them. */
+  #markAll(networkId: string, usage: NetworkUsage): void {
+    const { nodes, tasks, services } = usage.on(networkId);
+    const ids = this.#dirtyOn(networkId);
+    ids.network.add(networkId);
+    for (const id of nodes) if (id !== this.nodeId) ids.peer.add(id);
+    for (const id of tasks) ids.endpoint.add(id);
+    for (const id of services) ids.service.add(id);
+  }
+
+  #dirtyOn(networkId: string): EntryIds {
+    let ids = this.#dirty.get(networkId);
+    if (!ids) {
+      ids = { network: new Set(), peer: new Set(), endpoint: new Set(), service: new Set() };
+      this.#dirty.set(networkId, ids);
+    }
+    return ids;
   }
 }
 
-function allEntriesOf(networkId: string, usage: NetworkUsage): readonly NetworkEntryKey[] {
-  const { nodes, tasks, services } = usage.on(networkId);
-  const entries = (kind: EntryKind, ids: Iterable<string>): readonly NetworkEntryKey[] =>
-    [...ids].sort().map((id) => ({ networkId, kind, id }));
-  return [
-    ...entries("network", [networkId]),
-    ...entries("peer", nodes),
-    ...entries("endpoint", tasks),
-    ...entries("service", services),
-  ];
-}
-
-function describeAll(
-  tx: ReadTx,
-  nodeId: string,
-  entries: readonly NetworkEntryKey[],
-  head: Pick<OverlayChange, "version" | "complete" | "checks">,
-): OverlayChange {
-  const removed = (kind: EntryKind): string[] => (head.complete ? [] : removedIds[kind]);
-  const removedIds: Record<EntryKind, string[]> = {
-    network: [],
-    peer: [],
-    endpoint: [],
-    service: [],
-  };
-  const collect = <T>(
-    kind: EntryKind,
-    describe: (networkId: string, id: string) => T | undefined,
-  ): readonly T[] =>
-    entries.flatMap((entry) => {
-      if (entry.kind !== kind) return [];
-      const found = describe(entry.networkId, entry.id);
-      if (found !== undefined) return [found];
-      removedIds[kind].push(
-        kind === "network" ? entry.networkId : `${entry.networkId}/${entry.id}`,
-      );
-      return [];
-    });
-  return makeOverlayChange({
-    networks: collect("network", (id) => describeNetwork(tx, id, nodeId)),
-    peers: collect("peer", (id, peerId) =>
-      peerId === nodeId ? undefined : withCondition(tx, describePeer(tx, id, peerId)),
-    ),
-    endpoints: collect("endpoint", (id, taskId) =>
-      withLastResort(tx, describeEndpoint(tx, id, taskId)),
-    ),
-    services: collect("service", (id, serviceId) => describeService(tx, id, serviceId)),
-    removedNetworks: removed("network"),
-    removedPeers: removed("peer"),
-    removedEndpoints: removed("endpoint"),
-    removedServices: removed("service"),
-    hasRestrictedPorts: true,
-    ...head,
-  });
-}
-
-function sameSet(left: ReadonlySet<string>, right: ReadonlySet<string>): boolean {
-  return left.size === right.size && [...left].every((each) => right.has(each));
+function partition<T>(
+  dirty: ReadonlyMap<string, EntryIds>,
+  kind: EntryKind,
+  describe: (networkId: string, id: string) => T | undefined,
+): { readonly present: readonly NonNullable<T>[]; readonly removedKeys: readonly string[] } {
+  const [present, removedKeys]: [NonNullable<T>[], string[]] = [[], []];
+  for (const [networkId, ids] of dirty) {
+    for (const id of ids[kind]) {
+      const entry = describe(networkId, id);
+      if (entry) present.push(entry);
+      else removedKeys.push(kind === "network" ? id : `${networkId}/${id}`);
+    }
+  }
+  return { present, removedKeys };
 }

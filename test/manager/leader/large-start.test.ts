@@ -69,7 +69,7 @@ test("LeadingOverlays: the first message waits for the scan and includes later c
 
   for await (const { endpoints } of overlays.watch("n1", new AbortController().signal)) {
     t.deepEqual(
-      endpoints.map(({ taskId }) => taskId),
+      endpoints.map(({ taskId }) => taskId).sort(),
       store.view((tx) => tx.tasks.all().map(({ id }) => id)),
     );
     break;

@@ -7,66 +7,23 @@ import {
   makeDriver,
   makeEndpointSpec,
   makeEngineDescription,
-  makeNetworkAttachmentConfig,
   makeNetworkFinding,
   makeNodeDescription,
   makeNodeStatus,
   makePluginDescription,
   makePortConfig,
-  type OverlayChange,
-  type ServiceSpec,
 } from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
-import { OverlayTables } from "../../../src/worker/overlay/overlay-tables.ts";
 import { node } from "../../support/build.ts";
 import { forSeeds } from "../../support/seeds.ts";
 import { unallocatedNetwork } from "../allocator/scene.ts";
 import { TestCluster, webService, withReplicas } from "../support/cluster.ts";
+import { Listener, onNetworks } from "./listener.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const PUBLISHED = makeEndpointSpec({
   ports: [makePortConfig({ targetPort: 80, publishedPort: 8080 })],
 });
-
-/** Fake agent that applies and acknowledges overlay changes. */
-class Listener {
-  readonly tables = new OverlayTables();
-  readonly changes: OverlayChange[] = [];
-  readonly #controller = new AbortController();
-  /** Set to false to withhold acknowledgements. */
-  acknowledges = true;
-
-  constructor(overlays: LeadingOverlays, nodeId: string) {
-    void this.#listen(overlays, nodeId);
-  }
-
-  leave(): void {
-    this.#controller.abort();
-  }
-
-  async #listen(overlays: LeadingOverlays, nodeId: string): Promise<void> {
-    for await (const change of overlays.watch(nodeId, this.#controller.signal)) {
-      this.changes.push(change);
-      this.tables.apply(change);
-      if (this.acknowledges) overlays.onApplied(nodeId, change.version);
-    }
-  }
-
-  /** Sorted `networkId/taskId` keys of the serving endpoints. */
-  get serving(): readonly string[] {
-    return [...this.tables.endpoints.values()]
-      .filter(({ serving }) => serving)
-      .map(({ networkId, taskId }) => `${networkId}/${taskId}`)
-      .sort();
-  }
-
-  get snapshot(): unknown {
-    const { networks, peers, endpoints, services } = this.tables;
-    return [networks, peers, endpoints, services].map((table) =>
-      [...table].sort(([left], [right]) => (left < right ? -1 : 1)),
-    );
-  }
-}
 
 interface Scene {
   readonly cluster: TestCluster;
@@ -104,17 +61,6 @@ function setNodeState(
 ): Promise<void> {
   const status = makeNodeStatus({ state, addr: `192.0.2.${at + 1}` });
   return cluster.setNode(id, (current) => ({ ...current, status }));
-}
-
-function onNetworks(
-  networks: readonly string[],
-  spec: Partial<ServiceSpec> = {},
-): Partial<ServiceSpec> {
-  const { task } = webService(1).spec;
-  const targets = networks.map((target) =>
-    makeNetworkAttachmentConfig({ target, aliases: [`at-${target}`] }),
-  );
-  return { task: { ...task, networks: targets }, ...spec };
 }
 
 test.serial(
@@ -257,6 +203,29 @@ test.serial(
   },
 );
 
+test.serial(
+  "overlays: the first two ports in one commit enable the mesh on a node without tasks",
+  async (t) => {
+    const { cluster, overlays } = await newScene(1);
+    const listener = new Listener(overlays, "n1");
+    await cluster.sim.advance(50);
+
+    await cluster.sim.finish(
+      cluster.store.update((tx) => {
+        for (const publishedPort of [8080, 8081]) {
+          const endpoint = makeEndpointSpec({
+            ports: [makePortConfig({ targetPort: 80, publishedPort })],
+          });
+          tx.create("service", webService(0, { id: `s${publishedPort}`, spec: { endpoint } }));
+        }
+      }),
+    );
+    await cluster.sim.advance(100);
+
+    t.deepEqual([...listener.tables.services.keys()], ["mesh/s8080", "mesh/s8081"]);
+  },
+);
+
 test.serial("overlays: only a Skein node's task waits for a Docker Engine", async (t) => {
   const { cluster, overlays } = await newScene(1);
   await cluster.createService(webService(3, { id: "a", spec: onNetworks(["back"]) }));
@@ -336,6 +305,20 @@ test.serial("overlays: incremental changes produce the same state as a full sync
     const { cluster, overlays } = await newScene(seed);
     const prng = new Prng(seed);
     const listeners = NODES.map((id) => new Listener(overlays, id));
+    /** Asks a new leader, which has described nothing yet. */
+    const compareWithFullSync = async (): Promise<void> => {
+      const next = new LeadingOverlays(
+        { store: cluster.store, clock: cluster.process.clock },
+        () => undefined,
+      );
+      const fresh = NODES.map((id) => new Listener(next, id));
+      await cluster.sim.advance(50);
+      for (const [at, { snapshot, changes }] of listeners.entries()) {
+        t.deepEqual(snapshot, fresh[at]!.snapshot, `${NODES[at]} of seed ${seed}`);
+        t.is(changes.filter(({ complete }) => complete).length, 1);
+      }
+      await next.run(AbortSignal.abort());
+    };
     const alive = new Set<string>();
     const stopped = new Set<string>();
     for (let round = 0; round < 30; round++) {
@@ -365,19 +348,16 @@ test.serial("overlays: incremental changes produce the same state as a full sync
         }
       }
       await cluster.sim.advance(prng.below(300));
+      if (round % 5 < 4) continue;
+      await cluster.sim.advance(7000); // Nodes leave their unused networks.
+      await compareWithFullSync();
     }
     for (const id of stopped) {
       await setNodeState(cluster, id, NodeStatus_State.READY);
       cluster.agents.plugIn(id);
     }
     await cluster.sim.advance(30_000);
-    for (const [at, id] of NODES.entries()) {
-      const incremental = listeners[at]!.snapshot;
-      listeners[at]!.leave();
-      const fresh = new Listener(overlays, id);
-      await cluster.sim.advance(50);
-      t.deepEqual(incremental, fresh.snapshot, `${id} of seed ${seed}`);
-    }
+    await compareWithFullSync();
     t.false(cluster.tasks("s0").some(({ id }) => overlays.isStopDeferred(id)));
   });
 });

@@ -1,6 +1,7 @@
 import { TaskState, makeTaskStatus, type Task } from "../../../src/model/generated/types.ts";
 import { isTerminal } from "../../../src/model/task/task-state.ts";
 import { timestampOf } from "../../../src/model/time.ts";
+import { byId } from "../../../src/manager/store/sorted-objects.ts";
 import type { Store } from "../../../src/manager/store/store.ts";
 import type { Clock } from "../../../src/system/clock.ts";
 
@@ -12,6 +13,8 @@ export class Agents {
   readonly #store: Store;
   readonly #clock: Clock;
   readonly #unplugged = new Set<string>();
+  /** Kept from the commits, so that a test can count the leader's reads of the store. */
+  readonly #running = new Map<string, Task>();
   /** Duration of each state transition. */
   stepMs = 5;
   /** Returns the state in which a running task ends, or undefined to keep it running. */
@@ -26,17 +29,18 @@ export class Agents {
     this.#clock = clock;
     store.onCommit(({ changes }) => {
       for (const { kind, action, object } of changes) {
-        if (kind === "task" && action !== "remove") this.#scheduleStep(object.id);
+        if (kind !== "task") continue;
+        this.#running.delete(object.id);
+        if (action === "remove") continue;
+        if (object.status.state === TaskState.RUNNING) this.#running.set(object.id, object);
+        this.#scheduleStep(object.id);
       }
-      const running = this.running().length;
-      this.history.push({ atMs: clock.monotonicMs(), running });
+      this.history.push({ atMs: clock.monotonicMs(), running: this.#running.size });
     });
   }
 
   running(): readonly Task[] {
-    return this.#store.view((tx) =>
-      tx.tasks.all().filter((task) => task.status?.state === TaskState.RUNNING),
-    );
+    return [...this.#running.values()].sort(byId);
   }
 
   unplug(nodeId: string): void {
