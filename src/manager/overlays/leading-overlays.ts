@@ -268,12 +268,18 @@ export class LeadingOverlays {
     return service ? hasOneAddress(service.spec) : isReservation(task);
   }
 
-  /** Engines acknowledge nothing, so a deferral that awaits one lasts until its time limit. */
+  /**
+   * Engines acknowledge nothing, so a deferral that awaits one lasts until its time limit. A dead
+   * host's stream stays open for up to 30 s.
+   */
   #awaitedNodeIds(networkId: string, awaitsEngines: boolean): readonly string[] {
-    return [...this.#usage.on(networkId).nodes].filter(
-      (nodeId) =>
-        this.#watchers.get(nodeId)?.hasNetwork(networkId) === true ||
-        (awaitsEngines && this.#isLiveEngine(nodeId)),
+    return this.#store.view((tx) =>
+      [...this.#usage.on(networkId).nodes].filter((nodeId) => {
+        const node = tx.nodes.get(nodeId);
+        if (!node || isDown(node)) return false;
+        const hasNetwork = this.#watchers.get(nodeId)?.hasNetwork(networkId) === true;
+        return hasNetwork || (awaitsEngines && isDockerEngine(node));
+      }),
     );
   }
 

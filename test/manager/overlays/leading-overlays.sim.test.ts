@@ -204,6 +204,36 @@ test.serial(
 );
 
 test.serial(
+  "overlays: a node that is down delays nothing, although its stream is open",
+  async (t) => {
+    const { cluster, overlays, released } = await newScene(1);
+    const listeners = NODES.map((id) => new Listener(overlays, id));
+    const annotations = makeAnnotations({
+      name: "one",
+      labels: { [LABELS.composeService.key]: "one" },
+    });
+    await cluster.createService(webService(3, { id: "a", spec: onNetworks(["back"]) }));
+    await cluster.createService(
+      webService(1, { id: "one", spec: onNetworks(["back"], { annotations }) }),
+    );
+    await cluster.waitForRunning("a", 3);
+    await cluster.waitForRunning("one", 1);
+    await cluster.sim.advance(200);
+    const { nodeId } = cluster.running("one")[0]!;
+    released.length = 0;
+
+    listeners[NODES.indexOf(nodeId)]!.acknowledges = false;
+    cluster.agents.unplug(nodeId);
+    await setNodeState(cluster, nodeId, NodeStatus_State.DOWN);
+    const replacement = () => cluster.running("one").find((task) => task.nodeId !== nodeId);
+    await cluster.sim.runUntil(() => replacement() !== undefined, 30_000, "a replacement");
+    await cluster.sim.advance(100);
+
+    t.true(released.includes(replacement()!.id), "the replacement may start");
+  },
+);
+
+test.serial(
   "overlays: the first two ports in one commit enable the mesh on a node without tasks",
   async (t) => {
     const { cluster, overlays } = await newScene(1);
