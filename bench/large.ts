@@ -2,6 +2,7 @@ import { get } from "node:http";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { LargeCluster } from "./large/cluster.ts";
+import { benchProjectSizes } from "./large/projects.ts";
 import { measureReferenceTurnMs } from "./large/reference.ts";
 import { RACK_SHARE, Scenario } from "./large/scenario.ts";
 
@@ -37,12 +38,16 @@ export async function benchLarge(print: (text: string) => void): Promise<unknown
   const { values } = parseArgs({
     allowPositionals: true,
     options: {
-      nodes: { type: "string", default: "1000,10000" },
+      nodes: { type: "string" },
+      projects: { type: "string", default: "10,100" },
       direct: { type: "boolean" },
       "election-ticks": { type: "string" },
       profile: { type: "string" },
     },
   });
+  const createCluster = (): LargeCluster =>
+    new LargeCluster(values.profile, values["election-ticks"]);
+  if (values.nodes === undefined) return benchProjectSizes(values.projects, createCluster, print);
   const sizes = values.nodes.split(",").map(Number);
   if (!sizes.every((size) => size > 0 && size % 20 === 0))
     throw new Error("--nodes takes multiples of 20, such as 1000,10000");
@@ -56,7 +61,7 @@ export async function benchLarge(print: (text: string) => void): Promise<unknown
       for (const [name, value] of rounded) ((sideBySide[step] ??= {})[name] ??= {})[nodes] = value;
     };
     report("reference", { turnMs: await measureReferenceTurnMs(nodes) });
-    await using cluster = new LargeCluster(values.profile, values["election-ticks"]);
+    await using cluster = createCluster();
     await cluster.form(nodes, values.direct ? nodes : nodes * RACK_SHARE);
     await measure(cluster, nodes, report, print);
     report("netCpuMs", netCpuMsOf(sideBySide, nodes));
@@ -100,7 +105,7 @@ async function measure(
   report: (step: string, figures: Figures[string]) => void,
   print: (text: string) => void,
 ): Promise<void> {
-  await takeFigures(cluster);
+  await cluster.takeFigures();
   const scenario = new Scenario(cluster, nodes);
   const finished = new AbortController();
   let current: (typeof STEPS)[number] | undefined;
@@ -114,7 +119,7 @@ async function measure(
         ownMs = await scenario[step]();
       } finally {
         const ms = typeof ownMs === "number" ? ownMs : performance.now() - startMs;
-        report(step, { ms, ...(await takeFigures(cluster)) });
+        report(step, { ms, ...(await cluster.takeFigures()) });
       }
     }
   } finally {
@@ -131,16 +136,6 @@ async function measure(
       leaders: cluster.logged("leading").length,
     });
   }
-}
-
-/** Returns the highest value of each figure among the managers, and each side's CPU time. */
-async function takeFigures({ managers, agents }: LargeCluster): Promise<Figures[string]> {
-  const all = await Promise.all(managers.map(({ child }) => child.call("takeFigures", undefined)));
-  const highest: Figures[string] = {};
-  for (const [name, value] of all.flatMap((figures) => Object.entries(figures)))
-    highest[name] = Math.max(highest[name] ?? 0, value);
-  const managersCpuMs = all.reduce((sum, { processCpuMs }) => sum + processCpuMs, 0);
-  return { ...highest, managersCpuMs, agentsCpuMs: await agents.call("takeCpuMs", undefined) };
 }
 
 /** Lists on each manager in turn. Returns the durations, with undefined for a failed request. */

@@ -4,6 +4,7 @@ import {
   makeContainerStatus,
   makeListenPassagesRequest,
   makeListenSubscriptionsRequest,
+  makeOverlaysAppliedRequest,
   makeTaskStatus,
   makeWatchOverlaysRequest,
   type AssignmentsMessage,
@@ -35,6 +36,7 @@ export const totals = { sessions: 0, openedSessions: 0, startedTasks: 0 };
 
 /** The real leader search, session and reporter, with tasks that reach their desired state at once. */
 export class SimulatedAgent {
+  acknowledges = false;
   readonly #dialer: AgentDialer;
   readonly #description: NodeDescription;
   readonly #managers: KnownManagers;
@@ -119,12 +121,22 @@ export class SimulatedAgent {
           }),
         answerPassages: (signal) =>
           listen(PassagesService.Listen, makeListenPassagesRequest(), { signal }),
-        followNetworks: (sessionId, signal) =>
-          listen(OverlaysService.Watch, makeWatchOverlaysRequest({ sessionId }), { signal }),
+        followNetworks: (sessionId, signal) => this.#followNetworks(channel, sessionId, signal),
         report: (sessionId, signal) => this.#reporter.run(channel, sessionId, signal),
       },
       lifetime,
     );
+  }
+
+  async #followNetworks(channel: Channel, sessionId: string, signal: AbortSignal): Promise<void> {
+    const request = makeWatchOverlaysRequest({ sessionId });
+    for await (const { version } of channel.serverStream(OverlaysService.Watch, request, {
+      signal,
+    })) {
+      if (!this.acknowledges) continue;
+      const applied = makeOverlaysAppliedRequest({ sessionId, version });
+      await channel.unary(OverlaysService.Applied, applied, { signal });
+    }
   }
 
   #apply({ changes }: AssignmentsMessage): void {

@@ -5,6 +5,7 @@ import {
   makeNodeDescription,
   makeNodeTLSInfo,
   makePlatform,
+  makePluginDescription,
   makeResources,
   type NodeDescription,
 } from "../../src/model/generated/types.ts";
@@ -29,6 +30,7 @@ function describe(index: number, trustRoot: Uint8Array): NodeDescription {
     resources: makeResources({ nanoCpus: 16e9, memoryBytes: 64 * 2 ** 30 }),
     engine: makeEngineDescription({
       engineVersion: "27.0.0",
+      plugins: [makePluginDescription({ type: "Network", name: "overlay" })],
       labels: { [LABELS.version.key]: "simulated" },
     }),
     tlsInfo: makeNodeTLSInfo({ trustRoot }),
@@ -46,6 +48,11 @@ const commands = {
       const known = index % 10 === 0 ? managers : managers.slice(0, 1);
       nodes.push({ id, agent: new SimulatedAgent(dialer, describe(index, root), known) });
     }
+  },
+
+  /** Makes the agents acknowledge each change of an overlay, as nodes with a real network do. */
+  async acknowledgeOverlays(_: undefined) {
+    for (const { agent } of nodes) agent.acknowledges = true;
   },
 
   /** Starts the first `count` agents. */

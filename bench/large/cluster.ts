@@ -12,6 +12,10 @@ const TIMEOUT_MS = 180_000;
 const POLL_MS = 200;
 const HEARTBEAT_NS = 10e9;
 
+interface Spec {
+  readonly Raft?: object;
+}
+
 export interface Manager {
   readonly name: string;
   readonly address: string;
@@ -115,6 +119,51 @@ export class LargeCluster implements AsyncDisposable {
     const node = nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)!;
     await this.#kill(this.managers.find(({ name }) => name === node.Description.Hostname)!);
     return node.ID;
+  }
+
+  /** Returns the highest value of each figure among the managers since the last call, and each side's CPU time. */
+  async takeFigures(): Promise<Record<string, number>> {
+    const all = await Promise.all(
+      this.managers.map(({ child }) => child.call("takeFigures", undefined)),
+    );
+    const highest: Record<string, number> = {};
+    for (const [name, value] of all.flatMap((figures) => Object.entries(figures)))
+      highest[name] = Math.max(highest[name] ?? 0, value);
+    const managersCpuMs = all.reduce((sum, { processCpuMs }) => sum + processCpuMs, 0);
+    return {
+      ...highest,
+      managersCpuMs,
+      agentsCpuMs: await this.agents.call("takeCpuMs", undefined),
+    };
+  }
+
+  /** Edits the spec of the object at `path`. */
+  async change(path: string, edit: (spec: Spec) => object): Promise<void> {
+    const { Version, Spec } = await this.api<{ Version: { Index: number }; Spec: Spec }>(
+      "GET",
+      path,
+    );
+    await this.api("POST", `${path}/update?version=${Version.Index}`, edit(Spec));
+  }
+
+  /** Waits until the agents have started `count` tasks in all, and every service has its replicas. */
+  untilStarted(count: number): Promise<void> {
+    return until("all tasks run", async () => {
+      const { startedTasks } = await this.agents.call("totals", undefined);
+      if (startedTasks < count) return false;
+      type Listed = { ServiceStatus: { RunningTasks: number; DesiredTasks: number } }[];
+      const services = await this.api<Listed>("GET", "/services?status=true");
+      return services.every(
+        ({ ServiceStatus: status }) => status.RunningTasks === status.DesiredTasks,
+      );
+    });
+  }
+
+  untilConnected(nodeCount: number, minOpened = 0): Promise<void> {
+    return until("every agent has a session", async () => {
+      const { sessions, openedSessions } = await this.agents.call("totals", undefined);
+      return sessions === nodeCount && openedSessions >= minOpened;
+    });
   }
 
   /** Returns the log lines with this message, by default from all managers. */

@@ -8,11 +8,6 @@ export const RACK_SHARE = 1 / 20;
 const IDLE_MS = 20_000;
 const PADDING = Buffer.alloc(400 << 10).toString("base64");
 
-interface Versioned {
-  readonly Version: { readonly Index: number };
-  readonly Spec: { readonly Raft?: object };
-}
-
 /** The steps of the benchmark. Each resolves when the cluster has converged. */
 export class Scenario {
   /** Nodes that were really stopped. */
@@ -34,7 +29,7 @@ export class Scenario {
 
   async connect(): Promise<void> {
     await this.#cluster.agents.call("start", this.#nodes);
-    await this.#untilConnected();
+    await this.#cluster.untilConnected(this.#nodes);
   }
 
   async create(): Promise<void> {
@@ -49,14 +44,14 @@ export class Scenario {
   async scale(): Promise<void> {
     await Promise.all(
       [...this.#replicas].map(([name, replicas]) =>
-        this.#change(`/services/${name}`, () => specOf(name, replicas)),
+        this.#cluster.change(`/services/${name}`, () => specOf(name, replicas)),
       ),
     );
     await this.#untilStarted(5 * this.#nodes);
   }
 
   async update(): Promise<void> {
-    await this.#change("/services/web", () => specOf("web", this.#nodes, "nginx:1.28"));
+    await this.#cluster.change("/services/web", () => specOf("web", this.#nodes, "nginx:1.28"));
     await this.#untilStarted(this.#nodes);
   }
 
@@ -71,7 +66,7 @@ export class Scenario {
 
   async regainRack(): Promise<void> {
     await this.#cluster.agents.call("start", this.#nodes * RACK_SHARE);
-    await this.#untilConnected();
+    await this.#cluster.untilConnected(this.#nodes);
   }
 
   /** Measures the steady load of heartbeats and lists. */
@@ -82,7 +77,7 @@ export class Scenario {
   async changeLeader(): Promise<void> {
     const { openedSessions } = await this.#cluster.agents.call("totals", undefined);
     this.stoppedIds.push(await this.#cluster.killLeader());
-    await this.#untilConnected(openedSessions + this.#nodes);
+    await this.#cluster.untilConnected(this.#nodes, openedSessions + this.#nodes);
   }
 
   /**
@@ -95,7 +90,10 @@ export class Scenario {
       cluster.managers.map(({ name }) => cluster.logged("log compacted", [name]).length);
     const before = counts();
     const Raft = { SnapshotInterval: 1, LogEntriesForSlowFollowers: 10 };
-    await this.#change("/swarm", (spec) => ({ ...spec, Raft: { ...spec.Raft, ...Raft } }));
+    await cluster.change("/swarm", (spec) => ({
+      ...spec,
+      Raft: { ...spec.Raft, ...Raft },
+    }));
     await until("every manager has taken a snapshot", async () => {
       for (let at = 0; at < 5; at++) {
         await cluster.api("POST", "/configs/create", { Name: "padding", Data: PADDING });
@@ -122,29 +120,9 @@ export class Scenario {
     );
   }
 
-  async #change(path: string, change: (spec: Versioned["Spec"]) => object): Promise<void> {
-    const { Version, Spec } = await this.#cluster.api<Versioned>("GET", path);
-    await this.#cluster.api("POST", `${path}/update?version=${Version.Index}`, change(Spec));
-  }
-
-  #untilConnected(minOpened = 0): Promise<void> {
-    return until("every agent has a session", async () => {
-      const { sessions, openedSessions } = await this.#cluster.agents.call("totals", undefined);
-      return sessions === this.#nodes && openedSessions >= minOpened;
-    });
-  }
-
   #untilStarted(count: number): Promise<void> {
     this.#expectedStarts += count;
-    return until("all tasks run", async () => {
-      const { startedTasks } = await this.#cluster.agents.call("totals", undefined);
-      if (startedTasks < this.#expectedStarts) return false;
-      type Listed = { ServiceStatus: { RunningTasks: number; DesiredTasks: number } }[];
-      const services = await this.#cluster.api<Listed>("GET", "/services?status=true");
-      return services.every(
-        ({ ServiceStatus: status }) => status.RunningTasks === status.DesiredTasks,
-      );
-    });
+    return this.#cluster.untilStarted(this.#expectedStarts);
   }
 }
 
