@@ -5,6 +5,7 @@ import { NODE_VERSION } from "../tools/release/node-binary.ts";
 import { cachedNode } from "../tools/test/cached-node.ts";
 import { EVENTS, type HealingEvent, type Phase } from "./healing/events.ts";
 import { DATABASE_EVENTS, compareFailovers } from "./healing/failovers.ts";
+import { REPLICA_EVENT, compareLostReplicas } from "./healing/lost-replica.ts";
 import { Site } from "./healing/site.ts";
 import { rowText, tableText, type Row } from "./healing/table.ts";
 import { Visitor } from "./healing/visitor.ts";
@@ -25,7 +26,7 @@ export async function benchHealing(print: (text: string) => void): Promise<unkno
   });
   const names = select(
     "--events",
-    [...EVENTS.map(({ name }) => name), ...DATABASE_EVENTS],
+    [...EVENTS.map(({ name }) => name), ...DATABASE_EVENTS, REPLICA_EVENT],
     values.events,
   );
   const node = process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION);
@@ -49,7 +50,15 @@ export async function benchHealing(print: (text: string) => void): Promise<unkno
   if (rows.length > 0) print(`\n${tableText(rows)}\n`);
   if (failures.length > 0) print(`Incomplete. Repeat with --events ${failures.join()}`);
   const database = await compareFailovers(names, node, print);
-  return { bench: "healing", seconds: Math.round(process.uptime()), rows, database, failures };
+  const replica = names.includes(REPLICA_EVENT) ? await compareLostReplicas(node) : undefined;
+  return {
+    bench: "healing",
+    seconds: Math.round(process.uptime()),
+    rows,
+    database,
+    replica,
+    failures,
+  };
 }
 
 async function runEvent(
