@@ -1,5 +1,7 @@
 import { labelOf } from "../model/constraint.ts";
 import type { PlacementPreference } from "../model/generated/types.ts";
+import { isDown } from "../model/node/condition.ts";
+import { isDrainedByUser } from "../model/node/hold.ts";
 import { MAX_PREFERENCES } from "../model/task/task-limits.ts";
 import { Heap } from "./heap.ts";
 import type { NodeInfo } from "./node-info.ts";
@@ -105,6 +107,11 @@ class InnerBranch implements Branch {
   }
 }
 
+/** Such a node's tasks stay active until their replacements run, which must fill the same branch. */
+function isBeingEmptied({ node }: NodeInfo): boolean {
+  return isDown(node) || isDrainedByUser(node);
+}
+
 class Leaf implements Branch {
   readonly #candidates: Heap<Candidate>;
   readonly #options: SpreadOptions;
@@ -127,7 +134,7 @@ class Leaf implements Branch {
         totalCount: node.activeCount,
         fullness: packs ? node.fullness : 0,
       };
-      this.#taskCount += candidate.ownCount;
+      if (candidate.ownCount > 0 && !isBeingEmptied(node)) this.#taskCount += candidate.ownCount;
       // Filters cost far more than a comparison.
       if ((cutoff && better(cutoff, candidate)) || !admits(node)) continue;
       if (candidates.push(candidate) < 2 * maxPlacements) continue;

@@ -1,6 +1,8 @@
 import test from "ava";
 import {
   Mount_Type,
+  NodeSpec_Availability,
+  NodeStatus_State,
   TaskState,
   makeAnnotations,
   makeContainerSpec,
@@ -199,6 +201,23 @@ test("explanations: node counts are correct after a partial placement", (t) => {
     round.unschedulable[0]?.explanation ?? "",
     /^no suitable node \(scheduling constraints not satisfied on 2 nodes; insufficient resources on 1 node\)/,
   );
+});
+
+test("preferences: the replacements of a lost or drained node's tasks stay in its zone", (t) => {
+  const spread = makeSpreadOver({ spreadDescriptor: "node.labels.zone" });
+  const placement = { preferences: [makePlacementPreference({ spread })] };
+  const running = ["a1", "a1", "a1", "b1", "b2", "b2"].map((nodeId, at) =>
+    task(`r${at}`, { slot: 6 - at, nodeId, state: TaskState.RUNNING, placement }),
+  );
+  for (const fault of [
+    { state: NodeStatus_State.DOWN },
+    { availability: NodeSpec_Availability.DRAIN },
+  ]) {
+    const nodes = ["a1", "b1", "b2"].map((id) =>
+      node(id, { labels: { zone: id[0]! }, ...(id === "b2" && fault) }),
+    );
+    t.is(assignments(schedule(nodes, [...running, ...tasks(2, { placement })])), "t1@b1 t2@b1");
+  }
 });
 
 test("preferences: a stored task with 15,000 of them is scheduled", (t) => {
