@@ -139,7 +139,7 @@ test.serial("canary: a late failure prevents the promotion, or rolls back", asyn
   t.is(await settled(scene), "11111");
 });
 
-test.serial("canary: the stable spec's secret is in use until the promotion", async (t) => {
+test.serial("canary: the stable spec's secret is in use until the update ends", async (t) => {
   const scene = await start(1);
   const remove = () => scene.call(ControlService.RemoveSecret, { secretId: "old" });
   await scene.createSecret("old", "key");
@@ -151,7 +151,10 @@ test.serial("canary: the stable spec's secret is in use until the promotion", as
   t.is(await settled(scene), "22233");
 
   await t.throwsAsync(remove(), { message: /'key' is in use by the following service: web/ });
+  await t.throwsAsync(remove(), { message: /run "skein service promote web" first$/ });
   await promote(scene);
+  await t.throwsAsync(remove(), { message: /unfinished update of web/ });
+  await settled(scene);
   await t.notThrowsAsync(remove());
 });
 

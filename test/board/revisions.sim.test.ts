@@ -97,6 +97,7 @@ test.serial(
     await scene.createSecret("second", "key-2", { [LABELS.stackBase.key]: "key" });
     await scene.update(serviceId, withSecret("second"));
     await scene.update(serviceId, withImage("app:3"));
+    await scene.sim.advance(60_000);
     await scene.call(ControlService.RemoveSecret, { secretId: "second" });
 
     await t.throwsAsync(restore(2), { message: /removed: a later version of secret key\./ });

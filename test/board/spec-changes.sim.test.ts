@@ -9,7 +9,6 @@ import {
   makeUpdateConfig,
   type ServiceSpec,
 } from "../../src/model/generated/types.ts";
-import { ControlService } from "../../src/wire/generated/services.ts";
 import { webService, withImage } from "../manager/support/cluster.ts";
 import { node } from "../support/build.ts";
 import { ChangeScene, withLabels, withSecret } from "./change-scene.ts";
@@ -51,8 +50,8 @@ for (const count of ["0", "1"]) {
         spec.container?.image === "bad" ? TaskState.FAILED : undefined;
       await scene.depose();
       await scene.update("web", withImage("bad"));
-      if (count === "0") await scene.call(ControlService.RemoveSecret, { secretId: "old" });
-      else await scene.sim.finish(scene.store.update((tx) => tx.remove("secret", "old")));
+      // An older leader allows this.
+      await scene.sim.finish(scene.store.update((tx) => tx.remove("secret", "old")));
       scene.lead();
       await scene.sim.advance(20_000);
 

@@ -26,8 +26,8 @@ const CONFIGS: DataKind<Config> = {
   row: configRow,
   pretty: configPretty,
   removalDetails:
-    "A config cannot be removed while a service uses it. To change a config, create a new one " +
-    "with a different name and update the services.",
+    "A config cannot be removed while a service uses it, or an unfinished update may return " +
+    "to it. To change a config, create a new one with a different name and update the services.",
 };
 
 const create = defineCommand({

@@ -26,8 +26,8 @@ const SECRETS: DataKind<Secret> = {
   row: secretRow,
   pretty: secretPretty,
   removalDetails:
-    "A secret cannot be removed while a service uses it. To rotate a secret, create a new one " +
-    "with a different name and update the services.",
+    "A secret cannot be removed while a service uses it, or an unfinished update may return " +
+    "to it. To rotate a secret, create a new one with a different name and update the services.",
 };
 
 const create = defineCommand({

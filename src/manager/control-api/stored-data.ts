@@ -1,8 +1,9 @@
 import { equalBytes } from "../../base/bytes/bytes.ts";
 import { OperationalError } from "../../base/errors.ts";
-import type { Annotations, Driver } from "../../model/generated/types.ts";
-import { hasCanary, stableService } from "../orchestrator/update/canary-specs.ts";
-import { referenceKey, serviceReferences, type ReferenceKind } from "../store/schema.ts";
+import type { Annotations, Driver, Service } from "../../model/generated/types.ts";
+import { hasCanary } from "../orchestrator/update/canary-specs.ts";
+import { fallbackSpecs, hasUnfinishedUpdate, isPaused } from "../orchestrator/update/unfinished.ts";
+import { referenceKey, specReferences, type ReferenceKind } from "../store/schema.ts";
 import type { NamedTable, ReadTx } from "../store/store.ts";
 import {
   anyOf,
@@ -18,6 +19,9 @@ export { validateData, validateDataName, validateTemplating } from "../validatio
 
 // Helpers shared by secrets and configs. The error texts are Swarm's: clients match on them.
 // Source: swarmkit manager/controlapi/secret.go, config.go, common.go; api/validation.
+
+/** Keeps a refusal short if many services are updating. */
+const MAX_ADVISED = 3;
 
 /** The spec of a secret or of a config. */
 export interface DataSpec {
@@ -44,21 +48,29 @@ export function checkOnlyLabels(old: DataSpec | undefined, requested: DataSpec):
   }
 }
 
-/** Throws if any service references the object. The error lists those services. */
+/** Throws if a service references the object, or its update may return to it. The error names them. */
 export function checkUnused(tx: ReadTx, kind: ReferenceKind, object: DataObject): void {
-  // Until a canary is promoted, tasks also start from the previous spec.
   const key = referenceKey(kind, object.id);
-  const stable = tx.services
-    .all()
-    .filter((each) => hasCanary(each) && serviceReferences(stableService(each)).includes(key));
-  const all = new Set([...tx.services.using(kind, object.id), ...stable]);
-  const users = [...all].map(({ spec }) => nameOf(spec.annotations));
+  const mayReturn = (service: Service): boolean =>
+    fallbackSpecs(tx, service).some((spec) => specReferences(spec).includes(key)) &&
+    hasUnfinishedUpdate(tx, service);
+  const current = new Set(tx.services.using(kind, object.id));
+  const updating = tx.services.all().filter((each) => !current.has(each) && mayReturn(each));
+  const users = [...current, ...updating].map(({ spec }) => nameOf(spec.annotations));
   if (users.length === 0) return;
   const services = users.length === 1 ? "service" : "services";
   const list = users.sort().join(", ");
-  invalid(
-    `${kind} '${nameOf(object.spec?.annotations)}' is in use by the following ${services}: ${list}`,
-  );
+  const refusal = `${kind} '${nameOf(object.spec?.annotations)}' is in use by the following ${services}: ${list}`;
+  invalid([refusal, ...updating.slice(0, MAX_ADVISED).map(adviceFor)].join(". "));
+}
+
+function adviceFor(service: Service): string {
+  const name = nameOf(service.spec.annotations);
+  const cause = `The unfinished update of ${name} may return to it`;
+  if (hasCanary(service)) return `${cause}: run "skein service promote ${name}" first`;
+  return isPaused(service)
+    ? `${cause}, and is paused: correct the service with "skein service update [OPTIONS] ${name}" first`
+    : `${cause}: try again when "skein service inspect --pretty ${name}" shows that it has completed`;
 }
 
 /** Returns the objects that match any name or id filter and all label filters. */

@@ -106,7 +106,7 @@ export function serviceReferences({ spec }: Service): readonly string[] {
 }
 
 /** Cached per spec object, which all tasks of a service share. */
-const specReferences = memoize((spec: TaskSpec): readonly string[] => {
+export const specReferences = memoize((spec: TaskSpec): readonly string[] => {
   const keys = new Set<string>();
   for (const { secretId } of spec.container?.secrets ?? []) {
     keys.add(referenceKey("secret", secretId));
