@@ -3,6 +3,7 @@ import { formatDuration } from "../../base/notation/duration.ts";
 import { deepEqual } from "../../base/object/deep-equal.ts";
 import { LABELS } from "../../model/labels/table.ts";
 import type { EngineClient } from "../client/client.ts";
+import { servicePath } from "../client/services.ts";
 import type { CommandContext } from "../command.ts";
 import type { Node } from "../engine-api/node.ts";
 import { canaryOf, type Service } from "../engine-api/service.ts";
@@ -22,6 +23,7 @@ import { MonitorPeriod } from "./monitor-period.ts";
 import { ProgressDisplay } from "./progress-display.ts";
 import { SERVICE_STALL_MS, StallDetector, type Observation } from "./stall-detector.ts";
 import { pausedError, stalledError } from "./wait-errors.ts";
+import { waitForSurplus } from "./wait-surplus.ts";
 import { POLL_MS, inBackground, outageTolerance, type OutageTolerance } from "./poll.ts";
 
 /** A job with no active task for this long has failed. Shorter gaps between tasks are normal. */
@@ -46,15 +48,19 @@ export interface WaitOptions {
   readonly isStable?: boolean;
   /** Replaces the fixed pause between polls, except during the monitor period. */
   readonly pauseMs?: (waitedMs: number) => number;
-  /** Replaces the requests of each poll. At the end of the monitor period, it must not reuse a response. */
+  /**
+   * Replaces the requests of each poll. At the end of the monitor period, it must not reuse a
+   * response. The caller then also waits for the surplus tasks.
+   */
   readonly observe?: (mustBeNew: boolean) => Promise<Observation>;
   /** Receives every observation first. Returns true to end the wait. */
   readonly isDone?: (observation: Observation) => boolean;
 }
 
 /**
- * Shows progress until a service has converged and stayed stable for its monitor period. Rejects if
- * the update is paused or rolled back, on a stall, on timeout and on Ctrl-C.
+ * Shows progress until a service has converged and stayed stable for its monitor period, and its
+ * surplus tasks have stopped. Rejects if the update is paused or rolled back, on a stall, on timeout
+ * and on Ctrl-C.
  */
 export async function waitForService(
   context: CommandContext,
@@ -64,6 +70,7 @@ export async function waitForService(
   const watch = new ServiceWatcher(context, reference, options);
   try {
     while (!(await watch.poll())) await context.clock.sleep(watch.pauseMs, context.interrupt);
+    if (options.observe === undefined) await watch.awaitSurplus();
   } catch (error) {
     if (errorCodeOf(error) !== "cancelled") throw error;
     const message = inBackground(`${context.program} service ps ${watch.name}`);
@@ -148,6 +155,20 @@ class ServiceWatcher {
     }
     this.#checkStalled(observation);
     return this.#checkConverged(observation, state);
+  }
+
+  awaitSurplus(): Promise<void> {
+    const { client, program, stdout } = this.#context;
+    const { quiet, timeout } = this.#options;
+    const read = async () => {
+      const service = await client.get<Service>(servicePath(this.#reference));
+      const filters = filterQuery([["service", service.ID]]);
+      return { services: [service], tasks: await client.get<Task[]>("/tasks", { filters }) };
+    };
+    return waitForSurplus(
+      { ...this.#context, stdout: quiet ? NULL_OUTPUT : stdout },
+      { read, timeout, startMs: this.#startMs, psCommand: `${program} service ps ${this.#name}` },
+    );
   }
 
   /** Ignores the outcome of an earlier command's update. */

@@ -26,6 +26,9 @@ export const scale = defineCommand({
   name: "scale",
   usage: "[OPTIONS] SERVICE=REPLICAS [SERVICE=REPLICAS...]",
   summary: "Scale one or multiple replicated services",
+  details:
+    "Returns once the new tasks run and the surplus tasks have stopped. It names a node that is " +
+    "down, and does not wait for it.",
   examples: [
     ["skein service scale web=5", "Run five tasks"],
     ["skein service scale web=5 api=3", "Several at once"],

@@ -37,6 +37,11 @@ async function runStages(
   });
 }
 
+/** One further request looks for surplus tasks. */
+function pollsOf({ calls }: Outcome["daemon"]): number {
+  return calls.filter((call) => call === "GET /tasks").length - 1;
+}
+
 const status = (State: string, Message: string): Service => ({
   ...WEB,
   UpdateStatus: { State, Message },
@@ -66,8 +71,7 @@ test("waitForService: prints each change and returns after five stable seconds",
       "",
     ].join("\n"),
   );
-  const polls = daemon.calls.filter((call) => call === "GET /tasks").length;
-  t.is(polls, 7000 / 200 + 1);
+  t.is(pollsOf(daemon), 7000 / 200 + 1);
   t.is(
     daemon.requests.find(({ path }) => path === "/tasks")?.query["filters"],
     '{"service":{"service1":true},"_up-to-date":{"true":true}}',
@@ -79,7 +83,7 @@ test("waitForService: uses the update policy's monitor period", async (t) => {
   const quick = service({ Mode: WEB.Spec.Mode!, UpdateConfig: policy });
   const { daemon } = await runStages([{ fromMs: 0, service: quick, tasks: RUNNING }]);
 
-  t.is(daemon.calls.filter((call) => call === "GET /tasks").length, 1000 / 200 + 1);
+  t.is(pollsOf(daemon), 1000 / 200 + 1);
 });
 
 test("waitForService: the last poll is at the end of the monitor period", async (t) => {
@@ -100,7 +104,7 @@ test("waitForService: a task failure restarts the monitor period", async (t) => 
 
   t.is(code, 0);
   t.true(stdout.includes("verify: Detected task failure\n"));
-  t.is(daemon.calls.filter((call) => call === "GET /tasks").length, 9000 / 200 + 1);
+  t.is(pollsOf(daemon), 9000 / 200 + 1);
 });
 
 test("waitForService: a task that is replaced between two polls restarts the monitor period", async (t) => {

@@ -17,7 +17,7 @@ import { runsAsJob } from "../../core/up/lifecycle.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import type { Project } from "../files/read-project.ts";
 import { withProject } from "../releases/project-lock.ts";
-import { isLive } from "../stack/remove-stack.ts";
+import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { composeNameOf } from "../up/project-services.ts";
 import { upProject } from "../up/up-project.ts";

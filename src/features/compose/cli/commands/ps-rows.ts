@@ -8,7 +8,7 @@ import { requestedPortOf } from "../../../../cli/spec/publish-labels.ts";
 import { capitalized } from "../../../../model/board/text.ts";
 import { hostSubnetsOf } from "../../../../model/labels/port-addresses.ts";
 import { isHealthOverdue, troubleIn } from "../../../../model/status/stored-texts.ts";
-import { isLive } from "../stack/remove-stack.ts";
+import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { containerIdOf, originOf } from "./containers.ts";
 import { exitCodeOfTask } from "./project-tasks.ts";
 import { isStopped } from "./stopped-spec.ts";

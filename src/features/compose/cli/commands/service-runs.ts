@@ -3,7 +3,7 @@ import type { Task } from "../../../../cli/engine-api/task.ts";
 import { timeOrder } from "../../../../cli/format/ago.ts";
 import { isScheduled } from "../../../../cli/progress/assess.ts";
 import type { ServiceRun } from "../../core/up/exits.ts";
-import { isLive } from "../stack/remove-stack.ts";
+import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { composeNameOf, isJobService } from "../up/project-services.ts";
 import { alwaysRestarts } from "../up/service-state.ts";
 import { exitCodeOfTask, replicasOf } from "./project-tasks.ts";

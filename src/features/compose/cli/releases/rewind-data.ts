@@ -16,7 +16,7 @@ import { WITH_ONE_OFFS, isOneOff, listStackObjects } from "../stack/stack-labels
 import { afterStop, withApplied } from "./move-data.ts";
 import { type DataStep, cutoverServiceOf, requireCutovers, runCutover } from "./watch-cutover.ts";
 import { type ProjectPlan } from "../plan/plan-project.ts";
-import { isLive } from "../stack/remove-stack.ts";
+import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { recordRemoval } from "../up/former-specs.ts";
 import { isJobService } from "../up/project-services.ts";
 import type { Deployment } from "./deploy-release.ts";

@@ -2,23 +2,18 @@ import { ignoreNotFound } from "../../../../base/errors.ts";
 import { formatDuration } from "../../../../base/notation/duration.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { NetworkSummary } from "../../../../cli/engine-api/network.ts";
-import type { Node } from "../../../../cli/engine-api/node.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Config, Secret } from "../../../../cli/engine-api/stored-data.ts";
-import { ENDED_STATES, type Task } from "../../../../cli/engine-api/task.ts";
+import type { Task } from "../../../../cli/engine-api/task.ts";
 import { ExitError, EXIT, gather, throwFailures } from "../../../../cli/exit.ts";
 import { servicePath } from "../../../../cli/client/services.ts";
-import { outageTolerance, pollPauseMs } from "../../../../cli/progress/poll.ts";
-import { isDown } from "../../../../model/node/condition.ts";
+import { waitUntilStopped } from "../../../../cli/progress/wait-stopped.ts";
 import { WITH_ONE_OFFS, listStackObjects } from "./stack-labels.ts";
 import { isNetworkApiMissing } from "./stack-networks.ts";
 import { counted } from "../../../../model/board/text.ts";
-import { filterQuery } from "../../../../cli/flags/filter-flag.ts";
 import { runConcurrently } from "../../../../system/async/run-concurrently.ts";
 import { Semaphore } from "../../../../system/async/semaphore.ts";
 
-/** Keeps the query short enough for a proxy. */
-const IDS_PER_REQUEST = 100;
 /** Each request to an older daemon may be an SSH login, and sshd accepts 10 pending ones. */
 const CONCURRENT_REMOVALS = 8;
 const NS_PER_MS = 1e6;
@@ -109,10 +104,6 @@ export async function waitForRemoved(context: CommandContext, stack: string): Pr
   await waitForTasks(context, stack, left, { timeout: undefined, command: "the same command" });
 }
 
-export function isLive({ Status: status }: Task): boolean {
-  return !ENDED_STATES.includes(status.State);
-}
-
 export async function networksOf(
   { client }: CommandContext,
   stack: string,
@@ -126,70 +117,24 @@ export async function networksOf(
 }
 
 /** Waits until all tasks in `before` have terminated, have been deleted, or are on a down node. */
-export async function waitForTasks(
+export function waitForTasks(
   context: CommandContext,
   stack: string,
   before: readonly Task[],
   { timeout, command }: { readonly timeout: number | undefined; readonly command: string },
 ): Promise<void> {
-  const { client, clock, interrupt, stdout } = context;
+  const { clock, interrupt } = context;
   const startMs = clock.monotonicMs();
-  const tolerate = outageTolerance(clock);
-  let waiting: readonly Task[] = before.filter(isLive);
-  let lastCount = 0;
-  while (waiting.length > 0) {
+  return waitUntilStopped(context, before, ({ length }) => {
     if (interrupt.aborted) {
       const message = `Operation continuing in background.\nUse ${command} to finish it.`;
       throw new ExitError(message, EXIT.interrupted);
     }
-    if (waiting.length !== lastCount)
-      stdout.write(`Waiting for ${counted(waiting.length, "task")} to stop\n`);
-    lastCount = waiting.length;
     if (timeout !== undefined && clock.monotonicMs() - startMs >= timeout / NS_PER_MS) {
       throw new ExitError(
-        `${counted(lastCount, "task")} of stack ${stack} still running after ${formatDuration(timeout)}: ` +
+        `${counted(length, "task")} of stack ${stack} still running after ${formatDuration(timeout)}: ` +
           `its networks, secrets and configs were not removed; run ${command} again later`,
       );
     }
-    await clock.sleep(pollPauseMs(clock.monotonicMs() - startMs), interrupt);
-    const remaining = await tolerate(remainingTasks(client, waiting));
-    if (remaining) waiting = await withoutDownNodes(context, remaining);
-  }
-}
-
-/** Fetches tasks by ID, because the label filter does not match tasks of removed services. */
-async function remainingTasks(
-  client: CommandContext["client"],
-  waiting: readonly Task[],
-): Promise<Task[]> {
-  const remaining: Task[] = [];
-  for (let at = 0; at < waiting.length; at += IDS_PER_REQUEST) {
-    const ids = waiting.slice(at, at + IDS_PER_REQUEST).map(({ ID: id }) => id);
-    const found = await (ids.length === 1
-      ? client.get<Task>(`/tasks/${ids.join()}`).catch(ignoreNotFound)
-      : client.get<Task[]>("/tasks", { filters: filterQuery(ids.map((id) => ["id", id])) }));
-    remaining.push(...[found ?? []].flat().filter(isLive));
-  }
-  return remaining;
-}
-
-/** A down node cannot report that its tasks have stopped. Warns about these tasks and omits them. */
-async function withoutDownNodes(
-  { client, stderr }: CommandContext,
-  tasks: readonly Task[],
-): Promise<readonly Task[]> {
-  if (tasks.every(({ NodeID: nodeId }) => nodeId === undefined)) return tasks;
-  // The list only shortens the wait, so a failure must not leave the stack half removed.
-  const nodes = await client.get<readonly Node[]>("/nodes").catch(() => []);
-  let rest = tasks;
-  for (const { ID: id, Description: description } of nodes.filter(isDown)) {
-    const count = rest.filter(({ NodeID: nodeId }) => nodeId === id).length;
-    if (count === 0) continue;
-    stderr.write(
-      `Not waiting for ${counted(count, "task")} on node ${description.Hostname ?? id}, which is down. ` +
-        "Its containers may keep running until it reconnects.\n",
-    );
-    rest = rest.filter(({ NodeID: nodeId }) => nodeId !== id);
-  }
-  return rest;
+  });
 }

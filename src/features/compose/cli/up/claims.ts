@@ -3,7 +3,7 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Task, TaskSpec } from "../../../../cli/engine-api/task.ts";
 import { isScheduled } from "../../../../cli/progress/assess.ts";
 import { writtenStorageOf } from "../../../../model/task/second-writer.ts";
-import { isLive } from "../stack/remove-stack.ts";
+import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { storageSpecOf } from "./changed-sources.ts";
 
 /** Includes the older specs of live tasks. A service that has ended or has no replicas claims nothing. */

@@ -8,6 +8,7 @@ import {
   StallDetector,
   type Observation,
 } from "../../../../cli/progress/stall-detector.ts";
+import { waitForSurplus } from "../../../../cli/progress/wait-surplus.ts";
 import type { Step } from "../plan/plan-project.ts";
 import type { HeldProject } from "../releases/held-project.ts";
 import { Condition } from "../../../../system/async/condition.ts";
@@ -77,7 +78,9 @@ class Rollout {
   async run(): Promise<ReadonlySet<string>> {
     const { interrupt, program, stderr } = this.#context;
     const work = this.#steps.map((step) => (signal: AbortSignal) => this.#runStep(step, signal));
-    await runConcurrently(interrupt, work).catch((error: unknown) => this.#failures.push(error));
+    await runConcurrently(interrupt, work)
+      .then(() => this.#awaitSurplus())
+      .catch((error: unknown) => this.#failures.push(error));
     const waiting = this.#keysAt(undefined, "deferred");
     const skipped = waiting.length > 0 ? [`Not deployed: ${waiting.join(", ")}`] : [];
     const again = `'${program} ${this.#options.command}' again to finish.`;
@@ -92,6 +95,27 @@ class Rollout {
       ? [[...skipped, `Started updates continue in the background. Run ${again}`], EXIT.interrupted]
       : [[...this.#failures.map(messageOf), ...skipped], EXIT.failed];
     throw new ExitError(lines.join("\n"), code, { cause });
+  }
+
+  /** Includes unchanged services, which an interrupted command may have scaled. */
+  #awaitSurplus(): Promise<void> {
+    const { observer, timeout } = this.#options;
+    let readCount = 0;
+    const read = async () => {
+      // The last poll has seen every change of this rollout.
+      const polled =
+        readCount++ === 0 ? (await observer.latest()).services : (await observer.all()).values();
+      const services = [...polled]
+        .map(({ service }) => service)
+        .filter(({ Spec }) => this.#steps.some(({ name }) => name === Spec.Name));
+      return { services, tasks: await observer.allTasks() };
+    };
+    return waitForSurplus(this.#context, {
+      read,
+      timeout,
+      startMs: this.#startMs,
+      psCommand: `${this.#context.program} stack ps ${observer.stack}`,
+    });
   }
 
   async #runStep(step: Step, signal: AbortSignal): Promise<void> {

@@ -52,6 +52,11 @@ export class StackObserver {
     return withPulls(this.#client, found, nodes);
   }
 
+  /** Reads the stack's tasks. Unlike a poll, it includes those of earlier specs. */
+  allTasks(): Promise<readonly Task[]> {
+    return listStackObjects<Task>(this.#client, "tasks", this.stack);
+  }
+
   /** Call it after a write. */
   changed(name: string): void {
     this.#outdated.add(name);
