@@ -87,7 +87,7 @@ interface ResumeState {
 
 /**
  * Resumes at the earliest of the tasks' last timestamps. If a task has sent nothing yet, goes back
- * to the start of the request; the caller drops duplicates.
+ * to the start of the request, or without `follow` repeats it; the caller drops duplicates.
  */
 async function resumeOptions(
   { node }: Deps,
@@ -97,7 +97,7 @@ async function resumeOptions(
   const taskIds = await tasksOf(node, selector, signal);
   const since = taskIds.length === 0 ? undefined : position.since(taskIds);
   if (since !== undefined) return { ...options, since, tail: 0 };
-  if (options.tail === 0) return options;
+  if (options.tail === 0 || !options.follow) return options;
   const started = timestampOf(startedMs - SKEW_MS);
   const isLater = options.since !== undefined && compareTimes(options.since, started) > 0;
   return { ...options, since: isLater ? options.since : started, tail: 0 };

@@ -17,6 +17,7 @@ import { ApiError, fromControl } from "../api-error.ts";
 import { isOlder } from "../../rpc/engine-api/version.ts";
 import type { ControlCall } from "../control-client.ts";
 import { errorFrame, lineEncoder, type LogFormat } from "./log-frames.ts";
+import { newestLast } from "./log-order.ts";
 import { readLogs } from "./log-reader.ts";
 import { findService, findTask } from "./lookup.ts";
 import type { NodeControl } from "../node-control.ts";
@@ -90,7 +91,7 @@ export function logRoutes(deps: Deps): readonly ApiRoute[] {
 }
 
 /** Routes for the logs that managers keep, by the name of a service that may be gone. */
-export function keptLogRoutes({ node }: Deps): readonly ApiRoute[] {
+export function keptLogRoutes({ node, clock }: Deps): readonly ApiRoute[] {
   const path = `${KEPT_LOGS_PATH}/{name}`;
   const { stdout, stderr, since, timestamps, details } = LOGS.query;
   const tail = stringParameter("Number of most recent lines, or `all`.");
@@ -107,7 +108,8 @@ export function keptLogRoutes({ node }: Deps): readonly ApiRoute[] {
         const query = { options: optionsOf(request), stacks: request.caller.stacks };
         const messages = await requireHistory(node).logs.read(name, query, request.signal);
         if (!messages) throw new ApiError(404, `no logs of service ${name} are kept`);
-        const chunks = frames(request, messages, undefined, formatOf(request, false));
+        const sorted = newestLast(messages, clock);
+        const chunks = frames(request, sorted, undefined, formatOf(request, false));
         return { kind: "bytes", contentType: "application/vnd.docker.multiplexed-stream", chunks };
       },
     },
@@ -149,7 +151,9 @@ function stream(deps: Deps, request: ApiRequest, logRequest: LogRequest): ApiRes
     stacks: caller.stacks,
     withRemoved: lenientFlag(request, "kept"),
   };
-  const messages = deps.node.history?.logs.complete(live, query, signal) ?? live;
+  const arriving = deps.node.history?.logs.complete(live, query, signal) ?? live;
+  const isSorted = !options.follow && selector.serviceIds.length > 0;
+  const messages = isSorted ? newestLast(arriving, deps.clock) : arriving;
   return {
     kind: "bytes",
     contentType: `application/vnd.docker.${type}-stream`,

@@ -148,7 +148,7 @@ export function continuations(
   };
 }
 
-function splitWord(line: Uint8Array): readonly [word: string, rest: Uint8Array] {
+export function splitWord(line: Uint8Array): readonly [word: string, rest: Uint8Array] {
   const space = line.indexOf(SPACE);
   if (space === -1) return [Buffer.from(line).toString("utf8"), new Uint8Array(0)];
   return [Buffer.from(line.subarray(0, space)).toString("utf8"), line.subarray(space + 1)];

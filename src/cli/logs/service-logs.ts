@@ -1,4 +1,5 @@
 import { errorCodeOf, reasonOf } from "../../base/errors.ts";
+import type { TextOutput } from "../cli-environment.ts";
 import type { EngineClient, Query } from "../client/client.ts";
 import { defineCommand, orRefuse, refuse, type CommandContext } from "../command.ts";
 import type { Service } from "../engine-api/service.ts";
@@ -9,7 +10,8 @@ import type { FlagValues } from "../flags/parse-flags.ts";
 import { sinceQuery } from "../flags/since.ts";
 import { escapeLogLine } from "../format/terminal-text.ts";
 import { framesOf } from "./log-frames.ts";
-import { LogLines, continuations } from "./log-lines.ts";
+import { LogLines, continuations, splitWord } from "./log-lines.ts";
+import { ttyLines } from "./tty-lines.ts";
 import { servicePath } from "../client/services.ts";
 import { KEPT_LOGS_PATH } from "../../api/json/incident-json.ts";
 import { EVENTS_FLAG, printWithEvents } from "./with-events.ts";
@@ -28,7 +30,7 @@ export const LOG_FLAGS = {
   timestamps: switchFlag("timestamps", "Show timestamps", { short: "t" }),
 } as const;
 
-type LogFlags = FlagValues<typeof LOG_FLAGS>;
+export type LogFlags = FlagValues<typeof LOG_FLAGS>;
 
 export const logs = defineCommand({
   name: "logs",
@@ -36,7 +38,7 @@ export const logs = defineCommand({
   summary: "Fetch the logs of a service or task",
   details:
     "Shows the logs of all tasks, including finished tasks whose logs are still on their " +
-    "nodes. After 'skein swarm update --keep-logs', it also shows those of dead hosts and of " +
+    "nodes. Without --follow, the newest line comes last. After 'skein swarm update --keep-logs', it also shows those of dead hosts and of " +
     "removed tasks and services. Missing logs are reported on stderr. --follow continues across rescheduled tasks " +
     "and leader changes until you press Ctrl-C.",
   examples: [
@@ -105,23 +107,47 @@ async function keptTarget(
   return { path: keptPath(name), tty: false, lastSlot: 1 };
 }
 
+/** Output of one frame, or of a part of a TTY's stream. */
+export interface LogChunk {
+  readonly output: TextOutput;
+  readonly bytes: Uint8Array;
+  /** Set at the start of a line, if times were requested. */
+  readonly time?: string | undefined;
+}
+
 /** `name` is a service or a task. */
 export async function printLogs(
   context: CommandContext,
   flags: LogFlags,
   name: string,
 ): Promise<void> {
-  const { client } = context;
+  for await (const { output, bytes } of logChunks(context, flags, name, false))
+    await output.writeBytes(bytes);
+}
+
+/** `withTimes` requests each line's time, also if `flags` do not print it. */
+export async function* logChunks(
+  context: CommandContext,
+  flags: LogFlags,
+  name: string,
+  withTimes: boolean,
+): AsyncGenerator<LogChunk> {
+  const { client, stdout: output } = context;
   const target = await findTarget(client, name).catch((error: unknown) =>
     keptTarget(context, name, error),
   );
   if (target.tty && flags.raw !== true) {
     refuse("tty service logs only supported with --raw");
   }
-  const chunks = client.stream(target.path, queryOf(flags, context), context.interrupt);
+  const query = {
+    ...queryOf(flags, context),
+    ...(withTimes && { timestamps: 1, ...(target.tty && { details: 1 }) }),
+  };
+  const chunks = client.stream(target.path, query, context.interrupt);
   try {
-    if (target.tty) for await (const chunk of chunks) await context.stdout.writeBytes(chunk);
-    else await printFrames(context, flags, target, chunks);
+    if (!target.tty) yield* formatFrames(context, { ...flags, withTimes }, target, chunks);
+    else if (!withTimes) for await (const bytes of chunks) yield { output, bytes };
+    else for await (const line of ttyLines(chunks, flags)) yield { output, ...line };
   } catch (error) {
     if (errorCodeOf(error) !== "cancelled") throw error;
     throw new ExitError("", EXIT.interrupted, { cause: error }); // Ctrl-C needs no message.
@@ -171,12 +197,12 @@ function queryOf(flags: LogFlags, { clock }: CommandContext): Query {
   };
 }
 
-async function printFrames(
+async function* formatFrames(
   context: CommandContext,
-  flags: LogFlags,
+  flags: LogFlags & { readonly withTimes: boolean },
   { lastSlot }: Target,
   chunks: AsyncIterable<Uint8Array>,
-): Promise<void> {
+): AsyncGenerator<LogChunk> {
   const { client, stdout, stderr, env } = context;
   const lines = new LogLines(client, {
     timestamps: flags.timestamps === true,
@@ -190,19 +216,21 @@ async function printFrames(
   const { raw = false, details = false, timestamps = false } = flags;
   const continuationOf = continuations(Number(timestamps) + Number(details || !raw));
   const failures: string[] = [];
-  for await (const { from, bytes } of framesOf(chunks)) {
+  for await (const { from, bytes: frame } of framesOf(chunks)) {
     if (from === "daemon") {
-      const text = Buffer.from(bytes).toString("utf8");
+      const text = Buffer.from(frame).toString("utf8");
       if (text.startsWith(FAILURE)) failures.push(text.trim());
       else stderr.write(text);
       continue;
     }
     const output = from === "stdout" ? stdout : stderr;
+    const [time, rest] = flags.withTimes ? splitWord(frame) : [undefined, frame];
+    const bytes = timestamps ? frame : rest;
     const text = continuationOf(from, bytes);
     if (text === undefined)
-      await output.writeBytes(raw ? bytes : await lines.format(bytes, output.isTerminal));
-    else if (raw || !output.isTerminal) await output.writeBytes(text);
-    else await output.writeBytes(Buffer.from(escapeLogLine(Buffer.from(text).toString("utf8"))));
+      yield { output, time, bytes: raw ? bytes : await lines.format(bytes, output.isTerminal) };
+    else if (raw || !output.isTerminal) yield { output, bytes: text };
+    else yield { output, bytes: Buffer.from(escapeLogLine(Buffer.from(text).toString("utf8"))) };
   }
   if (failures.length > 0) throw new ExitError(failures.join("\n"));
 }

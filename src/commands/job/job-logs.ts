@@ -1,11 +1,12 @@
 import { defineCommand, refuse, type CommandContext } from "../../cli/command.ts";
 import { jobPath, type Job } from "../../cli/engine-api/job.ts";
 import type { Task } from "../../cli/engine-api/task.ts";
-import { ExitError, forEachItem } from "../../cli/exit.ts";
+import { ExitError } from "../../cli/exit.ts";
 import { filterQuery } from "../../cli/flags/filter-flag.ts";
 import { textFlag } from "../../cli/flags/flag.ts";
 import { timeOrder } from "../../cli/format/ago.ts";
-import { LOG_FLAGS, printLogs } from "../../cli/logs/service-logs.ts";
+import { printMerged } from "../../cli/logs/merged-logs.ts";
+import { LOG_FLAGS } from "../../cli/logs/service-logs.ts";
 
 const { follow: _follow, ...FLAGS } = LOG_FLAGS;
 
@@ -13,7 +14,7 @@ export const logs = defineCommand({
   name: "logs",
   usage: "[OPTIONS] JOB",
   summary: "Fetch the logs of one run of a scheduled job",
-  details: "Shows the run's tasks one after the other, oldest first.",
+  details: "Shows the lines of all tasks of the run. The newest line comes last.",
   examples: [
     ["skein job logs backup", "The output of the last run"],
     ["skein job logs --run 12 --raw backup", "The output of an earlier run, without prefixes"],
@@ -42,7 +43,10 @@ export const logs = defineCommand({
       status.ContainerStatus?.ContainerID ? id : [],
     );
     if (ids.length === 0) context.stderr.write(`Run ${number} has started no container.\n`);
-    await forEachItem(ids, (id) => printLogs(context, flags, id));
+    await printMerged(
+      context,
+      ids.map((id) => ({ name: id, flags })),
+    );
   },
 });
 

@@ -200,7 +200,7 @@ export class Subscription {
     this.#position.resume(new Set(taskIds));
     const since = this.#position.since(taskIds);
     if (since !== undefined) return { ...options, since, tail: 0 };
-    if (options.tail === 0) return options;
+    if (options.tail === 0 || !this.#options.follow) return options;
     // Some task has no position yet, so request everything since the subscription started.
     const started = timestampOf(this.#startedMs - SKEW_MS);
     const isLater = options.since !== undefined && compareTimes(options.since, started) > 0;

@@ -118,6 +118,35 @@ test("logs: a TTY line that interrupts another task's line keeps its prefix", as
   t.regex(text, /^\S+Z a\S+Z b\n$/);
 });
 
+const ofTask = (taskId: string): Partial<LogMessage> => ({
+  context: makeLogContext({ nodeId: "n1", serviceId: "svc1", taskId }),
+});
+
+test("logs: without follow, a service's lines are sorted by time", async (t) => {
+  await using scene = await sceneWithTask();
+  const notice = line(9, "gone\n", { ...ofTask("c"), stream: LogStream.LOG_STREAM_UNKNOWN });
+  const older = [line(2, "2\n", ofTask("b")), notice];
+  stubLogs(scene, [line(1, "1a"), line(3, "1b\n"), line(4, "4\n"), ...older]);
+
+  const { stdout, stderr } = await run(scene, "service", "logs", "--raw", "web");
+  const forDocker = await scene.get(`/services/web/logs?${BOTH}`);
+  const followed = await run(scene, "service", "logs", "--raw", "--follow", "web");
+
+  t.deepEqual([stdout, stderr], ["1a1b\n2\n4\n", "gone\n"]);
+  t.true(forDocker.text.endsWith("4\n"));
+  t.is(followed.stdout, "1a1b\n4\n2\n");
+});
+
+test("logs: after a leader change, --tail is requested again for unread tasks", async (t) => {
+  await using scene = await sceneWithTask();
+  const notLeader = new OperationalError("unavailable", "This manager does not lead the cluster");
+  stubLogs(scene, [notLeader], [line(1, "1\n")]);
+
+  await scene.get(`/services/web/logs?${BOTH}&tail=5`);
+
+  t.like(scene.node.subscriptions[1]?.options, { since: undefined, tail: -6 });
+});
+
 test("logs: query parameters map to subscription options", async (t) => {
   await using scene = await sceneWithTask();
   stubLogs(scene, []);

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { ExecutionContext } from "ava";
 import { IMAGE } from "../rig/engine-image.ts";
 import { rigTests } from "../rig/guard.ts";
 import { attempt, until } from "../rig/shell.ts";
@@ -30,6 +31,29 @@ async function tmpfsEntries(daemon: Daemon): Promise<readonly string[]> {
 
 async function readInContainer(daemon: Daemon, container: string): Promise<string> {
   return daemon.host.docker("exec", container, "sh", "-c", "cat /run/secrets/pass; cat /conf");
+}
+
+/** A script's daily commands. Each container prints its version, and takes 2 s to stop. */
+async function rotateAndStop(t: ExecutionContext, cluster: Cluster): Promise<void> {
+  const [manager, worker] = [cluster.daemon(1), cluster.daemon(2)];
+  await manager.must(
+    ...["service", "create", "--name", "db", "--secret", "pass", "--env", "V=1"],
+    ...["--stop-grace-period", "2s", "--update-monitor", "100ms"],
+    ...[IMAGE, "sh", "-c", "echo version$V; exec sleep 100000"],
+  );
+  const update = ["service", "update", "--env-add", "V=2", "--update-monitor"];
+  await manager.must(...update, "1h", "--detach", "--secret-rm", "pass", "db");
+  t.regex((await manager.skein("secret", "rm", "pass")).stderr, /unfinished update of db/);
+  await manager.must(...update, "100ms", "db");
+  await manager.must("secret", "rm", "pass");
+
+  await until("the second version has printed its line", async () =>
+    (await manager.must("service", "logs", "db")).includes("version2"),
+  );
+  t.regex(await manager.must("service", "logs", "--raw", "db"), /^version1(\nversion2)+$/);
+
+  await manager.must("service", "scale", "db=0");
+  t.deepEqual(await cluster.containersOn(worker, "db"), []);
 }
 
 rigTest(
@@ -89,6 +113,6 @@ rigTest(
       return (await tmpfsEntries(worker)).length === 0;
     });
     t.deepEqual(await filesWithMark(tmpfsOf(worker), "/dev/shm/skein"), []);
-    await manager.must("secret", "rm", "pass");
+    await rotateAndStop(t, cluster);
   },
 );

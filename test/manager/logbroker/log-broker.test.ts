@@ -140,6 +140,18 @@ test("log broker: a reconnected node resumes without duplicate lines", async (t)
   t.deepEqual(reader.texts, ["a", "b", "c", "d"]);
 });
 
+test("log broker: without follow, a reconnected node is asked for the same tail", async (t) => {
+  const scene = await twoNodeScene();
+  const agent1 = scene.agent("n1");
+  scene.read({ taskIds: ["t1"] }, { tail: -11 });
+  await agent1.awaitRequest(1);
+  agent1.disconnect();
+  await scene.sim.advance(500);
+  agent1.connect();
+
+  t.like((await agent1.awaitRequest(2)).options, { since: undefined, tail: -11 });
+});
+
 test("log broker: follow mode warns about a disconnected node and resumes when it returns", async (t) => {
   const scene = await twoNodeScene();
   const agent1 = scene.agent("n1");

@@ -3,10 +3,10 @@ import { servicePath } from "../../../../cli/client/services.ts";
 import { defineCommand, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { TaskSpec } from "../../../../cli/engine-api/task.ts";
-import { forEachItem } from "../../../../cli/exit.ts";
 import { switchFlag } from "../../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../../cli/flags/parse-flags.ts";
-import { LOG_FLAGS, printLogs } from "../../../../cli/logs/service-logs.ts";
+import { printMerged } from "../../../../cli/logs/merged-logs.ts";
+import { LOG_FLAGS, printLogs, type LogFlags } from "../../../../cli/logs/service-logs.ts";
 import { poll } from "../../../../cli/progress/poll.ts";
 import { childController } from "../../../../system/async/deadline.ts";
 import { WaitGroup } from "../../../../system/async/wait-group.ts";
@@ -42,8 +42,8 @@ export const logs = defineCommand({
   usage: "[OPTIONS] [SERVICE...]",
   summary: "Fetch the logs of the project's services",
   details:
-    "Includes the output of jobs, of stopped services and of pre_start steps. --follow also " +
-    "prints that of services which are added later.",
+    "Includes the output of jobs, of stopped services and of pre_start steps. The newest line " +
+    "comes last. --follow also prints the output of services which are added later.",
   examples: [
     ["skein compose logs", "Logs of all services"],
     ["skein compose logs -f --tail 10 web", "The last ten lines of each task, then the new ones"],
@@ -54,7 +54,10 @@ export const logs = defineCommand({
   run: async (context, flags, keys) => {
     const { stack, services } = await findServices(context, flags, keys);
     const printAll = (inner: CommandContext, options: LogOptions): Promise<void> =>
-      forEachItem(services, (each) => printLines(inner, options, each.ID, each.Spec.TaskTemplate));
+      printMerged(
+        withColors(inner, options),
+        services.map(({ ID, Spec }) => ({ name: ID, flags: flagsFor(options, Spec.TaskTemplate) })),
+      );
     const names = services.map(({ ID, Spec }) => Spec.Name ?? ID);
     if (services.length === 0) context.stderr.write(`Nothing found in project: ${stack}\n`);
     else if (flags.events === true)
@@ -74,11 +77,18 @@ export function printLines(
   id: string,
   spec: TaskSpec,
 ): Promise<void> {
+  return printLogs(withColors(context, flags), flagsFor(flags, spec), id);
+}
+
+function withColors(context: CommandContext, flags: LogOptions): CommandContext {
   const isPlain = flags.noColor === true || flags.ansi === "never";
-  const env = isPlain ? { ...context.env, NO_COLOR: "1" } : context.env;
+  return isPlain ? { ...context, env: { ...context.env, NO_COLOR: "1" } } : context;
+}
+
+function flagsFor(flags: LogOptions, spec: TaskSpec): LogFlags {
   // A service with a terminal has only raw logs.
   const raw = flags.raw === true || spec.ContainerSpec?.TTY === true;
-  return printLogs({ ...context, env }, { ...flags, noTaskIds: true, raw }, id);
+  return { ...flags, noTaskIds: true, raw };
 }
 
 /** Ends when the logs of all services have ended, as they do at their removal. */
