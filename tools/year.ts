@@ -10,7 +10,6 @@ import { tableOf, type StepResult } from "../test/e2e/year/table.ts";
 import { positiveInteger } from "./positive-integer.ts";
 import { prepareRigs } from "./test/prepare-rigs.ts";
 
-const DEFAULT_STEPS = 30;
 const MAX_STEPS = 1000;
 const NAMES = Object.keys(EVENTS);
 const DESCRIBE_ENGINE = "docker info --format 'Docker {{.ServerVersion}} with {{.Driver}}'";
@@ -20,7 +19,7 @@ const command = new Command("year")
   .option("--seed <n>", "seed for the events", positiveInteger, 1 + (Date.now() % 1_000_000))
   .option(
     "--steps <n>",
-    `number of events, up to ${MAX_STEPS} (default: ${DEFAULT_STEPS}, or each of --only once)`,
+    `number of events, up to ${MAX_STEPS} (default: each once)`,
     positiveInteger,
   )
   .option("--only <events>", `comma-separated, from: ${NAMES.join(", ")}`, eventNames)
@@ -28,7 +27,7 @@ const command = new Command("year")
   .addHelpText("after", "\nExample:\n  npm run year -- --seed 7 --only reboot,power-cut --steps 6")
   .parse();
 const options = command.opts<{ seed: number; steps?: number; only?: string[]; list?: true }>();
-const { seed, only, steps = only?.length ?? DEFAULT_STEPS } = options;
+const { seed, only, steps = (only ?? NAMES).length } = options;
 if (steps > MAX_STEPS) command.error(`error: --steps must be at most ${MAX_STEPS}`);
 const events = scheduleOf(seed, only ?? NAMES, steps);
 if (options.list) {

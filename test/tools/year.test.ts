@@ -272,12 +272,12 @@ test("year: the table adds up the steps of each event", (t) => {
   );
 });
 
-test("year: a seed repeats its events, and thirty steps include every kind", (t) => {
+test("year: a seed repeats its events, and has every kind before it repeats one", (t) => {
   const names = Object.keys(EVENTS);
-  const events = scheduleOf(7, names, 30);
+  const events = scheduleOf(7, names, names.length);
 
-  t.deepEqual(scheduleOf(7, names, 30), events);
-  t.notDeepEqual(scheduleOf(8, names, 30), events);
+  t.deepEqual(scheduleOf(7, names, names.length), events);
+  t.notDeepEqual(scheduleOf(8, names, names.length), events);
   t.deepEqual([...new Set(events)].toSorted(), names.toSorted());
 });
 

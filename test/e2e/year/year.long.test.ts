@@ -8,12 +8,12 @@ import { tableOf, type StepResult } from "./table.ts";
 
 const rigTest = await rigTests();
 
-const STEPS = 30;
+const NAMES = Object.keys(EVENTS);
 const SEED = commitSeed();
 
 rigTest(`year: no event of seed ${SEED} costs the visitors more than it may`, async (t) => {
   t.timeout(5_400_000);
-  const events = eventsNamed(scheduleOf(SEED, Object.keys(EVENTS), STEPS));
+  const events = eventsNamed(scheduleOf(SEED, NAMES, NAMES.length));
   const folder = newFolder();
   const results: StepResult[] = [];
   t.log(`Commands and logs: ${folder}`);

@@ -24,6 +24,7 @@ export const RELEASE_EVENTS: Readonly<Record<string, YearEvent>> = {
   "read-replica": { allowance: {}, run: tryReadReplica },
   preview: { allowance: {}, run: (step) => preview(step).then(() => previewOnSameData(step)) },
   "killed-up": { allowance: {}, run: killDeployment },
+  scale: { allowance: {}, run: scaleUpAndDown },
 };
 
 /** The operator rolls back only if the site stays away, once Skein has had time to notice. */
@@ -86,4 +87,15 @@ async function killDeployment(step: Step): Promise<void> {
   await shop.checkOut(shop.change("web"));
   await laptop.kill("up", "Took a point", prng.below(5000));
   await step.release(shop.change("web"));
+}
+
+/** A script may rely on the surplus containers being gone once the command has returned. */
+async function scaleUpAndDown(step: Step): Promise<void> {
+  await step.laptop.must("scale web=4");
+  await step.sleep(10); // The visitors reach the new replicas.
+  await step.laptop.must("service scale shop_web=1");
+  const list = "docker ps --quiet --filter label=com.docker.swarm.service.name=shop_web";
+  const lists = await Promise.all(step.survivors.map(({ system }) => system.sh(list)));
+  const count = lists.join(" ").match(/\w+/g)?.length ?? 0;
+  if (count !== 1) throw new Error(`${count} containers of web run after scaling to 1`);
 }
