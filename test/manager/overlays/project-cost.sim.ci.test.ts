@@ -168,7 +168,7 @@ test.serial(
 );
 
 test.serial(
-  "overlays: a follower forwards a change with fields that it does not know",
+  "overlays: a follower forwards a change byte for byte, and its own agent can read it",
   async (t) => {
     const projects = new Projects();
     await projects.growTo(1);
@@ -183,5 +183,6 @@ test.serial(
     buffer.fill(0); // The transport reuses its buffers.
 
     t.deepEqual(SharingChangeCodec.encode(received), bytes);
+    t.deepEqual({ ...received }, change);
   },
 );
