@@ -35,6 +35,7 @@ function completeKernel(kernel: Kernel): Kernel {
     adoptTunnel: () => Promise.resolve(false),
     isReachable: () => Promise.resolve(true),
     probeFrom: () => Promise.resolve([]),
+    watch: skip,
     disableLearning: skip,
     replaceMac: skip,
     setMtu: skip,

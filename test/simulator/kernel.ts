@@ -79,6 +79,8 @@ export class SimHostNetworks {
   inspectMs = 0;
   /** Probability that a call fails. */
   failureRate = 0;
+  /** Listener of the last `watch`. A test calls it to report the event of a change. */
+  onEvent: (() => void) | undefined;
   readonly #prng: Prng;
   readonly #listeners = new Set<(containerId: string) => void>();
 
@@ -138,6 +140,10 @@ export class SimKernel extends UnmodelledKernel implements Kernel {
 
   async admitOverlays(): Promise<EngineRules | undefined> {
     return this.#host.engineRules;
+  }
+
+  async watch(onChange: () => void): Promise<void> {
+    this.#host.onEvent = onChange;
   }
 
   links(): Promise<readonly Link[]> {

@@ -7,6 +7,7 @@ import type { Engine } from "../../worker/engine/engine.ts";
 import { createNameServer } from "../../worker/network/dns/create-name-server.ts";
 import type { CacheStats } from "../../worker/network/dns/upstream-resolver.ts";
 import { HostKernel } from "../../worker/network/kernel/host-kernel.ts";
+import { HostMonitors } from "../../worker/network/kernel/host-monitors.ts";
 import { MeshProxy } from "../../worker/network/mesh-proxy.ts";
 import { nameserverProbe } from "../../worker/network/network-probe.ts";
 import { HOST_DATAGRAMS } from "../../worker/network/paths/peer-datagrams.ts";
@@ -87,12 +88,13 @@ export function openNetworks(
   const { clock, log } = deps;
   const run = realPrograms(clock);
   const monitors = new RuleMonitors(clock);
+  const hostMonitors = new HostMonitors();
   const proxy = new MeshProxy(log);
   const proxied = new ProxyProtocolMesh({ clock, log });
   const names = createNameServer(deps, () => networks);
   const networks: NodeNetworks = new NodeNetworks({
     ...deps,
-    kernel: new HostKernel(run, monitors),
+    kernel: new HostKernel(run, monitors, hostMonitors),
     engine: engine.networks,
     engineFirewall: (signal) => engine.networks.firewall(signal),
     hasIpv6: () => hasOwnIpv6(machineAddresses()),
@@ -110,6 +112,7 @@ export function openNetworks(
     dnsCacheStats: () => names.cacheStats(),
     close: async () => {
       monitors.close();
+      hostMonitors.close();
       await names.close();
       await proxy.close();
       proxied.close();

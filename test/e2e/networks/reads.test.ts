@@ -39,6 +39,8 @@ rigTest(
         return programCount === before;
       });
     const inside = (...argv: string[]) => run(["nsenter", `--net=/proc/${pid}/ns/net`, ...argv]);
+    const monitorPid = async (): Promise<number> =>
+      Number(/ 12 +([1-9]\d*) /.exec(await inside("cat", "/proc/net/netlink"))?.[1] ?? "none");
     await kernel.runRules({ pid }, [`add table ${TABLE}`], never);
     const first = await fingerprint();
     await untilRemembered();
@@ -49,12 +51,16 @@ rigTest(
     t.not(second, first);
 
     await untilRemembered();
+    const kept = await monitorPid();
+    await kernel.runRules({ pid }, [`add chain ${TABLE} later`], never);
+    t.is(await monitorPid(), kept, "an own change keeps the monitor");
+
+    await untilRemembered();
     await inside("nft", "flush", "ruleset");
     await until("the flush is noticed", async () => (await fingerprint()) === undefined);
 
     await untilRemembered();
-    const sockets = await inside("cat", "/proc/net/netlink");
-    process.kill(Number(/ 12 +([1-9]\d*) /.exec(sockets)![1]), "SIGKILL");
+    process.kill(await monitorPid(), "SIGKILL");
     await inside("nft", `add table ${TABLE}`);
     await until(
       "a change is noticed without a monitor",

@@ -1,5 +1,6 @@
 import test from "ava";
 import { NodeNetworks } from "../../../src/worker/network/sync/node-networks.ts";
+import { EVENT_DELAY_MS } from "../../../src/worker/network/sync/resync.ts";
 import { CONTAINER_TABLE } from "../../../src/worker/overlay/container-rules.ts";
 import { meshTable } from "../../../src/worker/overlay/mesh-rules.ts";
 import { wireGuardTable } from "../../../src/worker/overlay/wireguard-plan.ts";
@@ -82,6 +83,21 @@ test("NodeNetworks: restores a modified bridge and counts the repair", async (t)
     t.deepEqual(machine.host.links.get("skb4098"), intact, JSON.stringify(change));
     t.deepEqual(machine.networks.repaired, { bridges: at + 1 });
   }
+  await machine.stop();
+});
+
+test("NodeNetworks: a kernel event brings the resync forward, and further events do not postpone it", async (t) => {
+  const machine = new Machine();
+  await machine.send({ complete: true, networks: [network(1)] });
+  await machine.sim.advance(500);
+
+  machine.host.removeLink("skv4098");
+  for (let step = 0; step < 4; step++) {
+    machine.host.onEvent?.();
+    await machine.sim.advance(EVENT_DELAY_MS / 3);
+  }
+
+  t.deepEqual(machine.networks.repaired, { tunnels: 1 });
   await machine.stop();
 });
 

@@ -10,6 +10,7 @@ import { listingOf } from "../links/listing.ts";
 import { parseRoutes } from "./host-routes.ts";
 import { checkKernel, checkPrograms } from "./host-support.ts";
 import { isForwarding } from "./forwarding.ts";
+import type { HostMonitors } from "./host-monitors.ts";
 import { HostWireGuard } from "./host-wireguard.ts";
 import type {
   BridgeSpec,
@@ -46,10 +47,13 @@ export class HostKernel extends HostRules implements Kernel {
   readonly policy: PolicyRouting;
   readonly #run: Run;
   readonly #links: HostLinks;
+  readonly #monitors: HostMonitors | undefined;
 
-  constructor(run: Run, monitors?: RuleMonitors) {
-    super(run, monitors);
+  constructor(uncached: Run, monitors?: RuleMonitors, hostMonitors?: HostMonitors) {
+    const run = hostMonitors?.caching(uncached) ?? uncached;
+    super(run, monitors, uncached);
     this.#run = run;
+    this.#monitors = hostMonitors;
     this.#links = new HostLinks(run);
     this.policy = new HostPolicy(run);
     this.wireGuard = new HostWireGuard(run);
@@ -61,6 +65,10 @@ export class HostKernel extends HostRules implements Kernel {
       (await checkPrograms(this.#run, OVERLAY_PROGRAMS, signal)) ??
       (await checkKernel(this.#run, signal));
     return reason === undefined ? undefined : `${reason}, then restart skeind`;
+  }
+
+  async watch(onChange: () => void): Promise<void> {
+    await this.#monitors?.watch(onChange);
   }
 
   links(signal: AbortSignal): Promise<readonly Link[]> {

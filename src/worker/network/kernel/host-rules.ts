@@ -54,12 +54,15 @@ const NO_IPTABLES = /ENOENT|No such file|not supported|can't initialize|does not
 /** The netfilter part of `HostKernel`: nftables, conntrack and iptables. */
 export class HostRules implements Netfilter {
   readonly #run: Run;
+  /** Bypasses `HostMonitors`, for which a probe that fails at every resync would be a change. */
+  readonly #runProbe: Run;
   readonly #monitors: RuleMonitors | undefined;
   #hasConntrack: boolean | undefined;
   #hasCtTimeout = false;
 
-  constructor(run: Run, monitors?: RuleMonitors) {
+  constructor(run: Run, monitors?: RuleMonitors, runProbe = run) {
     this.#run = run;
+    this.#runProbe = runProbe;
     this.#monitors = monitors;
   }
 
@@ -67,7 +70,7 @@ export class HostRules implements Netfilter {
     // Cache only success, because a failure may be transient. This runs once per table rebuild.
     if (!this.#hasCtTimeout) {
       const script = `${PROBE_CT_TIMEOUT.join("\n")}\n`;
-      this.#hasCtTimeout = (await this.#run(["nft", "-f", "-"], script, signal)).code === 0;
+      this.#hasCtTimeout = (await this.#runProbe(["nft", "-f", "-"], script, signal)).code === 0;
     }
     return this.#hasCtTimeout;
   }
@@ -79,7 +82,7 @@ export class HostRules implements Netfilter {
   ): Promise<void> {
     const nft = namespace === "host" ? ["nft", "-f", "-"] : ["sh", "-c", CONTAINER_NFT];
     const container = namespace === "host" ? undefined : await findNamespace(namespace.pid);
-    if (container) this.#monitors?.forget(container.id);
+    if (container) this.#monitors?.invalidate(container.id);
     const argv = [...(container?.prefix ?? []), ...nft];
     await outputOf(this.#run, argv, `${lines.join("\n")}\n`, signal);
   }

@@ -74,6 +74,11 @@ export interface Kernel extends Netfilter {
   readonly policy?: PolicyRouting;
   /** Returns undefined if this host supports overlay networks. */
   unsupportedReason(signal: AbortSignal): Promise<string | undefined>;
+  /**
+   * Call it before each resync. While the host stays unchanged from one call to the next, its listings
+   * are reused, and another program's first change calls `onChange`. Not every change does.
+   */
+  watch(onChange: () => void): Promise<void>;
   links(signal: AbortSignal): Promise<readonly Link[]>;
   routes(signal: AbortSignal): Promise<readonly Route[]>;
   /** Returns the host's own nameservers. */

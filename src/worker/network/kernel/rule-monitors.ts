@@ -1,23 +1,22 @@
 import type { ChildProcess } from "node:child_process";
-import { readFile } from "node:fs/promises";
-import type { Socket } from "node:net";
 import type { Clock } from "../../../system/clock.ts";
-import { startProgram } from "../../engine/start-program.ts";
+import { NFT_MONITOR, isRunning, isUpToDate, startMonitor } from "./monitor-process.ts";
 import type { FoundNamespace } from "./namespaces.ts";
-import { PATH } from "./programs.ts";
 
 /** Each takes a megabyte and a file descriptor. Further namespaces are listed every time. */
 const MAX_MONITORS = 200;
 /** More than a resync's interval. A monitor keeps the namespace of an ended container alive until then. */
 const UNUSED_MS = 40_000;
-/** Source: Linux include/uapi/linux/netlink.h and netfilter/nfnetlink.h. */
-const NETLINK_NETFILTER = "12";
-const NFTABLES_GROUP = 1 << 6;
+/** A monitor ends after this much, because its memory grows with each event. */
+const MAX_OUTPUT_BYTES = 16 << 10;
 
 interface Watch {
   /** Set once. If the monitor cannot run, the watch stays without results. */
   monitor?: Promise<ChildProcess | undefined>;
-  readonly results: Map<string, string | undefined>;
+  /** Replaced at each change, so that a read in progress stores nothing. */
+  results: Map<string, string | undefined>;
+  /** Set once a read has found the monitor up to date. */
+  hasWorked?: true;
   cancelExpiry?: () => void;
 }
 
@@ -44,18 +43,35 @@ export class RuleMonitors {
     const watch: Watch = known ?? { results: new Map() };
     this.#watches.set(id, watch);
     watch.cancelExpiry?.();
-    watch.cancelExpiry = this.#clock.after(UNUSED_MS, () => this.forget(id));
+    watch.cancelExpiry = this.#clock.after(UNUSED_MS, () => this.#forget(id));
     if (known) watch.monitor ??= this.#start(id, prefix, watch);
     const monitor = await watch.monitor;
-    if (isRunning(monitor) && watch.results.has(key)) return watch.results.get(key);
-    const isWatched = isRunning(monitor) && (await isSubscribed(monitor?.pid));
+    const { results } = watch;
+    if (isRunning(monitor) && results.has(key)) return results.get(key);
+    const isWatched = await isUpToDate(NFT_MONITOR, monitor);
     const result = await readNow();
-    if (isWatched) watch.results.set(key, result);
+    if (isWatched) {
+      results.set(key, result);
+      watch.hasWorked = true;
+    } else if (watch.hasWorked) this.#forget(id);
     return result;
   }
 
-  /** Call it before an own change, whose event could arrive after the next read. */
-  forget(id: string): void {
+  /**
+   * Call it before an own change, whose event could arrive after the next read. The monitor stays,
+   * because a new one would cost two more listings.
+   */
+  invalidate(id: string): void {
+    const watch = this.#watches.get(id);
+    if (watch?.hasWorked) watch.results = new Map();
+    else this.#forget(id);
+  }
+
+  close(): void {
+    for (const id of [...this.#watches.keys()]) this.#forget(id);
+  }
+
+  #forget(id: string): void {
     const watch = this.#watches.get(id);
     this.#watches.delete(id);
     watch?.cancelExpiry?.();
@@ -63,39 +79,19 @@ export class RuleMonitors {
     void watch?.monitor?.then((monitor) => monitor?.kill("SIGKILL"));
   }
 
-  close(): void {
-    for (const id of [...this.#watches.keys()]) this.forget(id);
-  }
-
   async #start(
     id: string,
     prefix: readonly string[],
     watch: Watch,
   ): Promise<ChildProcess | undefined> {
-    const args = ["--pdeathsig", "KILL", ...prefix, "nft", "monitor"];
-    const monitor = await startProgram("setpriv", args, {
-      env: { PATH },
-      cwd: "/",
-      stdio: ["ignore", "pipe", "ignore"],
-    }).catch(() => undefined);
+    const monitor = await startMonitor(NFT_MONITOR, prefix);
+    let bytes = 0;
     // It also prints a line if it has lost events.
-    monitor?.stdout?.once("data", () => this.#watches.get(id) === watch && this.forget(id));
-    monitor?.unref();
-    (monitor?.stdout as Socket | undefined)?.unref();
+    monitor?.stdout?.on("data", ({ length }: Buffer) => {
+      watch.results = new Map();
+      bytes += length;
+      if (bytes > MAX_OUTPUT_BYTES && this.#watches.get(id) === watch) this.#forget(id);
+    });
     return monitor;
   }
-}
-
-function isRunning(monitor: ChildProcess | undefined): boolean {
-  return monitor?.exitCode === null && monitor.signalCode === null;
-}
-
-/** The first netlink socket of a process has its ID as the port. */
-async function isSubscribed(pid: number | undefined): Promise<boolean> {
-  const sockets = await readFile(`/proc/${pid ?? 0}/net/netlink`, "utf8").catch(() => "");
-  return sockets.split("\n").some((row) => {
-    const [, protocol, port, groups = ""] = row.split(/\s+/);
-    const isOwn = protocol === NETLINK_NETFILTER && Number(port) === pid;
-    return isOwn && (Number.parseInt(groups, 16) & NFTABLES_GROUP) !== 0;
-  });
 }

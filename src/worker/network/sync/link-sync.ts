@@ -12,6 +12,7 @@ import {
   prefersDualStack,
 } from "./network-sync.ts";
 import { PendingChanges } from "./pending-changes.ts";
+import type { MeshPlan } from "./mesh-sync.ts";
 import type { SubnetGuard } from "./subnet-guard.ts";
 import type { WireGuardSync } from "./wireguard-sync.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
@@ -73,6 +74,12 @@ export class LinkSync {
   }
 
   /** See `FEATURES.meshIpv6`. Until the ingress network is up, this is a prediction. */
+  get meshPlan(): MeshPlan {
+    const plan = this.#guard.meshOf(this.#plan);
+    const meshNetwork = plan.meshNetwork && (this.ingress ?? plan.meshNetwork);
+    return { meshNetwork, meshServices: () => plan.meshServices() };
+  }
+
   get hasMeshIpv6(): boolean {
     const actual = this.#plan.meshNetwork?.dualStack && this.ingress?.subnets.some(isIpv6);
     return actual ?? this.#deps.hasIpv6();

@@ -9,7 +9,7 @@ import type { OverlayNames } from "../../overlay/dns/overlay-names.ts";
 import { OverlayPlan } from "../../overlay/overlay-plan.ts";
 import { ConntrackCleaner } from "./conntrack-cleaner.ts";
 import { ContainerFinder } from "./container-finder.ts";
-import { MeshSync, type MeshPlan } from "./mesh-sync.ts";
+import { MeshSync } from "./mesh-sync.ts";
 import { DnsSync } from "../dns/dns-sync.ts";
 import { InterimDns } from "../dns/interim-dns.ts";
 import { PendingNames } from "../dns/pending-names.ts";
@@ -120,10 +120,11 @@ export class NodeNetworks {
     const [links, resetter] = [this.#links, this.#resetter];
     this.peers = new PeerWatch({ ...common, links, queue, resetter, onChange: wake });
     this.#resync = new Resync(clock, this.#isIdle, [
+      async () => this.#plan.networks.size === 0 || kernel.watch(() => this.#onHostChange()),
       (signal) => this.#links.resync(signal),
       (signal) => this.#links.mtus.apply(rules, signal),
       (signal) => this.#dns.check(signal),
-      (signal) => this.#mesh.check(this.#meshPlan(), signal),
+      (signal) => this.#mesh.check(this.#links.meshPlan, signal),
       (signal) => this.#replies.apply(true, signal),
       (signal) => rules.check(this.#balancers.applied, this.#isIdle, signal),
     ]);
@@ -330,7 +331,7 @@ export class NodeNetworks {
     await this.#deps.former?.clearIfDue(signal);
     await this.#links.sync(pending, false, signal);
     this.peers.invalidate();
-    await this.#ports.apply(this.#meshPlan(), pending.mesh, signal);
+    await this.#ports.apply(this.#links.meshPlan, pending.mesh, signal);
     await this.#links.mtus.apply(this.#rules, signal);
     const due = this.#balancers.take(pending.balancers, clock.monotonicMs());
     await this.#rules.apply(this.#balancers.applied, due, signal);
@@ -361,16 +362,15 @@ export class NodeNetworks {
     this.#wake.set();
   };
 
+  #onHostChange(): void {
+    this.#resync.onEvent();
+    this.#wake.set();
+  }
+
   readonly #isIdle = (): boolean => this.#queue.isEmpty && !this.#finder.hasResults;
 
   get #hasPlan(): boolean {
     return this.#queue.takenStream !== undefined;
-  }
-
-  #meshPlan(): MeshPlan {
-    const plan = this.#guard.meshOf(this.#plan);
-    const meshNetwork = plan.meshNetwork && (this.#links.ingress ?? plan.meshNetwork);
-    return { meshNetwork, meshServices: () => plan.meshServices() };
   }
 
   #drainQueue(): void {

@@ -2,6 +2,8 @@ import type { Clock } from "../../../system/clock.ts";
 
 /** Interval of the full check that repairs changes made by other programs. */
 export const RESYNC_INTERVAL_MS = 15_000;
+/** Lets the other program finish first, as in a reload of the firewall. */
+export const EVENT_DELAY_MS = 3_000;
 
 /** A step that resolves with false was interrupted, and runs again. */
 type Step = (signal: AbortSignal) => Promise<unknown>;
@@ -31,6 +33,11 @@ export class Resync {
   restart(): void {
     this.#doneCount = 0;
     this.#dueAtMs = 0;
+  }
+
+  /** Brings the next check forward, because another program has changed the host. */
+  onEvent(): void {
+    this.#dueAtMs = Math.min(this.#dueAtMs, this.#clock.monotonicMs() + EVENT_DELAY_MS);
   }
 
   async runIfDue(signal: AbortSignal): Promise<void> {
