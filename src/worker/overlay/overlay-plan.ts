@@ -92,6 +92,10 @@ export class OverlayPlan {
     return this.#entries.all();
   }
 
+  entriesOn(networkId: string): readonly TunnelEntry[] {
+    return this.#entries.of(this.#byNetwork.get(networkId));
+  }
+
   /** Returns the other nodes on the network. */
   peersOf(networkId: string): readonly OverlayPeer[] {
     return this.#membersOf(networkId, "peer").flatMap((key) => this.#tables.peers.get(key) ?? []);

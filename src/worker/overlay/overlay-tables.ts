@@ -1,4 +1,5 @@
 import { deepEqual } from "../../base/object/deep-equal.ts";
+import { textBefore } from "../../base/text.ts";
 import {
   makeOverlayChange,
   type OverlayChange,
@@ -40,6 +41,18 @@ export const serviceKey = ({
   networkId,
   serviceId,
 }: Pick<OverlayService, "networkId" | "serviceId">): string => `${networkId}/${serviceId}`;
+
+/** Returns the ids of the networks that an incremental message concerns. */
+export function networksIn(change: OverlayChange): ReadonlySet<string> {
+  const { peers, endpoints, removedNetworks, removedPeers, removedEndpoints } = change;
+  return new Set([
+    ...change.networks.map(({ id }) => id),
+    ...[...peers, ...endpoints, ...change.services].map(({ networkId }) => networkId),
+    ...[...removedNetworks, ...removedPeers, ...removedEndpoints, ...change.removedServices].map(
+      (key) => textBefore(key, "/"),
+    ),
+  ]);
+}
 
 /** This node's copy of the overlay state sent by the managers. */
 export class OverlayTables {

@@ -133,6 +133,12 @@ export class DesiredEntries {
     return [...this.#claims.keys()].flatMap((key) => this.#winner(key) ?? []);
   }
 
+  /** Returns the winning entries for the addresses that these owners claim. */
+  of(owners: Iterable<string>): readonly TunnelEntry[] {
+    const claimed = [...owners].flatMap((owner) => this.#byOwner.get(owner) ?? []);
+    return [...new Set(claimed.map(entryKey))].flatMap((key) => this.#winner(key) ?? []);
+  }
+
   #touch(key: string): void {
     if (!this.#touched.has(key)) this.#touched.set(key, this.#winner(key));
   }

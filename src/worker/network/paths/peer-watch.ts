@@ -5,13 +5,15 @@ import {
   introductionsOn,
   type Introduction,
 } from "../../overlay/failures/introductions.ts";
-import { pathsOf, type Path } from "../../overlay/failures/paths.ts";
+import { mergePaths, pathsOn, type Path } from "../../overlay/failures/paths.ts";
 import {
   PeerMessage,
   peerMessageOf,
   writeEchoReply,
 } from "../../overlay/failures/peer-messages.ts";
+import type { NetworkPlan } from "../../overlay/network-plan.ts";
 import type { OverlayPlan } from "../../overlay/overlay-plan.ts";
+import { networksIn } from "../../overlay/overlay-tables.ts";
 import type { ConnectionResetter } from "../connection-resetter.ts";
 import { PeerMonitor } from "../peer-monitor.ts";
 import type { ChangeQueue } from "../sync/change-queue.ts";
@@ -28,6 +30,13 @@ interface Deps extends NodeNetworksDeps {
   readonly onChange: () => void;
 }
 
+interface NetworkPaths {
+  readonly plan: NetworkPlan;
+  readonly mtu: number;
+  readonly paths: readonly Path[];
+  readonly introductions: readonly Introduction[];
+}
+
 /** Further ones wait for a later round. */
 const INTRODUCTIONS_PER_ROUND = 64;
 
@@ -37,6 +46,8 @@ export class PeerWatch {
   readonly leaderless: PeerMonitor;
   readonly #deps: Deps;
   readonly #paths: PathMonitor | undefined;
+  /** By network id. A network's change deletes its entry. */
+  readonly #byNetwork = new Map<string, NetworkPaths>();
   #hasLeader = false;
   #hasPeerChanges = false;
   #introductions: Introduction[] = [];
@@ -78,8 +89,10 @@ export class PeerWatch {
     this.#paths?.setHasLeader(hasLeader);
   }
 
-  onPlanned({ peers }: OverlayChange): void {
-    this.#hasPeerChanges ||= peers.length > 0;
+  onPlanned(change: OverlayChange): void {
+    this.#hasPeerChanges ||= change.peers.length > 0;
+    if (change.complete) this.#byNetwork.clear();
+    else for (const id of networksIn(change)) this.#byNetwork.delete(id);
   }
 
   /** Call once the tunnels match the plan. */
@@ -122,15 +135,23 @@ export class PeerWatch {
   }
 
   #listPaths(): readonly Path[] {
+    const { links, nodeId } = this.#deps;
+    const networks = [...links.up.values()].map((each) => this.#pathsOn(each));
+    this.#introductions = networks.flatMap(({ introductions }) => introductions);
+    const all = networks.flatMap(({ paths }) => paths);
+    return mergePaths(all, nodeId);
+  }
+
+  #pathsOn(network: NetworkPlan): NetworkPaths {
     const { plan, links, nodeId } = this.#deps;
-    const networks = [...links.up.values()].map((each) => ({
-      plan: each,
-      mtu: links.mtus.of(each.id),
-      peers: plan.peersOf(each.id),
-      endpoints: plan.endpointsOn(each.id),
-    }));
-    this.#introductions = networks.flatMap((each) => introductionsOn(each, nodeId));
-    return pathsOf(networks, nodeId);
+    const { id } = network;
+    const [known, mtu] = [this.#byNetwork.get(id), links.mtus.of(id)];
+    if (known?.plan === network && known.mtu === mtu) return known;
+    const state = { plan: network, mtu, peers: plan.peersOf(id), endpoints: plan.endpointsOn(id) };
+    const introductions = introductionsOn(state, nodeId);
+    const result = { plan: network, mtu, paths: pathsOn(state), introductions };
+    if (plan.networks.has(id)) this.#byNetwork.set(id, result);
+    return result;
   }
 
   #introduce(): void {

@@ -1,4 +1,5 @@
 import { OperationalError, errorCodeOf, messageOf } from "../../../base/errors.ts";
+import { groupBy } from "../../../base/object/group-by.ts";
 import { childController, unlessAborted } from "../../../system/async/deadline.ts";
 import type { Log } from "../../../system/log.ts";
 import { TUNNEL_PREFIX, type NetworkPlan } from "../../overlay/network-plan.ts";
@@ -11,8 +12,8 @@ import {
   type HostState,
   prefersDualStack,
 } from "./network-sync.ts";
-import { PendingChanges } from "./pending-changes.ts";
 import type { MeshPlan } from "./mesh-sync.ts";
+import { PendingChanges } from "./pending-changes.ts";
 import type { SubnetGuard } from "./subnet-guard.ts";
 import type { WireGuardSync } from "./wireguard-sync.ts";
 import { isIpv6 } from "../../overlay/addresses.ts";
@@ -73,13 +74,13 @@ export class LinkSync {
     return this.#up.get(this.#plan.meshNetwork?.id ?? "");
   }
 
-  /** See `FEATURES.meshIpv6`. Until the ingress network is up, this is a prediction. */
   get meshPlan(): MeshPlan {
     const plan = this.#guard.meshOf(this.#plan);
     const meshNetwork = plan.meshNetwork && (this.ingress ?? plan.meshNetwork);
     return { meshNetwork, meshServices: () => plan.meshServices() };
   }
 
+  /** See `FEATURES.meshIpv6`. Until the ingress network is up, this is a prediction. */
   get hasMeshIpv6(): boolean {
     const actual = this.#plan.meshNetwork?.dualStack && this.ingress?.subnets.some(isIpv6);
     return actual ?? this.#deps.hasIpv6();
@@ -160,9 +161,12 @@ export class LinkSync {
       );
       // After a failure, each network lists its own entries, and reports the error.
       const listAll = () => this.#deps.kernel.entries(undefined, signal).catch(() => undefined);
-      const state = { ...host, entries: isResync && due.length > 1 ? await listAll() : undefined };
-      for (const plan of due)
+      const all = isResync && due.length > 1 ? await listAll() : undefined;
+      const byDevice = all && groupBy(all, ({ device }) => device);
+      for (const plan of due) {
+        const state = { ...host, entries: byDevice && (byDevice.get(plan.tunnel) ?? []) };
         await this.#syncNetwork(plan, state, pending.networks.has(plan.id), signal);
+      }
       if (isUsed) await this.#routes.sync([...this.#up.values()], isResync, signal);
       if (isUsed) await this.#firewall.admit([...this.#up.values()], isResync, signal);
       this.#isEmpty = !isUsed && this.#wireGuard.failure === undefined;
@@ -261,7 +265,7 @@ export class LinkSync {
     signal: AbortSignal,
   ): Promise<NetworkPlan> {
     const sync = async (variant: NetworkPlan, state: HostState): Promise<NetworkPlan> => {
-      const entries = this.#plan.entries().filter((entry) => isUsedBy(variant, entry));
+      const entries = this.#plan.entriesOn(plan.id).filter((entry) => isUsedBy(variant, entry));
       await syncNetwork(this.#deps, variant, entries, state, wasUp, signal);
       return variant;
     };

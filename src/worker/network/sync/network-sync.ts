@@ -26,7 +26,7 @@ export interface HostState {
   readonly local: string | undefined;
   /** Reason why encryption is unavailable, if it is. */
   readonly unencrypted?: string | undefined;
-  /** The entries of all tunnels. Without them, each network lists its own. */
+  /** Entries that are already listed. Without them, each network lists its own. */
   readonly entries?: readonly TunnelEntry[] | undefined;
 }
 

@@ -36,8 +36,8 @@ export function pathKey({ nodeId, port }: Path): string {
 }
 
 /** Lists at most two paths per peer, starting after `localId`, so that nodes probe different peers. */
-export function pathsOf(networks: readonly PathNetwork[], localId: string): readonly Path[] {
-  const paths = [...groupBy(networks.flatMap(pathsOn), pathKey)]
+export function mergePaths(all: readonly Path[], localId: string): readonly Path[] {
+  const paths = [...groupBy(all, pathKey)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, alike]) => merged(alike));
   return [
@@ -50,7 +50,7 @@ export function mainAddress(addresses: readonly string[]): string {
   return bareAddress(preferIpv4(addresses)[0] ?? "");
 }
 
-function pathsOn({ plan, mtu, peers, endpoints }: PathNetwork): readonly Path[] {
+export function pathsOn({ plan, mtu, peers, endpoints }: PathNetwork): readonly Path[] {
   const byNode = groupBy(endpoints.filter(mayServe), ({ nodeId }) => nodeId);
   // Docker Engines have no key, and no encrypted traffic with this node.
   const reachable = peers.filter(({ publicKey }) => !plan.encryption || publicKey !== "");
@@ -80,10 +80,11 @@ function mayServe({ serving, isLastResort }: OverlayEndpoint): boolean {
 
 function merged(alike: readonly Path[]): readonly Path[] {
   const sorted = alike.toSorted((a, b) => Number(b.hasTasks) - Number(a.hasTasks) || b.mtu - a.mtu);
-  const all = sorted.flatMap((each) => each.targets);
-  const targets = [
-    ...all.filter(({ port }) => port === TASK_PORT).slice(0, MAX_TASKS),
-    ...all.filter(({ port }) => port === GATEWAY_PORT).slice(0, MAX_GATEWAYS),
-  ];
+  const first = (count: number, port: number): readonly ProbeTarget[] => {
+    const fits = (target: ProbeTarget): boolean => target.port === port;
+    const paths = sorted.filter(({ targets }) => targets.some(fits)).slice(0, count);
+    return paths.flatMap(({ targets }) => targets.filter(fits)).slice(0, count);
+  };
+  const targets = [...first(MAX_TASKS, TASK_PORT), ...first(MAX_GATEWAYS, GATEWAY_PORT)];
   return sorted.slice(0, 1).map((best) => ({ ...best, targets }));
 }
