@@ -61,6 +61,14 @@ export function onlyAddsBackends(before: Balancer, after: Balancer): boolean {
   );
 }
 
+/** True if `after` differs only by lacking some of the sources. */
+export function onlyRemovesSources(before: Balancer, after: Balancer): boolean {
+  return (
+    (after.sources ?? []).every((each) => before.sources?.includes(each)) &&
+    deepEqual({ ...before, sources: [] }, { ...after, sources: [] })
+  );
+}
+
 interface BalancerClient {
   readonly isProxy?: boolean;
   readonly places?: readonly { readonly replica?: { readonly address: string } }[];

@@ -1,5 +1,10 @@
 import { deepEqual } from "../../../base/object/deep-equal.ts";
-import { onlyAddsBackends, type Balancer } from "../balancers.ts";
+import {
+  onlyAddsBackends,
+  onlyRemovesSources,
+  translationsGone,
+  type Balancer,
+} from "../balancers.ts";
 import type { OverlayPlan, PlanChange } from "../overlay-plan.ts";
 import { mergeDifference, serviceKey, type Difference } from "../overlay-tables.ts";
 
@@ -16,7 +21,8 @@ const MIN_STARTING_SERVICES = 4;
  * Batches the new backends of a deployment, because each change of a virtual IP runs a program in
  * every container on its network. The first and the last backend, removals and all other changes are
  * applied immediately, together with the backends that are waiting. While many new services start, their
- * first backends wait too, until a container of this node resolves one of them.
+ * first backends wait too, until a container of this node resolves one of them. The source translation
+ * of an ended task is removed with the next change, so that it does not delay the task's replacement.
  */
 export class BalancerBatch {
   readonly #plan: OverlayPlan;
@@ -73,12 +79,16 @@ export class BalancerBatch {
     const first = all.flatMap((each) =>
       addsFirstBackend(each) ? (each.after?.addresses ?? []) : [],
     );
+    const needed = all.filter((each) => !this.#isCleanup(each));
     const waits =
-      this.#pauseUntilMs !== undefined &&
-      all.every((each) => addsFirstBackend(each) || this.#canWait(each)) &&
+      (this.#pauseUntilMs !== undefined || needed.length === 0) &&
+      needed.every((each) => addsFirstBackend(each) || this.#canWait(each)) &&
       this.#canWithhold(first);
-    if (waits || all.length === 0) this.#withheld = new Set(first);
-    if (waits) return [];
+    if (all.length === 0) this.#waiting.clear();
+    if (waits) {
+      this.#withheld = new Set(first);
+      return [];
+    }
     for (const { after } of all.filter((each) => each.after?.backends.length))
       for (const address of after?.addresses ?? []) this.#unresolved.delete(address);
     this.#waiting.clear();
@@ -96,6 +106,18 @@ export class BalancerBatch {
     if (!addresses.every((address) => this.#unresolved.has(address))) return false;
     const starting = [...this.#unresolved.values()].filter((each) => this.#plan.isConverging(each));
     return new Set(starting.map(({ serviceId }) => serviceId)).size >= MIN_STARTING_SERVICES;
+  }
+
+  /** Holds only until the replacement runs, and while the removed addresses have no owner. */
+  #isCleanup({ before, after }: Difference<Balancer>): boolean {
+    if (before === undefined || after?.backends.length !== 0) return false;
+    const isFree = (address: string): boolean =>
+      !this.#plan.addresses.has(after.networkId, address);
+    return (
+      onlyRemovesSources(before, after) &&
+      translationsGone(before, after).every(isFree) &&
+      this.#plan.isConverging(after)
+    );
   }
 
   #canWait({ before, after }: Difference<Balancer>): boolean {

@@ -23,6 +23,10 @@ export class UsedAddresses {
     return [...(this.#owners.get(networkId)?.keys() ?? [])];
   }
 
+  has(networkId: string, address: string): boolean {
+    return this.#owners.get(networkId)?.has(address) === true;
+  }
+
   /** Returns the addresses that were taken or released since the previous call. */
   takeChanges(): readonly AddressUse[] {
     const changes = [...this.#changes.values()];
