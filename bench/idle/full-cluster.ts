@@ -33,6 +33,10 @@ export async function turnEverythingOn(cluster: Cluster): Promise<void> {
   await manager.must("swarm", "update", "--keep-logs", "7d");
   const folder = await ProjectFolder.create(manager, "shop");
   await folder.write("compose.yaml", composeFile(projects.image));
+  // The first manager leads. With the home there too, the followers of two clusters do the same work.
+  await setFollowers(cluster, "pause");
+  await folder.run("skein up -d db");
+  await setFollowers(cluster, "active");
   await folder.run("skein up -d");
   await new StandbyScene(cluster).untilCopied(VOLUME);
   await projects.untilRoutes(1);
@@ -42,6 +46,11 @@ export async function turnEverythingOn(cluster: Cluster): Promise<void> {
   );
   await manager.must("backups", "enable", ...storage.args);
   await folder.run("skein backups run");
+}
+
+async function setFollowers(cluster: Cluster, availability: string): Promise<void> {
+  for (const { name } of cluster.daemons.slice(1))
+    await cluster.daemon(1).must("node", "update", "--availability", availability, name);
 }
 
 /** The server ends with its host. */

@@ -34,8 +34,8 @@ export function sumOf(usages: readonly Usage[]): Usage {
 
 export async function usageOf(pid: number, periodMs: number): Promise<Usage> {
   const startMs = performance.now();
-  const cpuMs = cpuMsOf(pid);
-  const programsMs = childrenCpuMsOf(pid);
+  const cpuMs = cpuMsOf(pid) + monitorsCpuMs(pid);
+  const programsMs = childrenCpuMsOf(pid) + monitorsCpuMs(pid);
   const statuses: string[] = [];
   while (performance.now() < startMs + periodMs) {
     await sleep(SAMPLE_MS);
@@ -48,14 +48,28 @@ export async function usageOf(pid: number, periodMs: number): Promise<Usage> {
     residentMib: meanOf("VmRSS"),
     anonymousMib: meanOf("RssAnon"),
     peakMib: mibOf(statusOf(pid), "VmHWM"),
-    cpuPercent: percentOf(cpuMsOf(pid) - cpuMs),
-    programsCpuPercent: percentOf(childrenCpuMsOf(pid) - programsMs),
+    cpuPercent: percentOf(cpuMsOf(pid) + monitorsCpuMs(pid) - cpuMs),
+    programsCpuPercent: percentOf(childrenCpuMsOf(pid) + monitorsCpuMs(pid) - programsMs),
   };
   return mapUsage((key) => usage[key]);
 }
 
 export function watchdogsOf(daemonPid: number): readonly number[] {
   return childrenOf(daemonPid, WATCHDOG_TITLE);
+}
+
+/** A running monitor is not among the exited children yet. */
+function monitorsCpuMs(pid: number): number {
+  const monitors = ["ip", "nft"].flatMap((name) => childrenOf(pid, name));
+  return monitors.reduce((ms, monitor) => ms + cpuMsIfRunning(monitor), 0);
+}
+
+function cpuMsIfRunning(pid: number): number {
+  try {
+    return cpuMsOf(pid);
+  } catch {
+    return 0;
+  }
 }
 
 function statusOf(pid: number): string {
