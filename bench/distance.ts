@@ -10,7 +10,7 @@ import { builtIn, type Daemon } from "../test/e2e/skein/daemon.ts";
 import { volumeDirectory } from "../test/e2e/skein/volume-files.ts";
 import { exactMedian } from "./swarm/statistics.ts";
 import { limitRate, peakMib, timeOf, timesLogged } from "./volume.ts";
-import { releasedClone } from "../test/e2e/release/builds.ts";
+import { LAST_RELEASE, releasedClone } from "../test/e2e/release/builds.ts";
 import { select } from "./select.ts";
 
 const ROUND_TRIP_MS = 80;
@@ -58,7 +58,7 @@ const STREAMS: Readonly<Record<string, (scene: Scene) => Promise<number>>> = {
 /**
  * Measures three managers that are 80 ms apart: each bulk stream between the two followers beside plain
  * TCP, and an unchanged `up` on a follower beside one on the leader. `--parts move,up` selects some.
- * The move also runs with fc10e2b0, or with the built checkout in BASE.
+ * The move also runs with the last release, or with the built checkout in BASE.
  */
 export async function benchDistance(
   rounds: number,
@@ -69,7 +69,7 @@ export async function benchDistance(
   const parts = select("--parts", [...Object.keys(STREAMS), "up"], list);
   if (!(await onPath("socat"))) await installPackages(["socat"]);
   if (!parts.includes("move")) return measureBuild(".", parts, rounds, print);
-  const base = env["BASE"] ?? (await releasedClone("fc10e2b0"));
+  const base = env["BASE"] ?? (await releasedClone(LAST_RELEASE));
   return {
     ...(await measureBuild(".", [...parts, ...MOVE_PARTS], rounds, print)),
     base: await measureBuild(base, MOVE_PARTS, rounds, (line) => print(`base, ${line}`)),

@@ -22,7 +22,7 @@ const PARTS: Readonly<Record<string, (rounds: number, print: Print) => Promise<o
 
 /**
  * Measures what standbys cost. `--parts idle,commits` selects some rows. The first four also run with
- * fc10e2b0, or with the built checkout in BASE.
+ * the last release, or with the built checkout in BASE.
  */
 export async function benchStandby(rounds: number, print: Print): Promise<unknown> {
   const { argv } = process;

@@ -1,6 +1,6 @@
 import { importImages, tagOf } from "../../test/e2e/projects/debian-images.ts";
 import { ProjectFolder } from "../../test/e2e/projects/project-folder.ts";
-import { releasedClone } from "../../test/e2e/release/builds.ts";
+import { LAST_RELEASE, releasedClone } from "../../test/e2e/release/builds.ts";
 import { Cluster } from "../../test/e2e/skein/cluster.ts";
 import { builtIn } from "../../test/e2e/skein/daemon.ts";
 import { StandbyScene } from "../../test/e2e/standby/scene.ts";
@@ -12,7 +12,7 @@ export type Print = (text: string) => void;
 type Work<T> = (scene: StandbyScene) => Promise<T>;
 
 export async function baseCheckout(): Promise<string> {
-  return process.env["BASE"] ?? (await releasedClone("fc10e2b0"));
+  return process.env["BASE"] ?? (await releasedClone(LAST_RELEASE));
 }
 
 /** Runs `work` on a manager and two workers of that build. */

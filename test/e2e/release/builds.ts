@@ -32,9 +32,11 @@ const RELEASES = {
   ],
   fc10e2b0: ["fc10e2b075d3c635adeef74d458cefb37a209c77", WITHOUT_RECORD],
   bfc91230: ["bfc91230741a45bdd339d86db43829f867a01221", WITHOUT_RECORD],
+  ebea0f44: ["ebea0f442e2d4f893ae0f020071ec355d0f79f92", WITHOUT_RECORD],
 } as const;
 export type Release = keyof typeof RELEASES;
 export const RELEASED = Object.keys(RELEASES) as readonly Release[];
+export const LAST_RELEASE = "ebea0f44" satisfies Release;
 
 /** Commit under test. Uncommitted changes are not packaged. */
 export function testedCommit(): Promise<string> {
@@ -62,11 +64,15 @@ export function releasedClone(release: Release): Promise<string> {
   return builtClone(commit, script);
 }
 
-/** These write the Debian package into `dist`. That of bfc91230 is its tests', which lacks restic. */
+/** Builds the package of the release's own tests, which lacks restic. */
+const TEST_PACKAGE = `npm run build; mkdir dist
+  cp "$(node -e 'import("./build/test/e2e/release/current-package.js").then((each) => each.currentPackage()).then(console.log)')" dist`;
+
+/** These write the Debian package into `dist`. */
 const PACKAGE_SCRIPTS = {
   "25dc23c": `npm run release -- ${process.arch}`,
-  bfc91230: `npm run build; mkdir dist
-    cp "$(node -e 'import("./build/test/e2e/release/current-package.js").then((each) => each.currentPackage()).then(console.log)')" dist`,
+  bfc91230: TEST_PACKAGE,
+  ebea0f44: TEST_PACKAGE,
 };
 
 /** Returns `dist` in a built clone of a release, with the Debian package as that release builds it. */
@@ -87,7 +93,7 @@ interface UpgradeSource {
 
 /** Returns the release from which a test upgrades: by default the last one, or `UPGRADE_FROM`. */
 export async function upgradeSource(): Promise<UpgradeSource> {
-  const name = process.env["UPGRADE_FROM"] ?? "bfc91230";
+  const name = process.env["UPGRADE_FROM"] ?? LAST_RELEASE;
   const release = RELEASED.find((each) => each === name);
   if (release === undefined) throw new Error(`${name} is not one of ${RELEASED.join(", ")}`);
   if (await isAvailable(release)) return { release, name, build: () => releasedClone(release) };

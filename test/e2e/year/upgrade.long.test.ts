@@ -1,6 +1,6 @@
 // Load: busy
 import type { HostsScene } from "../hosts/scene.ts";
-import { releasedPackages } from "../release/builds.ts";
+import { LAST_RELEASE, releasedPackages } from "../release/builds.ts";
 import { rigTests } from "../rig/guard.ts";
 import { returnBeforeMigration } from "./events/data.ts";
 import { eventsNamed } from "./events/list.ts";
@@ -11,7 +11,7 @@ import { tableOf, type StepResult } from "./table.ts";
 
 const rigTest = await rigTests();
 
-const RELEASE = "bfc91230";
+const RELEASE = process.env["UPGRADE_FROM"] === "bfc91230" ? "bfc91230" : LAST_RELEASE;
 const DATABASE = `docker ps -qf label=com.docker.swarm.service.name=shop_db |
   xargs -r docker inspect -f '{{.Id}} {{.State.StartedAt}}'`;
 
@@ -55,7 +55,7 @@ rigTest(
     for await (const result of runYear(scene, { seed: 1, events, folder })) results.push(result);
 
     t.log(tableOf(results));
-    // The first step ran on the old release, which fails requests in a deployment.
+    // The first step ran on the old release, and bfc91230 fails requests in a deployment.
     const [old, ...upgraded] = results;
     t.is(old!.costs.lost, 0);
     t.deepEqual(
