@@ -15,8 +15,13 @@ export const IN_THE_PAST = clockAt(PAST_MS);
 
 /** Returns a wrapper for daemons whose shared clock shows `wallMs` now, and runs on from there. */
 export function clockAt(wallMs: number): readonly string[] {
+  return ["env", `NODE_OPTIONS=${nodeOptionsAt(wallMs)}`];
+}
+
+/** Like `clockAt`, as the value of `NODE_OPTIONS`. */
+export function nodeOptionsAt(wallMs: number): string {
   const script = `const now = Date.now; Date.now = () => now() - ${Date.now() - wallMs}`;
-  return ["env", `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(script)}`];
+  return `--import=data:text/javascript,${encodeURIComponent(script)}`;
 }
 
 /** The contents of `facts.json` in the fixture. */
@@ -53,8 +58,13 @@ export async function useStoredNames(host: Host, images: readonly string[]): Pro
 }
 
 /** Runs a command line in the project's folder, and throws if it fails. */
-export async function skeinOn(daemon: Daemon, line: string, env = {}): Promise<string> {
-  const { code, stdout, stderr } = await skeinIn(daemon, PROJECT, line.split(" "), env);
+export async function skeinOn(
+  daemon: Daemon,
+  line: string,
+  env = {},
+  folder = PROJECT,
+): Promise<string> {
+  const { code, stdout, stderr } = await skeinIn(daemon, folder, line.split(" "), env);
   if (code !== 0) throw new Error(`skein ${line}: exit ${code}: ${stdout}${stderr}`);
   return stdout.trimEnd();
 }

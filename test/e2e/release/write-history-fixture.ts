@@ -16,7 +16,7 @@ import {
   type PointJson,
 } from "./history-fixture.ts";
 import { LIST_FILES, inDatabase, untilCopied } from "./standby-fixture.ts";
-import { FIRST_FILES, failOver, packPair, startReleasedPair } from "./write-pair.ts";
+import { FIRST_FILES, failOver, intercept, packPair, startReleasedPair } from "./write-pair.ts";
 
 const WEB_IMAGE = "127.0.0.1:5000/web:1";
 const COMPOSE_FILE = `
@@ -104,14 +104,9 @@ await packPair(rig, HISTORY_FIXTURE, facts);
 
 /** Kills both daemons while one volume has the point's files and the other is empty. */
 async function interruptRewind({ TakenAt }: PointJson): Promise<void> {
-  // The last step for each volume is `cp -aT …/rewind …/data`. Only this host sees the mount.
-  const folder = `${host.directory}/breakpoint`;
-  await writeFolder(host, "breakpoint", {
-    hold: `#!/bin/sh\ncase $2 in */rewind) touch ${folder}/reached; exec sleep 600; esac\nexec ${folder}/cp "$@"\n`,
-  });
-  await host.exec(["sh", "-ec", "cp /bin/cp .; chmod +x hold; mount --bind hold /bin/cp"], {
-    cwd: folder,
-  });
+  // The last step for each volume is `cp -aT …/rewind …/data`.
+  const hold = "case $2 in */rewind) touch $HERE/reached; exec sleep 600; esac";
+  const folder = await intercept(host, "cp", hold);
   void manager
     .skein("volume", "restore", "--yes", "--at", TakenAt, "shop_data", converted)
     .catch(() => undefined);

@@ -2,7 +2,8 @@
 
 import { writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { installBuildx } from "../images/support.ts";
+import { installBuildx, writeFolder } from "../images/support.ts";
+import type { Host } from "../rig/host.ts";
 import { staticBusybox } from "../rig/prerequisites.ts";
 import type { Rig } from "../rig/rig.ts";
 import { run, until } from "../rig/shell.ts";
@@ -51,6 +52,20 @@ export async function failOver({ manager, worker }: Pair): Promise<void> {
   await worker.host.startEngine();
   await worker.start(IN_THE_PAST);
   await untilCopied(manager, "h2");
+}
+
+/**
+ * Runs `script` before each later call of `program` on this host. `$REAL` is the program, and `$HERE`
+ * is the returned folder, for the files with which the script and the caller signal each other.
+ */
+export async function intercept(host: Host, program: string, script: string): Promise<string> {
+  const folder = join(host.directory, "breakpoint");
+  await writeFolder(host, "breakpoint", {
+    [`${program}.sh`]: `#!/bin/sh\nHERE=${folder} REAL=${folder}/${program}\n${script}\nexec "$REAL" "$@"\n`,
+  });
+  const mount = 'path=$(command -v $1); cp "$path" .; chmod +x $1.sh; mount --bind $1.sh "$path"';
+  await host.exec(["sh", "-ec", mount, "sh", program], { cwd: folder });
+  return folder;
 }
 
 /** The daemons must have stopped. */
