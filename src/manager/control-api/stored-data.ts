@@ -2,7 +2,8 @@ import { equalBytes } from "../../base/bytes/bytes.ts";
 import { OperationalError } from "../../base/errors.ts";
 import type { Annotations, Driver, Service } from "../../model/generated/types.ts";
 import { hasCanary } from "../orchestrator/update/canary-specs.ts";
-import { fallbackSpecs, hasUnfinishedUpdate, isPaused } from "../orchestrator/update/unfinished.ts";
+import { isWanted } from "../orchestrator/task-order.ts";
+import { hasUnfinishedUpdate, isPaused } from "../orchestrator/update/unfinished.ts";
 import { referenceKey, specReferences, type ReferenceKind } from "../store/schema.ts";
 import type { NamedTable, ReadTx } from "../store/store.ts";
 import {
@@ -51,8 +52,14 @@ export function checkOnlyLabels(old: DataSpec | undefined, requested: DataSpec):
 /** Throws if a service references the object, or its update may return to it. The error names them. */
 export function checkUnused(tx: ReadTx, kind: ReferenceKind, object: DataObject): void {
   const key = referenceKey(kind, object.id);
+  // If an update pauses, its remaining tasks keep their specs, which may be older than the previous one.
+  const withTasks = new Set(
+    tx.tasks.using(kind, object.id).flatMap((task) => (isWanted(task) ? task.serviceId : [])),
+  );
   const mayReturn = (service: Service): boolean =>
-    fallbackSpecs(tx, service).some((spec) => specReferences(spec).includes(key)) &&
+    (withTasks.has(service.id) ||
+      (service.previousSpec !== undefined &&
+        specReferences(service.previousSpec.task).includes(key))) &&
     hasUnfinishedUpdate(tx, service);
   const current = new Set(tx.services.using(kind, object.id));
   const updating = tx.services.all().filter((each) => !current.has(each) && mayReturn(each));

@@ -1,11 +1,6 @@
-import {
-  UpdateStatus_UpdateState,
-  type Service,
-  type TaskSpec,
-} from "../../../model/generated/types.ts";
+import { UpdateStatus_UpdateState, type Service } from "../../../model/generated/types.ts";
 import type { ClusterView } from "../explain/cluster-view.ts";
 import { isJob } from "../mode.ts";
-import { isWanted } from "../task-order.ts";
 import { isHalted } from "./canary-specs.ts";
 import { UpdateSlots, isUpdating } from "./update-slots.ts";
 
@@ -24,14 +19,4 @@ export function hasUnfinishedUpdate(view: ClusterView, service: Service): boolea
 export function isPaused(service: Service): boolean {
   const state = service.updateStatus?.state;
   return isHalted(service) || state === UpdateStatus_UpdateState.ROLLBACK_PAUSED;
-}
-
-/**
- * Returns the specs that an unfinished update may return to: the previous one, and those of the
- * tasks that should run, which keep their specs if the update pauses.
- */
-export function fallbackSpecs(view: ClusterView, service: Service): readonly TaskSpec[] {
-  const tasks = view.tasks.ofService(service.id).filter(isWanted);
-  const specs = new Set([service.previousSpec?.task, ...tasks.map(({ spec }) => spec)]);
-  return [...specs].filter((spec) => spec !== undefined);
 }
