@@ -81,7 +81,7 @@ test("docs: each mechanism of the tour is defined in the first file named for it
     .find((part) => part.startsWith("Tour"));
   const rows = [...tour!.matchAll(/^\|[^|]+\| `(src\/[^`]+)` +\| `(#?\w+)`/gm)];
 
-  t.is(rows.length, 67);
+  t.is(rows.length, 69);
   for (const [, path, name] of rows) {
     t.regex(read(path!), new RegExp(`(function|class|const|^ ) ${name!}\\b`, "m"), path);
   }

@@ -171,7 +171,9 @@ test.serial(
       })),
     );
     await halt(scene, "busybox:typo");
-    await scene.do(() => operator.call(ControlService.RemoveSecret, { secretId }));
+    // An older leader allows this.
+    const { store } = scene.cluster.managerOf(scene.cluster.leader!)!;
+    await scene.do(() => store.update((tx) => tx.remove("secret", secretId)));
 
     await t.throwsAsync(exportStopped(scene, "data"), { message: /db could not start again/ });
     t.not(await scene.move("data", undefined), "");
