@@ -13,7 +13,7 @@ import type {
   Task,
 } from "../../model/generated/types.ts";
 import { LogPosition, compareTimes } from "../../model/log-position.ts";
-import { isDownOrRemoved } from "../../model/node/condition.ts";
+import { isConnected, isDown, isDownOrRemoved } from "../../model/node/condition.ts";
 import { timestampOf } from "../../model/time.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Store } from "../store/store.ts";
@@ -169,7 +169,11 @@ export class Subscription {
       cancel: () => undefined,
     };
     this.#streams.set(nodeId, stream);
-    this.#request(stream);
+    // A dead host's stream stays open for up to 30 s, and would hold back the other nodes' lines.
+    const node = this.#deps.store.view((tx) => tx.nodes.get(nodeId));
+    if (!this.#follow && isDown(node) && !isConnected(node))
+      this.#markLost(stream, "is not available");
+    else this.#request(stream);
   }
 
   #request(stream: NodeStream): void {

@@ -50,6 +50,18 @@ test("log broker: the final error lists unavailable nodes and unscheduled tasks"
   });
 });
 
+test("log broker: does not wait for a dead node whose stream is still open", async (t) => {
+  const scene = await twoNodeScene();
+  const [agent1] = [scene.agent("n1"), scene.agent("n2")];
+  await scene.addNode("n2", NodeStatus_State.DOWN);
+  const reader = scene.read({ serviceIds: ["s"] });
+  await agent1.answer((await agent1.awaitRequest(1)).id, "t1", [[1, "a"]]);
+  await scene.sim.runUntil(() => reader.outcome !== undefined, 1_000, "the end");
+
+  t.deepEqual(reader.texts, ["a"]);
+  t.regex(String(reader.outcome), /node host-n2 \(n2\) is not available$/);
+});
+
 test("log broker: does not wait for a node that is down", async (t) => {
   const scene = await twoNodeScene();
   await scene.addNode("n1", NodeStatus_State.DOWN);
