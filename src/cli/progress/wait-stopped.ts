@@ -10,6 +10,8 @@ import { outageTolerance, pollPauseMs } from "./poll.ts";
 
 /** Keeps the query short enough for a proxy. */
 const IDS_PER_REQUEST = 100;
+/** Three default grace periods. The node's engine may hang. */
+const SLOW_MS = 30_000;
 
 export function isLive({ Status: status }: Task): boolean {
   return !ENDED_STATES.includes(status.State);
@@ -29,6 +31,7 @@ export async function waitUntilStopped(
   const tolerate = outageTolerance(clock);
   let waiting: readonly Task[] = tasks.filter(isLive);
   let lastCount = 0;
+  let hasNamedNodes = false;
   while (waiting.length > 0) {
     check(waiting);
     if (waiting.length !== lastCount)
@@ -37,8 +40,26 @@ export async function waitUntilStopped(
     await clock.sleep(pollPauseMs(clock.monotonicMs() - startMs), interrupt);
     if (interrupt.aborted) check(waiting);
     const remaining = await tolerate(remainingTasks(client, waiting));
-    if (remaining) waiting = await withoutDownNodes(context, remaining);
+    if (!remaining) continue;
+    // The list only shortens the wait, so a failure must not leave the stack half removed.
+    const nodes = remaining.some(({ NodeID: nodeId }) => nodeId !== undefined)
+      ? await client.get<readonly Node[]>("/nodes").catch(() => [])
+      : [];
+    waiting = withoutDownNodes(context, remaining, nodes);
+    if (hasNamedNodes || clock.monotonicMs() - startMs < SLOW_MS) continue;
+    hasNamedNodes = true;
+    const names = nodes
+      .filter(({ ID: id }) => waiting.some(({ NodeID }) => NodeID === id))
+      .map(nameOf);
+    if (names.length > 0)
+      stdout.write(
+        `Still waiting for ${names.join(", ")}. '${context.program} node ls' shows a host's problems.\n`,
+      );
   }
+}
+
+function nameOf({ ID: id, Description: description }: Node): string {
+  return description.Hostname ?? id;
 }
 
 /** Fetches tasks by ID, because the label filter does not match tasks of removed services. */
@@ -55,19 +76,18 @@ async function remainingTasks(client: EngineClient, waiting: readonly Task[]): P
 }
 
 /** A down node cannot report that its tasks have stopped. Warns about these tasks and omits them. */
-async function withoutDownNodes(
-  { client, stderr }: CommandContext,
+function withoutDownNodes(
+  { stderr }: CommandContext,
   tasks: readonly Task[],
-): Promise<readonly Task[]> {
-  if (tasks.every(({ NodeID: nodeId }) => nodeId === undefined)) return tasks;
-  // The list only shortens the wait, so a failure must not leave the stack half removed.
-  const nodes = await client.get<readonly Node[]>("/nodes").catch(() => []);
+  nodes: readonly Node[],
+): readonly Task[] {
   let rest = tasks;
-  for (const { ID: id, Description: description } of nodes.filter(isDown)) {
+  for (const node of nodes.filter(isDown)) {
+    const { ID: id } = node;
     const count = rest.filter(({ NodeID: nodeId }) => nodeId === id).length;
     if (count === 0) continue;
     stderr.write(
-      `Not waiting for ${counted(count, "task")} on node ${description.Hostname ?? id}, which is down. ` +
+      `Not waiting for ${counted(count, "task")} on node ${nameOf(node)}, which is down. ` +
         "Its containers may keep running until it reconnects.\n",
     );
     rest = rest.filter(({ NodeID: nodeId }) => nodeId !== id);

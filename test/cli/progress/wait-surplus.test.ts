@@ -71,6 +71,14 @@ test("service scale: names a down node, and waits only for the others", async (t
   t.true(elapsedMs >= STOP_MS);
 });
 
+test("service scale: names the node of a task that takes long to stop, once", async (t) => {
+  const { stdout } = await run("service scale web=0", (ms) =>
+    ms < 5 * STOP_MS ? [surplus(1)] : [],
+  );
+
+  t.regex(stdout, /to stop\nStill waiting for n1\. 'skein node ls' shows a host's problems\.\n$/);
+});
+
 test("service scale: the wait for surplus tasks outlasts an election", async (t) => {
   const election = { status: 503, message: "The swarm does not have a leader" };
   const { code, stderr, elapsedMs } = await run("service scale web=0", (ms) =>
