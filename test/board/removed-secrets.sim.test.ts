@@ -70,6 +70,41 @@ test.serial("secret rm: is refused until the monitor period has ended", async (t
   t.is(await remove(scene), "removed");
 });
 
+test.serial(
+  "scale: a running update still rolls back, to the old secret and the new count",
+  async (t) => {
+    const scene = await start(ROLLBACK);
+    await scene.update("web", withImage("app:2"));
+    const updated = () =>
+      scene.running("web").filter(({ spec }) => !spec.container?.secrets.length);
+    await scene.sim.runUntil(() => updated().length === 2, 60_000, "two new tasks");
+
+    await scene.update("web", withReplicas(3));
+    t.regex(await remove(scene), RUNNING);
+    scene.agents.exitState = ({ spec }) =>
+      spec.container?.image === "app:2" ? TaskState.FAILED : undefined;
+    scene.agents.plugIn("n1");
+
+    await until(scene, ROLLBACK_COMPLETED);
+    await scene.waitForRunning("web", 3);
+    t.deepEqual(updated(), []);
+  },
+);
+
+test.serial("scale: a paused update resumes, and keeps the spec to roll back to", async (t) => {
+  const scene = await start(PAUSE);
+  await scene.update("web", withImage("bad"));
+  await until(scene, PAUSED);
+
+  await scene.update("web", withReplicas(1));
+
+  t.not(scene.service("web").updateStatus?.state, PAUSED);
+  await scene.update("web", (spec) => spec, { rollback: UpdateServiceRequest_Rollback.PREVIOUS });
+  await until(scene, ROLLBACK_COMPLETED);
+  await scene.waitForRunning("web", 1);
+  t.like(scene.running("web"), [{ spec: { container: { image: "app:1" } } }]);
+});
+
 test.serial("secret rm: is refused while paused updates have left a task with it", async (t) => {
   const scene = await start(PAUSE);
   await scene.update("web", withImage("bad"));
@@ -77,7 +112,7 @@ test.serial("secret rm: is refused while paused updates have left a task with it
   t.regex(await remove(scene), HALTED);
 
   // Now neither the spec nor the previous one has the secret.
-  await scene.update("web", withReplicas(3));
+  await scene.update("web", (spec) => ({ ...withReplicas(3)(spec), rollback: spec.update }));
   t.not(await remove(scene), "removed");
 
   await scene.update("web", withImage("app:2"));

@@ -14,6 +14,7 @@ import { hasReadiness } from "../../model/task/readiness.ts";
 import { isScheduledJob } from "../../model/task/service-mode.ts";
 import {
   withAutoscaledCount,
+  onlyScales,
   onlyScalesAutoscaled,
   replicaRangeOf,
   withReplicaCount,
@@ -40,6 +41,7 @@ import {
   updatingSince,
   withCanary,
 } from "../orchestrator/update/canary-specs.ts";
+import { hasUnfinishedUpdate, isPaused } from "../orchestrator/update/unfinished.ts";
 import type { ReadTx } from "../store/store.ts";
 import { precondition } from "../validation/refuse.ts";
 import { checkCanaryPorts, checkSpec } from "./check-spec.ts";
@@ -117,6 +119,12 @@ function updated(tx: ReadTx, service: Service, requested: ServiceSpec, now: Time
   // New credentials start no update: its failure would roll back an update that had succeeded.
   if (isRepeated && !isSame && !needsRetry(tx, service))
     return { ...withoutOldRollback(service), spec };
+  const isScaledInUpdate =
+    !isSame &&
+    onlyScales(service.spec, spec) &&
+    !hasCanary(service) &&
+    hasUnfinishedUpdate(tx, service);
+  if (isScaledInUpdate) return scaledInUpdate(service, spec, now);
   const next = withNewSpec(service, spec, now);
   if (!hasCanary(service) && onlyStopsOrStarts(service.spec, spec)) {
     const { previousSpec, previousSpecVersion } = service;
@@ -130,6 +138,21 @@ function updated(tx: ReadTx, service: Service, requested: ServiceSpec, now: Time
       !hasCanary(service) &&
       isUnproven(service, tx.tasks.ofService(service.id)));
   return withCanary(tx, service, keepsPrevious ? withPreviousOf(service, next, now) : next, now);
+}
+
+/**
+ * The update continues with the same version and status, so that it can still roll back, and a
+ * paused one resumes. Its rollback keeps the new count.
+ */
+function scaledInUpdate(service: Service, spec: ServiceSpec, now: Timestamp): Service {
+  const { previousSpec: previous } = service;
+  const before = {
+    ...service,
+    previousSpec: previous && { ...previous, replicated: spec.replicated },
+  };
+  return isPaused(service)
+    ? withPreviousOf(before, withNewSpec(service, spec, now), now)
+    : { ...before, spec };
 }
 
 /** A stopped service has no outdated task that would begin an update, so none could roll back. */

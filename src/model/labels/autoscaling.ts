@@ -78,10 +78,12 @@ export function withAutoscaledCount(spec: ServiceSpec, current?: ServiceSpec): S
 
 /** True if the service is autoscaled, and `next` changes at most its count. */
 export function onlyScalesAutoscaled(current: ServiceSpec, next: ServiceSpec): boolean {
-  return (
-    replicaRangeOf(current) !== undefined &&
-    deepEqual(withReplicaCount(next, replicaCountOf(current)), current)
-  );
+  return replicaRangeOf(current) !== undefined && onlyScales(current, next);
+}
+
+/** True if two specs of a replicated service differ at most in their counts. */
+export function onlyScales(current: ServiceSpec, next: ServiceSpec): boolean {
+  return deepEqual(withReplicaCount(next, replicaCountOf(current)), current);
 }
 
 /** Returns a warning if `spec` asks for another count than it gets. */
