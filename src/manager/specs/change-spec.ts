@@ -41,12 +41,13 @@ import {
   updatingSince,
   withCanary,
 } from "../orchestrator/update/canary-specs.ts";
-import { hasUnfinishedUpdate, isPaused } from "../orchestrator/update/unfinished.ts";
+import { hasUnfinishedUpdate } from "../orchestrator/update/unfinished.ts";
 import type { ReadTx } from "../store/store.ts";
 import { precondition } from "../validation/refuse.ts";
 import { checkCanaryPorts, checkSpec } from "./check-spec.ts";
 
-const { PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
+const { UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED } =
+  UpdateStatus_UpdateState;
 
 export type SpecChange =
   | { readonly kind: "update"; readonly spec: ServiceSpec }
@@ -119,17 +120,13 @@ function updated(tx: ReadTx, service: Service, requested: ServiceSpec, now: Time
   // New credentials start no update: its failure would roll back an update that had succeeded.
   if (isRepeated && !isSame && !needsRetry(tx, service))
     return { ...withoutOldRollback(service), spec };
-  const isScaledInUpdate =
-    !isSame &&
-    onlyScales(service.spec, spec) &&
-    !hasCanary(service) &&
-    hasUnfinishedUpdate(tx, service);
-  if (isScaledInUpdate) return scaledInUpdate(service, spec, now);
   const next = withNewSpec(service, spec, now);
   if (!hasCanary(service) && onlyStopsOrStarts(service.spec, spec)) {
     const { previousSpec, previousSpecVersion } = service;
     return { ...next, previousSpec, previousSpecVersion };
   }
+  if (!isSame && onlyScales(service.spec, spec) && mayRollBack(tx, service))
+    return withUpdateOf(service, next);
   if (needsMonitor(service, spec)) return { ...next, updateStatus: updatingSince(now) };
   const keepsPrevious =
     (isRepeated && service.previousSpec !== undefined) ||
@@ -140,19 +137,22 @@ function updated(tx: ReadTx, service: Service, requested: ServiceSpec, now: Time
   return withCanary(tx, service, keepsPrevious ? withPreviousOf(service, next, now) : next, now);
 }
 
-/**
- * The update continues with the same version and status, so that it can still roll back, and a
- * paused one resumes. Its rollback keeps the new count.
- */
-function scaledInUpdate(service: Service, spec: ServiceSpec, now: Timestamp): Service {
-  const { previousSpec: previous } = service;
-  const before = {
-    ...service,
-    previousSpec: previous && { ...previous, replicated: spec.replicated },
+/** True during an update that is neither a canary nor a rollback. */
+function mayRollBack(tx: ReadTx, service: Service): boolean {
+  const state = service.updateStatus?.state;
+  if (state === ROLLBACK_STARTED || state === ROLLBACK_PAUSED || hasCanary(service)) return false;
+  return hasUnfinishedUpdate(tx, service);
+}
+
+/** After scaling, a running update continues and a paused one resumes. Its rollback keeps the new count. */
+function withUpdateOf(before: Service, scaled: Service): Service {
+  const { previousSpec: previous, previousSpecVersion, updateStatus } = before;
+  return {
+    ...scaled,
+    previousSpec: previous && { ...previous, replicated: scaled.spec.replicated },
+    previousSpecVersion,
+    updateStatus: updateStatus?.state === UPDATING ? updateStatus : undefined,
   };
-  return isPaused(service)
-    ? withPreviousOf(before, withNewSpec(service, spec, now), now)
-    : { ...before, spec };
 }
 
 /** A stopped service has no outdated task that would begin an update, so none could roll back. */

@@ -25,7 +25,7 @@ import { isDirty } from "../dirty.ts";
 import { completedOrFailed } from "../restart.ts";
 import { hasSpecVersion, isServing, stateOf } from "../task-order.ts";
 import { hasCanary } from "./canary-specs.ts";
-import type { SlotsView } from "./update-slots.ts";
+import { isFromBeforeScaling, type SlotsView } from "./update-slots.ts";
 
 /** A rollback that nobody ordered removes none of these. */
 const PROTECTIONS = [
@@ -80,6 +80,7 @@ export function returnObstacle(
   if (wanted.container?.image === previous.task.container?.image) return undefined;
   const isNew = (task: Task): boolean =>
     hasSpecVersion(task, service.specVersion) ||
+    isFromBeforeScaling(task, service) ||
     (completedOrFailed(task) && !isDirty(service, task, undefined));
   return tasks.filter(isNew).every(wroteNothing)
     ? undefined

@@ -209,7 +209,8 @@ function firstUpdatedTask(group: readonly Task[], service: Service): Task | unde
   const sinceMs = isUpdating(service)
     ? timestampMs(service.updateStatus?.startedAt) - START_TOLERANCE_MS
     : 0;
-  const hasCurrentSpec = (task: Task): boolean => hasSpecVersion(task, service.specVersion);
+  const hasCurrentSpec = (task: Task): boolean =>
+    hasSpecVersion(task, service.specVersion) || isFromBeforeScaling(task, service);
   const created = group
     .filter((task) => hasCurrentSpec(task) && isNotFromHold(task) && createdAtMs(task) >= sinceMs)
     .sort(byAge);
@@ -220,4 +221,11 @@ function firstUpdatedTask(group: readonly Task[], service: Service): Task | unde
   return group.some((other) => !hasCurrentSpec(other) && byAge(other, first) < 0)
     ? first
     : undefined;
+}
+
+/** True for a task of the running update, if scaling has since given the spec another version. */
+export function isFromBeforeScaling(task: Task, service: Service): boolean {
+  const { updateStatus, previousSpecVersion: previous } = service;
+  if (updateStatus?.state !== UpdateStatus_UpdateState.UPDATING || !previous) return false;
+  return (task.specVersion?.index ?? 0) > previous.index && !isDirty(service, task, undefined);
 }
