@@ -1,4 +1,4 @@
-import { CODEC, EDGE, FLOORS, PURE, SEAMS, SHELL } from "./layers.mjs";
+import { CODEC, EDGE, FLOORS, ORDERED, PURE, SEAMS, SHELL } from "./layers.mjs";
 
 const LAYERS = { ...PURE, ...SEAMS, ...CODEC, ...SHELL, ...EDGE };
 const PACKAGES = ["npm", "npm-dev", "npm-peer", "npm-optional", "npm-no-pkg"];
@@ -23,6 +23,26 @@ const floors = FLOORS.flatMap((folders, floor) =>
   })),
 );
 
+const orders = Object.entries(ORDERED).flatMap(([parent, names]) => {
+  const folders = names.map((name) => `^src/${parent}/${name}/`);
+  return [
+    ...names.map((name, index) => ({
+      name: `order:${parent}/${name}`,
+      comment: `In src/${parent}, a folder may import only earlier ones: ${names.join(", ")}. See layers.mjs.`,
+      severity: "error",
+      from: { path: folders[index] },
+      to: { path: `^src/${parent}/`, pathNot: folders.slice(0, index + 1) },
+    })),
+    {
+      name: `unlisted-order:${parent}`,
+      comment: `Every folder of src/${parent} has a place in layers.mjs.`,
+      severity: "error",
+      from: { path: `^src/${parent}/[^/]+/`, pathNot: folders },
+      to: {},
+    },
+  ];
+});
+
 const layering = Object.entries(LAYERS)
   .filter(([, allowed]) => !allowed.includes("**"))
   .map(([layer, allowed]) => ({
@@ -36,6 +56,7 @@ const layering = Object.entries(LAYERS)
 export default {
   forbidden: [
     ...floors,
+    ...orders,
     ...layering,
     {
       name: "pure-stays-pure",

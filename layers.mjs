@@ -17,6 +17,23 @@ export const FLOORS = [
   ["node", "commands"],
 ];
 
+/** Folders whose folders are ordered like the floors. Files beside those folders are on top. */
+export const ORDERED = {
+  "features/compose/cli": [
+    "files",
+    "stack",
+    "project",
+    "images",
+    "rollout",
+    "data",
+    "down",
+    "adoption",
+    "releases",
+    "up",
+    "commands",
+  ],
+};
+
 // A layer is a folder without the layers inside it. Within the limits of the floors, it may import
 // itself and the layers listed for it. `*` stands for any one name.
 const manager = (...names) => names.map((name) => `manager/${name}`);

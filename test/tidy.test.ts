@@ -88,12 +88,14 @@ test("tidy: no file exceeds 400 lines, and the median in src is below 130", (t) 
   t.true((ofSource[Math.floor(ofSource.length / 2)] ?? 0) < 130);
 });
 
-test("tidy: a feature's folder has at most eight folders, and src is at most three levels deep", (t) => {
-  const folders = [...new Set(sources.filter((path) => path.startsWith("src/")).map(dirname))];
-  const parents = folders.filter((folder) => folder.startsWith("src/features/")).map(dirname);
+test("tidy: a folder of src has at most 50 files, and is at most three levels deep", (t) => {
+  const parents = projectFiles()
+    .filter((path) => path.startsWith("src/"))
+    .map(dirname);
+  const folders = [...new Set(parents)];
 
   t.deepEqual(
-    parents.filter((parent) => parents.filter((each) => each === parent).length > 8),
+    folders.filter((folder) => parents.filter((each) => each === folder).length > 50),
     [],
   );
   t.deepEqual(

@@ -3,7 +3,7 @@ import { refuse, type CommandContext, type CommandDefinition } from "../cli/comm
 import type { Service } from "../cli/engine-api/service.ts";
 import { EXIT } from "../cli/exit.ts";
 import type { Flag } from "../cli/flags/flag.ts";
-import { PROJECT_FLAGS } from "../features/compose/cli/project-flags.ts";
+import { PROJECT_FLAGS } from "../features/compose/cli/project/project-flags.ts";
 import { parseFlags } from "../cli/flags/parse-flags.ts";
 import { filterQuery } from "../cli/flags/filter-flag.ts";
 import { logs as serviceLogs } from "../cli/logs/service-logs.ts";

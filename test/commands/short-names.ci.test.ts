@@ -1,5 +1,5 @@
 import test from "ava";
-import { clusterName } from "../../src/features/compose/cli/up/host-paths.ts";
+import { clusterName } from "../../src/features/compose/cli/data/host-paths.ts";
 import { allCommands } from "../../tools/cli-reference/render.ts";
 import { service } from "../cli/cluster.ts";
 import { skein, type Outcome, type RunOptions } from "../cli/run-in-process.ts";

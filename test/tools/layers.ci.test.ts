@@ -41,3 +41,18 @@ test("layers: a circle between two features fails, although no files form one", 
     "unlisted-floor",
   ]);
 });
+
+test("layers: an ordered folder imports only earlier ones", (t) => {
+  const imports = {
+    "features/compose/cli/up/a": "features/compose/cli/files/b",
+    "features/compose/cli/data/c": "features/compose/cli/up/d",
+    "features/compose/cli/commands/e": "features/compose/cli/f",
+    "features/compose/cli/new/g": "features/compose/cli/files/b",
+  };
+
+  t.deepEqual(brokenRules(t, imports), [
+    "order:features/compose/cli/commands",
+    "order:features/compose/cli/data",
+    "unlisted-order:features/compose/cli",
+  ]);
+});

@@ -15,7 +15,7 @@ export const PROTECTION_MUTANTS: readonly Mutant[] = [
   {
     name: "standby ends silently",
     bug: "A release from an old branch ends the standby, and prints no effect.",
-    file: "src/features/compose/cli/releases/effect-list.ts",
+    file: "src/features/compose/cli/project/effect-list.ts",
     find: "this.#effects.push(...protectionEffects(changes))",
     replace: "protectionEffects(changes)",
     ...SIMULATED,

@@ -5,7 +5,7 @@ import type { ServiceSpec } from "../../cli/engine-api/service.ts";
 import { withProgress } from "../../features/compose/cli/commands/output.ts";
 import { readProject, type Project } from "../../features/compose/cli/files/read-project.ts";
 import { planService } from "../../features/compose/cli/stack/service-change.ts";
-import { downProject } from "../../features/compose/cli/up/down-project.ts";
+import { downProject } from "../../features/compose/cli/down/down-project.ts";
 import { upProject } from "../../features/compose/cli/up/up-project.ts";
 import { recipeFile } from "../../features/hosts/cli/package/installation.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";

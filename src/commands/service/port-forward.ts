@@ -18,7 +18,7 @@ import {
   containerIdOf,
   runningTasks,
   tasksOf,
-} from "../../features/compose/cli/commands/containers.ts";
+} from "../../features/compose/cli/project/containers.ts";
 
 const POLL_MS = 2_000;
 /** A firewall may drop the packets to a closed port. */

@@ -8,7 +8,7 @@ import {
   currentProject,
   type CurrentProject,
 } from "../../features/compose/cli/files/current-project.ts";
-import { clusterName } from "../../features/compose/cli/up/host-paths.ts";
+import { clusterName } from "../../features/compose/cli/data/host-paths.ts";
 import { directoryNameOf } from "../../model/task/origins.ts";
 import { fullVolumeName } from "../../features/compose/core/short-names.ts";
 import { listCopies } from "../../features/standby/cli/follow-release.ts";

@@ -8,8 +8,8 @@ import { expandHome } from "./files/stack-data.ts";
 import { entriesOf, fieldOf } from "../core/edit.ts";
 import { plainOf } from "../core/located.ts";
 import { readProject, readUninterpolated } from "./files/read-project.ts";
-import { PROJECT_FLAGS } from "./project-flags.ts";
-import { checkProject } from "./files/check-project.ts";
+import { PROJECT_FLAGS } from "./project/project-flags.ts";
+import { checkProject } from "./project/check-project.ts";
 
 export const config = defineCommand({
   name: "config",

@@ -1,9 +1,9 @@
 import { defineCommand, PLAN_FLAG, refuse } from "../../../cli/command.ts";
 import { choiceFlag, switchFlag, textFlag } from "../../../cli/flags/flag.ts";
 import { readProjectOrName } from "./files/read-project.ts";
-import { downProject } from "./up/down-project.ts";
+import { downProject } from "./down/down-project.ts";
 import { withProgress } from "./commands/output.ts";
-import { PROJECT_FLAGS, STOP_TIMEOUT_FLAG, TAKE_LOCK_FLAG } from "./project-flags.ts";
+import { PROJECT_FLAGS, STOP_TIMEOUT_FLAG, TAKE_LOCK_FLAG } from "./project/project-flags.ts";
 
 export const down = defineCommand({
   name: "down",
@@ -61,7 +61,7 @@ export const down = defineCommand({
         refuse(
           "--to-compose hands back the whole project: omit services, --volumes, --rmi and --timeout",
         );
-      const { downToCompose } = await import("./up/down-to-compose.ts");
+      const { downToCompose } = await import("./adoption/down-to-compose.ts");
       return downToCompose(withProgress(context, flags), { stack, project }, flags.toCompose, {
         plan,
         yes,

@@ -1,6 +1,6 @@
 import { ok } from "../../../base/result.ts";
 import { defineCommand, orRefuse, PLAN_FLAG, refuse } from "../../../cli/command.ts";
-import { choiceFlag, listFlag, switchFlag, textFlag } from "../../../cli/flags/flag.ts";
+import { listFlag, switchFlag, textFlag } from "../../../cli/flags/flag.ts";
 import type { FlagTable, FlagValues } from "../../../cli/flags/parse-flags.ts";
 import { LINE_FLAGS } from "./commands/logs.ts";
 import { withProgress } from "./commands/output.ts";
@@ -8,12 +8,13 @@ import { readProject } from "./files/read-project.ts";
 import { upProject } from "./up/up-project.ts";
 import {
   ACCEPTED,
+  IMAGE_FLAGS,
   PROJECT_FLAGS,
   ROLLOUT_FLAGS,
   STOP_TIMEOUT_FLAG,
   timeoutOf,
   TAKE_LOCK_FLAG,
-} from "./project-flags.ts";
+} from "./project/project-flags.ts";
 import { parseReplicas, withScales } from "../core/up/scale.ts";
 import { refuseWindows } from "./up/laptop-hints.ts";
 import type { ProxyChoice } from "./up/offer-proxy.ts";
@@ -65,20 +66,6 @@ const NEED_ABORT = {
   attachDependencies: "use 'skein compose logs --follow'",
   timeout: "set stop_grace_period in the files",
 };
-
-/** Flags of `up` and `run`. */
-export const IMAGE_FLAGS = {
-  build: switchFlag("build", "Build without earlier --build-arg values, and despite a pull_policy"),
-  noBuild: switchFlag(
-    "no-build",
-    "Deploy the images that were built last, or else the published ones",
-  ),
-  pull: choiceFlag("pull", "When to look up an image's tag again; overrides pull_policy", [
-    "always",
-    "missing",
-  ]),
-  withRegistryAuth: ROLLOUT_FLAGS.withRegistryAuth,
-} as const;
 
 const FLAGS = {
   ...PROJECT_FLAGS,

@@ -1,5 +1,5 @@
 import { PLAN_FLAG, type CommandGroup } from "../../../cli/command.ts";
-import { PROJECT_FLAGS } from "./project-flags.ts";
+import { PROJECT_FLAGS } from "./project/project-flags.ts";
 
 /** Commands on Compose projects. They follow `docker compose`. */
 export const compose: CommandGroup = {

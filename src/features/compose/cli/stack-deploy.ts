@@ -1,12 +1,12 @@
 import { defineCommand, PLAN_FLAG, refuse } from "../../../cli/command.ts";
 import { choiceFlag, switchFlag } from "../../../cli/flags/flag.ts";
 import { WAIT_FLAGS } from "../../../cli/flags/service-create-flags.ts";
-import { deployStack } from "./stack/deploy-stack.ts";
+import { deployStack } from "./project/deploy-stack.ts";
 import { readStackFiles } from "./files/stack-files.ts";
 import { waitForStack } from "./stack/wait-stack.ts";
 import { checkStackName, STACK_FILE_FLAGS } from "./stack-flags.ts";
-import { TAKE_LOCK_FLAG } from "./project-flags.ts";
-import { withLockIfProject } from "./releases/project-lock.ts";
+import { TAKE_LOCK_FLAG } from "./project/project-flags.ts";
+import { withLockIfProject } from "./project/project-lock.ts";
 
 export const deploy = defineCommand({
   name: "deploy",

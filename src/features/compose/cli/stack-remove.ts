@@ -3,12 +3,12 @@ import { forEachItem } from "../../../cli/exit.ts";
 import { WAIT_FLAGS } from "../../../cli/flags/service-create-flags.ts";
 import { removeStack } from "./stack/remove-stack.ts";
 import { checkStackName } from "./stack-flags.ts";
-import { planRemoval } from "./plan/plan-removal.ts";
+import { planRemoval } from "./project/plan-removal.ts";
 import type { Service } from "../../../cli/engine-api/service.ts";
 import { WITH_ONE_OFFS, listStackObjects } from "./stack/stack-labels.ts";
-import { TAKE_LOCK_FLAG } from "./project-flags.ts";
-import { withLockIfProject } from "./releases/project-lock.ts";
-import { recordRemoval } from "./up/former-specs.ts";
+import { TAKE_LOCK_FLAG } from "./project/project-flags.ts";
+import { withLockIfProject } from "./project/project-lock.ts";
+import { recordRemoval } from "./project/former-specs.ts";
 
 export const remove = defineCommand({
   name: "rm",

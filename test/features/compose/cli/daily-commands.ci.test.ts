@@ -4,7 +4,7 @@ import { oneOffSpec } from "../../../../src/features/compose/cli/commands/one-of
 import {
   startedSpec,
   stoppedSpec,
-} from "../../../../src/features/compose/cli/commands/stopped-spec.ts";
+} from "../../../../src/features/compose/cli/project/stopped-spec.ts";
 import type { Outcome } from "../../../cli/run-in-process.ts";
 import { SwarmFixture } from "./swarm-fixture.ts";
 

@@ -1,5 +1,5 @@
 import test from "ava";
-import { clusterName } from "../../../../src/features/compose/cli/up/host-paths.ts";
+import { clusterName } from "../../../../src/features/compose/cli/data/host-paths.ts";
 import { LABELS } from "../../../../src/model/labels/table.ts";
 import { MOVED_LINK } from "../../../../src/model/task/origins.ts";
 import { VolumesService } from "../../../../src/wire/generated/services.ts";

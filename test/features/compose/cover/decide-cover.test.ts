@@ -1,6 +1,6 @@
 import test from "ava";
 import { readProject } from "../../../../src/features/compose/cli/files/read-project.ts";
-import { wantedSpecs } from "../../../../src/features/compose/cli/up/changed-sources.ts";
+import { wantedSpecs } from "../../../../src/features/compose/cli/project/changed-sources.ts";
 import { decideCover } from "../../../../src/features/compose/core/cover/decide-cover.ts";
 import { serviceLabelsOf } from "../../../../src/features/compose/core/up/service-labels.ts";
 import { LABELS } from "../../../../src/model/labels/table.ts";

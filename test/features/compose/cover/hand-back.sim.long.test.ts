@@ -1,5 +1,5 @@
 import test from "ava";
-import { clusterName } from "../../../../src/features/compose/cli/up/host-paths.ts";
+import { clusterName } from "../../../../src/features/compose/cli/data/host-paths.ts";
 import { CUTOVERS } from "../../../../src/manager/replicated-store/records/project-records.ts";
 import {
   makeConvertRequest,

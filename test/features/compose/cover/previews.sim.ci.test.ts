@@ -1,5 +1,5 @@
 import test from "ava";
-import { storageSpecOf } from "../../../../src/features/compose/cli/up/changed-sources.ts";
+import { storageSpecOf } from "../../../../src/features/compose/cli/project/changed-sources.ts";
 import { NodeSpec_Availability, makeProjectVolume } from "../../../../src/model/generated/types.ts";
 import { SharedCluster, plain } from "../../../manager/access/shared-cluster.ts";
 import { LINE } from "./cover-scene.ts";

@@ -1,5 +1,5 @@
 import test from "ava";
-import { clusterName } from "../../../../src/features/compose/cli/up/host-paths.ts";
+import { clusterName } from "../../../../src/features/compose/cli/data/host-paths.ts";
 import { plain, type SharedCluster, killedAfter } from "../../../manager/access/shared-cluster.ts";
 import { LINE, openCluster } from "./cover-scene.ts";
 

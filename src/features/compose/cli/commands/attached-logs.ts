@@ -3,7 +3,7 @@ import type { CommandContext } from "../../../../cli/command.ts";
 import type { Task } from "../../../../cli/engine-api/task.ts";
 import { childController } from "../../../../system/async/deadline.ts";
 import { WaitGroup } from "../../../../system/async/wait-group.ts";
-import { containerIdOf } from "./containers.ts";
+import { containerIdOf } from "../project/containers.ts";
 import { printLines, type LogOptions } from "./logs.ts";
 
 /** Follows single tasks, because such a stream ends after the task's last line. */

@@ -3,9 +3,9 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import { defineCommand, refuse } from "../../../../cli/command.ts";
 import { ExitError } from "../../../../cli/exit.ts";
 import { switchFlag } from "../../../../cli/flags/flag.ts";
-import { PROJECT_FLAGS } from "../project-flags.ts";
+import { PROJECT_FLAGS } from "../project/project-flags.ts";
 import { startDocker, withDockerHost } from "../../../images/cli/docker-cli.ts";
-import { INDEX_FLAG, containerIdOf, deployedService, runningTasks } from "./containers.ts";
+import { INDEX_FLAG, containerIdOf, deployedService, runningTasks } from "../project/containers.ts";
 
 /** A local path with a colon must begin with a dot or a slash. */
 const SERVICE_PREFIX = /^\w[\w.-]*(?=:)/;

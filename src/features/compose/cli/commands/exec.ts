@@ -6,7 +6,7 @@ import { switchFlag } from "../../../../cli/flags/flag.ts";
 import type { FlagValues } from "../../../../cli/flags/parse-flags.ts";
 import { ownValue } from "../../../../base/object/own-value.ts";
 import { locateProject } from "../files/locate-project.ts";
-import { PROJECT_FLAGS } from "../project-flags.ts";
+import { PROJECT_FLAGS } from "../project/project-flags.ts";
 import {
   PROCESS_FLAGS,
   connectionLost,
@@ -15,7 +15,7 @@ import {
   resize,
   streamsOf,
 } from "./attach.ts";
-import { INDEX_FLAG, containerIdOf, runningTasks, serviceOrOneOff } from "./containers.ts";
+import { INDEX_FLAG, containerIdOf, runningTasks, serviceOrOneOff } from "../project/containers.ts";
 import { passedVariables } from "./passed-variables.ts";
 
 /** An engine can close the output shortly before it records the exit code. */

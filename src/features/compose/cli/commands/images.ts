@@ -5,11 +5,11 @@ import { choiceFlag, listFlag, switchFlag } from "../../../../cli/flags/flag.ts"
 import { cut } from "../../../../cli/notation/key-value.ts";
 import { passedVariables } from "./passed-variables.ts";
 import { readProject, type Project } from "../files/read-project.ts";
-import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
+import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project/project-flags.ts";
 import { withProgress, type OutputFlags } from "./output.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { buildProject, findStored, localImages } from "../images/build-project.ts";
-import { withProject } from "../releases/project-lock.ts";
+import { withProject } from "../project/project-lock.ts";
 import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
 import { defaultImageName } from "../../core/project/image.ts";
 import { ownerOf, withPreStartJobs } from "../../core/up/pre-start-jobs.ts";

@@ -6,7 +6,7 @@ import {
   ROLLOUT_FLAGS,
   STOP_TIMEOUT_FLAG,
   TAKE_LOCK_FLAG,
-} from "../project-flags.ts";
+} from "../project/project-flags.ts";
 import { changeState } from "./change-state.ts";
 import { withProgress } from "./output.ts";
 

@@ -10,7 +10,7 @@ import { LOG_FLAGS, printLogs, type LogFlags } from "../../../../cli/logs/servic
 import { poll } from "../../../../cli/progress/poll.ts";
 import { childController } from "../../../../system/async/deadline.ts";
 import { WaitGroup } from "../../../../system/async/wait-group.ts";
-import { PROJECT_FLAGS } from "../project-flags.ts";
+import { PROJECT_FLAGS } from "../project/project-flags.ts";
 import { findServices, listServices } from "./project-tasks.ts";
 import { EVENTS_FLAG, printWithEvents } from "../../../../cli/logs/with-events.ts";
 

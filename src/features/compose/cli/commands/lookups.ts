@@ -9,9 +9,9 @@ import { LISTING_FLAGS } from "../../../../cli/format/listing-flags.ts";
 import { JSON_ARRAY, printListing, type ListingStyle } from "../../../../cli/format/listing.ts";
 import { sortTasks } from "../../../../cli/format/objects/task-rows.ts";
 import { splitReference } from "../../../../model/images/reference.ts";
-import { PROJECT_FLAGS } from "../project-flags.ts";
+import { PROJECT_FLAGS } from "../project/project-flags.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { INDEX_FLAG, deployedService, runningTasks } from "./containers.ts";
+import { INDEX_FLAG, deployedService, runningTasks } from "../project/containers.ts";
 import { findServices, replicasOf } from "./project-tasks.ts";
 import { publishersOf } from "./ps-rows.ts";
 

@@ -9,7 +9,7 @@ import { isBlocked, isCurrent } from "../../../../cli/progress/task-failure.ts";
 import { ONE_OFF_LEASE_MS } from "../../../../model/task/one-off.ts";
 import { runConcurrently } from "../../../../system/async/run-concurrently.ts";
 import { openStreams, relayStreams, resize, type Streams } from "./attach.ts";
-import { containerIdOf, tasksOf } from "./containers.ts";
+import { containerIdOf, tasksOf } from "../project/containers.ts";
 
 const POLL = { intervalMs: 100, interrupted: "" };
 const RENEW_MS = ONE_OFF_LEASE_MS / 6;

@@ -9,9 +9,9 @@ import { capitalized } from "../../../../model/board/text.ts";
 import { hostSubnetsOf } from "../../../../model/labels/port-addresses.ts";
 import { isHealthOverdue, troubleIn } from "../../../../model/status/stored-texts.ts";
 import { isLive } from "../../../../cli/progress/wait-stopped.ts";
-import { containerIdOf, originOf } from "./containers.ts";
+import { containerIdOf, originOf } from "../project/containers.ts";
 import { exitCodeOfTask } from "./project-tasks.ts";
-import { isStopped } from "./stopped-spec.ts";
+import { isStopped } from "../project/stopped-spec.ts";
 
 /** Docker's states of a container. No task is "paused" or "removing". */
 export const STATES = [

@@ -10,9 +10,9 @@ import { isCurrent } from "../../../../cli/progress/task-failure.ts";
 import { must } from "../../../../base/assert.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import { ignoreFailure } from "../../../images/cli/inspect-image.ts";
-import { ACCEPTED, PROJECT_FLAGS } from "../project-flags.ts";
+import { ACCEPTED, PROJECT_FLAGS } from "../project/project-flags.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { containerIdOf, originOf } from "./containers.ts";
+import { containerIdOf, originOf } from "../project/containers.ts";
 import { findServices } from "./project-tasks.ts";
 import { STATES, stateOf, withComposeFields } from "./ps-rows.ts";
 

@@ -6,12 +6,12 @@ import { confirm } from "../../../../cli/prompts/confirm.ts";
 import { hasEnded } from "../../core/up/exits.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import { readProjectOrName } from "../files/read-project.ts";
-import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project-flags.ts";
-import { withProject } from "../releases/project-lock.ts";
+import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project/project-flags.ts";
+import { withProject } from "../project/project-lock.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { removeProject } from "../up/down-project.ts";
-import { composeNameOf } from "../up/project-services.ts";
-import { refuseUndeployed } from "./containers.ts";
+import { removeProject } from "../down/down-project.ts";
+import { composeNameOf } from "../project/project-services.ts";
+import { refuseUndeployed } from "../project/containers.ts";
 import { withProgress } from "./output.ts";
 import { serviceRunOf } from "./service-runs.ts";
 

@@ -2,7 +2,12 @@ import { defineCommand, orRefuse, refuse } from "../../../../cli/command.ts";
 import { switchFlag } from "../../../../cli/flags/flag.ts";
 import { parseReplicas, withScales } from "../../core/up/scale.ts";
 import { readProject } from "../files/read-project.ts";
-import { PROJECT_FLAGS, ROLLOUT_FLAGS, TAKE_LOCK_FLAG, timeoutOf } from "../project-flags.ts";
+import {
+  PROJECT_FLAGS,
+  ROLLOUT_FLAGS,
+  TAKE_LOCK_FLAG,
+  timeoutOf,
+} from "../project/project-flags.ts";
 import { upProject } from "../up/up-project.ts";
 import { withProgress } from "./output.ts";
 import { withServices } from "../up/select-services.ts";

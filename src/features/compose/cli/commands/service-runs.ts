@@ -4,10 +4,10 @@ import { timeOrder } from "../../../../cli/format/ago.ts";
 import { isScheduled } from "../../../../cli/progress/assess.ts";
 import type { ServiceRun } from "../../core/up/exits.ts";
 import { isLive } from "../../../../cli/progress/wait-stopped.ts";
-import { composeNameOf, isJobService } from "../up/project-services.ts";
-import { alwaysRestarts } from "../up/service-state.ts";
+import { composeNameOf, isJobService } from "../project/project-services.ts";
+import { alwaysRestarts } from "../project/service-state.ts";
 import { exitCodeOfTask, replicasOf } from "./project-tasks.ts";
-import { isStopped } from "./stopped-spec.ts";
+import { isStopped } from "../project/stopped-spec.ts";
 
 /** `tasks` may include those of other services. */
 export function serviceRunOf(stack: string, service: Service, tasks: readonly Task[]): ServiceRun {

@@ -5,12 +5,12 @@ import { ExitError } from "../../../../cli/exit.ts";
 import { switchFlag } from "../../../../cli/flags/flag.ts";
 import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
 import { readProjectOrName } from "../files/read-project.ts";
-import { PROJECT_FLAGS } from "../project-flags.ts";
+import { PROJECT_FLAGS } from "../project/project-flags.ts";
 import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { waitForTasks } from "../stack/remove-stack.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { downProject } from "../up/down-project.ts";
-import { composeNameOf } from "../up/project-services.ts";
+import { downProject } from "../down/down-project.ts";
+import { composeNameOf } from "../project/project-services.ts";
 import { withProgress } from "./output.ts";
 import { exitCodeOfTask, findServices, replicasOf } from "./project-tasks.ts";
 

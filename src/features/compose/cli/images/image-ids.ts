@@ -4,7 +4,7 @@ import { shortImageId } from "../../../../model/images/reference.ts";
 import { sendLocalImage } from "../../../images/cli/push-image.ts";
 import { pinOfSpec } from "../../core/spec-image.ts";
 import type { Project } from "../files/read-project.ts";
-import { composeNameOf } from "../up/project-services.ts";
+import { composeNameOf } from "../project/project-services.ts";
 
 interface IdOptions {
   readonly selected: ReadonlySet<string>;

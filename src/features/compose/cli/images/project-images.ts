@@ -1,9 +1,9 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
-import { withImageVolumes } from "../up/image-volumes.ts";
-import { readScheduledImages } from "../up/unread-images.ts";
-import { composeNameOf } from "../up/project-services.ts";
+import { withImageVolumes } from "../project/image-volumes.ts";
+import { readScheduledImages } from "./unread-images.ts";
+import { composeNameOf } from "../project/project-services.ts";
 import { defaultImageName } from "../../core/project/image.ts";
 import { pinOfSpec } from "../../core/spec-image.ts";
 import type { StackTrust } from "../../core/up/stack-trust.ts";

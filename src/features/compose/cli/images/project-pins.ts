@@ -1,6 +1,6 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { isJobService } from "../up/project-services.ts";
+import { isJobService } from "../project/project-services.ts";
 import { pinOfSpec, taggedPinOf } from "../../core/spec-image.ts";
 import type { StackTrust } from "../../core/up/stack-trust.ts";
 import type { ProjectImage } from "../../../../model/generated/types.ts";

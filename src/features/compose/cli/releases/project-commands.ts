@@ -6,14 +6,19 @@ import { ago } from "../../../../cli/format/ago.ts";
 import { LISTING_FLAGS } from "../../../../cli/format/listing-flags.ts";
 import { printListing, type ListingStyle, type Row } from "../../../../cli/format/listing.ts";
 import { readProjectName } from "../files/read-project.ts";
-import { PROJECT_FLAGS, ROLLOUT_FLAGS, timeoutOf, TAKE_LOCK_FLAG } from "../project-flags.ts";
+import {
+  PROJECT_FLAGS,
+  ROLLOUT_FLAGS,
+  timeoutOf,
+  TAKE_LOCK_FLAG,
+} from "../project/project-flags.ts";
 import type { ProjectRecord, Release } from "../../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { timestampMs } from "../../../../model/time.ts";
 import { authorOf, changesOf, resultOf } from "../../../../model/projects/releases.ts";
 import { listNames } from "../../../../base/text.ts";
 import { downServices } from "./down-services.ts";
-import { listProjects, readProjectRecord } from "./project-client.ts";
+import { listProjects, readProjectRecord } from "../project/project-client.ts";
 
 const IGNORED = "Accepted for docker compose's command lines, and ignored";
 const NO_RECORDS = "the managers keep no record of projects: upgrade them to 0.3.0 or newer";
@@ -106,7 +111,7 @@ export const rollback = defineCommand({
     const name = await readProjectName(context, flags);
     const { data: withData = false, yes = false } = flags;
     const options = { name, to, plan, withData, yes, withRegistryAuth, timeout: timeoutOf(flags) };
-    const { withProject } = await import("./project-lock.ts");
+    const { withProject } = await import("../project/project-lock.ts");
     const { rollBack } = await import("./roll-back.ts");
     await withProject(
       context,

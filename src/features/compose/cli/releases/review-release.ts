@@ -11,9 +11,9 @@ import {
   regainedPrivilege,
 } from "../../core/up/release-rules.ts";
 import type { Release, ReleaseContents } from "../../../../model/generated/types.ts";
-import type { HeldProject } from "./held-project.ts";
-import { readRelease } from "./project-client.ts";
-import { reviewSpecs } from "./project-trust.ts";
+import type { HeldProject } from "../project/held-project.ts";
+import { readRelease } from "../project/project-client.ts";
+import { reviewSpecs } from "../stack/project-trust.ts";
 
 interface Rollback {
   readonly name: string;

@@ -13,15 +13,20 @@ import { pointTimeText } from "../../../../model/time.ts";
 import { rewoundPaths } from "../../core/up/rewound-paths.ts";
 import { projectData } from "../../json/project-json.ts";
 import { WITH_ONE_OFFS, isOneOff, listStackObjects } from "../stack/stack-labels.ts";
-import { afterStop, withApplied } from "./move-data.ts";
-import { type DataStep, cutoverServiceOf, requireCutovers, runCutover } from "./watch-cutover.ts";
-import { type ProjectPlan } from "../plan/plan-project.ts";
+import { afterStop, withApplied } from "../rollout/move-data.ts";
+import {
+  type DataStep,
+  cutoverServiceOf,
+  requireCutovers,
+  runCutover,
+} from "../rollout/watch-cutover.ts";
+import { type ProjectPlan } from "../project/plan-project.ts";
 import { isLive } from "../../../../cli/progress/wait-stopped.ts";
-import { recordRemoval } from "../up/former-specs.ts";
-import { isJobService } from "../up/project-services.ts";
-import type { Deployment } from "./deploy-release.ts";
-import type { HeldProject } from "./held-project.ts";
-import { projectPath } from "./project-client.ts";
+import { recordRemoval } from "../project/former-specs.ts";
+import { isJobService } from "../project/project-services.ts";
+import type { Deployment } from "../rollout/deploy-release.ts";
+import type { HeldProject } from "../project/held-project.ts";
+import { projectPath } from "../project/project-client.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 
 /** Throws unless the release's data can be brought back. */

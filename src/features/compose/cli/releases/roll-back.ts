@@ -6,16 +6,16 @@ import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { registryAuthHeader } from "../../../../cli/spec/registry-auth.ts";
 import { isAlreadyRewound } from "../../core/up/cutover-rules.ts";
-import { rollBackPaths } from "../cover/roll-back-paths.ts";
-import { dataMover } from "./move-data.ts";
+import { rollBackPaths } from "../data/roll-back-paths.ts";
+import { dataMover } from "../rollout/move-data.ts";
 import { isSameSpec } from "../stack/same-spec.ts";
 import { keepAutoscaledCount, keepTasks } from "../stack/service-change.ts";
 import { networkNames } from "../stack/stack-networks.ts";
-import { checkReturningWriters } from "../up/check-other-stacks.ts";
-import { isJobService } from "../up/project-services.ts";
-import { reportRelease } from "../up/report-routes.ts";
-import { StackObserver } from "../up/stack-observer.ts";
-import { warnOfFormerSources } from "../up/changed-sources.ts";
+import { checkReturningWriters } from "../project/check-other-stacks.ts";
+import { isJobService } from "../project/project-services.ts";
+import { reportRelease } from "../rollout/report-routes.ts";
+import { StackObserver } from "../project/stack-observer.ts";
+import { warnOfFormerSources } from "../project/changed-sources.ts";
 import { restoredPins } from "../../core/up/release-rules.ts";
 import type {
   ProjectImage,
@@ -24,18 +24,18 @@ import type {
   ReleaseContents,
 } from "../../../../model/generated/types.ts";
 import { serviceKeyOf } from "../../../../model/labels/stack-labels.ts";
-import { planProject, projectChanges, type WantedService } from "../plan/plan-project.ts";
-import { plannedService } from "../plan/plan-stack.ts";
+import { planProject, projectChanges, type WantedService } from "../project/plan-project.ts";
+import { plannedService } from "../project/plan-stack.ts";
 import { showPlan } from "../../../../cli/plan/show-plan.ts";
 import { chooseRelease } from "./choose-release.ts";
-import { isStopped } from "../commands/stopped-spec.ts";
-import { deployRelease } from "./deploy-release.ts";
-import { EffectList } from "./effect-list.ts";
+import { isStopped } from "../project/stopped-spec.ts";
+import { deployRelease } from "../rollout/deploy-release.ts";
+import { EffectList } from "../project/effect-list.ts";
 import type { Effect } from "../../core/up/effects.ts";
-import type { HeldProject } from "./held-project.ts";
-import { readRelease } from "./project-client.ts";
+import type { HeldProject } from "../project/held-project.ts";
+import { readRelease } from "../project/project-client.ts";
 import { sentFilesNote } from "../../core/up/path-records.ts";
-import { inheritedServices, inOrder, isScript } from "./release-services.ts";
+import { inheritedServices, inOrder, isScript } from "../rollout/release-services.ts";
 import { reviewRelease } from "./review-release.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
 import { checkRewind, withRewind, rewindNotes, earlyNotes } from "./rewind-data.ts";

@@ -1,7 +1,7 @@
 import { ignoreNotFound } from "../../../../base/errors.ts";
 import type { EngineClient } from "../../../../cli/client/client.ts";
 import { hasDeployersImage } from "../../../../model/labels/stack-labels.ts";
-import { reviewSpecs } from "../releases/project-trust.ts";
+import { reviewSpecs } from "./project-trust.ts";
 import { StackTrust, type ReviewedSpecs } from "../../core/up/stack-trust.ts";
 import type { CheckedStack, StackInputs } from "./check-stack.ts";
 import { plannedObjects } from "./dry-run.ts";

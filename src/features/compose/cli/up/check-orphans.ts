@@ -6,8 +6,8 @@ import { findOverlap } from "../../../../model/task/second-writer.ts";
 import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { claimsOf, writtenBy } from "./claims.ts";
-import { isDisabled, isOrphan, composeNameOf } from "./project-services.ts";
+import { claimsOf, writtenBy } from "../project/claims.ts";
+import { isDisabled, isOrphan, composeNameOf } from "../project/project-services.ts";
 
 /** A renamed service stays as an orphan, and two databases on the same files corrupt them. */
 export async function checkOrphans(

@@ -9,7 +9,7 @@ import { splitReference } from "../../../../model/images/reference.ts";
 import type { Services } from "../../core/up/order.ts";
 import { jobName, ownerOf } from "../../core/up/pre-start-jobs.ts";
 import type { Project } from "../files/read-project.ts";
-import { composeNameOf } from "./project-services.ts";
+import { composeNameOf } from "../project/project-services.ts";
 
 /** Takes the inherited entrypoint from each step whose command is deployed without it. */
 export function keepEarlierSteps(

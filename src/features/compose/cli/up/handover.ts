@@ -2,22 +2,22 @@
 
 import type { CommandContext } from "../../../../cli/command.ts";
 import { PROXY_ON, changeLabels } from "../../../proxy/cli/proxy-switch.ts";
-import { Adoption, offerRemoval } from "./adoption.ts";
-import { type ComposeProject, findCompose } from "./find-compose.ts";
+import { Adoption, offerRemoval } from "../adoption/adoption.ts";
+import { type ComposeProject, findCompose } from "../adoption/find-compose.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { createNetworks } from "../stack/stack-networks.ts";
 import { prepareStack, type PreparedStack } from "../stack/stack-objects.ts";
-import { removeComposeNetworks } from "./docker-compose.ts";
+import { removeComposeNetworks } from "../project/docker-compose.ts";
 import { hasProxyPort, pullProxyImage, mustEnableProxy } from "./offer-proxy.ts";
-import { type UpRequest, executeUp } from "./plan-up.ts";
+import { type UpRequest, executeUp } from "../rollout/plan-up.ts";
 import type { ResolvedProject } from "./resolve-project.ts";
 import type { UpOptions } from "./up-options.ts";
 import { selectServices, withSteps } from "./select-services.ts";
-import { composeNameOf, isOrphan } from "./project-services.ts";
+import { composeNameOf, isOrphan } from "../project/project-services.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
-import type { DataStep } from "../releases/watch-cutover.ts";
+import type { DataStep } from "../rollout/watch-cutover.ts";
 
 /** The site is down during an adoption, and its databases need no first start. */
 const PATIENCE_MS = 15_000;

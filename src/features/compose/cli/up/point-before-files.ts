@@ -1,8 +1,8 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import { makeRelease } from "../../../../model/generated/types.ts";
 import { RESULTS } from "../../../../model/projects/releases.ts";
-import { requestPoint, takeEarlyPoint } from "../releases/release-point.ts";
-import { allDependencies, gitCommitOf, type UpRequest } from "./plan-up.ts";
+import { requestPoint, takeEarlyPoint } from "../rollout/release-point.ts";
+import { allDependencies, gitCommitOf, type UpRequest } from "../rollout/plan-up.ts";
 
 /**
  * Takes the point before files in the `updated` volumes are replaced, and begins the release. If the

@@ -2,9 +2,9 @@ import { type CommandContext } from "../../../../cli/command.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import type { PreparedImages } from "../images/project-images.ts";
 import { ProjectPins } from "../images/project-pins.ts";
-import type { HeldProject } from "../releases/held-project.ts";
+import type { HeldProject } from "../project/held-project.ts";
 import { lostChoices, type PinnedProject } from "../../core/up/lost-choices.ts";
-import type { EffectList } from "../releases/effect-list.ts";
+import type { EffectList } from "../project/effect-list.ts";
 
 /** A service that needs an admin keeps nothing that a deployer chose. Its data may depend on that. */
 export function listOwnImages(

@@ -1,8 +1,8 @@
 import type { PreparedStack } from "../stack/stack-objects.ts";
-import type { UpRequest } from "./plan-up.ts";
-import type { DataFromOptions } from "./data-from-fill.ts";
+import type { UpRequest } from "../rollout/plan-up.ts";
+import type { DataFromOptions } from "../data/data-from-fill.ts";
 import type { ProxyChoice } from "./offer-proxy.ts";
-import type { AdoptOptions } from "./find-compose.ts";
+import type { AdoptOptions } from "../adoption/find-compose.ts";
 
 export interface UpOptions
   extends

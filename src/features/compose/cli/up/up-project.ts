@@ -5,42 +5,47 @@ import type { Services } from "../../core/up/order.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { VolumeSummary } from "../../../../model/generated/types.ts";
-import { offerDataMoves } from "../cover/offer-data-moves.ts";
+import { offerDataMoves } from "../data/offer-data-moves.ts";
 import { checkStack, type CheckedStack } from "../stack/check-stack.ts";
 import { confirmStackWriters } from "../stack/confirm-writers.ts";
 import { removeOldVersions } from "../stack/stack-objects.ts";
 import type { PreparedImages } from "../images/project-images.ts";
-import { publishersOf } from "./list-effects.ts";
+import { publishersOf } from "../project/list-effects.ts";
 import { nameCluster } from "./name-cluster.ts";
-import type { PathPlan } from "./plan-paths.ts";
+import type { PathPlan } from "../data/plan-paths.ts";
 import type { Project } from "../files/read-project.ts";
 import { checkUnpulled } from "./check-orphans.ts";
 import { takePointBeforeFiles } from "./point-before-files.ts";
-import { readVolumeState, volumesToRecord } from "./recorded-volumes.ts";
-import { listNewLogs } from "./redis-logs.ts";
-import { isJobService, isOrphan, composeNameOf, warnOfOrphans } from "./project-services.ts";
+import { readVolumeState, volumesToRecord } from "../project/recorded-volumes.ts";
+import { listNewLogs } from "../rollout/redis-logs.ts";
+import {
+  isJobService,
+  isOrphan,
+  composeNameOf,
+  warnOfOrphans,
+} from "../project/project-services.ts";
 import {
   anonymousVolumesOf,
   mountsAny,
   otherUserOf,
   removeVolumes,
   existingVolumes,
-} from "./project-volumes.ts";
-import { planUp, type UpRequest } from "./plan-up.ts";
-import { removalOf } from "../plan/plan-removal.ts";
-import { planStack } from "../plan/plan-stack.ts";
-import { projectChanges, type ProjectPlan } from "../plan/plan-project.ts";
-import type { HeldProject } from "../releases/held-project.ts";
-import { withProject } from "../releases/project-lock.ts";
+} from "../project/project-volumes.ts";
+import { planUp, type UpRequest } from "../rollout/plan-up.ts";
+import { removalOf } from "../project/plan-removal.ts";
+import { planStack } from "../project/plan-stack.ts";
+import { projectChanges, type ProjectPlan } from "../project/plan-project.ts";
+import type { HeldProject } from "../project/held-project.ts";
+import { withProject } from "../project/project-lock.ts";
 import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
-import { reportRelease } from "./report-routes.ts";
-import { offerCopies } from "./offer-copies.ts";
-import { reportProtection } from "./report-protection.ts";
-import { openCopy, type OpenedCopy } from "./data-from.ts";
+import { reportRelease } from "../rollout/report-routes.ts";
+import { offerCopies } from "../data/offer-copies.ts";
+import { reportProtection } from "../rollout/report-protection.ts";
+import { openCopy, type OpenedCopy } from "../data/data-from.ts";
 import type { UpOptions } from "./up-options.ts";
 import { selectServices, withServices, withSteps } from "./select-services.ts";
 import { resolveProject } from "./resolve-project.ts";
-import { removeContainers, type Adoption } from "./adoption.ts";
+import { removeContainers, type Adoption } from "../adoption/adoption.ts";
 import { planHandover, type Handover, findHandover } from "./handover.ts";
 
 const NO_RECORD =

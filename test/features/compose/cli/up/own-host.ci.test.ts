@@ -1,6 +1,6 @@
 import test from "ava";
 import { connect } from "../../../../../src/cli/client/connect.ts";
-import { readPathCluster } from "../../../../../src/features/compose/cli/up/path-cluster.ts";
+import { readPathCluster } from "../../../../../src/features/compose/cli/project/path-cluster.ts";
 import { FailoverScene } from "../../../../cli/client/failover-scene.ts";
 
 test.serial("up: a substitute manager does not become the host of a directory", async (t) => {

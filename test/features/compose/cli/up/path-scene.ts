@@ -8,8 +8,11 @@ import type { CommandContext } from "../../../../../src/cli/command.ts";
 import type { Node } from "../../../../../src/cli/engine-api/node.ts";
 import type { Service } from "../../../../../src/cli/engine-api/service.ts";
 import type { TaskSpec } from "../../../../../src/cli/engine-api/task.ts";
-import { deployStack } from "../../../../../src/features/compose/cli/stack/deploy-stack.ts";
-import { planPaths, type PathPlan } from "../../../../../src/features/compose/cli/up/plan-paths.ts";
+import { deployStack } from "../../../../../src/features/compose/cli/project/deploy-stack.ts";
+import {
+  planPaths,
+  type PathPlan,
+} from "../../../../../src/features/compose/cli/data/plan-paths.ts";
 import type { RecordedPaths } from "../../../../../src/features/compose/core/up/path-records.ts";
 import { VOLUME_HOMES } from "../../../../../src/manager/volumes/volume-records.ts";
 import { readProject } from "../../../../../src/features/compose/cli/files/read-project.ts";
@@ -24,7 +27,7 @@ import { RELEASE_FEATURES, featureLabels } from "../../../../../src/model/node/f
 import { realClock } from "../../../../../src/system/real/clock.ts";
 import { ApiScene } from "../../../../api/support/api-scene.ts";
 import { node } from "../../../../support/build.ts";
-import { EffectList } from "../../../../../src/features/compose/cli/releases/effect-list.ts";
+import { EffectList } from "../../../../../src/features/compose/cli/project/effect-list.ts";
 
 const SKEIN = { [LABELS.version.key]: "0.1.0", ...featureLabels(RELEASE_FEATURES) };
 

@@ -3,7 +3,7 @@ import { EngineClient } from "../../../../../src/cli/client/client.ts";
 import type { Service, UpdateConfig } from "../../../../../src/cli/engine-api/service.ts";
 import type { Task } from "../../../../../src/cli/engine-api/task.ts";
 import { assess } from "../../../../../src/cli/progress/assess.ts";
-import { waitUntilReady } from "../../../../../src/features/compose/cli/up/wait-ready.ts";
+import { waitUntilReady } from "../../../../../src/features/compose/cli/rollout/wait-ready.ts";
 import { node, service, task } from "../../../../cli/cluster.ts";
 import { RecordedDaemon, type Routes } from "../../../../cli/recorded-daemon.ts";
 import { InstantClock, inProcessCli } from "../../../../cli/run-in-process.ts";

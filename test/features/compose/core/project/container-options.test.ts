@@ -1,5 +1,5 @@
 import test from "ava";
-import { withSeccompProfiles } from "../../../../../src/features/compose/cli/files/seccomp-profiles.ts";
+import { withSeccompProfiles } from "../../../../../src/features/compose/cli/project/seccomp-profiles.ts";
 import { inProcessCli } from "../../../../cli/run-in-process.ts";
 import { translate } from "./support.ts";
 

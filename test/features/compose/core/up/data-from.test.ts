@@ -1,5 +1,8 @@
 import test from "ava";
-import { clusterName, hostPathsOf } from "../../../../../src/features/compose/cli/up/host-paths.ts";
+import {
+  clusterName,
+  hostPathsOf,
+} from "../../../../../src/features/compose/cli/data/host-paths.ts";
 import {
   isolated,
   type Entries,

@@ -1,0 +1,170 @@
+import { findNode } from "../../../../cli/client/nodes.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { confirm, DECLINED } from "../../../../cli/prompts/confirm.ts";
+import { makeComposeContainer, type ComposeContainer } from "../../../../model/generated/types.ts";
+import { hasDigest } from "../../../../model/images/pins.ts";
+import { isStoredImage } from "../../../../model/images/reference.ts";
+import { COMPOSE_LABELS } from "../../../../model/labels/compose-labels.ts";
+import { IMAGE_LABEL, STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { isPathName } from "../../../../model/task/origins.ts";
+import { defaultImageName } from "../../core/project/image.ts";
+import { templateOf } from "../../core/project/volumes.ts";
+import { sourcesOf } from "../../core/up/source-changes.ts";
+import type { Project } from "../files/read-project.ts";
+import type { HeldProject } from "../project/held-project.ts";
+import { withProject } from "../project/project-lock.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+import { removeProject, type DownOptions } from "../down/down-project.ts";
+import { composeNameOf, isJobService } from "../project/project-services.ts";
+import { dataToHandBack, handBack, mustChange, type HandBack } from "./hand-back.ts";
+import {
+  dataText,
+  isPooled,
+  readProjectStorage,
+  type ProjectData,
+  type ProjectStorage,
+} from "../project/project-data.ts";
+import { scopedName } from "../../core/model.ts";
+import { isExternal } from "../../core/fields/read-resources.ts";
+
+type Options = Pick<DownOptions, "plan" | "yes" | "takeLock">;
+type Scope = Pick<HandBack, "stack" | "project">;
+
+/** `down --to-compose`. */
+export async function downToCompose(
+  context: CommandContext,
+  scope: Scope,
+  name: string,
+  options: Options,
+): Promise<void> {
+  if (await context.client.isDeployer()) refuse("--to-compose needs an admin: ask one to run it");
+  const { ID: nodeId, Description: description } = await findNode(context.client, name);
+  const target = { ...scope, nodeId, host: description.Hostname ?? name };
+  const finish = await withProject(
+    context,
+    scope.stack,
+    { ...options, command: "down" },
+    (held, locked) => run(locked, held, target, options),
+  );
+  if (!finish) return;
+  await finish(context);
+  const next = `Now run "docker compose up -d" in the project's folder on ${target.host}`;
+  context.stdout.write(`${escapeForTerminal(context.stdout, next)}\n`);
+}
+
+async function run(
+  context: CommandContext,
+  held: HeldProject,
+  target: Omit<HandBack, "freesProxy">,
+  { plan = false, yes = false }: Options,
+): Promise<Awaited<ReturnType<typeof handBack>> | undefined> {
+  const { client, stderr } = context;
+  const { stack, project, nodeId, host } = target;
+  const existing = await listStackObjects<Service>(client, "services", stack);
+  const storage = await readProjectStorage(context, held, stack, existing);
+  if (existing.length + storage.data.length === 0) refuse(`Nothing found in project: ${stack}`);
+  const data = dataToHandBack(storage.data, existing, nodeId);
+  const routed = (await client.get<Service[]>("/services")).filter(({ Spec: spec }) =>
+    LABELS.route.isSet(spec.Labels),
+  );
+  const freesProxy =
+    routed.length > 0 && routed.every(({ Spec: spec }) => spec.Labels?.[STACK_LABEL] === stack);
+  const lines = [
+    ...data.flatMap((each) => describe(each, target)),
+    `Any stopped containers of docker compose on ${host} are removed. Their volumes stay.`,
+    ...externalWarnings(target),
+    ...(freesProxy ? ["The proxy has no other routes, and is disabled."] : []),
+  ];
+  for (const line of lines) stderr.write(`${escapeForTerminal(stderr, line)}\n`);
+  if (plan) {
+    await removeProject(
+      context,
+      held,
+      { stack, project },
+      { plan, removeOrphans: true, volumes: false },
+    );
+    return undefined;
+  }
+  const answer =
+    yes || (await confirm(context, `Hand ${stack} back to docker compose on ${host}?`));
+  if (answer === false) refuse(DECLINED);
+  if (answer === undefined && data.some(isPooled))
+    refuse(
+      "Nothing was changed. To give up the standby and the points, repeat the command with --yes",
+    );
+  const containers = [...tagsOf(target, existing), ...stoppedContainersOf(stack, storage)];
+  return handBack(context, held, { ...target, containers, freesProxy });
+}
+
+function describe(
+  data: ProjectData,
+  { stack, nodeId, host }: Omit<HandBack, "freesProxy">,
+): readonly string[] {
+  const { name, path, origin, home } = data;
+  const result = origin || path || "a plain volume";
+  const loss = isPooled(data) ? ", without its standby and its points" : "";
+  const isFilled = origin + path === "" && isPathName(stack, name);
+  return [
+    mustChange(data, nodeId) &&
+      `${dataText(data)} on ${home.hostname} becomes ${result} on ${host}${loss}.`,
+    isFilled &&
+      `WARNING: volume ${name} stands for a directory of another machine, and Compose will not mount it. "skein volume export ${name}" saves its files`,
+  ].filter((line) => line !== false);
+}
+
+function externalWarnings({
+  stack,
+  project,
+  host,
+}: Omit<HandBack, "freesProxy">): readonly string[] {
+  return [...(project?.model.networks ?? [])].flatMap(([key, network]) => {
+    const name = scopedName(stack, key, network);
+    return isExternal(network) && !["host", "bridge", "none"].includes(name)
+      ? `WARNING: Compose cannot use the overlay ${name}. Before you start it, run "skein network rm ${name}", and on ${host} "docker network create ${name}"`
+      : [];
+  });
+}
+
+/** Compose would otherwise take an older image of that name, or a newer one. */
+function tagsOf(
+  { stack, project }: Scope,
+  existing: readonly Service[],
+): readonly ComposeContainer[] {
+  return existing.flatMap((service) => {
+    const { Name: name = "", Labels: labels = {} } = service.Spec;
+    const tag = tagOf(stack, composeNameOf(stack, service), labels[IMAGE_LABEL] ?? "", project);
+    return isJobService(service) || hasDigest(tag)
+      ? []
+      : makeComposeContainer({ service: name, imageName: tag });
+  });
+}
+
+function tagOf(stack: string, key: string, deployed: string, project: Project | undefined): string {
+  if (!isStoredImage(deployed)) return deployed;
+  return project?.model.services.get(key)?.image ?? defaultImageName(stack, key);
+}
+
+/** Returns one for each replica that has volumes which stand for anonymous ones. */
+function stoppedContainersOf(
+  stack: string,
+  { specs, data }: ProjectStorage,
+): readonly ComposeContainer[] {
+  const containers = new Map<string, ComposeContainer>();
+  for (const [key, spec] of specs) {
+    const sources = [...(spec ? sourcesOf(stack, key, spec) : [])];
+    for (const [path, source] of sources.filter(([, { kind }]) => kind === "anonymous")) {
+      for (const { name: volume } of data) {
+        if (templateOf(volume) !== templateOf(source.name)) continue;
+        const number = /\.([1-9]\d{0,5})$/.exec(volume)?.[1] ?? "1";
+        const name = `${stack}-${key}-${number}`;
+        const labels = { [COMPOSE_LABELS.service]: key, [COMPOSE_LABELS.number]: number };
+        const volumes = { ...containers.get(name)?.volumes, [path]: volume };
+        containers.set(name, makeComposeContainer({ name, labels, volumes }));
+      }
+    }
+  }
+  return [...containers.values()];
+}

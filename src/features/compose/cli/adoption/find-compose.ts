@@ -1,0 +1,88 @@
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import type { ContainerDetails, ContainerSummary } from "../../../../cli/engine-api/container.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import type { Info } from "../../../../cli/engine-api/system.ts";
+import type { FreedPorts } from "../../../../cli/prompts/taken-ports.ts";
+import { COMPOSE_LABELS } from "../../../../model/labels/compose-labels.ts";
+import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
+import { containerNameOf, isRunning, keyOf, publishedBy } from "../../core/up/adoption.ts";
+import type { Project } from "../files/read-project.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+import { projectFilter } from "../project/docker-compose.ts";
+import { listOnOwnHost, ownNodeIdOf } from "../project/own-host.ts";
+
+const STOP_FIRST = "run 'docker compose stop', and its named volumes will be used";
+
+/** A part of `UpOptions`. */
+export interface AdoptOptions {
+  /** Undefined for a command that cannot adopt. */
+  readonly adopt?: boolean | undefined;
+  readonly services: readonly string[];
+  readonly removeOrphans: boolean;
+  readonly dataFrom?: string | undefined;
+  readonly yes?: boolean;
+  readonly plan?: boolean;
+}
+
+/** The containers that `docker compose` has made for the project on the user's host. */
+export interface ComposeProject extends FreedPorts {
+  readonly nodeId: string;
+  readonly containers: readonly ContainerDetails[];
+  /** If false, they are only left over, and none runs. */
+  readonly isAdopted: boolean;
+}
+
+/** Refuses if Compose runs the project and the command may not adopt it, because both would write its data. */
+export async function findCompose(
+  context: CommandContext,
+  project: Project,
+  options: AdoptOptions,
+): Promise<ComposeProject | undefined> {
+  const { client } = context;
+  if (await client.isDeployer())
+    return options.adopt === true ? refuse("--adopt needs an admin: omit it") : undefined;
+  const query = { ...projectFilter(project.name), all: true };
+  const listed = await listOnOwnHost<ContainerSummary>(client, "/containers/json", query);
+  // A task inherits the project's label from an image that docker compose has built.
+  const own = listed.filter(({ Labels: labels }) => labels[STACK_LABEL] === undefined);
+  if (own.length === 0) return undefined;
+  const containers = await Promise.all(
+    own.map(({ Id: id }) => client.get<ContainerDetails>(`/containers/${id}/json`, { size: true })),
+  );
+  const running = containers.filter(isRunning);
+  const isNew = (await listStackObjects<Service>(client, "services", project.name)).length === 0;
+  const obstacle = isNew ? obstacleOf(context, project, running, options) : STOP_FIRST;
+  if (running.length > 0 && obstacle !== undefined) {
+    const names = running.map(containerNameOf).sort().join(", ");
+    refuse(`project ${project.name} is running under docker compose (${names}): ${obstacle}`);
+  }
+  const info = await client.get<Info>("/info");
+  return {
+    containers,
+    isAdopted: obstacle === undefined && (running.length > 0 || options.adopt === true),
+    nodeId: ownNodeIdOf(client, info),
+    host: info.Name ?? "",
+    ports: running.flatMap(publishedBy),
+  };
+}
+
+function obstacleOf(
+  context: CommandContext,
+  { model }: Project,
+  running: readonly ContainerDetails[],
+  { adopt, services, removeOrphans, dataFrom, yes, plan }: AdoptOptions,
+): string | undefined {
+  if (adopt === undefined || services.length > 0 || dataFrom !== undefined)
+    return `adopt the whole project with 'skein up --adopt', or ${STOP_FIRST}`;
+  const oneOff = running.find(({ Config }) => Config.Labels[COMPOSE_LABELS.oneOff] === "True");
+  if (oneOff) return `wait until ${containerNameOf(oneOff)} has ended`;
+  const disabled = running.map(keyOf).find((key) => model.disabledServices.has(key));
+  if (disabled !== undefined)
+    return `enable the profile of ${disabled} with --profile, or run 'docker compose stop ${disabled}'`;
+  const orphan = running.map(keyOf).find((key) => !model.services.has(key));
+  if (orphan !== undefined && !removeOrphans)
+    return `${orphan} is not in the files: add --remove-orphans to remove it`;
+  if (!adopt && plan !== true && (!context.ask || yes === true))
+    return "to replace those containers, repeat the command with --adopt. --plan shows the changes";
+  return undefined;
+}

@@ -1,0 +1,46 @@
+import { type CommandContext } from "../../../../cli/command.ts";
+import type { Comparisons, PathDecision } from "../../core/up/decide-paths.ts";
+import type { Traces } from "../../core/up/path-history.ts";
+import {
+  missingSubstitutions,
+  unseenPaths,
+  unseenSubstitution,
+  unsentChanges,
+} from "../../core/up/substitutes.ts";
+import { findComposeFolder } from "../project/docker-compose.ts";
+import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import type { EffectList } from "../project/effect-list.ts";
+
+/** Adds effects if edits are left out, or other files take the place of data that may exist. */
+export async function confirmPaths(
+  context: CommandContext,
+  decision: PathDecision,
+  compared: Comparisons,
+  traces: Traces,
+  effects: EffectList,
+): Promise<void> {
+  const unsent = unsentChanges(decision, compared);
+  for (const text of unsent) context.stderr.write(`${escapeForTerminal(context.stderr, text)}.\n`);
+  if (unsent.length > 0)
+    effects.add({
+      cost: "data",
+      text: "omits local edits",
+      question: "Continue without these changes?",
+      refusal: 'Nothing was changed. To continue without these changes, run "skein up --yes"',
+    });
+  const unseen = unseenPaths(decision, compared, traces);
+  const folder = unseen.length > 0 ? await findComposeFolder(context, decision.project) : undefined;
+  const all = missingSubstitutions(decision, compared).concat(
+    unseenSubstitution(unseen, decision, folder) ?? [],
+  );
+  if (all.length === 0) return;
+  for (const { text } of all) context.stderr.write(escapeForTerminal(context.stderr, `${text}.\n`));
+  const refusal = 'Nothing was changed. To continue without that data, run "skein up --yes"';
+  effects.add({
+    cost: "data",
+    text: "starts without files that may exist",
+    question: "Continue without that data?",
+    refusal,
+    sparesScripts: all.every(({ needsConsent }) => !needsConsent),
+  });
+}

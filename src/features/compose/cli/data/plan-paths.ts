@@ -1,0 +1,242 @@
+import { posix } from "node:path";
+import type { Result } from "../../../../base/result.ts";
+import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { directoryNameOf } from "../../../../model/task/origins.ts";
+import { withConvertedData } from "../../core/cover/converted-data.ts";
+import {
+  formatRecords,
+  parseRecords,
+  type PathRecord,
+  type RecordedPaths,
+} from "../../core/up/path-records.ts";
+import type { PlannedNode } from "../../../../cli/plan/plan-types.ts";
+import { Report } from "../../core/report.ts";
+import {
+  decidePaths,
+  hostOf,
+  layOutPaths,
+  pendingRecords,
+  rootsOf,
+  type Comparisons,
+  type PathDecision,
+  type PathLayout,
+} from "../../core/up/decide-paths.ts";
+import {
+  hostSourceOf,
+  localRootOf,
+  type HostPath,
+  type PathCluster,
+} from "../../core/up/host-path.ts";
+import type { FolderState, VolumeState } from "../../core/up/path-changes.ts";
+import { rewritePaths, withCopiesOf, type Copy } from "../../core/up/rewrite-paths.ts";
+import { withSharedData } from "../../core/up/shared-data.ts";
+import type { Project } from "../files/read-project.ts";
+import { throwErrors } from "../stack/check-stack.ts";
+import { applyPaths, labelledNodes } from "./apply-paths.ts";
+import { compareFolders } from "./compare-folders.ts";
+import { historyOf, writersOf, type Traces } from "../../core/up/path-history.ts";
+import { pathsNeedingHost } from "../../core/up/substitutes.ts";
+import { hostPathsOf } from "./host-paths.ts";
+import { readPathCluster, readTraces } from "../project/path-cluster.ts";
+import type { UserOf } from "../images/service-users.ts";
+import { chooseOwners, type PathOwners } from "./path-owners.ts";
+import { readCopy } from "./read-copy.ts";
+import { confirmPaths } from "./confirm-paths.ts";
+import { requireOwnHost } from "../project/own-host.ts";
+import type { EffectList } from "../project/effect-list.ts";
+
+export interface PathPlan {
+  /** The project with secrets, configs and volumes in place of its paths. */
+  readonly project: Project;
+  /** The cluster as it will be after `apply`. Absent without paths. */
+  readonly cluster?: PathCluster;
+  /** The volumes that `apply` fills with files. */
+  readonly filled?: ReadonlySet<string>;
+  /** The volumes in which `apply` replaces files. */
+  readonly updated?: readonly string[];
+  /** Returns this machine's counterpart of a directory. */
+  readonly localPathOf?: (name: string) => string | undefined;
+  /** Chooses the owners of the files, also for `apply`, once the images are known. */
+  readonly withOwners?: (project: Project, userOf: UserOf) => Promise<Project>;
+  /** Labels the services that share data, once the project has all its services. */
+  readonly withSharing: (project: Project) => Project;
+  /** Asks before a path starts without data that may exist. */
+  readonly confirm: (effects: EffectList) => Promise<void>;
+  /** The paths to record before `apply`. */
+  readonly pending: RecordedPaths;
+  /** Creates directories and volumes, and prints a line for each path. Returns the paths to record. */
+  readonly apply: (deployed?: Project) => Promise<RecordedPaths>;
+  /** Returns the node specs that `apply` would write. */
+  readonly nodeChanges: (deployed?: Project) => Promise<readonly PlannedNode[]>;
+}
+
+/**
+ * Decides how each bind mount reaches its tasks (docs/deploy/compose-paths.md). Changes nothing.
+ * Older managers have no `stored` paths.
+ */
+export async function planPaths(
+  context: CommandContext,
+  project: Project,
+  stored?: RecordedPaths,
+): Promise<PathPlan> {
+  const { model } = project;
+  const uses = [...model.services.values()]
+    .flatMap((service) => [service, ...(service.pre_start ?? [])])
+    .flatMap(({ volumes = [] }) => volumes);
+  const unchanged = {
+    project,
+    confirm: () => Promise.resolve(),
+    pending: stored ?? {},
+    apply: () => Promise.resolve(stored ?? {}),
+    nodeChanges: () => Promise.resolve([]),
+  };
+  if (uses.length === 0) return { ...unchanged, withSharing: (same) => same };
+  const listed = await readPathCluster(context.client);
+  if (!uses.some((use) => hostSourceOf(use, model) !== undefined))
+    return { ...unchanged, withSharing: (whole) => withSharing(whole, listed) };
+  return planBindMounts(context, project, listed, stored);
+}
+
+async function planBindMounts(
+  context: CommandContext,
+  project: Project,
+  listed: PathCluster,
+  stored: RecordedPaths | undefined,
+): Promise<PathPlan> {
+  const { name, model } = project;
+  const recorded = stored && parseRecords(stored);
+  const found = await hostPathsOf(context, project, listed.isOnNode);
+  const cluster = withConvertedData(listed, found, recorded ?? []);
+  const traces = await readTraces(context.client, project, cluster);
+  const paths = found.map((path) => ({ ...path, ...historyOf(path, traces) }));
+  const report = new Report();
+  const input = { project: name, model, cluster, host: hostOf(recorded ?? [], cluster) };
+  const layout = layOutPaths(paths, input, cachedCopies(), report);
+  throwErrors(report.errors);
+  const compared = await compare(context, layout, traces, recorded);
+  const decision = decidePaths(layout, compared, report);
+  throwErrors(report.errors);
+  const [unplaced] = pathsNeedingHost(decision, compared, traces);
+  if (unplaced)
+    requireOwnHost(context.client, `${unplaced.use.source ?? ""} of ${unplaced.service}`);
+  const data = new Map(cluster.data);
+  for (const { name: key, directory, nodeId = "" } of decision.storage.values())
+    data.set(key, {
+      directory,
+      nodeIds: [nodeId],
+      isMounted: true,
+      convertedTo: data.get(key)?.convertedTo,
+    });
+  const filled = [...decision.storage].flatMap(([{ hasFiles }, { name: key }]) =>
+    hasFiles && ["fill", "update"].includes(decision.actions.get(key) ?? "") ? key : [],
+  );
+  return {
+    cluster: { ...cluster, data },
+    filled: new Set(filled),
+    updated: [...decision.actions].flatMap(([key, action]) => (action === "update" ? key : [])),
+    project: { ...project, model: rewritePaths(model, decision) },
+    withSharing: (whole) => withSharing(whole, { ...cluster, data }),
+    confirm: (effects) => confirmPaths(context, decision, compared, traces, effects),
+    pending: { ...stored, ...formatRecords(pendingRecords(decision, compared)) },
+    localPathOf: (key) => {
+      const root = rootsOf(decision).find(([, each]) => each.name === key);
+      return root && localRootOf(...root);
+    },
+    ...sendingSteps(context, project, decision, compared),
+    nodeChanges: (deployed = project) => labelledNodes(context, decision, deployed.model),
+  };
+}
+
+function sendingSteps(
+  context: CommandContext,
+  project: Project,
+  decision: PathDecision,
+  compared: Comparisons,
+): Pick<PathPlan, "withOwners" | "apply"> {
+  let owners: PathOwners | undefined;
+  return {
+    withOwners: async (whole, userOf) => {
+      owners = await chooseOwners(context, decision, userOf);
+      const { copies } = owners;
+      if ([...copies].every(([path, copy]) => copy === decision.copies.get(path))) return whole;
+      const rewritten = rewritePaths(project.model, { ...decision, copies });
+      return { ...whole, model: withCopiesOf(whole.model, rewritten) };
+    },
+    apply: async (deployed = project) => {
+      await applyPaths(context, decision, compared, deployed.model, owners?.volumes);
+      return formatRecords(decision.records);
+    },
+  };
+}
+
+function withSharing(project: Project, cluster: PathCluster): Project {
+  // A directory becomes a volume on its own node.
+  const data = new Map(cluster.data);
+  for (const name of project.model.volumes.keys()) {
+    const directory = data.get(directoryNameOf(name) ?? "");
+    if (directory) data.set(name, { ...directory, directory: undefined });
+  }
+  const model = withSharedData(project.name, project.model, { ...cluster, data });
+  return model.ok ? { ...project, model: model.value } : refuse(model.error);
+}
+
+function cachedCopies(): (path: HostPath) => Result<Copy, string> {
+  const bySource = new Map<string, Result<Copy, string>>();
+  return (path) => {
+    const copy = bySource.get(path.source) ?? readCopy(path);
+    bySource.set(path.source, copy);
+    return copy;
+  };
+}
+
+async function compare(
+  context: CommandContext,
+  layout: PathLayout,
+  traces: Traces,
+  recorded: readonly PathRecord[] | undefined,
+): Promise<Comparisons> {
+  const { isOnNode, ownId, data } = layout.cluster;
+  const folders = new Map<string, FolderState>();
+  const volumes = new Map<string, VolumeState>();
+  for (const [path, storage] of rootsOf(layout)) {
+    const { name, directory, nodeId } = storage;
+    if ((data.get(name)?.convertedTo ?? directoryNameOf(name)) !== undefined) continue;
+    const local = localRootOf(path, storage);
+    const sent = recorded?.find((each) => each.name === name && each.source === (directory ?? ""));
+    if (directory === undefined) {
+      const isNew = !data.has(name);
+      if (!recorded || !(isNew || (path.hasFiles && path.use.read_only !== false))) continue;
+      const { compareVolume } = await import("./compare-volume.ts");
+      const mountPoints = mountPointsIn(name, layout);
+      volumes.set(
+        name,
+        await compareVolume(context, { name, directory: local, isNew, sent, mountPoints }),
+      );
+    } else if (isOnNode && nodeId === ownId && directory !== local) {
+      const isInUse = writersOf(directory, traces).some(({ State: state }) => state === "running");
+      const identity = data.get(name)?.identity ?? "";
+      const former = { path: directory, deployedMs: sent?.time ?? 0, isInUse, identity };
+      folders.set(name, await compareFolders(local, former, context.interrupt));
+    }
+  }
+  return {
+    folders,
+    volumes,
+    recorded,
+    folder: traces.project.folder,
+    nowMs: context.clock.wallMs(),
+  };
+}
+
+function mountPointsIn(volume: string, { storage, model }: PathLayout): readonly string[] {
+  return [...storage]
+    .filter(([, { name }]) => name === volume)
+    .flatMap(([{ service, use }, { subpath }]) => {
+      const { volumes = [], configs = [], secrets = [] } = model.services.get(service) ?? {};
+      return [...volumes, ...configs, ...secrets].flatMap(({ target = "" }) =>
+        target.startsWith(posix.join(use.target, "/")) && target !== use.target
+          ? posix.join(subpath, posix.relative(use.target, target))
+          : [],
+      );
+    });
+}

@@ -1,0 +1,167 @@
+import type { CommandContext } from "../../../../cli/command.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { removeServices, waitForRemoved } from "../stack/remove-stack.ts";
+import { recordRemoval } from "../project/former-specs.ts";
+import { composeNameOf } from "../project/project-services.ts";
+import { rollOut, type RolloutOptions } from "./rollout.ts";
+import type { StackObserver } from "../project/stack-observer.ts";
+import { waitForJobs } from "./start-service.ts";
+import {
+  makeRelease,
+  type ProjectState,
+  type Release,
+  type ReleaseDependency,
+} from "../../../../model/generated/types.ts";
+import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
+import { type ProjectPlan, type Step } from "../project/plan-project.ts";
+import { RESULTS } from "../../../../model/projects/releases.ts";
+import type { HeldProject } from "../project/held-project.ts";
+import { kindsBefore } from "./release-services.ts";
+import { handOverRoutes, handsOverRoute } from "./hand-over-routes.ts";
+import { takePoint, withUndoAdvice, takeEarlyPoint } from "./release-point.ts";
+
+const NS_PER_MS = 1e6;
+
+export interface Deployment
+  extends Pick<Release, "commit" | "restored" | "inherited">, Pick<RolloutOptions, "patienceMs"> {
+  readonly observer: StackObserver;
+  readonly plan: ProjectPlan;
+  readonly removed: readonly Service[];
+  /** Of the whole project, also if the plan covers only some services. */
+  readonly dependencies: readonly ReleaseDependency[];
+  /** False for the dependencies of `run`, whose success says nothing about the rest. */
+  readonly isRelease?: boolean;
+  /** Takes no point of the data first. */
+  readonly noPoint?: boolean;
+  /** Precedes all other changes of services. Returns the rest of the deployment. */
+  readonly cutOver?: ((deployment: Deployment) => Promise<Deployment>) | undefined;
+  /** True for a rollback that also rewinds the data. */
+  readonly withData?: boolean;
+  /** In nanoseconds. */
+  readonly timeout: number | undefined;
+  /** Selects the removed services that go only after the last step. */
+  readonly servesUntilEnd?: ((service: Service) => boolean) | undefined;
+  /** Runs between the removals and the first step. */
+  readonly prepare: () => Promise<void>;
+}
+
+/** Executes a plan, and records it as a release if it changes a spec. */
+export async function deployRelease(
+  context: CommandContext,
+  held: HeldProject,
+  deployment: Deployment,
+): Promise<void> {
+  const { observer, plan, removed, timeout, commit, restored, isRelease = true } = deployment;
+  const { stack } = observer;
+  const removedKeys = removed.map((each) => composeNameOf(stack, each));
+  const disturbed = disturbedBy(deployment, removedKeys).flatMap(
+    (key) => plan.observed.get(serviceNameOf(stack, key)) ?? [],
+  );
+  const deadlineMs = context.clock.monotonicMs() + (timeout ?? Infinity) / NS_PER_MS;
+  // A rewind undoes the work of a running job.
+  if (deployment.withData !== true) await waitForJobs(context, observer, disturbed, deadlineMs);
+
+  const written = plan.steps.filter((step) => changesAnything(step, held));
+  const changed = [...new Set([...written.map(({ key }) => key), ...removedKeys])];
+  const { inherited, dependencies, withData = false } = deployment;
+  const report = (
+    result: Release["result"],
+    lists: Partial<ProjectState>,
+    deferred: string[] = [],
+  ): Promise<void> =>
+    held.report(
+      makeRelease({ commit, restored, changed, result, inherited, deferred, withData }),
+      lists,
+      dependencies,
+    );
+  const isNew = isRelease && (changed.length > 0 || withData || held.point === "release");
+  const kinds = restored === 0 && { kinds: kindsBefore(stack, plan, held.record?.kinds) };
+  const lists = { pending: plan.pending, ...kinds };
+  if (!isRelease && changed.length > 0) await takeEarlyPoint(context, held, stack);
+  const hasPoint = isNew && (await ensurePoint(context, held, deployment));
+  await (isNew ? report(RESULTS.running, lists) : held.update(lists));
+  let unfinished: ReadonlySet<string>;
+  try {
+    // A successor on another node would not wait for these tasks to leave shared storage.
+    // A timeout here would leave the services removed.
+    if (changed.length > 0) await waitForRemoved(context, stack);
+    unfinished = await execute(
+      context,
+      held,
+      (await deployment.cutOver?.(deployment)) ?? deployment,
+    );
+  } catch (error) {
+    // Without this report, the release counts as interrupted.
+    if (isNew) await report(RESULTS.failed, {}).catch(() => undefined);
+    throw isRelease && restored === 0 ? withUndoAdvice(context, held, hasPoint, error) : error;
+  }
+  const pending = plan.pending.filter(({ service }) =>
+    plan.steps.some(({ key }) => key === service)
+      ? unfinished.has(service)
+      : plan.observed.has(serviceNameOf(stack, service)),
+  );
+  // `up db` must not record the failed deployment of another service as a success.
+  const isPartial = !isNew && restored === 0 && pending.length > 0;
+  if (!isRelease || isPartial) await held.update({ pending });
+  else if (unfinished.size === 0) await report(RESULTS.succeeded, { pending });
+  else if (isNew) await report(RESULTS.canary, {}, deferredBy(unfinished, plan));
+}
+
+/** A job that is due again changes the data, although its spec stays. */
+function changesAnything({ key, action }: Step, { lostRuns }: HeldProject): boolean {
+  if (action === "restart") return lostRuns.some(({ job }) => job === key);
+  return action === "create" || action === "update";
+}
+
+async function ensurePoint(
+  context: CommandContext,
+  held: HeldProject,
+  { observer: { stack }, plan, removed, restored, noPoint = false }: Deployment,
+): Promise<boolean> {
+  if (held.point === "release") return true;
+  return !noPoint && takePoint(context, { stack, plan, removed, isRollback: restored > 0 });
+}
+
+/** Returns the services that wait for a promotion. */
+async function execute(
+  context: CommandContext,
+  held: HeldProject,
+  { observer, plan, removed, timeout, restored, prepare, servesUntilEnd, patienceMs }: Deployment,
+): Promise<ReadonlySet<string>> {
+  await recordRemoval(held, observer.stack, removed);
+  // Managers without records refuse a route that another service still has.
+  const routed = held.record ? removed.filter((each) => handsOverRoute(each, plan.steps)) : [];
+  const late = removed.filter((each) => routed.includes(each) || servesUntilEnd?.(each));
+  await removeServices(
+    context,
+    observer.stack,
+    removed.filter((each) => !late.includes(each)),
+  );
+  await held.confirm();
+  await prepare();
+  const command = restored > 0 ? "compose rollback" : "up";
+  const options = { observer, held, timeout, command, patienceMs, promotes: restored > 0 };
+  const unfinished = await rollOut(context, plan.steps, options);
+  if (late.length > 0 && unfinished.size === 0) {
+    await held.confirm();
+    if (routed.length > 0) await handOverRoutes(context, routed);
+    await removeServices(context, observer.stack, late);
+  }
+  return unfinished;
+}
+
+function deferredBy(unfinished: ReadonlySet<string>, { steps }: ProjectPlan): string[] {
+  return steps.flatMap(({ key, action, after }) =>
+    action !== "keep" && [...after].some((other) => unfinished.has(other)) ? key : [],
+  );
+}
+
+/** Returns the services that lose their tasks, and all that depend on them. */
+function disturbedBy({ plan, dependencies }: Deployment, removed: readonly string[]): string[] {
+  const replaced = plan.steps.filter(({ action }) => action === "update" || action === "restart");
+  const keys = new Set([...removed, ...replaced.map(({ key }) => key)]);
+  // The iteration also visits the keys that it adds.
+  for (const key of keys)
+    for (const each of dependencies) if (each.on === key) keys.add(each.service);
+  return [...keys];
+}

@@ -1,0 +1,46 @@
+import { servicePath } from "../../../../cli/client/services.ts";
+import type { CommandContext } from "../../../../cli/command.ts";
+import { readProxyStatus } from "../../../proxy/cli/proxy-status.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { applyUnlessChanged } from "./start-service.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { routeKeysOf } from "../../../../model/proxy/routes.ts";
+import type { Step } from "../project/plan-project.ts";
+
+/** After this, the services are removed although a proxy is outdated. */
+const HANDOVER_LIMIT_MS = 30_000;
+const POLL_MS = 250;
+
+/** True if a step takes a route of the removed service, and they cannot compete for a name, a port, storage or reservations. */
+export function handsOverRoute({ Spec: spec }: Service, steps: readonly Step[]): boolean {
+  const keys = routeKeysOf(spec.Labels);
+  const mounts = spec.TaskTemplate.ContainerSpec?.Mounts ?? [];
+  return (
+    steps.some(({ routes = [] }) => routes.some((key) => keys.includes(key))) &&
+    steps.every(({ name }) => name !== spec.Name) &&
+    (spec.EndpointSpec?.Ports ?? []).length === 0 &&
+    Object.keys(spec.TaskTemplate.Resources?.Reservations ?? {}).length === 0 &&
+    mounts.every((mount) => mount.ReadOnly === true || mount.Type === "tmpfs")
+  );
+}
+
+/** Removes the routes of these services, and waits until no proxy sends them requests. */
+export async function handOverRoutes(
+  context: CommandContext,
+  services: readonly Service[],
+): Promise<void> {
+  const { client, clock, interrupt } = context;
+  for (const { ID: id } of services) {
+    const current = await client.get<Service>(servicePath(id));
+    const labels = Object.entries(current.Spec.Labels ?? {}).filter(
+      ([key]) => !key.startsWith(LABELS.route.key),
+    );
+    const spec = { ...current.Spec, Labels: Object.fromEntries(labels) };
+    await applyUnlessChanged(context, { spec, current, isSame: false, headers: {} });
+  }
+  const endMs = clock.monotonicMs() + HANDOVER_LIMIT_MS;
+  while ((await readProxyStatus(context)).State === "updating" && clock.monotonicMs() < endMs) {
+    await clock.sleep(POLL_MS, interrupt);
+    interrupt.throwIfAborted();
+  }
+}
