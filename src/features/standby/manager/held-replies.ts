@@ -4,6 +4,7 @@ import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-record
 import type { ConfirmWritesRequest } from "../../../model/generated/types.ts";
 import { unlessAborted } from "../../../system/async/deadline.ts";
 import { Wake } from "../../../system/async/wake.ts";
+import { followStore } from "../../../system/async/watch-store.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { Coverage } from "./coverage.ts";
 import { ignoreOperational } from "./standby-call.ts";
@@ -86,7 +87,7 @@ export class HeldReplies {
       for (const queue of this.#queues.values()) queue.isCurrent = false;
       if (this.#queues.size > 0) this.#wake.set();
     };
-    const unsubscribe = store.onCommit(invalidate);
+    using _commits = followStore(store, invalidate);
     invalidate();
     try {
       while (!signal.aborted) {
@@ -95,7 +96,6 @@ export class HeldReplies {
         await this.#wake.wait(signal, this.#queues.size > 0 ? { clock, ms: POLL_MS } : undefined);
       }
     } finally {
-      unsubscribe();
       for (const queue of this.#queues.values()) rejectAll(queue, notLeading());
     }
   }

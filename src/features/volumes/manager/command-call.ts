@@ -10,7 +10,7 @@ import { isUp } from "../../../model/node/condition.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { hasCopy, isMarked, type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
-import { Wake } from "../../../system/async/wake.ts";
+import { watchStore } from "../../../system/async/watch-store.ts";
 import type { Context } from "../../../system/context.ts";
 import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { ReadTx, Store, WriteTx } from "../../../manager/store/store.ts";
@@ -59,15 +59,10 @@ export async function untilStored(
   isTrue: (tx: ReadTx) => boolean,
   signal: AbortSignal,
 ): Promise<void> {
-  const changed = new Wake();
-  const unsubscribe = store.onCommit(() => changed.set());
-  try {
-    while (!store.view(isTrue)) {
-      await changed.wait(signal);
-      signal.throwIfAborted();
-    }
-  } finally {
-    unsubscribe();
+  using changed = watchStore(store, () => true);
+  while (!store.view(isTrue)) {
+    await changed.wait(signal);
+    signal.throwIfAborted();
   }
 }
 

@@ -5,6 +5,7 @@ import { presenceOf } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
 import { STALL_TOLERANT, withDeadline } from "../../../system/async/deadline.ts";
 import type { Wake } from "../../../system/async/wake.ts";
+import { watchStore } from "../../../system/async/watch-store.ts";
 import {
   VOLUME_HOMES,
   VOLUME_INVENTORIES,
@@ -34,17 +35,11 @@ const ORDER_MS = 15_000;
  */
 export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
   const { store, clock, signal } = call;
-  const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some(mayNeedOrders)) changed.set();
-  });
-  try {
-    while (!signal.aborted) {
-      const isDone = await tidyOnce(call);
-      await clock.sleep(PAUSE_MS, signal);
-      await changed.wait(signal, isDone ? undefined : { clock, ms: RETRY_MS });
-    }
-  } finally {
-    unsubscribe();
+  using _watch = watchStore(store, mayNeedOrders, changed);
+  while (!signal.aborted) {
+    const isDone = await tidyOnce(call);
+    await clock.sleep(PAUSE_MS, signal);
+    await changed.wait(signal, isDone ? undefined : { clock, ms: RETRY_MS });
   }
 }
 
