@@ -7,14 +7,12 @@ import {
   type VolumeProgress,
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { runConcurrently } from "../../../system/async/run-concurrently.ts";
-import { Wake } from "../../../system/async/wake.ts";
+import { runStoredJobs, type StoredJobs } from "../../../manager/leader/stored-jobs.ts";
 import { isMovingVolumes } from "../../../manager/volumes/core/drain.ts";
 import { untilStored, type CommandCall } from "./command-call.ts";
 import { drainNode } from "./drain-node.ts";
 import { setNodeLabel } from "../../../manager/volumes/volume-records.ts";
 
-const RETRY_MS = 1000;
 const MAX_ERROR_CHARS = 1000;
 
 /** Carries out `--move-volumes`. The request is a label of the node, so it outlasts its client and this leader. */
@@ -22,28 +20,21 @@ export class VolumeDrains {
   readonly #followers = new Set<(nodeId: string, progress: VolumeProgress) => void>();
 
   /** Runs for one term of leadership. */
-  async run(term: CommandCall): Promise<void> {
-    const { store, signal } = term;
-    const [changed, running] = [new Wake(), new Set<string>()];
-    const start = async (nodeId: string): Promise<void> => {
-      running.add(nodeId);
-      await this.#drain(term, nodeId);
-      running.delete(nodeId);
-      changed.set();
+  run(term: CommandCall): Promise<void> {
+    const jobs: StoredJobs<string> = {
+      failure: "a drain failed",
+      isAffectedBy: (change) =>
+        change.kind === "node" &&
+        (isMovingVolumes(change.object) ||
+          (change.action === "update" && isMovingVolumes(change.previous))),
+      plan: (tx) => ({
+        jobs: tx.nodes.all().flatMap((node) => (isMovingVolumes(node) ? node.id : [])),
+      }),
+      keyOf: (nodeId) => nodeId,
+      isWanted: (tx, nodeId) => isMovingVolumes(tx.nodes.get(nodeId)),
+      run: (nodeId, signal) => this.#drain({ ...term, signal }, nodeId),
     };
-    const unsubscribe = store.onCommit(({ changes }) => {
-      if (changes.some((each) => each.kind === "node" && isMovingVolumes(each.object)))
-        changed.set();
-    });
-    try {
-      while (!signal.aborted) {
-        for (const { id } of store.view((tx) => tx.nodes.all().filter(isMovingVolumes)))
-          if (!running.has(id)) void start(id);
-        await changed.wait(signal);
-      }
-    } finally {
-      unsubscribe();
-    }
+    return runStoredJobs(term, jobs, term.signal);
   }
 
   /** Requests the drain unless it is in progress, and reports until it ends. */
@@ -62,7 +53,7 @@ export class VolumeDrains {
         setNodeLabel(tx, nodeId, LABELS.moveFailure.key);
         setNodeLabel(tx, nodeId, LABELS.movingVolumes.key, "true");
       });
-      await untilEnded(call, nodeId);
+      await untilStored(call.store, (tx) => !isMovingVolumes(tx.nodes.get(nodeId)), call.signal);
     } finally {
       this.#followers.delete(follower);
     }
@@ -73,22 +64,14 @@ export class VolumeDrains {
     report(makeVolumeProgress({ step: "drained" }));
   }
 
-  async #drain(term: CommandCall, nodeId: string): Promise<void> {
+  async #drain(call: CommandCall, nodeId: string): Promise<void> {
     const report = (progress: VolumeProgress): void => {
       for (const follower of this.#followers) follower(nodeId, progress);
     };
-    const drain = (call: CommandCall): Promise<void> =>
-      drainNode(call, nodeId, report).catch((error: unknown) => recordFailure(call, nodeId, error));
-    await runConcurrently(
-      term.signal,
-      [(signal) => drain({ ...term, signal }), (signal) => untilEnded({ ...term, signal }, nodeId)],
-      { untilFirst: true },
-    ).catch(() => term.clock.sleep(RETRY_MS, term.signal));
+    await drainNode(call, nodeId, report).catch((error: unknown) =>
+      recordFailure(call, nodeId, error),
+    );
   }
-}
-
-function untilEnded({ store, signal }: CommandCall, nodeId: string): Promise<void> {
-  return untilStored(store, (tx) => !isMovingVolumes(tx.nodes.get(nodeId)), signal);
 }
 
 async function recordFailure(call: CommandCall, nodeId: string, error: unknown): Promise<void> {

@@ -11,8 +11,7 @@ import { type Node, type Rewind, type VolumeHome } from "../../../../model/gener
 import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 import { displayName } from "../../../../model/node/node-name.ts";
 import { replacedName } from "../../../../model/task/replaced-name.ts";
-import { WaitGroup } from "../../../../system/async/wait-group.ts";
-import { Wake } from "../../../../system/async/wake.ts";
+import { runStoredJobs, type StoredJobs } from "../../../../manager/leader/stored-jobs.ts";
 import { untilStopped, type CommandCall } from "../../../volumes/manager/command-call.ts";
 import { groupWith } from "../../core/groups.ts";
 import { changeRecord } from "../records.ts";
@@ -31,6 +30,7 @@ const EXPIRY_MS = 900_000;
 
 /** The volumes of one rewind that share a pool. They change atomically. */
 interface Part {
+  readonly key: string;
   readonly rewind: Rewind;
   readonly nodeId: string;
   readonly poolId: string;
@@ -38,41 +38,28 @@ interface Part {
 }
 
 /** Carries out the stored rewinds during one term, including those of earlier leaders. */
-export async function completeRewinds(standbys: Standbys, term: CommandCall): Promise<void> {
-  const { store, clock, log, signal } = term;
-  const changed = new Wake();
-  const busy = new Set<string>();
-  const background = new WaitGroup((error) => log.error("a rewind failed", { error }));
-  const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some((change) => VOLUME_HOMES.isChangedBy(change))) changed.set();
-  });
-  try {
-    while (!signal.aborted) {
-      const parts = store.view(partsOf);
-      for (const [key, part] of parts) {
-        if (busy.has(key)) continue;
-        busy.add(key);
-        background.start(attempt(standbys, term, part).finally(() => busy.delete(key)));
-      }
-      await changed.wait(signal, parts.size > 0 ? { clock, ms: POLL_MS } : undefined);
-      await clock.sleep(POLL_MS, signal);
-    }
-  } finally {
-    unsubscribe();
-    await background.settled();
-  }
+export function completeRewinds(standbys: Standbys, term: CommandCall): Promise<void> {
+  const jobs: StoredJobs<Part> = {
+    failure: "a rewind failed",
+    isAffectedBy: (change) => VOLUME_HOMES.isChangedBy(change),
+    plan: (tx) => ({ jobs: partsOf(tx) }),
+    keyOf: ({ key }) => key,
+    run: (part) => attempt(standbys, term, part),
+    pauseMs: POLL_MS,
+  };
+  return runStoredJobs(term, jobs, term.signal);
 }
 
-function partsOf(tx: ReadTx): ReadonlyMap<string, Part> {
+function partsOf(tx: ReadTx): readonly Part[] {
   const view = volumeView(tx);
   const parts = new Map<string, Part>();
   for (const { name, nodeId, rewind } of view.homes.all().filter(isRewinding)) {
     const poolId = poolOn(view, nodeId, name);
     const key = [rewind?.id, rewind?.pointId, nodeId, poolId].join();
     const names = [...(parts.get(key)?.names ?? []), name];
-    if (rewind) parts.set(key, { rewind, nodeId, poolId, names });
+    if (rewind) parts.set(key, { key, rewind, nodeId, poolId, names });
   }
-  return parts;
+  return [...parts.values()];
 }
 
 async function attempt(standbys: Standbys, term: CommandCall, part: Part): Promise<void> {
@@ -80,7 +67,7 @@ async function attempt(standbys: Standbys, term: CommandCall, part: Part): Promi
   const node = store.view((tx) => usableNode(tx, part));
   const group = store.view((tx) => groupWith(volumeView(tx), part.names[0] ?? ""));
   const names = [...new Set([...part.names, ...(group?.names ?? [])])];
-  if (!node || names.some((name) => locks.has(name))) return;
+  if (!node || names.some((name) => locks.has(name))) return clock.sleep(POLL_MS, signal);
   try {
     // The pool's other volumes keep their rounds during this wait.
     await untilStopped(term, node, part.names);
