@@ -1,5 +1,6 @@
 /**
  * Runs a suite of checks and tests: `node build/tools/test.js [SUITE] [NAME...] [--no-skips] [--shard I/N] [--rigs N]`.
+ * With paths in place of the suite, it runs their tests of every tier.
  * The last line is `N passed, N failed, N skipped`. A static check counts as one test.
  * The suites `long` and `release` omit the files that have passed with the same source, unless `--again` is given.
  */

@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
-import test from "ava";
+import { dirname, join, resolve } from "node:path";
+import test, { type ExecutionContext } from "ava";
 import { RELEASE_SET } from "../../tools/test/release-set.ts";
 import { stepsOf } from "../../tools/test/suites.ts";
 import { selectFiles, selectShard, tierOf } from "../../tools/test/tiers.ts";
@@ -48,19 +48,83 @@ test("tiers: an unknown suffix, a missing suffix or a place outside test/ belong
   t.deepEqual(straysAmong(new Map(Object.entries({ ...strays, ...placed }))), Object.keys(strays));
 });
 
-test("tiers: the three suites run every test file exactly once", (t) => {
+/** Returns the sorted test files and static checks that `npm test -- ARGUMENTS` runs. */
+function runBy(t: ExecutionContext, suite: string, ...names: readonly string[]): readonly string[] {
   const groupDirectory = mkdtempSync("build/groups-");
   t.teardown(() => rmSync(groupDirectory, { recursive: true }));
   const membersOf = (group: string): readonly string[] =>
     [...readFileSync(group, "utf8").matchAll(/\?(.*)"/g)].map(([, file]) => file!);
-  const files = ["default", "ci", "long"]
-    .flatMap((suite) => stepsOf(suite, { cores: 2, groupDirectory }))
-    .flatMap(({ command }) => command)
+  return stepsOf(suite, { cores: 2, groupDirectory, names })
+    .flatMap(({ name, command }) => {
+      const files = command.filter((each) => each.startsWith("build/"));
+      return files.length > 0 ? files : name;
+    })
     .flatMap((each) => (each.startsWith(groupDirectory) ? membersOf(each) : each))
-    .filter((each) => each.endsWith(".test.js"))
-    .map((each) => each.replace(/^build\/(.*)js$/, "$1ts"));
+    .map((each) => each.replace(/^build\/(.*)js$/, "$1ts"))
+    .sort();
+}
 
-  t.deepEqual(files.sort(), SOURCES.filter((path) => path.endsWith(".test.ts")).sort());
+function testsIn(folder: string): readonly string[] {
+  return SOURCES.filter(
+    (path) => path.startsWith(`${folder}/`) && path.endsWith(".test.ts"),
+  ).sort();
+}
+
+test("tiers: the three suites run every test file exactly once, and every check", (t) => {
+  const checks = [
+    "format",
+    "layers",
+    "lint",
+    "types",
+    "types of the board",
+    "types of the pure layers",
+  ];
+  const run = ["default", "ci", "long"].flatMap((suite) => runBy(t, suite));
+
+  t.deepEqual(run.sort(), [...testsIn("test"), ...checks].sort());
+});
+
+test("npm test -- PATH: a file of any tier runs, and nothing else", (t) => {
+  const files = [
+    "test/e2e/rig/rig.test.ts",
+    "test/tools/runner.ci.test.ts",
+    "test/tools/tap.test.ts",
+    "test/tools/workflows.long.test.ts",
+  ] as const;
+
+  for (const file of files) t.deepEqual(runBy(t, file), [file]);
+  t.deepEqual(runBy(t, ...files), [...files]);
+});
+
+test("npm test -- PATH: a folder runs all its tiers, and a suite before it selects among them", (t) => {
+  const all = testsIn("test/tools");
+
+  t.deepEqual(runBy(t, resolve("test/tools")), all);
+  t.deepEqual(
+    runBy(t, "unit", "test/tools"),
+    all.filter((file) => tierOf(file) !== "long"),
+  );
+});
+
+test("npm test -- PATH: a folder or file in src runs the same folder in test", (t) => {
+  for (const path of ["src/scheduler", "src/scheduler/filters.ts"])
+    t.deepEqual(runBy(t, path), testsIn("test/scheduler"));
+});
+
+test("npm test -- PATH: a path without tests is refused, also beside a good one", (t) => {
+  const nearest = "selects no test file of this run. The nearest folder that does is";
+  const refusals = {
+    "test/tools/ta": `"test/tools/ta" ${nearest} test/tools`,
+    "test/raft/none/log.test.ts": `"test/raft/none/log.test.ts" ${nearest} test/raft`,
+    "src/model/generated": `"src/model/generated" ${nearest} test/model`,
+    "src/raft/none.ts": '"src/raft/none.ts" does not exist',
+  };
+
+  for (const [path, message] of Object.entries(refusals))
+    t.throws(() => runBy(t, "test/tools", path), { message });
+  t.throws(() => runBy(t, "raft"), {
+    message: /^Unknown suite "raft": .* a path in test\/ or src\/$/,
+  });
 });
 
 test("release set: every listed file exists in the long tier, and the suite runs no other", (t) => {
@@ -102,6 +166,12 @@ for (const [names, indexes] of [
   [["test/e2e/reboot/"], [2]],
   [["test/e2e/hosts/reboot.long.test.ts"], [1]],
   [["./build/test/e2e/hosts/reboot.long.test.js"], [1]],
+  [["test/e2e/reboot"], [2]],
+  [["test/e2e/takeover/one-host"], [3]],
+  [
+    ["./test/e2e/hosts", "test/e2e/backups"],
+    [0, 1],
+  ],
 ] as const) {
   test(`selectFiles: [${names.join(", ")}] selects its files once, in their order`, (t) => {
     t.deepEqual(

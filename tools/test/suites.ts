@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { canShareWorker, writeGroups } from "./groups.ts";
 import { RELEASE_SET } from "./release-set.ts";
 import type { Step } from "./step.ts";
-import { isEndToEnd, selectFiles, testFiles } from "./tiers.ts";
+import { isEndToEnd, isPath, selectFiles, testFiles, tierOf } from "./tiers.ts";
 
 /** Several times as fast as the package `typescript`, which the checks that parse source need. Both provide `tsc`. */
 const NATIVE_TSC = "../typescript-native/bin/tsc";
@@ -17,6 +17,11 @@ const STATIC = [
   check("types of the board", `${TSC} -p src/board`),
 ];
 const STYLE = [check("lint", "oxlint"), check("format", "prettier --check --log-level warn .")];
+const CHECKS: Readonly<Record<string, readonly Step[]>> = {
+  default: STATIC,
+  unit: STATIC,
+  ci: STYLE,
+};
 
 /** A test file's first lines may state its load. Most end-to-end tests mainly wait. */
 const LOAD = /^\/\/ Load: (busy|alone)\b/m;
@@ -26,44 +31,53 @@ export interface SuiteOptions {
   readonly cores: number;
   /** Receives the generated groups. */
   readonly groupDirectory: string;
-  /** Limits the suites `e2e`, `long` and `release` to some files. See `selectFiles`. */
+  /** Limits the suite to some files, without static checks. See `selectFiles`. */
   readonly names?: readonly string[];
 }
 
-/** Returns the steps of a suite in the order of their priority. */
+/**
+ * Returns the steps of a suite in the order of their priority. A path in place of the suite is the
+ * first of the names, which then select from all tiers.
+ */
 export function stepsOf(suite: string, options: SuiteOptions): readonly Step[] {
-  const { names = [], groupDirectory } = options;
-  if (suite === "long") return oneByOne(selectFiles(testFiles("long"), names));
-  if (suite === "release")
-    return oneByOne(selectFiles(selectFiles(testFiles("long"), RELEASE_SET), names));
-  if (suite === "e2e") {
-    const files = names.length > 0 ? testFiles("quick", "ci", "long") : testFiles("quick", "ci");
-    return oneByOne(selectFiles(files.filter(isEndToEnd), names));
-  }
-  if (names.length > 0)
-    throw new Error(`Only the suites e2e, long and release take names: use npx ava ${names[0]}`);
-  switch (suite) {
-    case "default":
-      return mixed(testFiles("quick"), STATIC, options);
-    case "ci":
-      return mixed(testFiles("ci"), STYLE, {
-        ...options,
-        groupDirectory: join(groupDirectory, "ci"),
-      });
-    case "unit":
-      return unit(testFiles("quick", "ci"), STATIC, options);
-    default:
-      throw new Error(`Unknown suite "${suite}": use default, ci, long, release, unit or e2e`);
-  }
+  const { cores } = options;
+  const names = [...(isPath(suite) ? [suite] : []), ...(options.names ?? [])];
+  const hasNames = names.length > 0;
+  const files = selectFiles(filesOf(suite, hasNames), names);
+  const hasOwnStep = (file: string): boolean => isEndToEnd(file) || tierOf(file) === "long";
+  const checks = hasNames ? [] : (CHECKS[suite] ?? []);
+  const groupDirectory = join(options.groupDirectory, hasNames ? "named" : suite);
+  // Rigs are the scarce resource. The other steps get the core that two light rigs leave free.
+  return [
+    ...oneByOne(files.filter(hasOwnStep)),
+    ...unit(
+      files.filter((file) => !hasOwnStep(file)),
+      checks,
+      { cores, groupDirectory },
+    ),
+  ];
 }
 
-/** Rigs are the scarce resource. The other steps get the core that two light rigs leave free. */
-function mixed(
-  files: readonly string[],
-  checks: readonly Step[],
-  options: SuiteOptions,
-): readonly Step[] {
-  return [...oneByOne(files.filter(isEndToEnd)), ...unit(files, checks, options)];
+function filesOf(suite: string, hasNames: boolean): readonly string[] {
+  const all = testFiles("quick", "ci", "long");
+  if (isPath(suite)) return all;
+  switch (suite) {
+    case "default":
+      return testFiles("quick");
+    case "ci":
+    case "long":
+      return testFiles(suite);
+    case "release":
+      return selectFiles(testFiles("long"), RELEASE_SET);
+    case "unit":
+      return testFiles("quick", "ci").filter((file) => !isEndToEnd(file));
+    case "e2e":
+      return (hasNames ? all : testFiles("quick", "ci")).filter(isEndToEnd);
+    default:
+      throw new Error(
+        `Unknown suite "${suite}": use default, ci, long, release, unit or e2e, or a path in test/ or src/`,
+      );
+  }
 }
 
 function unit(
@@ -71,17 +85,19 @@ function unit(
   checks: readonly Step[],
   { cores, groupDirectory }: SuiteOptions,
 ): readonly Step[] {
-  const units = files.filter((file) => !isEndToEnd(file));
-  const shared = units.filter(canShareWorker);
-  const separate = units.filter((file) => !shared.includes(file));
+  if (files.length === 0) return checks;
+  const shared = files.filter(canShareWorker);
+  const separate = files.filter((file) => !shared.includes(file));
+  const separateStep: Step = {
+    name: "unit tests",
+    kind: "unit",
+    // These files wait for about half of their time.
+    command: ["ava", `--concurrency=${cores}`, ...separate],
+    cores: cores / 2,
+  };
   return [
-    {
-      name: "unit tests",
-      kind: "unit",
-      // These files wait for about half of their time.
-      command: ["ava", `--concurrency=${cores}`, ...separate],
-      cores: cores / 2,
-    },
+    // Without a file, ava would run all.
+    ...(separate.length > 0 ? [separateStep] : []),
     ...checks,
     ...writeGroups(shared, groupDirectory).map((path): Step => ({
       name: path,
