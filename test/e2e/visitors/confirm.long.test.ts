@@ -46,7 +46,7 @@ rigTest(
     console.log(`SEED=${SEED}`);
     await using scene = await VisitedScene.up();
     await scene.deploy("ledgers", ["python-sql", "postgres", "mariadb"]);
-    await scene.prepare({ host: SITES.uploads, path: "/prepare", body: "" }, /^1$/);
+    await scene.untilAnswered({ host: SITES.uploads, path: "/prepare", body: "" }, /^1$/);
     using visitors = scene.invite(SEED);
     const prng = new Prng(SEED);
     await scene.explain(visitors, async () => {

@@ -60,8 +60,8 @@ export class VisitedScene {
     await Promise.all(servers.map(({ disk }) => disk.run('sync -f "$1"')));
   }
 
-  /** Repeats a request of the set-up until its answer matches. */
-  async prepare(request: Omit<Target, "address">, answer: RegExp): Promise<void> {
+  /** Repeats a request until its answer matches, and returns that answer. */
+  async untilAnswered(request: Omit<Target, "address">, answer: RegExp): Promise<string> {
     const target = { address: this.servers[0]!.address, ca: this.#ca, ...request };
     let last = "";
     const isDone = async (): Promise<boolean> =>
@@ -69,6 +69,7 @@ export class VisitedScene {
     await until(`${request.path} answers ${answer.source}`, isDone, PATIENCE).catch(
       (error: unknown) => Promise.reject(new Error(`${String(error)}\n${last}`)),
     );
+    return last;
   }
 
   invite(seed: number, habits?: Habits): Visitors {

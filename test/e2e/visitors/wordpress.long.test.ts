@@ -64,7 +64,7 @@ rigTest(
     t.timeout(1_800_000);
     await using scene = await VisitedScene.up();
     await scene.deploy("blog", ["wordpress-apache", "mariadb"]);
-    await scene.prepare(INSTALLATION, /Success!|Already Installed/);
+    await scene.untilAnswered(INSTALLATION, /Success!|Already Installed/);
     using visitors = scene.invite(commitSeed(), COMMENTING);
     await scene.explain(visitors, async () => {
       const failures: string[] = [];

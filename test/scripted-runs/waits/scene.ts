@@ -149,3 +149,11 @@ function projectSpec(
   const spec = mounting(`shop_${key}`, volumes, { labels });
   return { ...spec, task: { ...spec.task, networks: [makeNetworkAttachmentConfig({ target })] } };
 }
+
+export function survivorOf({ cluster, home }: WaitScene): SimMachine {
+  return cluster.machines.find((each) => each !== home)!;
+}
+
+export function failures(forms: readonly Form[]): readonly number[] {
+  return forms.flatMap(({ verdict, works, sentMs }) => (verdict === "go" && works ? [] : sentMs));
+}

@@ -6,8 +6,7 @@ import { withLastResort } from "../../../src/manager/overlays/last-resorts.ts";
 import { NodeSpec_Availability, makePlacement } from "../../../src/model/generated/types.ts";
 import type { SimMachine } from "../../simulator/machine.ts";
 import { shutDown } from "../../simulator/shut-down.ts";
-import { WaitScene, type Form } from "./scene.ts";
-import { NEWS_MS } from "../../../src/features/proxy/node/waits/waiting-room.ts";
+import { WaitScene, failures, survivorOf } from "./scene.ts";
 import { featuresOf } from "../../simulator/releases.ts";
 import { findProxy } from "../../../src/model/proxy/proxy-service.ts";
 import { configIdOf } from "../../../src/model/proxy/reload.ts";
@@ -15,14 +14,6 @@ import { LABELS } from "../../../src/model/labels/table.ts";
 import { waitReason } from "../../../src/model/status/reasons.ts";
 
 const DOWN_MS = 8000;
-
-function survivorOf({ cluster, home }: WaitScene): SimMachine {
-  return cluster.machines.find((each) => each !== home)!;
-}
-
-function failures(forms: readonly Form[]): readonly number[] {
-  return forms.flatMap(({ verdict, works, sentMs }) => (verdict === "go" && works ? [] : sentMs));
-}
 
 test.serial("waits: no form fails in a move, a shutdown or a stop-first update", async (t) => {
   const scene = await WaitScene.up();
@@ -69,25 +60,6 @@ test.serial(
     t.true(scene.isAwayOn(survivorOf(scene)));
   },
 );
-
-test.serial("waits: a power cut fails only the forms before the host counts as down", async (t) => {
-  const scene = await WaitScene.up();
-  const leaders: boolean[] = [];
-
-  for (let turn = 0; turn < 5; turn++) {
-    const { home } = scene;
-    leaders.push(scene.cluster.leader === home);
-    let downMs = 0;
-    const forms = await scene.formsDuring(survivorOf(scene), 40_000, async () => {
-      downMs = await scene.cutPower(home);
-    });
-
-    t.true(Math.max(...failures(forms)) < downMs + 100, `${failures(forms).join()} of ${downMs}`);
-    t.true(downMs < NEWS_MS, String(downMs));
-    await scene.volumes.recover(home.name);
-  }
-  t.deepEqual(new Set(leaders), new Set([true, false]));
-});
 
 test.serial("waits: forms keep waiting through an election during the failover", async (t) => {
   const scene = await WaitScene.up();

@@ -41,7 +41,6 @@ function checks(t: ExecutionContext, scene: HostsScene) {
 rigTest(
   "entry enable: replaces only what an admin has seen, follows the routes, and can be undone",
   async (t) => {
-    t.timeout(900_000);
     await using scene = await HostsScene.up({ count: 1 });
     const { expect, records, untilRecord } = checks(t, scene);
     await prepareBuilds(scene, ["bind", "keepalived"]);
