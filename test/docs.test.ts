@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync, statSync } from "node:fs";
 import { posix } from "node:path";
 import test from "ava";
 import { daemonCommand } from "../src/node/config/daemon-options.ts";
@@ -75,16 +75,74 @@ test("docs: every source path that a page names exists", (t) => {
   t.deepEqual(missing, []);
 });
 
-test("docs: each mechanism of the tour is defined in the first file named for it", (t) => {
-  const tour = read("ARCHITECTURE.md")
-    .split(/^## /m)
-    .find((part) => part.startsWith("Tour"));
-  const rows = [...tour!.matchAll(/^\|[^|]+\| `(src\/[^`]+)` +\| `(#?\w+)`/gm)];
+const FOLDER_PAGES = [
+  "src/manager/README.md",
+  ...readdirSync("src/features").map((feature) => `src/features/${feature}/README.md`),
+];
 
-  t.is(rows.length, 69);
-  for (const [, path, name] of rows) {
-    t.regex(read(path!), new RegExp(`(function|class|const|^ ) ${name!}\\b`, "m"), path);
+/** Returns the cells of each row of the page's table with that first heading. */
+function rowsOf(page: string, heading: string): string[][] {
+  const [, table = ""] =
+    new RegExp(`^\\| ${heading} .*\n.*\n((?:\\|.*\n)+)`, "m").exec(read(page)) ?? [];
+  return table
+    .split("\n")
+    .slice(0, -1)
+    .map((line) =>
+      line
+        .split("|")
+        .slice(1, -1)
+        .map((cell) => cell.trim().replaceAll("`", "")),
+    );
+}
+
+test("docs: each mechanism of a tour is defined in its first file, and its next file exists", (t) => {
+  for (const page of ["ARCHITECTURE.md", ...FOLDER_PAGES]) {
+    const rows = rowsOf(page, "mechanism");
+    const locate = (path = ""): string =>
+      path.startsWith("src/") ? path : posix.join(posix.dirname(page), path);
+
+    t.not(rows.length, 0, page);
+    for (const [mechanism, first, name, next] of rows) {
+      const where = `${page}: ${mechanism!}`;
+      t.true(files.includes(locate(next)), where);
+      t.true(
+        new RegExp(`(function|class|const|^ ) ${name!}\\b`, "m").test(read(locate(first))),
+        where,
+      );
+    }
   }
+});
+
+test("docs: ARCHITECTURE.md is under 25 kB, and a folder's README has at most 300 words", (t) => {
+  const wordsOf = (page: string): number => read(page).match(/\S*\w\S*/g)!.length;
+
+  t.true(
+    statSync("ARCHITECTURE.md").size < 25_000,
+    "move a topic to its folder or to docs/internals",
+  );
+  t.deepEqual(
+    FOLDER_PAGES.filter((page) => wordsOf(page) > 300),
+    [],
+  );
+});
+
+test("docs: the leader's README lists every core loop, and decision logic that exists", (t) => {
+  const leader = read("src/manager/leader/leader.ts");
+  const loops = /CORE_LOOPS.*= \[([^\]]+)/.exec(leader)![1]!.match(/\w+/g)!;
+  const fileOf = (loop: string): string | undefined =>
+    new RegExp(`import { ${loop} } from "./(.+)"`).exec(leader)?.[1];
+  const rows = rowsOf("src/manager/leader/README.md", "file");
+  const isModule = (name: string): boolean =>
+    files.some((file) => new RegExp(`^src/(manager/)?${name}[./]`).test(file));
+
+  t.deepEqual(
+    loops.filter((loop) => !rows.some(([file]) => file === fileOf(loop))),
+    [],
+  );
+  t.deepEqual(
+    rows.flatMap(([, , logic]) => logic!.match(/[\w/-]+/g) ?? []).filter((name) => !isModule(name)),
+    [],
+  );
 });
 
 test("docs: the README's times beside Docker's are those of the benchmarks", (t) => {

@@ -117,7 +117,7 @@ test("sentences: only the listed modules search a message", (t) => {
   t.deepEqual(
     found.filter((path) => !listed.includes(path)),
     [],
-    'use a value: see "Status reasons" in ARCHITECTURE.md',
+    'use a value: see "Status reasons" in docs/internals/mixed-releases.md',
   );
   t.deepEqual(
     listed.filter((path) => !found.includes(path)),

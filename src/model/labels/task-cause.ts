@@ -18,6 +18,6 @@ export function withTaskLabel(task: Task, label: string, value: string | undefin
   if (value === undefined) return task;
   const annotations = task.annotations;
   const labels = { ...annotations.labels, [label]: value };
-  // A spread would create a hidden class for each task (ARCHITECTURE.md).
+  // A spread would create a hidden class for each task (docs/internals/performance.md).
   return Object.assign({}, task, { annotations: { ...annotations, labels } });
 }
