@@ -99,23 +99,36 @@ function baseRules(table: string, network: NetworkPlan, brief: boolean): readonl
       (match) =>
         `add rule ${table} postrouting oifname "${network.bridge}" ct status dnat ${match} goto source`,
     ),
-    ...proxyRecoveryRules(table, network.bridge),
+    ...proxyRecoveryRules(table, network.bridge, brief),
   ];
 }
 
 /**
  * When the proxy joins or leaves a network, an engine before 28 may move its default route, and then
  * deletes its conntrack entries. A client's next packet restores one. These rules do so for the proxy's.
+ *
+ * Such an entry has the client as its replying side, so a new SYN from the same port is invalid, and
+ * is not translated. The host would refuse it. It is dropped, and a retry follows the entry's expiry.
  */
-function proxyRecoveryRules(table: string, bridge: string): readonly string[] {
-  const untracked = `iifname "${bridge}" oifname != "${bridge}" tcp flags & syn == 0`;
-  return Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => [
+function proxyRecoveryRules(table: string, bridge: string, brief: boolean): readonly string[] {
+  const restoring = Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => [
     `add set ${table} proxies${family} { type ipv${family}_addr; }`,
-    ...(["http", "https"] as const).map(
-      (name) =>
-        `add rule ${table} postrouting ${ip} saddr @proxies${family} ${untracked} tcp sport ${TARGET_PORTS[name]} masquerade to :${PUBLISHED_PORTS[name]}`,
-    ),
+    ...(["http", "https"] as const).flatMap((name) => {
+      const untracked = `${ip} saddr @proxies${family} iifname "${bridge}" tcp flags & syn == 0 tcp sport ${TARGET_PORTS[name]}`;
+      return [
+        // In both hooks, for the same reason as in the chain `source`.
+        ...(brief ? ["prerouting", "postrouting"] : []).map(
+          (hook) => `add rule ${table} ${hook} ${untracked} jump brief`,
+        ),
+        `add rule ${table} postrouting ${untracked} oifname != "${bridge}" masquerade to :${PUBLISHED_PORTS[name]}`,
+      ];
+    }),
   ]);
+  return [
+    ...restoring,
+    `add chain ${table} input { type filter hook input priority 0; }`,
+    `add rule ${table} input ct state invalid tcp flags & (syn | ack) == syn tcp dport @mesh_tcp drop`,
+  ];
 }
 
 /**
