@@ -201,13 +201,15 @@ rigTest(
 );
 
 rigTest("https: a drained host keeps answering through the other proxies", async (t) => {
+  t.teardown(async () => {
+    await scene.skein("node update --availability active h2");
+  });
   const load = await underLoad(scene.targets(SHOP), async () => {
     await scene.skein("node update --availability drain --wait h2");
     await scene.untilSettled(2);
   });
 
   checkFailures(t, load);
-  await scene.skein("node update --availability active h2");
 });
 
 rigTest(`https: ${ROUTE_COUNT} routes are served, also by Debian's older Caddy`, async (t) => {
