@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ApiServer } from "../../../src/api/server.ts";
 import { Prng } from "../../../src/base/prng.ts";
+import type { Clock } from "../../../src/system/clock.ts";
 import type { Log } from "../../../src/system/log.ts";
 import { realClock } from "../../../src/system/real/clock.ts";
 import { SimEntropy } from "../../simulator/entropy.ts";
@@ -48,10 +49,11 @@ export class ApiScene implements AsyncDisposable {
     log: Log = SILENT_LOG,
     prepare?: (node: SoloNode) => void,
     listenerOptions = "",
+    clock: Clock = realClock,
   ): Promise<ApiScene> {
     const folder = mkdtempSync(join(tmpdir(), "skein-api-"));
     const deps = {
-      clock: realClock,
+      clock,
       entropy: new SimEntropy(new Prng(1)),
       log,
     };

@@ -79,11 +79,12 @@ export function steppingChannel(
   cluster: Pick<SimCluster, "sim" | "managers">,
   queue: SerialQueue,
   channel = cluster.managers[0]!.control(),
+  callMs = CALL_MS,
 ): Channel {
   const step = <T>(call: () => Promise<T>): Promise<T> =>
     queue.run(async () => {
       await untilIdle();
-      await cluster.sim.advance(CALL_MS);
+      await cluster.sim.advance(callMs);
       return cluster.sim.finish(call());
     });
   return {
