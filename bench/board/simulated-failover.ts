@@ -97,8 +97,12 @@ export async function completeFailover(cluster: SimulatedCluster): Promise<void>
 }
 
 export function recordIncident(tx: WriteTx, fields: Partial<model.Incident>): void {
-  const usual = { id: "1", kind: "host", subjectId: "m3", cause: "host3 went down", sites: [SHOP] };
-  INCIDENTS.put(tx, fields.id ?? usual.id, model.makeIncident({ ...usual, ...fields }));
+  const usual = { id: "1", subjectId: "m3", cause: "host3 went down", sites: [SHOP] };
+  INCIDENTS.put(
+    tx,
+    fields.id ?? usual.id,
+    model.makeIncident({ kind: "host", ...usual, ...fields }),
+  );
 }
 
 function specOf(name: string, replicas: number): model.ServiceSpec {

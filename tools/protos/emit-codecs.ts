@@ -1,5 +1,13 @@
 import { emptyOf, isOptional, wrappedScalar } from "./emit-types.ts";
-import { fieldName, isChunk, isIdField, isRequiredField, isWideField, typeName } from "./names.ts";
+import {
+  fieldName,
+  isChunk,
+  isIdField,
+  isRequiredField,
+  isWideField,
+  listedType,
+  typeName,
+} from "./names.ts";
 import type { Definition, Field, Message } from "./schema.ts";
 
 const HEADER = `// Generated from proto/ by tools/protos.ts (npm run protos). Do not edit.
@@ -150,8 +158,9 @@ function readValue(message: string, field: Field): string {
   if (field.typeKind === "message") {
     return `read${typeName(field.type)}(r, rt.readEnd(r), depth + 1)`;
   }
-  // Unknown enum values from newer peers are preserved as numbers.
+  // Unknown enum values and unlisted strings from newer peers are preserved.
   if (field.typeKind === "enum") return `r.int32() as model.${typeName(field.type)}`;
+  if (listedType(message, field) !== undefined) return "r.string() as model.Unlisted";
   if (isIdField(message, field)) return "rt.readId(r)";
   if (isWideField(message, field)) return `rt.readInteger(r, ${field.type === "int64"})`;
   if (field.type === "int64") return "rt.readInt64(r)";

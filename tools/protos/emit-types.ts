@@ -1,8 +1,16 @@
-import { fieldName, isIdField, isRequiredField, isWideField, typeName } from "./names.ts";
+import {
+  fieldName,
+  isIdField,
+  isRequiredField,
+  isWideField,
+  listedType,
+  typeName,
+} from "./names.ts";
 import type { Definition, Enum, Field, Message } from "./schema.ts";
 
 const HEADER = `// Generated from proto/ by tools/protos.ts (npm run protos). Do not edit.
 import type { Integer } from "../../base/integer.ts";
+import type { OrderName } from "../task/order-table.ts";
 `;
 
 /** Emits interfaces, enums and factories. They use no codecs, so pure layers can import them. */
@@ -44,7 +52,9 @@ export function emptyOf(field: Field): string {
     .toUpperCase()}`;
 }
 
-const SHARED = `const NOTHING: readonly never[] = Object.freeze([]);
+const SHARED = `/** An unset field, or a value from a newer peer. The pattern stands for any text, but matches no typo. */
+export type Unlisted = "" | \`(unlisted)\${string}\`;
+const NOTHING: readonly never[] = Object.freeze([]);
 const NO_ENTRIES: Readonly<Record<string, never>> = Object.freeze({});
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 `;
@@ -101,7 +111,8 @@ export function wrappedScalar(field: Field): string | undefined {
 export function tsType(message: string, field: Field): string {
   const single = singleType(message, field);
   if (field.mapKey !== undefined) return `Readonly<Record<string, ${single}>>`;
-  return field.repeated ? `readonly ${single}[]` : single;
+  if (!field.repeated) return single;
+  return single.includes("|") ? `readonly (${single})[]` : `readonly ${single}[]`;
 }
 
 function singleType(message: string, field: Field): string {
@@ -109,7 +120,7 @@ function singleType(message: string, field: Field): string {
   const wrapped = wrappedScalar(field);
   if (wrapped !== undefined) return wrapped;
   if (field.typeKind !== "scalar") return typeName(field.type);
-  if (field.type === "string") return "string";
+  if (field.type === "string") return listedType(message, field) ?? "string";
   if (field.type === "bool") return "boolean";
   if (field.type === "bytes") return "Uint8Array";
   return isIdField(message, field) ? "bigint" : "number";
@@ -119,9 +130,8 @@ function zeroOf(message: string, field: Field): string {
   if (field.mapKey !== undefined) return "NO_ENTRIES";
   if (field.repeated) return "NOTHING";
   if (field.typeKind === "enum") return "0";
+  if (field.type === "string") return '""';
   switch (singleType(message, field)) {
-    case "string":
-      return '""';
     case "boolean":
       return "false";
     case "Uint8Array":

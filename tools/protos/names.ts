@@ -101,6 +101,60 @@ export function isWideField(message: string, field: Field): boolean {
   return WIDE_FIELDS.has(`${message}.${field.name}`);
 }
 
+const POOL_MODES = "auto|manual|history";
+const DIFFERENCES = "contents|metadata";
+const COPY_METHODS = "pause|live|command|off";
+const LEFTOVER_KINDS = "superseded|replaced|surviving|files";
+const CUTOVER_PHASES = "preparing|stopping|moving|starting|done";
+
+/** String fields of `skein.v1` with a fixed set of values. The comments in proto/ explain them. */
+export const LISTED_FIELDS: Readonly<Record<string, string>> = {
+  "AwaitedHome.cause": "stop|outage",
+  "BackupProgress.step":
+    "waiting|preparing|copying|uploading|saved|pruning|verifying|verified|failed|restarting|done",
+  "BackupRecord.method": COPY_METHODS,
+  "ContentCheck.difference": DIFFERENCES,
+  "Conversion.step": "copying|done|possible|missing|prepared",
+  "ConvertRequest.form": "pooled|named|plain|cleared|containers|vacant",
+  "CopySource.method": COPY_METHODS,
+  "Cutover.phase": CUTOVER_PHASES,
+  "DataLoss.cause": "rewind|restore|failover",
+  "Disk.use": "engine|state|volumes|data",
+  "Incident.kind": "host|sick-host|release|service|managers|maintenance",
+  "Leftover.kind": LEFTOVER_KINDS,
+  "NetworkFinding.kind":
+    "network|firewall|subnet|path|mtu|name|virtual address|task|forwarding|listeners|lookup|connection",
+  "PoolNeeds.mode": POOL_MODES,
+  "ProjectLock.cutover": CUTOVER_PHASES,
+  "ProxyStatus.state": "disabled|updating|running|failed",
+  "RemoveLeftoverRequest.kind": LEFTOVER_KINDS,
+  "RestoreProgress.step":
+    "waiting|planned|preparing|copying|switching|restored|skipped|failed|done",
+  "ScalingRecord.obstacle": "maximum|samples",
+  "StackProblem.field": "name|size|ipam|ports|addresses|mode|replicas|networks|role|state|driver",
+  "StackProblem.kind": "networks|secrets|configs|services",
+  "Standby.conflict": "older|diverged",
+  "Standby.mode": POOL_MODES,
+  "StandbyProgress.step": "pooling|copying|replacing",
+  "StandbyStatus.difference": DIFFERENCES,
+  "StandbyStatus.mode": POOL_MODES,
+  "StandbyStatus.state": "missing|copying|current|behind|local",
+  "TaskChange.action": "start|stop|replace|move",
+  "TaskMove.state": "planned|moving|moved|cancelled|failed",
+  "VolumeCopy.role": "home|missing|superseded|other",
+  "VolumeProgress.step":
+    "pulling|stopping|copying|verifying|moved|waiting|drained|checking|evicting|pooling|warning|vacant|occupied|copied",
+  "VolumeSummary.omissions": "sqlite|subvolumes",
+};
+
+/** Returns the union type of a string field's values, or undefined if it may hold any text. */
+export function listedType(message: string, field: Field): string | undefined {
+  const name = `${message}.${field.name}`.replace("skein.v1.", "");
+  if (name === "VolumeOrder.action") return "OrderName | Unlisted";
+  const values = LISTED_FIELDS[name]?.split("|").map((value) => `"${value}"`);
+  return values && [...values, "Unlisted"].join(" | ");
+}
+
 /** The messages of bulk streams. Their bytes are passed on at once, so decoding does not copy them. */
 const CHUNKS = new Set(
   [

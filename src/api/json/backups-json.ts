@@ -7,7 +7,7 @@ import {
   makeEnableBackupsRequest,
 } from "../../model/generated/types.ts";
 import { HIDDEN, always, named, omitEmpty, record, type JsonCodec } from "./codec/json-codec.ts";
-import { count, flag, listOf, text } from "./codec/values.ts";
+import { count, flag, listed, listOf, text } from "./codec/values.ts";
 
 export const epochTime: JsonCodec<number> = {
   schema: text.schema,
@@ -31,7 +31,7 @@ export const backupRecord = named(
   record(makeBackupRecord, {
     name: always("Name", text),
     last: omitEmpty("Last", backupSnapshot),
-    method: omitEmpty("Method", text),
+    method: omitEmpty("Method", listed()),
     omission: omitEmpty("Omission", text),
     parent: omitEmpty("Parent", text),
     isOverdue: omitEmpty("Overdue", flag),
@@ -89,7 +89,7 @@ export const enableBackups = record(makeEnableBackupsRequest, {
 
 export const backupProgress = record(makeBackupProgress, {
   name: always("Name", text),
-  step: always("Step", text),
+  step: always("Step", listed()),
   doneBytes: omitEmpty("Done", count),
   totalBytes: omitEmpty("Total", count),
   snapshot: omitEmpty("Snapshot", backupSnapshot),

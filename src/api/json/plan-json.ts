@@ -7,7 +7,7 @@ import {
   makeDataUse,
 } from "../../model/generated/types.ts";
 import { always, named, omitEmpty, record } from "./codec/json-codec.ts";
-import { flag, listOf, text, uint32 } from "./codec/values.ts";
+import { flag, listed, listOf, text, uint32 } from "./codec/values.ts";
 import { time } from "./time-json.ts";
 
 const fieldChange = named(
@@ -28,7 +28,7 @@ const objectChange = record(makeObjectChange, {
 
 const taskChange = record(makeTaskChange, {
   name: always("Name", text),
-  action: always("Action", text),
+  action: always("Action", listed()),
   from: omitEmpty("From", text),
   to: omitEmpty("To", text),
   reason: omitEmpty("Reason", text),

@@ -3,7 +3,7 @@ import type { Destination } from "../../model/backups/location.ts";
 import type { PointInTime } from "../../model/backups/point-in-time.ts";
 import { backupSnapshot } from "./backups-json.ts";
 import { always, omitEmpty, record } from "./codec/json-codec.ts";
-import { count, flag, listOf, text, textMap } from "./codec/values.ts";
+import { count, flag, listed, listOf, text, textMap } from "./codec/values.ts";
 
 const POINT_IN_TIME = {
   atMs: omitEmpty("AtUnixMs", count),
@@ -34,7 +34,7 @@ export const restoreVolumes = record(makeRestoreVolumesRequest, {
 
 export const restoreProgress = record(makeRestoreProgress, {
   name: always("Name", text),
-  step: always("Step", text),
+  step: always("Step", listed()),
   newerPoolId: omitEmpty("NewerCopy", text),
   snapshot: omitEmpty("Snapshot", backupSnapshot),
   isPoint: omitEmpty("Point", flag),

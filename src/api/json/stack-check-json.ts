@@ -5,7 +5,7 @@ import {
   type StackProblem,
 } from "../../model/generated/types.ts";
 import { always, named, omitEmpty, record, type JsonCodec } from "./codec/json-codec.ts";
-import { listOf, text } from "./codec/values.ts";
+import { listed, listOf, text } from "./codec/values.ts";
 import { networkCreateRequest, type NetworkCreateRequest } from "./network-resource-json.ts";
 import { serviceSpec } from "./service-spec/service-spec-json.ts";
 import { configSpec, secretSpec } from "./stored-data-json.ts";
@@ -28,9 +28,9 @@ export const stackChanges: JsonCodec<StackChanges> = named(
 export const stackProblem: JsonCodec<StackProblem> = named(
   "StackProblem",
   record(makeStackProblem, {
-    kind: always("Kind", text),
+    kind: always("Kind", listed()),
     name: always("Name", text),
-    field: always("Field", text),
+    field: always("Field", listed()),
     message: always("Message", text),
   }),
 );

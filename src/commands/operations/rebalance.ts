@@ -42,7 +42,7 @@ export const rebalance = defineCommand({
       const { Moves: moves, Notes: notes } = await client.get<RebalancePlanJson>(`${PATH}/plan`);
       const tasks = moves.map(({ Name: name, From: from, To: to }) => ({
         name,
-        action: "move",
+        action: "move" as const,
         from,
         to,
         reason: "",

@@ -1,6 +1,9 @@
 // Generated from proto/ by tools/protos.ts (npm run protos). Do not edit.
 import type { Integer } from "../../base/integer.ts";
+import type { OrderName } from "../task/order-table.ts";
 
+/** An unset field, or a value from a newer peer. The pattern stands for any text, but matches no typo. */
+export type Unlisted = "" | `(unlisted)${string}`;
 const NOTHING: readonly never[] = Object.freeze([]);
 const NO_ENTRIES: Readonly<Record<string, never>> = Object.freeze({});
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -540,7 +543,7 @@ export interface BackupRecord {
   readonly pruneError: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly path: string;
-  readonly method: string;
+  readonly method: "pause" | "live" | "command" | "off" | Unlisted;
   readonly seriesId: string;
   readonly nodeId: string;
   readonly warning: string;
@@ -609,7 +612,7 @@ export function makeBackupSnapshots(fields: Partial<BackupSnapshots> = {}): Back
 
 export interface BackupProgress {
   readonly name: string;
-  readonly step: string;
+  readonly step: "waiting" | "preparing" | "copying" | "uploading" | "saved" | "pruning" | "verifying" | "verified" | "failed" | "restarting" | "done" | Unlisted;
   readonly doneBytes: number;
   readonly totalBytes: number;
   readonly snapshot?: BackupSnapshot | undefined;
@@ -734,7 +737,7 @@ export function makeRestoreVolumesRequest(fields: Partial<RestoreVolumesRequest>
 
 export interface RestoreProgress {
   readonly name: string;
-  readonly step: string;
+  readonly step: "waiting" | "planned" | "preparing" | "copying" | "switching" | "restored" | "skipped" | "failed" | "done" | Unlisted;
   readonly snapshot?: BackupSnapshot | undefined;
   readonly hostname: string;
   readonly services: readonly string[];
@@ -780,7 +783,7 @@ export function makeReportLoadResponse(fields: Partial<ReportLoadResponse> = {})
 
 export interface ScalingRecord {
   readonly changes: readonly ScalingChange[];
-  readonly obstacle: string;
+  readonly obstacle: "maximum" | "samples" | Unlisted;
   readonly obstacleDetail: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -918,7 +921,7 @@ export interface TaskMove {
   readonly from: string;
   readonly to: string;
   readonly reason: string;
-  readonly state: string;
+  readonly state: "planned" | "moving" | "moved" | "cancelled" | "failed" | Unlisted;
   readonly error: string;
   readonly atMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -1110,7 +1113,7 @@ export function makeDiskList(fields: Partial<DiskList> = {}): DiskList {
 }
 
 export interface Disk {
-  readonly use: string;
+  readonly use: "engine" | "state" | "volumes" | "data" | Unlisted;
   readonly path: string;
   readonly free: number;
   readonly total: number;
@@ -1593,7 +1596,7 @@ export function makeFieldChange(fields: Partial<FieldChange> = {}): FieldChange 
 
 export interface TaskChange {
   readonly name: string;
-  readonly action: string;
+  readonly action: "start" | "stop" | "replace" | "move" | Unlisted;
   readonly from: string;
   readonly to: string;
   readonly reason: string;
@@ -1897,9 +1900,9 @@ export function makeCheckStackResponse(fields: Partial<CheckStackResponse> = {})
 }
 
 export interface StackProblem {
-  readonly kind: string;
+  readonly kind: "networks" | "secrets" | "configs" | "services" | Unlisted;
   readonly name: string;
-  readonly field: string;
+  readonly field: "name" | "size" | "ipam" | "ports" | "addresses" | "mode" | "replicas" | "networks" | "role" | "state" | "driver" | Unlisted;
   readonly message: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -2110,7 +2113,7 @@ export interface VolumeSummary {
   readonly history?: HistoryStatus | undefined;
   readonly failover?: Failover | undefined;
   readonly openFailovers: readonly Failover[];
-  readonly omissions: readonly string[];
+  readonly omissions: readonly ("sqlite" | "subvolumes" | Unlisted)[];
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -2132,8 +2135,8 @@ export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSu
 }
 
 export interface StandbyStatus {
-  readonly mode: string;
-  readonly state: string;
+  readonly mode: "auto" | "manual" | "history" | Unlisted;
+  readonly state: "missing" | "copying" | "current" | "behind" | "local" | Unlisted;
   readonly nodeId: string;
   readonly hostname: string;
   readonly copiedMs: number;
@@ -2145,7 +2148,7 @@ export interface StandbyStatus {
   readonly homeDamage: string;
   readonly checkedMs: number;
   readonly comparedMs: number;
-  readonly difference: string;
+  readonly difference: "contents" | "metadata" | Unlisted;
   readonly progress?: StandbyProgress | undefined;
   readonly failoverMs: number;
   readonly awaitsGate: boolean;
@@ -2237,7 +2240,7 @@ export function makeSurvivingCopy(fields: Partial<SurvivingCopy> = {}): Survivin
 export interface VolumeCopy {
   readonly nodeId: string;
   readonly hostname: string;
-  readonly role: string;
+  readonly role: "home" | "missing" | "superseded" | "other" | Unlisted;
   readonly size?: VolumeSize | undefined;
   readonly isGuarded: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -2361,7 +2364,7 @@ export function makeListLeftoversResponse(fields: Partial<ListLeftoversResponse>
 }
 
 export interface Leftover {
-  readonly kind: string;
+  readonly kind: "superseded" | "replaced" | "surviving" | "files" | Unlisted;
   readonly name: string;
   readonly nodeId: string;
   readonly hostname: string;
@@ -2389,7 +2392,7 @@ export function makeLeftover(fields: Partial<Leftover> = {}): Leftover {
 }
 
 export interface RemoveLeftoverRequest {
-  readonly kind: string;
+  readonly kind: "superseded" | "replaced" | "surviving" | "files" | Unlisted;
   readonly name: string;
   readonly nodeId: string;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
@@ -2443,7 +2446,7 @@ export function makeDrainVolumesRequest(fields: Partial<DrainVolumesRequest> = {
 }
 
 export interface VolumeProgress {
-  readonly step: string;
+  readonly step: "pulling" | "stopping" | "copying" | "verifying" | "moved" | "waiting" | "drained" | "checking" | "evicting" | "pooling" | "warning" | "vacant" | "occupied" | "copied" | Unlisted;
   readonly volumes: readonly string[];
   readonly services: readonly string[];
   readonly source: string;
@@ -2511,7 +2514,7 @@ export interface ConvertRequest {
   readonly nodeId: string;
   readonly path: string;
   readonly check: boolean;
-  readonly form: string;
+  readonly form: "pooled" | "named" | "plain" | "cleared" | "containers" | "vacant" | Unlisted;
   readonly target: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly containers: readonly ComposeContainer[];
@@ -2561,7 +2564,7 @@ export function makeComposeContainer(fields: Partial<ComposeContainer> = {}): Co
 }
 
 export interface Conversion {
-  readonly step: string;
+  readonly step: "copying" | "done" | "possible" | "missing" | "prepared" | Unlisted;
   readonly volume: string;
   readonly copiedBytes: number;
   readonly totalBytes: number;
@@ -2664,7 +2667,7 @@ export function makeListenVolumeOrdersRequest(fields: Partial<ListenVolumeOrders
 
 export interface VolumeOrder {
   readonly id: string;
-  readonly action: string;
+  readonly action: OrderName | Unlisted;
   readonly names: readonly string[];
   readonly verify: boolean;
   readonly live: boolean;
@@ -2887,7 +2890,7 @@ export function makePoolFacts(fields: Partial<PoolFacts> = {}): PoolFacts {
 
 export interface CopySource {
   readonly name: string;
-  readonly method: string;
+  readonly method: "pause" | "live" | "command" | "off" | Unlisted;
   readonly pauseLimitMs: number;
   readonly command: string;
   readonly serviceId: string;
@@ -3161,7 +3164,7 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
 export interface DataLoss {
   readonly fromMs: number;
   readonly toMs: number;
-  readonly cause: string;
+  readonly cause: "rewind" | "restore" | "failover" | Unlisted;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -3189,8 +3192,8 @@ export interface Standby {
   readonly errorStep: string;
   readonly spaceWarning: string;
   readonly failoverObstacle: string;
-  readonly mode: string;
-  readonly conflict: string;
+  readonly mode: "auto" | "manual" | "history" | Unlisted;
+  readonly conflict: "older" | "diverged" | Unlisted;
   readonly hasUncheckedStart: boolean;
   readonly homeCheck?: PoolCheck | undefined;
   readonly copyCheck?: PoolCheck | undefined;
@@ -3248,7 +3251,7 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
 
 export interface ContentCheck {
   readonly atMs: number;
-  readonly difference: string;
+  readonly difference: "contents" | "metadata" | Unlisted;
   readonly followsRenewal: boolean;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -3265,7 +3268,7 @@ export function makeContentCheck(fields: Partial<ContentCheck> = {}): ContentChe
 }
 
 export interface StandbyProgress {
-  readonly step: string;
+  readonly step: "pooling" | "copying" | "replacing" | Unlisted;
   readonly bytes: number;
   readonly totalBytes: number;
   readonly hostname: string;
@@ -3354,7 +3357,7 @@ export function makePoolCheck(fields: Partial<PoolCheck> = {}): PoolCheck {
 }
 
 export interface AwaitedHome {
-  readonly cause: string;
+  readonly cause: "stop" | "outage" | Unlisted;
   readonly sinceMs: number;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
@@ -3795,7 +3798,7 @@ export function makeLogPurge(fields: Partial<LogPurge> = {}): LogPurge {
 
 export interface Incident {
   readonly id: string;
-  readonly kind: string;
+  readonly kind: "host" | "sick-host" | "release" | "service" | "managers" | "maintenance" | Unlisted;
   readonly subjectId: string;
   readonly startMs: number;
   readonly endMs: number;
@@ -4936,7 +4939,7 @@ export function makeNodeFindings(fields: Partial<NodeFindings> = {}): NodeFindin
 }
 
 export interface NetworkFinding {
-  readonly kind: string;
+  readonly kind: "network" | "firewall" | "subnet" | "path" | "mtu" | "name" | "virtual address" | "task" | "forwarding" | "listeners" | "lookup" | "connection" | Unlisted;
   readonly subject: string;
   readonly ok: boolean;
   readonly detail: string;
@@ -5173,7 +5176,7 @@ export interface Cutover {
   readonly dependencies: readonly ReleaseDependency[];
   readonly id: string;
   readonly caller: Readonly<Record<string, string>>;
-  readonly phase: string;
+  readonly phase: "preparing" | "stopping" | "moving" | "starting" | "done" | Unlisted;
   readonly updatedMs: number;
   readonly obstacle: string;
   readonly error: string;
@@ -5435,7 +5438,7 @@ export function makePendingChange(fields: Partial<PendingChange> = {}): PendingC
 }
 
 export interface PoolNeeds {
-  readonly mode: string;
+  readonly mode: "auto" | "manual" | "history" | Unlisted;
   readonly volumes: readonly string[];
   readonly constraints: readonly string[];
   readonly nanoCpus: number;
@@ -5467,7 +5470,7 @@ export interface ProjectLock {
   readonly release: number;
   readonly isTaken: boolean;
   readonly point?: ReleasePoint | undefined;
-  readonly cutover: string;
+  readonly cutover: "preparing" | "stopping" | "moving" | "starting" | "done" | Unlisted;
   /** Unknown fields from a newer peer, preserved for re-encoding. */
   readonly unknownFields?: Uint8Array | undefined;
 }
@@ -5843,7 +5846,7 @@ export function makeProxyStatusRequest(fields: Partial<ProxyStatusRequest> = {})
 }
 
 export interface ProxyStatus {
-  readonly state: string;
+  readonly state: "disabled" | "updating" | "running" | "failed" | Unlisted;
   readonly summary: string;
   readonly routes: readonly RouteStatus[];
   readonly problems: readonly ProxyProblem[];

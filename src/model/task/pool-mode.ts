@@ -1,12 +1,12 @@
-import type { Task } from "../generated/types.ts";
+import type { Standby, Task } from "../generated/types.ts";
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { wantsPool } from "./history.ts";
 
 /** The strongest first. With "history", the volumes have a pool but no standby. */
-export const POOL_MODES: readonly string[] = ["auto", "manual", "history"];
+export const POOL_MODES: readonly Standby["mode"][] = ["auto", "manual", "history"];
 
-export function poolModeOf(labels: Labels | undefined): string | undefined {
+export function poolModeOf(labels: Labels | undefined): Standby["mode"] | undefined {
   return LABELS.standby.read(labels) ?? (wantsPool(labels) ? "history" : undefined);
 }
 

@@ -1,7 +1,8 @@
 import { realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { OperationalError } from "../../base/errors.ts";
-import type { VolumeReply } from "../../model/generated/types.ts";
+import type { VolumeReply, VolumeOrder } from "../../model/generated/types.ts";
+import type { BackupOrderName } from "../../model/task/order-table.ts";
 import { BACKUP_CACHE } from "../state/state-directory.ts";
 import type { OrderCall } from "../../worker/agent/volumes/carry-out.ts";
 import { Restic } from "../../features/backups/node/restic/restic.ts";
@@ -15,7 +16,8 @@ export function carryOutBackup(
   stateDirectory: string,
 ): AsyncIterable<Partial<VolumeReply>> {
   const cacheDirectory = join(stateDirectory, BACKUP_CACHE);
-  switch (call.order.action) {
+  const { action } = call.order;
+  switch (action) {
     case "backup":
       return backUpVolumes(call, async (access, path, options, signal) => {
         // Restic would save a symbolic link instead of its target.
@@ -37,9 +39,7 @@ export function carryOutBackup(
         ),
       );
     default:
-      throw new OperationalError(
-        "unimplemented",
-        `it cannot ${call.order.action} volumes: upgrade it`,
-      );
+      action satisfies Exclude<VolumeOrder["action"], BackupOrderName>;
+      throw new OperationalError("unimplemented", `it cannot ${action} volumes: upgrade it`);
   }
 }

@@ -1813,7 +1813,7 @@ export function readBackupRecord(r: Reader, end: number, depth: number): model.B
       }
       case 15: {
         rt.checkWire(tag, 2);
-        method = r.string();
+        method = r.string() as model.Unlisted;
         break;
       }
       case 16: {
@@ -2022,7 +2022,7 @@ export function readBackupProgress(r: Reader, end: number, depth: number): model
       }
       case 2: {
         rt.checkWire(tag, 2);
-        step = r.string();
+        step = r.string() as model.Unlisted;
         break;
       }
       case 3: {
@@ -2553,7 +2553,7 @@ export function readRestoreProgress(r: Reader, end: number, depth: number): mode
       }
       case 2: {
         rt.checkWire(tag, 2);
-        step = r.string();
+        step = r.string() as model.Unlisted;
         break;
       }
       case 3: {
@@ -2688,7 +2688,7 @@ export function readScalingRecord(r: Reader, end: number, depth: number): model.
       }
       case 2: {
         rt.checkWire(tag, 2);
-        obstacle = r.string();
+        obstacle = r.string() as model.Unlisted;
         break;
       }
       case 3: {
@@ -3158,7 +3158,7 @@ export function readTaskMove(r: Reader, end: number, depth: number): model.TaskM
       }
       case 9: {
         rt.checkWire(tag, 2);
-        state = r.string();
+        state = r.string() as model.Unlisted;
         break;
       }
       case 10: {
@@ -3805,7 +3805,7 @@ export function readDisk(r: Reader, end: number, depth: number): model.Disk {
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        use = r.string();
+        use = r.string() as model.Unlisted;
         break;
       }
       case 2: {
@@ -5457,7 +5457,7 @@ export function readTaskChange(r: Reader, end: number, depth: number): model.Tas
       }
       case 2: {
         rt.checkWire(tag, 2);
-        action = r.string();
+        action = r.string() as model.Unlisted;
         break;
       }
       case 3: {
@@ -6348,7 +6348,7 @@ export function readStackProblem(r: Reader, end: number, depth: number): model.S
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        kind = r.string();
+        kind = r.string() as model.Unlisted;
         break;
       }
       case 2: {
@@ -6358,7 +6358,7 @@ export function readStackProblem(r: Reader, end: number, depth: number): model.S
       }
       case 3: {
         rt.checkWire(tag, 2);
-        field = r.string();
+        field = r.string() as model.Unlisted;
         break;
       }
       case 4: {
@@ -7025,7 +7025,7 @@ export function readVolumeSummary(r: Reader, end: number, depth: number): model.
       }
       case 60: {
         rt.checkWire(tag, 2);
-        (omissions = rt.grown(omissions)).push(r.string());
+        (omissions = rt.grown(omissions)).push(r.string() as model.Unlisted);
         break;
       }
       default:
@@ -7158,12 +7158,12 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        mode = r.string();
+        mode = r.string() as model.Unlisted;
         break;
       }
       case 2: {
         rt.checkWire(tag, 2);
-        state = r.string();
+        state = r.string() as model.Unlisted;
         break;
       }
       case 3: {
@@ -7223,7 +7223,7 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
       }
       case 121: {
         rt.checkWire(tag, 2);
-        difference = r.string();
+        difference = r.string() as model.Unlisted;
         break;
       }
       case 80: {
@@ -7511,7 +7511,7 @@ export function readVolumeCopy(r: Reader, end: number, depth: number): model.Vol
       }
       case 3: {
         rt.checkWire(tag, 2);
-        role = r.string();
+        role = r.string() as model.Unlisted;
         break;
       }
       case 4: {
@@ -7885,7 +7885,7 @@ export function readLeftover(r: Reader, end: number, depth: number): model.Lefto
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        kind = r.string();
+        kind = r.string() as model.Unlisted;
         break;
       }
       case 2: {
@@ -7973,7 +7973,7 @@ export function readRemoveLeftoverRequest(r: Reader, end: number, depth: number)
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        kind = r.string();
+        kind = r.string() as model.Unlisted;
         break;
       }
       case 2: {
@@ -8192,7 +8192,7 @@ export function readVolumeProgress(r: Reader, end: number, depth: number): model
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        step = r.string();
+        step = r.string() as model.Unlisted;
         break;
       }
       case 2: {
@@ -8473,7 +8473,7 @@ export function readConvertRequest(r: Reader, end: number, depth: number): model
       }
       case 5: {
         rt.checkWire(tag, 2);
-        form = r.string();
+        form = r.string() as model.Unlisted;
         break;
       }
       case 6: {
@@ -8664,7 +8664,7 @@ export function readConversion(r: Reader, end: number, depth: number): model.Con
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        step = r.string();
+        step = r.string() as model.Unlisted;
         break;
       }
       case 2: {
@@ -9083,7 +9083,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
       }
       case 2: {
         rt.checkWire(tag, 2);
-        action = r.string();
+        action = r.string() as model.Unlisted;
         break;
       }
       case 3: {
@@ -10000,7 +10000,7 @@ export function readCopySource(r: Reader, end: number, depth: number): model.Cop
       }
       case 2: {
         rt.checkWire(tag, 2);
-        method = r.string();
+        method = r.string() as model.Unlisted;
         break;
       }
       case 3: {
@@ -11057,7 +11057,7 @@ export function readDataLoss(r: Reader, end: number, depth: number): model.DataL
       }
       case 3: {
         rt.checkWire(tag, 2);
-        cause = r.string();
+        cause = r.string() as model.Unlisted;
         break;
       }
       default:
@@ -11305,12 +11305,12 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
       }
       case 11: {
         rt.checkWire(tag, 2);
-        mode = r.string();
+        mode = r.string() as model.Unlisted;
         break;
       }
       case 20: {
         rt.checkWire(tag, 2);
-        conflict = r.string();
+        conflict = r.string() as model.Unlisted;
         break;
       }
       case 21: {
@@ -11476,7 +11476,7 @@ export function readContentCheck(r: Reader, end: number, depth: number): model.C
       }
       case 2: {
         rt.checkWire(tag, 2);
-        difference = r.string();
+        difference = r.string() as model.Unlisted;
         break;
       }
       case 3: {
@@ -11534,7 +11534,7 @@ export function readStandbyProgress(r: Reader, end: number, depth: number): mode
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        step = r.string();
+        step = r.string() as model.Unlisted;
         break;
       }
       case 2: {
@@ -11855,7 +11855,7 @@ export function readAwaitedHome(r: Reader, end: number, depth: number): model.Aw
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        cause = r.string();
+        cause = r.string() as model.Unlisted;
         break;
       }
       case 2: {
@@ -13307,7 +13307,7 @@ export function readIncident(r: Reader, end: number, depth: number): model.Incid
       }
       case 2: {
         rt.checkWire(tag, 2);
-        kind = r.string();
+        kind = r.string() as model.Unlisted;
         break;
       }
       case 3: {
@@ -17114,7 +17114,7 @@ export function readNetworkFinding(r: Reader, end: number, depth: number): model
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        kind = r.string();
+        kind = r.string() as model.Unlisted;
         break;
       }
       case 2: {
@@ -17939,7 +17939,7 @@ export function readCutover(r: Reader, end: number, depth: number): model.Cutove
       }
       case 7: {
         rt.checkWire(tag, 2);
-        phase = r.string();
+        phase = r.string() as model.Unlisted;
         break;
       }
       case 8: {
@@ -18948,7 +18948,7 @@ export function readPoolNeeds(r: Reader, end: number, depth: number): model.Pool
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        mode = r.string();
+        mode = r.string() as model.Unlisted;
         break;
       }
       case 2: {
@@ -19108,7 +19108,7 @@ export function readProjectLock(r: Reader, end: number, depth: number): model.Pr
       }
       case 91: {
         rt.checkWire(tag, 2);
-        cutover = r.string();
+        cutover = r.string() as model.Unlisted;
         break;
       }
       default:
@@ -20376,7 +20376,7 @@ export function readProxyStatus(r: Reader, end: number, depth: number): model.Pr
     switch (tag >>> 3) {
       case 1: {
         rt.checkWire(tag, 2);
-        state = r.string();
+        state = r.string() as model.Unlisted;
         break;
       }
       case 2: {

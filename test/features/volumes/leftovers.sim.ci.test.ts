@@ -1,6 +1,6 @@
 import test from "ava";
 import { messageOf } from "../../../src/base/errors.ts";
-import { makeReplicatedJob } from "../../../src/model/generated/types.ts";
+import { makeReplicatedJob, type Leftover } from "../../../src/model/generated/types.ts";
 import { MOVED_LINK } from "../../../src/model/task/origins.ts";
 import { VolumesService } from "../../../src/wire/generated/services.ts";
 import { mounting } from "../../support/volumes.ts";
@@ -42,7 +42,7 @@ test.serial("leftovers: the command asks, and deletes all but a last copy", asyn
 test.serial("leftovers: the leader keeps one whose home was lost after the listing", async (t) => {
   const scene = await withLeftovers();
   const { sim, operator } = scene.cluster;
-  const remove = (kind: string, name: string, host: string): Promise<unknown> =>
+  const remove = (kind: Leftover["kind"], name: string, host: string): Promise<unknown> =>
     sim.finish(
       operator
         .call(VolumesService.RemoveLeftover, { kind, name, nodeId: scene.idOf(host) })

@@ -20,6 +20,9 @@ export const text: JsonCodec<string> = {
   schema: () => ({ type: "string" }),
 };
 
+/** Text for a field whose type lists its values. Other values pass too, as on the wire. */
+export const listed = <T extends string>(): JsonCodec<T> => text as JsonCodec<T>;
+
 export const flag: JsonCodec<boolean> = {
   read: (value, path) => (typeof value === "boolean" ? value : refuseKind(value, path, "bool")),
   write: (value) => value,

@@ -59,7 +59,7 @@ export async function saveVolumes(
       names.flatMap((name) => innerDirectories(volumeView(tx), name)),
     );
     const order = {
-      action: "backup",
+      action: "backup" as const,
       names,
       sources,
       backup: makeBackupOrder({ repositories, identities, timeMs, tags, innerNames }),

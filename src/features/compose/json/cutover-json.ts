@@ -1,5 +1,13 @@
 import { HIDDEN, always, named, omitEmpty, record } from "../../../api/json/codec/json-codec.ts";
-import { count, flag, listOf, text, textMap, uint32 } from "../../../api/json/codec/values.ts";
+import {
+  count,
+  flag,
+  listed,
+  listOf,
+  text,
+  textMap,
+  uint32,
+} from "../../../api/json/codec/values.ts";
 import { serviceSpec } from "../../../api/json/service-spec/service-spec-json.ts";
 import {
   makeConvertRequest,
@@ -36,7 +44,7 @@ const convert = record(makeConvertRequest, {
   nodeId: always("NodeID", text),
   path: always("Path", text),
   check: HIDDEN,
-  form: omitEmpty("Form", text),
+  form: omitEmpty("Form", listed()),
   target: omitEmpty("Target", text),
   labels: omitEmpty("Labels", textMap),
   containers: omitEmpty("Containers", listOf(container)),
@@ -75,7 +83,7 @@ export const cutoverJson = named(
     isHeld: omitEmpty("Held", flag),
     id: omitEmpty("ID", text),
     caller: HIDDEN,
-    phase: omitEmpty("Phase", text),
+    phase: omitEmpty("Phase", listed()),
     updatedMs: HIDDEN,
     obstacle: omitEmpty("Obstacle", text),
     error: omitEmpty("Error", text),

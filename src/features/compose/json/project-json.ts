@@ -3,6 +3,7 @@ import {
   choice,
   count,
   flag,
+  listed,
   listOf,
   text,
   textMap,
@@ -76,7 +77,7 @@ const removedService = record(makeRemovedService, {
 });
 
 const poolNeeds = record(makePoolNeeds, {
-  mode: always("Mode", text),
+  mode: always("Mode", listed()),
   volumes: always("Volumes", listOf(text)),
   constraints: always("Constraints", listOf(text)),
   nanoCpus: always("NanoCPUs", count),
@@ -120,7 +121,7 @@ const lock = record(makeProjectLock, {
   release: HIDDEN,
   point: HIDDEN,
   isTaken: HIDDEN,
-  cutover: omitEmpty("Cutover", text),
+  cutover: omitEmpty("Cutover", listed()),
 });
 
 const releasePoint = record(makeReleasePoint, {

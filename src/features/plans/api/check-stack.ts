@@ -48,7 +48,7 @@ function withLargestField(problem: StackProblem, services: readonly ServiceSpec[
 
 /** Runs the checks that precede the call to the leader when a network is created. */
 function networkProblems(network: NetworkCreateRequest): readonly StackProblem[] {
-  const problem = { kind: "networks", name: network.name };
+  const problem = { kind: "networks", name: network.name } as const;
   if (!isSwarmScoped(network)) {
     return [
       {

@@ -31,14 +31,14 @@ export function isContentCheckDue(latest: ContentCheck | undefined, nowMs: numbe
   return !latest?.atMs || Math.abs(nowMs - latest.atMs) >= INTERVAL_MS;
 }
 
-export function differenceOf(left: Digests, right: Digests): "contents" | "metadata" | "" {
+export function differenceOf(left: Digests, right: Digests): ContentCheck["difference"] {
   if (left.contentsDigest !== right.contentsDigest) return "contents";
   return left.metadataDigest === right.metadataDigest ? "" : "metadata";
 }
 
 export function afterCheck(
   latest: ContentCheck | undefined,
-  difference: string,
+  difference: ContentCheck["difference"],
   atMs: number,
 ): ContentCheck {
   return { atMs, difference, followsRenewal: latest?.atMs === 0 && latest.followsRenewal };

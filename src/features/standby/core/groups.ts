@@ -27,7 +27,7 @@ export interface StandbyGroup {
   readonly services: readonly Service[];
   readonly uses: readonly VolumeUse[];
   /** One of `POOL_MODES`, or undefined if the services want no pool. Without services, the recorded mode stays. */
-  readonly mode: string | undefined;
+  readonly mode: Standby["mode"] | undefined;
   /** The group's pool on its home, or "". */
   readonly poolId: string;
   /** Those of `names` that are not in that pool. */
@@ -172,11 +172,11 @@ function holdsData(view: VolumeView, nodeId: string, name: string): boolean {
   return isCreated === true && !isAnchor(name);
 }
 
-function keptModeOf(view: VolumeView, members: Members): string | undefined {
+function keptModeOf(view: VolumeView, members: Members): StandbyGroup["mode"] {
   return modeOf(members.services) ?? (guardsPoints(view, members) ? "history" : undefined);
 }
 
-function modeOf(services: readonly Service[]): string | undefined {
+function modeOf(services: readonly Service[]): StandbyGroup["mode"] {
   const modes = services.flatMap(({ spec }) =>
     spec.replicated ? (poolModeOf(spec.annotations.labels) ?? []) : [],
   );

@@ -25,7 +25,7 @@ export function currentRecord(
     !isUp(view.nodes.get(group.homeId)) || group.names.some((name) => isLost(view, name));
   const pause = group.refusal ?? pauseOf(view, group.strays.length > 0 ? group : record);
   const judged = isComplete ? withoutFailure(record) : record;
-  const next = {
+  const next: Standby = {
     ...(pause === undefined ? judged : failed(record, "copy", pause)),
     mode,
     // A home that names another record has changed since the snapshot, as in a restore.

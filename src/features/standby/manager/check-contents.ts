@@ -17,7 +17,7 @@ export async function checkContents(
   const { record, node: standby } = standbyOf(call, group);
   const digests: Digests[] = [];
   const read = async (node: Node, id: string, signal: AbortSignal): Promise<void> => {
-    const order = poolOrder("check", { id, snapshot: record.snapshot, isUrgent });
+    const order = poolOrder("pool-check", { id, snapshot: record.snapshot, isUrgent });
     const [reply] = await call.relay.call(node, order, signal);
     digests.push(reply?.pool?.contentsDigest ? reply.pool : noFacts(node));
   };

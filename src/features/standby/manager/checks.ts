@@ -129,7 +129,8 @@ export async function checkPool(
   { field, node, poolId: id }: Side,
   isUrgent: boolean,
 ): Promise<void> {
-  const [reply] = await call.relay.call(node, poolOrder("check", { id, isUrgent }), call.signal);
+  const order = poolOrder("pool-check", { id, isUrgent });
+  const [reply] = await call.relay.call(node, order, call.signal);
   const damage = shortened((reply?.pool ?? noFacts(node)).damage, MAX_TEXT_CHARS);
   const check = { atMs: Math.floor(call.clock.wallMs()), damage };
   await call.update((tx) => observe(tx, sameGroup(tx, group).record, { [field]: check }));

@@ -147,7 +147,7 @@ export async function appoint(
     const record = draftOn(node);
     await call.besideRounds(() =>
       unlessStalled(call, node, RESERVE_MS, (signal) =>
-        call.relay.call(node, poolOrder("reserve", { id, bytes }), signal),
+        call.relay.call(node, poolOrder("pool-reserve", { id, bytes }), signal),
       ).catch((error: unknown) => {
         onStandbyFault(error);
         throw error;

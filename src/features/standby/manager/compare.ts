@@ -28,7 +28,7 @@ export async function describePool(
 ): Promise<PoolFacts | undefined> {
   if (!hasFeature(node, FEATURES.copyMarks)) return undefined;
   const [reply] = await unlessStalled(call, node, limitMs, (signal) =>
-    call.relay.call(node, poolOrder("describe", { id }), signal),
+    call.relay.call(node, poolOrder("pool-describe", { id }), signal),
   );
   const facts = reply?.pool ?? noFacts(node);
   return facts.snapshot === "" || isSnapshotName(facts.snapshot) ? facts : noFacts(node);
@@ -102,7 +102,8 @@ async function hasLeftPool(
 ): Promise<boolean> {
   if (!record?.snapshot || copy?.isLost === true) return true;
   if (!hasFeature(home, FEATURES.copyMarks)) return false;
-  const [reply] = await call.relay.call(home, poolOrder("describe", {}, record.names), call.signal);
+  const order = poolOrder("pool-describe", {}, record.names);
+  const [reply] = await call.relay.call(home, order, call.signal);
   return (reply?.pool?.relocatedMs ?? 0) > record.copiedMs;
 }
 

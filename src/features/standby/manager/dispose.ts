@@ -34,7 +34,7 @@ export async function disposeOfCopy(call: CommandCall, record: Standby): Promise
       call.log.warn("kept a former standby's copy", { volume, nodeId, reason });
     } else if (action === "delete") {
       await call.update((tx) => changeRecord(tx, record, (each) => condemned(each, reason)));
-      await call.relay.call(node, poolOrder("discard", { id: poolId }), call.signal);
+      await call.relay.call(node, poolOrder("pool-discard", { id: poolId }), call.signal);
     }
     if (action !== "delete" && record.deletionReason !== "")
       await call.update((tx) => changeRecord(tx, record, (each) => condemned(each, "")));

@@ -23,7 +23,7 @@ export async function evictReplaced(
   try {
     await locks.whileLocked(names, signal, async () => {
       const permission = [makeVolumeChunk({ isEnd: true })];
-      await relay.call(home, poolOrder("relocate", { id: "" }, names), signal, permission);
+      await relay.call(home, poolOrder("pool-relocate", { id: "" }, names), signal, permission);
       await untilInventory(call, home, (view) => evictedNames(view, group).length === 0);
     });
   } catch (error) {

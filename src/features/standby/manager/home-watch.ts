@@ -45,7 +45,7 @@ export class HomeWatch {
       (id) => !this.#isBack(id),
     );
     if (ids.length === 0) return;
-    const awaited = { cause: "outage", sinceMs: Math.floor(term.clock.wallMs()) };
+    const awaited = { cause: "outage", sinceMs: Math.floor(term.clock.wallMs()) } as const;
     const backoff = (error: unknown): number | undefined =>
       error instanceof OperationalError ? POLL_MS : undefined;
     await retry({ ...term, backoff }, () =>

@@ -44,7 +44,8 @@ export async function confirmCopy(
   const identities = call.store.view((tx) =>
     names.map((name) => recordedIdentity(VOLUME_HOMES.get(tx, name))),
   );
-  const order = poolOrder("confirm", { ...homePool(group), base: snapshot, identities }, names);
+  const pool = { ...homePool(group), base: snapshot, identities };
+  const order = poolOrder("pool-confirm", pool, names);
   const facts = (await call.relay.call(home, order, call.signal))[0]?.pool;
   if (facts?.snapshot !== snapshot) return false;
   const spaceWarning = spaceWarningOf(facts, copy, node);

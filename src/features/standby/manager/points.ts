@@ -129,7 +129,7 @@ export async function orderPoints(
   limitMs = STALL_MS,
 ): Promise<PoolFacts> {
   const [reply] = await unlessStalled(call, node, limitMs, (signal) =>
-    call.relay.call(node, poolOrder("points", { ...order, id: poolId }), signal),
+    call.relay.call(node, poolOrder("pool-points", { ...order, id: poolId }), signal),
   );
   const facts = reply?.pool ?? noFacts(node);
   const valid = facts.points.filter(

@@ -116,7 +116,7 @@ export async function makeWay(call: CommandCall, group: StandbyGroup): Promise<v
     group.names.filter((name) => isInTheWay(volumeView(tx), name)),
   );
   if (names.length > 0) {
-    const order = poolOrder("vacate", { id: record.poolId }, names);
+    const order = poolOrder("pool-vacate", { id: record.poolId }, names);
     await unlessStalled(call, node, OPEN_MS, (signal) => call.relay.call(node, order, signal));
     await untilListed(call, node, names, "gone");
   }
@@ -139,7 +139,8 @@ export async function openCopy(
   group: StandbyGroup,
 ): Promise<Pick<Standby, "snapshot" | "copiedMs">> {
   const { record, node } = standbyOf(call, group);
-  const order = poolOrder("promote", { id: record.poolId, base: record.snapshot }, group.names);
+  const pool = { id: record.poolId, base: record.snapshot };
+  const order = poolOrder("pool-promote", pool, group.names);
   const replies = await unlessStalled(call, node, OPEN_MS, (signal) =>
     call.relay.call(node, order, signal),
   );

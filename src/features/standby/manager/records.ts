@@ -11,6 +11,7 @@ import {
 import { recordHome } from "../../../manager/volumes/locks.ts";
 import { STANDBYS, VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import { type Standby, type TaskLease } from "../../../model/generated/types.ts";
+import { orderRow } from "../../../model/task/order-table.ts";
 import { newId } from "../../../system/entropy.ts";
 import { groupWith, type StandbyGroup } from "../core/groups.ts";
 import { currentRecord } from "../core/record.ts";
@@ -19,15 +20,6 @@ import type { HomeContact } from "../core/write-times.ts";
 import { leasesOf } from "../../../manager/replicated-store/records/lease-records.ts";
 import type { StandbyCall } from "./standby-call.ts";
 import { withMount } from "../../../manager/volumes/core/confirmations.ts";
-
-/** A long wait for one of these does not show that the pool hangs. */
-const SLOW_ACTIONS = [
-  "pool-check",
-  "pool-fill",
-  "pool-points",
-  "pool-send-point",
-  "pool-receive-point",
-];
 
 type Deps = Pick<StandbyCall, "clock" | "entropy" | "relay" | "progress" | "fills">;
 
@@ -39,7 +31,7 @@ function contactOf(
   const isConnected = relay.calls.isListening(group.homeId);
   const poolWaitMs = relay.waitedMs(
     group.homeId,
-    ({ action, pool }) => pool?.id === group.poolId && !SLOW_ACTIONS.includes(action),
+    ({ action, pool }) => pool?.id === group.poolId && !orderRow(action).isSlow,
   );
   const [step = fills.get(group.poolId)?.progress] = group.names.flatMap(
     (name) => progress.get(name) ?? [],

@@ -111,7 +111,7 @@ async function capture(
   const orders = [...homes.values()].map((node) => (parent: AbortSignal) => {
     const own = groups.filter(({ homeId }) => homeId === node.id);
     const order = {
-      ...poolOrder("capture", { point, poolIds: own.map(({ poolId }) => poolId) }),
+      ...poolOrder("pool-capture", { point, poolIds: own.map(({ poolId }) => poolId) }),
       sources: groups.length > 1 ? own.flatMap(pausedSources) : [],
     };
     return unlessStalled({ ...call, signal: parent }, node, CAPTURE_MS, async (signal) => {

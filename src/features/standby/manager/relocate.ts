@@ -67,7 +67,7 @@ export async function relocate(
   await requireCurrentHome(call, group);
   const reportPools = watchPools(call, home.id, names);
   await withProgress(call, group, "pooling", 0, async () => {
-    await relay.call(home, poolOrder("relocate", { id }, names), signal, permission());
+    await relay.call(home, poolOrder("pool-relocate", { id }, names), signal, permission());
     await untilInventory(call, home, (view) =>
       names.every(
         (name) =>

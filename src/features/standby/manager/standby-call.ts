@@ -11,6 +11,7 @@ import {
 } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { displayName } from "../../../model/node/node-name.ts";
+import type { PoolOrderName } from "../../../model/task/order-table.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { OrderRequest } from "../../volumes/manager/order-relay.ts";
 import type { StandbyGroup } from "../core/groups.ts";
@@ -48,11 +49,11 @@ export interface StandbyTarget {
 export type LeaseTimer = Pick<Leases, "remainingMs">;
 
 export function poolOrder(
-  action: string,
+  action: PoolOrderName,
   pool: Partial<PoolOrder>,
   names: readonly string[] = [],
 ): OrderRequest {
-  return { action: `pool-${action}`, names, pool: makePoolOrder(pool) };
+  return { action, names, pool: makePoolOrder(pool) };
 }
 
 /** Returns the ID of the home's pool, and the size that its services have set. */
@@ -77,7 +78,8 @@ export function standbyOf({ store }: CommandCall, { record }: StandbyGroup): Sta
 
 export async function measurePool(call: CommandCall, group: StandbyGroup): Promise<PoolFacts> {
   const home = homeNodeOf(call, group);
-  const [reply] = await call.relay.call(home, poolOrder("measure", homePool(group)), call.signal);
+  const order = poolOrder("pool-measure", homePool(group));
+  const [reply] = await call.relay.call(home, order, call.signal);
   return reply?.pool ?? noFacts(home);
 }
 

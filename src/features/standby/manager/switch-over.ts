@@ -213,7 +213,7 @@ export async function demote(
   { poolId, snapshot }: Standby,
   names: readonly string[],
 ): Promise<void> {
-  const order = poolOrder("demote", { id: poolId, base: snapshot }, names);
+  const order = poolOrder("pool-demote", { id: poolId, base: snapshot }, names);
   await unlessStalled(call, node, 2 * STALL_MS, (signal) => call.relay.call(node, order, signal));
   await untilListed(call, node, names, "gone");
 }

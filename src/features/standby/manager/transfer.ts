@@ -98,7 +98,7 @@ export async function pinSnapshot(
 ): Promise<Pin> {
   const home = homeNodeOf(call, group);
   const { names, pool } = snapshotOrder(call, group, record, {});
-  const [reply] = await call.relay.call(home, poolOrder("pin", pool, names), call.signal);
+  const [reply] = await call.relay.call(home, poolOrder("pool-pin", pool, names), call.signal);
   const facts = { ...(reply?.pool ?? noFacts(home)), isWhole: record.snapshot === "" };
   return { snapshot: pool.snapshot, names, facts };
 }
@@ -117,7 +117,7 @@ export function sendPinned(
   return withReplies(
     call,
     home,
-    { ...poolOrder("fill", pool, pin.names), ...links.source },
+    { ...poolOrder("pool-fill", pool, pin.names), ...links.source },
     (replies) => relay(call, target, { ...pin, links, replies }, options),
   );
 }
@@ -158,7 +158,7 @@ function withSnapshot<T>(
   const { names, pool } = snapshotOrder(call, group, record, options);
   // A failing home has no time to try a link.
   const links = options.isLast === true ? {} : planLink(call, home, node, RELAYED_BYTES);
-  const order = { ...poolOrder("send", pool, names), ...links.source };
+  const order = { ...poolOrder("pool-send", pool, names), ...links.source };
   return withReplies(call, home, order, async (replies) => {
     const first = await replies.next();
     const facts = (first.done === true ? undefined : first.value.pool) ?? noFacts(home);
@@ -225,7 +225,8 @@ async function relay(
     }
   }
   const { poolId: id, snapshot: base } = record;
-  const order = poolOrder("receive", { snapshot, base, id, isWhole, history, bytes: usedBytes });
+  const pool = { snapshot, base, id, isWhole, history, bytes: usedBytes };
+  const order = poolOrder("pool-receive", pool);
   const [reply] = await unlessStalled(call, node, stallMs, (signal, allow) =>
     call.relay.call(node, { ...order, ...links.target }, signal, chunks(allow)),
   ).catch((error: unknown) => {

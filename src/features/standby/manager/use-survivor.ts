@@ -25,15 +25,15 @@ export function useSurvivor(
   });
   const { node, pool, names } = plan;
   return standbys.command(command, names, async (call) => {
-    const send = (action: string) =>
+    const send = (action: "pool-vacate" | "pool-promote") =>
       call.relay.call(
         node,
         poolOrder(action, { id: pool.poolId, base: pool.snapshot }, pool.names),
         call.signal,
       );
     call.store.view((tx) => orPrecondition(planSurvivor(volumeView(tx), request)));
-    await send("vacate");
-    const replies = await send("promote");
+    await send("pool-vacate");
+    const replies = await send("pool-promote");
     if ((replies[0]?.pool ?? noFacts(node)).isLost)
       precondition(
         `${displayName(node)} cannot open that copy: see "skein volume copies ls" there`,

@@ -1,8 +1,9 @@
 import { must } from "../../../base/assert.ts";
 import { OperationalError } from "../../../base/errors.ts";
-import { makePoolFacts, type PoolOrder } from "../../../model/generated/types.ts";
+import { makePoolFacts, type PoolOrder, type VolumeOrder } from "../../../model/generated/types.ts";
 import { replacedName } from "../../../model/task/replaced-name.ts";
 import { isPoolId } from "../../../model/task/pools.ts";
+import { orderRow, type PoolOrderName } from "../../../model/task/order-table.ts";
 import { childController, unlessAborted } from "../../../system/async/deadline.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { identify, type OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
@@ -17,13 +18,6 @@ import { isPointId } from "../core/points.ts";
 import { capturePoints, keepPoints } from "./point-orders.ts";
 import { readPoint, rewind, prepareClones } from "./rewind-orders.ts";
 import { receivePoint, sendPoint } from "./point-copy-orders.ts";
-
-const CONCURRENT_ACTIONS = ["describe", "points", "prepare", "size", "read", "extract"].map(
-  (each) => `pool-${each}`,
-);
-
-/** These delete the snapshots that they do not name. Btrfs refuses that for one that is being sent. */
-const CLEARING_ACTIONS = ["pool-send", "pool-pin", "pool-discard"];
 
 /** Carries out the leader's orders for pools, one at a time for each pool. Those that change no volume run beside the others. */
 export class PoolOrders {
@@ -56,8 +50,8 @@ export class PoolOrders {
     const pool = checked(must(call.order.pool, "a pool order"));
     const key = queueOf(call, pool);
     const number = ++this.#orderCount;
-    const endsFill = CLEARING_ACTIONS.includes(call.order.action) && pool.pinned.length === 0;
-    const earlier = this.#cancel(endsFill ? [key, fillQueueOf(pool)] : [key]);
+    const endsFill = orderRow(call.order.action).clears && pool.pinned.length === 0;
+    const earlier = this.#cancel(endsFill ? [key, `fill of ${pool.id}`] : [key]);
     const { controller, release } = childController(call.signal);
     const { signal } = controller;
     const replies = repliesTo(this.#conversions, {
@@ -82,7 +76,7 @@ export class PoolOrders {
       yield* replies;
       signal.throwIfAborted();
       if (call.order.action === "pool-send") this.#sent.set(key, number);
-      else if (["pool-confirm", "pool-pin"].includes(call.order.action))
+      else if (call.order.action === "pool-confirm" || call.order.action === "pool-pin")
         this.#sent.set(key, this.#sent.get(key) ?? 0);
       else this.#sent.delete(key);
     } finally {
@@ -101,28 +95,19 @@ export class PoolOrders {
   }
 }
 
-function fillQueueOf({ id }: PoolOrder): string {
-  return `fill of ${id}`;
-}
-
 function queueOf({ order, staging }: OrderCall, pool: PoolOrder): string {
-  const { id } = pool;
-  if (id === "" || CONCURRENT_ACTIONS.includes(order.action)) return staging;
-  if (order.action === "pool-fill") return fillQueueOf(pool);
-  if (order.action === "pool-convert") return `conversion of ${order.path}`;
-  if (order.action === "pool-enter") return `entry of ${order.names.join()}`;
-  if (["pool-send-point", "pool-receive-point"].includes(order.action)) return `points of ${id}`;
-  return order.action === "pool-check" ? `check of ${id}` : id;
+  const { queue } = orderRow(order.action);
+  if (pool.id === "" || queue === "none") return staging;
+  if (queue === "conversion") return `conversion of ${order.path}`;
+  if (queue === "entry") return `entry of ${order.names.join()}`;
+  return queue === "pool" ? pool.id : `${queue} of ${pool.id}`;
 }
 
 async function* repliesTo(conversions: PoolConversions, call: PoolCall): Replies {
   const { host, pool, order, signal } = call;
   switch (order.action) {
-    case "pool-measure": {
-      const { usedBytes: allBytes, spaceWarning } = await existingHome(call);
-      const usedBytes = host.points.withoutHistory(pool.id, allBytes);
-      return yield { pool: makePoolFacts({ usedBytes, spaceWarning }) };
-    }
+    case "pool-measure":
+      return yield* measure(call);
     case "pool-describe":
       return yield* describe(call);
     case "pool-check":
@@ -173,8 +158,15 @@ async function* repliesTo(conversions: PoolConversions, call: PoolCall): Replies
         await host.discard(pool.id, signal);
       return;
     default:
+      order.action satisfies Exclude<VolumeOrder["action"], PoolOrderName>;
       throw new OperationalError("unimplemented", `it does not know ${order.action}: upgrade it`);
   }
+}
+
+async function* measure(call: PoolCall): Replies {
+  const { usedBytes: allBytes, spaceWarning } = await existingHome(call);
+  const usedBytes = call.host.points.withoutHistory(call.pool.id, allBytes);
+  yield { pool: makePoolFacts({ usedBytes, spaceWarning }) };
 }
 
 async function* check(call: PoolCall): Replies {

@@ -13,7 +13,7 @@ import {
   makeStandbyProgress,
 } from "../../../model/generated/types.ts";
 import { HIDDEN, always, named, omitEmpty, record } from "../../../api/json/codec/json-codec.ts";
-import { count, flag, listOf, text } from "../../../api/json/codec/values.ts";
+import { count, flag, listed, listOf, text } from "../../../api/json/codec/values.ts";
 import { backupRecord, epochTime } from "../../../api/json/backups-json.ts";
 
 const volumeSize = record(makeVolumeSize, {
@@ -25,21 +25,21 @@ const volumeSize = record(makeVolumeSize, {
 export const volumeCopy = record(makeVolumeCopy, {
   nodeId: always("NodeID", text),
   hostname: always("Hostname", text),
-  role: always("Role", text),
+  role: always("Role", listed()),
   size: omitEmpty("UsageData", volumeSize),
   isGuarded: omitEmpty("Guarded", flag),
 });
 
 const standbyProgress = record(makeStandbyProgress, {
-  step: always("Step", text),
+  step: always("Step", listed()),
   bytes: always("Copied", count),
   totalBytes: always("Total", count),
   hostname: omitEmpty("Hostname", text),
 });
 
 const standbyStatus = record(makeStandbyStatus, {
-  mode: always("Mode", text),
-  state: always("State", text),
+  mode: always("Mode", listed()),
+  state: always("State", listed()),
   nodeId: always("NodeID", text),
   hostname: always("Hostname", text),
   copiedMs: omitEmpty("CopiedAt", epochTime),
@@ -51,7 +51,7 @@ const standbyStatus = record(makeStandbyStatus, {
   homeDamage: omitEmpty("HomeDamage", text),
   checkedMs: omitEmpty("CheckedAt", epochTime),
   comparedMs: omitEmpty("ComparedAt", epochTime),
-  difference: omitEmpty("Difference", text),
+  difference: omitEmpty("Difference", listed()),
   progress: omitEmpty("Progress", standbyProgress),
   failoverMs: omitEmpty("FailoverMs", count),
   awaitsGate: omitEmpty("AwaitsGate", flag),
@@ -116,12 +116,12 @@ export const volumeSummary = named(
     history: omitEmpty("History", historyStatus),
     failover: omitEmpty("Failover", failover),
     openFailovers: omitEmpty("OpenFailovers", listOf(failover)),
-    omissions: omitEmpty("Omissions", listOf(text)),
+    omissions: omitEmpty("Omissions", listOf(listed())),
   }),
 );
 
 export const leftover = record(makeLeftover, {
-  kind: always("Kind", text),
+  kind: always("Kind", listed()),
   name: always("Name", text),
   nodeId: always("NodeID", text),
   hostname: always("Hostname", text),
@@ -132,7 +132,7 @@ export const leftover = record(makeLeftover, {
 });
 
 export const conversion = record(makeConversion, {
-  step: always("Step", text),
+  step: always("Step", listed()),
   volume: always("Volume", text),
   copiedBytes: always("Copied", count),
   totalBytes: always("Total", count),
@@ -142,7 +142,7 @@ export const conversion = record(makeConversion, {
 });
 
 export const volumeProgress = record(makeVolumeProgress, {
-  step: always("Step", text),
+  step: always("Step", listed()),
   volumes: always("Volumes", listOf(text)),
   services: always("Services", listOf(text)),
   source: always("Source", text),

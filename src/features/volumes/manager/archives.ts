@@ -152,10 +152,9 @@ export async function importVolume(
       abandonRewind(tx, name);
       putLock(tx, name, lock, target);
     });
-    const order = { action: "write", names: [name], labels };
     const written = await relay.call(
       target,
-      { ...order, ...destinationOf(call, target, name, request) },
+      { action: "write", names: [name], labels, ...destinationOf(call, target, name, request) },
       signal,
       chunks,
     );

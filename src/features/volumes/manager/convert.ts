@@ -107,7 +107,7 @@ export async function convert(
       ? recordDirectory(call, update, work)
       : recordVolume(call, update, work, found.volume));
     if (isBack && !found.hasDiverged) await removeConverted(call, work);
-    return { ...found, step: "done", keptAs };
+    return { ...found, step: "done" as const, keptAs };
   });
   call.log.info("converted a directory", { volume: done.volume, nodeId: node.id });
   onProgress(done);
@@ -193,7 +193,7 @@ async function check({ store, relay, signal }: CommandCall, work: Convert): Prom
   });
 }
 
-function actionOf({ isBack }: Convert): string {
+function actionOf({ isBack }: Convert): "put-back" | "convert" {
   return isBack ? "put-back" : "convert";
 }
 
@@ -237,12 +237,8 @@ async function copyIntoPool(
     await (stopping = stop(controller.signal));
     yield makeVolumeChunk({ isEnd: true });
   }
-  const order = {
-    action: "pool-convert",
-    names: [found.volume],
-    path,
-    pool: makePoolOrder({ id }),
-  };
+  const pool = makePoolOrder({ id });
+  const order = { action: "pool-convert", names: [found.volume], path, pool } as const;
   try {
     const keptAs = await follow(relay.stream(node, order, signal, permission()), found, onProgress);
     // A node that finds the work done does not ask.

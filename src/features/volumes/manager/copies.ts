@@ -171,7 +171,7 @@ export async function measureCopies(
     names: readonly string[],
     deadline: AbortSignal,
   ): Promise<void> => {
-    const order = { action: "measure", names, onlySizes: true };
+    const order = { action: "measure", names, onlySizes: true } as const;
     for await (const { facts } of relay.stream(node, order, deadline))
       if (facts && names.includes(facts.name))
         sizes.push({ name: facts.name, nodeId: node.id, bytes: facts.bytes });

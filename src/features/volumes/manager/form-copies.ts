@@ -13,6 +13,7 @@ import {
   type Cutover,
   type Node,
   type VolumeChunk,
+  type VolumeProgress,
 } from "../../../model/generated/types.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import { checkSpace } from "./choose-target.ts";
@@ -56,7 +57,7 @@ export async function copyAroundStop(
   checkSpace(node, room?.freeBytes ?? 0, [{ name, bytes: totalBytes }]);
   let copiedBytes = 0;
   let reportedBytes = 0;
-  const report = (step: string, addedBytes = 0): void => {
+  const report = (step: VolumeProgress["step"], addedBytes = 0): void => {
     if (step === "copying") copiedBytes += addedBytes;
     if (copiedBytes - reportedBytes < REPORT_BYTES) return;
     reportedBytes = copiedBytes;
@@ -84,7 +85,7 @@ export function changePool(
       yield makeVolumeChunk({ isEnd: true });
     }
     const action = id === "" ? "pool-relocate" : "pool-enter";
-    const order = { action, names: [name], pool: makePoolOrder({ id }) };
+    const order = { action, names: [name], pool: makePoolOrder({ id }) } as const;
     await call.relay.call(node, order, call.signal, permission());
     await untilInventory(
       call,

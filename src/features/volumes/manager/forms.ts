@@ -124,7 +124,7 @@ async function leaveContainers(
 
 /** Waits until the node's engine has lost the project's overlays, which Compose would take for its own networks. */
 async function untilVacant({ relay, clock, signal }: CommandCall, step: FormStep): Promise<void> {
-  const order = { action: "list-networks", names: step.networks };
+  const order = { action: "list-networks", names: step.networks } as const;
   const endMs = clock.monotonicMs() + VACANT_MS;
   for (;;) {
     const [left] = await relay.call(step.node, order, signal);

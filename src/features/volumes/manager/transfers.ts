@@ -4,6 +4,7 @@ import {
   type Node,
   type VolumeChunk,
   type VolumeReply,
+  type VolumeProgress,
 } from "../../../model/generated/types.ts";
 import { BoundedQueue } from "../../../system/async/bounded-queue.ts";
 import { Wake } from "../../../system/async/wake.ts";
@@ -16,15 +17,15 @@ const LIVE_PARTS = 2;
 const ALL_PARTS = 4;
 const DIGEST_LIMITS = { capacity: 1 << 20, sizeOf: ({ data }: VolumeChunk) => 1024 + data.length };
 
-export type Report = (step: string, addedBytes?: number) => void;
+export type Report = (step: VolumeProgress["step"], addedBytes?: number) => void;
 
 /** The copy of one volume in a move. */
 export interface Transfer {
   readonly source: Node;
   readonly target: Node;
   readonly name: string;
-  /** The target's order, without its action. */
-  readonly order: OrderRequest;
+  /** The target's order. */
+  readonly order: Omit<OrderRequest, "action">;
   readonly report: Report;
 }
 
@@ -65,7 +66,7 @@ export async function copyFirstPass(
   const compared = new Wake();
   let isStopped = false;
   async function* send(): AsyncGenerator<VolumeChunk> {
-    const request = { ...readOrder(call, source, name), ...links.source, action: "send" };
+    const request = { ...readOrder(call, source, name), ...links.source, action: "send" as const };
     let parts = 0;
     try {
       for await (const { chunk } of relay.stream(source, request, signal, toSource.read(signal))) {

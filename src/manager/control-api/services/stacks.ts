@@ -135,15 +135,15 @@ function fieldOf(
   spec: ServiceSpec,
   current: Service | undefined,
   message: string,
-): string {
-  const checks: Readonly<Record<string, () => void>> = {
-    ports: () => checkPorts(tx, current?.id ?? "", spec.endpoint, spec.annotations),
-    addresses: () => checkFeatures(tx, spec, current?.spec),
-    mode: () => checkImmutableFields(current ?? makeService(), spec),
-    replicas: () => checkTaskCount(tx, spec, current?.spec),
-    networks: () => checkNetworks(tx, spec),
-  };
-  return Object.entries(checks).find(([, check]) => errorOf(check)?.message === message)?.[0] ?? "";
+): StackProblem["field"] {
+  const checks = [
+    ["ports", () => checkPorts(tx, current?.id ?? "", spec.endpoint, spec.annotations)],
+    ["addresses", () => checkFeatures(tx, spec, current?.spec)],
+    ["mode", () => checkImmutableFields(current ?? makeService(), spec)],
+    ["replicas", () => checkTaskCount(tx, spec, current?.spec)],
+    ["networks", () => checkNetworks(tx, spec)],
+  ] as const;
+  return checks.find(([, check]) => errorOf(check)?.message === message)?.[0] ?? "";
 }
 
 /** Resolves ids, names and id prefixes, as the HTTP API does. */
@@ -160,11 +160,11 @@ export function withNetworkIds({ networks: table }: ReadTx, spec: ServiceSpec): 
 }
 
 function problemsOf<Spec extends { readonly annotations?: Annotations | undefined }>(
-  kind: string,
+  kind: StackProblem["kind"],
   specs: readonly Spec[],
   apply: (spec: Spec, name: string) => void,
 ): readonly StackProblem[] {
-  return specs.flatMap((spec) => {
+  return specs.flatMap((spec): StackProblem[] => {
     const name = nameOf(spec.annotations);
     const error = errorOf(() => apply(spec, name));
     if (!error) return [];

@@ -108,7 +108,7 @@ function accept(tx: ReadTx, nodeId: string, report: UsageReport): NodeUsage {
     .slice(0, MAX_DISKS)
     .map((each) => ({
       ...each,
-      use: shortened(each.use, MAX_PATH_CHARS),
+      use: shortened(each.use, MAX_PATH_CHARS) as typeof each.use,
       path: shortened(each.path, MAX_PATH_CHARS),
     }));
   const disks = items && { items };

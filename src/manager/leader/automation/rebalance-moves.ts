@@ -33,7 +33,7 @@ export function startMoves(tx: WriteTx, deps: LoopDeps, planned: readonly TaskMo
       service && old && node && isWanted(old) && isReady(node) && !obstacleOf(tx, service);
     return isValid ? { move, old } : [];
   });
-  const started = valid.map(({ move, old }) => {
+  const started = valid.map(({ move, old }): TaskMove => {
     const reason = `rebalancing moves task ${move.taskId} from ${move.from}: ${move.reason}`;
     const labels = { [LABELS.rebalancedTask.key]: old.id };
     const task = startMove(tx, deps, old, { nodeId: move.toNodeId, labels }, reason);

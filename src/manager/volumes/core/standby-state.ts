@@ -68,7 +68,7 @@ export function copied(
   round: CopyFields & Pick<Standby, "seenMs" | "isExact" | "hasLastWrites">,
 ): Standby {
   expectState(record, "empty", "complete", "ahead");
-  const next = {
+  const next: Standby = {
     ...record,
     ...round,
     conflict: "",

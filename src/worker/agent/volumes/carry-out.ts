@@ -8,9 +8,11 @@ import {
   type VolumeFacts,
   type VolumeOrder,
   type VolumeReply,
+  type Unlisted,
 } from "../../../model/generated/types.ts";
 import type { Engine, EngineVolume, EngineVolumes, DirectoryTarget } from "../../engine/engine.ts";
 import { isOtherData } from "../../../model/task/data-identity.ts";
+import type { BackupOrderName, PoolOrderName } from "../../../model/task/order-table.ts";
 import { convertOrder } from "./convert-order.ts";
 import { oldFilesOrder } from "./old-files-order.ts";
 import type { PoolCopies } from "./copy-reader.ts";
@@ -60,8 +62,7 @@ export async function* carryOut(call: OrderCall): Replies {
     case "measure":
       return yield* measure(call);
     case "space":
-      yield { freeBytes: await volumes.freeBytes(signal, directoryOf(order)) };
-      return;
+      return yield { freeBytes: await volumes.freeBytes(signal, directoryOf(order)) };
     case "pull":
       for (const [image, registryAuth] of Object.entries(order.images))
         await call.engine.pull?.(makeImagePull({ image, registryAuth }), signal);
@@ -104,6 +105,7 @@ export async function* carryOut(call: OrderCall): Replies {
     case "remove":
       return volumes.remove(name, signal);
     default:
+      order.action satisfies BackupOrderName | PoolOrderName | Unlisted;
       throw new OperationalError("unimplemented", `it cannot ${order.action} volumes: upgrade it`);
   }
 }

@@ -5,6 +5,7 @@ import {
   type VolumeReply,
 } from "../../../model/generated/types.ts";
 import { STAGING_PREFIX } from "../../../model/task/named-volumes.ts";
+import { orderRow } from "../../../model/task/order-table.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { WaitGroup } from "../../../system/async/wait-group.ts";
 import { Wake } from "../../../system/async/wake.ts";
@@ -27,38 +28,6 @@ const RETRY_MS = 500;
 const DISCARD_RETRY_MS = 5_000;
 /** Also the longest time for which an order continues after the leader has given it up. */
 const KEEPALIVE_MS = 2_000;
-const STAGING_ACTIONS = [
-  "write",
-  "receive",
-  "update",
-  "backup",
-  "restore",
-  "convert",
-  "put-back",
-  "pool-relocate",
-  "pool-convert",
-  "pool-enter",
-];
-/** These come often or take long, and change no volume's files. */
-const ROUND_ACTIONS = [
-  "pool-send",
-  "pool-pin",
-  "pool-fill",
-  "pool-confirm",
-  "pool-receive",
-  "pool-describe",
-  "pool-check",
-  "pool-send-point",
-  "pool-receive-point",
-];
-const UNLOGGED_ACTIONS = [
-  "measure",
-  "space",
-  "list-networks",
-  "pool-measure",
-  "pool-points",
-  ...ROUND_ACTIONS,
-];
 
 /** Carries out the leader's orders. They outlast the session in which they arrived. */
 export class VolumeOrders {
@@ -114,7 +83,8 @@ export class VolumeOrders {
 
   async #serve(order: VolumeOrder, channel: Channel): Promise<void> {
     const staging = STAGING_PREFIX + order.id;
-    if (!ROUND_ACTIONS.includes(order.action)) this.#stagings.add(staging);
+    const { kind } = orderRow(order.action);
+    if (kind !== "round") this.#stagings.add(staging);
     this.onCount(this.#stagings.size);
     try {
       await this.#answer(order, staging, channel);
@@ -122,13 +92,14 @@ export class VolumeOrders {
       channel.close();
       if (this.#stagings.delete(staging)) this.#deps.pools?.copiesChanged.set();
       this.onCount(this.#stagings.size);
-      if (STAGING_ACTIONS.includes(order.action)) this.#hasLeftovers.set();
+      if (kind === "staging") this.#hasLeftovers.set();
     }
   }
 
   async #answer(order: VolumeOrder, staging: string, channel: Channel): Promise<void> {
     const { clock, log } = this.#deps;
     const { id: orderId, action, names } = order;
+    const { kind } = orderRow(action);
     const replies = channel.clientStream(VolumeOrdersService.Reply, {
       signal: this.#lifetime.signal,
     });
@@ -149,7 +120,7 @@ export class VolumeOrders {
     try {
       await runConcurrently(this.#lifetime.signal, [keepAlive, work], { untilFirst: true });
       this.#lifetime.signal.throwIfAborted();
-      if (!UNLOGGED_ACTIONS.includes(action))
+      if (kind !== "poll" && kind !== "round")
         log.info("carried out a volume order", { command: action, volume: names[0] });
       await send({ isDone: true });
     } catch (error) {

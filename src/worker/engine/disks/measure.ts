@@ -14,7 +14,7 @@ export async function enginePaths(info: JsonView): Promise<readonly WatchedPath[
   const images = await imageStoreRoot(info);
   return [
     { use: "engine", path: root },
-    ...(images === undefined ? [] : [{ use: "engine", path: images }]),
+    ...(images === undefined ? [] : [{ use: "engine", path: images } as const]),
     { use: "volumes", path: join(root, "volumes") },
   ];
 }

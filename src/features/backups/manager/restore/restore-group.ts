@@ -55,11 +55,11 @@ export function restoreGroup(
     yield makeVolumeChunk({ isEnd: true });
   }
   const restore = async (): Promise<void> => {
-    const order = { action: "restore", names, backup: makeBackupOrder({ restores: items }) };
+    const order = { names, backup: makeBackupOrder({ restores: items }) };
     const written = new Map<string, VolumeFacts>();
     for await (const { backup, facts } of relay.stream(
       target,
-      order,
+      { action: "restore", ...order },
       controller.signal,
       permission(),
     )) {

@@ -137,7 +137,10 @@ function stepsOf(
     services: each.origin === "" ? [] : services,
     failure,
   }));
-  const engineStep = (form: string, wanted: readonly ComposeContainer[]): DataStep => ({
+  const engineStep = (
+    form: "cleared" | "containers",
+    wanted: readonly ComposeContainer[],
+  ): DataStep => ({
     convert: makeConvertRequest({ form, name: `/${form}`, nodeId, containers: wanted }),
     title: undefined,
     failure,

@@ -51,10 +51,10 @@ export function beginCutover(
     wasStopped: hasStop(tx.services.byName(each.name)?.spec),
     isFinished: false,
   }));
-  const own = { id: newId(entropy), caller: callerMetadata(caller), phase: "preparing" };
+  const own = { id: newId(entropy), caller: callerMetadata(caller) };
   putCutover(
     tx,
-    makeCutover({ name, dependencies, isHeld, steps, services, ...own }),
+    makeCutover({ name, dependencies, isHeld, steps, services, ...own, phase: "preparing" }),
     clock.wallMs(),
   );
 }

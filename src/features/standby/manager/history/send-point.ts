@@ -28,11 +28,11 @@ export async function sendPoint(
   const pool = { ...terms, point, isSpared, nowMs: Math.floor(clock.wallMs()) };
   const links = planLink(call, source.node, target.node, RELAYED_BYTES);
   const send = {
-    ...poolOrder("send-point", { ...pool, id: source.poolId }, names),
+    ...poolOrder("pool-send-point", { ...pool, id: source.poolId }, names),
     ...links.source,
   };
   const receive = {
-    ...poolOrder("receive-point", { ...pool, id: target.poolId }, names),
+    ...poolOrder("pool-receive-point", { ...pool, id: target.poolId }, names),
     ...links.target,
   };
   const { controller, release } = childController(call.signal);

@@ -123,7 +123,7 @@ async function orderRewind(call: CommandCall, node: Node, part: Part): Promise<s
   if (id === "" || !hasFeature(node, FEATURES.history)) return "it has no history of the volume";
   const sourcePointId = call.clock.wallMs() - rewind.atMs < EXPIRY_MS ? rewind.pointId : "";
   const newNames = names.map((name) => keptNameOf(part, name));
-  const order = poolOrder("rewind", { id, sourcePointId, newNames }, names);
+  const order = poolOrder("pool-rewind", { id, sourcePointId, newNames }, names);
   const [reply] = await call.relay.call(node, order, call.signal);
   return (reply?.pool ?? noFacts(node)).refusal;
 }

@@ -32,7 +32,7 @@ export async function planCopy(call: CommandCall, copy: PointCopy): Promise<Copy
   checkArrived(name, copy.point);
   const holders = store.view((tx) => holdersOf(tx, copy));
   const first = holders[0] ?? precondition("no node with the point is within reach: try again");
-  const [size] = await relay.call(first.node, poolOrder("size", first.pool, [name]), signal);
+  const [size] = await relay.call(first.node, poolOrder("pool-size", first.pool, [name]), signal);
   const bytes = size?.facts?.bytes ?? 0;
   const chosen = store.view((tx) => optionalNode(tx, copy.nodeId));
   const problem = chosen && store.view((tx) => unreachableProblem(volumeView(tx), chosen));
@@ -69,7 +69,7 @@ async function write(
 ): Promise<readonly VolumeReply[]> {
   async function* chunks(): AsyncGenerator<VolumeChunk> {
     let bytes = 0;
-    const order = poolOrder("read", source.pool, [name]);
+    const order = poolOrder("pool-read", source.pool, [name]);
     for await (const { chunk } of relay.stream(source.node, order, signal)) {
       if (!chunk) continue;
       onBytes((bytes += chunk.data.length));
@@ -79,7 +79,7 @@ async function write(
   if (source.node.id !== node.id)
     return relay.call(node, { action: "write", names: [newName], labels }, signal, chunks());
   const order = {
-    ...poolOrder("extract", { ...source.pool, newNames: [newName] }, [name]),
+    ...poolOrder("pool-extract", { ...source.pool, newNames: [newName] }, [name]),
     labels,
   };
   const written: VolumeReply[] = [];

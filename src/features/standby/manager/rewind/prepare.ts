@@ -62,7 +62,7 @@ async function preparePool(
   const hasStandby = isCopyCurrent(group, clock.wallMs());
   await relay.call(
     home.node,
-    poolOrder("prepare", { id: home.poolId, sourcePointId }, names),
+    poolOrder("pool-prepare", { id: home.poolId, sourcePointId }, names),
     signal,
   );
   if (!isUndisturbed()) return;

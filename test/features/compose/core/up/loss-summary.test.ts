@@ -19,7 +19,7 @@ function volume(name: string, hostname: string, copiedMs: number): VolumeSummary
 }
 
 test("lossSummary: an automatic failover names the limit of its loss, by the patience", (t) => {
-  const summaryOf = (mode: string, failoverMs: number): string => {
+  const summaryOf = (mode: "auto" | "manual", failoverMs: number): string => {
     const standby = makeStandbyStatus({ mode, hostname: "h2", copiedMs: 1000, failoverMs });
     return lossSummary([{ ...volume("db", "h1", 1000), standby }]);
   };
