@@ -54,6 +54,10 @@ export function emptyOf(field: Field): string {
 
 const SHARED = `/** An unset field, or a value from a newer peer. The pattern stands for any text, but matches no typo. */
 export type Unlisted = "" | \`(unlisted)\${string}\`;
+export interface Extensible {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
 const NOTHING: readonly never[] = Object.freeze([]);
 const NO_ENTRIES: Readonly<Record<string, never>> = Object.freeze({});
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -72,11 +76,9 @@ function emitInterface({ name, fields }: Message): string {
     const note = field.deprecated ? "  /** Deprecated in the protocol. */\n" : "";
     const mark = optional ? "?" : "";
     const also = optional ? " | undefined" : "";
-    return `${note}  readonly ${fieldName(field)}${mark}: ${tsType(name, field)}${also};`;
+    return `${note}  readonly ${fieldName(field)}${mark}: ${tsType(name, field)}${also};\n`;
   });
-  rows.push("  /** Unknown fields from a newer peer, preserved for re-encoding. */");
-  rows.push("  readonly unknownFields?: Uint8Array | undefined;");
-  return `export interface ${typeName(name)} {\n${rows.join("\n")}\n}\n`;
+  return `export interface ${typeName(name)} extends Extensible {\n${rows.join("")}}\n`;
 }
 
 function emitMaker(message: Message): string {

@@ -4,15 +4,17 @@ import type { OrderName } from "../task/order-table.ts";
 
 /** An unset field, or a value from a newer peer. The pattern stands for any text, but matches no typo. */
 export type Unlisted = "" | `(unlisted)${string}`;
+export interface Extensible {
+  /** Unknown fields from a newer peer, preserved for re-encoding. */
+  readonly unknownFields?: Uint8Array | undefined;
+}
 const NOTHING: readonly never[] = Object.freeze([]);
 const NO_ENTRIES: Readonly<Record<string, never>> = Object.freeze({});
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
-export interface RenewLeasesRequest {
+export interface RenewLeasesRequest extends Extensible {
   readonly claims: readonly LeaseClaim[];
   readonly releasedTaskIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RenewLeasesRequest. Omitted fields are absent or zero. */
@@ -24,7 +26,7 @@ export function makeRenewLeasesRequest(fields: Partial<RenewLeasesRequest> = {})
   };
 }
 
-export interface LeaseClaim {
+export interface LeaseClaim extends Extensible {
   readonly taskId: string;
   readonly isHeld: boolean;
   readonly isGated: boolean;
@@ -32,8 +34,6 @@ export interface LeaseClaim {
   readonly isStopping: boolean;
   readonly isWaived: boolean;
   readonly endedWaiver: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LeaseClaim. Omitted fields are absent or zero. */
@@ -50,11 +50,9 @@ export function makeLeaseClaim(fields: Partial<LeaseClaim> = {}): LeaseClaim {
   };
 }
 
-export interface RenewLeasesResponse {
+export interface RenewLeasesResponse extends Extensible {
   readonly results: readonly LeaseResult[];
   readonly peerAddresses: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RenewLeasesResponse. Omitted fields are absent or zero. */
@@ -66,7 +64,7 @@ export function makeRenewLeasesResponse(fields: Partial<RenewLeasesResponse> = {
   };
 }
 
-export interface LeaseResult {
+export interface LeaseResult extends Extensible {
   readonly taskId: string;
   readonly leaseMs: number;
   readonly refusal: string;
@@ -75,8 +73,6 @@ export interface LeaseResult {
   readonly closesWhenCutOff: boolean;
   readonly isWaived: boolean;
   readonly endedWaiver: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LeaseResult. Omitted fields are absent or zero. */
@@ -94,9 +90,7 @@ export function makeLeaseResult(fields: Partial<LeaseResult> = {}): LeaseResult 
   };
 }
 
-export interface AnnounceStopRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface AnnounceStopRequest extends Extensible {
 }
 
 /** Creates a AnnounceStopRequest. Omitted fields are absent or zero. */
@@ -107,9 +101,7 @@ export function makeAnnounceStopRequest(fields: Partial<AnnounceStopRequest> = {
   };
 }
 
-export interface AnnounceStopResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface AnnounceStopResponse extends Extensible {
 }
 
 /** Creates a AnnounceStopResponse. Omitted fields are absent or zero. */
@@ -120,9 +112,7 @@ export function makeAnnounceStopResponse(fields: Partial<AnnounceStopResponse> =
   };
 }
 
-export interface ReportCopyRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ReportCopyRequest extends Extensible {
 }
 
 /** Creates a ReportCopyRequest. Omitted fields are absent or zero. */
@@ -133,9 +123,7 @@ export function makeReportCopyRequest(fields: Partial<ReportCopyRequest> = {}): 
   };
 }
 
-export interface ReportCopyResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ReportCopyResponse extends Extensible {
 }
 
 /** Creates a ReportCopyResponse. Omitted fields are absent or zero. */
@@ -146,10 +134,8 @@ export function makeReportCopyResponse(fields: Partial<ReportCopyResponse> = {})
   };
 }
 
-export interface SyncPullsRequest {
+export interface SyncPullsRequest extends Extensible {
   readonly results: readonly PullResult[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SyncPullsRequest. Omitted fields are absent or zero. */
@@ -160,11 +146,9 @@ export function makeSyncPullsRequest(fields: Partial<SyncPullsRequest> = {}): Sy
   };
 }
 
-export interface PullResult {
+export interface PullResult extends Extensible {
   readonly id: string;
   readonly error: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PullResult. Omitted fields are absent or zero. */
@@ -176,10 +160,8 @@ export function makePullResult(fields: Partial<PullResult> = {}): PullResult {
   };
 }
 
-export interface SyncPullsResponse {
+export interface SyncPullsResponse extends Extensible {
   readonly pulls: readonly ImagePull[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SyncPullsResponse. Omitted fields are absent or zero. */
@@ -190,12 +172,10 @@ export function makeSyncPullsResponse(fields: Partial<SyncPullsResponse> = {}): 
   };
 }
 
-export interface ImagePull {
+export interface ImagePull extends Extensible {
   readonly id: string;
   readonly image: string;
   readonly registryAuth: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ImagePull. Omitted fields are absent or zero. */
@@ -208,9 +188,7 @@ export function makeImagePull(fields: Partial<ImagePull> = {}): ImagePull {
   };
 }
 
-export interface SurveyRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface SurveyRequest extends Extensible {
 }
 
 /** Creates a SurveyRequest. Omitted fields are absent or zero. */
@@ -221,12 +199,10 @@ export function makeSurveyRequest(fields: Partial<SurveyRequest> = {}): SurveyRe
   };
 }
 
-export interface SurveyResponse {
+export interface SurveyResponse extends Extensible {
   readonly seenEpoch: number;
   readonly tasks: readonly Task[];
   readonly bridges: readonly SurveyedBridge[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SurveyResponse. Omitted fields are absent or zero. */
@@ -239,11 +215,9 @@ export function makeSurveyResponse(fields: Partial<SurveyResponse> = {}): Survey
   };
 }
 
-export interface SurveyedBridge {
+export interface SurveyedBridge extends Extensible {
   readonly networkId: string;
   readonly gateways: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SurveyedBridge. Omitted fields are absent or zero. */
@@ -255,10 +229,8 @@ export function makeSurveyedBridge(fields: Partial<SurveyedBridge> = {}): Survey
   };
 }
 
-export interface InviteRequest {
+export interface InviteRequest extends Extensible {
   readonly address: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a InviteRequest. Omitted fields are absent or zero. */
@@ -269,9 +241,7 @@ export function makeInviteRequest(fields: Partial<InviteRequest> = {}): InviteRe
   };
 }
 
-export interface InviteResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface InviteResponse extends Extensible {
 }
 
 /** Creates a InviteResponse. Omitted fields are absent or zero. */
@@ -282,9 +252,7 @@ export function makeInviteResponse(fields: Partial<InviteResponse> = {}): Invite
   };
 }
 
-export interface AlertsRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface AlertsRequest extends Extensible {
 }
 
 /** Creates a AlertsRequest. Omitted fields are absent or zero. */
@@ -295,10 +263,8 @@ export function makeAlertsRequest(fields: Partial<AlertsRequest> = {}): AlertsRe
   };
 }
 
-export interface RemoveAlertsRequest {
+export interface RemoveAlertsRequest extends Extensible {
   readonly onlyPing: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveAlertsRequest. Omitted fields are absent or zero. */
@@ -309,12 +275,10 @@ export function makeRemoveAlertsRequest(fields: Partial<RemoveAlertsRequest> = {
   };
 }
 
-export interface AlertTargets {
+export interface AlertTargets extends Extensible {
   readonly url: string;
   readonly pingUrl: string;
   readonly pingSeconds: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AlertTargets. Omitted fields are absent or zero. */
@@ -327,13 +291,11 @@ export function makeAlertTargets(fields: Partial<AlertTargets> = {}): AlertTarge
   };
 }
 
-export interface AlertSettings {
+export interface AlertSettings extends Extensible {
   readonly secretId: string;
   readonly clusterId: string;
   readonly postError: string;
   readonly pingError: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AlertSettings. Omitted fields are absent or zero. */
@@ -347,15 +309,13 @@ export function makeAlertSettings(fields: Partial<AlertSettings> = {}): AlertSet
   };
 }
 
-export interface AlertStatus {
+export interface AlertStatus extends Extensible {
   readonly host: string;
   readonly postError: string;
   readonly pingHost: string;
   readonly pingSeconds: number;
   readonly pingError: string;
   readonly localWebhooks: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AlertStatus. Omitted fields are absent or zero. */
@@ -371,12 +331,10 @@ export function makeAlertStatus(fields: Partial<AlertStatus> = {}): AlertStatus 
   };
 }
 
-export interface AlertRequest {
+export interface AlertRequest extends Extensible {
   readonly url: string;
   readonly body: string;
   readonly timeoutMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AlertRequest. Omitted fields are absent or zero. */
@@ -389,12 +347,10 @@ export function makeAlertRequest(fields: Partial<AlertRequest> = {}): AlertReque
   };
 }
 
-export interface AlertOutcome {
+export interface AlertOutcome extends Extensible {
   readonly error: string;
   readonly status: number;
   readonly retryAfter: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AlertOutcome. Omitted fields are absent or zero. */
@@ -407,7 +363,7 @@ export function makeAlertOutcome(fields: Partial<AlertOutcome> = {}): AlertOutco
   };
 }
 
-export interface EnableBackupsRequest {
+export interface EnableBackupsRequest extends Extensible {
   readonly location: string;
   readonly credentials: string;
   readonly credentialsSecret: string;
@@ -416,8 +372,6 @@ export interface EnableBackupsRequest {
   readonly timeZone: string;
   readonly keep: string;
   readonly adopt: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EnableBackupsRequest. Omitted fields are absent or zero. */
@@ -435,10 +389,8 @@ export function makeEnableBackupsRequest(fields: Partial<EnableBackupsRequest> =
   };
 }
 
-export interface BackupSelection {
+export interface BackupSelection extends Extensible {
   readonly names: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BackupSelection. Omitted fields are absent or zero. */
@@ -449,15 +401,13 @@ export function makeBackupSelection(fields: Partial<BackupSelection> = {}): Back
   };
 }
 
-export interface BackupOverview {
+export interface BackupOverview extends Extensible {
   readonly settings?: BackupSettings | undefined;
   readonly records: readonly BackupRecord[];
   readonly isReadOnly: boolean;
   readonly nextRunMs: number;
   readonly pause: string;
   readonly isAdopting: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BackupOverview. Omitted fields are absent or zero. */
@@ -472,13 +422,11 @@ export function makeBackupOverview(fields: Partial<BackupOverview> = {}): Backup
   };
 }
 
-export interface WriterState {
+export interface WriterState extends Extensible {
   readonly id: string;
   readonly adoptedMs: number;
   readonly pause: WriterState_Pause;
   readonly pausedLocation: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a WriterState. Omitted fields are absent or zero. */
@@ -499,7 +447,7 @@ export const WriterState_Pause = {
 } as const;
 export type WriterState_Pause = (typeof WriterState_Pause)[keyof typeof WriterState_Pause];
 
-export interface BackupSettings {
+export interface BackupSettings extends Extensible {
   readonly location: string;
   readonly schedule: string;
   readonly timeZone: string;
@@ -508,8 +456,6 @@ export interface BackupSettings {
   readonly secretId: string;
   readonly isRestoring: boolean;
   readonly seriesId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BackupSettings. Omitted fields are absent or zero. */
@@ -527,7 +473,7 @@ export function makeBackupSettings(fields: Partial<BackupSettings> = {}): Backup
   };
 }
 
-export interface BackupRecord {
+export interface BackupRecord extends Extensible {
   readonly name: string;
   readonly last?: BackupSnapshot | undefined;
   readonly omission: string;
@@ -547,8 +493,6 @@ export interface BackupRecord {
   readonly seriesId: string;
   readonly nodeId: string;
   readonly warning: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BackupRecord. Omitted fields are absent or zero. */
@@ -576,13 +520,11 @@ export function makeBackupRecord(fields: Partial<BackupRecord> = {}): BackupReco
   };
 }
 
-export interface BackupSnapshot {
+export interface BackupSnapshot extends Extensible {
   readonly id: string;
   readonly timeMs: number;
   readonly bytes: number;
   readonly tags: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BackupSnapshot. Omitted fields are absent or zero. */
@@ -596,10 +538,8 @@ export function makeBackupSnapshot(fields: Partial<BackupSnapshot> = {}): Backup
   };
 }
 
-export interface BackupSnapshots {
+export interface BackupSnapshots extends Extensible {
   readonly snapshots: readonly BackupSnapshot[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BackupSnapshots. Omitted fields are absent or zero. */
@@ -610,7 +550,7 @@ export function makeBackupSnapshots(fields: Partial<BackupSnapshots> = {}): Back
   };
 }
 
-export interface BackupProgress {
+export interface BackupProgress extends Extensible {
   readonly name: string;
   readonly step: "waiting" | "preparing" | "copying" | "uploading" | "saved" | "pruning" | "verifying" | "verified" | "failed" | "restarting" | "done" | Unlisted;
   readonly doneBytes: number;
@@ -618,8 +558,6 @@ export interface BackupProgress {
   readonly snapshot?: BackupSnapshot | undefined;
   readonly error: string;
   readonly warning: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BackupProgress. Omitted fields are absent or zero. */
@@ -635,12 +573,10 @@ export function makeBackupProgress(fields: Partial<BackupProgress> = {}): Backup
   };
 }
 
-export interface RepositoryAccess {
+export interface RepositoryAccess extends Extensible {
   readonly url: string;
   readonly password: string;
   readonly credentials: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RepositoryAccess. Omitted fields are absent or zero. */
@@ -653,15 +589,13 @@ export function makeRepositoryAccess(fields: Partial<RepositoryAccess> = {}): Re
   };
 }
 
-export interface BackupOrder {
+export interface BackupOrder extends Extensible {
   readonly repositories: readonly RepositoryAccess[];
   readonly identities: readonly string[];
   readonly timeMs: number;
   readonly restores: readonly RestoreItem[];
   readonly tags: readonly string[];
   readonly innerNames: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BackupOrder. Omitted fields are absent or zero. */
@@ -677,7 +611,7 @@ export function makeBackupOrder(fields: Partial<BackupOrder> = {}): BackupOrder 
   };
 }
 
-export interface RestoreItem {
+export interface RestoreItem extends Extensible {
   readonly name: string;
   readonly repository?: RepositoryAccess | undefined;
   readonly snapshot?: BackupSnapshot | undefined;
@@ -686,8 +620,6 @@ export interface RestoreItem {
   readonly inner: Readonly<Record<string, string>>;
   readonly replace: boolean;
   readonly isRehearsal: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RestoreItem. Omitted fields are absent or zero. */
@@ -703,7 +635,7 @@ export function makeRestoreItem(fields: Partial<RestoreItem> = {}): RestoreItem 
   };
 }
 
-export interface RestoreVolumesRequest {
+export interface RestoreVolumesRequest extends Extensible {
   readonly names: readonly string[];
   readonly lost: boolean;
   readonly atMs: number;
@@ -714,8 +646,6 @@ export interface RestoreVolumesRequest {
   readonly snapshotIds: Readonly<Record<string, string>>;
   readonly usePoints: boolean;
   readonly labels: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RestoreVolumesRequest. Omitted fields are absent or zero. */
@@ -735,7 +665,7 @@ export function makeRestoreVolumesRequest(fields: Partial<RestoreVolumesRequest>
   };
 }
 
-export interface RestoreProgress {
+export interface RestoreProgress extends Extensible {
   readonly name: string;
   readonly step: "waiting" | "planned" | "preparing" | "copying" | "switching" | "restored" | "skipped" | "failed" | "done" | Unlisted;
   readonly snapshot?: BackupSnapshot | undefined;
@@ -747,8 +677,6 @@ export interface RestoreProgress {
   readonly message: string;
   readonly newerPoolId: string;
   readonly isPoint: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RestoreProgress. Omitted fields are absent or zero. */
@@ -768,9 +696,7 @@ export function makeRestoreProgress(fields: Partial<RestoreProgress> = {}): Rest
   };
 }
 
-export interface ReportLoadResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ReportLoadResponse extends Extensible {
 }
 
 /** Creates a ReportLoadResponse. Omitted fields are absent or zero. */
@@ -781,12 +707,10 @@ export function makeReportLoadResponse(fields: Partial<ReportLoadResponse> = {})
   };
 }
 
-export interface ScalingRecord {
+export interface ScalingRecord extends Extensible {
   readonly changes: readonly ScalingChange[];
   readonly obstacle: "maximum" | "samples" | Unlisted;
   readonly obstacleDetail: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ScalingRecord. Omitted fields are absent or zero. */
@@ -799,13 +723,11 @@ export function makeScalingRecord(fields: Partial<ScalingRecord> = {}): ScalingR
   };
 }
 
-export interface ScalingChange {
+export interface ScalingChange extends Extensible {
   readonly atMs: number;
   readonly from: number;
   readonly to: number;
   readonly reason: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ScalingChange. Omitted fields are absent or zero. */
@@ -819,9 +741,7 @@ export function makeScalingChange(fields: Partial<ScalingChange> = {}): ScalingC
   };
 }
 
-export interface RebalanceQuery {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RebalanceQuery extends Extensible {
 }
 
 /** Creates a RebalanceQuery. Omitted fields are absent or zero. */
@@ -832,10 +752,8 @@ export function makeRebalanceQuery(fields: Partial<RebalanceQuery> = {}): Rebala
   };
 }
 
-export interface SetRebalanceRequest {
+export interface SetRebalanceRequest extends Extensible {
   readonly isRequested: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SetRebalanceRequest. Omitted fields are absent or zero. */
@@ -846,9 +764,7 @@ export function makeSetRebalanceRequest(fields: Partial<SetRebalanceRequest> = {
   };
 }
 
-export interface SetRebalanceResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface SetRebalanceResponse extends Extensible {
 }
 
 /** Creates a SetRebalanceResponse. Omitted fields are absent or zero. */
@@ -859,11 +775,9 @@ export function makeSetRebalanceResponse(fields: Partial<SetRebalanceResponse> =
   };
 }
 
-export interface RebalancePlan {
+export interface RebalancePlan extends Extensible {
   readonly moves: readonly TaskMove[];
   readonly notes: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RebalancePlan. Omitted fields are absent or zero. */
@@ -875,11 +789,9 @@ export function makeRebalancePlan(fields: Partial<RebalancePlan> = {}): Rebalanc
   };
 }
 
-export interface RebalanceStatus {
+export interface RebalanceStatus extends Extensible {
   readonly state?: RebalanceState | undefined;
   readonly wait: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RebalanceStatus. Omitted fields are absent or zero. */
@@ -890,14 +802,12 @@ export function makeRebalanceStatus(fields: Partial<RebalanceStatus> = {}): Reba
   };
 }
 
-export interface RebalanceState {
+export interface RebalanceState extends Extensible {
   readonly isRequested: boolean;
   readonly moves: readonly TaskMove[];
   readonly failures: readonly TaskMove[];
   readonly movedCount: number;
   readonly notes: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RebalanceState. Omitted fields are absent or zero. */
@@ -912,7 +822,7 @@ export function makeRebalanceState(fields: Partial<RebalanceState> = {}): Rebala
   };
 }
 
-export interface TaskMove {
+export interface TaskMove extends Extensible {
   readonly serviceId: string;
   readonly name: string;
   readonly taskId: string;
@@ -924,8 +834,6 @@ export interface TaskMove {
   readonly state: "planned" | "moving" | "moved" | "cancelled" | "failed" | Unlisted;
   readonly error: string;
   readonly atMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TaskMove. Omitted fields are absent or zero. */
@@ -946,14 +854,12 @@ export function makeTaskMove(fields: Partial<TaskMove> = {}): TaskMove {
   };
 }
 
-export interface UsageReport {
+export interface UsageReport extends Extensible {
   readonly tasks: readonly TaskUsage[];
   readonly disk?: DiskUsage | undefined;
   readonly disks?: DiskList | undefined;
   readonly traffic?: TrafficList | undefined;
   readonly host?: HostUsage | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UsageReport. Omitted fields are absent or zero. */
@@ -964,10 +870,8 @@ export function makeUsageReport(fields: Partial<UsageReport> = {}): UsageReport 
   };
 }
 
-export interface TrafficList {
+export interface TrafficList extends Extensible {
   readonly items: readonly SiteTraffic[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TrafficList. Omitted fields are absent or zero. */
@@ -978,7 +882,7 @@ export function makeTrafficList(fields: Partial<TrafficList> = {}): TrafficList 
   };
 }
 
-export interface SiteTraffic {
+export interface SiteTraffic extends Extensible {
   readonly name: string;
   readonly atMs: number;
   readonly requests: number;
@@ -986,8 +890,6 @@ export interface SiteTraffic {
   readonly waitMs: number;
   readonly visits: readonly Visits[];
   readonly waits: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SiteTraffic. Omitted fields are absent or zero. */
@@ -1004,14 +906,12 @@ export function makeSiteTraffic(fields: Partial<SiteTraffic> = {}): SiteTraffic 
   };
 }
 
-export interface Visits {
+export interface Visits extends Extensible {
   readonly atMs: number;
   readonly answers: number;
   readonly failures: number;
   readonly waits: number;
   readonly longestWaitMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Visits. Omitted fields are absent or zero. */
@@ -1026,13 +926,11 @@ export function makeVisits(fields: Partial<Visits> = {}): Visits {
   };
 }
 
-export interface HostUsage {
+export interface HostUsage extends Extensible {
   readonly usedMemory: number;
   readonly totalMemory: number;
   readonly load: number;
   readonly services: readonly ServiceUsage[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HostUsage. Omitted fields are absent or zero. */
@@ -1046,12 +944,10 @@ export function makeHostUsage(fields: Partial<HostUsage> = {}): HostUsage {
   };
 }
 
-export interface ServiceUsage {
+export interface ServiceUsage extends Extensible {
   readonly id: string;
   readonly memory: number;
   readonly cpus: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ServiceUsage. Omitted fields are absent or zero. */
@@ -1064,12 +960,10 @@ export function makeServiceUsage(fields: Partial<ServiceUsage> = {}): ServiceUsa
   };
 }
 
-export interface TaskUsage {
+export interface TaskUsage extends Extensible {
   readonly taskId: string;
   readonly memory: number;
   readonly cpus: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TaskUsage. Omitted fields are absent or zero. */
@@ -1082,11 +976,9 @@ export function makeTaskUsage(fields: Partial<TaskUsage> = {}): TaskUsage {
   };
 }
 
-export interface DiskUsage {
+export interface DiskUsage extends Extensible {
   readonly free: number;
   readonly total: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DiskUsage. Omitted fields are absent or zero. */
@@ -1098,10 +990,8 @@ export function makeDiskUsage(fields: Partial<DiskUsage> = {}): DiskUsage {
   };
 }
 
-export interface DiskList {
+export interface DiskList extends Extensible {
   readonly items: readonly Disk[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DiskList. Omitted fields are absent or zero. */
@@ -1112,15 +1002,13 @@ export function makeDiskList(fields: Partial<DiskList> = {}): DiskList {
   };
 }
 
-export interface Disk {
+export interface Disk extends Extensible {
   readonly use: "engine" | "state" | "volumes" | "data" | Unlisted;
   readonly path: string;
   readonly free: number;
   readonly total: number;
   readonly freeInodes: number;
   readonly totalInodes: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Disk. Omitted fields are absent or zero. */
@@ -1136,12 +1024,10 @@ export function makeDisk(fields: Partial<Disk> = {}): Disk {
   };
 }
 
-export interface UsageTotals {
+export interface UsageTotals extends Extensible {
   readonly totals: readonly UsageTotal[];
   readonly autoscaledServiceIds: readonly string[];
   readonly traffic: readonly SiteTraffic[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UsageTotals. Omitted fields are absent or zero. */
@@ -1154,7 +1040,7 @@ export function makeUsageTotals(fields: Partial<UsageTotals> = {}): UsageTotals 
   };
 }
 
-export interface UsageTotal {
+export interface UsageTotal extends Extensible {
   readonly id: string;
   readonly tasks: number;
   readonly memory: number;
@@ -1164,8 +1050,6 @@ export interface UsageTotal {
   readonly disk?: DiskUsage | undefined;
   readonly disks?: DiskList | undefined;
   readonly host?: HostUsage | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UsageTotal. Omitted fields are absent or zero. */
@@ -1181,10 +1065,8 @@ export function makeUsageTotal(fields: Partial<UsageTotal> = {}): UsageTotal {
   };
 }
 
-export interface GetUsageReportRequest {
+export interface GetUsageReportRequest extends Extensible {
   readonly nodeId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetUsageReportRequest. Omitted fields are absent or zero. */
@@ -1195,7 +1077,7 @@ export function makeGetUsageReportRequest(fields: Partial<GetUsageReportRequest>
   };
 }
 
-export interface SiteCertificate {
+export interface SiteCertificate extends Extensible {
   readonly id: string;
   readonly names: readonly string[];
   readonly chain: string;
@@ -1205,8 +1087,6 @@ export interface SiteCertificate {
   readonly storedMs: number;
   readonly issuer: string;
   readonly renewalId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SiteCertificate. Omitted fields are absent or zero. */
@@ -1225,7 +1105,7 @@ export function makeSiteCertificate(fields: Partial<SiteCertificate> = {}): Site
   };
 }
 
-export interface ManagedName {
+export interface ManagedName extends Extensible {
   readonly name: string;
   readonly issuer: string;
   readonly current?: SiteCertificate | undefined;
@@ -1235,8 +1115,6 @@ export interface ManagedName {
   readonly failure?: IssuanceFailure | undefined;
   readonly advice?: RenewalAdvice | undefined;
   readonly unusedSinceMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ManagedName. Omitted fields are absent or zero. */
@@ -1250,14 +1128,12 @@ export function makeManagedName(fields: Partial<ManagedName> = {}): ManagedName 
   };
 }
 
-export interface StoredOrder {
+export interface StoredOrder extends Extensible {
   readonly keySecretId: string;
   readonly url: string;
   readonly accountUrl: string;
   readonly startedMs: number;
   readonly attemptCount: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StoredOrder. Omitted fields are absent or zero. */
@@ -1272,13 +1148,11 @@ export function makeStoredOrder(fields: Partial<StoredOrder> = {}): StoredOrder 
   };
 }
 
-export interface IssuanceFailure {
+export interface IssuanceFailure extends Extensible {
   readonly kind: string;
   readonly detail: string;
   readonly count: number;
   readonly retryAtMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a IssuanceFailure. Omitted fields are absent or zero. */
@@ -1292,12 +1166,10 @@ export function makeIssuanceFailure(fields: Partial<IssuanceFailure> = {}): Issu
   };
 }
 
-export interface RenewalAdvice {
+export interface RenewalAdvice extends Extensible {
   readonly startMs: number;
   readonly endMs: number;
   readonly nextCheckMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RenewalAdvice. Omitted fields are absent or zero. */
@@ -1310,15 +1182,13 @@ export function makeRenewalAdvice(fields: Partial<RenewalAdvice> = {}): RenewalA
   };
 }
 
-export interface AcmeAccount {
+export interface AcmeAccount extends Extensible {
   readonly keySecretId: string;
   readonly thumbprint: string;
   readonly settingsHash: string;
   readonly url: string;
   readonly failure?: IssuanceFailure | undefined;
   readonly orderLimit?: IssuanceFailure | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AcmeAccount. Omitted fields are absent or zero. */
@@ -1332,9 +1202,7 @@ export function makeAcmeAccount(fields: Partial<AcmeAccount> = {}): AcmeAccount 
   };
 }
 
-export interface ListCertificatesRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ListCertificatesRequest extends Extensible {
 }
 
 /** Creates a ListCertificatesRequest. Omitted fields are absent or zero. */
@@ -1345,10 +1213,8 @@ export function makeListCertificatesRequest(fields: Partial<ListCertificatesRequ
   };
 }
 
-export interface ListCertificatesResponse {
+export interface ListCertificatesResponse extends Extensible {
   readonly certificates: readonly CertificateSummary[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListCertificatesResponse. Omitted fields are absent or zero. */
@@ -1359,7 +1225,7 @@ export function makeListCertificatesResponse(fields: Partial<ListCertificatesRes
   };
 }
 
-export interface CertificateSummary {
+export interface CertificateSummary extends Extensible {
   readonly id: string;
   readonly names: readonly string[];
   readonly issuer: string;
@@ -1367,8 +1233,6 @@ export interface CertificateSummary {
   readonly renewAtMs: number;
   readonly state: string;
   readonly problem: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CertificateSummary. Omitted fields are absent or zero. */
@@ -1385,11 +1249,9 @@ export function makeCertificateSummary(fields: Partial<CertificateSummary> = {})
   };
 }
 
-export interface AddCertificateRequest {
+export interface AddCertificateRequest extends Extensible {
   readonly chain: string;
   readonly key: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AddCertificateRequest. Omitted fields are absent or zero. */
@@ -1401,10 +1263,8 @@ export function makeAddCertificateRequest(fields: Partial<AddCertificateRequest>
   };
 }
 
-export interface CertificateReference {
+export interface CertificateReference extends Extensible {
   readonly reference: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CertificateReference. Omitted fields are absent or zero. */
@@ -1415,9 +1275,7 @@ export function makeCertificateReference(fields: Partial<CertificateReference> =
   };
 }
 
-export interface CertificateResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface CertificateResponse extends Extensible {
 }
 
 /** Creates a CertificateResponse. Omitted fields are absent or zero. */
@@ -1428,9 +1286,7 @@ export function makeCertificateResponse(fields: Partial<CertificateResponse> = {
   };
 }
 
-export interface SiteRootRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface SiteRootRequest extends Extensible {
 }
 
 /** Creates a SiteRootRequest. Omitted fields are absent or zero. */
@@ -1441,10 +1297,8 @@ export function makeSiteRootRequest(fields: Partial<SiteRootRequest> = {}): Site
   };
 }
 
-export interface SiteRootResponse {
+export interface SiteRootResponse extends Extensible {
   readonly certificate: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SiteRootResponse. Omitted fields are absent or zero. */
@@ -1455,14 +1309,12 @@ export function makeSiteRootResponse(fields: Partial<SiteRootResponse> = {}): Si
   };
 }
 
-export interface PlanRequest {
+export interface PlanRequest extends Extensible {
   readonly cluster?: ClusterChange | undefined;
   readonly volumes: readonly MoveVolumeRequest[];
   readonly nodes: readonly NodeChange[];
   readonly stack?: CheckStackRequest | undefined;
   readonly services: readonly ServiceChange[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PlanRequest. Omitted fields are absent or zero. */
@@ -1475,10 +1327,8 @@ export function makePlanRequest(fields: Partial<PlanRequest> = {}): PlanRequest 
   };
 }
 
-export interface ClusterChange {
+export interface ClusterChange extends Extensible {
   readonly labels: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ClusterChange. Omitted fields are absent or zero. */
@@ -1489,12 +1339,10 @@ export function makeClusterChange(fields: Partial<ClusterChange> = {}): ClusterC
   };
 }
 
-export interface NodeChange {
+export interface NodeChange extends Extensible {
   readonly id: string;
   readonly spec?: NodeSpec | undefined;
   readonly force: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NodeChange. Omitted fields are absent or zero. */
@@ -1506,15 +1354,13 @@ export function makeNodeChange(fields: Partial<NodeChange> = {}): NodeChange {
   };
 }
 
-export interface ServiceChange {
+export interface ServiceChange extends Extensible {
   readonly action: ServiceChange_Action;
   readonly id: string;
   readonly spec?: ServiceSpec | undefined;
   readonly revision: number;
   readonly replace: boolean;
   readonly dependsOn: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ServiceChange. Omitted fields are absent or zero. */
@@ -1538,12 +1384,10 @@ export const ServiceChange_Action = {
 } as const;
 export type ServiceChange_Action = (typeof ServiceChange_Action)[keyof typeof ServiceChange_Action];
 
-export interface ChangePlan {
+export interface ChangePlan extends Extensible {
   readonly objects: readonly ObjectChange[];
   readonly tasks: readonly TaskChange[];
   readonly notes: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ChangePlan. Omitted fields are absent or zero. */
@@ -1556,13 +1400,11 @@ export function makeChangePlan(fields: Partial<ChangePlan> = {}): ChangePlan {
   };
 }
 
-export interface ObjectChange {
+export interface ObjectChange extends Extensible {
   readonly kind: string;
   readonly name: string;
   readonly action: string;
   readonly fields: readonly FieldChange[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ObjectChange. Omitted fields are absent or zero. */
@@ -1576,12 +1418,10 @@ export function makeObjectChange(fields: Partial<ObjectChange> = {}): ObjectChan
   };
 }
 
-export interface FieldChange {
+export interface FieldChange extends Extensible {
   readonly name: string;
   readonly before: string;
   readonly after: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a FieldChange. Omitted fields are absent or zero. */
@@ -1594,14 +1434,12 @@ export function makeFieldChange(fields: Partial<FieldChange> = {}): FieldChange 
   };
 }
 
-export interface TaskChange {
+export interface TaskChange extends Extensible {
   readonly name: string;
   readonly action: "start" | "stop" | "replace" | "move" | Unlisted;
   readonly from: string;
   readonly to: string;
   readonly reason: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TaskChange. Omitted fields are absent or zero. */
@@ -1616,10 +1454,8 @@ export function makeTaskChange(fields: Partial<TaskChange> = {}): TaskChange {
   };
 }
 
-export interface RolloutRequest {
+export interface RolloutRequest extends Extensible {
   readonly serviceId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RolloutRequest. Omitted fields are absent or zero. */
@@ -1630,11 +1466,9 @@ export function makeRolloutRequest(fields: Partial<RolloutRequest> = {}): Rollou
   };
 }
 
-export interface RestoreRevisionRequest {
+export interface RestoreRevisionRequest extends Extensible {
   readonly serviceId: string;
   readonly revision: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RestoreRevisionRequest. Omitted fields are absent or zero. */
@@ -1646,10 +1480,8 @@ export function makeRestoreRevisionRequest(fields: Partial<RestoreRevisionReques
   };
 }
 
-export interface RestoreRevisionResponse {
+export interface RestoreRevisionResponse extends Extensible {
   readonly service?: Service | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RestoreRevisionResponse. Omitted fields are absent or zero. */
@@ -1660,9 +1492,7 @@ export function makeRestoreRevisionResponse(fields: Partial<RestoreRevisionRespo
   };
 }
 
-export interface RolloutResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RolloutResponse extends Extensible {
 }
 
 /** Creates a RolloutResponse. Omitted fields are absent or zero. */
@@ -1673,10 +1503,8 @@ export function makeRolloutResponse(fields: Partial<RolloutResponse> = {}): Roll
   };
 }
 
-export interface RevisionList {
+export interface RevisionList extends Extensible {
   readonly revisions: readonly Revision[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RevisionList. Omitted fields are absent or zero. */
@@ -1687,10 +1515,8 @@ export function makeRevisionList(fields: Partial<RevisionList> = {}): RevisionLi
   };
 }
 
-export interface ServiceExtension {
+export interface ServiceExtension extends Extensible {
   readonly creator: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ServiceExtension. Omitted fields are absent or zero. */
@@ -1701,10 +1527,8 @@ export function makeServiceExtension(fields: Partial<ServiceExtension> = {}): Se
   };
 }
 
-export interface SessionExtension {
+export interface SessionExtension extends Extensible {
   readonly cleansUp: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SessionExtension. Omitted fields are absent or zero. */
@@ -1715,11 +1539,9 @@ export function makeSessionExtension(fields: Partial<SessionExtension> = {}): Se
   };
 }
 
-export interface SessionRequestExtension {
+export interface SessionRequestExtension extends Extensible {
   readonly instance: string;
   readonly address: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SessionRequestExtension. Omitted fields are absent or zero. */
@@ -1731,10 +1553,8 @@ export function makeSessionRequestExtension(fields: Partial<SessionRequestExtens
   };
 }
 
-export interface HeartbeatExtension {
+export interface HeartbeatExtension extends Extensible {
   readonly symptoms: readonly ReportedSymptom[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HeartbeatExtension. Omitted fields are absent or zero. */
@@ -1745,13 +1565,11 @@ export function makeHeartbeatExtension(fields: Partial<HeartbeatExtension> = {})
   };
 }
 
-export interface ReportedSymptom {
+export interface ReportedSymptom extends Extensible {
   readonly kind: string;
   readonly subject: string;
   readonly detail: string;
   readonly peerIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ReportedSymptom. Omitted fields are absent or zero. */
@@ -1765,10 +1583,8 @@ export function makeReportedSymptom(fields: Partial<ReportedSymptom> = {}): Repo
   };
 }
 
-export interface StatusExtension {
+export interface StatusExtension extends Extensible {
   readonly reason: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StatusExtension. Omitted fields are absent or zero. */
@@ -1779,11 +1595,9 @@ export function makeStatusExtension(fields: Partial<StatusExtension> = {}): Stat
   };
 }
 
-export interface RevisionIndex {
+export interface RevisionIndex extends Extensible {
   readonly revisions: readonly Revision[];
   readonly specVersion: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RevisionIndex. Omitted fields are absent or zero. */
@@ -1795,15 +1609,13 @@ export function makeRevisionIndex(fields: Partial<RevisionIndex> = {}): Revision
   };
 }
 
-export interface Revision {
+export interface Revision extends Extensible {
   readonly number: number;
   readonly at?: Timestamp | undefined;
   readonly author: string;
   readonly cause: string;
   readonly fields: readonly FieldChange[];
   readonly missing: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Revision. Omitted fields are absent or zero. */
@@ -1818,9 +1630,7 @@ export function makeRevision(fields: Partial<Revision> = {}): Revision {
   };
 }
 
-export interface DataUsesRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface DataUsesRequest extends Extensible {
 }
 
 /** Creates a DataUsesRequest. Omitted fields are absent or zero. */
@@ -1831,10 +1641,8 @@ export function makeDataUsesRequest(fields: Partial<DataUsesRequest> = {}): Data
   };
 }
 
-export interface DataUseList {
+export interface DataUseList extends Extensible {
   readonly uses: readonly DataUse[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DataUseList. Omitted fields are absent or zero. */
@@ -1845,12 +1653,10 @@ export function makeDataUseList(fields: Partial<DataUseList> = {}): DataUseList 
   };
 }
 
-export interface DataUse {
+export interface DataUse extends Extensible {
   readonly id: string;
   readonly serviceId: string;
   readonly endsWithUpdate: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DataUse. Omitted fields are absent or zero. */
@@ -1863,14 +1669,12 @@ export function makeDataUse(fields: Partial<DataUse> = {}): DataUse {
   };
 }
 
-export interface CheckStackRequest {
+export interface CheckStackRequest extends Extensible {
   readonly removedServiceIds: readonly string[];
   readonly networks: readonly NetworkSpec[];
   readonly secrets: readonly SecretSpec[];
   readonly configs: readonly ConfigSpec[];
   readonly services: readonly ServiceSpec[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CheckStackRequest. Omitted fields are absent or zero. */
@@ -1885,10 +1689,8 @@ export function makeCheckStackRequest(fields: Partial<CheckStackRequest> = {}): 
   };
 }
 
-export interface CheckStackResponse {
+export interface CheckStackResponse extends Extensible {
   readonly problems: readonly StackProblem[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CheckStackResponse. Omitted fields are absent or zero. */
@@ -1899,13 +1701,11 @@ export function makeCheckStackResponse(fields: Partial<CheckStackResponse> = {})
   };
 }
 
-export interface StackProblem {
+export interface StackProblem extends Extensible {
   readonly kind: "networks" | "secrets" | "configs" | "services" | Unlisted;
   readonly name: string;
   readonly field: "name" | "size" | "ipam" | "ports" | "addresses" | "mode" | "replicas" | "networks" | "role" | "state" | "driver" | Unlisted;
   readonly message: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StackProblem. Omitted fields are absent or zero. */
@@ -1919,14 +1719,12 @@ export function makeStackProblem(fields: Partial<StackProblem> = {}): StackProbl
   };
 }
 
-export interface DirectLink {
+export interface DirectLink extends Extensible {
   readonly id: string;
   readonly peerId: string;
   readonly address: string;
   readonly isSource: boolean;
   readonly afterBytes: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DirectLink. Omitted fields are absent or zero. */
@@ -1941,11 +1739,9 @@ export function makeDirectLink(fields: Partial<DirectLink> = {}): DirectLink {
   };
 }
 
-export interface DirectLinkRequest {
+export interface DirectLinkRequest extends Extensible {
   readonly linkId: string;
   readonly frame?: DirectFrame | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DirectLinkRequest. Omitted fields are absent or zero. */
@@ -1956,11 +1752,9 @@ export function makeDirectLinkRequest(fields: Partial<DirectLinkRequest> = {}): 
   };
 }
 
-export interface DirectFrame {
+export interface DirectFrame extends Extensible {
   readonly offset: number;
   readonly data: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DirectFrame. Omitted fields are absent or zero. */
@@ -1972,9 +1766,7 @@ export function makeDirectFrame(fields: Partial<DirectFrame> = {}): DirectFrame 
   };
 }
 
-export interface ReportVolumesResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ReportVolumesResponse extends Extensible {
 }
 
 /** Creates a ReportVolumesResponse. Omitted fields are absent or zero. */
@@ -1985,9 +1777,7 @@ export function makeReportVolumesResponse(fields: Partial<ReportVolumesResponse>
   };
 }
 
-export interface ListVolumeSummariesRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ListVolumeSummariesRequest extends Extensible {
 }
 
 /** Creates a ListVolumeSummariesRequest. Omitted fields are absent or zero. */
@@ -1998,10 +1788,8 @@ export function makeListVolumeSummariesRequest(fields: Partial<ListVolumeSummari
   };
 }
 
-export interface LocateVolumesRequest {
+export interface LocateVolumesRequest extends Extensible {
   readonly names: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LocateVolumesRequest. Omitted fields are absent or zero. */
@@ -2012,11 +1800,9 @@ export function makeLocateVolumesRequest(fields: Partial<LocateVolumesRequest> =
   };
 }
 
-export interface ConfirmHomeRequest {
+export interface ConfirmHomeRequest extends Extensible {
   readonly names: readonly string[];
   readonly taskId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ConfirmHomeRequest. Omitted fields are absent or zero. */
@@ -2028,9 +1814,7 @@ export function makeConfirmHomeRequest(fields: Partial<ConfirmHomeRequest> = {})
   };
 }
 
-export interface ConfirmHomeResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ConfirmHomeResponse extends Extensible {
 }
 
 /** Creates a ConfirmHomeResponse. Omitted fields are absent or zero. */
@@ -2041,11 +1825,9 @@ export function makeConfirmHomeResponse(fields: Partial<ConfirmHomeResponse> = {
   };
 }
 
-export interface ConfirmWritesRequest {
+export interface ConfirmWritesRequest extends Extensible {
   readonly serviceId: string;
   readonly generation: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ConfirmWritesRequest. Omitted fields are absent or zero. */
@@ -2057,9 +1839,7 @@ export function makeConfirmWritesRequest(fields: Partial<ConfirmWritesRequest> =
   };
 }
 
-export interface ConfirmWritesResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ConfirmWritesResponse extends Extensible {
 }
 
 /** Creates a ConfirmWritesResponse. Omitted fields are absent or zero. */
@@ -2070,10 +1850,8 @@ export function makeConfirmWritesResponse(fields: Partial<ConfirmWritesResponse>
   };
 }
 
-export interface ListVolumeSummariesResponse {
+export interface ListVolumeSummariesResponse extends Extensible {
   readonly volumes: readonly VolumeSummary[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListVolumeSummariesResponse. Omitted fields are absent or zero. */
@@ -2084,11 +1862,9 @@ export function makeListVolumeSummariesResponse(fields: Partial<ListVolumeSummar
   };
 }
 
-export interface SetVolumeHomeRequest {
+export interface SetVolumeHomeRequest extends Extensible {
   readonly name: string;
   readonly nodeId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SetVolumeHomeRequest. Omitted fields are absent or zero. */
@@ -2100,7 +1876,7 @@ export function makeSetVolumeHomeRequest(fields: Partial<SetVolumeHomeRequest> =
   };
 }
 
-export interface VolumeSummary {
+export interface VolumeSummary extends Extensible {
   readonly name: string;
   readonly copies: readonly VolumeCopy[];
   readonly services: readonly string[];
@@ -2114,8 +1890,6 @@ export interface VolumeSummary {
   readonly failover?: Failover | undefined;
   readonly openFailovers: readonly Failover[];
   readonly omissions: readonly ("sqlite" | "subvolumes" | Unlisted)[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeSummary. Omitted fields are absent or zero. */
@@ -2134,7 +1908,7 @@ export function makeVolumeSummary(fields: Partial<VolumeSummary> = {}): VolumeSu
   };
 }
 
-export interface StandbyStatus {
+export interface StandbyStatus extends Extensible {
   readonly mode: "auto" | "manual" | "history" | Unlisted;
   readonly state: "missing" | "copying" | "current" | "behind" | "local" | Unlisted;
   readonly nodeId: string;
@@ -2153,8 +1927,6 @@ export interface StandbyStatus {
   readonly failoverMs: number;
   readonly awaitsGate: boolean;
   readonly unprotectedMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StandbyStatus. Omitted fields are absent or zero. */
@@ -2181,10 +1953,8 @@ export function makeStandbyStatus(fields: Partial<StandbyStatus> = {}): StandbyS
   };
 }
 
-export interface FailOverVolumeRequest {
+export interface FailOverVolumeRequest extends Extensible {
   readonly name: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a FailOverVolumeRequest. Omitted fields are absent or zero. */
@@ -2195,11 +1965,9 @@ export function makeFailOverVolumeRequest(fields: Partial<FailOverVolumeRequest>
   };
 }
 
-export interface UseCopyRequest {
+export interface UseCopyRequest extends Extensible {
   readonly name: string;
   readonly poolId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UseCopyRequest. Omitted fields are absent or zero. */
@@ -2211,7 +1979,7 @@ export function makeUseCopyRequest(fields: Partial<UseCopyRequest> = {}): UseCop
   };
 }
 
-export interface SurvivingCopy {
+export interface SurvivingCopy extends Extensible {
   readonly poolId: string;
   readonly nodeId: string;
   readonly hostname: string;
@@ -2219,8 +1987,6 @@ export interface SurvivingCopy {
   readonly volumes: readonly string[];
   readonly isOffered: boolean;
   readonly isDamaged: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SurvivingCopy. Omitted fields are absent or zero. */
@@ -2237,14 +2003,12 @@ export function makeSurvivingCopy(fields: Partial<SurvivingCopy> = {}): Survivin
   };
 }
 
-export interface VolumeCopy {
+export interface VolumeCopy extends Extensible {
   readonly nodeId: string;
   readonly hostname: string;
   readonly role: "home" | "missing" | "superseded" | "other" | Unlisted;
   readonly size?: VolumeSize | undefined;
   readonly isGuarded: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeCopy. Omitted fields are absent or zero. */
@@ -2258,12 +2022,10 @@ export function makeVolumeCopy(fields: Partial<VolumeCopy> = {}): VolumeCopy {
   };
 }
 
-export interface VolumeSize {
+export interface VolumeSize extends Extensible {
   readonly name: string;
   readonly nodeId: string;
   readonly bytes: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeSize. Omitted fields are absent or zero. */
@@ -2276,10 +2038,8 @@ export function makeVolumeSize(fields: Partial<VolumeSize> = {}): VolumeSize {
   };
 }
 
-export interface MeasureVolumesRequest {
+export interface MeasureVolumesRequest extends Extensible {
   readonly name: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a MeasureVolumesRequest. Omitted fields are absent or zero. */
@@ -2290,10 +2050,8 @@ export function makeMeasureVolumesRequest(fields: Partial<MeasureVolumesRequest>
   };
 }
 
-export interface MeasureVolumesResponse {
+export interface MeasureVolumesResponse extends Extensible {
   readonly sizes: readonly VolumeSize[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a MeasureVolumesResponse. Omitted fields are absent or zero. */
@@ -2304,12 +2062,10 @@ export function makeMeasureVolumesResponse(fields: Partial<MeasureVolumesRespons
   };
 }
 
-export interface RemoveVolumeCopiesRequest {
+export interface RemoveVolumeCopiesRequest extends Extensible {
   readonly name: string;
   readonly nodeId: string;
   readonly onlySuperseded: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveVolumeCopiesRequest. Omitted fields are absent or zero. */
@@ -2322,10 +2078,8 @@ export function makeRemoveVolumeCopiesRequest(fields: Partial<RemoveVolumeCopies
   };
 }
 
-export interface RemoveVolumeCopiesResponse {
+export interface RemoveVolumeCopiesResponse extends Extensible {
   readonly copies: readonly VolumeCopy[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveVolumeCopiesResponse. Omitted fields are absent or zero. */
@@ -2336,9 +2090,7 @@ export function makeRemoveVolumeCopiesResponse(fields: Partial<RemoveVolumeCopie
   };
 }
 
-export interface ListLeftoversRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ListLeftoversRequest extends Extensible {
 }
 
 /** Creates a ListLeftoversRequest. Omitted fields are absent or zero. */
@@ -2349,10 +2101,8 @@ export function makeListLeftoversRequest(fields: Partial<ListLeftoversRequest> =
   };
 }
 
-export interface ListLeftoversResponse {
+export interface ListLeftoversResponse extends Extensible {
   readonly leftovers: readonly Leftover[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListLeftoversResponse. Omitted fields are absent or zero. */
@@ -2363,7 +2113,7 @@ export function makeListLeftoversResponse(fields: Partial<ListLeftoversResponse>
   };
 }
 
-export interface Leftover {
+export interface Leftover extends Extensible {
   readonly kind: "superseded" | "replaced" | "surviving" | "files" | Unlisted;
   readonly name: string;
   readonly nodeId: string;
@@ -2372,8 +2122,6 @@ export interface Leftover {
   readonly contents: string;
   readonly obstacle: string;
   readonly bytes: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Leftover. Omitted fields are absent or zero. */
@@ -2391,12 +2139,10 @@ export function makeLeftover(fields: Partial<Leftover> = {}): Leftover {
   };
 }
 
-export interface RemoveLeftoverRequest {
+export interface RemoveLeftoverRequest extends Extensible {
   readonly kind: "superseded" | "replaced" | "surviving" | "files" | Unlisted;
   readonly name: string;
   readonly nodeId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveLeftoverRequest. Omitted fields are absent or zero. */
@@ -2409,14 +2155,12 @@ export function makeRemoveLeftoverRequest(fields: Partial<RemoveLeftoverRequest>
   };
 }
 
-export interface MoveVolumeRequest {
+export interface MoveVolumeRequest extends Extensible {
   readonly name: string;
   readonly nodeId: string;
   readonly replace: boolean;
   readonly join: boolean;
   readonly stopAtWarning: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a MoveVolumeRequest. Omitted fields are absent or zero. */
@@ -2431,10 +2175,8 @@ export function makeMoveVolumeRequest(fields: Partial<MoveVolumeRequest> = {}): 
   };
 }
 
-export interface DrainVolumesRequest {
+export interface DrainVolumesRequest extends Extensible {
   readonly nodeId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DrainVolumesRequest. Omitted fields are absent or zero. */
@@ -2445,7 +2187,7 @@ export function makeDrainVolumesRequest(fields: Partial<DrainVolumesRequest> = {
   };
 }
 
-export interface VolumeProgress {
+export interface VolumeProgress extends Extensible {
   readonly step: "pulling" | "stopping" | "copying" | "verifying" | "moved" | "waiting" | "drained" | "checking" | "evicting" | "pooling" | "warning" | "vacant" | "occupied" | "copied" | Unlisted;
   readonly volumes: readonly string[];
   readonly services: readonly string[];
@@ -2458,8 +2200,6 @@ export interface VolumeProgress {
   readonly fingerprint: string;
   readonly warning: string;
   readonly dropsSource: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeProgress. Omitted fields are absent or zero. */
@@ -2481,7 +2221,7 @@ export function makeVolumeProgress(fields: Partial<VolumeProgress> = {}): Volume
   };
 }
 
-export interface CopyVolumeRequest {
+export interface CopyVolumeRequest extends Extensible {
   readonly name: string;
   readonly target: string;
   readonly nodeId: string;
@@ -2490,8 +2230,6 @@ export interface CopyVolumeRequest {
   readonly check: boolean;
   readonly compare: boolean;
   readonly fingerprint: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CopyVolumeRequest. Omitted fields are absent or zero. */
@@ -2509,7 +2247,7 @@ export function makeCopyVolumeRequest(fields: Partial<CopyVolumeRequest> = {}): 
   };
 }
 
-export interface ConvertRequest {
+export interface ConvertRequest extends Extensible {
   readonly name: string;
   readonly nodeId: string;
   readonly path: string;
@@ -2519,8 +2257,6 @@ export interface ConvertRequest {
   readonly labels: Readonly<Record<string, string>>;
   readonly containers: readonly ComposeContainer[];
   readonly networks: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ConvertRequest. Omitted fields are absent or zero. */
@@ -2539,15 +2275,13 @@ export function makeConvertRequest(fields: Partial<ConvertRequest> = {}): Conver
   };
 }
 
-export interface ComposeContainer {
+export interface ComposeContainer extends Extensible {
   readonly service: string;
   readonly imageName: string;
   readonly image: string;
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly volumes: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ComposeContainer. Omitted fields are absent or zero. */
@@ -2563,7 +2297,7 @@ export function makeComposeContainer(fields: Partial<ComposeContainer> = {}): Co
   };
 }
 
-export interface Conversion {
+export interface Conversion extends Extensible {
   readonly step: "copying" | "done" | "possible" | "missing" | "prepared" | Unlisted;
   readonly volume: string;
   readonly copiedBytes: number;
@@ -2571,8 +2305,6 @@ export interface Conversion {
   readonly services: readonly string[];
   readonly keptAs: string;
   readonly hasDiverged: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Conversion. Omitted fields are absent or zero. */
@@ -2589,13 +2321,11 @@ export function makeConversion(fields: Partial<Conversion> = {}): Conversion {
   };
 }
 
-export interface ExportVolumeRequest {
+export interface ExportVolumeRequest extends Extensible {
   readonly name: string;
   readonly nodeId: string;
   readonly stop: boolean;
   readonly live: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ExportVolumeRequest. Omitted fields are absent or zero. */
@@ -2609,15 +2339,13 @@ export function makeExportVolumeRequest(fields: Partial<ExportVolumeRequest> = {
   };
 }
 
-export interface ImportVolumeRequest {
+export interface ImportVolumeRequest extends Extensible {
   readonly name: string;
   readonly nodeId: string;
   readonly replace: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly chunk?: VolumeChunk | undefined;
   readonly update: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ImportVolumeRequest. Omitted fields are absent or zero. */
@@ -2632,13 +2360,11 @@ export function makeImportVolumeRequest(fields: Partial<ImportVolumeRequest> = {
   };
 }
 
-export interface VolumeChunk {
+export interface VolumeChunk extends Extensible {
   readonly data: Uint8Array;
   readonly isEnd: boolean;
   readonly fingerprint: string;
   readonly directBytes: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeChunk. Omitted fields are absent or zero. */
@@ -2652,9 +2378,7 @@ export function makeVolumeChunk(fields: Partial<VolumeChunk> = {}): VolumeChunk 
   };
 }
 
-export interface ListenVolumeOrdersRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ListenVolumeOrdersRequest extends Extensible {
 }
 
 /** Creates a ListenVolumeOrdersRequest. Omitted fields are absent or zero. */
@@ -2665,7 +2389,7 @@ export function makeListenVolumeOrdersRequest(fields: Partial<ListenVolumeOrders
   };
 }
 
-export interface VolumeOrder {
+export interface VolumeOrder extends Extensible {
   readonly id: string;
   readonly action: OrderName | Unlisted;
   readonly names: readonly string[];
@@ -2682,8 +2406,6 @@ export interface VolumeOrder {
   readonly pool?: PoolOrder | undefined;
   readonly link?: DirectLink | undefined;
   readonly containers: readonly ComposeContainer[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeOrder. Omitted fields are absent or zero. */
@@ -2706,7 +2428,7 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
   };
 }
 
-export interface PoolOrder {
+export interface PoolOrder extends Extensible {
   readonly id: string;
   readonly snapshot: string;
   readonly base: string;
@@ -2727,8 +2449,6 @@ export interface PoolOrder {
   readonly basePointId: string;
   readonly isSpared: boolean;
   readonly pinned: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PoolOrder. Omitted fields are absent or zero. */
@@ -2756,10 +2476,8 @@ export function makePoolOrder(fields: Partial<PoolOrder> = {}): PoolOrder {
   };
 }
 
-export interface ListPointsRequest {
+export interface ListPointsRequest extends Extensible {
   readonly name: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListPointsRequest. Omitted fields are absent or zero. */
@@ -2770,10 +2488,8 @@ export function makeListPointsRequest(fields: Partial<ListPointsRequest> = {}): 
   };
 }
 
-export interface ListPointsResponse {
+export interface ListPointsResponse extends Extensible {
   readonly points: readonly Point[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListPointsResponse. Omitted fields are absent or zero. */
@@ -2784,7 +2500,7 @@ export function makeListPointsResponse(fields: Partial<ListPointsResponse> = {})
   };
 }
 
-export interface Point {
+export interface Point extends Extensible {
   readonly id: string;
   readonly takenMs: number;
   readonly release: number;
@@ -2797,8 +2513,6 @@ export interface Point {
   readonly dataBytes: number;
   readonly continuesSeries: boolean;
   readonly formerNodeIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Point. Omitted fields are absent or zero. */
@@ -2820,11 +2534,9 @@ export function makePoint(fields: Partial<Point> = {}): Point {
   };
 }
 
-export interface SnapshotSpan {
+export interface SnapshotSpan extends Extensible {
   readonly first: string;
   readonly last: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SnapshotSpan. Omitted fields are absent or zero. */
@@ -2836,7 +2548,7 @@ export function makeSnapshotSpan(fields: Partial<SnapshotSpan> = {}): SnapshotSp
   };
 }
 
-export interface PoolFacts {
+export interface PoolFacts extends Extensible {
   readonly usedBytes: number;
   readonly isWhole: boolean;
   readonly spaceWarning: string;
@@ -2857,8 +2569,6 @@ export interface PoolFacts {
   readonly relocatedMs: number;
   readonly isUnused: boolean;
   readonly refusal: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PoolFacts. Omitted fields are absent or zero. */
@@ -2888,15 +2598,13 @@ export function makePoolFacts(fields: Partial<PoolFacts> = {}): PoolFacts {
   };
 }
 
-export interface CopySource {
+export interface CopySource extends Extensible {
   readonly name: string;
   readonly method: "pause" | "live" | "command" | "off" | Unlisted;
   readonly pauseLimitMs: number;
   readonly command: string;
   readonly serviceId: string;
   readonly subpath: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CopySource. Omitted fields are absent or zero. */
@@ -2912,10 +2620,8 @@ export function makeCopySource(fields: Partial<CopySource> = {}): CopySource {
   };
 }
 
-export interface FetchVolumeRequest {
+export interface FetchVolumeRequest extends Extensible {
   readonly orderId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a FetchVolumeRequest. Omitted fields are absent or zero. */
@@ -2926,7 +2632,7 @@ export function makeFetchVolumeRequest(fields: Partial<FetchVolumeRequest> = {})
   };
 }
 
-export interface VolumeReply {
+export interface VolumeReply extends Extensible {
   readonly orderId: string;
   readonly chunk?: VolumeChunk | undefined;
   readonly facts?: VolumeFacts | undefined;
@@ -2936,8 +2642,6 @@ export interface VolumeReply {
   readonly freeBytes: number;
   readonly isDone: boolean;
   readonly error: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeReply. Omitted fields are absent or zero. */
@@ -2951,7 +2655,7 @@ export function makeVolumeReply(fields: Partial<VolumeReply> = {}): VolumeReply 
   };
 }
 
-export interface VolumeFacts {
+export interface VolumeFacts extends Extensible {
   readonly name: string;
   readonly bytes: number;
   readonly labels: Readonly<Record<string, string>>;
@@ -2959,8 +2663,6 @@ export interface VolumeFacts {
   readonly identity: string;
   readonly keptAs: string;
   readonly hasSubvolumes: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeFacts. Omitted fields are absent or zero. */
@@ -2977,9 +2679,7 @@ export function makeVolumeFacts(fields: Partial<VolumeFacts> = {}): VolumeFacts 
   };
 }
 
-export interface VolumeReplyEnd {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface VolumeReplyEnd extends Extensible {
 }
 
 /** Creates a VolumeReplyEnd. Omitted fields are absent or zero. */
@@ -2990,10 +2690,8 @@ export function makeVolumeReplyEnd(fields: Partial<VolumeReplyEnd> = {}): Volume
   };
 }
 
-export interface FeaturesInUse {
+export interface FeaturesInUse extends Extensible {
   readonly labels: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a FeaturesInUse. Omitted fields are absent or zero. */
@@ -3004,10 +2702,8 @@ export function makeFeaturesInUse(fields: Partial<FeaturesInUse> = {}): Features
   };
 }
 
-export interface ClusterOrigin {
+export interface ClusterOrigin extends Extensible {
   readonly protocolLevel: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ClusterOrigin. Omitted fields are absent or zero. */
@@ -3018,10 +2714,8 @@ export function makeClusterOrigin(fields: Partial<ClusterOrigin> = {}): ClusterO
   };
 }
 
-export interface AnnouncedProblems {
+export interface AnnouncedProblems extends Extensible {
   readonly problems: readonly AnnouncedProblem[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AnnouncedProblems. Omitted fields are absent or zero. */
@@ -3032,12 +2726,10 @@ export function makeAnnouncedProblems(fields: Partial<AnnouncedProblems> = {}): 
   };
 }
 
-export interface AnnouncedProblem {
+export interface AnnouncedProblem extends Extensible {
   readonly key: string;
   readonly title: string;
   readonly sinceMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AnnouncedProblem. Omitted fields are absent or zero. */
@@ -3050,7 +2742,7 @@ export function makeAnnouncedProblem(fields: Partial<AnnouncedProblem> = {}): An
   };
 }
 
-export interface VolumeInventory {
+export interface VolumeInventory extends Extensible {
   readonly names: readonly string[];
   readonly otherNames: readonly string[];
   readonly identities: Readonly<Record<string, string>>;
@@ -3064,8 +2756,6 @@ export interface VolumeInventory {
   readonly poolCopies: readonly PoolCopy[];
   readonly sqliteNames: readonly string[];
   readonly nestedNames: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeInventory. Omitted fields are absent or zero. */
@@ -3088,14 +2778,12 @@ export function makeVolumeInventory(fields: Partial<VolumeInventory> = {}): Volu
   };
 }
 
-export interface PoolCopy {
+export interface PoolCopy extends Extensible {
   readonly poolId: string;
   readonly names: readonly string[];
   readonly snapshot: string;
   readonly copiedMs: number;
   readonly isDamaged: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PoolCopy. Omitted fields are absent or zero. */
@@ -3110,7 +2798,7 @@ export function makePoolCopy(fields: Partial<PoolCopy> = {}): PoolCopy {
   };
 }
 
-export interface VolumeHome {
+export interface VolumeHome extends Extensible {
   readonly name: string;
   readonly nodeId: string;
   readonly hostname: string;
@@ -3132,8 +2820,6 @@ export interface VolumeHome {
   readonly generation: number;
   readonly mountId: string;
   readonly unprotectedMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeHome. Omitted fields are absent or zero. */
@@ -3161,12 +2847,10 @@ export function makeVolumeHome(fields: Partial<VolumeHome> = {}): VolumeHome {
   };
 }
 
-export interface DataLoss {
+export interface DataLoss extends Extensible {
   readonly fromMs: number;
   readonly toMs: number;
   readonly cause: "rewind" | "restore" | "failover" | Unlisted;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DataLoss. Omitted fields are absent or zero. */
@@ -3179,7 +2863,7 @@ export function makeDataLoss(fields: Partial<DataLoss> = {}): DataLoss {
   };
 }
 
-export interface Standby {
+export interface Standby extends Extensible {
   readonly id: string;
   readonly nodeId: string;
   readonly poolId: string;
@@ -3211,8 +2895,6 @@ export interface Standby {
   readonly awaySinceMs: number;
   readonly isRestored: boolean;
   readonly hasLastWrites: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Standby. Omitted fields are absent or zero. */
@@ -3249,12 +2931,10 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
   };
 }
 
-export interface ContentCheck {
+export interface ContentCheck extends Extensible {
   readonly atMs: number;
   readonly difference: "contents" | "metadata" | Unlisted;
   readonly followsRenewal: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ContentCheck. Omitted fields are absent or zero. */
@@ -3267,13 +2947,11 @@ export function makeContentCheck(fields: Partial<ContentCheck> = {}): ContentChe
   };
 }
 
-export interface StandbyProgress {
+export interface StandbyProgress extends Extensible {
   readonly step: "pooling" | "copying" | "replacing" | Unlisted;
   readonly bytes: number;
   readonly totalBytes: number;
   readonly hostname: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StandbyProgress. Omitted fields are absent or zero. */
@@ -3287,7 +2965,7 @@ export function makeStandbyProgress(fields: Partial<StandbyProgress> = {}): Stan
   };
 }
 
-export interface HistoryStatus {
+export interface HistoryStatus extends Extensible {
   readonly policy?: HistoryPolicy | undefined;
   readonly count: number;
   readonly oldestMs: number;
@@ -3300,8 +2978,6 @@ export interface HistoryStatus {
   readonly formerSinceMs: number;
   readonly awaited: number;
   readonly copyError: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HistoryStatus. Omitted fields are absent or zero. */
@@ -3322,12 +2998,10 @@ export function makeHistoryStatus(fields: Partial<HistoryStatus> = {}): HistoryS
   };
 }
 
-export interface HistoryPolicy {
+export interface HistoryPolicy extends Extensible {
   readonly keepMs: number;
   readonly budgetBytes: number;
   readonly mayShorten: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HistoryPolicy. Omitted fields are absent or zero. */
@@ -3340,11 +3014,9 @@ export function makeHistoryPolicy(fields: Partial<HistoryPolicy> = {}): HistoryP
   };
 }
 
-export interface PoolCheck {
+export interface PoolCheck extends Extensible {
   readonly atMs: number;
   readonly damage: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PoolCheck. Omitted fields are absent or zero. */
@@ -3356,11 +3028,9 @@ export function makePoolCheck(fields: Partial<PoolCheck> = {}): PoolCheck {
   };
 }
 
-export interface AwaitedHome {
+export interface AwaitedHome extends Extensible {
   readonly cause: "stop" | "outage" | Unlisted;
   readonly sinceMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AwaitedHome. Omitted fields are absent or zero. */
@@ -3372,7 +3042,7 @@ export function makeAwaitedHome(fields: Partial<AwaitedHome> = {}): AwaitedHome 
   };
 }
 
-export interface Failover {
+export interface Failover extends Extensible {
   readonly atMs: number;
   readonly lostSinceMs: number;
   readonly nodeId: string;
@@ -3382,8 +3052,6 @@ export interface Failover {
   readonly wasOutdated: boolean;
   readonly unusedSnapshot: string;
   readonly keepsConfirmed: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Failover. Omitted fields are absent or zero. */
@@ -3402,11 +3070,9 @@ export function makeFailover(fields: Partial<Failover> = {}): Failover {
   };
 }
 
-export interface VolumeHold {
+export interface VolumeHold extends Extensible {
   readonly id: string;
   readonly activity: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeHold. Omitted fields are absent or zero. */
@@ -3418,14 +3084,12 @@ export function makeVolumeHold(fields: Partial<VolumeHold> = {}): VolumeHold {
   };
 }
 
-export interface Rewind {
+export interface Rewind extends Extensible {
   readonly id: string;
   readonly pointId: string;
   readonly atMs: number;
   readonly keptAs: string;
   readonly error: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Rewind. Omitted fields are absent or zero. */
@@ -3440,11 +3104,9 @@ export function makeRewind(fields: Partial<Rewind> = {}): Rewind {
   };
 }
 
-export interface VolumeWriter {
+export interface VolumeWriter extends Extensible {
   readonly serviceName: string;
   readonly slot: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeWriter. Omitted fields are absent or zero. */
@@ -3456,7 +3118,7 @@ export function makeVolumeWriter(fields: Partial<VolumeWriter> = {}): VolumeWrit
   };
 }
 
-export interface TaskLease {
+export interface TaskLease extends Extensible {
   readonly taskId: string;
   readonly nodeId: string;
   readonly serviceName: string;
@@ -3468,8 +3130,6 @@ export interface TaskLease {
   readonly isGated: boolean;
   readonly epoch: number;
   readonly waiver: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TaskLease. Omitted fields are absent or zero. */
@@ -3490,10 +3150,8 @@ export function makeTaskLease(fields: Partial<TaskLease> = {}): TaskLease {
   };
 }
 
-export interface LeaseHolders {
+export interface LeaseHolders extends Extensible {
   readonly taskIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LeaseHolders. Omitted fields are absent or zero. */
@@ -3504,11 +3162,9 @@ export function makeLeaseHolders(fields: Partial<LeaseHolders> = {}): LeaseHolde
   };
 }
 
-export interface RecoveryAge {
+export interface RecoveryAge extends Extensible {
   readonly epoch: number;
   readonly ageMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RecoveryAge. Omitted fields are absent or zero. */
@@ -3520,10 +3176,8 @@ export function makeRecoveryAge(fields: Partial<RecoveryAge> = {}): RecoveryAge 
   };
 }
 
-export interface AwaySites {
+export interface AwaySites extends Extensible {
   readonly serviceIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AwaySites. Omitted fields are absent or zero. */
@@ -3534,11 +3188,9 @@ export function makeAwaySites(fields: Partial<AwaySites> = {}): AwaySites {
   };
 }
 
-export interface SiteCheck {
+export interface SiteCheck extends Extensible {
   readonly fault: string;
   readonly isFromVisitors: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SiteCheck. Omitted fields are absent or zero. */
@@ -3550,11 +3202,9 @@ export function makeSiteCheck(fields: Partial<SiteCheck> = {}): SiteCheck {
   };
 }
 
-export interface EntryList {
+export interface EntryList extends Extensible {
   readonly nodes: readonly EntryNode[];
   readonly isCopy: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EntryList. Omitted fields are absent or zero. */
@@ -3566,11 +3216,9 @@ export function makeEntryList(fields: Partial<EntryList> = {}): EntryList {
   };
 }
 
-export interface EntryNode {
+export interface EntryNode extends Extensible {
   readonly nodeId: string;
   readonly addresses: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EntryNode. Omitted fields are absent or zero. */
@@ -3582,9 +3230,7 @@ export function makeEntryNode(fields: Partial<EntryNode> = {}): EntryNode {
   };
 }
 
-export interface GetEntryStatusRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface GetEntryStatusRequest extends Extensible {
 }
 
 /** Creates a GetEntryStatusRequest. Omitted fields are absent or zero. */
@@ -3595,13 +3241,11 @@ export function makeGetEntryStatusRequest(fields: Partial<GetEntryStatusRequest>
   };
 }
 
-export interface EntryStatus {
+export interface EntryStatus extends Extensible {
   readonly addresses: readonly string[];
   readonly nodes: readonly EntryNodeStatus[];
   readonly jobs: readonly EntryJobStatus[];
   readonly pause: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EntryStatus. Omitted fields are absent or zero. */
@@ -3615,15 +3259,13 @@ export function makeEntryStatus(fields: Partial<EntryStatus> = {}): EntryStatus 
   };
 }
 
-export interface EntryNodeStatus {
+export interface EntryNodeStatus extends Extensible {
   readonly nodeId: string;
   readonly hostname: string;
   readonly addresses: readonly string[];
   readonly isListed: boolean;
   readonly reason: string;
   readonly wait: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EntryNodeStatus. Omitted fields are absent or zero. */
@@ -3639,15 +3281,13 @@ export function makeEntryNodeStatus(fields: Partial<EntryNodeStatus> = {}): Entr
   };
 }
 
-export interface EntryJobStatus {
+export interface EntryJobStatus extends Extensible {
   readonly name: string;
   readonly isApplied: boolean;
   readonly detail: string;
   readonly waitSeconds: number;
   readonly names: readonly string[];
   readonly refusedNames: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EntryJobStatus. Omitted fields are absent or zero. */
@@ -3663,11 +3303,9 @@ export function makeEntryJobStatus(fields: Partial<EntryJobStatus> = {}): EntryJ
   };
 }
 
-export interface ExplainRequest {
+export interface ExplainRequest extends Extensible {
   readonly taskId: string;
   readonly serviceId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ExplainRequest. Omitted fields are absent or zero. */
@@ -3679,10 +3317,8 @@ export function makeExplainRequest(fields: Partial<ExplainRequest> = {}): Explai
   };
 }
 
-export interface ExplainResponse {
+export interface ExplainResponse extends Extensible {
   readonly sentences: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ExplainResponse. Omitted fields are absent or zero. */
@@ -3693,9 +3329,7 @@ export function makeExplainResponse(fields: Partial<ExplainResponse> = {}): Expl
   };
 }
 
-export interface WatchHistoryRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface WatchHistoryRequest extends Extensible {
 }
 
 /** Creates a WatchHistoryRequest. Omitted fields are absent or zero. */
@@ -3706,10 +3340,8 @@ export function makeWatchHistoryRequest(fields: Partial<WatchHistoryRequest> = {
   };
 }
 
-export interface HistoryFileList {
+export interface HistoryFileList extends Extensible {
   readonly files: readonly HistoryFile[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HistoryFileList. Omitted fields are absent or zero. */
@@ -3720,11 +3352,9 @@ export function makeHistoryFileList(fields: Partial<HistoryFileList> = {}): Hist
   };
 }
 
-export interface HistoryFile {
+export interface HistoryFile extends Extensible {
   readonly name: string;
   readonly size: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HistoryFile. Omitted fields are absent or zero. */
@@ -3736,11 +3366,9 @@ export function makeHistoryFile(fields: Partial<HistoryFile> = {}): HistoryFile 
   };
 }
 
-export interface ReadHistoryRequest {
+export interface ReadHistoryRequest extends Extensible {
   readonly name: string;
   readonly offset: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ReadHistoryRequest. Omitted fields are absent or zero. */
@@ -3752,10 +3380,8 @@ export function makeReadHistoryRequest(fields: Partial<ReadHistoryRequest> = {})
   };
 }
 
-export interface HistoryBlocks {
+export interface HistoryBlocks extends Extensible {
   readonly data: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HistoryBlocks. Omitted fields are absent or zero. */
@@ -3766,10 +3392,8 @@ export function makeHistoryBlocks(fields: Partial<HistoryBlocks> = {}): HistoryB
   };
 }
 
-export interface LogPurges {
+export interface LogPurges extends Extensible {
   readonly purges: readonly LogPurge[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LogPurges. Omitted fields are absent or zero. */
@@ -3780,11 +3404,9 @@ export function makeLogPurges(fields: Partial<LogPurges> = {}): LogPurges {
   };
 }
 
-export interface LogPurge {
+export interface LogPurge extends Extensible {
   readonly serviceName: string;
   readonly atMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LogPurge. Omitted fields are absent or zero. */
@@ -3796,7 +3418,7 @@ export function makeLogPurge(fields: Partial<LogPurge> = {}): LogPurge {
   };
 }
 
-export interface Incident {
+export interface Incident extends Extensible {
   readonly id: string;
   readonly kind: "host" | "sick-host" | "release" | "service" | "managers" | "maintenance" | Unlisted;
   readonly subjectId: string;
@@ -3810,8 +3432,6 @@ export interface Incident {
   readonly isClosed: boolean;
   readonly isCounted: boolean;
   readonly requests?: IncidentRequests | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Incident. Omitted fields are absent or zero. */
@@ -3833,12 +3453,10 @@ export function makeIncident(fields: Partial<Incident> = {}): Incident {
   };
 }
 
-export interface IncidentRequests {
+export interface IncidentRequests extends Extensible {
   readonly waits: number;
   readonly longestWaitMs: number;
   readonly failures: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a IncidentRequests. Omitted fields are absent or zero. */
@@ -3851,13 +3469,11 @@ export function makeIncidentRequests(fields: Partial<IncidentRequests> = {}): In
   };
 }
 
-export interface ServiceOutage {
+export interface ServiceOutage extends Extensible {
   readonly serviceId: string;
   readonly name: string;
   readonly startMs: number;
   readonly endMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ServiceOutage. Omitted fields are absent or zero. */
@@ -3871,11 +3487,9 @@ export function makeServiceOutage(fields: Partial<ServiceOutage> = {}): ServiceO
   };
 }
 
-export interface IncidentStep {
+export interface IncidentStep extends Extensible {
   readonly atMs: number;
   readonly text: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a IncidentStep. Omitted fields are absent or zero. */
@@ -3887,13 +3501,11 @@ export function makeIncidentStep(fields: Partial<IncidentStep> = {}): IncidentSt
   };
 }
 
-export interface LostWrites {
+export interface LostWrites extends Extensible {
   readonly volume: string;
   readonly fromMs: number;
   readonly toMs: number;
   readonly keepsConfirmed: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LostWrites. Omitted fields are absent or zero. */
@@ -3907,7 +3519,7 @@ export function makeLostWrites(fields: Partial<LostWrites> = {}): LostWrites {
   };
 }
 
-export interface StoredImage {
+export interface StoredImage extends Extensible {
   readonly name: string;
   readonly digest: string;
   readonly tags: readonly string[];
@@ -3916,8 +3528,6 @@ export interface StoredImage {
   readonly holderIds: readonly string[];
   readonly pushedAt?: Timestamp | undefined;
   readonly unusedSince?: Timestamp | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StoredImage. Omitted fields are absent or zero. */
@@ -3933,11 +3543,9 @@ export function makeStoredImage(fields: Partial<StoredImage> = {}): StoredImage 
   };
 }
 
-export interface ImageBlob {
+export interface ImageBlob extends Extensible {
   readonly digest: string;
   readonly size: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ImageBlob. Omitted fields are absent or zero. */
@@ -3949,11 +3557,9 @@ export function makeImageBlob(fields: Partial<ImageBlob> = {}): ImageBlob {
   };
 }
 
-export interface ImagePush {
+export interface ImagePush extends Extensible {
   readonly id: string;
   readonly image?: StoredImage | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ImagePush. Omitted fields are absent or zero. */
@@ -3964,10 +3570,8 @@ export function makeImagePush(fields: Partial<ImagePush> = {}): ImagePush {
   };
 }
 
-export interface PushId {
+export interface PushId extends Extensible {
   readonly id: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PushId. Omitted fields are absent or zero. */
@@ -3978,11 +3582,9 @@ export function makePushId(fields: Partial<PushId> = {}): PushId {
   };
 }
 
-export interface CommitPushRequest {
+export interface CommitPushRequest extends Extensible {
   readonly id: string;
   readonly holderIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CommitPushRequest. Omitted fields are absent or zero. */
@@ -3994,9 +3596,7 @@ export function makeCommitPushRequest(fields: Partial<CommitPushRequest> = {}): 
   };
 }
 
-export interface ImageResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ImageResponse extends Extensible {
 }
 
 /** Creates a ImageResponse. Omitted fields are absent or zero. */
@@ -4007,9 +3607,7 @@ export function makeImageResponse(fields: Partial<ImageResponse> = {}): ImageRes
   };
 }
 
-export interface ListImagesRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ListImagesRequest extends Extensible {
 }
 
 /** Creates a ListImagesRequest. Omitted fields are absent or zero. */
@@ -4020,11 +3618,9 @@ export function makeListImagesRequest(fields: Partial<ListImagesRequest> = {}): 
   };
 }
 
-export interface ListImagesResponse {
+export interface ListImagesResponse extends Extensible {
   readonly images: readonly ImageSummary[];
   readonly managerCount: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListImagesResponse. Omitted fields are absent or zero. */
@@ -4036,12 +3632,10 @@ export function makeListImagesResponse(fields: Partial<ListImagesResponse> = {})
   };
 }
 
-export interface ImageSummary {
+export interface ImageSummary extends Extensible {
   readonly image?: StoredImage | undefined;
   readonly services: readonly string[];
   readonly holders: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ImageSummary. Omitted fields are absent or zero. */
@@ -4053,10 +3647,8 @@ export function makeImageSummary(fields: Partial<ImageSummary> = {}): ImageSumma
   };
 }
 
-export interface RemoveImageRequest {
+export interface RemoveImageRequest extends Extensible {
   readonly key: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveImageRequest. Omitted fields are absent or zero. */
@@ -4067,11 +3659,9 @@ export function makeRemoveImageRequest(fields: Partial<RemoveImageRequest> = {})
   };
 }
 
-export interface ImageHoldings {
+export interface ImageHoldings extends Extensible {
   readonly heldKeys: readonly string[];
   readonly lostKeys: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ImageHoldings. Omitted fields are absent or zero. */
@@ -4083,10 +3673,8 @@ export function makeImageHoldings(fields: Partial<ImageHoldings> = {}): ImageHol
   };
 }
 
-export interface ImageKeys {
+export interface ImageKeys extends Extensible {
   readonly keys: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ImageKeys. Omitted fields are absent or zero. */
@@ -4097,11 +3685,9 @@ export function makeImageKeys(fields: Partial<ImageKeys> = {}): ImageKeys {
   };
 }
 
-export interface BlobRequest {
+export interface BlobRequest extends Extensible {
   readonly digest: string;
   readonly offset: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BlobRequest. Omitted fields are absent or zero. */
@@ -4113,10 +3699,8 @@ export function makeBlobRequest(fields: Partial<BlobRequest> = {}): BlobRequest 
   };
 }
 
-export interface BlobChunk {
+export interface BlobChunk extends Extensible {
   readonly data: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BlobChunk. Omitted fields are absent or zero. */
@@ -4127,10 +3711,8 @@ export function makeBlobChunk(fields: Partial<BlobChunk> = {}): BlobChunk {
   };
 }
 
-export interface ReplicationProgress {
+export interface ReplicationProgress extends Extensible {
   readonly bytes: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ReplicationProgress. Omitted fields are absent or zero. */
@@ -4141,7 +3723,7 @@ export function makeReplicationProgress(fields: Partial<ReplicationProgress> = {
   };
 }
 
-export interface KeptImage {
+export interface KeptImage extends Extensible {
   readonly owner: string;
   readonly source: string;
   readonly platform: string;
@@ -4149,8 +3731,6 @@ export interface KeptImage {
   readonly imageId: string;
   readonly error: string;
   readonly failedIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a KeptImage. Omitted fields are absent or zero. */
@@ -4166,11 +3746,9 @@ export function makeKeptImage(fields: Partial<KeptImage> = {}): KeptImage {
   };
 }
 
-export interface KeptImageList {
+export interface KeptImageList extends Extensible {
   readonly images: readonly KeptImageSummary[];
   readonly managerCount: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a KeptImageList. Omitted fields are absent or zero. */
@@ -4182,15 +3760,13 @@ export function makeKeptImageList(fields: Partial<KeptImageList> = {}): KeptImag
   };
 }
 
-export interface KeptImageSummary {
+export interface KeptImageSummary extends Extensible {
   readonly source: string;
   readonly platform: string;
   readonly size: number;
   readonly services: readonly string[];
   readonly holders: readonly string[];
   readonly problem: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a KeptImageSummary. Omitted fields are absent or zero. */
@@ -4206,13 +3782,11 @@ export function makeKeptImageSummary(fields: Partial<KeptImageSummary> = {}): Ke
   };
 }
 
-export interface ServiceImage {
+export interface ServiceImage extends Extensible {
   readonly serviceId: string;
   readonly image: string;
   readonly registryAuth: string;
   readonly copy: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ServiceImage. Omitted fields are absent or zero. */
@@ -4226,10 +3800,8 @@ export function makeServiceImage(fields: Partial<ServiceImage> = {}): ServiceIma
   };
 }
 
-export interface ServiceImages {
+export interface ServiceImages extends Extensible {
   readonly images: readonly ServiceImage[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ServiceImages. Omitted fields are absent or zero. */
@@ -4240,11 +3812,9 @@ export function makeServiceImages(fields: Partial<ServiceImages> = {}): ServiceI
   };
 }
 
-export interface MissingImages {
+export interface MissingImages extends Extensible {
   readonly nodeId: string;
   readonly errors: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a MissingImages. Omitted fields are absent or zero. */
@@ -4256,11 +3826,9 @@ export function makeMissingImages(fields: Partial<MissingImages> = {}): MissingI
   };
 }
 
-export interface RenewJobRequest {
+export interface RenewJobRequest extends Extensible {
   readonly serviceId: string;
   readonly isAttached: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RenewJobRequest. Omitted fields are absent or zero. */
@@ -4272,10 +3840,8 @@ export function makeRenewJobRequest(fields: Partial<RenewJobRequest> = {}): Rene
   };
 }
 
-export interface OneOffLease {
+export interface OneOffLease extends Extensible {
   readonly isAttached: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OneOffLease. Omitted fields are absent or zero. */
@@ -4286,15 +3852,13 @@ export function makeOneOffLease(fields: Partial<OneOffLease> = {}): OneOffLease 
   };
 }
 
-export interface JobHistory {
+export interface JobHistory extends Extensible {
   readonly timetable: string;
   readonly nextMs: number;
   readonly handled: readonly TimeSpan[];
   readonly runs: readonly JobRun[];
   readonly requestedBy: string;
   readonly error: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a JobHistory. Omitted fields are absent or zero. */
@@ -4310,11 +3874,9 @@ export function makeJobHistory(fields: Partial<JobHistory> = {}): JobHistory {
   };
 }
 
-export interface TimeSpan {
+export interface TimeSpan extends Extensible {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TimeSpan. Omitted fields are absent or zero. */
@@ -4326,7 +3888,7 @@ export function makeTimeSpan(fields: Partial<TimeSpan> = {}): TimeSpan {
   };
 }
 
-export interface JobRun {
+export interface JobRun extends Extensible {
   readonly state: JobRun_State;
   readonly number: number;
   readonly scheduledMs: number;
@@ -4335,8 +3897,6 @@ export interface JobRun {
   readonly requestedBy: string;
   readonly reason: string;
   readonly entry?: EntryInput | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a JobRun. Omitted fields are absent or zero. */
@@ -4363,15 +3923,13 @@ export const JobRun_State = {
 } as const;
 export type JobRun_State = (typeof JobRun_State)[keyof typeof JobRun_State];
 
-export interface EntryInput {
+export interface EntryInput extends Extensible {
   readonly addresses: readonly string[];
   readonly specVersion: number;
   readonly unconfirmedTasks: number;
   readonly failures: number;
   readonly appliedMs: number;
   readonly zone?: EntryNames | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EntryInput. Omitted fields are absent or zero. */
@@ -4386,12 +3944,10 @@ export function makeEntryInput(fields: Partial<EntryInput> = {}): EntryInput {
   };
 }
 
-export interface EntryNames {
+export interface EntryNames extends Extensible {
   readonly names: readonly string[];
   readonly allowed: readonly string[];
   readonly formerAddresses: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EntryNames. Omitted fields are absent or zero. */
@@ -4404,10 +3960,8 @@ export function makeEntryNames(fields: Partial<EntryNames> = {}): EntryNames {
   };
 }
 
-export interface ListJobsRequest {
+export interface ListJobsRequest extends Extensible {
   readonly serviceId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListJobsRequest. Omitted fields are absent or zero. */
@@ -4418,10 +3972,8 @@ export function makeListJobsRequest(fields: Partial<ListJobsRequest> = {}): List
   };
 }
 
-export interface ListJobsResponse {
+export interface ListJobsResponse extends Extensible {
   readonly jobs: readonly ScheduledJob[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListJobsResponse. Omitted fields are absent or zero. */
@@ -4432,15 +3984,13 @@ export function makeListJobsResponse(fields: Partial<ListJobsResponse> = {}): Li
   };
 }
 
-export interface ScheduledJob {
+export interface ScheduledJob extends Extensible {
   readonly serviceId: string;
   readonly name: string;
   readonly schedule: string;
   readonly timeZone: string;
   readonly history?: JobHistory | undefined;
   readonly runOn: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ScheduledJob. Omitted fields are absent or zero. */
@@ -4455,11 +4005,9 @@ export function makeScheduledJob(fields: Partial<ScheduledJob> = {}): ScheduledJ
   };
 }
 
-export interface RunJobRequest {
+export interface RunJobRequest extends Extensible {
   readonly serviceId: string;
   readonly replace: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RunJobRequest. Omitted fields are absent or zero. */
@@ -4471,10 +4019,8 @@ export function makeRunJobRequest(fields: Partial<RunJobRequest> = {}): RunJobRe
   };
 }
 
-export interface RunJobResponse {
+export interface RunJobResponse extends Extensible {
   readonly number: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RunJobResponse. Omitted fields are absent or zero. */
@@ -4485,10 +4031,8 @@ export function makeRunJobResponse(fields: Partial<RunJobResponse> = {}): RunJob
   };
 }
 
-export interface RequestFrames {
+export interface RequestFrames extends Extensible {
   readonly frames: readonly RequestFrame[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RequestFrames. Omitted fields are absent or zero. */
@@ -4499,13 +4043,11 @@ export function makeRequestFrames(fields: Partial<RequestFrames> = {}): RequestF
   };
 }
 
-export interface RequestFrame {
+export interface RequestFrame extends Extensible {
   readonly callId: number;
   readonly call?: CallStart | undefined;
   readonly credit?: number | undefined;
   readonly cancel?: boolean | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RequestFrame. Omitted fields are absent or zero. */
@@ -4516,12 +4058,10 @@ export function makeRequestFrame(fields: Partial<RequestFrame> = {}): RequestFra
   };
 }
 
-export interface CallStart {
+export interface CallStart extends Extensible {
   readonly path: string;
   readonly metadata: Readonly<Record<string, string>>;
   readonly request: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CallStart. Omitted fields are absent or zero. */
@@ -4534,10 +4074,8 @@ export function makeCallStart(fields: Partial<CallStart> = {}): CallStart {
   };
 }
 
-export interface ResponseFrames {
+export interface ResponseFrames extends Extensible {
   readonly frames: readonly ResponseFrame[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ResponseFrames. Omitted fields are absent or zero. */
@@ -4548,13 +4086,11 @@ export function makeResponseFrames(fields: Partial<ResponseFrames> = {}): Respon
   };
 }
 
-export interface ResponseFrame {
+export interface ResponseFrame extends Extensible {
   readonly callId: number;
   readonly chunk: Uint8Array;
   readonly endsMessage: boolean;
   readonly status?: CallStatus | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ResponseFrame. Omitted fields are absent or zero. */
@@ -4567,12 +4103,10 @@ export function makeResponseFrame(fields: Partial<ResponseFrame> = {}): Response
   };
 }
 
-export interface CallStatus {
+export interface CallStatus extends Extensible {
   readonly code: number;
   readonly details: string;
   readonly reason: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CallStatus. Omitted fields are absent or zero. */
@@ -4585,10 +4119,8 @@ export function makeCallStatus(fields: Partial<CallStatus> = {}): CallStatus {
   };
 }
 
-export interface WatchOverlaysRequest {
+export interface WatchOverlaysRequest extends Extensible {
   readonly sessionId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a WatchOverlaysRequest. Omitted fields are absent or zero. */
@@ -4599,7 +4131,7 @@ export function makeWatchOverlaysRequest(fields: Partial<WatchOverlaysRequest> =
   };
 }
 
-export interface OverlayChange {
+export interface OverlayChange extends Extensible {
   readonly version: number;
   readonly complete: boolean;
   readonly networks: readonly OverlayNetwork[];
@@ -4612,8 +4144,6 @@ export interface OverlayChange {
   readonly removedServices: readonly string[];
   readonly checks: readonly OverlayCheck[];
   readonly hasRestrictedPorts: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OverlayChange. Omitted fields are absent or zero. */
@@ -4635,12 +4165,10 @@ export function makeOverlayChange(fields: Partial<OverlayChange> = {}): OverlayC
   };
 }
 
-export interface OverlayRecord {
+export interface OverlayRecord extends Extensible {
   readonly changes: readonly OverlayChange[];
   readonly nodeAddress: string;
   readonly excludedNodeIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OverlayRecord. Omitted fields are absent or zero. */
@@ -4653,12 +4181,10 @@ export function makeOverlayRecord(fields: Partial<OverlayRecord> = {}): OverlayR
   };
 }
 
-export interface OverlayCheck {
+export interface OverlayCheck extends Extensible {
   readonly id: string;
   readonly networkId: string;
   readonly listeners?: ListenerQuery | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OverlayCheck. Omitted fields are absent or zero. */
@@ -4670,7 +4196,7 @@ export function makeOverlayCheck(fields: Partial<OverlayCheck> = {}): OverlayChe
   };
 }
 
-export interface OverlayNetwork {
+export interface OverlayNetwork extends Extensible {
   readonly id: string;
   readonly name: string;
   readonly vxlanId: number;
@@ -4683,8 +4209,6 @@ export interface OverlayNetwork {
   readonly ingress: boolean;
   readonly tunnelPort: number;
   readonly derivedSubnet: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OverlayNetwork. Omitted fields are absent or zero. */
@@ -4706,7 +4230,7 @@ export function makeOverlayNetwork(fields: Partial<OverlayNetwork> = {}): Overla
   };
 }
 
-export interface OverlayPeer {
+export interface OverlayPeer extends Extensible {
   readonly networkId: string;
   readonly nodeId: string;
   readonly nodeAddress: string;
@@ -4714,8 +4238,6 @@ export interface OverlayPeer {
   readonly publicKey: string;
   readonly isDown: boolean;
   readonly isTrusted: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OverlayPeer. Omitted fields are absent or zero. */
@@ -4732,7 +4254,7 @@ export function makeOverlayPeer(fields: Partial<OverlayPeer> = {}): OverlayPeer 
   };
 }
 
-export interface OverlayEndpoint {
+export interface OverlayEndpoint extends Extensible {
   readonly networkId: string;
   readonly taskId: string;
   readonly taskName: string;
@@ -4748,8 +4270,6 @@ export interface OverlayEndpoint {
   readonly starting: boolean;
   readonly replicaAddress: string;
   readonly isLastResort: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OverlayEndpoint. Omitted fields are absent or zero. */
@@ -4774,7 +4294,7 @@ export function makeOverlayEndpoint(fields: Partial<OverlayEndpoint> = {}): Over
   };
 }
 
-export interface OverlayService {
+export interface OverlayService extends Extensible {
   readonly networkId: string;
   readonly serviceId: string;
   readonly name: string;
@@ -4788,8 +4308,6 @@ export interface OverlayService {
   readonly ofProject: boolean;
   readonly hasOneAddress: boolean;
   readonly hostname: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OverlayService. Omitted fields are absent or zero. */
@@ -4812,13 +4330,11 @@ export function makeOverlayService(fields: Partial<OverlayService> = {}): Overla
   };
 }
 
-export interface OverlayPort {
+export interface OverlayPort extends Extensible {
   readonly protocol: string;
   readonly published: number;
   readonly target: number;
   readonly addresses: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OverlayPort. Omitted fields are absent or zero. */
@@ -4832,12 +4348,10 @@ export function makeOverlayPort(fields: Partial<OverlayPort> = {}): OverlayPort 
   };
 }
 
-export interface OverlaysAppliedRequest {
+export interface OverlaysAppliedRequest extends Extensible {
   readonly sessionId: string;
   readonly version: number;
   readonly failed: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OverlaysAppliedRequest. Omitted fields are absent or zero. */
@@ -4850,9 +4364,7 @@ export function makeOverlaysAppliedRequest(fields: Partial<OverlaysAppliedReques
   };
 }
 
-export interface OverlaysAppliedResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface OverlaysAppliedResponse extends Extensible {
 }
 
 /** Creates a OverlaysAppliedResponse. Omitted fields are absent or zero. */
@@ -4863,12 +4375,10 @@ export function makeOverlaysAppliedResponse(fields: Partial<OverlaysAppliedRespo
   };
 }
 
-export interface NetworkCheckedRequest {
+export interface NetworkCheckedRequest extends Extensible {
   readonly sessionId: string;
   readonly checkId: string;
   readonly findings: readonly NetworkFinding[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkCheckedRequest. Omitted fields are absent or zero. */
@@ -4881,9 +4391,7 @@ export function makeNetworkCheckedRequest(fields: Partial<NetworkCheckedRequest>
   };
 }
 
-export interface NetworkCheckedResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface NetworkCheckedResponse extends Extensible {
 }
 
 /** Creates a NetworkCheckedResponse. Omitted fields are absent or zero. */
@@ -4894,10 +4402,8 @@ export function makeNetworkCheckedResponse(fields: Partial<NetworkCheckedRespons
   };
 }
 
-export interface CheckNetworkRequest {
+export interface CheckNetworkRequest extends Extensible {
   readonly networkId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CheckNetworkRequest. Omitted fields are absent or zero. */
@@ -4908,10 +4414,8 @@ export function makeCheckNetworkRequest(fields: Partial<CheckNetworkRequest> = {
   };
 }
 
-export interface CheckNetworkResponse {
+export interface CheckNetworkResponse extends Extensible {
   readonly nodes: readonly NodeFindings[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CheckNetworkResponse. Omitted fields are absent or zero. */
@@ -4922,11 +4426,9 @@ export function makeCheckNetworkResponse(fields: Partial<CheckNetworkResponse> =
   };
 }
 
-export interface NodeFindings {
+export interface NodeFindings extends Extensible {
   readonly nodeId: string;
   readonly findings: readonly NetworkFinding[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NodeFindings. Omitted fields are absent or zero. */
@@ -4938,14 +4440,12 @@ export function makeNodeFindings(fields: Partial<NodeFindings> = {}): NodeFindin
   };
 }
 
-export interface NetworkFinding {
+export interface NetworkFinding extends Extensible {
   readonly kind: "network" | "firewall" | "subnet" | "path" | "mtu" | "name" | "virtual address" | "task" | "forwarding" | "listeners" | "lookup" | "connection" | Unlisted;
   readonly subject: string;
   readonly ok: boolean;
   readonly detail: string;
   readonly listeners: readonly Listener[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkFinding. Omitted fields are absent or zero. */
@@ -4960,11 +4460,9 @@ export function makeNetworkFinding(fields: Partial<NetworkFinding> = {}): Networ
   };
 }
 
-export interface ListenerQuery {
+export interface ListenerQuery extends Extensible {
   readonly hostPorts: readonly number[];
   readonly containerIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListenerQuery. Omitted fields are absent or zero. */
@@ -4976,13 +4474,11 @@ export function makeListenerQuery(fields: Partial<ListenerQuery> = {}): Listener
   };
 }
 
-export interface Listener {
+export interface Listener extends Extensible {
   readonly protocol: string;
   readonly address: string;
   readonly port: number;
   readonly program: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Listener. Omitted fields are absent or zero. */
@@ -4996,11 +4492,9 @@ export function makeListener(fields: Partial<Listener> = {}): Listener {
   };
 }
 
-export interface FindListenersRequest {
+export interface FindListenersRequest extends Extensible {
   readonly hostPorts: readonly number[];
   readonly taskIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a FindListenersRequest. Omitted fields are absent or zero. */
@@ -5012,10 +4506,8 @@ export function makeFindListenersRequest(fields: Partial<FindListenersRequest> =
   };
 }
 
-export interface FindListenersResponse {
+export interface FindListenersResponse extends Extensible {
   readonly namespaces: readonly NamespaceListeners[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a FindListenersResponse. Omitted fields are absent or zero. */
@@ -5026,12 +4518,10 @@ export function makeFindListenersResponse(fields: Partial<FindListenersResponse>
   };
 }
 
-export interface NamespaceListeners {
+export interface NamespaceListeners extends Extensible {
   readonly nodeName: string;
   readonly containerId: string;
   readonly listeners: readonly Listener[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NamespaceListeners. Omitted fields are absent or zero. */
@@ -5044,9 +4534,7 @@ export function makeNamespaceListeners(fields: Partial<NamespaceListeners> = {})
   };
 }
 
-export interface ListenPassagesRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ListenPassagesRequest extends Extensible {
 }
 
 /** Creates a ListenPassagesRequest. Omitted fields are absent or zero. */
@@ -5057,14 +4545,12 @@ export function makeListenPassagesRequest(fields: Partial<ListenPassagesRequest>
   };
 }
 
-export interface PassageCall {
+export interface PassageCall extends Extensible {
   readonly passageId: string;
   readonly taskId: string;
   readonly containerId: string;
   readonly managerId: string;
   readonly client: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PassageCall. Omitted fields are absent or zero. */
@@ -5079,11 +4565,9 @@ export function makePassageCall(fields: Partial<PassageCall> = {}): PassageCall 
   };
 }
 
-export interface ReceivePassageRequest {
+export interface ReceivePassageRequest extends Extensible {
   readonly passageId: string;
   readonly refusal: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ReceivePassageRequest. Omitted fields are absent or zero. */
@@ -5095,12 +4579,10 @@ export function makeReceivePassageRequest(fields: Partial<ReceivePassageRequest>
   };
 }
 
-export interface PassageBytes {
+export interface PassageBytes extends Extensible {
   readonly passageId: string;
   readonly opened?: PassageOpened | undefined;
   readonly data: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PassageBytes. Omitted fields are absent or zero. */
@@ -5112,13 +4594,11 @@ export function makePassageBytes(fields: Partial<PassageBytes> = {}): PassageByt
   };
 }
 
-export interface OpenPassageRequest {
+export interface OpenPassageRequest extends Extensible {
   readonly container: string;
   readonly taskId: string;
   readonly client: string;
   readonly includesOwnNode: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OpenPassageRequest. Omitted fields are absent or zero. */
@@ -5132,15 +4612,13 @@ export function makeOpenPassageRequest(fields: Partial<OpenPassageRequest> = {})
   };
 }
 
-export interface PassageOpened {
+export interface PassageOpened extends Extensible {
   readonly passageId: string;
   readonly nodeId: string;
   readonly hostname: string;
   readonly taskId: string;
   readonly taskName: string;
   readonly containerId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PassageOpened. Omitted fields are absent or zero. */
@@ -5156,9 +4634,7 @@ export function makePassageOpened(fields: Partial<PassageOpened> = {}): PassageO
   };
 }
 
-export interface PassageEnd {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface PassageEnd extends Extensible {
 }
 
 /** Creates a PassageEnd. Omitted fields are absent or zero. */
@@ -5169,7 +4645,7 @@ export function makePassageEnd(fields: Partial<PassageEnd> = {}): PassageEnd {
   };
 }
 
-export interface Cutover {
+export interface Cutover extends Extensible {
   readonly name: string;
   readonly steps: readonly CutoverStep[];
   readonly services: readonly CutoverService[];
@@ -5183,8 +4659,6 @@ export interface Cutover {
   readonly copiedBytes: number;
   readonly totalBytes: number;
   readonly isHeld: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Cutover. Omitted fields are absent or zero. */
@@ -5207,7 +4681,7 @@ export function makeCutover(fields: Partial<Cutover> = {}): Cutover {
   };
 }
 
-export interface CutoverStep {
+export interface CutoverStep extends Extensible {
   readonly release: number;
   readonly copy?: CopyVolumeRequest | undefined;
   readonly convert?: ConvertRequest | undefined;
@@ -5217,8 +4691,6 @@ export interface CutoverStep {
   readonly fingerprint: string;
   readonly keptAs: string;
   readonly hasDiverged: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CutoverStep. Omitted fields are absent or zero. */
@@ -5235,7 +4707,7 @@ export function makeCutoverStep(fields: Partial<CutoverStep> = {}): CutoverStep 
   };
 }
 
-export interface CutoverService {
+export interface CutoverService extends Extensible {
   readonly name: string;
   readonly stopRank: number;
   readonly isRemoved: boolean;
@@ -5243,8 +4715,6 @@ export interface CutoverService {
   readonly wasStopped: boolean;
   readonly isFinished: boolean;
   readonly registryAuth: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CutoverService. Omitted fields are absent or zero. */
@@ -5260,7 +4730,7 @@ export function makeCutoverService(fields: Partial<CutoverService> = {}): Cutove
   };
 }
 
-export interface ProjectRecord {
+export interface ProjectRecord extends Extensible {
   readonly name: string;
   readonly state?: ProjectState | undefined;
   readonly releases: readonly Release[];
@@ -5268,8 +4738,6 @@ export interface ProjectRecord {
   readonly adminState?: ProjectState | undefined;
   readonly deployer: string;
   readonly lostRuns: readonly LostRun[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProjectRecord. Omitted fields are absent or zero. */
@@ -5283,13 +4751,11 @@ export function makeProjectRecord(fields: Partial<ProjectRecord> = {}): ProjectR
   };
 }
 
-export interface LostRun {
+export interface LostRun extends Extensible {
   readonly job: string;
   readonly writer: string;
   readonly volume: string;
   readonly fromMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LostRun. Omitted fields are absent or zero. */
@@ -5303,7 +4769,7 @@ export function makeLostRun(fields: Partial<LostRun> = {}): LostRun {
   };
 }
 
-export interface ProjectState {
+export interface ProjectState extends Extensible {
   readonly images: readonly ProjectImage[];
   readonly volumes: readonly ProjectVolume[];
   readonly paths: Readonly<Record<string, string>>;
@@ -5316,8 +4782,6 @@ export interface ProjectState {
   readonly dataFrom: string;
   readonly isConnected: boolean;
   readonly lacksData: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProjectState. Omitted fields are absent or zero. */
@@ -5339,12 +4803,10 @@ export function makeProjectState(fields: Partial<ProjectState> = {}): ProjectSta
   };
 }
 
-export interface RemovedService {
+export interface RemovedService extends Extensible {
   readonly service: string;
   readonly storage?: TaskSpec | undefined;
   readonly release: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemovedService. Omitted fields are absent or zero. */
@@ -5356,13 +4818,11 @@ export function makeRemovedService(fields: Partial<RemovedService> = {}): Remove
   };
 }
 
-export interface ProjectCopy {
+export interface ProjectCopy extends Extensible {
   readonly name: string;
   readonly source: string;
   readonly fingerprint: string;
   readonly versions: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProjectCopy. Omitted fields are absent or zero. */
@@ -5376,13 +4836,11 @@ export function makeProjectCopy(fields: Partial<ProjectCopy> = {}): ProjectCopy 
   };
 }
 
-export interface ProjectImage {
+export interface ProjectImage extends Extensible {
   readonly name: string;
   readonly reference: string;
   readonly platforms: readonly string[];
   readonly replaces: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProjectImage. Omitted fields are absent or zero. */
@@ -5396,13 +4854,11 @@ export function makeProjectImage(fields: Partial<ProjectImage> = {}): ProjectIma
   };
 }
 
-export interface ProjectVolume {
+export interface ProjectVolume extends Extensible {
   readonly name: string;
   readonly service: string;
   readonly nodeIds: readonly string[];
   readonly isAdopted: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProjectVolume. Omitted fields are absent or zero. */
@@ -5416,14 +4872,12 @@ export function makeProjectVolume(fields: Partial<ProjectVolume> = {}): ProjectV
   };
 }
 
-export interface PendingChange {
+export interface PendingChange extends Extensible {
   readonly service: string;
   readonly fingerprint: string;
   readonly staleGeneration: string;
   readonly routes: readonly string[];
   readonly pool?: PoolNeeds | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PendingChange. Omitted fields are absent or zero. */
@@ -5437,14 +4891,12 @@ export function makePendingChange(fields: Partial<PendingChange> = {}): PendingC
   };
 }
 
-export interface PoolNeeds {
+export interface PoolNeeds extends Extensible {
   readonly mode: "auto" | "manual" | "history" | Unlisted;
   readonly volumes: readonly string[];
   readonly constraints: readonly string[];
   readonly nanoCpus: number;
   readonly memoryBytes: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PoolNeeds. Omitted fields are absent or zero. */
@@ -5459,7 +4911,7 @@ export function makePoolNeeds(fields: Partial<PoolNeeds> = {}): PoolNeeds {
   };
 }
 
-export interface ProjectLock {
+export interface ProjectLock extends Extensible {
   readonly id: string;
   readonly command: string;
   readonly author: string;
@@ -5471,8 +4923,6 @@ export interface ProjectLock {
   readonly isTaken: boolean;
   readonly point?: ReleasePoint | undefined;
   readonly cutover: "preparing" | "stopping" | "moving" | "starting" | "done" | Unlisted;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProjectLock. Omitted fields are absent or zero. */
@@ -5491,7 +4941,7 @@ export function makeProjectLock(fields: Partial<ProjectLock> = {}): ProjectLock 
   };
 }
 
-export interface Release {
+export interface Release extends Extensible {
   readonly number: number;
   readonly at?: Timestamp | undefined;
   readonly author: string;
@@ -5508,8 +4958,6 @@ export interface Release {
   readonly isRewound: boolean;
   readonly isUnreported: boolean;
   readonly earlyMs: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Release. Omitted fields are absent or zero. */
@@ -5542,12 +4990,10 @@ export const Release_Result = {
 } as const;
 export type Release_Result = (typeof Release_Result)[keyof typeof Release_Result];
 
-export interface ReleasePoint {
+export interface ReleasePoint extends Extensible {
   readonly id: string;
   readonly takenMs: number;
   readonly names: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ReleasePoint. Omitted fields are absent or zero. */
@@ -5560,12 +5006,10 @@ export function makeReleasePoint(fields: Partial<ReleasePoint> = {}): ReleasePoi
   };
 }
 
-export interface TakeProjectPointRequest {
+export interface TakeProjectPointRequest extends Extensible {
   readonly name: string;
   readonly isRollback: boolean;
   readonly isEarly: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TakeProjectPointRequest. Omitted fields are absent or zero. */
@@ -5578,13 +5022,11 @@ export function makeTakeProjectPointRequest(fields: Partial<TakeProjectPointRequ
   };
 }
 
-export interface RewindProjectRequest {
+export interface RewindProjectRequest extends Extensible {
   readonly name: string;
   readonly release: number;
   readonly dryRun: boolean;
   readonly prepare: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RewindProjectRequest. Omitted fields are absent or zero. */
@@ -5598,15 +5040,13 @@ export function makeRewindProjectRequest(fields: Partial<RewindProjectRequest> =
   };
 }
 
-export interface ProjectData {
+export interface ProjectData extends Extensible {
   readonly point?: ReleasePoint | undefined;
   readonly warnings: readonly string[];
   readonly untouched: readonly string[];
   readonly users: readonly string[];
   readonly privileged: readonly string[];
   readonly kept: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProjectData. Omitted fields are absent or zero. */
@@ -5621,13 +5061,11 @@ export function makeProjectData(fields: Partial<ProjectData> = {}): ProjectData 
   };
 }
 
-export interface RollbackPoint {
+export interface RollbackPoint extends Extensible {
   readonly specKeys: Readonly<Record<string, string>>;
   readonly contents: Readonly<Record<string, string>>;
   readonly images: readonly ProjectImage[];
   readonly dependencies: readonly ReleaseDependency[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RollbackPoint. Omitted fields are absent or zero. */
@@ -5641,14 +5079,12 @@ export function makeRollbackPoint(fields: Partial<RollbackPoint> = {}): Rollback
   };
 }
 
-export interface ReleaseDependency {
+export interface ReleaseDependency extends Extensible {
   readonly service: string;
   readonly on: string;
   readonly condition: string;
   readonly required: boolean;
   readonly restart: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ReleaseDependency. Omitted fields are absent or zero. */
@@ -5663,10 +5099,8 @@ export function makeReleaseDependency(fields: Partial<ReleaseDependency> = {}): 
   };
 }
 
-export interface ListProjectsRequest {
+export interface ListProjectsRequest extends Extensible {
   readonly name: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListProjectsRequest. Omitted fields are absent or zero. */
@@ -5677,10 +5111,8 @@ export function makeListProjectsRequest(fields: Partial<ListProjectsRequest> = {
   };
 }
 
-export interface ListProjectsResponse {
+export interface ListProjectsResponse extends Extensible {
   readonly projects: readonly ProjectRecord[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListProjectsResponse. Omitted fields are absent or zero. */
@@ -5691,14 +5123,12 @@ export function makeListProjectsResponse(fields: Partial<ListProjectsResponse> =
   };
 }
 
-export interface LockProjectRequest {
+export interface LockProjectRequest extends Extensible {
   readonly name: string;
   readonly lockId: string;
   readonly command: string;
   readonly author: string;
   readonly take: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LockProjectRequest. Omitted fields are absent or zero. */
@@ -5713,11 +5143,9 @@ export function makeLockProjectRequest(fields: Partial<LockProjectRequest> = {})
   };
 }
 
-export interface LockProjectResponse {
+export interface LockProjectResponse extends Extensible {
   readonly isGranted: boolean;
   readonly project?: ProjectRecord | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LockProjectResponse. Omitted fields are absent or zero. */
@@ -5728,7 +5156,7 @@ export function makeLockProjectResponse(fields: Partial<LockProjectResponse> = {
   };
 }
 
-export interface UpdateProjectRequest {
+export interface UpdateProjectRequest extends Extensible {
   readonly name: string;
   readonly lockId: string;
   readonly state?: ProjectState | undefined;
@@ -5737,8 +5165,6 @@ export interface UpdateProjectRequest {
   readonly clear: boolean;
   readonly unlock: boolean;
   readonly adminState?: ProjectState | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateProjectRequest. Omitted fields are absent or zero. */
@@ -5753,9 +5179,7 @@ export function makeUpdateProjectRequest(fields: Partial<UpdateProjectRequest> =
   };
 }
 
-export interface UpdateProjectResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface UpdateProjectResponse extends Extensible {
 }
 
 /** Creates a UpdateProjectResponse. Omitted fields are absent or zero. */
@@ -5766,11 +5190,9 @@ export function makeUpdateProjectResponse(fields: Partial<UpdateProjectResponse>
   };
 }
 
-export interface GetReleaseRequest {
+export interface GetReleaseRequest extends Extensible {
   readonly name: string;
   readonly number: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetReleaseRequest. Omitted fields are absent or zero. */
@@ -5782,13 +5204,11 @@ export function makeGetReleaseRequest(fields: Partial<GetReleaseRequest> = {}): 
   };
 }
 
-export interface ReleaseContents {
+export interface ReleaseContents extends Extensible {
   readonly specs: readonly ServiceSpec[];
   readonly images: readonly ProjectImage[];
   readonly dependencies: readonly ReleaseDependency[];
   readonly missing: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ReleaseContents. Omitted fields are absent or zero. */
@@ -5802,9 +5222,7 @@ export function makeReleaseContents(fields: Partial<ReleaseContents> = {}): Rele
   };
 }
 
-export interface WatchSitesRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface WatchSitesRequest extends Extensible {
 }
 
 /** Creates a WatchSitesRequest. Omitted fields are absent or zero. */
@@ -5815,11 +5233,9 @@ export function makeWatchSitesRequest(fields: Partial<WatchSitesRequest> = {}): 
   };
 }
 
-export interface SiteStates {
+export interface SiteStates extends Extensible {
   readonly awayIds: readonly string[];
   readonly generations: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SiteStates. Omitted fields are absent or zero. */
@@ -5831,10 +5247,8 @@ export function makeSiteStates(fields: Partial<SiteStates> = {}): SiteStates {
   };
 }
 
-export interface ProxyStatusRequest {
+export interface ProxyStatusRequest extends Extensible {
   readonly serviceNames: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProxyStatusRequest. Omitted fields are absent or zero. */
@@ -5845,13 +5259,11 @@ export function makeProxyStatusRequest(fields: Partial<ProxyStatusRequest> = {})
   };
 }
 
-export interface ProxyStatus {
+export interface ProxyStatus extends Extensible {
   readonly state: "disabled" | "updating" | "running" | "failed" | Unlisted;
   readonly summary: string;
   readonly routes: readonly RouteStatus[];
   readonly problems: readonly ProxyProblem[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProxyStatus. Omitted fields are absent or zero. */
@@ -5865,7 +5277,7 @@ export function makeProxyStatus(fields: Partial<ProxyStatus> = {}): ProxyStatus 
   };
 }
 
-export interface RouteStatus {
+export interface RouteStatus extends Extensible {
   readonly host: string;
   readonly path: string;
   readonly port: number;
@@ -5879,8 +5291,6 @@ export interface RouteStatus {
   readonly redirect: string;
   readonly isHttpOnly: boolean;
   readonly hasAnswered: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RouteStatus. Omitted fields are absent or zero. */
@@ -5903,7 +5313,7 @@ export function makeRouteStatus(fields: Partial<RouteStatus> = {}): RouteStatus 
   };
 }
 
-export interface ProxyProblem {
+export interface ProxyProblem extends Extensible {
   readonly key: string;
   readonly serviceIds: readonly string[];
   readonly title: string;
@@ -5911,8 +5321,6 @@ export interface ProxyProblem {
   readonly advice: string;
   readonly command: string;
   readonly isUrgent: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProxyProblem. Omitted fields are absent or zero. */
@@ -5929,9 +5337,7 @@ export function makeProxyProblem(fields: Partial<ProxyProblem> = {}): ProxyProbl
   };
 }
 
-export interface TakeoverViewRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface TakeoverViewRequest extends Extensible {
 }
 
 /** Creates a TakeoverViewRequest. Omitted fields are absent or zero. */
@@ -5942,10 +5348,8 @@ export function makeTakeoverViewRequest(fields: Partial<TakeoverViewRequest> = {
   };
 }
 
-export interface TakeoverPlanRequest {
+export interface TakeoverPlanRequest extends Extensible {
   readonly isHandback: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TakeoverPlanRequest. Omitted fields are absent or zero. */
@@ -5956,10 +5360,8 @@ export function makeTakeoverPlanRequest(fields: Partial<TakeoverPlanRequest> = {
   };
 }
 
-export interface TakeoverHoldRequest {
+export interface TakeoverHoldRequest extends Extensible {
   readonly isHeld: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TakeoverHoldRequest. Omitted fields are absent or zero. */
@@ -5970,10 +5372,8 @@ export function makeTakeoverHoldRequest(fields: Partial<TakeoverHoldRequest> = {
   };
 }
 
-export interface TakeoverAnswer {
+export interface TakeoverAnswer extends Extensible {
   readonly json: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TakeoverAnswer. Omitted fields are absent or zero. */
@@ -5984,7 +5384,7 @@ export function makeTakeoverAnswer(fields: Partial<TakeoverAnswer> = {}): Takeov
   };
 }
 
-export interface ApiToken {
+export interface ApiToken extends Extensible {
   readonly name: string;
   readonly hash: string;
   readonly role: string;
@@ -5993,8 +5393,6 @@ export interface ApiToken {
   readonly expiresMs: number;
   readonly createdBy: string;
   readonly domain: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ApiToken. Omitted fields are absent or zero. */
@@ -6012,11 +5410,9 @@ export function makeApiToken(fields: Partial<ApiToken> = {}): ApiToken {
   };
 }
 
-export interface ApiRoot {
+export interface ApiRoot extends Extensible {
   readonly certificate: string;
   readonly key: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ApiRoot. Omitted fields are absent or zero. */
@@ -6028,15 +5424,13 @@ export function makeApiRoot(fields: Partial<ApiRoot> = {}): ApiRoot {
   };
 }
 
-export interface CreateTokenRequest {
+export interface CreateTokenRequest extends Extensible {
   readonly name: string;
   readonly hash: string;
   readonly role: string;
   readonly stacks: readonly string[];
   readonly lifetimeMs: number;
   readonly domain: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateTokenRequest. Omitted fields are absent or zero. */
@@ -6052,11 +5446,9 @@ export function makeCreateTokenRequest(fields: Partial<CreateTokenRequest> = {})
   };
 }
 
-export interface CreateTokenResponse {
+export interface CreateTokenResponse extends Extensible {
   readonly expiresMs: number;
   readonly rootCertificate: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateTokenResponse. Omitted fields are absent or zero. */
@@ -6068,9 +5460,7 @@ export function makeCreateTokenResponse(fields: Partial<CreateTokenResponse> = {
   };
 }
 
-export interface ListTokensRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ListTokensRequest extends Extensible {
 }
 
 /** Creates a ListTokensRequest. Omitted fields are absent or zero. */
@@ -6081,10 +5471,8 @@ export function makeListTokensRequest(fields: Partial<ListTokensRequest> = {}): 
   };
 }
 
-export interface ListTokensResponse {
+export interface ListTokensResponse extends Extensible {
   readonly tokens: readonly ApiToken[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListTokensResponse. Omitted fields are absent or zero. */
@@ -6095,10 +5483,8 @@ export function makeListTokensResponse(fields: Partial<ListTokensResponse> = {})
   };
 }
 
-export interface RevokeTokenRequest {
+export interface RevokeTokenRequest extends Extensible {
   readonly name: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RevokeTokenRequest. Omitted fields are absent or zero. */
@@ -6109,9 +5495,7 @@ export function makeRevokeTokenRequest(fields: Partial<RevokeTokenRequest> = {})
   };
 }
 
-export interface RevokeTokenResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RevokeTokenResponse extends Extensible {
 }
 
 /** Creates a RevokeTokenResponse. Omitted fields are absent or zero. */
@@ -6122,10 +5506,8 @@ export function makeRevokeTokenResponse(fields: Partial<RevokeTokenResponse> = {
   };
 }
 
-export interface ApiRootRequest {
+export interface ApiRootRequest extends Extensible {
   readonly rotate: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ApiRootRequest. Omitted fields are absent or zero. */
@@ -6136,10 +5518,8 @@ export function makeApiRootRequest(fields: Partial<ApiRootRequest> = {}): ApiRoo
   };
 }
 
-export interface ApiRootResponse {
+export interface ApiRootResponse extends Extensible {
   readonly certificate: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ApiRootResponse. Omitted fields are absent or zero. */
@@ -6150,13 +5530,11 @@ export function makeApiRootResponse(fields: Partial<ApiRootResponse> = {}): ApiR
   };
 }
 
-export interface FindOwnTaskRequest {
+export interface FindOwnTaskRequest extends Extensible {
   readonly container: string;
   readonly taskId: string;
   readonly forExec: boolean;
   readonly forAttach: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a FindOwnTaskRequest. Omitted fields are absent or zero. */
@@ -6170,10 +5548,8 @@ export function makeFindOwnTaskRequest(fields: Partial<FindOwnTaskRequest> = {})
   };
 }
 
-export interface FindOwnTaskResponse {
+export interface FindOwnTaskResponse extends Extensible {
   readonly containerId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a FindOwnTaskResponse. Omitted fields are absent or zero. */
@@ -6184,10 +5560,8 @@ export function makeFindOwnTaskResponse(fields: Partial<FindOwnTaskResponse> = {
   };
 }
 
-export interface StackDeployer {
+export interface StackDeployer extends Extensible {
   readonly caller: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StackDeployer. Omitted fields are absent or zero. */
@@ -6198,9 +5572,7 @@ export function makeStackDeployer(fields: Partial<StackDeployer> = {}): StackDep
   };
 }
 
-export interface Preview {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface Preview extends Extensible {
 }
 
 /** Creates a Preview. Omitted fields are absent or zero. */
@@ -6211,10 +5583,8 @@ export function makePreview(fields: Partial<Preview> = {}): Preview {
   };
 }
 
-export interface VolumeOwner {
+export interface VolumeOwner extends Extensible {
   readonly stack: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeOwner. Omitted fields are absent or zero. */
@@ -6225,10 +5595,8 @@ export function makeVolumeOwner(fields: Partial<VolumeOwner> = {}): VolumeOwner 
   };
 }
 
-export interface RaftFrame {
+export interface RaftFrame extends Extensible {
   readonly messages: readonly RaftpbMessage[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftFrame. Omitted fields are absent or zero. */
@@ -6239,9 +5607,7 @@ export function makeRaftFrame(fields: Partial<RaftFrame> = {}): RaftFrame {
   };
 }
 
-export interface RaftFramesCarried {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RaftFramesCarried extends Extensible {
 }
 
 /** Creates a RaftFramesCarried. Omitted fields are absent or zero. */
@@ -6252,10 +5618,8 @@ export function makeRaftFramesCarried(fields: Partial<RaftFramesCarried> = {}): 
   };
 }
 
-export interface RaftProbe {
+export interface RaftProbe extends Extensible {
   readonly from: bigint;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftProbe. Omitted fields are absent or zero. */
@@ -6266,10 +5630,8 @@ export function makeRaftProbe(fields: Partial<RaftProbe> = {}): RaftProbe {
   };
 }
 
-export interface RaftProbeAnswer {
+export interface RaftProbeAnswer extends Extensible {
   readonly formerManagers: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftProbeAnswer. Omitted fields are absent or zero. */
@@ -6280,11 +5642,9 @@ export function makeRaftProbeAnswer(fields: Partial<RaftProbeAnswer> = {}): Raft
   };
 }
 
-export interface RaftAddresses {
+export interface RaftAddresses extends Extensible {
   readonly sender?: RaftAddress | undefined;
   readonly peers: readonly RaftAddress[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftAddresses. Omitted fields are absent or zero. */
@@ -6295,11 +5655,9 @@ export function makeRaftAddresses(fields: Partial<RaftAddresses> = {}): RaftAddr
   };
 }
 
-export interface RaftAddress {
+export interface RaftAddress extends Extensible {
   readonly raftId: bigint;
   readonly address: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftAddress. Omitted fields are absent or zero. */
@@ -6311,12 +5669,10 @@ export function makeRaftAddress(fields: Partial<RaftAddress> = {}): RaftAddress 
   };
 }
 
-export interface RaftEpoch {
+export interface RaftEpoch extends Extensible {
   readonly epoch: number;
   readonly address: string;
   readonly committed?: RaftEntryId | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftEpoch. Omitted fields are absent or zero. */
@@ -6328,11 +5684,9 @@ export function makeRaftEpoch(fields: Partial<RaftEpoch> = {}): RaftEpoch {
   };
 }
 
-export interface RaftEntryId {
+export interface RaftEntryId extends Extensible {
   readonly term: number;
   readonly index: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftEntryId. Omitted fields are absent or zero. */
@@ -6344,12 +5698,10 @@ export function makeRaftEntryId(fields: Partial<RaftEntryId> = {}): RaftEntryId 
   };
 }
 
-export interface Meta {
+export interface Meta extends Extensible {
   readonly version: Version;
   readonly createdAt?: Timestamp | undefined;
   readonly updatedAt?: Timestamp | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Meta. Omitted fields are absent or zero. */
@@ -6361,7 +5713,7 @@ export function makeMeta(fields: Partial<Meta> = {}): Meta {
   };
 }
 
-export interface Node {
+export interface Node extends Extensible {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: NodeSpec;
@@ -6374,8 +5726,6 @@ export interface Node {
   readonly role: NodeRole;
   readonly attachments: readonly NetworkAttachment[];
   readonly vxlanUdpPort: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Node. Omitted fields are absent or zero. */
@@ -6392,7 +5742,7 @@ export function makeNode(fields: Partial<Node> = {}): Node {
   };
 }
 
-export interface Service {
+export interface Service extends Extensible {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: ServiceSpec;
@@ -6403,8 +5753,6 @@ export interface Service {
   readonly updateStatus?: UpdateStatus | undefined;
   readonly jobStatus?: JobStatus | undefined;
   readonly pendingDelete: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Service. Omitted fields are absent or zero. */
@@ -6418,12 +5766,10 @@ export function makeService(fields: Partial<Service> = {}): Service {
   };
 }
 
-export interface Endpoint {
+export interface Endpoint extends Extensible {
   readonly spec?: EndpointSpec | undefined;
   readonly ports: readonly PortConfig[];
   readonly virtualIps: readonly Endpoint_VirtualIP[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Endpoint. Omitted fields are absent or zero. */
@@ -6435,11 +5781,9 @@ export function makeEndpoint(fields: Partial<Endpoint> = {}): Endpoint {
   };
 }
 
-export interface Endpoint_VirtualIP {
+export interface Endpoint_VirtualIP extends Extensible {
   readonly networkId: string;
   readonly addr: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Endpoint_VirtualIP. Omitted fields are absent or zero. */
@@ -6451,7 +5795,7 @@ export function makeEndpoint_VirtualIP(fields: Partial<Endpoint_VirtualIP> = {})
   };
 }
 
-export interface Task {
+export interface Task extends Extensible {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: TaskSpec;
@@ -6469,8 +5813,6 @@ export interface Task {
   readonly assignedGenericResources: readonly GenericResource[];
   readonly jobIteration?: Version | undefined;
   readonly volumes: readonly VolumeAttachment[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Task. Omitted fields are absent or zero. */
@@ -6493,13 +5835,11 @@ export function makeTask(fields: Partial<Task> = {}): Task {
   };
 }
 
-export interface NetworkAttachment {
+export interface NetworkAttachment extends Extensible {
   readonly network: Network;
   readonly addresses: readonly string[];
   readonly aliases: readonly string[];
   readonly driverAttachmentOpts: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkAttachment. Omitted fields are absent or zero. */
@@ -6513,7 +5853,7 @@ export function makeNetworkAttachment(fields: Partial<NetworkAttachment> = {}): 
   };
 }
 
-export interface Network {
+export interface Network extends Extensible {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: NetworkSpec;
@@ -6521,8 +5861,6 @@ export interface Network {
   readonly ipam?: IPAMOptions | undefined;
   readonly pendingDelete: boolean;
   readonly extra?: Any | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Network. Omitted fields are absent or zero. */
@@ -6536,7 +5874,7 @@ export function makeNetwork(fields: Partial<Network> = {}): Network {
   };
 }
 
-export interface Cluster {
+export interface Cluster extends Extensible {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: ClusterSpec;
@@ -6549,8 +5887,6 @@ export interface Cluster {
   readonly defaultAddressPool: readonly string[];
   readonly subnetSize: number;
   readonly vxlanUdpPort: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Cluster. Omitted fields are absent or zero. */
@@ -6571,13 +5907,11 @@ export function makeCluster(fields: Partial<Cluster> = {}): Cluster {
   };
 }
 
-export interface Secret {
+export interface Secret extends Extensible {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: SecretSpec;
   readonly internal: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Secret. Omitted fields are absent or zero. */
@@ -6591,12 +5925,10 @@ export function makeSecret(fields: Partial<Secret> = {}): Secret {
   };
 }
 
-export interface Config {
+export interface Config extends Extensible {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: ConfigSpec;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Config. Omitted fields are absent or zero. */
@@ -6609,14 +5941,12 @@ export function makeConfig(fields: Partial<Config> = {}): Config {
   };
 }
 
-export interface Resource {
+export interface Resource extends Extensible {
   readonly id: string;
   readonly meta: Meta;
   readonly annotations: Annotations;
   readonly kind: string;
   readonly payload?: Any | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Resource. Omitted fields are absent or zero. */
@@ -6630,13 +5960,11 @@ export function makeResource(fields: Partial<Resource> = {}): Resource {
   };
 }
 
-export interface Extension {
+export interface Extension extends Extensible {
   readonly id: string;
   readonly meta: Meta;
   readonly annotations: Annotations;
   readonly description: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Extension. Omitted fields are absent or zero. */
@@ -6650,15 +5978,13 @@ export function makeExtension(fields: Partial<Extension> = {}): Extension {
   };
 }
 
-export interface Volume {
+export interface Volume extends Extensible {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: VolumeSpec;
   readonly publishStatus: readonly VolumePublishStatus[];
   readonly volumeInfo?: VolumeInfo | undefined;
   readonly pendingDelete: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Volume. Omitted fields are absent or zero. */
@@ -6673,13 +5999,11 @@ export function makeVolume(fields: Partial<Volume> = {}): Volume {
   };
 }
 
-export interface NodeSpec {
+export interface NodeSpec extends Extensible {
   readonly annotations: Annotations;
   readonly desiredRole: NodeRole;
   readonly membership: NodeSpec_Membership;
   readonly availability: NodeSpec_Availability;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NodeSpec. Omitted fields are absent or zero. */
@@ -6706,7 +6030,7 @@ export const NodeSpec_Availability = {
 } as const;
 export type NodeSpec_Availability = (typeof NodeSpec_Availability)[keyof typeof NodeSpec_Availability];
 
-export interface ServiceSpec {
+export interface ServiceSpec extends Extensible {
   readonly annotations: Annotations;
   readonly task: TaskSpec;
   readonly replicated?: ReplicatedService | undefined;
@@ -6718,8 +6042,6 @@ export interface ServiceSpec {
   /** Deprecated in the protocol. */
   readonly networks: readonly NetworkAttachmentConfig[];
   readonly endpoint?: EndpointSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ServiceSpec. Omitted fields are absent or zero. */
@@ -6732,10 +6054,8 @@ export function makeServiceSpec(fields: Partial<ServiceSpec> = {}): ServiceSpec 
   };
 }
 
-export interface ReplicatedService {
+export interface ReplicatedService extends Extensible {
   readonly replicas: Integer;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ReplicatedService. Omitted fields are absent or zero. */
@@ -6746,9 +6066,7 @@ export function makeReplicatedService(fields: Partial<ReplicatedService> = {}): 
   };
 }
 
-export interface GlobalService {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface GlobalService extends Extensible {
 }
 
 /** Creates a GlobalService. Omitted fields are absent or zero. */
@@ -6759,11 +6077,9 @@ export function makeGlobalService(fields: Partial<GlobalService> = {}): GlobalSe
   };
 }
 
-export interface ReplicatedJob {
+export interface ReplicatedJob extends Extensible {
   readonly maxConcurrent: Integer;
   readonly totalCompletions: Integer;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ReplicatedJob. Omitted fields are absent or zero. */
@@ -6775,9 +6091,7 @@ export function makeReplicatedJob(fields: Partial<ReplicatedJob> = {}): Replicat
   };
 }
 
-export interface GlobalJob {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface GlobalJob extends Extensible {
 }
 
 /** Creates a GlobalJob. Omitted fields are absent or zero. */
@@ -6788,7 +6102,7 @@ export function makeGlobalJob(fields: Partial<GlobalJob> = {}): GlobalJob {
   };
 }
 
-export interface TaskSpec {
+export interface TaskSpec extends Extensible {
   readonly attachment?: NetworkAttachmentSpec | undefined;
   readonly container?: ContainerSpec | undefined;
   readonly generic?: GenericRuntimeSpec | undefined;
@@ -6799,8 +6113,6 @@ export interface TaskSpec {
   readonly networks: readonly NetworkAttachmentConfig[];
   readonly forceUpdate: Integer;
   readonly resourceReferences: readonly ResourceReference[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TaskSpec. Omitted fields are absent or zero. */
@@ -6813,11 +6125,9 @@ export function makeTaskSpec(fields: Partial<TaskSpec> = {}): TaskSpec {
   };
 }
 
-export interface ResourceReference {
+export interface ResourceReference extends Extensible {
   readonly resourceId: string;
   readonly resourceType: ResourceType;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ResourceReference. Omitted fields are absent or zero. */
@@ -6829,11 +6139,9 @@ export function makeResourceReference(fields: Partial<ResourceReference> = {}): 
   };
 }
 
-export interface GenericRuntimeSpec {
+export interface GenericRuntimeSpec extends Extensible {
   readonly kind: string;
   readonly payload?: Any | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GenericRuntimeSpec. Omitted fields are absent or zero. */
@@ -6844,10 +6152,8 @@ export function makeGenericRuntimeSpec(fields: Partial<GenericRuntimeSpec> = {})
   };
 }
 
-export interface NetworkAttachmentSpec {
+export interface NetworkAttachmentSpec extends Extensible {
   readonly containerId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkAttachmentSpec. Omitted fields are absent or zero. */
@@ -6858,7 +6164,7 @@ export function makeNetworkAttachmentSpec(fields: Partial<NetworkAttachmentSpec>
   };
 }
 
-export interface ContainerSpec {
+export interface ContainerSpec extends Extensible {
   readonly image: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly command: readonly string[];
@@ -6889,8 +6195,6 @@ export interface ContainerSpec {
   readonly capabilityDrop: readonly string[];
   readonly ulimits: readonly ContainerSpec_Ulimit[];
   readonly oomScoreAdj: Integer;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ContainerSpec. Omitted fields are absent or zero. */
@@ -6931,10 +6235,8 @@ export const ContainerSpec_Isolation = {
 } as const;
 export type ContainerSpec_Isolation = (typeof ContainerSpec_Isolation)[keyof typeof ContainerSpec_Isolation];
 
-export interface ContainerSpec_PullOptions {
+export interface ContainerSpec_PullOptions extends Extensible {
   readonly registryAuth: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ContainerSpec_PullOptions. Omitted fields are absent or zero. */
@@ -6945,12 +6247,10 @@ export function makeContainerSpec_PullOptions(fields: Partial<ContainerSpec_Pull
   };
 }
 
-export interface ContainerSpec_DNSConfig {
+export interface ContainerSpec_DNSConfig extends Extensible {
   readonly nameservers: readonly string[];
   readonly search: readonly string[];
   readonly options: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ContainerSpec_DNSConfig. Omitted fields are absent or zero. */
@@ -6963,12 +6263,10 @@ export function makeContainerSpec_DNSConfig(fields: Partial<ContainerSpec_DNSCon
   };
 }
 
-export interface ContainerSpec_Ulimit {
+export interface ContainerSpec_Ulimit extends Extensible {
   readonly name: string;
   readonly soft: Integer;
   readonly hard: Integer;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ContainerSpec_Ulimit. Omitted fields are absent or zero. */
@@ -6981,11 +6279,9 @@ export function makeContainerSpec_Ulimit(fields: Partial<ContainerSpec_Ulimit> =
   };
 }
 
-export interface EndpointSpec {
+export interface EndpointSpec extends Extensible {
   readonly mode: EndpointSpec_ResolutionMode;
   readonly ports: readonly PortConfig[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EndpointSpec. Omitted fields are absent or zero. */
@@ -7003,7 +6299,7 @@ export const EndpointSpec_ResolutionMode = {
 } as const;
 export type EndpointSpec_ResolutionMode = (typeof EndpointSpec_ResolutionMode)[keyof typeof EndpointSpec_ResolutionMode];
 
-export interface NetworkSpec {
+export interface NetworkSpec extends Extensible {
   readonly annotations: Annotations;
   readonly driverConfig?: Driver | undefined;
   readonly ipv6Enabled: boolean;
@@ -7012,8 +6308,6 @@ export interface NetworkSpec {
   readonly attachable: boolean;
   readonly ingress: boolean;
   readonly network?: string | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkSpec. Omitted fields are absent or zero. */
@@ -7028,7 +6322,7 @@ export function makeNetworkSpec(fields: Partial<NetworkSpec> = {}): NetworkSpec 
   };
 }
 
-export interface ClusterSpec {
+export interface ClusterSpec extends Extensible {
   readonly annotations: Annotations;
   /** Deprecated in the protocol. */
   readonly acceptancePolicy?: AcceptancePolicy | undefined;
@@ -7038,8 +6332,6 @@ export interface ClusterSpec {
   readonly caConfig?: CAConfig | undefined;
   readonly taskDefaults?: TaskDefaults | undefined;
   readonly encryptionConfig?: EncryptionConfig | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ClusterSpec. Omitted fields are absent or zero. */
@@ -7051,13 +6343,11 @@ export function makeClusterSpec(fields: Partial<ClusterSpec> = {}): ClusterSpec 
   };
 }
 
-export interface SecretSpec {
+export interface SecretSpec extends Extensible {
   readonly annotations: Annotations;
   readonly data: Uint8Array;
   readonly templating?: Driver | undefined;
   readonly driver?: Driver | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SecretSpec. Omitted fields are absent or zero. */
@@ -7069,12 +6359,10 @@ export function makeSecretSpec(fields: Partial<SecretSpec> = {}): SecretSpec {
   };
 }
 
-export interface ConfigSpec {
+export interface ConfigSpec extends Extensible {
   readonly annotations: Annotations;
   readonly data: Uint8Array;
   readonly templating?: Driver | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ConfigSpec. Omitted fields are absent or zero. */
@@ -7086,7 +6374,7 @@ export function makeConfigSpec(fields: Partial<ConfigSpec> = {}): ConfigSpec {
   };
 }
 
-export interface VolumeSpec {
+export interface VolumeSpec extends Extensible {
   readonly annotations: Annotations;
   readonly group: string;
   readonly driver?: Driver | undefined;
@@ -7095,8 +6383,6 @@ export interface VolumeSpec {
   readonly accessibilityRequirements?: TopologyRequirement | undefined;
   readonly capacityRange?: CapacityRange | undefined;
   readonly availability: VolumeSpec_VolumeAvailability;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeSpec. Omitted fields are absent or zero. */
@@ -7149,10 +6435,8 @@ export const NodeRole = {
 } as const;
 export type NodeRole = (typeof NodeRole)[keyof typeof NodeRole];
 
-export interface Version {
+export interface Version extends Extensible {
   readonly index: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Version. Omitted fields are absent or zero. */
@@ -7163,11 +6447,9 @@ export function makeVersion(fields: Partial<Version> = {}): Version {
   };
 }
 
-export interface IndexEntry {
+export interface IndexEntry extends Extensible {
   readonly key: string;
   readonly val: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a IndexEntry. Omitted fields are absent or zero. */
@@ -7179,12 +6461,10 @@ export function makeIndexEntry(fields: Partial<IndexEntry> = {}): IndexEntry {
   };
 }
 
-export interface Annotations {
+export interface Annotations extends Extensible {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly indices: readonly IndexEntry[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Annotations. Omitted fields are absent or zero. */
@@ -7197,11 +6477,9 @@ export function makeAnnotations(fields: Partial<Annotations> = {}): Annotations 
   };
 }
 
-export interface NamedGenericResource {
+export interface NamedGenericResource extends Extensible {
   readonly kind: string;
   readonly value: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NamedGenericResource. Omitted fields are absent or zero. */
@@ -7213,11 +6491,9 @@ export function makeNamedGenericResource(fields: Partial<NamedGenericResource> =
   };
 }
 
-export interface DiscreteGenericResource {
+export interface DiscreteGenericResource extends Extensible {
   readonly kind: string;
   readonly value: Integer;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DiscreteGenericResource. Omitted fields are absent or zero. */
@@ -7229,11 +6505,9 @@ export function makeDiscreteGenericResource(fields: Partial<DiscreteGenericResou
   };
 }
 
-export interface GenericResource {
+export interface GenericResource extends Extensible {
   readonly namedResourceSpec?: NamedGenericResource | undefined;
   readonly discreteResourceSpec?: DiscreteGenericResource | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GenericResource. Omitted fields are absent or zero. */
@@ -7244,12 +6518,10 @@ export function makeGenericResource(fields: Partial<GenericResource> = {}): Gene
   };
 }
 
-export interface Resources {
+export interface Resources extends Extensible {
   readonly nanoCpus: Integer;
   readonly memoryBytes: Integer;
   readonly generic: readonly GenericResource[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Resources. Omitted fields are absent or zero. */
@@ -7262,13 +6534,11 @@ export function makeResources(fields: Partial<Resources> = {}): Resources {
   };
 }
 
-export interface ResourceRequirements {
+export interface ResourceRequirements extends Extensible {
   readonly limits?: Resources | undefined;
   readonly reservations?: Resources | undefined;
   readonly swapBytes?: Integer | undefined;
   readonly memorySwappiness?: Integer | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ResourceRequirements. Omitted fields are absent or zero. */
@@ -7279,11 +6549,9 @@ export function makeResourceRequirements(fields: Partial<ResourceRequirements> =
   };
 }
 
-export interface Platform {
+export interface Platform extends Extensible {
   readonly architecture: string;
   readonly os: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Platform. Omitted fields are absent or zero. */
@@ -7295,11 +6563,9 @@ export function makePlatform(fields: Partial<Platform> = {}): Platform {
   };
 }
 
-export interface PluginDescription {
+export interface PluginDescription extends Extensible {
   readonly type: string;
   readonly name: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PluginDescription. Omitted fields are absent or zero. */
@@ -7311,12 +6577,10 @@ export function makePluginDescription(fields: Partial<PluginDescription> = {}): 
   };
 }
 
-export interface EngineDescription {
+export interface EngineDescription extends Extensible {
   readonly engineVersion: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly plugins: readonly PluginDescription[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EngineDescription. Omitted fields are absent or zero. */
@@ -7329,7 +6593,7 @@ export function makeEngineDescription(fields: Partial<EngineDescription> = {}): 
   };
 }
 
-export interface NodeDescription {
+export interface NodeDescription extends Extensible {
   readonly hostname: string;
   readonly platform?: Platform | undefined;
   readonly resources?: Resources | undefined;
@@ -7337,8 +6601,6 @@ export interface NodeDescription {
   readonly tlsInfo?: NodeTLSInfo | undefined;
   readonly fips: boolean;
   readonly csiInfo: readonly NodeCSIInfo[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NodeDescription. Omitted fields are absent or zero. */
@@ -7351,12 +6613,10 @@ export function makeNodeDescription(fields: Partial<NodeDescription> = {}): Node
   };
 }
 
-export interface NodeTLSInfo {
+export interface NodeTLSInfo extends Extensible {
   readonly trustRoot: Uint8Array;
   readonly certIssuerSubject: Uint8Array;
   readonly certIssuerPublicKey: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NodeTLSInfo. Omitted fields are absent or zero. */
@@ -7369,13 +6629,11 @@ export function makeNodeTLSInfo(fields: Partial<NodeTLSInfo> = {}): NodeTLSInfo 
   };
 }
 
-export interface NodeCSIInfo {
+export interface NodeCSIInfo extends Extensible {
   readonly pluginName: string;
   readonly nodeId: string;
   readonly maxVolumesPerNode: Integer;
   readonly accessibleTopology?: Topology | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NodeCSIInfo. Omitted fields are absent or zero. */
@@ -7388,12 +6646,10 @@ export function makeNodeCSIInfo(fields: Partial<NodeCSIInfo> = {}): NodeCSIInfo 
   };
 }
 
-export interface RaftMemberStatus {
+export interface RaftMemberStatus extends Extensible {
   readonly leader: boolean;
   readonly reachability: RaftMemberStatus_Reachability;
   readonly message: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftMemberStatus. Omitted fields are absent or zero. */
@@ -7413,12 +6669,10 @@ export const RaftMemberStatus_Reachability = {
 } as const;
 export type RaftMemberStatus_Reachability = (typeof RaftMemberStatus_Reachability)[keyof typeof RaftMemberStatus_Reachability];
 
-export interface NodeStatus {
+export interface NodeStatus extends Extensible {
   readonly state: NodeStatus_State;
   readonly message: string;
   readonly addr: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NodeStatus. Omitted fields are absent or zero. */
@@ -7439,10 +6693,8 @@ export const NodeStatus_State = {
 } as const;
 export type NodeStatus_State = (typeof NodeStatus_State)[keyof typeof NodeStatus_State];
 
-export interface Image {
+export interface Image extends Extensible {
   readonly reference: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Image. Omitted fields are absent or zero. */
@@ -7453,7 +6705,7 @@ export function makeImage(fields: Partial<Image> = {}): Image {
   };
 }
 
-export interface Mount {
+export interface Mount extends Extensible {
   readonly type: Mount_Type;
   readonly source: string;
   readonly target: string;
@@ -7462,8 +6714,6 @@ export interface Mount {
   readonly bindOptions?: Mount_BindOptions | undefined;
   readonly volumeOptions?: Mount_VolumeOptions | undefined;
   readonly tmpfsOptions?: Mount_TmpfsOptions | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Mount. Omitted fields are absent or zero. */
@@ -7495,14 +6745,12 @@ export const Mount_Consistency = {
 } as const;
 export type Mount_Consistency = (typeof Mount_Consistency)[keyof typeof Mount_Consistency];
 
-export interface Mount_BindOptions {
+export interface Mount_BindOptions extends Extensible {
   readonly propagation: Mount_BindOptions_Propagation;
   readonly nonrecursive: boolean;
   readonly createmountpoint: boolean;
   readonly readonlynonrecursive: boolean;
   readonly readonlyforcerecursive: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Mount_BindOptions. Omitted fields are absent or zero. */
@@ -7527,13 +6775,11 @@ export const Mount_BindOptions_Propagation = {
 } as const;
 export type Mount_BindOptions_Propagation = (typeof Mount_BindOptions_Propagation)[keyof typeof Mount_BindOptions_Propagation];
 
-export interface Mount_VolumeOptions {
+export interface Mount_VolumeOptions extends Extensible {
   readonly nocopy: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly driverConfig?: Driver | undefined;
   readonly subpath: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Mount_VolumeOptions. Omitted fields are absent or zero. */
@@ -7546,12 +6792,10 @@ export function makeMount_VolumeOptions(fields: Partial<Mount_VolumeOptions> = {
   };
 }
 
-export interface Mount_TmpfsOptions {
+export interface Mount_TmpfsOptions extends Extensible {
   readonly sizeBytes: Integer;
   readonly mode: number;
   readonly options: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Mount_TmpfsOptions. Omitted fields are absent or zero. */
@@ -7564,13 +6808,11 @@ export function makeMount_TmpfsOptions(fields: Partial<Mount_TmpfsOptions> = {})
   };
 }
 
-export interface RestartPolicy {
+export interface RestartPolicy extends Extensible {
   readonly condition: RestartPolicy_RestartCondition;
   readonly delay?: Duration | undefined;
   readonly maxAttempts: Integer;
   readonly window?: Duration | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RestartPolicy. Omitted fields are absent or zero. */
@@ -7589,15 +6831,13 @@ export const RestartPolicy_RestartCondition = {
 } as const;
 export type RestartPolicy_RestartCondition = (typeof RestartPolicy_RestartCondition)[keyof typeof RestartPolicy_RestartCondition];
 
-export interface UpdateConfig {
+export interface UpdateConfig extends Extensible {
   readonly parallelism: Integer;
   readonly delay?: Duration | undefined;
   readonly failureAction: UpdateConfig_FailureAction;
   readonly monitor?: Duration | undefined;
   readonly maxFailureRatio: number;
   readonly order: UpdateConfig_UpdateOrder;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateConfig. Omitted fields are absent or zero. */
@@ -7624,13 +6864,11 @@ export const UpdateConfig_UpdateOrder = {
 } as const;
 export type UpdateConfig_UpdateOrder = (typeof UpdateConfig_UpdateOrder)[keyof typeof UpdateConfig_UpdateOrder];
 
-export interface UpdateStatus {
+export interface UpdateStatus extends Extensible {
   readonly state: UpdateStatus_UpdateState;
   readonly startedAt?: Timestamp | undefined;
   readonly completedAt?: Timestamp | undefined;
   readonly message: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateStatus. Omitted fields are absent or zero. */
@@ -7653,12 +6891,10 @@ export const UpdateStatus_UpdateState = {
 } as const;
 export type UpdateStatus_UpdateState = (typeof UpdateStatus_UpdateState)[keyof typeof UpdateStatus_UpdateState];
 
-export interface ContainerStatus {
+export interface ContainerStatus extends Extensible {
   readonly containerId: string;
   readonly pid: number;
   readonly exitCode: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ContainerStatus. Omitted fields are absent or zero. */
@@ -7671,10 +6907,8 @@ export function makeContainerStatus(fields: Partial<ContainerStatus> = {}): Cont
   };
 }
 
-export interface PortStatus {
+export interface PortStatus extends Extensible {
   readonly ports: readonly PortConfig[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PortStatus. Omitted fields are absent or zero. */
@@ -7685,7 +6919,7 @@ export function makePortStatus(fields: Partial<PortStatus> = {}): PortStatus {
   };
 }
 
-export interface TaskStatus {
+export interface TaskStatus extends Extensible {
   readonly timestamp?: Timestamp | undefined;
   readonly state: TaskState;
   readonly message: string;
@@ -7694,8 +6928,6 @@ export interface TaskStatus {
   readonly portStatus?: PortStatus | undefined;
   readonly appliedBy: string;
   readonly appliedAt?: Timestamp | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TaskStatus. Omitted fields are absent or zero. */
@@ -7709,13 +6941,11 @@ export function makeTaskStatus(fields: Partial<TaskStatus> = {}): TaskStatus {
   };
 }
 
-export interface NetworkAttachmentConfig {
+export interface NetworkAttachmentConfig extends Extensible {
   readonly target: string;
   readonly aliases: readonly string[];
   readonly addresses: readonly string[];
   readonly driverAttachmentOpts: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkAttachmentConfig. Omitted fields are absent or zero. */
@@ -7729,14 +6959,12 @@ export function makeNetworkAttachmentConfig(fields: Partial<NetworkAttachmentCon
   };
 }
 
-export interface IPAMConfig {
+export interface IPAMConfig extends Extensible {
   readonly family: IPAMConfig_AddressFamily;
   readonly subnet: string;
   readonly range: string;
   readonly gateway: string;
   readonly reserved: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a IPAMConfig. Omitted fields are absent or zero. */
@@ -7758,14 +6986,12 @@ export const IPAMConfig_AddressFamily = {
 } as const;
 export type IPAMConfig_AddressFamily = (typeof IPAMConfig_AddressFamily)[keyof typeof IPAMConfig_AddressFamily];
 
-export interface PortConfig {
+export interface PortConfig extends Extensible {
   readonly name: string;
   readonly protocol: PortConfig_Protocol;
   readonly targetPort: number;
   readonly publishedPort: number;
   readonly publishMode: PortConfig_PublishMode;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PortConfig. Omitted fields are absent or zero. */
@@ -7793,11 +7019,9 @@ export const PortConfig_PublishMode = {
 } as const;
 export type PortConfig_PublishMode = (typeof PortConfig_PublishMode)[keyof typeof PortConfig_PublishMode];
 
-export interface Driver {
+export interface Driver extends Extensible {
   readonly name: string;
   readonly options: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Driver. Omitted fields are absent or zero. */
@@ -7809,11 +7033,9 @@ export function makeDriver(fields: Partial<Driver> = {}): Driver {
   };
 }
 
-export interface IPAMOptions {
+export interface IPAMOptions extends Extensible {
   readonly driver?: Driver | undefined;
   readonly configs: readonly IPAMConfig[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a IPAMOptions. Omitted fields are absent or zero. */
@@ -7824,11 +7046,9 @@ export function makeIPAMOptions(fields: Partial<IPAMOptions> = {}): IPAMOptions 
   };
 }
 
-export interface Peer {
+export interface Peer extends Extensible {
   readonly nodeId: string;
   readonly addr: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Peer. Omitted fields are absent or zero. */
@@ -7840,11 +7060,9 @@ export function makePeer(fields: Partial<Peer> = {}): Peer {
   };
 }
 
-export interface WeightedPeer {
+export interface WeightedPeer extends Extensible {
   readonly peer?: Peer | undefined;
   readonly weight: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a WeightedPeer. Omitted fields are absent or zero. */
@@ -7855,11 +7073,9 @@ export function makeWeightedPeer(fields: Partial<WeightedPeer> = {}): WeightedPe
   };
 }
 
-export interface IssuanceStatus {
+export interface IssuanceStatus extends Extensible {
   readonly state: IssuanceStatus_State;
   readonly err: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a IssuanceStatus. Omitted fields are absent or zero. */
@@ -7881,10 +7097,8 @@ export const IssuanceStatus_State = {
 } as const;
 export type IssuanceStatus_State = (typeof IssuanceStatus_State)[keyof typeof IssuanceStatus_State];
 
-export interface AcceptancePolicy {
+export interface AcceptancePolicy extends Extensible {
   readonly policies: readonly AcceptancePolicy_RoleAdmissionPolicy[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AcceptancePolicy. Omitted fields are absent or zero. */
@@ -7895,12 +7109,10 @@ export function makeAcceptancePolicy(fields: Partial<AcceptancePolicy> = {}): Ac
   };
 }
 
-export interface AcceptancePolicy_RoleAdmissionPolicy {
+export interface AcceptancePolicy_RoleAdmissionPolicy extends Extensible {
   readonly role: NodeRole;
   readonly autoaccept: boolean;
   readonly secret?: AcceptancePolicy_RoleAdmissionPolicy_Secret | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AcceptancePolicy_RoleAdmissionPolicy. Omitted fields are absent or zero. */
@@ -7912,11 +7124,9 @@ export function makeAcceptancePolicy_RoleAdmissionPolicy(fields: Partial<Accepta
   };
 }
 
-export interface AcceptancePolicy_RoleAdmissionPolicy_Secret {
+export interface AcceptancePolicy_RoleAdmissionPolicy_Secret extends Extensible {
   readonly data: Uint8Array;
   readonly alg: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AcceptancePolicy_RoleAdmissionPolicy_Secret. Omitted fields are absent or zero. */
@@ -7928,13 +7138,11 @@ export function makeAcceptancePolicy_RoleAdmissionPolicy_Secret(fields: Partial<
   };
 }
 
-export interface ExternalCA {
+export interface ExternalCA extends Extensible {
   readonly protocol: ExternalCA_CAProtocol;
   readonly url: string;
   readonly options: Readonly<Record<string, string>>;
   readonly caCert: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ExternalCA. Omitted fields are absent or zero. */
@@ -7953,14 +7161,12 @@ export const ExternalCA_CAProtocol = {
 } as const;
 export type ExternalCA_CAProtocol = (typeof ExternalCA_CAProtocol)[keyof typeof ExternalCA_CAProtocol];
 
-export interface CAConfig {
+export interface CAConfig extends Extensible {
   readonly nodeCertExpiry?: Duration | undefined;
   readonly externalCas: readonly ExternalCA[];
   readonly signingCaCert: Uint8Array;
   readonly signingCaKey: Uint8Array;
   readonly forceRotate: Integer;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CAConfig. Omitted fields are absent or zero. */
@@ -7974,10 +7180,8 @@ export function makeCAConfig(fields: Partial<CAConfig> = {}): CAConfig {
   };
 }
 
-export interface OrchestrationConfig {
+export interface OrchestrationConfig extends Extensible {
   readonly taskHistoryRetentionLimit: Integer;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a OrchestrationConfig. Omitted fields are absent or zero. */
@@ -7988,10 +7192,8 @@ export function makeOrchestrationConfig(fields: Partial<OrchestrationConfig> = {
   };
 }
 
-export interface TaskDefaults {
+export interface TaskDefaults extends Extensible {
   readonly logDriver?: Driver | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TaskDefaults. Omitted fields are absent or zero. */
@@ -8002,10 +7204,8 @@ export function makeTaskDefaults(fields: Partial<TaskDefaults> = {}): TaskDefaul
   };
 }
 
-export interface DispatcherConfig {
+export interface DispatcherConfig extends Extensible {
   readonly heartbeatPeriod?: Duration | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DispatcherConfig. Omitted fields are absent or zero. */
@@ -8016,14 +7216,12 @@ export function makeDispatcherConfig(fields: Partial<DispatcherConfig> = {}): Di
   };
 }
 
-export interface RaftConfig {
+export interface RaftConfig extends Extensible {
   readonly snapshotInterval: Integer;
   readonly keepOldSnapshots: Integer;
   readonly logEntriesForSlowFollowers: Integer;
   readonly heartbeatTick: number;
   readonly electionTick: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftConfig. Omitted fields are absent or zero. */
@@ -8038,10 +7236,8 @@ export function makeRaftConfig(fields: Partial<RaftConfig> = {}): RaftConfig {
   };
 }
 
-export interface EncryptionConfig {
+export interface EncryptionConfig extends Extensible {
   readonly autoLockManagers: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EncryptionConfig. Omitted fields are absent or zero. */
@@ -8052,10 +7248,8 @@ export function makeEncryptionConfig(fields: Partial<EncryptionConfig> = {}): En
   };
 }
 
-export interface SpreadOver {
+export interface SpreadOver extends Extensible {
   readonly spreadDescriptor: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SpreadOver. Omitted fields are absent or zero. */
@@ -8066,10 +7260,8 @@ export function makeSpreadOver(fields: Partial<SpreadOver> = {}): SpreadOver {
   };
 }
 
-export interface PlacementPreference {
+export interface PlacementPreference extends Extensible {
   readonly spread?: SpreadOver | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PlacementPreference. Omitted fields are absent or zero. */
@@ -8080,13 +7272,11 @@ export function makePlacementPreference(fields: Partial<PlacementPreference> = {
   };
 }
 
-export interface Placement {
+export interface Placement extends Extensible {
   readonly constraints: readonly string[];
   readonly preferences: readonly PlacementPreference[];
   readonly platforms: readonly Platform[];
   readonly maxReplicas: Integer;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Placement. Omitted fields are absent or zero. */
@@ -8100,11 +7290,9 @@ export function makePlacement(fields: Partial<Placement> = {}): Placement {
   };
 }
 
-export interface JoinTokens {
+export interface JoinTokens extends Extensible {
   readonly worker: string;
   readonly manager: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a JoinTokens. Omitted fields are absent or zero. */
@@ -8116,15 +7304,13 @@ export function makeJoinTokens(fields: Partial<JoinTokens> = {}): JoinTokens {
   };
 }
 
-export interface RootCA {
+export interface RootCA extends Extensible {
   readonly caKey: Uint8Array;
   readonly caCert: Uint8Array;
   readonly caCertHash: string;
   readonly joinTokens?: JoinTokens | undefined;
   readonly rootRotation?: RootRotation | undefined;
   readonly lastForcedRotation: Integer;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RootCA. Omitted fields are absent or zero. */
@@ -8138,14 +7324,12 @@ export function makeRootCA(fields: Partial<RootCA> = {}): RootCA {
   };
 }
 
-export interface Certificate {
+export interface Certificate extends Extensible {
   readonly role: NodeRole;
   readonly csr: Uint8Array;
   readonly status?: IssuanceStatus | undefined;
   readonly certificate: Uint8Array;
   readonly cn: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Certificate. Omitted fields are absent or zero. */
@@ -8159,13 +7343,11 @@ export function makeCertificate(fields: Partial<Certificate> = {}): Certificate 
   };
 }
 
-export interface EncryptionKey {
+export interface EncryptionKey extends Extensible {
   readonly subsystem: string;
   readonly algorithm: EncryptionKey_Algorithm;
   readonly key: Uint8Array;
   readonly lamportTime: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a EncryptionKey. Omitted fields are absent or zero. */
@@ -8184,13 +7366,11 @@ export const EncryptionKey_Algorithm = {
 } as const;
 export type EncryptionKey_Algorithm = (typeof EncryptionKey_Algorithm)[keyof typeof EncryptionKey_Algorithm];
 
-export interface ManagerStatus {
+export interface ManagerStatus extends Extensible {
   readonly raftId: bigint;
   readonly addr: string;
   readonly leader: boolean;
   readonly reachability: RaftMemberStatus_Reachability;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ManagerStatus. Omitted fields are absent or zero. */
@@ -8204,13 +7384,11 @@ export function makeManagerStatus(fields: Partial<ManagerStatus> = {}): ManagerS
   };
 }
 
-export interface FileTarget {
+export interface FileTarget extends Extensible {
   readonly name: string;
   readonly uid: string;
   readonly gid: string;
   readonly mode: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a FileTarget. Omitted fields are absent or zero. */
@@ -8224,9 +7402,7 @@ export function makeFileTarget(fields: Partial<FileTarget> = {}): FileTarget {
   };
 }
 
-export interface RuntimeTarget {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RuntimeTarget extends Extensible {
 }
 
 /** Creates a RuntimeTarget. Omitted fields are absent or zero. */
@@ -8237,12 +7413,10 @@ export function makeRuntimeTarget(fields: Partial<RuntimeTarget> = {}): RuntimeT
   };
 }
 
-export interface SecretReference {
+export interface SecretReference extends Extensible {
   readonly secretId: string;
   readonly secretName: string;
   readonly file?: FileTarget | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SecretReference. Omitted fields are absent or zero. */
@@ -8254,13 +7428,11 @@ export function makeSecretReference(fields: Partial<SecretReference> = {}): Secr
   };
 }
 
-export interface ConfigReference {
+export interface ConfigReference extends Extensible {
   readonly configId: string;
   readonly configName: string;
   readonly file?: FileTarget | undefined;
   readonly runtime?: RuntimeTarget | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ConfigReference. Omitted fields are absent or zero. */
@@ -8272,10 +7444,8 @@ export function makeConfigReference(fields: Partial<ConfigReference> = {}): Conf
   };
 }
 
-export interface BlacklistedCertificate {
+export interface BlacklistedCertificate extends Extensible {
   readonly expiry?: Timestamp | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a BlacklistedCertificate. Omitted fields are absent or zero. */
@@ -8286,15 +7456,13 @@ export function makeBlacklistedCertificate(fields: Partial<BlacklistedCertificat
   };
 }
 
-export interface HealthConfig {
+export interface HealthConfig extends Extensible {
   readonly test: readonly string[];
   readonly interval?: Duration | undefined;
   readonly timeout?: Duration | undefined;
   readonly retries: number;
   readonly startPeriod?: Duration | undefined;
   readonly startInterval?: Duration | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HealthConfig. Omitted fields are absent or zero. */
@@ -8306,12 +7474,10 @@ export function makeHealthConfig(fields: Partial<HealthConfig> = {}): HealthConf
   };
 }
 
-export interface MaybeEncryptedRecord {
+export interface MaybeEncryptedRecord extends Extensible {
   readonly algorithm: MaybeEncryptedRecord_Algorithm;
   readonly data: Uint8Array;
   readonly nonce: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a MaybeEncryptedRecord. Omitted fields are absent or zero. */
@@ -8331,12 +7497,10 @@ export const MaybeEncryptedRecord_Algorithm = {
 } as const;
 export type MaybeEncryptedRecord_Algorithm = (typeof MaybeEncryptedRecord_Algorithm)[keyof typeof MaybeEncryptedRecord_Algorithm];
 
-export interface RootRotation {
+export interface RootRotation extends Extensible {
   readonly caCert: Uint8Array;
   readonly caKey: Uint8Array;
   readonly crossSignedCaCert: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RootRotation. Omitted fields are absent or zero. */
@@ -8349,14 +7513,12 @@ export function makeRootRotation(fields: Partial<RootRotation> = {}): RootRotati
   };
 }
 
-export interface Privileges {
+export interface Privileges extends Extensible {
   readonly credentialSpec?: Privileges_CredentialSpec | undefined;
   readonly selinuxContext?: Privileges_SELinuxContext | undefined;
   readonly seccomp?: Privileges_SeccompOpts | undefined;
   readonly apparmor?: Privileges_AppArmorOpts | undefined;
   readonly noNewPrivileges: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Privileges. Omitted fields are absent or zero. */
@@ -8367,12 +7529,10 @@ export function makePrivileges(fields: Partial<Privileges> = {}): Privileges {
   };
 }
 
-export interface Privileges_CredentialSpec {
+export interface Privileges_CredentialSpec extends Extensible {
   readonly file?: string | undefined;
   readonly registry?: string | undefined;
   readonly config?: string | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Privileges_CredentialSpec. Omitted fields are absent or zero. */
@@ -8383,14 +7543,12 @@ export function makePrivileges_CredentialSpec(fields: Partial<Privileges_Credent
   };
 }
 
-export interface Privileges_SELinuxContext {
+export interface Privileges_SELinuxContext extends Extensible {
   readonly disable: boolean;
   readonly user: string;
   readonly role: string;
   readonly type: string;
   readonly level: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Privileges_SELinuxContext. Omitted fields are absent or zero. */
@@ -8405,11 +7563,9 @@ export function makePrivileges_SELinuxContext(fields: Partial<Privileges_SELinux
   };
 }
 
-export interface Privileges_SeccompOpts {
+export interface Privileges_SeccompOpts extends Extensible {
   readonly mode: Privileges_SeccompOpts_SeccompMode;
   readonly profile: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Privileges_SeccompOpts. Omitted fields are absent or zero. */
@@ -8428,10 +7584,8 @@ export const Privileges_SeccompOpts_SeccompMode = {
 } as const;
 export type Privileges_SeccompOpts_SeccompMode = (typeof Privileges_SeccompOpts_SeccompMode)[keyof typeof Privileges_SeccompOpts_SeccompMode];
 
-export interface Privileges_AppArmorOpts {
+export interface Privileges_AppArmorOpts extends Extensible {
   readonly mode: Privileges_AppArmorOpts_AppArmorMode;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Privileges_AppArmorOpts. Omitted fields are absent or zero. */
@@ -8448,11 +7602,9 @@ export const Privileges_AppArmorOpts_AppArmorMode = {
 } as const;
 export type Privileges_AppArmorOpts_AppArmorMode = (typeof Privileges_AppArmorOpts_AppArmorMode)[keyof typeof Privileges_AppArmorOpts_AppArmorMode];
 
-export interface JobStatus {
+export interface JobStatus extends Extensible {
   readonly jobIteration?: Version | undefined;
   readonly lastExecution?: Timestamp | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a JobStatus. Omitted fields are absent or zero. */
@@ -8463,13 +7615,11 @@ export function makeJobStatus(fields: Partial<JobStatus> = {}): JobStatus {
   };
 }
 
-export interface VolumeAccessMode {
+export interface VolumeAccessMode extends Extensible {
   readonly scope: VolumeAccessMode_Scope;
   readonly sharing: VolumeAccessMode_Sharing;
   readonly block?: VolumeAccessMode_BlockVolume | undefined;
   readonly mount?: VolumeAccessMode_MountVolume | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeAccessMode. Omitted fields are absent or zero. */
@@ -8495,9 +7645,7 @@ export const VolumeAccessMode_Sharing = {
 } as const;
 export type VolumeAccessMode_Sharing = (typeof VolumeAccessMode_Sharing)[keyof typeof VolumeAccessMode_Sharing];
 
-export interface VolumeAccessMode_BlockVolume {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface VolumeAccessMode_BlockVolume extends Extensible {
 }
 
 /** Creates a VolumeAccessMode_BlockVolume. Omitted fields are absent or zero. */
@@ -8508,11 +7656,9 @@ export function makeVolumeAccessMode_BlockVolume(fields: Partial<VolumeAccessMod
   };
 }
 
-export interface VolumeAccessMode_MountVolume {
+export interface VolumeAccessMode_MountVolume extends Extensible {
   readonly fsType: string;
   readonly mountFlags: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeAccessMode_MountVolume. Omitted fields are absent or zero. */
@@ -8524,11 +7670,9 @@ export function makeVolumeAccessMode_MountVolume(fields: Partial<VolumeAccessMod
   };
 }
 
-export interface VolumeSecret {
+export interface VolumeSecret extends Extensible {
   readonly key: string;
   readonly secret: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeSecret. Omitted fields are absent or zero. */
@@ -8540,13 +7684,11 @@ export function makeVolumeSecret(fields: Partial<VolumeSecret> = {}): VolumeSecr
   };
 }
 
-export interface VolumePublishStatus {
+export interface VolumePublishStatus extends Extensible {
   readonly nodeId: string;
   readonly state: VolumePublishStatus_State;
   readonly publishContext: Readonly<Record<string, string>>;
   readonly message: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumePublishStatus. Omitted fields are absent or zero. */
@@ -8568,13 +7710,11 @@ export const VolumePublishStatus_State = {
 } as const;
 export type VolumePublishStatus_State = (typeof VolumePublishStatus_State)[keyof typeof VolumePublishStatus_State];
 
-export interface VolumeInfo {
+export interface VolumeInfo extends Extensible {
   readonly capacityBytes: number;
   readonly volumeContext: Readonly<Record<string, string>>;
   readonly volumeId: string;
   readonly accessibleTopology: readonly Topology[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeInfo. Omitted fields are absent or zero. */
@@ -8588,11 +7728,9 @@ export function makeVolumeInfo(fields: Partial<VolumeInfo> = {}): VolumeInfo {
   };
 }
 
-export interface CapacityRange {
+export interface CapacityRange extends Extensible {
   readonly requiredBytes: number;
   readonly limitBytes: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CapacityRange. Omitted fields are absent or zero. */
@@ -8604,7 +7742,7 @@ export function makeCapacityRange(fields: Partial<CapacityRange> = {}): Capacity
   };
 }
 
-export interface VolumeAssignment {
+export interface VolumeAssignment extends Extensible {
   readonly id: string;
   readonly volumeId: string;
   readonly driver?: Driver | undefined;
@@ -8612,8 +7750,6 @@ export interface VolumeAssignment {
   readonly publishContext: Readonly<Record<string, string>>;
   readonly accessMode?: VolumeAccessMode | undefined;
   readonly secrets: readonly VolumeSecret[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeAssignment. Omitted fields are absent or zero. */
@@ -8628,12 +7764,10 @@ export function makeVolumeAssignment(fields: Partial<VolumeAssignment> = {}): Vo
   };
 }
 
-export interface VolumeAttachment {
+export interface VolumeAttachment extends Extensible {
   readonly id: string;
   readonly source: string;
   readonly target: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeAttachment. Omitted fields are absent or zero. */
@@ -8646,11 +7780,9 @@ export function makeVolumeAttachment(fields: Partial<VolumeAttachment> = {}): Vo
   };
 }
 
-export interface TopologyRequirement {
+export interface TopologyRequirement extends Extensible {
   readonly requisite: readonly Topology[];
   readonly preferred: readonly Topology[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TopologyRequirement. Omitted fields are absent or zero. */
@@ -8662,10 +7794,8 @@ export function makeTopologyRequirement(fields: Partial<TopologyRequirement> = {
   };
 }
 
-export interface Topology {
+export interface Topology extends Extensible {
   readonly segments: Readonly<Record<string, string>>;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Topology. Omitted fields are absent or zero. */
@@ -8676,12 +7806,10 @@ export function makeTopology(fields: Partial<Topology> = {}): Topology {
   };
 }
 
-export interface VolumeCapability {
+export interface VolumeCapability extends Extensible {
   readonly block?: VolumeCapability_BlockVolume | undefined;
   readonly mount?: VolumeCapability_MountVolume | undefined;
   readonly accessMode?: VolumeCapability_AccessMode | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeCapability. Omitted fields are absent or zero. */
@@ -8692,9 +7820,7 @@ export function makeVolumeCapability(fields: Partial<VolumeCapability> = {}): Vo
   };
 }
 
-export interface VolumeCapability_BlockVolume {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface VolumeCapability_BlockVolume extends Extensible {
 }
 
 /** Creates a VolumeCapability_BlockVolume. Omitted fields are absent or zero. */
@@ -8705,11 +7831,9 @@ export function makeVolumeCapability_BlockVolume(fields: Partial<VolumeCapabilit
   };
 }
 
-export interface VolumeCapability_MountVolume {
+export interface VolumeCapability_MountVolume extends Extensible {
   readonly fsType: string;
   readonly mountFlags: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeCapability_MountVolume. Omitted fields are absent or zero. */
@@ -8721,10 +7845,8 @@ export function makeVolumeCapability_MountVolume(fields: Partial<VolumeCapabilit
   };
 }
 
-export interface VolumeCapability_AccessMode {
+export interface VolumeCapability_AccessMode extends Extensible {
   readonly mode: VolumeCapability_AccessMode_Mode;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a VolumeCapability_AccessMode. Omitted fields are absent or zero. */
@@ -8745,10 +7867,8 @@ export const VolumeCapability_AccessMode_Mode = {
 } as const;
 export type VolumeCapability_AccessMode_Mode = (typeof VolumeCapability_AccessMode_Mode)[keyof typeof VolumeCapability_AccessMode_Mode];
 
-export interface NodeCertificateStatusRequest {
+export interface NodeCertificateStatusRequest extends Extensible {
   readonly nodeId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NodeCertificateStatusRequest. Omitted fields are absent or zero. */
@@ -8759,11 +7879,9 @@ export function makeNodeCertificateStatusRequest(fields: Partial<NodeCertificate
   };
 }
 
-export interface NodeCertificateStatusResponse {
+export interface NodeCertificateStatusResponse extends Extensible {
   readonly status?: IssuanceStatus | undefined;
   readonly certificate?: Certificate | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NodeCertificateStatusResponse. Omitted fields are absent or zero. */
@@ -8774,14 +7892,12 @@ export function makeNodeCertificateStatusResponse(fields: Partial<NodeCertificat
   };
 }
 
-export interface IssueNodeCertificateRequest {
+export interface IssueNodeCertificateRequest extends Extensible {
   /** Deprecated in the protocol. */
   readonly role: NodeRole;
   readonly csr: Uint8Array;
   readonly token: string;
   readonly availability: NodeSpec_Availability;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a IssueNodeCertificateRequest. Omitted fields are absent or zero. */
@@ -8795,11 +7911,9 @@ export function makeIssueNodeCertificateRequest(fields: Partial<IssueNodeCertifi
   };
 }
 
-export interface IssueNodeCertificateResponse {
+export interface IssueNodeCertificateResponse extends Extensible {
   readonly nodeId: string;
   readonly nodeMembership: NodeSpec_Membership;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a IssueNodeCertificateResponse. Omitted fields are absent or zero. */
@@ -8811,9 +7925,7 @@ export function makeIssueNodeCertificateResponse(fields: Partial<IssueNodeCertif
   };
 }
 
-export interface GetRootCACertificateRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface GetRootCACertificateRequest extends Extensible {
 }
 
 /** Creates a GetRootCACertificateRequest. Omitted fields are absent or zero. */
@@ -8824,10 +7936,8 @@ export function makeGetRootCACertificateRequest(fields: Partial<GetRootCACertifi
   };
 }
 
-export interface GetRootCACertificateResponse {
+export interface GetRootCACertificateResponse extends Extensible {
   readonly certificate: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetRootCACertificateResponse. Omitted fields are absent or zero. */
@@ -8838,9 +7948,7 @@ export function makeGetRootCACertificateResponse(fields: Partial<GetRootCACertif
   };
 }
 
-export interface GetUnlockKeyRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface GetUnlockKeyRequest extends Extensible {
 }
 
 /** Creates a GetUnlockKeyRequest. Omitted fields are absent or zero. */
@@ -8851,11 +7959,9 @@ export function makeGetUnlockKeyRequest(fields: Partial<GetUnlockKeyRequest> = {
   };
 }
 
-export interface GetUnlockKeyResponse {
+export interface GetUnlockKeyResponse extends Extensible {
   readonly unlockKey: Uint8Array;
   readonly version?: Version | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetUnlockKeyResponse. Omitted fields are absent or zero. */
@@ -8866,10 +7972,8 @@ export function makeGetUnlockKeyResponse(fields: Partial<GetUnlockKeyResponse> =
   };
 }
 
-export interface GetNodeRequest {
+export interface GetNodeRequest extends Extensible {
   readonly nodeId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetNodeRequest. Omitted fields are absent or zero. */
@@ -8880,10 +7984,8 @@ export function makeGetNodeRequest(fields: Partial<GetNodeRequest> = {}): GetNod
   };
 }
 
-export interface GetNodeResponse {
+export interface GetNodeResponse extends Extensible {
   readonly node?: Node | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetNodeResponse. Omitted fields are absent or zero. */
@@ -8894,10 +7996,8 @@ export function makeGetNodeResponse(fields: Partial<GetNodeResponse> = {}): GetN
   };
 }
 
-export interface ListNodesRequest {
+export interface ListNodesRequest extends Extensible {
   readonly filters?: ListNodesRequest_Filters | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListNodesRequest. Omitted fields are absent or zero. */
@@ -8908,7 +8008,7 @@ export function makeListNodesRequest(fields: Partial<ListNodesRequest> = {}): Li
   };
 }
 
-export interface ListNodesRequest_Filters {
+export interface ListNodesRequest_Filters extends Extensible {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
@@ -8916,8 +8016,6 @@ export interface ListNodesRequest_Filters {
   readonly memberships: readonly NodeSpec_Membership[];
   readonly roles: readonly NodeRole[];
   readonly namePrefixes: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListNodesRequest_Filters. Omitted fields are absent or zero. */
@@ -8934,10 +8032,8 @@ export function makeListNodesRequest_Filters(fields: Partial<ListNodesRequest_Fi
   };
 }
 
-export interface ListNodesResponse {
+export interface ListNodesResponse extends Extensible {
   readonly nodes: readonly Node[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListNodesResponse. Omitted fields are absent or zero. */
@@ -8948,12 +8044,10 @@ export function makeListNodesResponse(fields: Partial<ListNodesResponse> = {}): 
   };
 }
 
-export interface UpdateNodeRequest {
+export interface UpdateNodeRequest extends Extensible {
   readonly nodeId: string;
   readonly nodeVersion?: Version | undefined;
   readonly spec?: NodeSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateNodeRequest. Omitted fields are absent or zero. */
@@ -8964,10 +8058,8 @@ export function makeUpdateNodeRequest(fields: Partial<UpdateNodeRequest> = {}): 
   };
 }
 
-export interface UpdateNodeResponse {
+export interface UpdateNodeResponse extends Extensible {
   readonly node?: Node | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateNodeResponse. Omitted fields are absent or zero. */
@@ -8978,11 +8070,9 @@ export function makeUpdateNodeResponse(fields: Partial<UpdateNodeResponse> = {})
   };
 }
 
-export interface RemoveNodeRequest {
+export interface RemoveNodeRequest extends Extensible {
   readonly nodeId: string;
   readonly force: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveNodeRequest. Omitted fields are absent or zero. */
@@ -8994,9 +8084,7 @@ export function makeRemoveNodeRequest(fields: Partial<RemoveNodeRequest> = {}): 
   };
 }
 
-export interface RemoveNodeResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RemoveNodeResponse extends Extensible {
 }
 
 /** Creates a RemoveNodeResponse. Omitted fields are absent or zero. */
@@ -9007,10 +8095,8 @@ export function makeRemoveNodeResponse(fields: Partial<RemoveNodeResponse> = {})
   };
 }
 
-export interface GetTaskRequest {
+export interface GetTaskRequest extends Extensible {
   readonly taskId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetTaskRequest. Omitted fields are absent or zero. */
@@ -9021,10 +8107,8 @@ export function makeGetTaskRequest(fields: Partial<GetTaskRequest> = {}): GetTas
   };
 }
 
-export interface GetTaskResponse {
+export interface GetTaskResponse extends Extensible {
   readonly task?: Task | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetTaskResponse. Omitted fields are absent or zero. */
@@ -9035,10 +8119,8 @@ export function makeGetTaskResponse(fields: Partial<GetTaskResponse> = {}): GetT
   };
 }
 
-export interface RemoveTaskRequest {
+export interface RemoveTaskRequest extends Extensible {
   readonly taskId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveTaskRequest. Omitted fields are absent or zero. */
@@ -9049,9 +8131,7 @@ export function makeRemoveTaskRequest(fields: Partial<RemoveTaskRequest> = {}): 
   };
 }
 
-export interface RemoveTaskResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RemoveTaskResponse extends Extensible {
 }
 
 /** Creates a RemoveTaskResponse. Omitted fields are absent or zero. */
@@ -9062,10 +8142,8 @@ export function makeRemoveTaskResponse(fields: Partial<RemoveTaskResponse> = {})
   };
 }
 
-export interface ListTasksRequest {
+export interface ListTasksRequest extends Extensible {
   readonly filters?: ListTasksRequest_Filters | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListTasksRequest. Omitted fields are absent or zero. */
@@ -9076,7 +8154,7 @@ export function makeListTasksRequest(fields: Partial<ListTasksRequest> = {}): Li
   };
 }
 
-export interface ListTasksRequest_Filters {
+export interface ListTasksRequest_Filters extends Extensible {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
@@ -9086,8 +8164,6 @@ export interface ListTasksRequest_Filters {
   readonly namePrefixes: readonly string[];
   readonly runtimes: readonly string[];
   readonly upToDate: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListTasksRequest_Filters. Omitted fields are absent or zero. */
@@ -9106,10 +8182,8 @@ export function makeListTasksRequest_Filters(fields: Partial<ListTasksRequest_Fi
   };
 }
 
-export interface ListTasksResponse {
+export interface ListTasksResponse extends Extensible {
   readonly tasks: readonly Task[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListTasksResponse. Omitted fields are absent or zero. */
@@ -9120,10 +8194,8 @@ export function makeListTasksResponse(fields: Partial<ListTasksResponse> = {}): 
   };
 }
 
-export interface CreateServiceRequest {
+export interface CreateServiceRequest extends Extensible {
   readonly spec?: ServiceSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateServiceRequest. Omitted fields are absent or zero. */
@@ -9134,10 +8206,8 @@ export function makeCreateServiceRequest(fields: Partial<CreateServiceRequest> =
   };
 }
 
-export interface CreateServiceResponse {
+export interface CreateServiceResponse extends Extensible {
   readonly service?: Service | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateServiceResponse. Omitted fields are absent or zero. */
@@ -9148,11 +8218,9 @@ export function makeCreateServiceResponse(fields: Partial<CreateServiceResponse>
   };
 }
 
-export interface GetServiceRequest {
+export interface GetServiceRequest extends Extensible {
   readonly serviceId: string;
   readonly insertDefaults: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetServiceRequest. Omitted fields are absent or zero. */
@@ -9164,10 +8232,8 @@ export function makeGetServiceRequest(fields: Partial<GetServiceRequest> = {}): 
   };
 }
 
-export interface GetServiceResponse {
+export interface GetServiceResponse extends Extensible {
   readonly service?: Service | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetServiceResponse. Omitted fields are absent or zero. */
@@ -9178,13 +8244,11 @@ export function makeGetServiceResponse(fields: Partial<GetServiceResponse> = {})
   };
 }
 
-export interface UpdateServiceRequest {
+export interface UpdateServiceRequest extends Extensible {
   readonly serviceId: string;
   readonly serviceVersion?: Version | undefined;
   readonly spec?: ServiceSpec | undefined;
   readonly rollback: UpdateServiceRequest_Rollback;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateServiceRequest. Omitted fields are absent or zero. */
@@ -9202,10 +8266,8 @@ export const UpdateServiceRequest_Rollback = {
 } as const;
 export type UpdateServiceRequest_Rollback = (typeof UpdateServiceRequest_Rollback)[keyof typeof UpdateServiceRequest_Rollback];
 
-export interface UpdateServiceResponse {
+export interface UpdateServiceResponse extends Extensible {
   readonly service?: Service | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateServiceResponse. Omitted fields are absent or zero. */
@@ -9216,10 +8278,8 @@ export function makeUpdateServiceResponse(fields: Partial<UpdateServiceResponse>
   };
 }
 
-export interface RemoveServiceRequest {
+export interface RemoveServiceRequest extends Extensible {
   readonly serviceId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveServiceRequest. Omitted fields are absent or zero. */
@@ -9230,9 +8290,7 @@ export function makeRemoveServiceRequest(fields: Partial<RemoveServiceRequest> =
   };
 }
 
-export interface RemoveServiceResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RemoveServiceResponse extends Extensible {
 }
 
 /** Creates a RemoveServiceResponse. Omitted fields are absent or zero. */
@@ -9243,10 +8301,8 @@ export function makeRemoveServiceResponse(fields: Partial<RemoveServiceResponse>
   };
 }
 
-export interface ListServicesRequest {
+export interface ListServicesRequest extends Extensible {
   readonly filters?: ListServicesRequest_Filters | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListServicesRequest. Omitted fields are absent or zero. */
@@ -9257,14 +8313,12 @@ export function makeListServicesRequest(fields: Partial<ListServicesRequest> = {
   };
 }
 
-export interface ListServicesRequest_Filters {
+export interface ListServicesRequest_Filters extends Extensible {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
   readonly runtimes: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListServicesRequest_Filters. Omitted fields are absent or zero. */
@@ -9279,10 +8333,8 @@ export function makeListServicesRequest_Filters(fields: Partial<ListServicesRequ
   };
 }
 
-export interface ListServicesResponse {
+export interface ListServicesResponse extends Extensible {
   readonly services: readonly Service[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListServicesResponse. Omitted fields are absent or zero. */
@@ -9293,10 +8345,8 @@ export function makeListServicesResponse(fields: Partial<ListServicesResponse> =
   };
 }
 
-export interface ListServiceStatusesRequest {
+export interface ListServiceStatusesRequest extends Extensible {
   readonly services: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListServiceStatusesRequest. Omitted fields are absent or zero. */
@@ -9307,10 +8357,8 @@ export function makeListServiceStatusesRequest(fields: Partial<ListServiceStatus
   };
 }
 
-export interface ListServiceStatusesResponse {
+export interface ListServiceStatusesResponse extends Extensible {
   readonly statuses: readonly ListServiceStatusesResponse_ServiceStatus[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListServiceStatusesResponse. Omitted fields are absent or zero. */
@@ -9321,13 +8369,11 @@ export function makeListServiceStatusesResponse(fields: Partial<ListServiceStatu
   };
 }
 
-export interface ListServiceStatusesResponse_ServiceStatus {
+export interface ListServiceStatusesResponse_ServiceStatus extends Extensible {
   readonly serviceId: string;
   readonly desiredTasks: number;
   readonly runningTasks: number;
   readonly completedTasks: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListServiceStatusesResponse_ServiceStatus. Omitted fields are absent or zero. */
@@ -9341,10 +8387,8 @@ export function makeListServiceStatusesResponse_ServiceStatus(fields: Partial<Li
   };
 }
 
-export interface CreateNetworkRequest {
+export interface CreateNetworkRequest extends Extensible {
   readonly spec?: NetworkSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateNetworkRequest. Omitted fields are absent or zero. */
@@ -9355,10 +8399,8 @@ export function makeCreateNetworkRequest(fields: Partial<CreateNetworkRequest> =
   };
 }
 
-export interface CreateNetworkResponse {
+export interface CreateNetworkResponse extends Extensible {
   readonly network?: Network | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateNetworkResponse. Omitted fields are absent or zero. */
@@ -9369,12 +8411,10 @@ export function makeCreateNetworkResponse(fields: Partial<CreateNetworkResponse>
   };
 }
 
-export interface GetNetworkRequest {
+export interface GetNetworkRequest extends Extensible {
   readonly name: string;
   readonly networkId: string;
   readonly appdata?: Any | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetNetworkRequest. Omitted fields are absent or zero. */
@@ -9386,10 +8426,8 @@ export function makeGetNetworkRequest(fields: Partial<GetNetworkRequest> = {}): 
   };
 }
 
-export interface GetNetworkResponse {
+export interface GetNetworkResponse extends Extensible {
   readonly network?: Network | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetNetworkResponse. Omitted fields are absent or zero. */
@@ -9400,11 +8438,9 @@ export function makeGetNetworkResponse(fields: Partial<GetNetworkResponse> = {})
   };
 }
 
-export interface RemoveNetworkRequest {
+export interface RemoveNetworkRequest extends Extensible {
   readonly name: string;
   readonly networkId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveNetworkRequest. Omitted fields are absent or zero. */
@@ -9416,9 +8452,7 @@ export function makeRemoveNetworkRequest(fields: Partial<RemoveNetworkRequest> =
   };
 }
 
-export interface RemoveNetworkResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RemoveNetworkResponse extends Extensible {
 }
 
 /** Creates a RemoveNetworkResponse. Omitted fields are absent or zero. */
@@ -9429,11 +8463,9 @@ export function makeRemoveNetworkResponse(fields: Partial<RemoveNetworkResponse>
   };
 }
 
-export interface ListNetworksRequest {
+export interface ListNetworksRequest extends Extensible {
   readonly filters?: ListNetworksRequest_Filters | undefined;
   readonly appdata?: Any | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListNetworksRequest. Omitted fields are absent or zero. */
@@ -9444,13 +8476,11 @@ export function makeListNetworksRequest(fields: Partial<ListNetworksRequest> = {
   };
 }
 
-export interface ListNetworksRequest_Filters {
+export interface ListNetworksRequest_Filters extends Extensible {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListNetworksRequest_Filters. Omitted fields are absent or zero. */
@@ -9464,10 +8494,8 @@ export function makeListNetworksRequest_Filters(fields: Partial<ListNetworksRequ
   };
 }
 
-export interface ListNetworksResponse {
+export interface ListNetworksResponse extends Extensible {
   readonly networks: readonly Network[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListNetworksResponse. Omitted fields are absent or zero. */
@@ -9478,10 +8506,8 @@ export function makeListNetworksResponse(fields: Partial<ListNetworksResponse> =
   };
 }
 
-export interface GetClusterRequest {
+export interface GetClusterRequest extends Extensible {
   readonly clusterId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetClusterRequest. Omitted fields are absent or zero. */
@@ -9492,10 +8518,8 @@ export function makeGetClusterRequest(fields: Partial<GetClusterRequest> = {}): 
   };
 }
 
-export interface GetClusterResponse {
+export interface GetClusterResponse extends Extensible {
   readonly cluster?: Cluster | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetClusterResponse. Omitted fields are absent or zero. */
@@ -9506,10 +8530,8 @@ export function makeGetClusterResponse(fields: Partial<GetClusterResponse> = {})
   };
 }
 
-export interface ListClustersRequest {
+export interface ListClustersRequest extends Extensible {
   readonly filters?: ListClustersRequest_Filters | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListClustersRequest. Omitted fields are absent or zero. */
@@ -9520,13 +8542,11 @@ export function makeListClustersRequest(fields: Partial<ListClustersRequest> = {
   };
 }
 
-export interface ListClustersRequest_Filters {
+export interface ListClustersRequest_Filters extends Extensible {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListClustersRequest_Filters. Omitted fields are absent or zero. */
@@ -9540,10 +8560,8 @@ export function makeListClustersRequest_Filters(fields: Partial<ListClustersRequ
   };
 }
 
-export interface ListClustersResponse {
+export interface ListClustersResponse extends Extensible {
   readonly clusters: readonly Cluster[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListClustersResponse. Omitted fields are absent or zero. */
@@ -9554,12 +8572,10 @@ export function makeListClustersResponse(fields: Partial<ListClustersResponse> =
   };
 }
 
-export interface KeyRotation {
+export interface KeyRotation extends Extensible {
   readonly workerJoinToken: boolean;
   readonly managerJoinToken: boolean;
   readonly managerUnlockKey: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a KeyRotation. Omitted fields are absent or zero. */
@@ -9572,13 +8588,11 @@ export function makeKeyRotation(fields: Partial<KeyRotation> = {}): KeyRotation 
   };
 }
 
-export interface UpdateClusterRequest {
+export interface UpdateClusterRequest extends Extensible {
   readonly clusterId: string;
   readonly clusterVersion?: Version | undefined;
   readonly spec?: ClusterSpec | undefined;
   readonly rotation?: KeyRotation | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateClusterRequest. Omitted fields are absent or zero. */
@@ -9589,10 +8603,8 @@ export function makeUpdateClusterRequest(fields: Partial<UpdateClusterRequest> =
   };
 }
 
-export interface UpdateClusterResponse {
+export interface UpdateClusterResponse extends Extensible {
   readonly cluster?: Cluster | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateClusterResponse. Omitted fields are absent or zero. */
@@ -9603,10 +8615,8 @@ export function makeUpdateClusterResponse(fields: Partial<UpdateClusterResponse>
   };
 }
 
-export interface GetSecretRequest {
+export interface GetSecretRequest extends Extensible {
   readonly secretId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetSecretRequest. Omitted fields are absent or zero. */
@@ -9617,10 +8627,8 @@ export function makeGetSecretRequest(fields: Partial<GetSecretRequest> = {}): Ge
   };
 }
 
-export interface GetSecretResponse {
+export interface GetSecretResponse extends Extensible {
   readonly secret?: Secret | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetSecretResponse. Omitted fields are absent or zero. */
@@ -9631,12 +8639,10 @@ export function makeGetSecretResponse(fields: Partial<GetSecretResponse> = {}): 
   };
 }
 
-export interface UpdateSecretRequest {
+export interface UpdateSecretRequest extends Extensible {
   readonly secretId: string;
   readonly secretVersion?: Version | undefined;
   readonly spec?: SecretSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateSecretRequest. Omitted fields are absent or zero. */
@@ -9647,10 +8653,8 @@ export function makeUpdateSecretRequest(fields: Partial<UpdateSecretRequest> = {
   };
 }
 
-export interface UpdateSecretResponse {
+export interface UpdateSecretResponse extends Extensible {
   readonly secret?: Secret | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateSecretResponse. Omitted fields are absent or zero. */
@@ -9661,10 +8665,8 @@ export function makeUpdateSecretResponse(fields: Partial<UpdateSecretResponse> =
   };
 }
 
-export interface ListSecretsRequest {
+export interface ListSecretsRequest extends Extensible {
   readonly filters?: ListSecretsRequest_Filters | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListSecretsRequest. Omitted fields are absent or zero. */
@@ -9675,13 +8677,11 @@ export function makeListSecretsRequest(fields: Partial<ListSecretsRequest> = {})
   };
 }
 
-export interface ListSecretsRequest_Filters {
+export interface ListSecretsRequest_Filters extends Extensible {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListSecretsRequest_Filters. Omitted fields are absent or zero. */
@@ -9695,10 +8695,8 @@ export function makeListSecretsRequest_Filters(fields: Partial<ListSecretsReques
   };
 }
 
-export interface ListSecretsResponse {
+export interface ListSecretsResponse extends Extensible {
   readonly secrets: readonly Secret[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListSecretsResponse. Omitted fields are absent or zero. */
@@ -9709,10 +8707,8 @@ export function makeListSecretsResponse(fields: Partial<ListSecretsResponse> = {
   };
 }
 
-export interface CreateSecretRequest {
+export interface CreateSecretRequest extends Extensible {
   readonly spec?: SecretSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateSecretRequest. Omitted fields are absent or zero. */
@@ -9723,10 +8719,8 @@ export function makeCreateSecretRequest(fields: Partial<CreateSecretRequest> = {
   };
 }
 
-export interface CreateSecretResponse {
+export interface CreateSecretResponse extends Extensible {
   readonly secret?: Secret | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateSecretResponse. Omitted fields are absent or zero. */
@@ -9737,10 +8731,8 @@ export function makeCreateSecretResponse(fields: Partial<CreateSecretResponse> =
   };
 }
 
-export interface RemoveSecretRequest {
+export interface RemoveSecretRequest extends Extensible {
   readonly secretId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveSecretRequest. Omitted fields are absent or zero. */
@@ -9751,9 +8743,7 @@ export function makeRemoveSecretRequest(fields: Partial<RemoveSecretRequest> = {
   };
 }
 
-export interface RemoveSecretResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RemoveSecretResponse extends Extensible {
 }
 
 /** Creates a RemoveSecretResponse. Omitted fields are absent or zero. */
@@ -9764,10 +8754,8 @@ export function makeRemoveSecretResponse(fields: Partial<RemoveSecretResponse> =
   };
 }
 
-export interface GetConfigRequest {
+export interface GetConfigRequest extends Extensible {
   readonly configId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetConfigRequest. Omitted fields are absent or zero. */
@@ -9778,10 +8766,8 @@ export function makeGetConfigRequest(fields: Partial<GetConfigRequest> = {}): Ge
   };
 }
 
-export interface GetConfigResponse {
+export interface GetConfigResponse extends Extensible {
   readonly config?: Config | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetConfigResponse. Omitted fields are absent or zero. */
@@ -9792,12 +8778,10 @@ export function makeGetConfigResponse(fields: Partial<GetConfigResponse> = {}): 
   };
 }
 
-export interface UpdateConfigRequest {
+export interface UpdateConfigRequest extends Extensible {
   readonly configId: string;
   readonly configVersion?: Version | undefined;
   readonly spec?: ConfigSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateConfigRequest. Omitted fields are absent or zero. */
@@ -9808,10 +8792,8 @@ export function makeUpdateConfigRequest(fields: Partial<UpdateConfigRequest> = {
   };
 }
 
-export interface UpdateConfigResponse {
+export interface UpdateConfigResponse extends Extensible {
   readonly config?: Config | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateConfigResponse. Omitted fields are absent or zero. */
@@ -9822,10 +8804,8 @@ export function makeUpdateConfigResponse(fields: Partial<UpdateConfigResponse> =
   };
 }
 
-export interface ListConfigsRequest {
+export interface ListConfigsRequest extends Extensible {
   readonly filters?: ListConfigsRequest_Filters | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListConfigsRequest. Omitted fields are absent or zero. */
@@ -9836,13 +8816,11 @@ export function makeListConfigsRequest(fields: Partial<ListConfigsRequest> = {})
   };
 }
 
-export interface ListConfigsRequest_Filters {
+export interface ListConfigsRequest_Filters extends Extensible {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListConfigsRequest_Filters. Omitted fields are absent or zero. */
@@ -9856,10 +8834,8 @@ export function makeListConfigsRequest_Filters(fields: Partial<ListConfigsReques
   };
 }
 
-export interface ListConfigsResponse {
+export interface ListConfigsResponse extends Extensible {
   readonly configs: readonly Config[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListConfigsResponse. Omitted fields are absent or zero. */
@@ -9870,10 +8846,8 @@ export function makeListConfigsResponse(fields: Partial<ListConfigsResponse> = {
   };
 }
 
-export interface CreateConfigRequest {
+export interface CreateConfigRequest extends Extensible {
   readonly spec?: ConfigSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateConfigRequest. Omitted fields are absent or zero. */
@@ -9884,10 +8858,8 @@ export function makeCreateConfigRequest(fields: Partial<CreateConfigRequest> = {
   };
 }
 
-export interface CreateConfigResponse {
+export interface CreateConfigResponse extends Extensible {
   readonly config?: Config | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateConfigResponse. Omitted fields are absent or zero. */
@@ -9898,10 +8870,8 @@ export function makeCreateConfigResponse(fields: Partial<CreateConfigResponse> =
   };
 }
 
-export interface RemoveConfigRequest {
+export interface RemoveConfigRequest extends Extensible {
   readonly configId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveConfigRequest. Omitted fields are absent or zero. */
@@ -9912,9 +8882,7 @@ export function makeRemoveConfigRequest(fields: Partial<RemoveConfigRequest> = {
   };
 }
 
-export interface RemoveConfigResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RemoveConfigResponse extends Extensible {
 }
 
 /** Creates a RemoveConfigResponse. Omitted fields are absent or zero. */
@@ -9925,11 +8893,9 @@ export function makeRemoveConfigResponse(fields: Partial<RemoveConfigResponse> =
   };
 }
 
-export interface CreateExtensionRequest {
+export interface CreateExtensionRequest extends Extensible {
   readonly annotations?: Annotations | undefined;
   readonly description: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateExtensionRequest. Omitted fields are absent or zero. */
@@ -9940,10 +8906,8 @@ export function makeCreateExtensionRequest(fields: Partial<CreateExtensionReques
   };
 }
 
-export interface CreateExtensionResponse {
+export interface CreateExtensionResponse extends Extensible {
   readonly extension?: Extension | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateExtensionResponse. Omitted fields are absent or zero. */
@@ -9954,10 +8918,8 @@ export function makeCreateExtensionResponse(fields: Partial<CreateExtensionRespo
   };
 }
 
-export interface RemoveExtensionRequest {
+export interface RemoveExtensionRequest extends Extensible {
   readonly extensionId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveExtensionRequest. Omitted fields are absent or zero. */
@@ -9968,9 +8930,7 @@ export function makeRemoveExtensionRequest(fields: Partial<RemoveExtensionReques
   };
 }
 
-export interface RemoveExtensionResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RemoveExtensionResponse extends Extensible {
 }
 
 /** Creates a RemoveExtensionResponse. Omitted fields are absent or zero. */
@@ -9981,10 +8941,8 @@ export function makeRemoveExtensionResponse(fields: Partial<RemoveExtensionRespo
   };
 }
 
-export interface GetExtensionRequest {
+export interface GetExtensionRequest extends Extensible {
   readonly extensionId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetExtensionRequest. Omitted fields are absent or zero. */
@@ -9995,10 +8953,8 @@ export function makeGetExtensionRequest(fields: Partial<GetExtensionRequest> = {
   };
 }
 
-export interface GetExtensionResponse {
+export interface GetExtensionResponse extends Extensible {
   readonly extension?: Extension | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetExtensionResponse. Omitted fields are absent or zero. */
@@ -10009,12 +8965,10 @@ export function makeGetExtensionResponse(fields: Partial<GetExtensionResponse> =
   };
 }
 
-export interface CreateResourceRequest {
+export interface CreateResourceRequest extends Extensible {
   readonly annotations?: Annotations | undefined;
   readonly kind: string;
   readonly payload?: Any | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateResourceRequest. Omitted fields are absent or zero. */
@@ -10025,10 +8979,8 @@ export function makeCreateResourceRequest(fields: Partial<CreateResourceRequest>
   };
 }
 
-export interface CreateResourceResponse {
+export interface CreateResourceResponse extends Extensible {
   readonly resource?: Resource | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateResourceResponse. Omitted fields are absent or zero. */
@@ -10039,10 +8991,8 @@ export function makeCreateResourceResponse(fields: Partial<CreateResourceRespons
   };
 }
 
-export interface RemoveResourceRequest {
+export interface RemoveResourceRequest extends Extensible {
   readonly resourceId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveResourceRequest. Omitted fields are absent or zero. */
@@ -10053,9 +9003,7 @@ export function makeRemoveResourceRequest(fields: Partial<RemoveResourceRequest>
   };
 }
 
-export interface RemoveResourceResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RemoveResourceResponse extends Extensible {
 }
 
 /** Creates a RemoveResourceResponse. Omitted fields are absent or zero. */
@@ -10066,13 +9014,11 @@ export function makeRemoveResourceResponse(fields: Partial<RemoveResourceRespons
   };
 }
 
-export interface UpdateResourceRequest {
+export interface UpdateResourceRequest extends Extensible {
   readonly resourceId: string;
   readonly resourceVersion?: Version | undefined;
   readonly annotations?: Annotations | undefined;
   readonly payload?: Any | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateResourceRequest. Omitted fields are absent or zero. */
@@ -10083,10 +9029,8 @@ export function makeUpdateResourceRequest(fields: Partial<UpdateResourceRequest>
   };
 }
 
-export interface UpdateResourceResponse {
+export interface UpdateResourceResponse extends Extensible {
   readonly resource?: Resource | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateResourceResponse. Omitted fields are absent or zero. */
@@ -10097,10 +9041,8 @@ export function makeUpdateResourceResponse(fields: Partial<UpdateResourceRespons
   };
 }
 
-export interface GetResourceRequest {
+export interface GetResourceRequest extends Extensible {
   readonly resourceId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetResourceRequest. Omitted fields are absent or zero. */
@@ -10111,10 +9053,8 @@ export function makeGetResourceRequest(fields: Partial<GetResourceRequest> = {})
   };
 }
 
-export interface GetResourceResponse {
+export interface GetResourceResponse extends Extensible {
   readonly resource?: Resource | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetResourceResponse. Omitted fields are absent or zero. */
@@ -10125,10 +9065,8 @@ export function makeGetResourceResponse(fields: Partial<GetResourceResponse> = {
   };
 }
 
-export interface ListResourcesRequest {
+export interface ListResourcesRequest extends Extensible {
   readonly filters?: ListResourcesRequest_Filters | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListResourcesRequest. Omitted fields are absent or zero. */
@@ -10139,14 +9077,12 @@ export function makeListResourcesRequest(fields: Partial<ListResourcesRequest> =
   };
 }
 
-export interface ListResourcesRequest_Filters {
+export interface ListResourcesRequest_Filters extends Extensible {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
   readonly kind: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListResourcesRequest_Filters. Omitted fields are absent or zero. */
@@ -10161,10 +9097,8 @@ export function makeListResourcesRequest_Filters(fields: Partial<ListResourcesRe
   };
 }
 
-export interface ListResourcesResponse {
+export interface ListResourcesResponse extends Extensible {
   readonly resources: readonly Resource[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListResourcesResponse. Omitted fields are absent or zero. */
@@ -10175,10 +9109,8 @@ export function makeListResourcesResponse(fields: Partial<ListResourcesResponse>
   };
 }
 
-export interface CreateVolumeRequest {
+export interface CreateVolumeRequest extends Extensible {
   readonly spec?: VolumeSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateVolumeRequest. Omitted fields are absent or zero. */
@@ -10189,10 +9121,8 @@ export function makeCreateVolumeRequest(fields: Partial<CreateVolumeRequest> = {
   };
 }
 
-export interface CreateVolumeResponse {
+export interface CreateVolumeResponse extends Extensible {
   readonly volume?: Volume | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a CreateVolumeResponse. Omitted fields are absent or zero. */
@@ -10203,10 +9133,8 @@ export function makeCreateVolumeResponse(fields: Partial<CreateVolumeResponse> =
   };
 }
 
-export interface GetVolumeRequest {
+export interface GetVolumeRequest extends Extensible {
   readonly volumeId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetVolumeRequest. Omitted fields are absent or zero. */
@@ -10217,10 +9145,8 @@ export function makeGetVolumeRequest(fields: Partial<GetVolumeRequest> = {}): Ge
   };
 }
 
-export interface GetVolumeResponse {
+export interface GetVolumeResponse extends Extensible {
   readonly volume?: Volume | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a GetVolumeResponse. Omitted fields are absent or zero. */
@@ -10231,12 +9157,10 @@ export function makeGetVolumeResponse(fields: Partial<GetVolumeResponse> = {}): 
   };
 }
 
-export interface UpdateVolumeRequest {
+export interface UpdateVolumeRequest extends Extensible {
   readonly volumeId: string;
   readonly volumeVersion?: Version | undefined;
   readonly spec?: VolumeSpec | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateVolumeRequest. Omitted fields are absent or zero. */
@@ -10247,10 +9171,8 @@ export function makeUpdateVolumeRequest(fields: Partial<UpdateVolumeRequest> = {
   };
 }
 
-export interface UpdateVolumeResponse {
+export interface UpdateVolumeResponse extends Extensible {
   readonly volume?: Volume | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateVolumeResponse. Omitted fields are absent or zero. */
@@ -10261,10 +9183,8 @@ export function makeUpdateVolumeResponse(fields: Partial<UpdateVolumeResponse> =
   };
 }
 
-export interface ListVolumesRequest {
+export interface ListVolumesRequest extends Extensible {
   readonly filters?: ListVolumesRequest_Filters | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListVolumesRequest. Omitted fields are absent or zero. */
@@ -10275,15 +9195,13 @@ export function makeListVolumesRequest(fields: Partial<ListVolumesRequest> = {})
   };
 }
 
-export interface ListVolumesRequest_Filters {
+export interface ListVolumesRequest_Filters extends Extensible {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
   readonly groups: readonly string[];
   readonly drivers: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListVolumesRequest_Filters. Omitted fields are absent or zero. */
@@ -10299,10 +9217,8 @@ export function makeListVolumesRequest_Filters(fields: Partial<ListVolumesReques
   };
 }
 
-export interface ListVolumesResponse {
+export interface ListVolumesResponse extends Extensible {
   readonly volumes: readonly Volume[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ListVolumesResponse. Omitted fields are absent or zero. */
@@ -10313,11 +9229,9 @@ export function makeListVolumesResponse(fields: Partial<ListVolumesResponse> = {
   };
 }
 
-export interface RemoveVolumeRequest {
+export interface RemoveVolumeRequest extends Extensible {
   readonly volumeId: string;
   readonly force: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RemoveVolumeRequest. Omitted fields are absent or zero. */
@@ -10329,9 +9243,7 @@ export function makeRemoveVolumeRequest(fields: Partial<RemoveVolumeRequest> = {
   };
 }
 
-export interface RemoveVolumeResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface RemoveVolumeResponse extends Extensible {
 }
 
 /** Creates a RemoveVolumeResponse. Omitted fields are absent or zero. */
@@ -10342,11 +9254,9 @@ export function makeRemoveVolumeResponse(fields: Partial<RemoveVolumeResponse> =
   };
 }
 
-export interface SessionRequest {
+export interface SessionRequest extends Extensible {
   readonly description?: NodeDescription | undefined;
   readonly sessionId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SessionRequest. Omitted fields are absent or zero. */
@@ -10357,14 +9267,12 @@ export function makeSessionRequest(fields: Partial<SessionRequest> = {}): Sessio
   };
 }
 
-export interface SessionMessage {
+export interface SessionMessage extends Extensible {
   readonly sessionId: string;
   readonly node?: Node | undefined;
   readonly managers: readonly WeightedPeer[];
   readonly networkBootstrapKeys: readonly EncryptionKey[];
   readonly rootCa: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SessionMessage. Omitted fields are absent or zero. */
@@ -10378,10 +9286,8 @@ export function makeSessionMessage(fields: Partial<SessionMessage> = {}): Sessio
   };
 }
 
-export interface HeartbeatRequest {
+export interface HeartbeatRequest extends Extensible {
   readonly sessionId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HeartbeatRequest. Omitted fields are absent or zero. */
@@ -10392,10 +9298,8 @@ export function makeHeartbeatRequest(fields: Partial<HeartbeatRequest> = {}): He
   };
 }
 
-export interface HeartbeatResponse {
+export interface HeartbeatResponse extends Extensible {
   readonly period?: Duration | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HeartbeatResponse. Omitted fields are absent or zero. */
@@ -10406,11 +9310,9 @@ export function makeHeartbeatResponse(fields: Partial<HeartbeatResponse> = {}): 
   };
 }
 
-export interface UpdateTaskStatusRequest {
+export interface UpdateTaskStatusRequest extends Extensible {
   readonly sessionId: string;
   readonly updates: readonly UpdateTaskStatusRequest_TaskStatusUpdate[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateTaskStatusRequest. Omitted fields are absent or zero. */
@@ -10422,11 +9324,9 @@ export function makeUpdateTaskStatusRequest(fields: Partial<UpdateTaskStatusRequ
   };
 }
 
-export interface UpdateTaskStatusRequest_TaskStatusUpdate {
+export interface UpdateTaskStatusRequest_TaskStatusUpdate extends Extensible {
   readonly taskId: string;
   readonly status?: TaskStatus | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateTaskStatusRequest_TaskStatusUpdate. Omitted fields are absent or zero. */
@@ -10437,9 +9337,7 @@ export function makeUpdateTaskStatusRequest_TaskStatusUpdate(fields: Partial<Upd
   };
 }
 
-export interface UpdateTaskStatusResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface UpdateTaskStatusResponse extends Extensible {
 }
 
 /** Creates a UpdateTaskStatusResponse. Omitted fields are absent or zero. */
@@ -10450,11 +9348,9 @@ export function makeUpdateTaskStatusResponse(fields: Partial<UpdateTaskStatusRes
   };
 }
 
-export interface UpdateVolumeStatusRequest {
+export interface UpdateVolumeStatusRequest extends Extensible {
   readonly sessionId: string;
   readonly updates: readonly UpdateVolumeStatusRequest_VolumeStatusUpdate[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateVolumeStatusRequest. Omitted fields are absent or zero. */
@@ -10466,11 +9362,9 @@ export function makeUpdateVolumeStatusRequest(fields: Partial<UpdateVolumeStatus
   };
 }
 
-export interface UpdateVolumeStatusRequest_VolumeStatusUpdate {
+export interface UpdateVolumeStatusRequest_VolumeStatusUpdate extends Extensible {
   readonly id: string;
   readonly unpublished: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a UpdateVolumeStatusRequest_VolumeStatusUpdate. Omitted fields are absent or zero. */
@@ -10482,9 +9376,7 @@ export function makeUpdateVolumeStatusRequest_VolumeStatusUpdate(fields: Partial
   };
 }
 
-export interface UpdateVolumeStatusResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface UpdateVolumeStatusResponse extends Extensible {
 }
 
 /** Creates a UpdateVolumeStatusResponse. Omitted fields are absent or zero. */
@@ -10495,10 +9387,8 @@ export function makeUpdateVolumeStatusResponse(fields: Partial<UpdateVolumeStatu
   };
 }
 
-export interface TasksRequest {
+export interface TasksRequest extends Extensible {
   readonly sessionId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TasksRequest. Omitted fields are absent or zero. */
@@ -10509,10 +9399,8 @@ export function makeTasksRequest(fields: Partial<TasksRequest> = {}): TasksReque
   };
 }
 
-export interface TasksMessage {
+export interface TasksMessage extends Extensible {
   readonly tasks: readonly Task[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a TasksMessage. Omitted fields are absent or zero. */
@@ -10523,10 +9411,8 @@ export function makeTasksMessage(fields: Partial<TasksMessage> = {}): TasksMessa
   };
 }
 
-export interface AssignmentsRequest {
+export interface AssignmentsRequest extends Extensible {
   readonly sessionId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AssignmentsRequest. Omitted fields are absent or zero. */
@@ -10537,13 +9423,11 @@ export function makeAssignmentsRequest(fields: Partial<AssignmentsRequest> = {})
   };
 }
 
-export interface Assignment {
+export interface Assignment extends Extensible {
   readonly task?: Task | undefined;
   readonly secret?: Secret | undefined;
   readonly config?: Config | undefined;
   readonly volume?: VolumeAssignment | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Assignment. Omitted fields are absent or zero. */
@@ -10554,11 +9438,9 @@ export function makeAssignment(fields: Partial<Assignment> = {}): Assignment {
   };
 }
 
-export interface AssignmentChange {
+export interface AssignmentChange extends Extensible {
   readonly assignment?: Assignment | undefined;
   readonly action: AssignmentChange_AssignmentAction;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AssignmentChange. Omitted fields are absent or zero. */
@@ -10575,13 +9457,11 @@ export const AssignmentChange_AssignmentAction = {
 } as const;
 export type AssignmentChange_AssignmentAction = (typeof AssignmentChange_AssignmentAction)[keyof typeof AssignmentChange_AssignmentAction];
 
-export interface AssignmentsMessage {
+export interface AssignmentsMessage extends Extensible {
   readonly type: AssignmentsMessage_Type;
   readonly appliesTo: string;
   readonly resultsIn: string;
   readonly changes: readonly AssignmentChange[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AssignmentsMessage. Omitted fields are absent or zero. */
@@ -10601,10 +9481,8 @@ export const AssignmentsMessage_Type = {
 } as const;
 export type AssignmentsMessage_Type = (typeof AssignmentsMessage_Type)[keyof typeof AssignmentsMessage_Type];
 
-export interface HealthCheckRequest {
+export interface HealthCheckRequest extends Extensible {
   readonly service: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HealthCheckRequest. Omitted fields are absent or zero. */
@@ -10615,10 +9493,8 @@ export function makeHealthCheckRequest(fields: Partial<HealthCheckRequest> = {})
   };
 }
 
-export interface HealthCheckResponse {
+export interface HealthCheckResponse extends Extensible {
   readonly status: HealthCheckResponse_ServingStatus;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a HealthCheckResponse. Omitted fields are absent or zero. */
@@ -10643,13 +9519,11 @@ export const LogStream = {
 } as const;
 export type LogStream = (typeof LogStream)[keyof typeof LogStream];
 
-export interface LogSubscriptionOptions {
+export interface LogSubscriptionOptions extends Extensible {
   readonly streams: readonly LogStream[];
   readonly follow: boolean;
   readonly tail: number;
   readonly since?: Timestamp | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LogSubscriptionOptions. Omitted fields are absent or zero. */
@@ -10662,12 +9536,10 @@ export function makeLogSubscriptionOptions(fields: Partial<LogSubscriptionOption
   };
 }
 
-export interface LogSelector {
+export interface LogSelector extends Extensible {
   readonly serviceIds: readonly string[];
   readonly nodeIds: readonly string[];
   readonly taskIds: readonly string[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LogSelector. Omitted fields are absent or zero. */
@@ -10680,12 +9552,10 @@ export function makeLogSelector(fields: Partial<LogSelector> = {}): LogSelector 
   };
 }
 
-export interface LogContext {
+export interface LogContext extends Extensible {
   readonly serviceId: string;
   readonly nodeId: string;
   readonly taskId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LogContext. Omitted fields are absent or zero. */
@@ -10698,11 +9568,9 @@ export function makeLogContext(fields: Partial<LogContext> = {}): LogContext {
   };
 }
 
-export interface LogAttr {
+export interface LogAttr extends Extensible {
   readonly key: string;
   readonly value: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LogAttr. Omitted fields are absent or zero. */
@@ -10714,14 +9582,12 @@ export function makeLogAttr(fields: Partial<LogAttr> = {}): LogAttr {
   };
 }
 
-export interface LogMessage {
+export interface LogMessage extends Extensible {
   readonly context?: LogContext | undefined;
   readonly timestamp?: Timestamp | undefined;
   readonly stream: LogStream;
   readonly data: Uint8Array;
   readonly attrs: readonly LogAttr[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LogMessage. Omitted fields are absent or zero. */
@@ -10734,11 +9600,9 @@ export function makeLogMessage(fields: Partial<LogMessage> = {}): LogMessage {
   };
 }
 
-export interface SubscribeLogsRequest {
+export interface SubscribeLogsRequest extends Extensible {
   readonly selector?: LogSelector | undefined;
   readonly options?: LogSubscriptionOptions | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SubscribeLogsRequest. Omitted fields are absent or zero. */
@@ -10749,10 +9613,8 @@ export function makeSubscribeLogsRequest(fields: Partial<SubscribeLogsRequest> =
   };
 }
 
-export interface SubscribeLogsMessage {
+export interface SubscribeLogsMessage extends Extensible {
   readonly messages: readonly LogMessage[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SubscribeLogsMessage. Omitted fields are absent or zero. */
@@ -10763,9 +9625,7 @@ export function makeSubscribeLogsMessage(fields: Partial<SubscribeLogsMessage> =
   };
 }
 
-export interface ListenSubscriptionsRequest {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ListenSubscriptionsRequest extends Extensible {
 }
 
 /** Creates a ListenSubscriptionsRequest. Omitted fields are absent or zero. */
@@ -10776,13 +9636,11 @@ export function makeListenSubscriptionsRequest(fields: Partial<ListenSubscriptio
   };
 }
 
-export interface SubscriptionMessage {
+export interface SubscriptionMessage extends Extensible {
   readonly id: string;
   readonly selector?: LogSelector | undefined;
   readonly options?: LogSubscriptionOptions | undefined;
   readonly close: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SubscriptionMessage. Omitted fields are absent or zero. */
@@ -10794,12 +9652,10 @@ export function makeSubscriptionMessage(fields: Partial<SubscriptionMessage> = {
   };
 }
 
-export interface PublishLogsMessage {
+export interface PublishLogsMessage extends Extensible {
   readonly subscriptionId: string;
   readonly messages: readonly LogMessage[];
   readonly close: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a PublishLogsMessage. Omitted fields are absent or zero. */
@@ -10812,9 +9668,7 @@ export function makePublishLogsMessage(fields: Partial<PublishLogsMessage> = {})
   };
 }
 
-export interface PublishLogsResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface PublishLogsResponse extends Extensible {
 }
 
 /** Creates a PublishLogsResponse. Omitted fields are absent or zero. */
@@ -10833,13 +9687,11 @@ export const StoreActionKind = {
 } as const;
 export type StoreActionKind = (typeof StoreActionKind)[keyof typeof StoreActionKind];
 
-export interface RaftMember {
+export interface RaftMember extends Extensible {
   readonly raftId: bigint;
   readonly nodeId: string;
   readonly addr: string;
   readonly status?: RaftMemberStatus | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftMember. Omitted fields are absent or zero. */
@@ -10852,10 +9704,8 @@ export function makeRaftMember(fields: Partial<RaftMember> = {}): RaftMember {
   };
 }
 
-export interface JoinRequest {
+export interface JoinRequest extends Extensible {
   readonly addr: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a JoinRequest. Omitted fields are absent or zero. */
@@ -10866,12 +9716,10 @@ export function makeJoinRequest(fields: Partial<JoinRequest> = {}): JoinRequest 
   };
 }
 
-export interface JoinResponse {
+export interface JoinResponse extends Extensible {
   readonly raftId: bigint;
   readonly members: readonly RaftMember[];
   readonly removedMembers: readonly bigint[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a JoinResponse. Omitted fields are absent or zero. */
@@ -10884,10 +9732,8 @@ export function makeJoinResponse(fields: Partial<JoinResponse> = {}): JoinRespon
   };
 }
 
-export interface LeaveRequest {
+export interface LeaveRequest extends Extensible {
   readonly node?: RaftMember | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LeaveRequest. Omitted fields are absent or zero. */
@@ -10898,9 +9744,7 @@ export function makeLeaveRequest(fields: Partial<LeaveRequest> = {}): LeaveReque
   };
 }
 
-export interface LeaveResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface LeaveResponse extends Extensible {
 }
 
 /** Creates a LeaveResponse. Omitted fields are absent or zero. */
@@ -10911,10 +9755,8 @@ export function makeLeaveResponse(fields: Partial<LeaveResponse> = {}): LeaveRes
   };
 }
 
-export interface ProcessRaftMessageRequest {
+export interface ProcessRaftMessageRequest extends Extensible {
   readonly message?: RaftpbMessage | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ProcessRaftMessageRequest. Omitted fields are absent or zero. */
@@ -10925,9 +9767,7 @@ export function makeProcessRaftMessageRequest(fields: Partial<ProcessRaftMessage
   };
 }
 
-export interface ProcessRaftMessageResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface ProcessRaftMessageResponse extends Extensible {
 }
 
 /** Creates a ProcessRaftMessageResponse. Omitted fields are absent or zero. */
@@ -10938,10 +9778,8 @@ export function makeProcessRaftMessageResponse(fields: Partial<ProcessRaftMessag
   };
 }
 
-export interface StreamRaftMessageRequest {
+export interface StreamRaftMessageRequest extends Extensible {
   readonly message?: RaftpbMessage | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StreamRaftMessageRequest. Omitted fields are absent or zero. */
@@ -10952,9 +9790,7 @@ export function makeStreamRaftMessageRequest(fields: Partial<StreamRaftMessageRe
   };
 }
 
-export interface StreamRaftMessageResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface StreamRaftMessageResponse extends Extensible {
 }
 
 /** Creates a StreamRaftMessageResponse. Omitted fields are absent or zero. */
@@ -10965,10 +9801,8 @@ export function makeStreamRaftMessageResponse(fields: Partial<StreamRaftMessageR
   };
 }
 
-export interface ResolveAddressRequest {
+export interface ResolveAddressRequest extends Extensible {
   readonly raftId: bigint;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ResolveAddressRequest. Omitted fields are absent or zero. */
@@ -10979,10 +9813,8 @@ export function makeResolveAddressRequest(fields: Partial<ResolveAddressRequest>
   };
 }
 
-export interface ResolveAddressResponse {
+export interface ResolveAddressResponse extends Extensible {
   readonly addr: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ResolveAddressResponse. Omitted fields are absent or zero. */
@@ -10993,11 +9825,9 @@ export function makeResolveAddressResponse(fields: Partial<ResolveAddressRespons
   };
 }
 
-export interface InternalRaftRequest {
+export interface InternalRaftRequest extends Extensible {
   readonly id: bigint;
   readonly action: readonly StoreAction[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a InternalRaftRequest. Omitted fields are absent or zero. */
@@ -11009,7 +9839,7 @@ export function makeInternalRaftRequest(fields: Partial<InternalRaftRequest> = {
   };
 }
 
-export interface StoreAction {
+export interface StoreAction extends Extensible {
   readonly action: StoreActionKind;
   readonly node?: Node | undefined;
   readonly service?: Service | undefined;
@@ -11021,8 +9851,6 @@ export interface StoreAction {
   readonly extension?: Extension | undefined;
   readonly config?: Config | undefined;
   readonly volume?: Volume | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StoreAction. Omitted fields are absent or zero. */
@@ -11033,11 +9861,9 @@ export function makeStoreAction(fields: Partial<StoreAction> = {}): StoreAction 
   };
 }
 
-export interface AttachNetworkRequest {
+export interface AttachNetworkRequest extends Extensible {
   readonly config?: NetworkAttachmentConfig | undefined;
   readonly containerId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AttachNetworkRequest. Omitted fields are absent or zero. */
@@ -11048,10 +9874,8 @@ export function makeAttachNetworkRequest(fields: Partial<AttachNetworkRequest> =
   };
 }
 
-export interface AttachNetworkResponse {
+export interface AttachNetworkResponse extends Extensible {
   readonly attachmentId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a AttachNetworkResponse. Omitted fields are absent or zero. */
@@ -11062,10 +9886,8 @@ export function makeAttachNetworkResponse(fields: Partial<AttachNetworkResponse>
   };
 }
 
-export interface DetachNetworkRequest {
+export interface DetachNetworkRequest extends Extensible {
   readonly attachmentId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a DetachNetworkRequest. Omitted fields are absent or zero. */
@@ -11076,9 +9898,7 @@ export function makeDetachNetworkRequest(fields: Partial<DetachNetworkRequest> =
   };
 }
 
-export interface DetachNetworkResponse {
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
+export interface DetachNetworkResponse extends Extensible {
 }
 
 /** Creates a DetachNetworkResponse. Omitted fields are absent or zero. */
@@ -11089,7 +9909,7 @@ export function makeDetachNetworkResponse(fields: Partial<DetachNetworkResponse>
   };
 }
 
-export interface StoreSnapshot {
+export interface StoreSnapshot extends Extensible {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
   readonly networks: readonly Network[];
@@ -11100,8 +9920,6 @@ export interface StoreSnapshot {
   readonly extensions: readonly Extension[];
   readonly configs: readonly Config[];
   readonly volumes: readonly Volume[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StoreSnapshot. Omitted fields are absent or zero. */
@@ -11121,11 +9939,9 @@ export function makeStoreSnapshot(fields: Partial<StoreSnapshot> = {}): StoreSna
   };
 }
 
-export interface ClusterSnapshot {
+export interface ClusterSnapshot extends Extensible {
   readonly members: readonly RaftMember[];
   readonly removed: readonly bigint[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a ClusterSnapshot. Omitted fields are absent or zero. */
@@ -11137,12 +9953,10 @@ export function makeClusterSnapshot(fields: Partial<ClusterSnapshot> = {}): Clus
   };
 }
 
-export interface Snapshot {
+export interface Snapshot extends Extensible {
   readonly version: Snapshot_Version;
   readonly membership?: ClusterSnapshot | undefined;
   readonly store?: StoreSnapshot | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Snapshot. Omitted fields are absent or zero. */
@@ -11166,7 +9980,7 @@ export const WatchActionKind = {
 } as const;
 export type WatchActionKind = (typeof WatchActionKind)[keyof typeof WatchActionKind];
 
-export interface StoreObject {
+export interface StoreObject extends Extensible {
   readonly node?: Node | undefined;
   readonly service?: Service | undefined;
   readonly network?: Network | undefined;
@@ -11177,8 +9991,6 @@ export interface StoreObject {
   readonly extension?: Extension | undefined;
   readonly config?: Config | undefined;
   readonly volume?: Volume | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a StoreObject. Omitted fields are absent or zero. */
@@ -11189,11 +10001,9 @@ export function makeStoreObject(fields: Partial<StoreObject> = {}): StoreObject 
   };
 }
 
-export interface SelectBySlot {
+export interface SelectBySlot extends Extensible {
   readonly serviceId: string;
   readonly slot: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SelectBySlot. Omitted fields are absent or zero. */
@@ -11205,12 +10015,10 @@ export function makeSelectBySlot(fields: Partial<SelectBySlot> = {}): SelectBySl
   };
 }
 
-export interface SelectByCustom {
+export interface SelectByCustom extends Extensible {
   readonly kind: string;
   readonly index: string;
   readonly value: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SelectByCustom. Omitted fields are absent or zero. */
@@ -11223,7 +10031,7 @@ export function makeSelectByCustom(fields: Partial<SelectByCustom> = {}): Select
   };
 }
 
-export interface SelectBy {
+export interface SelectBy extends Extensible {
   readonly id?: string | undefined;
   readonly idPrefix?: string | undefined;
   readonly name?: string | undefined;
@@ -11240,8 +10048,6 @@ export interface SelectBy {
   readonly referencedSecretId?: string | undefined;
   readonly referencedConfigId?: string | undefined;
   readonly kind?: string | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a SelectBy. Omitted fields are absent or zero. */
@@ -11252,12 +10058,10 @@ export function makeSelectBy(fields: Partial<SelectBy> = {}): SelectBy {
   };
 }
 
-export interface WatchRequest {
+export interface WatchRequest extends Extensible {
   readonly entries: readonly WatchRequest_WatchEntry[];
   readonly resumeFrom?: Version | undefined;
   readonly includeOldObject: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a WatchRequest. Omitted fields are absent or zero. */
@@ -11269,12 +10073,10 @@ export function makeWatchRequest(fields: Partial<WatchRequest> = {}): WatchReque
   };
 }
 
-export interface WatchRequest_WatchEntry {
+export interface WatchRequest_WatchEntry extends Extensible {
   readonly kind: string;
   readonly action: WatchActionKind;
   readonly filters: readonly SelectBy[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a WatchRequest_WatchEntry. Omitted fields are absent or zero. */
@@ -11287,11 +10089,9 @@ export function makeWatchRequest_WatchEntry(fields: Partial<WatchRequest_WatchEn
   };
 }
 
-export interface WatchMessage {
+export interface WatchMessage extends Extensible {
   readonly events: readonly WatchMessage_Event[];
   readonly version?: Version | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a WatchMessage. Omitted fields are absent or zero. */
@@ -11302,12 +10102,10 @@ export function makeWatchMessage(fields: Partial<WatchMessage> = {}): WatchMessa
   };
 }
 
-export interface WatchMessage_Event {
+export interface WatchMessage_Event extends Extensible {
   readonly action: WatchActionKind;
   readonly object?: StoreObject | undefined;
   readonly oldObject?: StoreObject | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a WatchMessage_Event. Omitted fields are absent or zero. */
@@ -11318,11 +10116,9 @@ export function makeWatchMessage_Event(fields: Partial<WatchMessage_Event> = {})
   };
 }
 
-export interface Any {
+export interface Any extends Extensible {
   readonly typeUrl: string;
   readonly value: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Any. Omitted fields are absent or zero. */
@@ -11334,11 +10130,9 @@ export function makeAny(fields: Partial<Any> = {}): Any {
   };
 }
 
-export interface Duration {
+export interface Duration extends Extensible {
   readonly seconds: number;
   readonly nanos: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Duration. Omitted fields are absent or zero. */
@@ -11350,11 +10144,9 @@ export function makeDuration(fields: Partial<Duration> = {}): Duration {
   };
 }
 
-export interface Timestamp {
+export interface Timestamp extends Extensible {
   readonly seconds: number;
   readonly nanos: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a Timestamp. Omitted fields are absent or zero. */
@@ -11366,7 +10158,7 @@ export function makeTimestamp(fields: Partial<Timestamp> = {}): Timestamp {
   };
 }
 
-export interface LibnetworkEndpointRecord {
+export interface LibnetworkEndpointRecord extends Extensible {
   readonly name: string;
   readonly serviceName: string;
   readonly serviceId: string;
@@ -11376,8 +10168,6 @@ export interface LibnetworkEndpointRecord {
   readonly aliases: readonly string[];
   readonly taskAliases: readonly string[];
   readonly serviceDisabled: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LibnetworkEndpointRecord. Omitted fields are absent or zero. */
@@ -11396,12 +10186,10 @@ export function makeLibnetworkEndpointRecord(fields: Partial<LibnetworkEndpointR
   };
 }
 
-export interface LibnetworkPortConfig {
+export interface LibnetworkPortConfig extends Extensible {
   readonly protocol: LibnetworkPortConfig_Protocol;
   readonly targetPort: number;
   readonly publishedPort: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LibnetworkPortConfig. Omitted fields are absent or zero. */
@@ -11421,12 +10209,10 @@ export const LibnetworkPortConfig_Protocol = {
 } as const;
 export type LibnetworkPortConfig_Protocol = (typeof LibnetworkPortConfig_Protocol)[keyof typeof LibnetworkPortConfig_Protocol];
 
-export interface LibnetworkPeerRecord {
+export interface LibnetworkPeerRecord extends Extensible {
   readonly endpointIp: string;
   readonly endpointMac: string;
   readonly tunnelEndpointIp: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a LibnetworkPeerRecord. Omitted fields are absent or zero. */
@@ -11439,11 +10225,9 @@ export function makeLibnetworkPeerRecord(fields: Partial<LibnetworkPeerRecord> =
   };
 }
 
-export interface NetworkdbGossipMessage {
+export interface NetworkdbGossipMessage extends Extensible {
   readonly type: NetworkdbGossipMessage_Type;
   readonly data: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkdbGossipMessage. Omitted fields are absent or zero. */
@@ -11466,12 +10250,10 @@ export const NetworkdbGossipMessage_Type = {
 } as const;
 export type NetworkdbGossipMessage_Type = (typeof NetworkdbGossipMessage_Type)[keyof typeof NetworkdbGossipMessage_Type];
 
-export interface NetworkdbNodeEvent {
+export interface NetworkdbNodeEvent extends Extensible {
   readonly type: NetworkdbNodeEvent_Type;
   readonly lTime: number;
   readonly nodeName: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkdbNodeEvent. Omitted fields are absent or zero. */
@@ -11491,13 +10273,11 @@ export const NetworkdbNodeEvent_Type = {
 } as const;
 export type NetworkdbNodeEvent_Type = (typeof NetworkdbNodeEvent_Type)[keyof typeof NetworkdbNodeEvent_Type];
 
-export interface NetworkdbNetworkEvent {
+export interface NetworkdbNetworkEvent extends Extensible {
   readonly type: NetworkdbNetworkEvent_Type;
   readonly lTime: number;
   readonly nodeName: string;
   readonly networkId: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkdbNetworkEvent. Omitted fields are absent or zero. */
@@ -11518,13 +10298,11 @@ export const NetworkdbNetworkEvent_Type = {
 } as const;
 export type NetworkdbNetworkEvent_Type = (typeof NetworkdbNetworkEvent_Type)[keyof typeof NetworkdbNetworkEvent_Type];
 
-export interface NetworkdbNetworkEntry {
+export interface NetworkdbNetworkEntry extends Extensible {
   readonly networkId: string;
   readonly lTime: number;
   readonly nodeName: string;
   readonly leaving: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkdbNetworkEntry. Omitted fields are absent or zero. */
@@ -11538,12 +10316,10 @@ export function makeNetworkdbNetworkEntry(fields: Partial<NetworkdbNetworkEntry>
   };
 }
 
-export interface NetworkdbNetworkPushPull {
+export interface NetworkdbNetworkPushPull extends Extensible {
   readonly lTime: number;
   readonly networks: readonly NetworkdbNetworkEntry[];
   readonly nodeName: string;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkdbNetworkPushPull. Omitted fields are absent or zero. */
@@ -11556,10 +10332,8 @@ export function makeNetworkdbNetworkPushPull(fields: Partial<NetworkdbNetworkPus
   };
 }
 
-export interface NetworkdbCompoundMessage {
+export interface NetworkdbCompoundMessage extends Extensible {
   readonly messages: readonly NetworkdbCompoundMessage_SimpleMessage[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkdbCompoundMessage. Omitted fields are absent or zero. */
@@ -11570,10 +10344,8 @@ export function makeNetworkdbCompoundMessage(fields: Partial<NetworkdbCompoundMe
   };
 }
 
-export interface NetworkdbCompoundMessage_SimpleMessage {
+export interface NetworkdbCompoundMessage_SimpleMessage extends Extensible {
   readonly payload: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkdbCompoundMessage_SimpleMessage. Omitted fields are absent or zero. */
@@ -11584,7 +10356,7 @@ export function makeNetworkdbCompoundMessage_SimpleMessage(fields: Partial<Netwo
   };
 }
 
-export interface NetworkdbTableEvent {
+export interface NetworkdbTableEvent extends Extensible {
   readonly type: NetworkdbTableEvent_Type;
   readonly lTime: number;
   readonly nodeName: string;
@@ -11593,8 +10365,6 @@ export interface NetworkdbTableEvent {
   readonly key: string;
   readonly value: Uint8Array;
   readonly residualReapTime: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkdbTableEvent. Omitted fields are absent or zero. */
@@ -11620,14 +10390,12 @@ export const NetworkdbTableEvent_Type = {
 } as const;
 export type NetworkdbTableEvent_Type = (typeof NetworkdbTableEvent_Type)[keyof typeof NetworkdbTableEvent_Type];
 
-export interface NetworkdbBulkSyncMessage {
+export interface NetworkdbBulkSyncMessage extends Extensible {
   readonly lTime: number;
   readonly unsolicited: boolean;
   readonly nodeName: string;
   readonly networks: readonly string[];
   readonly payload: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a NetworkdbBulkSyncMessage. Omitted fields are absent or zero. */
@@ -11692,13 +10460,11 @@ export const RaftpbConfChangeType = {
 } as const;
 export type RaftpbConfChangeType = (typeof RaftpbConfChangeType)[keyof typeof RaftpbConfChangeType];
 
-export interface RaftpbEntry {
+export interface RaftpbEntry extends Extensible {
   readonly term: number;
   readonly index: number;
   readonly type: RaftpbEntryType;
   readonly data: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftpbEntry. Omitted fields are absent or zero. */
@@ -11712,12 +10478,10 @@ export function makeRaftpbEntry(fields: Partial<RaftpbEntry> = {}): RaftpbEntry 
   };
 }
 
-export interface RaftpbSnapshotMetadata {
+export interface RaftpbSnapshotMetadata extends Extensible {
   readonly confState?: RaftpbConfState | undefined;
   readonly index: number;
   readonly term: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftpbSnapshotMetadata. Omitted fields are absent or zero. */
@@ -11729,11 +10493,9 @@ export function makeRaftpbSnapshotMetadata(fields: Partial<RaftpbSnapshotMetadat
   };
 }
 
-export interface RaftpbSnapshot {
+export interface RaftpbSnapshot extends Extensible {
   readonly data: Uint8Array;
   readonly metadata?: RaftpbSnapshotMetadata | undefined;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftpbSnapshot. Omitted fields are absent or zero. */
@@ -11744,7 +10506,7 @@ export function makeRaftpbSnapshot(fields: Partial<RaftpbSnapshot> = {}): Raftpb
   };
 }
 
-export interface RaftpbMessage {
+export interface RaftpbMessage extends Extensible {
   readonly type: RaftpbMessageType;
   readonly to: bigint;
   readonly from: bigint;
@@ -11759,8 +10521,6 @@ export interface RaftpbMessage {
   readonly rejectHint: number;
   readonly context: Uint8Array;
   readonly responses: readonly RaftpbMessage[];
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftpbMessage. Omitted fields are absent or zero. */
@@ -11783,12 +10543,10 @@ export function makeRaftpbMessage(fields: Partial<RaftpbMessage> = {}): RaftpbMe
   };
 }
 
-export interface RaftpbHardState {
+export interface RaftpbHardState extends Extensible {
   readonly term: number;
   readonly vote: bigint;
   readonly commit: number;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftpbHardState. Omitted fields are absent or zero. */
@@ -11801,14 +10559,12 @@ export function makeRaftpbHardState(fields: Partial<RaftpbHardState> = {}): Raft
   };
 }
 
-export interface RaftpbConfState {
+export interface RaftpbConfState extends Extensible {
   readonly voters: readonly bigint[];
   readonly learners: readonly bigint[];
   readonly votersOutgoing: readonly bigint[];
   readonly learnersNext: readonly bigint[];
   readonly autoLeave: boolean;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftpbConfState. Omitted fields are absent or zero. */
@@ -11823,13 +10579,11 @@ export function makeRaftpbConfState(fields: Partial<RaftpbConfState> = {}): Raft
   };
 }
 
-export interface RaftpbConfChange {
+export interface RaftpbConfChange extends Extensible {
   readonly type: RaftpbConfChangeType;
   readonly nodeId: bigint;
   readonly context: Uint8Array;
   readonly id: bigint;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftpbConfChange. Omitted fields are absent or zero. */
@@ -11843,11 +10597,9 @@ export function makeRaftpbConfChange(fields: Partial<RaftpbConfChange> = {}): Ra
   };
 }
 
-export interface RaftpbConfChangeSingle {
+export interface RaftpbConfChangeSingle extends Extensible {
   readonly type: RaftpbConfChangeType;
   readonly nodeId: bigint;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftpbConfChangeSingle. Omitted fields are absent or zero. */
@@ -11859,12 +10611,10 @@ export function makeRaftpbConfChangeSingle(fields: Partial<RaftpbConfChangeSingl
   };
 }
 
-export interface RaftpbConfChangeV2 {
+export interface RaftpbConfChangeV2 extends Extensible {
   readonly transition: RaftpbConfChangeTransition;
   readonly changes: readonly RaftpbConfChangeSingle[];
   readonly context: Uint8Array;
-  /** Unknown fields from a newer peer, preserved for re-encoding. */
-  readonly unknownFields?: Uint8Array | undefined;
 }
 
 /** Creates a RaftpbConfChangeV2. Omitted fields are absent or zero. */
