@@ -10,6 +10,9 @@ import { beginCutover, withoutSpecs } from "./begin.ts";
 import { carryOutCutover } from "./carry-out.ts";
 import { CutoverCall, type CutoverDeps } from "./cutover-call.ts";
 
+/** A cutover in a phase of a newer release waits for a leader that knows the phase. */
+const OPEN_PHASES: readonly Cutover["phase"][] = ["preparing", "stopping", "moving", "starting"];
+
 /** Carries out the stored cutovers, including those of earlier leaders. */
 export class Cutovers {
   readonly #deps: CutoverDeps;
@@ -55,5 +58,5 @@ export class Cutovers {
 
 function openCutover(tx: ReadTx, name: string): Cutover | undefined {
   const cutover = CUTOVERS.get(tx, name);
-  return cutover?.phase === "done" ? undefined : cutover;
+  return cutover && OPEN_PHASES.includes(cutover.phase) ? cutover : undefined;
 }

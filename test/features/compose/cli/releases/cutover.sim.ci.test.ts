@@ -1,10 +1,12 @@
 import test from "ava";
+import { CUTOVERS } from "../../../../../src/manager/replicated-store/records/project-records.ts";
 import {
   type Cutover,
   makeCopyVolumeRequest,
   makeCutover,
   makeCutoverService,
   makeCutoverStep,
+  type Unlisted,
 } from "../../../../../src/model/generated/types.ts";
 import { LOCK_TTL_MS } from "../../../../../src/model/projects/releases.ts";
 import { ProjectsService } from "../../../../../src/wire/generated/services.ts";
@@ -56,4 +58,27 @@ test.serial("cutover: a deployer's has only a deployer's rights", async (t) => {
   await shop.cluster.sim.advance(10_000);
 
   t.is(shop.scene.hostsOf("shop_agent").length, 1);
+});
+
+test.serial("cutover: a phase of a newer leader is kept, and removes nothing", async (t) => {
+  await using shop = await openShop();
+  const { cluster } = shop;
+  const stored = (): Cutover => cluster.view((tx) => CUTOVERS.get(tx, "shop"))!;
+  await shop.lock("admin");
+  await shop.call(
+    "admin",
+    ProjectsService.BeginCutover,
+    makeCutover({ name: "shop" }),
+    "shop admin",
+  );
+  await cluster.sim.runUntil(() => stored().phase === "done", 10_000);
+  const services = [makeCutoverService({ name: "shop_web", isRemoved: true })];
+  const newer = { ...stored(), id: "newer", phase: "verifying" as Unlisted, services };
+
+  const { store } = cluster.managerOf(cluster.leader!)!;
+  await cluster.sim.finish(store.update((tx) => CUTOVERS.put(tx, "shop", newer)));
+  await cluster.sim.advance(10_000);
+
+  t.is(shop.scene.hostsOf("shop_web").length, 1);
+  t.like(stored(), { phase: newer.phase, services });
 });
