@@ -138,8 +138,8 @@ export const ORCHESTRATION_MUTANTS: readonly Mutant[] = [
       {
         name: "commit listener leaked",
         bug: "A stopped reconciler still receives commits.",
-        find: "stopListening();",
-        replace: "",
+        find: "using _commits",
+        replace: "const _commits",
       },
       {
         name: "resync timer leaked",

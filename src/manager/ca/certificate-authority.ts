@@ -14,6 +14,7 @@ import type {
 import { managerUnlockKey } from "../../model/unlock-key.ts";
 import { newId, type Entropy } from "../../system/entropy.ts";
 import { serve, type Route } from "../../system/rpc.ts";
+import { followStore } from "../../system/async/watch-store.ts";
 import { CAService, NodeCAService } from "../../wire/generated/services.ts";
 import { admit, renew, roleOfToken, requireCluster } from "./admission.ts";
 import { Issuances } from "./issuance.ts";
@@ -71,7 +72,7 @@ export function createCertificateAuthority(deps: CertificateAuthorityDeps): Cert
       }),
     ],
     run: async (signal) => {
-      const unsubscribe = store.onCommit(({ changes }) => {
+      using _commits = followStore(store, (changes) => {
         for (const change of changes) issuances.onChange(change);
       });
       leadership = signal;
@@ -79,7 +80,6 @@ export function createCertificateAuthority(deps: CertificateAuthorityDeps): Cert
         await runSigner(deps, signal);
       } finally {
         leadership = undefined;
-        unsubscribe();
       }
     },
   };

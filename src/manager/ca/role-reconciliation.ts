@@ -1,6 +1,6 @@
 import { IssuanceStatus_State, NodeRole, makeIssuanceStatus } from "../../model/generated/types.ts";
 import type { Certificate, Node } from "../../model/generated/types.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { watchStore } from "../../system/async/watch-store.ts";
 import type { Context } from "../../system/context.ts";
 import type { Change, Store } from "../store/store.ts";
 
@@ -41,17 +41,10 @@ export async function runRoleReconciliation(
   signal: AbortSignal,
 ): Promise<void> {
   const { store, clock } = deps;
-  const wake = new Wake();
-  const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some(affectsRoles)) wake.set();
-  });
-  try {
-    while (!signal.aborted) {
-      const done = await reconcileRoles(deps, signal);
-      await wake.wait(signal, { clock, ms: done ? RESYNC_INTERVAL_MS : RETRY_MS });
-    }
-  } finally {
-    unsubscribe();
+  using changed = watchStore(store, affectsRoles);
+  while (!signal.aborted) {
+    const done = await reconcileRoles(deps, signal);
+    await changed.wait(signal, { clock, ms: done ? RESYNC_INTERVAL_MS : RETRY_MS });
   }
 }
 

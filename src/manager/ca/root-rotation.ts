@@ -3,7 +3,7 @@ import { makeRootCA } from "../../model/generated/types.ts";
 import type { Cluster, Node, RootRotation } from "../../model/generated/types.ts";
 import { isUp } from "../../model/node/condition.ts";
 import { newRootRecord, type Certificates, type RootInfo } from "../../system/certificates.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { watchStore } from "../../system/async/watch-store.ts";
 import type { Context } from "../../system/context.ts";
 import type { Change, Store } from "../store/store.ts";
 import { canRenew, requestRenewal, requireCluster } from "./admission.ts";
@@ -30,31 +30,24 @@ const BATCH_DELAY_MS = 200;
  */
 export async function runRootRotation(deps: RootRotationDeps, signal: AbortSignal): Promise<void> {
   const { store, clock, log } = deps;
-  const wake = new Wake();
-  const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some(affectsRotation)) wake.set();
-  });
+  using changed = watchStore(store, affectsRotation);
   let nextBatchAtMs = -Infinity;
   const unreported: UnreportedNodes = new Map();
-  try {
-    while (!signal.aborted) {
-      let isRotating = false;
-      try {
-        const rotation = store.view((tx) => tx.clusters.all()[0]?.rootCa?.rootRotation);
-        if (rotation !== undefined) {
-          isRotating = true;
-          const isBatchDue = clock.monotonicMs() >= nextBatchAtMs;
-          if (await step(deps, rotation, isBatchDue, unreported)) continue;
-          if (isBatchDue) nextBatchAtMs = clock.monotonicMs() + PERIOD_MS;
-        }
-      } catch (error) {
-        if (!signal.aborted) log.warn("root rotation step failed, retrying", { error });
+  while (!signal.aborted) {
+    let isRotating = false;
+    try {
+      const rotation = store.view((tx) => tx.clusters.all()[0]?.rootCa?.rootRotation);
+      if (rotation !== undefined) {
+        isRotating = true;
+        const isBatchDue = clock.monotonicMs() >= nextBatchAtMs;
+        if (await step(deps, rotation, isBatchDue, unreported)) continue;
+        if (isBatchDue) nextBatchAtMs = clock.monotonicMs() + PERIOD_MS;
       }
-      if (isRotating) await clock.sleep(BATCH_DELAY_MS, signal);
-      await wake.wait(signal, isRotating ? { clock, ms: PERIOD_MS } : undefined);
+    } catch (error) {
+      if (!signal.aborted) log.warn("root rotation step failed, retrying", { error });
     }
-  } finally {
-    unsubscribe();
+    if (isRotating) await clock.sleep(BATCH_DELAY_MS, signal);
+    await changed.wait(signal, isRotating ? { clock, ms: PERIOD_MS } : undefined);
   }
 }
 

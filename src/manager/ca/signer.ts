@@ -19,6 +19,7 @@ import {
 } from "../../system/certificates.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Context } from "../../system/context.ts";
+import { followStore } from "../../system/async/watch-store.ts";
 import type { Change, Store } from "../store/store.ts";
 import { crossSignedRoot } from "./cross-signed-root.ts";
 
@@ -53,7 +54,7 @@ export async function runSigner(deps: SignerDeps, signal: AbortSignal): Promise<
     if (change.kind === "node" && change.action !== "remove") add(change.object);
     if (change.kind === "cluster" && authorityChanged(change)) addAll();
   };
-  const unsubscribe = store.onCommit(({ changes }) => changes.forEach(onChange));
+  using _commits = followStore(store, (changes) => changes.forEach(onChange));
   let cancelRetry = (): void => undefined;
   try {
     addAll();
@@ -75,7 +76,6 @@ export async function runSigner(deps: SignerDeps, signal: AbortSignal): Promise<
     }
   } finally {
     cancelRetry();
-    unsubscribe();
   }
 }
 

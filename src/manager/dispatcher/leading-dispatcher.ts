@@ -6,8 +6,9 @@ import { durationOf } from "../../model/time.ts";
 import { newId } from "../../system/entropy.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { TaskStatusCodec } from "../../wire/generated/codecs.ts";
-import type { Change, Commit } from "../store/store.ts";
+import type { Change } from "../store/store.ts";
 import { STREAMS_PER_TURN, TurnLimit, forEachInTurns } from "../../system/async/pacing.ts";
+import { followStore } from "../../system/async/watch-store.ts";
 import { ClusterUpdates } from "./cluster-updates.ts";
 import type { DispatcherDeps } from "./dispatcher-deps.ts";
 import { FailureDetector } from "./failure-detector.ts";
@@ -105,7 +106,9 @@ export class LeadingDispatcher {
   /** Runs until `signal` aborts, then ends all sessions. */
   async run(signal: AbortSignal): Promise<void> {
     const { store, stops } = this.#deps;
-    const unsubscribe = store.onCommit((commit) => this.#onCommit(commit));
+    using _commits = followStore(store, (changes) => {
+      for (const change of changes) this.#onChange(change);
+    });
     const stopWaiting = stops?.onRelease((taskId) => {
       const task = store.view((tx) => tx.tasks.get(taskId));
       if (task) this.#sessions.get(task.nodeId)?.taskChanged(taskId);
@@ -118,7 +121,6 @@ export class LeadingDispatcher {
         (inner) => this.#clusterUpdates.run(inner),
       ]);
     } finally {
-      unsubscribe();
       stopWaiting?.();
       const reason = notLeading();
       this.#forEachSession((session) => session.end(reason));
@@ -241,10 +243,6 @@ export class LeadingDispatcher {
 
   #forEachSession(visit: (session: Session) => void): void {
     void forEachInTurns(this.#deps.clock, [...this.#sessions.values()], STREAMS_PER_TURN, visit);
-  }
-
-  #onCommit({ changes }: Commit): void {
-    for (const change of changes) this.#onChange(change);
   }
 
   #onChange(change: Change): void {

@@ -5,6 +5,7 @@ import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { routeNames } from "../../model/proxy/routes.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Clock } from "../../system/clock.ts";
+import { followStore } from "../../system/async/watch-store.ts";
 import { judgeSites, type SiteVerdict } from "../board/outages/judge-sites.ts";
 import { maintenanceOf } from "../board/outages/maintenance.ts";
 import { dependenciesOf } from "../orchestrator/health/dependencies.ts";
@@ -86,21 +87,17 @@ export class IncidentRecorder {
 
   async run(signal: AbortSignal): Promise<void> {
     const { store, clock } = this.#deps;
-    const stop = store.onCommit(({ changes }) => {
+    using _commits = followStore(store, (changes) => {
       for (const change of changes) this.#onChange(change);
       if (changes.some((change) => SITE_CHECKS.isChangedBy(change))) this.reviewSites();
     });
-    try {
-      store.view((tx) => this.#begin(tx));
-      this.reviewSites();
-      while (!signal.aborted) {
-        store.view((tx) => this.#review(this.#reviewOf(tx)));
-        await this.#write();
-        await clock.sleep(PAUSE_MS, signal);
-        if (this.#changed.services.size === 0) await this.#wake.wait(signal);
-      }
-    } finally {
-      stop();
+    store.view((tx) => this.#begin(tx));
+    this.reviewSites();
+    while (!signal.aborted) {
+      store.view((tx) => this.#review(this.#reviewOf(tx)));
+      await this.#write();
+      await clock.sleep(PAUSE_MS, signal);
+      if (this.#changed.services.size === 0) await this.#wake.wait(signal);
     }
   }
 

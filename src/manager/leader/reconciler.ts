@@ -2,6 +2,7 @@ import { OperationalError } from "../../base/errors.ts";
 import type { Change, ReadTx, WriteTx } from "../store/store.ts";
 import type { Task } from "../../model/generated/types.ts";
 import { TASKS_PER_TURN } from "../../system/async/pacing.ts";
+import { followStore } from "../../system/async/watch-store.ts";
 import { WorkQueue } from "./work-queue.ts";
 import type { LeaderDeps } from "./loop-deps.ts";
 
@@ -54,7 +55,7 @@ export async function runReconciler(
 ): Promise<void> {
   const { store, clock } = deps;
   const queue = new WorkQueue<string>(clock);
-  const stopListening = store.onCommit(({ changes }) =>
+  using _commits = followStore(store, (changes) =>
     store.view((tx) => {
       for (const change of changes) {
         for (const key of reconciler.keysFor(change, tx)) queue.add(key);
@@ -85,7 +86,6 @@ export async function runReconciler(
     }
   } finally {
     cancelResync();
-    stopListening();
     queue.close();
   }
 }

@@ -1,7 +1,8 @@
 import { AddressAllocator, type ObjectChange } from "../allocator/address-allocator.ts";
-import type { Change, Commit, Store } from "../store/store.ts";
+import type { Change, Store } from "../store/store.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import type { Clock } from "../../system/clock.ts";
+import { followStore } from "../../system/async/watch-store.ts";
 
 interface WatchedAllocator {
   readonly allocator: AddressAllocator;
@@ -20,28 +21,24 @@ export async function loadAddresses(
   const none = { all: () => [] };
   const allocator = store.view((tx) => new AddressAllocator({ ...tx, nodes: none, tasks: none }));
   const [nodes, tasks] = store.view((tx) => [tx.nodes.all(), tx.tasks.all()] as const);
-  const missed: Commit[] = [];
-  const stopRecording = store.onCommit((commit) => missed.push(commit));
-  try {
-    await forEachInTurns(
-      clock,
-      nodes,
-      TASKS_PER_TURN,
-      (after) => allocator.onNodeChange({ before: undefined, after }),
-      signal,
-    );
-    await forEachInTurns(
-      clock,
-      tasks,
-      TASKS_PER_TURN,
-      (after) => allocator.onTaskChange({ before: undefined, after }),
-      signal,
-    );
-  } finally {
-    stopRecording();
-  }
+  const missed: (readonly Change[])[] = [];
+  using _commits = followStore(store, (changes) => missed.push(changes));
+  await forEachInTurns(
+    clock,
+    nodes,
+    TASKS_PER_TURN,
+    (after) => allocator.onNodeChange({ before: undefined, after }),
+    signal,
+  );
+  await forEachInTurns(
+    clock,
+    tasks,
+    TASKS_PER_TURN,
+    (after) => allocator.onTaskChange({ before: undefined, after }),
+    signal,
+  );
   signal.throwIfAborted();
-  for (const { changes } of missed) for (const change of changes) applyChange(allocator, change);
+  for (const changes of missed) for (const change of changes) applyChange(allocator, change);
   return watchAddresses(store, allocator);
 }
 

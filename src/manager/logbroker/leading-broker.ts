@@ -14,6 +14,7 @@ import { newId } from "../../system/entropy.ts";
 import type { Change, Store } from "../store/store.ts";
 import { STREAMS_PER_TURN, forEachInTurns } from "../../system/async/pacing.ts";
 import type { Context } from "../../system/context.ts";
+import { followStore } from "../../system/async/watch-store.ts";
 import { Listener } from "./listener.ts";
 import { checkSelector } from "./selection.ts";
 import { Subscription, type SubscriptionDeps } from "./subscription.ts";
@@ -52,11 +53,10 @@ export class LeadingBroker {
 
   /** Passes task and node changes to the subscriptions until leadership ends. */
   async run(): Promise<void> {
-    const stop = this.#deps.store.onCommit(({ changes }) => {
+    using _commits = followStore(this.#deps.store, (changes) => {
       if (this.#subscriptions.size > 0) for (const change of changes) this.#onChange(change);
     });
     await untilAborted(this.#leadership);
-    stop();
     void forEachInTurns(this.#deps.clock, this.#openCalls, STREAMS_PER_TURN, (end) => end());
   }
 

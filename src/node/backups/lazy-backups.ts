@@ -12,7 +12,7 @@ import { BACKUP_SETTINGS } from "../../manager/volumes/backup-records.ts";
 import type { CommandCall } from "../../features/volumes/manager/command-call.ts";
 import type { VolumeCommands } from "../../features/volumes/manager/volume-commands.ts";
 import { BackupsService as Service } from "../../wire/generated/services.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { watchStore } from "../../system/async/watch-store.ts";
 import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import type { WriterWatch } from "../../manager/leader/writer/writer-watch.ts";
 import type { OpenHistory } from "../../features/volumes/manager/volume-history.ts";
@@ -72,12 +72,10 @@ export class LazyBackups {
 
   /** Runs the schedule and `watch` until the call's signal aborts. */
   async run(term: CommandCall, watch: WriterWatch): Promise<void> {
-    const enabled = new Wake();
-    const unsubscribe = term.store.onCommit(({ changes }) => {
-      if (changes.some((change) => BACKUP_SETTINGS.isChangedBy(change))) enabled.set();
-    });
-    if (!isOn(term)) await enabled.wait(term.signal);
-    unsubscribe();
+    if (!isOn(term)) {
+      using enabled = watchStore(term.store, (change) => BACKUP_SETTINGS.isChangedBy(change));
+      await enabled.wait(term.signal);
+    }
     if (term.signal.aborted) return;
     const backups = await this.#load();
     await runConcurrently(term.signal, [

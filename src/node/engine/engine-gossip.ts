@@ -12,7 +12,7 @@ import { isDown } from "../../model/node/condition.ts";
 import { hasHoldLabel, isRebooting } from "../../model/node/hold.ts";
 import { childController } from "../../system/async/deadline.ts";
 import type { GossipAddress, GossipCipher, GossipNetwork } from "../../system/gossip-port.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { watchStore } from "../../system/async/watch-store.ts";
 import { entriesForEngines } from "./engine-entries.ts";
 import { isDockerEngine } from "../../model/labels/engine-kind.ts";
 import type { Context } from "../../system/context.ts";
@@ -50,10 +50,7 @@ const RETRY_MS = 500;
  */
 export async function runEngineGossip(deps: EngineGossipDeps, signal: AbortSignal): Promise<void> {
   const { store, clock } = deps;
-  const wake = new Wake();
-  const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some(({ kind }) => kind === "node")) wake.set();
-  });
+  using changed = watchStore(store, ({ kind }) => kind === "node");
   let running: { readonly ended: Promise<void>; readonly end: () => void } | undefined;
   try {
     while (!signal.aborted) {
@@ -69,10 +66,9 @@ export async function runEngineGossip(deps: EngineGossipDeps, signal: AbortSigna
         running = undefined;
       }
       await clock.sleep(MIN_SCAN_INTERVAL_MS, signal);
-      await wake.wait(signal);
+      await changed.wait(signal);
     }
   } finally {
-    unsubscribe();
     await running?.ended;
   }
 }

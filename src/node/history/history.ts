@@ -28,6 +28,7 @@ import { Wake } from "../../system/async/wake.ts";
 import { gauge, type MetricFamily, counter } from "../../system/metrics.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import type { HistoryFiles } from "../../system/storage/history-files.ts";
+import { followStore } from "../../system/async/watch-store.ts";
 import { HistoryService } from "../../wire/generated/services.ts";
 import type { ManagerDeps } from "../manager/manager-deps.ts";
 import { KeptEvents } from "./kept-events.ts";
@@ -113,14 +114,12 @@ export class History implements ClusterHistory {
 
   async run(signal: AbortSignal): Promise<void> {
     const { raft, store } = this.#deps;
-    const subscriptions = [
-      raft.observe((status) => this.#observe(status)),
-      store.onCommit(({ changes }) => {
-        if (!changes.some(changesLogSettings)) return;
-        this.#prune.set();
-        this.#mirror.restart();
-      }),
-    ];
+    const unsubscribe = raft.observe((status) => this.#observe(status));
+    using _commits = followStore(store, (changes) => {
+      if (!changes.some(changesLogSettings)) return;
+      this.#prune.set();
+      this.#mirror.restart();
+    });
     this.#observe(raft.status());
     const barrier = (inner: AbortSignal): Promise<void> => raft.readIndex(inner);
     await this.#runLoops(signal, [
@@ -130,7 +129,7 @@ export class History implements ClusterHistory {
       (inner) => runPruner({ ...this.#deps, barrier }, this.#prune, inner),
       (inner) => untilAborted(inner).then(() => this.samples.flush()),
     ]);
-    for (const unsubscribe of subscriptions) unsubscribe();
+    unsubscribe();
   }
 
   async lead(signal: AbortSignal): Promise<void> {

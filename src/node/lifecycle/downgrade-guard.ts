@@ -4,7 +4,7 @@ import {
   featuresInUse,
   unknownFeatures,
 } from "../../manager/replicated-store/features-in-use.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { watchStore } from "../../system/async/watch-store.ts";
 import { catchUp, type AutolockDeps } from "../manager/autolock.ts";
 import { GATED_VERSION, type StateVersion } from "../state/state-file.ts";
 
@@ -24,25 +24,18 @@ export async function guardDowngrades(
 ): Promise<void> {
   const { store } = deps;
   let isGated = deps.stateVersion === GATED_VERSION;
-  const wake = new Wake();
-  const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some((change) => FEATURES_IN_USE.isChangedBy(change))) wake.set();
-  });
-  try {
-    while (!signal.aborted) {
-      const seen = store.view(featuresInUse);
-      if (seen.length > 0 !== isGated || unknownFeatures(seen).length > 0) {
-        // A partly replayed log may show an outdated record.
-        await catchUp(deps, signal);
-        if (signal.aborted) return;
-        const labels = store.view(featuresInUse);
-        isGated = labels.length > 0;
-        await deps.saveStateVersion(isGated ? GATED_VERSION : 1);
-        checkFeaturesKnown(labels);
-      }
-      await wake.wait(signal);
+  using changed = watchStore(store, (change) => FEATURES_IN_USE.isChangedBy(change));
+  while (!signal.aborted) {
+    const seen = store.view(featuresInUse);
+    if (seen.length > 0 !== isGated || unknownFeatures(seen).length > 0) {
+      // A partly replayed log may show an outdated record.
+      await catchUp(deps, signal);
+      if (signal.aborted) return;
+      const labels = store.view(featuresInUse);
+      isGated = labels.length > 0;
+      await deps.saveStateVersion(isGated ? GATED_VERSION : 1);
+      checkFeaturesKnown(labels);
     }
-  } finally {
-    unsubscribe();
+    await changed.wait(signal);
   }
 }

@@ -14,7 +14,7 @@ import { isWitness } from "../../model/node/witness.ts";
 import type { RaftNode } from "../../raft/node.ts";
 import { isReplicating, type MemberStatus, type RaftStatus } from "../../raft/status.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { watchStore } from "../../system/async/watch-store.ts";
 import type { Context } from "../../system/context.ts";
 
 export interface LeadershipDeps extends Pick<Context, "clock" | "log"> {
@@ -48,19 +48,16 @@ export class Leadership {
   /** Sets no timer in a group of ordinary Skein managers. */
   async run(signal: AbortSignal): Promise<void> {
     const { raft, store, clock } = this.#deps;
-    const wake = new Wake();
-    const subscriptions = [
-      raft.observe(() => wake.set()),
-      store.onCommit(({ changes }) => changes.some(concernsLeadership) && wake.set()),
-    ];
+    using changed = watchStore(store, concernsLeadership);
+    const unsubscribe = raft.observe(() => changed.set());
     try {
       while (!signal.aborted) {
         const members = this.#contenders();
         if (mayNeedMove(members) && !this.#hasResigned) await this.#step(members, signal);
-        await wake.wait(signal, mayNeedMove(members) ? { clock, ms: POLL_MS } : undefined);
+        await changed.wait(signal, mayNeedMove(members) ? { clock, ms: POLL_MS } : undefined);
       }
     } finally {
-      for (const unsubscribe of subscriptions) unsubscribe();
+      unsubscribe();
     }
   }
 

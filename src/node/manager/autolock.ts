@@ -1,7 +1,7 @@
 import { managerUnlockKey } from "../../model/unlock-key.ts";
 import type { Store } from "../../manager/store/store.ts";
 import { StorageFailure } from "../../system/storage/storage.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { watchStore } from "../../system/async/watch-store.ts";
 import type { Context } from "../../system/context.ts";
 import type { MemberFiles } from "../state/member-files.ts";
 
@@ -21,39 +21,32 @@ const RETRY_MS = 1000;
  */
 export async function followAutolock(deps: AutolockDeps, signal: AbortSignal): Promise<void> {
   const { clock, log, store, clusterId, files } = deps;
-  const wake = new Wake();
-  const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some(({ kind }) => kind === "cluster")) wake.set();
-  });
+  using changed = watchStore(store, ({ kind }) => kind === "cluster");
   /**
    * The disk was locked, but log and journal are still encrypted with keys that were stored in plaintext. `DataKeys`
    * stores this too, for a process that ends before the rotation.
    */
   let mustRotate = false;
-  try {
-    // A partly replayed log may still show autolock as disabled.
-    await catchUp(deps, signal);
-    while (!signal.aborted) {
-      try {
-        const cluster = store.view((tx) => tx.clusters.get(clusterId));
-        const key = cluster && managerUnlockKey(cluster);
-        if (cluster && (await files.setUnlockKey(key))) {
-          log.info("this manager's keys are locked: a restart needs the swarm's unlock key");
-          mustRotate = true;
-        }
-        if (mustRotate) await files.rotateDataKeys();
-        mustRotate = false;
-        await wake.wait(signal);
-      } catch (error) {
-        // The raft log accepts no more writes until it is opened again.
-        if (mustRotate && error instanceof StorageFailure) throw error;
-        const text = "failed to apply the autolock setting, retrying";
-        log.warn(text, { error, retryInMs: RETRY_MS });
-        await clock.sleep(RETRY_MS, signal);
+  // A partly replayed log may still show autolock as disabled.
+  await catchUp(deps, signal);
+  while (!signal.aborted) {
+    try {
+      const cluster = store.view((tx) => tx.clusters.get(clusterId));
+      const key = cluster && managerUnlockKey(cluster);
+      if (cluster && (await files.setUnlockKey(key))) {
+        log.info("this manager's keys are locked: a restart needs the swarm's unlock key");
+        mustRotate = true;
       }
+      if (mustRotate) await files.rotateDataKeys();
+      mustRotate = false;
+      await changed.wait(signal);
+    } catch (error) {
+      // The raft log accepts no more writes until it is opened again.
+      if (mustRotate && error instanceof StorageFailure) throw error;
+      const text = "failed to apply the autolock setting, retrying";
+      log.warn(text, { error, retryInMs: RETRY_MS });
+      await clock.sleep(RETRY_MS, signal);
     }
-  } finally {
-    unsubscribe();
   }
 }
 

@@ -13,6 +13,7 @@ import { runConcurrently } from "../../system/async/run-concurrently.ts";
 import { gauge, type MetricFamily } from "../../system/metrics.ts";
 import type { Channel, Route } from "../../system/rpc.ts";
 import type { Storage } from "../../system/storage/storage.ts";
+import { followStore } from "../../system/async/watch-store.ts";
 import { inviteCall } from "../state-backup/invite-call.ts";
 import { runEngineGossip } from "../engine/engine-gossip.ts";
 import { guardDowngrades } from "../lifecycle/downgrade-guard.ts";
@@ -239,8 +240,9 @@ export class Manager {
       raft.observe((status) => this.#raftMetrics.observe(status)),
       raft.observe((status) => acceptMove(this.#deps, status)),
       ...(this.#deps.metrics ? [this.#storeMetrics.watch(this.#deps.metrics)] : []),
-      ...(onStatusChange ? [raft.observe(onStatusChange), store.onCommit(onStatusChange)] : []),
+      ...(onStatusChange ? [raft.observe(onStatusChange)] : []),
     ];
+    using _commits = onStatusChange && followStore(store, onStatusChange);
     const leadership = {
       leading: () => raft.leading,
       observe: (listener: () => void) => raft.observe(listener),

@@ -10,7 +10,7 @@ import {
 } from "../../model/generated/types.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { proxySettings } from "../../model/proxy/settings.ts";
-import { Condition } from "../../system/async/condition.ts";
+import { watchStore } from "../../system/async/watch-store.ts";
 import { DISABLED } from "../../model/proxy/status-text.ts";
 import { serve, type Route } from "../../system/rpc.ts";
 import { ProxyService } from "../../wire/generated/services.ts";
@@ -28,14 +28,9 @@ export async function runLazyProxy(deps: ProxyDeps, signal: AbortSignal): Promis
     store.view(
       (tx) => (proxySettings(tx.clusters.all()[0]) ?? findProxy(tx.services)) !== undefined,
     );
-  const cluster = new Condition();
-  const unsubscribe = store.onCommit(({ changes }) => {
-    if (changes.some(({ kind }) => kind === "cluster")) cluster.changed();
-  });
-  try {
-    while (!signal.aborted && !isNeeded()) await cluster.wait(signal);
-  } finally {
-    unsubscribe();
+  {
+    using changed = watchStore(store, ({ kind }) => kind === "cluster");
+    while (!signal.aborted && !isNeeded()) await changed.wait(signal);
   }
   if (signal.aborted) return;
   const { runProxy } = await import("./run-proxy.ts");

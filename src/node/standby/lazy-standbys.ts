@@ -9,7 +9,7 @@ import type { Change, ReadTx } from "../../manager/store/store.ts";
 import { standbyRecordOf } from "../../manager/volumes/core/standby.ts";
 import { STANDBYS, VOLUME_INVENTORIES, volumeView } from "../../manager/volumes/volume-records.ts";
 import type { Service, Task } from "../../model/generated/types.ts";
-import { Wake } from "../../system/async/wake.ts";
+import { watchStore } from "../../system/async/watch-store.ts";
 import { callerIdOf, serve, type Route } from "../../system/rpc.ts";
 import { ProjectsService, VolumesService } from "../../wire/generated/services.ts";
 import type { HomeWatchDeps } from "../../features/standby/manager/home-watch.ts";
@@ -145,14 +145,12 @@ export class LazyStandbys {
         feature,
         standbys: new feature.Standbys(term, this.#leaseTimer, this.#deps.checkLeader),
       })));
-    const needed = new Wake();
-    const unsubscribe = term.store.onCommit(({ changes }) => {
-      if (term.store.view((tx) => changes.some((change) => beginsUse(tx, change)))) needed.set();
-    });
     this.#load = load;
     try {
-      if (!term.store.view(isInUse)) await needed.wait(term.signal);
-      unsubscribe();
+      if (!term.store.view(isInUse)) {
+        using needed = watchStore(term.store, (change) => beginsUse(term, change));
+        await needed.wait(term.signal);
+      }
       if (term.signal.aborted) return;
       const { feature, standbys } = await load();
       const homes = new feature.HomeWatch(term, this.#deps);
@@ -195,10 +193,10 @@ function isInUse(tx: ReadTx): boolean {
   );
 }
 
-function beginsUse(tx: ReadTx, change: Change): boolean {
+function beginsUse({ store }: CommandCall, change: Change): boolean {
   if (change.kind === "service") return wantsStandby(change.object);
   const nodeId = VOLUME_INVENTORIES.keyChangedBy(change);
-  return nodeId !== undefined && hasPools(tx, nodeId);
+  return nodeId !== undefined && store.view((tx) => hasPools(tx, nodeId));
 }
 
 function wantsStandby({ spec }: Service): boolean {

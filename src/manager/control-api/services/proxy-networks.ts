@@ -1,5 +1,5 @@
 import { findProxy, isProxy } from "../../../model/proxy/proxy-service.ts";
-import { Condition } from "../../../system/async/condition.ts";
+import { watchStore } from "../../../system/async/watch-store.ts";
 import { isLive } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
 import type { ControlDeps } from "../control-deps.ts";
@@ -16,17 +16,12 @@ export async function untilProxyLeft(
   networkId: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const commits = new Condition();
-  const unsubscribe = store.onCommit(() => commits.changed());
+  using changed = watchStore(store, () => true);
   const endMs = clock.monotonicMs() + LEAVE_LIMIT_MS;
-  try {
-    while (!signal.aborted && store.view((tx) => hasOnlyProxy(tx, networkId))) {
-      const ms = endMs - clock.monotonicMs();
-      if (ms <= 0) return;
-      await commits.wait(signal, { clock, ms });
-    }
-  } finally {
-    unsubscribe();
+  while (!signal.aborted && store.view((tx) => hasOnlyProxy(tx, networkId))) {
+    const ms = endMs - clock.monotonicMs();
+    if (ms <= 0) return;
+    await changed.wait(signal, { clock, ms });
   }
 }
 

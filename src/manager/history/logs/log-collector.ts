@@ -4,6 +4,7 @@ import { Condition } from "../../../system/async/condition.ts";
 import { childController } from "../../../system/async/deadline.ts";
 import { WaitGroup } from "../../../system/async/wait-group.ts";
 import { Wake } from "../../../system/async/wake.ts";
+import { followStore } from "../../../system/async/watch-store.ts";
 import type { Change } from "../../store/store.ts";
 import type { Archive } from "../archive.ts";
 import { FolderWriter } from "./folder-writer.ts";
@@ -49,15 +50,15 @@ export class LogCollector {
     const { controller, release } = childController(outer);
     const { signal } = controller;
     const tails = new WaitGroup((error) => controller.abort(error));
-    const stop = store.onCommit(({ changes }) => {
-      for (const change of changes) this.#onChange(change);
-      this.#startWaiting(tails, signal);
-    });
     const hasEnded = ({ status }: Task): number => Number(isTerminal(status.state));
     const tasks = store.view((tx) => tx.tasks.all()).filter(mayPrint);
     for (const task of tasks.sort((a, b) => hasEnded(a) - hasEnded(b)))
       this.#waiting.set(task.id, task);
     try {
+      using _commits = followStore(store, (changes) => {
+        for (const change of changes) this.#onChange(change);
+        this.#startWaiting(tails, signal);
+      });
       while (!signal.aborted) {
         this.#startCount = 0;
         this.#startWaiting(tails, signal);
@@ -67,7 +68,6 @@ export class LogCollector {
       }
       if (!outer.aborted) signal.throwIfAborted();
     } finally {
-      stop();
       controller.abort();
       release();
       await tails.settled();

@@ -4,6 +4,7 @@ import { childController, untilAborted } from "../../../system/async/deadline.ts
 import type { Log } from "../../../system/log.ts";
 import { counter, gauge, type MetricFamily } from "../../../system/metrics.ts";
 import { RepeatedWarning } from "../../../system/repeated-warning.ts";
+import { followStore } from "../../../system/async/watch-store.ts";
 import { LogCollector, type CollectorDeps } from "./log-collector.ts";
 import { LOGS } from "./log-format.ts";
 import { changesLogSettings, keepLogsMs, recordPurge } from "./log-settings.ts";
@@ -35,7 +36,7 @@ export class LogKeeper {
     let wasOn = false;
     while (!signal.aborted) {
       const { controller, release } = childController(signal);
-      const stop = store.onCommit(({ changes }) => {
+      using _commits = followStore(store, (changes) => {
         if (changes.some(changesLogSettings)) controller.abort();
       });
       const isOn = store.view(keepLogsMs) > 0;
@@ -44,7 +45,6 @@ export class LogKeeper {
         wasOn = isOn;
         await (isOn ? this.#collect(controller.signal) : untilAborted(controller.signal));
       } finally {
-        stop();
         release();
       }
     }

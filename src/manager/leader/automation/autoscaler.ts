@@ -13,7 +13,7 @@ import {
   replicaRangeOf,
 } from "../../../model/labels/autoscaling.ts";
 import { TimeSlice } from "../../../system/async/pacing.ts";
-import { Wake } from "../../../system/async/wake.ts";
+import { watchStore } from "../../../system/async/watch-store.ts";
 import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { DemandHistory, demandOf, type Demand } from "../../orchestrator/modes/autoscaling.ts";
 import { SCALING_RECORDS } from "../../replicated-store/records/balancing-records.ts";
@@ -57,26 +57,22 @@ export class Autoscaler {
   /** Runs for one term of leadership. */
   async run(signal: AbortSignal): Promise<void> {
     const { store, clock } = this.#deps;
-    const wake = new Wake();
     /** Includes services that only have a record left. */
     const ids = new Set(
       store.view((tx) => [...autoscaledIds(tx.services.all()), ...SCALING_RECORDS.keys(tx)]),
     );
-    const stopListening = store.onCommit(({ changes }) => {
-      for (const { kind, object } of changes) {
-        if (kind !== "service" || !replicaRangeOf(object.spec)) continue;
-        ids.add(object.id);
-        wake.set();
-      }
+    using changed = watchStore(store, ({ kind, object }) => {
+      if (kind !== "service" || !replicaRangeOf(object.spec)) return false;
+      ids.add(object.id);
+      return true;
     });
     try {
       while (!signal.aborted) {
         await this.#pass(ids, signal);
         if (ids.size > 0) await clock.sleep(LOAD_INTERVAL_MS, signal);
-        else await wake.wait(signal);
+        else await changed.wait(signal);
       }
     } finally {
-      stopListening();
       this.#observations.clear();
       this.#samples.clear();
     }

@@ -8,7 +8,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { URGENT_REBALANCE_MS } from "../../../model/node/timers.ts";
 import { isReady } from "../../../scheduler/filters.ts";
-import { Wake } from "../../../system/async/wake.ts";
+import { watchStore } from "../../../system/async/watch-store.ts";
 import {
   isOnOneNode,
   rebalanceModeOf,
@@ -96,24 +96,19 @@ export class Rebalancer {
   async run(deps: LoopDeps, signal: AbortSignal): Promise<void> {
     const { store, clock, log } = deps;
     const term: Term = { deps, firstSeenMs: new Map(), isDue: true };
-    const wake = new Wake();
     this.#termStartMs = clock.monotonicMs();
-    const stopListening = store.onCommit(({ changes }) => {
-      const isTriggered = changes.some(mayUnbalance);
+    using changed = watchStore(store, (change) => {
+      const isTriggered = mayUnbalance(change);
       term.isDue ||= isTriggered;
-      if (isTriggered || changes.some((change) => REBALANCE_STATE.isChangedBy(change))) wake.set();
+      return isTriggered || REBALANCE_STATE.isChangedBy(change);
     });
-    try {
-      while (!signal.aborted) {
-        const ms = await this.#step(term, signal).catch((error: unknown) => {
-          if (!signal.aborted) log.warn("rebalancing failed", { error });
-          term.isDue = true;
-          return RETRY_MS;
-        });
-        await wake.wait(signal, ms === undefined ? undefined : { clock, ms });
-      }
-    } finally {
-      stopListening();
+    while (!signal.aborted) {
+      const ms = await this.#step(term, signal).catch((error: unknown) => {
+        if (!signal.aborted) log.warn("rebalancing failed", { error });
+        term.isDue = true;
+        return RETRY_MS;
+      });
+      await changed.wait(signal, ms === undefined ? undefined : { clock, ms });
     }
   }
 

@@ -5,6 +5,7 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { isReadyFor } from "../../../scheduler/filters.ts";
 import { Scheduler, type UnschedulableTask, type Placement } from "../../../scheduler/scheduler.ts";
 import { Wake } from "../../../system/async/wake.ts";
+import { followStore } from "../../../system/async/watch-store.ts";
 import { replacesTaskOn } from "../../orchestrator/moves/replacement.ts";
 import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import { type Change, type ReadTx, type WriteTx, MAX_WRITES } from "../../store/store.ts";
@@ -35,40 +36,34 @@ const RETRY_MS = 200;
 export async function runScheduling(deps: LeaderDeps, signal: AbortSignal): Promise<void> {
   const { store, clock } = deps;
   const buffer = new ChangeBuffer();
-  const stopListening = store.onCommit(({ changes }) =>
-    changes.forEach((change) => buffer.add(change)),
-  );
+  using _commits = followStore(store, (changes) => changes.forEach((change) => buffer.add(change)));
   store.view((tx) => buffer.addAll(tx));
   const scheduler = new Scheduler();
   followVolumes(scheduler, store);
   scheduler.setMoves((task, node) => store.view((tx) => replacesTaskOn(tx, task, node)));
-  try {
-    let lastEndMs = -Infinity;
-    while (!signal.aborted) {
-      await buffer.wake.wait(signal);
-      const idleMs = clock.monotonicMs() - lastEndMs;
-      if (idleMs < COALESCE_MS && !scheduler.hasUntried)
-        await clock.sleep(COALESCE_MS - idleMs, signal);
-      while (!signal.aborted && !store.view((tx) => buffer.feed(scheduler, tx, clock.wallMs()))) {
-        await clock.sleep(0, signal); // Yield to the event loop.
-      }
-      if (signal.aborted) return;
-      const { placements, unschedulable, unfinished } = scheduler.scheduleRound(
-        clock.wallMs(),
-        ROUND_TASKS,
-        ROUND_NODE_VISITS,
-      );
-      await writePlacements(placements, buffer, deps, signal);
-      await writeExplanations(unschedulable, deps, signal);
-      if (unfinished) {
-        buffer.wake.set();
-        await clock.sleep(0, signal); // Yield even if the round wrote nothing.
-      }
-      // An empty round does not delay the next one.
-      if (placements.length > 0 || unschedulable.length > 0) lastEndMs = clock.monotonicMs();
+  let lastEndMs = -Infinity;
+  while (!signal.aborted) {
+    await buffer.wake.wait(signal);
+    const idleMs = clock.monotonicMs() - lastEndMs;
+    if (idleMs < COALESCE_MS && !scheduler.hasUntried)
+      await clock.sleep(COALESCE_MS - idleMs, signal);
+    while (!signal.aborted && !store.view((tx) => buffer.feed(scheduler, tx, clock.wallMs()))) {
+      await clock.sleep(0, signal); // Yield to the event loop.
     }
-  } finally {
-    stopListening();
+    if (signal.aborted) return;
+    const { placements, unschedulable, unfinished } = scheduler.scheduleRound(
+      clock.wallMs(),
+      ROUND_TASKS,
+      ROUND_NODE_VISITS,
+    );
+    await writePlacements(placements, buffer, deps, signal);
+    await writeExplanations(unschedulable, deps, signal);
+    if (unfinished) {
+      buffer.wake.set();
+      await clock.sleep(0, signal); // Yield even if the round wrote nothing.
+    }
+    // An empty round does not delay the next one.
+    if (placements.length > 0 || unschedulable.length > 0) lastEndMs = clock.monotonicMs();
   }
 }
 

@@ -1,5 +1,6 @@
 import { OperationalError } from "../../../base/errors.ts";
 import { Wake } from "../../../system/async/wake.ts";
+import { watchStore } from "../../../system/async/watch-store.ts";
 import { ENTRY_LEAVE_MS } from "../../../model/node/timers.ts";
 import { WRITER, writerOf, writesBackups } from "../../volumes/writer-records.ts";
 import type { EntryGate, LeaderDeps } from "../loop-deps.ts";
@@ -61,19 +62,16 @@ export class WriterWatch implements EntryGate {
 
   async run(check: WriterCheck, signal: AbortSignal): Promise<void> {
     const { store, clock } = this.#deps;
-    const unsubscribe = store.onCommit(({ changes }) => {
-      const isChanged = changes.some((change) => WRITER.isChangedBy(change));
-      if (isChanged && store.view(writerOf).adoptedMs > 0) this.#requested.set();
-    });
-    try {
-      while (!signal.aborted) {
-        const request = this.#request;
-        const ms = await this.#attempt(check, signal);
-        request.isDone = true;
-        await this.#requested.wait(signal, { clock, ms });
-      }
-    } finally {
-      unsubscribe();
+    using _watch = watchStore(
+      store,
+      (change) => WRITER.isChangedBy(change) && store.view(writerOf).adoptedMs > 0,
+      this.#requested,
+    );
+    while (!signal.aborted) {
+      const request = this.#request;
+      const ms = await this.#attempt(check, signal);
+      request.isDone = true;
+      await this.#requested.wait(signal, { clock, ms });
     }
   }
 

@@ -11,7 +11,7 @@ import { makeKeptImage, type KeptImage } from "../../../../model/generated/types
 import { keptBytes, keptKey } from "../../../../model/images/kept.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import { retry } from "../../../../system/async/retry.ts";
-import { Wake } from "../../../../system/async/wake.ts";
+import { watchStore } from "../../../../system/async/watch-store.ts";
 import type { Context } from "../../../../system/context.ts";
 import type { Channel } from "../../../../system/rpc.ts";
 import type { BlobFiles } from "../../../../system/storage/blob-files.ts";
@@ -76,10 +76,7 @@ export class ImageKeeper {
   /** Never fails, because no problem with images may stop the manager. */
   async run(signal: AbortSignal): Promise<void> {
     const { store, clock, log } = this.#deps;
-    const changed = new Wake();
-    const unsubscribe = store.onCommit(({ changes }) => {
-      if (changes.some(changesJobs)) changed.set();
-    });
+    using changed = watchStore(store, changesJobs);
     while (!signal.aborted) {
       const ms = await this.#step(signal).catch((error: unknown) => {
         if (!signal.aborted) log.warn("cannot keep images, retrying", { error });
@@ -89,7 +86,6 @@ export class ImageKeeper {
       await changed.wait(signal, ms === Infinity ? undefined : { clock, ms });
       await clock.sleep(BATCH_DELAY_MS, signal);
     }
-    unsubscribe();
   }
 
   /** Makes at most one attempt, and returns the time until the next. */

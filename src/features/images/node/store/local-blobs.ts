@@ -3,6 +3,7 @@ import type { Store } from "../../../../manager/store/store.ts";
 import type { ImageBlob } from "../../../../model/generated/types.ts";
 import { Wake } from "../../../../system/async/wake.ts";
 import { writeBlob, type BlobFiles } from "../../../../system/storage/blob-files.ts";
+import { followStore } from "../../../../system/async/watch-store.ts";
 import type { BlobClient } from "./blob-client.ts";
 
 /** Keeps the blobs of an upload, which the catalog does not name yet. */
@@ -36,9 +37,9 @@ export class LocalBlobs {
     this.#store = store;
   }
 
-  /** Follows the catalog. Returns a function that unsubscribes. */
-  watch(): () => void {
-    return this.#store.onCommit(({ changes }) => {
+  /** Follows the catalog. */
+  watch(): Disposable {
+    return followStore(this.#store, (changes) => {
       if (!changes.some(changesImages)) return;
       this.#wanted = undefined;
       this.changed.set();

@@ -92,7 +92,7 @@ export class ImageReplica {
   async run(signal: AbortSignal): Promise<void> {
     const { clock, log, captureImage } = this.#deps;
     const keeping = captureImage && this.keep(captureImage, signal);
-    const unsubscribe = this.blobs.watch();
+    using _catalog = this.blobs.watch();
     const stop = (): void => this.#lifetime.abort(new OperationalError("unavailable", "Stopping"));
     signal.addEventListener("abort", stop, { once: true });
     let failureCount = 0;
@@ -112,7 +112,6 @@ export class ImageReplica {
       );
     }
     stop();
-    unsubscribe();
     await this.#fetches.settled();
     await keeping;
   }

@@ -12,6 +12,7 @@ import { LABELS } from "../../../../model/labels/table.ts";
 import { isProbed } from "../../../../model/proxy/probes.ts";
 import { routesOf, routeName } from "../../../../model/proxy/routes.ts";
 import { unlessAborted, withDeadline } from "../../../../system/async/deadline.ts";
+import { followStore } from "../../../../system/async/watch-store.ts";
 import { SiteEvidence } from "../../core/checks/site-evidence.ts";
 import { type SiteProbeDeps, probeSite } from "./probe-site.ts";
 
@@ -46,19 +47,15 @@ export class SiteWatch {
 
   async run(signal: AbortSignal): Promise<void> {
     const { store, clock } = this.#deps;
-    const stop = store.onCommit(({ changes }) => {
+    using _commits = followStore(store, (changes) => {
       this.#isStale ||= changes.some(({ kind }) => kind !== "resource");
     });
     this.#signal = signal;
     const stored = new Set(store.view((tx) => SITE_CHECKS.keys(tx)));
-    try {
-      while (!signal.aborted) {
-        this.#startProbes(signal);
-        await this.#write(stored);
-        await clock.sleep(TICK_MS, signal);
-      }
-    } finally {
-      stop();
+    while (!signal.aborted) {
+      this.#startProbes(signal);
+      await this.#write(stored);
+      await clock.sleep(TICK_MS, signal);
     }
   }
 

@@ -9,6 +9,7 @@ import { LABELS } from "../../../../model/labels/table.ts";
 import { Condition } from "../../../../system/async/condition.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import { Wake } from "../../../../system/async/wake.ts";
+import { watchStore } from "../../../../system/async/watch-store.ts";
 import { findAbsences, type SiteAbsence } from "./absences.ts";
 import { untilReturned, type ReturnDeps } from "./site-return.ts";
 import { AWAY_SITES } from "../../../../manager/replicated-store/records/site-checks.ts";
@@ -43,12 +44,11 @@ export class AwaySites {
 
   async run(signal: AbortSignal): Promise<void> {
     const { store, clock } = this.#deps;
-    const stop = store.onCommit(({ changes }) => {
-      if (
-        changes.some((each) => each.kind !== "task" || this.#watchedIds.has(each.object.serviceId))
-      )
-        this.#wake.set();
-    });
+    using _watch = watchStore(
+      store,
+      (each) => each.kind !== "task" || this.#watchedIds.has(each.object.serviceId),
+      this.#wake,
+    );
     try {
       while (!signal.aborted) {
         const startMs = clock.monotonicMs();
@@ -58,7 +58,6 @@ export class AwaySites {
         await this.#wake.wait(signal, this.#away.size > 0 ? { clock, ms: POLL_MS } : undefined);
       }
     } finally {
-      stop();
       for (const { check } of this.#away.values()) check?.abort(ended());
       this.#hasEnded = true;
       this.#changed.changed();
