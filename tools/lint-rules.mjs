@@ -3,6 +3,7 @@ import { relative } from "node:path";
 import { PURE } from "../layers.mjs";
 
 const PURE_PATH = new RegExp(`^src/(${Object.keys(PURE).join("|").replaceAll("*", "[^/]+")})/`);
+const ON_COMMIT = "CallExpression[callee.property.name='onCommit']";
 const SYNCHRONOUS = "A pure layer is synchronous.";
 
 /** Returns a rule that reports each selector's matches with its message. */
@@ -24,6 +25,11 @@ export default {
       "NewExpression[callee.name='Date'][arguments.length=0]": "Take a Clock.",
       "CallExpression[callee.property.name='localeCompare']":
         "Depends on the locale: compare with < and >.",
+    }),
+    "watch-store": forbid({
+      [`:function[async=true] ${ON_COMMIT}`]: "Declare watchStore() or followStore() with `using`.",
+      [`${ON_COMMIT} CallExpression[callee.property.name='set'][arguments.length=0]`]:
+        "Use watchStore().",
     }),
     "synchronous-pure-layers": forbid(
       {

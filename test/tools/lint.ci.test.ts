@@ -4,7 +4,8 @@ import { dirname, join, resolve } from "node:path";
 import test from "ava";
 import { temporaryFolder } from "../node/state-backup/support.ts";
 
-const FAULTY = `export async function now(): Promise<number> {
+const FAULTY = `export async function now(store: { onCommit(): void }): Promise<number> {
+  store.onCommit();
   Promise.resolve(process.pid);
   return new Date().getTime() + Math.random();
 }
@@ -37,5 +38,11 @@ test("lint: a file gets the typed rules, and those of its layer", (t) => {
     findings.flatMap(([, path, rule = ""]) => (path === file ? rule : [])).sort();
   const typed = ["no-floating-promises"];
   const shell = ["deterministic", ...typed, "no-restricted-globals", "no-restricted-properties"];
-  t.deepEqual(files.map(rulesOf), [[...shell, "synchronous-pure-layers"], shell, typed, typed]);
+  const watch = "watch-store";
+  t.deepEqual(files.map(rulesOf), [
+    [...shell, "synchronous-pure-layers", watch],
+    [...shell, watch],
+    [...typed, watch],
+    typed,
+  ]);
 });
