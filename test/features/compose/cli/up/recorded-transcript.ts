@@ -6,7 +6,7 @@ import type { SentRequest } from "./lockstep.ts";
 const READS = /^\/swarm\/(check-ports|check-stack|review-stack|plan)|\/export\?|[?&]check=true/;
 /** Progress that a poll sees only if it comes at the right time. */
 const PASSING_STATE =
-  /^\S+ {2,}(\d+ of \d+ |(new|pending|assigned|accepted|preparing|starting|running|retrying after)(:|$))/;
+  /^\S+ {2,}(\d+ of \d+ |failed: |(new|pending|assigned|accepted|preparing|starting|running|retrying after)(:|$))/;
 const TRANSFER_BAR = /\[[=> ]+\] [^\r\n]*/g;
 const BOILERPLATE = /stack\.namespace$|^LockID$/;
 
@@ -16,6 +16,7 @@ const VARIABLES: readonly (readonly [RegExp, string])[] = [
   [/anna@[\w.-]+/g, "anna@HOST"],
   [/sha256:(\w)\1{63}/g, "sha256:$1"],
   [/("Fingerprint":"|sent-files":"|digest\\?":\\?"|pending\\":\\")[\w,-]+/g, "$1HASH"],
+  [/("[UG]ID":")\d+/g, "$1OWNER"],
   [/"H4sI[^"]*"/g, '"GZIP"'],
   [/(-run|\.original|-container)-\w+/g, "$1-X"],
   [/\d{4}-\d\d-\d\d[T ][\d:.]+(Z| UTC)?/g, "TIME"],

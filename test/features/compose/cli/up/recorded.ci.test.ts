@@ -13,14 +13,14 @@ const FOLDER = "test/features/compose/cli/up/recordings";
  * come in any order, and the warnings on stderr move with them. Progress has an order only
  * within a service.
  */
-function comparable(text: string): readonly (readonly string[])[] {
+function comparable(text: string): readonly string[] {
   return text.split("\n\n").map((run) => {
     const lines = run.split("\n");
     const of = (kind: string): string[] => lines.filter((line) => line.startsWith(kind));
     const errors = of("ask").length > 0 ? of("err").sort() : of("err");
     const serviceOf = (line: string): string => /^out {3}(\S+) {2,}[a-z]/.exec(line)?.[1] ?? "";
     const output = of("out").sort((a, b) => serviceOf(a).localeCompare(serviceOf(b)));
-    return [of("#"), output, errors, of("ask").sort(), of("write"), of("exit")].flat();
+    return [of("#"), output, errors, of("ask").sort(), of("write"), of("exit")].flat().join("\n");
   });
 }
 
