@@ -88,3 +88,8 @@ export function wrapForTerminal({ isTerminal, columns }: TextOutput, text: strin
     return [...lines, line].join("\n");
   });
 }
+
+/** Writes lines that may contain another user's text. */
+export function writeLines(output: TextOutput, lines: Iterable<string>): void {
+  for (const line of lines) output.write(`${escapeForTerminal(output, line)}\n`);
+}

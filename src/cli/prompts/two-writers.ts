@@ -9,6 +9,8 @@ import type { CommandContext } from "../command.ts";
 import type { ServiceSpec } from "../engine-api/service.ts";
 import { askOnTerminal } from "./confirm.ts";
 
+export const TWO_WRITERS = "Allow two writers?";
+
 export interface SpecChange {
   readonly spec: ServiceSpec;
   readonly before?: ServiceSpec | undefined;
@@ -22,7 +24,12 @@ export async function confirmTwoWriters(
   context: CommandContext,
   changes: readonly SpecChange[],
 ): Promise<void> {
-  const warnings = changes.flatMap(({ spec, before }) => {
+  const warnings = twoWritersWarnings(changes);
+  if (warnings.length > 0) await askOnTerminal(context, warnings, TWO_WRITERS);
+}
+
+export function twoWritersWarnings(changes: readonly SpecChange[]): readonly string[] {
+  return changes.flatMap(({ spec, before }) => {
     const [policies, storage] = [startFirstPolicies(spec), storageOf(spec)];
     if (policies.length === 0 || storage.length === 0) return [];
     const isAccepted =
@@ -31,7 +38,6 @@ export async function confirmTwoWriters(
       storage.every((each) => storageOf(before).includes(each));
     return isAccepted ? [] : `service ${spec.Name ?? ""}: ${twoWritersWarning(policies, storage)}`;
   });
-  if (warnings.length > 0) await askOnTerminal(context, warnings, "Allow two writers?");
 }
 
 function startFirstPolicies(spec: ServiceSpec): readonly string[] {

@@ -6,24 +6,13 @@ import { withProgress } from "../../features/compose/cli/commands/output.ts";
 import { readProject, type Project } from "../../features/compose/cli/files/read-project.ts";
 import { planService } from "../../features/compose/cli/stack/service-change.ts";
 import { downProject } from "../../features/compose/cli/down/down-project.ts";
-import { upProject } from "../../features/compose/cli/up/up-project.ts";
+import { upProject, withUpPlan } from "../../features/compose/cli/up/up-project.ts";
 import { recipeFile } from "../../features/hosts/cli/package/installation.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
 import type { Recipe } from "./providers.ts";
+import { prepareUp } from "../../features/compose/cli/up/apply-up.ts";
 
 const MAX_CREDENTIALS_LENGTH = 16_384;
-
-const UP = {
-  services: [],
-  pull: undefined,
-  timeout: undefined,
-  noBuild: false,
-  noDeps: false,
-  withRegistryAuth: false,
-  forceRecreate: false,
-  removeOrphans: false,
-  renewAnonVolumes: false,
-};
 
 export async function readCredentials(
   context: CommandContext,
@@ -80,13 +69,11 @@ export function withRecipeSpec(
   key: string,
   use: (spec: ServiceSpec) => Promise<void>,
 ): Promise<void> {
-  return upProject(quietly(context), project, {
-    ...UP,
-    services: [key],
-    runInstead: async (prepared, { held: { trust } }) => {
-      const options = { current: undefined, resolveImage: "never", trust } as const;
-      await use((await planService(context, prepared, key, options)).spec);
-    },
+  const options = { services: [key], run: key };
+  return withUpPlan(quietly(context), project, options, async (locked, held, plan) => {
+    const prepared = await prepareUp(locked, held, plan);
+    const change = { current: undefined, resolveImage: "never", trust: held.trust } as const;
+    await use((await planService(context, prepared, key, change)).spec);
   });
 }
 
@@ -95,7 +82,7 @@ export function deployRecipe(
   project: Project,
   isBuilt: boolean,
 ): Promise<void> {
-  return upProject(quietly(context), project, { ...UP, noBuild: isBuilt });
+  return upProject(quietly(context), project, { services: [], noBuild: isBuilt });
 }
 
 export function removeRecipe(context: CommandContext, project: string): Promise<void> {

@@ -18,7 +18,7 @@ import {
 import { parseReplicas, withScales } from "../core/up/scale.ts";
 import { refuseWindows } from "./up/laptop-hints.ts";
 import type { ProxyChoice } from "./up/offer-proxy.ts";
-import { withServices } from "./up/select-services.ts";
+import { withServices } from "../core/up/select-services.ts";
 
 const ATTACHED = { heading: "For tests" };
 
@@ -157,12 +157,6 @@ export const up = defineCommand({
   arity: { least: 0, most: Infinity },
   flags: FLAGS,
   run: async (context, flags, services) => {
-    const {
-      forceRecreate = false,
-      noDeps = false,
-      removeOrphans = false,
-      withRegistryAuth = false,
-    } = flags;
     const isAttached = checkFlags(flags);
     if (flags.dataFrom !== undefined && services.length > 0)
       refuse("--data-from copies the whole project: name no services");
@@ -170,24 +164,10 @@ export const up = defineCommand({
     const project = await readProject(context, flags, services);
     const scaled = orRefuse(withScales(project.model.services, flags.scale ?? []));
     const options = {
+      ...flags,
       services,
       adopt: isAttached || flags.renewAnonVolumes === true ? undefined : flags.adopt === true,
-      noPoint: flags.noPoint === true,
-      noRecreate: flags.noRecreate === true,
-      forceRecreate,
-      build: flags.build,
-      noBuild: flags.noBuild ?? false,
-      noDeps,
-      removeOrphans,
-      withRegistryAuth,
-      renewAnonVolumes: flags.renewAnonVolumes === true,
-      dataFrom: flags.dataFrom,
-      connected: flags.connected,
       copyData: flags.noCopyData === true || flags.dataFrom !== undefined ? false : flags.copyData,
-      plan: flags.plan === true,
-      yes: flags.yes === true,
-      takeLock: flags.takeLock === true,
-      pull: flags.pull,
       proxy: proxyChoice(flags),
       timeout: timeoutOf(flags),
     };

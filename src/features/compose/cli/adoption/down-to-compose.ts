@@ -1,7 +1,7 @@
 import { findNode } from "../../../../cli/client/nodes.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 import { confirm, DECLINED } from "../../../../cli/prompts/confirm.ts";
 import { makeComposeContainer, type ComposeContainer } from "../../../../model/generated/types.ts";
 import { hasDigest } from "../../../../model/images/pins.ts";
@@ -18,7 +18,7 @@ import type { HeldProject } from "../project/held-project.ts";
 import { withProject } from "../project/project-lock.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { removeProject, type DownOptions } from "../down/down-project.ts";
-import { composeNameOf, isJobService } from "../project/project-services.ts";
+import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
 import { dataToHandBack, handBack, mustChange, type HandBack } from "./hand-back.ts";
 import {
   dataText,
@@ -52,7 +52,7 @@ export async function downToCompose(
   if (!finish) return;
   await finish(context);
   const next = `Now run "docker compose up -d" in the project's folder on ${target.host}`;
-  context.stdout.write(`${escapeForTerminal(context.stdout, next)}\n`);
+  writeLines(context.stdout, [next]);
 }
 
 async function run(
@@ -78,7 +78,7 @@ async function run(
     ...externalWarnings(target),
     ...(freesProxy ? ["The proxy has no other routes, and is disabled."] : []),
   ];
-  for (const line of lines) stderr.write(`${escapeForTerminal(stderr, line)}\n`);
+  writeLines(stderr, lines);
   if (plan) {
     await removeProject(
       context,

@@ -10,18 +10,15 @@ import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { projectFilter } from "../project/docker-compose.ts";
 import { listOnOwnHost, ownNodeIdOf } from "../project/own-host.ts";
+import type { ConsentFlags } from "../project/effect-list.ts";
+import type { EngineClient } from "../../../../cli/client/client.ts";
+import type { ScopeFlags } from "../../core/up/select-services.ts";
 
 const STOP_FIRST = "run 'docker compose stop', and its named volumes will be used";
 
-/** A part of `UpOptions`. */
-export interface AdoptOptions {
+export interface AdoptOptions extends ScopeFlags, ConsentFlags {
   /** Undefined for a command that cannot adopt. */
   readonly adopt?: boolean | undefined;
-  readonly services: readonly string[];
-  readonly removeOrphans: boolean;
-  readonly dataFrom?: string | undefined;
-  readonly yes?: boolean;
-  readonly plan?: boolean;
 }
 
 /** The containers that `docker compose` has made for the project on the user's host. */
@@ -32,6 +29,14 @@ export interface ComposeProject extends FreedPorts {
   readonly isAdopted: boolean;
 }
 
+export async function listComposeContainers(
+  client: EngineClient,
+  stack: string,
+): Promise<readonly ContainerSummary[]> {
+  if (await client.isDeployer()) return [];
+  return listOnOwnHost(client, "/containers/json", { ...projectFilter(stack), all: true });
+}
+
 /** Refuses if Compose runs the project and the command may not adopt it, because both would write its data. */
 export async function findCompose(
   context: CommandContext,
@@ -39,10 +44,9 @@ export async function findCompose(
   options: AdoptOptions,
 ): Promise<ComposeProject | undefined> {
   const { client } = context;
-  if (await client.isDeployer())
-    return options.adopt === true ? refuse("--adopt needs an admin: omit it") : undefined;
-  const query = { ...projectFilter(project.name), all: true };
-  const listed = await listOnOwnHost<ContainerSummary>(client, "/containers/json", query);
+  if (options.adopt === true && (await client.isDeployer()))
+    refuse("--adopt needs an admin: omit it");
+  const listed = await listComposeContainers(client, project.name);
   // A task inherits the project's label from an image that docker compose has built.
   const own = listed.filter(({ Labels: labels }) => labels[STACK_LABEL] === undefined);
   if (own.length === 0) return undefined;

@@ -14,7 +14,7 @@ import type { HeldProject } from "../project/held-project.ts";
 import { requireCutovers, runCutover, type DataStep } from "../rollout/watch-cutover.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { removeProject } from "../down/down-project.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { otherUserOf } from "../project/project-volumes.ts";
 import {
   dataText,

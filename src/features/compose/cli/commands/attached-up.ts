@@ -1,4 +1,4 @@
-import { refuse, type CommandContext } from "../../../../cli/command.ts";
+import { refuse, type CommandContext, orRefuse } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Task } from "../../../../cli/engine-api/task.ts";
 import { ExitError } from "../../../../cli/exit.ts";
@@ -19,15 +19,16 @@ import type { Project } from "../files/read-project.ts";
 import { withProject } from "../project/project-lock.ts";
 import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { composeNameOf } from "../project/project-services.ts";
-import { upProject } from "../up/up-project.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
+import { withUpPlan, awaitProxy } from "../up/up-project.ts";
 import { AttachedLogs } from "./attached-logs.ts";
 import type { LogOptions } from "./logs.ts";
 import { withProgress, type OutputFlags } from "./output.ts";
 import { serviceRunOf } from "./service-runs.ts";
 import { stopServices } from "../down/stop-services.ts";
-import { selectServices } from "../up/select-services.ts";
+import { selectServices } from "../../core/up/select-services.ts";
 import type { UpOptions } from "../up/up-options.ts";
+import { applyUp } from "../up/apply-up.ts";
 
 const INTERRUPTED = "The services keep running: stop them with 'skein compose stop'";
 
@@ -67,7 +68,7 @@ class AttachedUp {
     this.#options = options;
     this.#flags = flags;
     const { services } = project.model;
-    const selected = selectServices(project, options);
+    const { selected } = orRefuse(selectServices(project, options));
     this.#attachment = { ...flags, services, named: options.services, selected };
     this.#logs = new AttachedLogs(context, flags);
   }
@@ -104,12 +105,12 @@ class AttachedUp {
     let begin: (watch: ExitWatch) => void = () => undefined;
     const begun = new Promise<ExitWatch>((resolve) => (begin = resolve));
     const context = { ...withProgress(this.#context, this.#flags), interrupt: controller.signal };
-    const deployment = upProject(context, this.#project, {
-      ...this.#options,
-      isRelease: false,
-      repeated: source !== undefined && runsAsJob(services, source) ? [source] : [],
-      beforeRollout: async () => begin(new ExitWatch((await this.#read([])).runs)),
-    });
+    const repeated = source !== undefined && runsAsJob(services, source) ? [source] : [];
+    const options = { ...this.#options, isRelease: false, repeated };
+    const deployment = withUpPlan(context, this.#project, options, async (locked, held, plan) => {
+      begin(new ExitWatch((await this.#read([])).runs));
+      return applyUp(locked, held, plan);
+    }).then(({ plan }) => awaitProxy(context, plan));
     const settled = deployment.then(
       () => (this.#deployed = {}),
       (error: unknown) => (this.#deployed = { error }),

@@ -7,7 +7,7 @@ import { readProjectOrName, type ProjectFlags } from "../files/read-project.ts";
 import type { ServiceChange } from "../stack/service-change.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { allDependencies } from "../rollout/plan-up.ts";
-import { composeNameOf, isJobService } from "../project/project-services.ts";
+import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
 import { rollOut } from "../rollout/rollout.ts";
 import { hasExited } from "../project/service-state.ts";
 import { StackObserver } from "../project/stack-observer.ts";

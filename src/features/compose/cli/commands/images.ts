@@ -1,5 +1,5 @@
 import { ok } from "../../../../base/result.ts";
-import { defineCommand, refuse, type CommandContext } from "../../../../cli/command.ts";
+import { defineCommand, refuse, type CommandContext, orRefuse } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { choiceFlag, listFlag, switchFlag } from "../../../../cli/flags/flag.ts";
 import { cut } from "../../../../cli/notation/key-value.ts";
@@ -17,10 +17,10 @@ import { planBuild } from "../images/bake-file.ts";
 import { pullAndInspect } from "../../../images/cli/inspect-image.ts";
 import { storeNameOf } from "../../../images/cli/own-engine.ts";
 import { listImages } from "../../../images/cli/push-image.ts";
-import { ProjectPins } from "../images/project-pins.ts";
+import { ProjectPins, tagOnManager } from "../images/project-pins.ts";
 import { canonicalImage, keepsPresent } from "../../../../model/images/pins.ts";
 import { isStoredImage, shortImageId } from "../../../../model/images/reference.ts";
-import { selectServices, withServices } from "../up/select-services.ts";
+import { selectServices, withServices } from "../../core/up/select-services.ts";
 
 const SHARED = { usage: "[OPTIONS] [SERVICE...]", arity: { least: 0, most: Infinity } };
 const quiet = switchFlag("quiet", "Print nothing to stdout", { short: "q" });
@@ -48,7 +48,9 @@ export const build = defineCommand({
   },
   run: async (context, flags, keys) => {
     const project = await readProject(context, flags, keys);
-    const named = selectServices(project, { services: keys, noDeps: !flags.withDependencies });
+    const named = orRefuse(
+      selectServices(project, { services: keys, noDeps: !flags.withDependencies }),
+    ).selected;
     const args = new Map(
       passedVariables(flags.buildArg, project.lookup)
         .map((each) => cut(each, "="))
@@ -113,7 +115,9 @@ export const pull = defineCommand({
   },
   run: async (outer, flags, keys) => {
     const project = await readProject(outer, flags, keys);
-    const named = selectServices(project, { services: keys, noDeps: !flags.includeDeps });
+    const named = orRefuse(
+      selectServices(project, { services: keys, noDeps: !flags.includeDeps }),
+    ).selected;
     const { withRegistryAuth = false } = flags;
     await withProject(
       quieted(outer, flags),
@@ -149,7 +153,7 @@ export const pull = defineCommand({
           else refuse(problem);
         }
         await held.update({ images: pins.recorded });
-        await pins.tagOnManager();
+        await tagOnManager(context, await pins.lookedUp());
       },
     );
   },

@@ -7,7 +7,7 @@ import { isCurrent } from "../../../../cli/progress/task-failure.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import { readProjectName, type ProjectFlags } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { originOf, refuseUndeployed } from "../project/containers.ts";
 
 /** Returns the named services with their `pre_start` jobs, or all if `keys` is empty. */

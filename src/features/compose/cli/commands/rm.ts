@@ -10,7 +10,7 @@ import { PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project/project-flags.ts";
 import { withProject } from "../project/project-lock.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { removeProject } from "../down/down-project.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { refuseUndeployed } from "../project/containers.ts";
 import { withProgress } from "./output.ts";
 import { serviceRunOf } from "./service-runs.ts";

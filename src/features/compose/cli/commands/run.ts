@@ -11,7 +11,7 @@ import { IMAGE_FLAGS, ACCEPTED, PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project
 import type { HeldProject } from "../project/held-project.ts";
 import { takeEarlyPoint } from "../rollout/release-point.ts";
 import { hasSameContainer } from "../stack/same-spec.ts";
-import { upProject } from "../up/up-project.ts";
+import { withUpPlan } from "../up/up-project.ts";
 import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
 import { containerIdOf } from "../project/containers.ts";
 import { attachToJob, untilStarted } from "./one-off-session.ts";
@@ -20,10 +20,8 @@ import { passedVariables } from "./passed-variables.ts";
 import { checkFeatureSupport } from "../../../../cli/spec/feature-support.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { planService } from "../stack/service-change.ts";
-import { composeNameOf } from "../project/project-services.ts";
-import { executeUp } from "../rollout/plan-up.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { earlierJobs } from "../../core/up/order.ts";
-import { ownerOf } from "../../core/up/pre-start-jobs.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import { refuseWindows } from "../up/laptop-hints.ts";
 import { parsePublish } from "../../../../cli/flags/publish.ts";
@@ -34,7 +32,8 @@ import { reviewSpecs } from "../stack/project-trust.ts";
 import { gatherMounts, nodeWithPaths, parseVolume } from "./run-mounts.ts";
 import { hasDeployersImage } from "../../../../model/labels/stack-labels.ts";
 import { withProgress } from "./output.ts";
-import { selectServices } from "../up/select-services.ts";
+import { selectServices } from "../../core/up/select-services.ts";
+import { applyUp } from "../up/apply-up.ts";
 
 /** After this, the removal is left to the leader. */
 const DISCARD_MS = 5_000;
@@ -160,7 +159,7 @@ async function checkRequest(
   if (request.servicePorts === true && request.publish)
     refuse("--publish and --service-ports conflict: use only one");
   const project = await readProject(context, request, [key]);
-  selectServices(project, { services: [key], noDeps: true });
+  orRefuse(selectServices(project, { services: [key], noDeps: true }));
   checkManual(project, key);
   if (request.name !== undefined) checkName(project.model, request.name);
   await checkFeatureSupport(context.client, {
@@ -200,53 +199,34 @@ async function createJob(
   const published = publish && orRefuse(labelPorts(publish.flat(), {}));
   const env = passedVariables(request.env, project.lookup);
   const hasHostname = project.model.services.get(key)?.hostname !== undefined;
-  let id = "";
-  await upProject(context, project, {
-    services: [key],
-    build: request.build,
-    pull: request.pull,
-    noBuild: request.noBuild ?? false,
-    noDeps: request.noDeps ?? false,
-    withRegistryAuth: request.withRegistryAuth ?? false,
-    takeLock: request.takeLock ?? false,
-    forceRecreate: false,
-    removeOrphans: false,
-    renewAnonVolumes: false,
-    timeout: undefined,
-    isRelease: false,
-    runInstead: async (prepared, up) => {
-      const deployed = new Map(
-        [...up.deployed].filter(([other]) => other !== key && ownerOf(other) !== key),
-      );
-      await executeUp(context, prepared, { ...up, deployed }, () => Promise.resolve());
-      const { spec, headers } = await planService(context, prepared, key, {
-        current: undefined,
-        resolveImage: "never",
-        trust: up.held.trust,
-      });
-      const here = { ...prepared.stackContext, folder: context.folder };
-      const mounts = volume.map((use) => mountOf(use, here));
-      const nodeId = await gatherMounts(context, { spec, current, added: mounts, pathNodeId });
-      const job = oneOffSpec(spec, {
-        ...request,
-        stack: project.name,
-        key,
-        name,
-        env,
-        nodeId,
-        hasHostname,
-        published,
-        mounts,
-      });
-      if (hasDeployersImage(spec.Labels)) await refusePrivileges(context, key, job);
-      if (isUnreleased(up.held, key, spec, current))
-        await takeEarlyPoint(context, up.held, project.name);
-      ({ ID: id } = await context.client.post<{ ID: string }>("/services/create", job, {
-        headers,
-      }));
-    },
+  const { build, pull, noBuild, noDeps, withRegistryAuth, takeLock } = request;
+  const flags = { build, pull, noBuild, noDeps, withRegistryAuth, takeLock };
+  const options = { ...flags, services: [key], run: key, isRelease: false };
+  return withUpPlan(context, project, options, async (locked, held, plan) => {
+    const { prepared } = await applyUp(locked, held, plan);
+    const { spec, headers } = await planService(context, prepared, key, {
+      current: undefined,
+      resolveImage: "never",
+      trust: held.trust,
+    });
+    const here = { ...prepared.stackContext, folder: context.folder };
+    const mounts = volume.map((use) => mountOf(use, here));
+    const nodeId = await gatherMounts(context, { spec, current, added: mounts, pathNodeId });
+    const job = oneOffSpec(spec, {
+      ...request,
+      stack: project.name,
+      key,
+      name,
+      env,
+      nodeId,
+      hasHostname,
+      published,
+      mounts,
+    });
+    if (hasDeployersImage(spec.Labels)) await refusePrivileges(context, key, job);
+    if (isUnreleased(held, key, spec, current)) await takeEarlyPoint(context, held, project.name);
+    return (await context.client.post<{ ID: string }>("/services/create", job, { headers })).ID;
   });
-  return id;
 }
 
 /** A job keeps its spec when a rollback undoes its run. */

@@ -10,7 +10,7 @@ import {
 } from "../project/project-flags.ts";
 import { upProject } from "../up/up-project.ts";
 import { withProgress } from "./output.ts";
-import { withServices } from "../up/select-services.ts";
+import { withServices } from "../../core/up/select-services.ts";
 
 export const scale = defineCommand({
   name: "scale",
@@ -44,10 +44,6 @@ export const scale = defineCommand({
       withRegistryAuth: flags.withRegistryAuth === true,
       takeLock: flags.takeLock === true,
       timeout: timeoutOf(flags),
-      pull: undefined,
-      forceRecreate: false,
-      removeOrphans: false,
-      renewAnonVolumes: false,
     });
   },
 });

@@ -4,7 +4,7 @@ import { timeOrder } from "../../../../cli/format/ago.ts";
 import { isScheduled } from "../../../../cli/progress/assess.ts";
 import type { ServiceRun } from "../../core/up/exits.ts";
 import { isLive } from "../../../../cli/progress/wait-stopped.ts";
-import { composeNameOf, isJobService } from "../project/project-services.ts";
+import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
 import { alwaysRestarts } from "../project/service-state.ts";
 import { exitCodeOfTask, replicasOf } from "./project-tasks.ts";
 import { isStopped } from "../project/stopped-spec.ts";

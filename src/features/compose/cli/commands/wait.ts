@@ -10,7 +10,7 @@ import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { waitForTasks } from "../stack/remove-stack.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { downProject } from "../down/down-project.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { withProgress } from "./output.ts";
 import { exitCodeOfTask, findServices, replicasOf } from "./project-tasks.ts";
 

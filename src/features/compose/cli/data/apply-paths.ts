@@ -12,14 +12,24 @@ import { describePath } from "../../core/up/describe-path.ts";
 import type { Owner } from "../../core/up/file-access.ts";
 import { isWritten, localRootOf, locationOf } from "../../core/up/host-path.ts";
 import { fillVolume } from "./fill-volume.ts";
+import type { Traces } from "../../core/up/path-history.ts";
+import { type RecordedPaths, formatRecords } from "../../core/up/path-records.ts";
 
+/** The decision on a project's bind mounts, and what it rests on. */
+export interface Binds {
+  readonly decision: PathDecision;
+  readonly compared: Comparisons;
+  readonly traces: Traces;
+  /** Of the files that are sent to each volume. */
+  readonly owners?: ReadonlyMap<string, Owner>;
+}
+
+/** Creates directories and volumes, and prints a line for each path. Returns the paths to record. */
 export async function applyPaths(
   context: CommandContext,
-  decision: PathDecision,
-  { volumes }: Comparisons,
+  { decision, compared: { volumes }, owners }: Binds,
   deployed: ProjectModel,
-  owners?: ReadonlyMap<string, Owner>,
-): Promise<void> {
+): Promise<RecordedPaths> {
   const { paths, storage, actions, cluster } = decision;
   for (const path of paths) {
     const line = describePath(path, decision, volumeFor(storage.get(path)?.name ?? "", deployed));
@@ -44,12 +54,14 @@ export async function applyPaths(
   }
   for (const [id, labels] of newLabels(decision))
     await updateNode(context.client, id, (node) => withLabels(node, labels));
+  return formatRecords(decision.records);
 }
 
 function volumeFor(directory: string, { volumes }: ProjectModel): string | undefined {
   return convertedNames(directory).find((name) => volumes.has(name));
 }
 
+/** Returns the node specs that `applyPaths` would write. */
 export function labelledNodes(
   { client }: CommandContext,
   decision: PathDecision,

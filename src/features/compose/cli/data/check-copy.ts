@@ -10,23 +10,10 @@ import {
 import { FEATURES, hasFeature } from "../../../../model/node/features.ts";
 import { copyVolume } from "../../../volumes/cli/volume-client.ts";
 import { isBetween, versionsOf } from "../../core/up/copy-records.ts";
-import type { DataCopy } from "../../core/up/data-copies.ts";
+import type { DataCopy, PlannedCopy } from "../../core/up/data-copies.ts";
 import type { PathCluster } from "../../core/up/host-path.ts";
 import { sourceText } from "../../core/up/source-changes.ts";
-
-export interface CopyCheck {
-  readonly state:
-    | "possible"
-    /** An earlier command has made the copy, and the source has not changed since. */
-    | "copied"
-    /** Both are versions of the same data, and may differ. */
-    | "outdated"
-    /** Possible after a repair. */
-    | "blocked"
-    | "impossible";
-  /** The size and node of a possible copy. Otherwise, it completes "because". */
-  readonly text: string;
-}
+import type { CopyCheck } from "../../core/up/carry-over.ts";
 
 export interface CheckInput {
   readonly cluster: PathCluster;
@@ -38,9 +25,11 @@ export interface CheckInput {
 /** Asks the leader whether the copy would succeed. Changes nothing. */
 export async function checkCopy(
   { client, interrupt, stderr }: CommandContext,
-  copy: DataCopy,
+  planned: PlannedCopy["copy"],
   input: CheckInput,
 ): Promise<CopyCheck> {
+  if (!planned.ok) return { state: "impossible", text: planned.error };
+  const copy = planned.value;
   const { from, to, nodeId: node } = copy;
   if (await client.isDeployer()) return { state: "impossible", text: "that needs an admin" };
   const feature = FEATURES.volumeCopies;

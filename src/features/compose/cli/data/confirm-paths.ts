@@ -1,6 +1,4 @@
-import { type CommandContext } from "../../../../cli/command.ts";
-import type { Comparisons, PathDecision } from "../../core/up/decide-paths.ts";
-import type { Traces } from "../../core/up/path-history.ts";
+import type { CommandContext } from "../../../../cli/command.ts";
 import {
   missingSubstitutions,
   unseenPaths,
@@ -10,13 +8,12 @@ import {
 import { findComposeFolder } from "../project/docker-compose.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import type { EffectList } from "../project/effect-list.ts";
+import type { Binds } from "./apply-paths.ts";
 
 /** Adds effects if edits are left out, or other files take the place of data that may exist. */
 export async function confirmPaths(
   context: CommandContext,
-  decision: PathDecision,
-  compared: Comparisons,
-  traces: Traces,
+  { decision, compared, traces }: Binds,
   effects: EffectList,
 ): Promise<void> {
   const unsent = unsentChanges(decision, compared);

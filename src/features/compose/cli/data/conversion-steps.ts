@@ -1,6 +1,6 @@
 import { OperationalError } from "../../../../base/errors.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { escapeForTerminal, writeLines } from "../../../../cli/format/terminal-text.ts";
 import { TransferBar } from "../../../../cli/progress/transfer-bar.ts";
 import { makeConvertRequest } from "../../../../model/generated/types.ts";
 import { directoryNameOf } from "../../../../model/task/origins.ts";
@@ -86,5 +86,5 @@ function stepOf(
 }
 
 function say({ stdout }: CommandContext, line: string): void {
-  stdout.write(`${escapeForTerminal(stdout, line)}\n`);
+  writeLines(stdout, [line]);
 }

@@ -1,14 +1,14 @@
 import { restoreProgress, restoreVolumes } from "../../../../api/json/restore-json.ts";
 import { listNames } from "../../../../base/text.ts";
 import { orRefuse, refuse, type CommandContext } from "../../../../cli/command.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import { TransferBar } from "../../../../cli/progress/transfer-bar.ts";
-import { requireConsent } from "../../../../cli/prompts/confirm.ts";
+import { DECLINED } from "../../../../cli/prompts/confirm.ts";
 import {
   makeRestoreVolumesRequest,
   type RestoreProgress,
   type RestoreVolumesRequest,
   type VolumeSummary,
+  type ProjectState,
 } from "../../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { instantText } from "../../../../model/time.ts";
@@ -18,23 +18,27 @@ import { resultLines, volumePath } from "../../../volumes/cli/volume-client.ts";
 import { ownVolumeNames, planFill, type FillInput } from "../../core/data-from/plan-fill.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import { readPathCluster } from "../project/path-cluster.ts";
-import { isAmong, removeVolumes } from "../project/project-volumes.ts";
+import { removeVolumes } from "../project/project-volumes.ts";
 import { isEntryOf } from "../project/recorded-volumes.ts";
+import type { ConsentFlags, EffectList } from "../project/effect-list.ts";
+import { isAmong } from "../../core/project/volume-names.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 
-export interface DataFromOptions {
+export interface DataFromOptions extends ConsentFlags {
   /** The project whose data replaces this one's. */
   readonly dataFrom?: string | undefined;
   readonly connected?: boolean | undefined;
-  readonly yes?: boolean;
-  readonly plan?: boolean;
 }
 
 export interface Fill {
   /** Marks the project as a copy. It precedes every other change. */
-  readonly begin: () => Promise<void>;
-  /** Replaces the data, once the services are removed. */
-  readonly run: () => Promise<void>;
+  readonly mark: Partial<ProjectState>;
+  /** The volumes of an earlier copy. */
+  readonly former: readonly VolumeSummary[];
+  readonly requests: readonly Request[];
 }
+
+export type FillFacts = Omit<FillInput, "cluster">;
 
 type Request = Partial<RestoreVolumesRequest>;
 
@@ -42,12 +46,12 @@ type Request = Partial<RestoreVolumesRequest>;
 export async function offerFill(
   context: CommandContext,
   held: HeldProject,
-  facts: Omit<FillInput, "cluster">,
+  facts: FillFacts,
   { connected = false, yes = false, plan = false }: DataFromOptions,
+  effects: EffectList,
 ): Promise<Fill> {
   const { project, original, volumes } = facts;
-  const { stderr } = context;
-  const say = (line: string): void => stderr.write(`${escapeForTerminal(stderr, line)}\n`);
+  const say = (line: string): void => writeLines(context.stderr, [line]);
   const former = ownVolumes(held, ownVolumeNames(facts), volumes);
   const { fills, empty } = orRefuse(
     planFill({ ...facts, cluster: await readPathCluster(context.client) }),
@@ -86,14 +90,15 @@ export async function offerFill(
   }
   for (const name of empty)
     say(`WARNING: ${name} starts empty, because ${original} has no point or backup of it`);
-  if (former.length > 0 && !yes && !plan && held.record?.lacksData !== true)
-    await requireConsent(
-      context,
-      `Delete ${listNames(former.map(({ name }) => name))}, and copy the data of ${original} again?`,
-    );
+  if (former.length > 0 && !yes && !plan && held.record?.lacksData !== true) {
+    const text = `Delete ${listNames(former.map(({ name }) => name))}, and copy the data of ${original} again?`;
+    if (!context.ask) refuse(`${text} To confirm, add --yes`);
+    effects.ask({ text, refusal: DECLINED });
+  }
   return {
-    begin: () => held.update({ dataFrom: original, isConnected: connected, lacksData: true }),
-    run: () => removeVolumes(context, former).then(() => copyData(context, held, requests)),
+    mark: { dataFrom: original, isConnected: connected, lacksData: true },
+    former,
+    requests,
   };
 }
 
@@ -108,11 +113,13 @@ async function newestMsOf(
   return Math.max(points.at(-1)?.takenMs ?? 0, history?.newestMs ?? 0, backup?.last?.timeMs ?? 0);
 }
 
-async function copyData(
+/** Replaces the data, once the services are removed. */
+export async function fillCopy(
   context: CommandContext,
   held: HeldProject,
-  requests: readonly Request[],
+  { former, requests }: Fill,
 ): Promise<void> {
+  await removeVolumes(context, former);
   for (const request of requests) {
     await held.confirm();
     context.stdout.write(`Copying the data of ${request.newName ?? ""}\n`);

@@ -14,15 +14,15 @@ import { readProjectRecord } from "../project/project-client.ts";
 import { throwErrors } from "../stack/check-stack.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { clusterName, hostPathsOf } from "./host-paths.ts";
-import { offerFill, ownVolumes, type DataFromOptions, type Fill } from "./data-from-fill.ts";
+import { ownVolumes, type DataFromOptions, type FillFacts } from "./data-from-fill.ts";
 import { checkGateSupport } from "../../../../cli/spec/feature-support.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 
 export interface OpenedCopy {
   /** The project as a copy must run. */
   readonly project: Project;
-  /** Takes the project with its images' volumes. Absent if the copy keeps its data. */
-  readonly offerFill?: (resolved: Project) => Promise<Fill>;
+  /** Absent if the copy keeps its data. */
+  readonly fill?: Omit<FillFacts, "model">;
 }
 
 /** Isolates a project that is, or is about to become, a copy of another. Changes nothing. */
@@ -62,12 +62,8 @@ export async function openCopy(
   const limits = isConnected
     ? `it runs no schedule, takes no route or port of ${original}, and CAN reach the outside`
     : "it has no schedules, routes or published ports, and cannot reach the outside";
-  stderr.write(
-    `${escapeForTerminal(stderr, `${project} is a project copy of ${original}: ${limits}`)}\n`,
-  );
-  const offer = (resolved: Project): Promise<Fill> =>
-    offerFill(context, held, { ...facts, model: resolved.model }, options);
-  return { project: { ...written, model }, ...(isFilling && { offerFill: offer }) };
+  writeLines(stderr, [`${project} is a project copy of ${original}: ${limits}`]);
+  return { project: { ...written, model }, ...(isFilling && { fill: facts }) };
 }
 
 async function checkProjects(

@@ -1,6 +1,6 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 import { listVolumes } from "../../../volumes/cli/volume-client.ts";
 import {
   jobsWithOwnVolumes,
@@ -9,7 +9,7 @@ import {
 } from "../../core/up/job-volumes.ts";
 import type { Project } from "../files/read-project.ts";
 import { readPathCluster } from "../project/path-cluster.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 
 interface JobVolumeOptions extends Pick<JobVolumeState, "recorded" | "renewing"> {
   readonly existing: readonly Service[];
@@ -28,7 +28,9 @@ export async function nameJobVolumes(
   if (!cluster.hasHomes || !cluster.hasGroups) return project;
   const deployed = new Map(existing.map((each) => [composeNameOf(project.name, each), each]));
   const { model, warnings } = withJobVolumes(project.model, { ...state, volumes, deployed });
-  for (const line of [...selected].flatMap((key) => warnings.get(key) ?? []))
-    stderr.write(`${escapeForTerminal(stderr, line)}\n`);
+  writeLines(
+    stderr,
+    [...selected].flatMap((key) => warnings.get(key) ?? []),
+  );
   return { ...project, model };
 }

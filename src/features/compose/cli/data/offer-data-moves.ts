@@ -1,30 +1,31 @@
 import type { CommandContext } from "../../../../cli/command.ts";
-import type { Service } from "../../../../cli/engine-api/service.ts";
-import { conversionSteps } from "./conversion-steps.ts";
-import type { DataStep } from "../rollout/watch-cutover.ts";
-import { wantedSpecs } from "../project/changed-sources.ts";
 import {
+  type CopyScope,
+  type CopyOptions,
   offerCarryOver,
   replacedServices,
-  type CopyOptions,
-  type CopyScope,
 } from "./offer-carry-over.ts";
-import { listConversions, planConversions } from "./plan-conversions.ts";
 import type { CoverPlan } from "./plan-cover.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { EffectList } from "../project/effect-list.ts";
+import type { CarryOver } from "./copy-steps.ts";
+import { type PlannedConversion, planConversions, listConversions } from "./plan-conversions.ts";
+import { wantedSpecs } from "../project/changed-sources.ts";
 
-/** Asks about all data that `up` must move before its rollout. The result lists the moves. */
+/** Decides about all data that `up` must move before its rollout. */
 export async function offerDataMoves(
   context: CommandContext,
-  scope: CopyScope & {
-    readonly cover: CoverPlan;
-    readonly removed: readonly Service[];
-    readonly effects: EffectList;
-  },
+  scope: CopyScope & { readonly cover: CoverPlan; readonly removed: readonly Service[] },
   options: CopyOptions,
-): Promise<() => Promise<readonly DataStep[]>> {
+  effects: EffectList,
+): Promise<{ carryOver: CarryOver | undefined; conversions: readonly PlannedConversion[] }> {
   const { held, project, paths, cover, deployed, removed } = scope;
-  const carryOver = await offerCarryOver(context, { ...scope, project: cover.unmoved }, options);
+  const carryOver = await offerCarryOver(
+    context,
+    { ...scope, project: cover.unmoved },
+    options,
+    effects,
+  );
   const specs = [...wantedSpecs(context, project)].flatMap(([key, spec]) =>
     deployed.has(key) ? spec : [],
   );
@@ -37,9 +38,6 @@ export async function offerDataMoves(
     planned: paths.cluster,
     checks: cover.checks,
   });
-  listConversions(context, conversions, scope.effects);
-  return async () => [
-    ...(await carryOver()),
-    ...(await conversionSteps(context, conversions, held)),
-  ];
+  listConversions(context, conversions, effects);
+  return { carryOver, conversions };
 }

@@ -3,7 +3,7 @@ import { listNames } from "../../../../base/text.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { formatBytes } from "../../../../cli/format/quantity.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { escapeForTerminal, writeLines } from "../../../../cli/format/terminal-text.ts";
 import {
   NodeRole,
   NodeSpec_Availability,
@@ -92,8 +92,7 @@ export async function planConversions(
     planned.push(withHosts(context, { source, found }, cluster, held));
   }
   if (planned.length > 0) await requireCutovers(context);
-  for (const each of planned)
-    context.stderr.write(`${escapeForTerminal(context.stderr, describe(each))}\n`);
+  writeLines(context.stderr, planned.map(describe));
   return planned;
 }
 

@@ -15,8 +15,8 @@ import { serviceLabelsOf, withServiceLabels } from "../../core/up/service-labels
 import type { Project } from "../files/read-project.ts";
 import { wantedSpecs } from "../project/changed-sources.ts";
 import { readPathCluster } from "../project/path-cluster.ts";
-import type { PathPlan } from "./plan-paths.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { type PathPlan, localPathOf } from "./plan-paths.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { checkPulledFiles, trackedWarning } from "./checkout.ts";
 import { buildWarning, ownFilesObstacle } from "./own-files.ts";
 import { checkConversion } from "./plan-conversions.ts";
@@ -68,7 +68,7 @@ export async function planCover(
     ({ name }) => !converted.has(name),
   )) {
     const found =
-      ownFilesObstacle(paths.localPathOf?.(directory.name) ?? directory.path, project) ??
+      ownFilesObstacle(localPathOf(paths, directory.name) ?? directory.path, project) ??
       (await check(context, directory, { project, cluster, existing }));
     if (typeof found === "string") obstacles.set(directory.name, found);
     else checks.set(directory.name, found);
@@ -107,7 +107,7 @@ function reportKept({ stderr }: CommandContext, kept: ReadonlyMap<string, string
 async function checkFolder(
   context: CommandContext,
   project: Project,
-  { cluster, localPathOf }: PathPlan,
+  paths: PathPlan,
   {
     directories,
     converted,
@@ -117,9 +117,10 @@ async function checkFolder(
     readonly withFiles: ReadonlySet<string>;
   },
 ): Promise<void> {
+  const { cluster } = paths;
   const isOnNode = cluster?.isOnNode === true;
   for (const { name, path } of directories) {
-    const local = localPathOf?.(name) ?? path;
+    const local = localPathOf(paths, name) ?? path;
     const volume = converted.get(name);
     if (isOnNode && volume !== undefined && cluster.data.get(volume)?.hasHome === true)
       await checkPulledFiles(context, project, { name: volume, path, local });

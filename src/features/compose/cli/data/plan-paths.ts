@@ -9,7 +9,6 @@ import {
   type PathRecord,
   type RecordedPaths,
 } from "../../core/up/path-records.ts";
-import type { PlannedNode } from "../../../../cli/plan/plan-types.ts";
 import { Report } from "../../core/report.ts";
 import {
   decidePaths,
@@ -18,7 +17,6 @@ import {
   pendingRecords,
   rootsOf,
   type Comparisons,
-  type PathDecision,
   type PathLayout,
 } from "../../core/up/decide-paths.ts";
 import {
@@ -32,42 +30,33 @@ import { rewritePaths, withCopiesOf, type Copy } from "../../core/up/rewrite-pat
 import { withSharedData } from "../../core/up/shared-data.ts";
 import type { Project } from "../files/read-project.ts";
 import { throwErrors } from "../stack/check-stack.ts";
-import { applyPaths, labelledNodes } from "./apply-paths.ts";
+import type { Binds } from "./apply-paths.ts";
 import { compareFolders } from "./compare-folders.ts";
 import { historyOf, writersOf, type Traces } from "../../core/up/path-history.ts";
 import { pathsNeedingHost } from "../../core/up/substitutes.ts";
 import { hostPathsOf } from "./host-paths.ts";
 import { readPathCluster, readTraces } from "../project/path-cluster.ts";
 import type { UserOf } from "../images/service-users.ts";
-import { chooseOwners, type PathOwners } from "./path-owners.ts";
+import { chooseOwners } from "./path-owners.ts";
 import { readCopy } from "./read-copy.ts";
-import { confirmPaths } from "./confirm-paths.ts";
 import { requireOwnHost } from "../project/own-host.ts";
-import type { EffectList } from "../project/effect-list.ts";
+import type { VolumeUse } from "../../core/fields/read-volume.ts";
 
 export interface PathPlan {
   /** The project with secrets, configs and volumes in place of its paths. */
   readonly project: Project;
-  /** The cluster as it will be after `apply`. Absent without paths. */
+  /** The cluster as it will be after `applyPaths`. Absent without paths. */
   readonly cluster?: PathCluster;
-  /** The volumes that `apply` fills with files. */
+  /** The same, but also for a project that has only volumes. */
+  readonly sharing?: PathCluster;
+  /** The volumes that get files. */
   readonly filled?: ReadonlySet<string>;
-  /** The volumes in which `apply` replaces files. */
+  /** The volumes in which files are replaced. */
   readonly updated?: readonly string[];
-  /** Returns this machine's counterpart of a directory. */
-  readonly localPathOf?: (name: string) => string | undefined;
-  /** Chooses the owners of the files, also for `apply`, once the images are known. */
-  readonly withOwners?: (project: Project, userOf: UserOf) => Promise<Project>;
-  /** Labels the services that share data, once the project has all its services. */
-  readonly withSharing: (project: Project) => Project;
-  /** Asks before a path starts without data that may exist. */
-  readonly confirm: (effects: EffectList) => Promise<void>;
-  /** The paths to record before `apply`. */
+  /** The paths to record before `applyPaths`. */
   readonly pending: RecordedPaths;
-  /** Creates directories and volumes, and prints a line for each path. Returns the paths to record. */
-  readonly apply: (deployed?: Project) => Promise<RecordedPaths>;
-  /** Returns the node specs that `apply` would write. */
-  readonly nodeChanges: (deployed?: Project) => Promise<readonly PlannedNode[]>;
+  /** Absent without paths. */
+  readonly binds?: Binds;
 }
 
 /**
@@ -79,22 +68,22 @@ export async function planPaths(
   project: Project,
   stored?: RecordedPaths,
 ): Promise<PathPlan> {
-  const { model } = project;
-  const uses = [...model.services.values()]
+  const unchanged = { project, pending: stored ?? {} };
+  if (volumeUsesOf(project).length === 0) return unchanged;
+  const listed = await readPathCluster(context.client);
+  return hasPaths(project)
+    ? planBindMounts(context, project, listed, stored)
+    : { ...unchanged, sharing: listed };
+}
+
+export function volumeUsesOf({ model }: Project): readonly VolumeUse[] {
+  return [...model.services.values()]
     .flatMap((service) => [service, ...(service.pre_start ?? [])])
     .flatMap(({ volumes = [] }) => volumes);
-  const unchanged = {
-    project,
-    confirm: () => Promise.resolve(),
-    pending: stored ?? {},
-    apply: () => Promise.resolve(stored ?? {}),
-    nodeChanges: () => Promise.resolve([]),
-  };
-  if (uses.length === 0) return { ...unchanged, withSharing: (same) => same };
-  const listed = await readPathCluster(context.client);
-  if (!uses.some((use) => hostSourceOf(use, model) !== undefined))
-    return { ...unchanged, withSharing: (whole) => withSharing(whole, listed) };
-  return planBindMounts(context, project, listed, stored);
+}
+
+export function hasPaths(project: Project): boolean {
+  return volumeUsesOf(project).some((use) => hostSourceOf(use, project.model) !== undefined);
 }
 
 async function planBindMounts(
@@ -107,7 +96,7 @@ async function planBindMounts(
   const recorded = stored && parseRecords(stored);
   const found = await hostPathsOf(context, project, listed.isOnNode);
   const cluster = withConvertedData(listed, found, recorded ?? []);
-  const traces = await readTraces(context.client, project, cluster);
+  const traces = { project, cluster, ...(await readTraces(context.client, name)) };
   const paths = found.map((path) => ({ ...path, ...historyOf(path, traces) }));
   const report = new Report();
   const input = { project: name, model, cluster, host: hostOf(recorded ?? [], cluster) };
@@ -135,41 +124,38 @@ async function planBindMounts(
     filled: new Set(filled),
     updated: [...decision.actions].flatMap(([key, action]) => (action === "update" ? key : [])),
     project: { ...project, model: rewritePaths(model, decision) },
-    withSharing: (whole) => withSharing(whole, { ...cluster, data }),
-    confirm: (effects) => confirmPaths(context, decision, compared, traces, effects),
+    sharing: { ...cluster, data },
     pending: { ...stored, ...formatRecords(pendingRecords(decision, compared)) },
-    localPathOf: (key) => {
-      const root = rootsOf(decision).find(([, each]) => each.name === key);
-      return root && localRootOf(...root);
-    },
-    ...sendingSteps(context, project, decision, compared),
-    nodeChanges: (deployed = project) => labelledNodes(context, decision, deployed.model),
+    binds: { decision, compared, traces },
   };
 }
 
-function sendingSteps(
+/** Returns this machine's counterpart of a directory. */
+export function localPathOf({ binds }: PathPlan, name: string): string | undefined {
+  const root = binds && rootsOf(binds.decision).find(([, each]) => each.name === name);
+  return root && localRootOf(...root);
+}
+
+/** Chooses the owners of the files, once `whole` has the images. Returns `whole` itself if no copy changes. */
+export async function withOwners(
   context: CommandContext,
-  project: Project,
-  decision: PathDecision,
-  compared: Comparisons,
-): Pick<PathPlan, "withOwners" | "apply"> {
-  let owners: PathOwners | undefined;
-  return {
-    withOwners: async (whole, userOf) => {
-      owners = await chooseOwners(context, decision, userOf);
-      const { copies } = owners;
-      if ([...copies].every(([path, copy]) => copy === decision.copies.get(path))) return whole;
-      const rewritten = rewritePaths(project.model, { ...decision, copies });
-      return { ...whole, model: withCopiesOf(whole.model, rewritten) };
-    },
-    apply: async (deployed = project) => {
-      await applyPaths(context, decision, compared, deployed.model, owners?.volumes);
-      return formatRecords(decision.records);
-    },
-  };
+  plan: PathPlan,
+  whole: Project,
+  userOf: UserOf,
+): Promise<{ readonly paths: PathPlan; readonly project: Project }> {
+  if (!plan.binds) return { paths: plan, project: whole };
+  const { decision } = plan.binds;
+  const { copies, volumes: owners } = await chooseOwners(context, decision, userOf);
+  const paths = { ...plan, binds: { ...plan.binds, owners } };
+  if ([...copies].every(([path, copy]) => copy === decision.copies.get(path)))
+    return { paths, project: whole };
+  const rewritten = rewritePaths(decision.model, { ...decision, copies });
+  return { paths, project: { ...whole, model: withCopiesOf(whole.model, rewritten) } };
 }
 
-function withSharing(project: Project, cluster: PathCluster): Project {
+/** Labels the services that share data, once the project has all its services. */
+export function withSharing(project: Project, { sharing: cluster }: PathPlan): Project {
+  if (!cluster) return project;
   // A directory becomes a volume on its own node.
   const data = new Map(cluster.data);
   for (const name of project.model.volumes.keys()) {

@@ -1,11 +1,9 @@
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
-import { conversionSteps } from "./conversion-steps.ts";
-import type { DataStep } from "../rollout/watch-cutover.ts";
-import { type WantedService } from "../project/plan-project.ts";
+import type { WantedService } from "../project/plan-project.ts";
 import type { Deployment } from "../rollout/deploy-release.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import { storageSpecOf } from "../project/changed-sources.ts";
-import { listConversions, planConversions } from "./plan-conversions.ts";
+import { listConversions, planConversions, type PlannedConversion } from "./plan-conversions.ts";
 import type { EffectList } from "../project/effect-list.ts";
 
 interface PathOptions {
@@ -13,7 +11,7 @@ interface PathOptions {
   readonly withData?: boolean;
 }
 
-/** Finds the directories that the release mounts in their other form. The result lists their conversions. */
+/** Finds the directories that the release mounts in their other form. */
 export async function rollBackPaths(
   context: CommandContext,
   held: HeldProject,
@@ -24,7 +22,7 @@ export async function rollBackPaths(
     readonly wanted: readonly WantedService[];
   },
   options: PathOptions,
-): Promise<() => Promise<readonly DataStep[]>> {
+): Promise<readonly PlannedConversion[]> {
   const specs = wanted.map(({ change }) => storageSpecOf(change.spec.TaskTemplate));
   const stoppable = [...plan.observed.values()].map(({ service }) => service);
   const conversions = await planConversions(context, { held, specs, stoppable });
@@ -34,5 +32,5 @@ export async function rollBackPaths(
         'First return the data with "skein volume restore --at", and then roll back without --data',
     );
   listConversions(context, conversions, options.effects);
-  return () => conversionSteps(context, conversions, held);
+  return conversions;
 }

@@ -7,7 +7,12 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
 import { removeServices, removeStack } from "../stack/remove-stack.ts";
 import { WITH_ONE_OFFS, isOneOff, listStackObjects } from "../stack/stack-labels.ts";
-import { isDisabled, isOrphan, composeNameOf, warnOfOrphans } from "../project/project-services.ts";
+import {
+  isDisabled,
+  isOrphan,
+  composeNameOf,
+  orphanNotes,
+} from "../../core/project/project-services.ts";
 import {
   chooseVolumes,
   forgetDeletedData,
@@ -15,7 +20,7 @@ import {
   confirmDeletion,
   type DownScope,
 } from "./down-volumes.ts";
-import { mountsAny, removeVolumes } from "../project/project-volumes.ts";
+import { removeVolumes } from "../project/project-volumes.ts";
 import { declaredVolumes, readVolumeState, volumesToRecord } from "../project/recorded-volumes.ts";
 import { planRemoval } from "../project/plan-removal.ts";
 import { ownerOf } from "../../core/up/pre-start-jobs.ts";
@@ -26,6 +31,8 @@ import { recordRemoval } from "../project/former-specs.ts";
 import { hasPreStop } from "../project/report-hooks.ts";
 import { chooseImages, removeImages } from "./down-images.ts";
 import { readProjectStorage, reportData } from "../project/project-data.ts";
+import { mountsAny } from "../../core/project/volume-names.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 
 export interface DownOptions {
   /** Removes only these, unless it is empty. */
@@ -104,12 +111,8 @@ export async function removeProject(
   await recordRemoval(held, stack, removed);
   await stopFirst(context, scope, options.timeout);
   await removeInOrder(context, scope);
-  if (project && kept.length > 0)
-    warnOfOrphans(
-      context,
-      project,
-      kept.filter((each) => !isOneOff(each)),
-    );
+  const others = kept.filter((each) => !isOneOff(each));
+  if (project && kept.length > 0) writeLines(context.stderr, orphanNotes(project, others));
   else if (
     !named &&
     !(await removeStack(context, stack, { detach: false, timeout: undefined })) &&

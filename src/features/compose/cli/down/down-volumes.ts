@@ -8,14 +8,15 @@ import { foreignCopies, isInScope, isOwn, keptCopies } from "../../core/up/delet
 import type { HeldProject } from "../project/held-project.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import type { Project } from "../files/read-project.ts";
-import { composeNameOf, isDisabled } from "../project/project-services.ts";
-import { isAmong, otherUserOf, type VolumeRemoval } from "../project/project-volumes.ts";
+import { composeNameOf, isDisabled } from "../../core/project/project-services.ts";
+import { otherUserOf, type VolumeRemoval } from "../project/project-volumes.ts";
 import { declaredVolumes, isEntryOf } from "../project/recorded-volumes.ts";
 import { ownNodeIdOf } from "../project/own-host.ts";
 import { askOnTerminal } from "../../../../cli/prompts/confirm.ts";
 import { describeCluster, mustNameCluster } from "../../../../cli/prompts/remote-cluster.ts";
 import { NULL_OUTPUT } from "../../../../cli/progress/wait.ts";
 import { isPathName } from "../../../../model/task/origins.ts";
+import { isAmong } from "../../core/project/volume-names.ts";
 
 export interface DownScope {
   readonly stack: string;

@@ -9,7 +9,7 @@ import { runConcurrently } from "../../../../system/async/run-concurrently.ts";
 import { stopOrder, type Services } from "../../core/up/order.ts";
 import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { waitForTasks } from "../stack/remove-stack.ts";
-import { composeNameOf, isJobService } from "../project/project-services.ts";
+import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
 import { reportFailedHooks } from "../project/report-hooks.ts";
 import { applyUnlessChanged } from "../rollout/start-service.ts";
 import { tasksOf } from "../project/containers.ts";

@@ -35,7 +35,7 @@ export interface BuildOptions {
   /** The services that will be deployed. */
   readonly selected: ReadonlySet<string>;
   /** Uses the images that were pushed last. */
-  readonly noBuild: boolean;
+  readonly noBuild?: boolean | undefined;
   /** Drops earlier `--build-arg` values, and builds also the images that `pull_policy` takes from a registry. */
   readonly build?: boolean | undefined;
   /** The values of `--build-arg`. Needs `build`. */
@@ -43,7 +43,7 @@ export interface BuildOptions {
   /** Pulls the base images first. `updated` are the services whose own image is pulled too. */
   readonly bases?: { readonly updated: ReadonlySet<string> } | undefined;
   /** Builds, but pushes nothing. */
-  readonly plan?: boolean;
+  readonly plan?: boolean | undefined;
 }
 
 export interface BuiltProject {

@@ -4,12 +4,12 @@ import { shortImageId } from "../../../../model/images/reference.ts";
 import { sendLocalImage } from "../../../images/cli/push-image.ts";
 import { pinOfSpec } from "../../core/spec-image.ts";
 import type { Project } from "../files/read-project.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 
 interface IdOptions {
   readonly selected: ReadonlySet<string>;
   readonly existing: readonly Service[];
-  readonly forceRecreate?: boolean;
+  readonly forceRecreate?: boolean | undefined;
 }
 
 /** No registry serves an image by its ID. So it gets a tag on the manager, and is pushed like any local image. */

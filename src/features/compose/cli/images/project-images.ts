@@ -3,7 +3,7 @@ import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Project } from "../files/read-project.ts";
 import { withImageVolumes } from "../project/image-volumes.ts";
 import { readScheduledImages } from "./unread-images.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { defaultImageName } from "../../core/project/image.ts";
 import { pinOfSpec } from "../../core/spec-image.ts";
 import type { StackTrust } from "../../core/up/stack-trust.ts";
@@ -27,9 +27,9 @@ import type { LoginOptions } from "./registry-logins.ts";
 import { listImages } from "../../../images/cli/push-image.ts";
 
 export interface ImageOptions extends BuildOptions, LoginOptions {
-  readonly forceRecreate?: boolean;
+  readonly forceRecreate?: boolean | undefined;
   /** Overrides each service's `pull_policy`. */
-  readonly pull: string | undefined;
+  readonly pull?: string | undefined;
   /** The project before its paths were replaced. */
   readonly written: Project;
   readonly recorded: readonly ProjectImage[];
@@ -100,7 +100,7 @@ async function servicesWithLocalImage(
   context: CommandContext,
   project: Project,
   pins: ProjectPins,
-  { selected, noBuild, build = false, pull }: ImageOptions,
+  { selected, noBuild = false, build = false, pull }: ImageOptions,
 ): Promise<ReadonlySet<string>> {
   const plan = planBuild(project);
   const sources = [...localImages(project, plan)].filter(([key]) => selected.has(key));

@@ -1,6 +1,6 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { isJobService } from "../project/project-services.ts";
+import { isJobService } from "../../core/project/project-services.ts";
 import { pinOfSpec, taggedPinOf } from "../../core/spec-image.ts";
 import type { StackTrust } from "../../core/up/stack-trust.ts";
 import type { ProjectImage } from "../../../../model/generated/types.ts";
@@ -91,18 +91,11 @@ export class ProjectPins {
     return true;
   }
 
-  /** A pull by digest moves no tag in the engine, where `add` and `docker compose` would find an older image. */
-  async tagOnManager(): Promise<void> {
-    const { client } = this.#context;
-    if (await client.isDeployer()) return;
-    const tagging = this.recorded.map(async ({ name, reference }) => {
-      if ((await this.#lookups.get(name))?.reference !== reference) return;
-      const query = { repo: repositoryOf(name), tag: splitReference(name).tag };
-      const path = `/images/${encodeURIComponent(reference)}/tag`;
-      const headers = { [TASK_IMAGE_HEADER]: reference };
-      await client.post(path, undefined, { query, headers }).catch(ignoreFailure);
-    });
-    await Promise.all(tagging);
+  /** Returns the recorded images that a lookup has just found. */
+  async lookedUp(): Promise<readonly ProjectImage[]> {
+    const { recorded } = this;
+    const found = await Promise.all(recorded.map(async ({ name }) => this.#lookups.get(name)));
+    return recorded.filter(({ reference }, index) => found[index]?.reference === reference);
   }
 
   /** As under Compose, an image that the host has wins: the data there may depend on its version. */
@@ -139,6 +132,21 @@ export class ProjectPins {
     this.#lookups.set(image, lookup);
     return lookup;
   }
+}
+
+/** A pull by digest moves no tag in the engine, where `add` and `docker compose` would find an older image. */
+export async function tagOnManager(
+  { client }: CommandContext,
+  images: readonly ProjectImage[],
+): Promise<void> {
+  if (await client.isDeployer()) return;
+  const tagging = images.map(({ name, reference }) => {
+    const query = { repo: repositoryOf(name), tag: splitReference(name).tag };
+    const path = `/images/${encodeURIComponent(reference)}/tag`;
+    const headers = { [TASK_IMAGE_HEADER]: reference };
+    return client.post(path, undefined, { query, headers }).catch(ignoreFailure);
+  });
+  await Promise.all(tagging);
 }
 
 function repositoryOf(tag: string): string {

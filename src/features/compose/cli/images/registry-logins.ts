@@ -1,15 +1,15 @@
 import type { CommandContext } from "../../../../cli/command.ts";
-import { confirm } from "../../../../cli/prompts/confirm.ts";
 import { registryAuthHeader, registryOf } from "../../../../cli/spec/registry-auth.ts";
 import { canonicalImage, type Pin } from "../../../../model/images/pins.ts";
 import { SerialQueue } from "../../../../system/async/serial-queue.ts";
 import { lookUpImage } from "../../../images/cli/image-digest.ts";
 import { pullAndInspect } from "../../../images/cli/inspect-image.ts";
 import type { ImageInspection } from "../../../images/cli/own-engine.ts";
+import { ask } from "../stack/ask.ts";
 
 export interface LoginOptions {
   /** Sends the user's login with every image. */
-  readonly withRegistryAuth?: boolean;
+  readonly withRegistryAuth?: boolean | undefined;
   /** On a terminal, offers it for an image that the registry does not show without one. */
   readonly asks?: boolean;
 }
@@ -69,9 +69,9 @@ export class RegistryLogins {
     const earlier = this.#answers.get(registry);
     if (earlier !== undefined) return earlier;
     if (!(await this.#mayOffer(image))) return false;
-    context.stderr.write(`The cluster cannot find ${image}. A private image needs your login.\n`);
-    const agrees =
-      (await confirm(context, `Store your login for ${registry} in the cluster?`)) === true;
+    const lines = [`The cluster cannot find ${image}. A private image needs your login.`];
+    const text = `Store your login for ${registry} in the cluster?`;
+    const agrees = (await ask(context, [{ lines, text }])).size === 0;
     this.#answers.set(registry, agrees);
     return agrees;
   }

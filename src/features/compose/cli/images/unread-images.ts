@@ -8,7 +8,7 @@ import { runsAnywhere, serviceLabelsOf, withServiceLabels } from "../../core/up/
 import { containerIdOf, tasksOf } from "../project/containers.ts";
 import type { Project } from "../files/read-project.ts";
 import { declaredPaths, deployedPaths, isMounted } from "../project/image-volumes.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { containerOf } from "../project/unnamed-volumes.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
 

@@ -2,8 +2,7 @@ import { ignoreNotFound } from "../../../../base/errors.ts";
 import type { EngineClient } from "../../../../cli/client/client.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
-import { askOnTerminal } from "../../../../cli/prompts/confirm.ts";
+import { DECLINED } from "../../../../cli/prompts/confirm.ts";
 import {
   makeContainerSpec,
   type ProjectRecord,
@@ -31,27 +30,29 @@ import { listProjects, readRelease } from "./project-client.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { storageSpecOf } from "./changed-sources.ts";
 import { claimsOf, writtenBy } from "./claims.ts";
-import { composeNameOf } from "./project-services.ts";
-import { isAmong } from "./project-volumes.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
+import type { Question } from "../../core/up/effects.ts";
+import { isAmong } from "../../core/project/volume-names.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 
 interface Scope {
   readonly selected: ReadonlySet<string>;
   readonly existing: readonly Service[];
   readonly record: ProjectState | undefined;
-  readonly cluster?: PathCluster;
-  readonly plan?: boolean;
+  readonly cluster?: PathCluster | undefined;
+  readonly plan?: boolean | undefined;
   /** Plain stacks may share data with each other, as in Swarm. */
   readonly onlyProjects?: boolean;
 }
 
 type StackProject = StackFiles & { readonly name: string };
 
-/** Refuses to start a second copy of a service on the files of the first, as a preview or a renamed project would. */
+/** Refuses, or returns a question, rather than start a second copy of a service on the files of the first, as a preview or a renamed project would. */
 export function checkOtherStacks(
   cli: CommandContext,
   project: StackProject,
   scope: Scope,
-): Promise<void> {
+): Promise<readonly Question[]> {
   return checkWrites(cli, project.name, newWrites(cli, project, scope), scope);
 }
 
@@ -61,7 +62,7 @@ export function checkReturningWriters(
   stack: string,
   wanted: readonly WantedService[],
   scope: Pick<Scope, "record" | "plan">,
-): Promise<void> {
+): Promise<readonly Question[]> {
   const writes = wanted.flatMap(({ change: { spec, current } }) => {
     const { Mounts: mounts = [], Labels: labels = {} } = spec.TaskTemplate.ContainerSpec ?? {};
     const own = current ? writtenStorageOf(storageSpecOf(current.Spec.TaskTemplate)) : [];
@@ -81,10 +82,10 @@ async function checkWrites(
   stack: string,
   all: readonly NewWrite[],
   scope: Omit<Scope, "selected" | "existing">,
-): Promise<void> {
+): Promise<readonly Question[]> {
   const { client } = cli;
   const writes = all.filter(({ storage }) => storage.length > 0);
-  if (writes.length === 0) return;
+  if (writes.length === 0) return [];
   const [services, records = []] = await Promise.all([
     client.get<readonly Service[]>("/services"),
     listProjects(client),
@@ -98,7 +99,7 @@ async function checkWrites(
   for (const record of records.filter((each) => each !== own))
     rivals.push(...(await removedRivals(client, record, writes, deployed)));
   const overlaps = findOverlaps(writes, rivals, scope.cluster);
-  if (overlaps.length === 0) return;
+  if (overlaps.length === 0) return [];
 
   const former = formerWriters(
     stack,
@@ -111,11 +112,14 @@ async function checkWrites(
   const conflicts = overlaps.flatMap((each) => conflictOf(each, former, exists) ?? []);
   for (const { problem, remedy, question } of conflicts)
     if (question === undefined || !cli.ask) refuse(`${problem} Nothing was changed.\n${remedy}`);
-  const problems = new Set(conflicts.map(({ problem }) => problem));
-  if (scope.plan === true)
-    for (const text of problems)
-      cli.stderr.write(`WARNING: ${escapeForTerminal(cli.stderr, text)}\n`);
-  else if (conflicts[0]?.question) await askOnTerminal(cli, [...problems], conflicts[0].question);
+  const lines = [...new Set(conflicts.map(({ problem }) => problem))];
+  const text = conflicts[0]?.question;
+  if (!scope.plan) return text ? [{ lines, text, refusal: DECLINED }] : [];
+  writeLines(
+    cli.stderr,
+    lines.map((line) => `WARNING: ${line}`),
+  );
+  return [];
 }
 
 function newWrites(

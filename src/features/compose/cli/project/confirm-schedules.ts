@@ -4,7 +4,7 @@ import { askOnTerminal } from "../../../../cli/prompts/confirm.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { serviceLabelsOf } from "../../core/up/service-labels.ts";
 import type { Project } from "../files/read-project.ts";
-import { composeNameOf } from "./project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
 import type { EffectList } from "./effect-list.ts";
 

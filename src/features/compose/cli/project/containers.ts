@@ -9,7 +9,7 @@ import { timeOrder } from "../../../../cli/format/ago.ts";
 import { isCurrent } from "../../../../cli/progress/task-failure.ts";
 import { readProjectName, type ProjectFlags } from "../files/read-project.ts";
 import { WITH_ONE_OFFS, isOneOff, listStackObjects } from "../stack/stack-labels.ts";
-import { composeNameOf } from "./project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { STACK_LABEL, serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 
 export const INDEX_FLAG = countFlag(

@@ -2,7 +2,7 @@ import type { CommandContext } from "../../../../cli/command.ts";
 import { checkOtherStacks } from "./check-other-stacks.ts";
 import { confirmStackEffects } from "./list-effects.ts";
 import { checkStack } from "../stack/check-stack.ts";
-import { confirmStackWriters } from "../stack/confirm-writers.ts";
+import { writersQuestions } from "../stack/confirm-writers.ts";
 import { stackTrust } from "../stack/review-stack.ts";
 import {
   applyChange,
@@ -17,6 +17,7 @@ import type { StackFiles } from "../files/stack-files.ts";
 import { planStack } from "./plan-stack.ts";
 import { routeKeysOf } from "../../../../model/proxy/routes.ts";
 import { confirmStackSchedules } from "./confirm-schedules.ts";
+import { ask } from "../stack/ask.ts";
 
 export interface DeployOptions {
   /** Remove objects that are no longer in the Compose files. */
@@ -51,7 +52,7 @@ export async function deployStack(
     plan,
     onlyProjects: true,
   };
-  await checkOtherStacks(context, { ...files, name: stack }, scope);
+  await ask(context, await checkOtherStacks(context, { ...files, name: stack }, scope));
   await confirmStackEffects(context, checked, { plan });
   const trust = resolveImage === "always" ? undefined : await stackTrust(context.client, checked);
   const changeOf = (inputs: SpecInputs, key: string): Promise<ServiceChange> => {
@@ -67,7 +68,7 @@ export async function deployStack(
     return planStack(context, checked, { changesOf, prune });
   }
   await confirmStackSchedules(context, stack, files.model, checked.existing);
-  await confirmStackWriters(context, checked);
+  await ask(context, await writersQuestions(context, checked));
   const prepared = await prepareStack(context, checked);
   const deploy = async (change: ServiceChange): Promise<void> => {
     const name = change.spec.Name ?? "";

@@ -1,7 +1,6 @@
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
-import { confirm, DECLINED } from "../../../../cli/prompts/confirm.ts";
+import { DECLINED } from "../../../../cli/prompts/confirm.ts";
 import {
   findTakenPorts,
   type Publisher,
@@ -9,23 +8,41 @@ import {
 } from "../../../../cli/prompts/taken-ports.ts";
 import { namesNode } from "../../../../model/constraint.ts";
 import type { Labels } from "../../../../model/labels/schema/label.ts";
-import { effectLine, protectionEffects, type Effect } from "../../core/up/effects.ts";
-import { composeNameOf, isJobService } from "./project-services.ts";
+import {
+  effectLine,
+  protectionEffects,
+  type Effect,
+  type Question,
+} from "../../core/up/effects.ts";
+import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
+
+export interface ConsentFlags {
+  readonly yes?: boolean | undefined;
+  /** Prints the changes instead of making them. */
+  readonly plan?: boolean | undefined;
+}
 
 export interface NextSettings {
   readonly labels: Labels;
   readonly constraints: readonly string[];
 }
 
-/** Collects the effects of `up` or `rollback`, for one question before the first change. */
+/** Collects the questions of `up` or `rollback`. Its effects share one, which comes last. */
 export class EffectList {
   readonly #context: CommandContext;
   readonly #asks: boolean;
   readonly #effects: Effect[] = [];
+  readonly #questions: Question[] = [];
 
-  constructor(context: CommandContext, flags: { readonly yes?: boolean; readonly plan?: boolean }) {
+  constructor(context: CommandContext, flags: ConsentFlags) {
     this.#context = context;
     this.#asks = flags.yes !== true && flags.plan !== true;
+  }
+
+  ask(question: Question): Question {
+    this.#questions.push(question);
+    return question;
   }
 
   /** Refuses at once if a script lacks `--yes`, so that it waits for no build. */
@@ -67,14 +84,14 @@ export class EffectList {
       });
   }
 
-  /** Prints the list, and asks on a terminal. */
-  async confirm(): Promise<void> {
-    const { stderr } = this.#context;
-    for (const effect of this.#effects)
-      stderr.write(`WARNING: ${escapeForTerminal(stderr, effectLine(effect))}\n`);
-    if (!this.#asks || this.#effects.length === 0) return;
+  /** Returns the questions. Prints the effects unless one of them will. */
+  close(): readonly Question[] {
+    const lines = this.#effects.map((effect) => `WARNING: ${effectLine(effect)}`);
     const only = this.#effects.length === 1 ? this.#effects[0] : undefined;
-    if ((await confirm(this.#context, only?.question ?? "Continue?")) === false)
-      refuse(only?.refusal?.startsWith(DECLINED) === true ? only.refusal : DECLINED);
+    const refusal = only?.refusal?.startsWith(DECLINED) === true ? only.refusal : DECLINED;
+    if (this.#asks && this.#context.ask && lines.length > 0)
+      this.ask({ lines, text: only?.question ?? "Continue?", refusal });
+    else writeLines(this.#context.stderr, lines);
+    return this.#questions;
   }
 }

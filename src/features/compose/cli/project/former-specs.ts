@@ -10,7 +10,7 @@ import type { HeldProject } from "./held-project.ts";
 import { readRelease } from "./project-client.ts";
 import { isOneOff } from "../stack/stack-labels.ts";
 import { storageSpecOf } from "./changed-sources.ts";
-import { composeNameOf } from "./project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 
 /** Keeps the record well below its size limit, which must never prevent a removal. */
 const MAX_REMOVED_CHARS = 64 * 1024;

@@ -4,7 +4,7 @@ import type { ImageInspection } from "../../../images/cli/own-engine.ts";
 import type { ProjectService } from "../../core/project/project-service.ts";
 import { anonymousVolumeName, withAnonymousVolumes } from "../../core/project/volumes.ts";
 import type { Project } from "../files/read-project.ts";
-import { composeNameOf } from "./project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 
 /**
  * Compose passes the volumes that an image declares on to the next container, but a task gets new

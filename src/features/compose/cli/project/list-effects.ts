@@ -14,7 +14,8 @@ import { EffectList, type NextSettings } from "./effect-list.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { stackPublication } from "../stack/service-spec.ts";
 import { wantedSpecs } from "./changed-sources.ts";
-import { composeNameOf } from "./project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
+import { ask } from "../stack/ask.ts";
 
 /** Adds the effects on standbys and points. A new or renamed service takes over those of its volumes. */
 export async function listProtection(
@@ -61,7 +62,7 @@ export async function confirmStackEffects(
   const effects = new EffectList(context, flags);
   effects.addProtection(stack, existing, await nextSettingsIn(context, model.services));
   await effects.addTakenPorts(publishersOf(model.services));
-  await effects.confirm();
+  await ask(context, effects.close());
 }
 
 export function publishersOf(services: Project["model"]["services"]): readonly Publisher[] {

@@ -96,14 +96,13 @@ function isThisMachine({ Name: name, KernelVersion: kernel, MemTotal: memory }: 
 
 export async function readTraces(
   client: EngineClient,
-  project: Traces["project"],
-  cluster: PathCluster,
-): Promise<Traces> {
+  stack: string,
+): Promise<Omit<Traces, "project" | "cluster">> {
   const isDeployer = await client.isDeployer();
   const [services, tasks, containers] = await Promise.all([
-    listStackObjects<Service>(client, "services", project.name),
-    listStackObjects<Task>(client, "tasks", project.name),
+    listStackObjects<Service>(client, "services", stack),
+    listStackObjects<Task>(client, "tasks", stack),
     isDeployer ? [] : listOnOwnHost<ContainerSummary>(client, "/containers/json", { all: true }),
   ]);
-  return { project, cluster, services, tasks, containers };
+  return { services, tasks, containers };
 }

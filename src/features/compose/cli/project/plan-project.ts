@@ -6,7 +6,7 @@ import { LABELS } from "../../../../model/labels/table.ts";
 import { isStopped } from "./stopped-spec.ts";
 import { hasSameContainer } from "../stack/same-spec.ts";
 import type { ServiceChange } from "../stack/service-change.ts";
-import { isJobService } from "./project-services.ts";
+import { isJobService } from "../../core/project/project-services.ts";
 import { hasExited, needsRetry } from "./service-state.ts";
 import {
   keepsTasks,

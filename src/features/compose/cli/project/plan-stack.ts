@@ -21,7 +21,7 @@ export interface OrderedChange extends ServiceChange {
 
 export interface StackPlanOptions {
   /** Returns the requests that the deployment would send for its services, in order. */
-  readonly changesOf: (inputs: SpecInputs) => Promise<readonly OrderedChange[]>;
+  readonly changesOf: (inputs: SpecInputs & CheckedStack) => Promise<readonly OrderedChange[]>;
   readonly prune: boolean;
   /** True if a change displaces the oldest release of a project. */
   readonly isRelease?: boolean;

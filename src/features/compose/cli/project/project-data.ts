@@ -1,6 +1,6 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 import type { TaskSpec, VolumeCopy, VolumeSummary } from "../../../../model/generated/types.ts";
 import { isInside } from "../../../../model/task/directories.ts";
 import { directoryNameOf } from "../../../../model/task/origins.ts";
@@ -9,7 +9,7 @@ import { parseRecords } from "../../core/up/path-records.ts";
 import { sourcesOf } from "../../core/up/source-changes.ts";
 import type { HeldProject } from "./held-project.ts";
 import { formerSpecs } from "./former-specs.ts";
-import { isAmong } from "./project-volumes.ts";
+import { isAmong } from "../../core/project/volume-names.ts";
 
 /** A volume or directory of a project, with its home. */
 export interface ProjectData extends VolumeSummary {
@@ -72,5 +72,5 @@ export function reportData({ stdout }: CommandContext, data: readonly ProjectDat
   const lines = present.map((each) => `  ${dataText(each)} on ${each.home.hostname}`);
   const advice = 'Before "docker compose up", run "skein down --to-compose HOST".';
   const text = ["The data stays for the next deployment:", ...lines, advice].join("\n");
-  stdout.write(`${escapeForTerminal(stdout, text)}\n`);
+  writeLines(stdout, [text]);
 }

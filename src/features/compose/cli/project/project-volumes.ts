@@ -6,36 +6,15 @@ import {
   volumePath,
 } from "../../../volumes/cli/volume-client.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
-import { NODE_ID, SLOT } from "../../core/project/volumes.ts";
-import type { Services } from "../../core/up/order.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { forEachItem } from "../../../../cli/exit.ts";
 import { isVolumeInUse } from "../../../../model/status/stored-texts.ts";
 import type { VolumeSummary, VolumeCopy } from "../../../../model/generated/types.ts";
+import { isAmong } from "../../core/project/volume-names.ts";
 
 /** After this, the container that uses a volume is assumed not to belong to the project. */
 const IN_USE_TIMEOUT_MS = 30_000;
 const POLL_MS = 500;
-
-/** A name in `names` can end with the template of the slot. */
-export function isAmong(names: ReadonlySet<string>, name: string): boolean {
-  return names.has(name) || [/\d+$/, NODE_ID].some((slot) => names.has(name.replace(slot, SLOT)));
-}
-
-export function mountsAny({ Spec: spec }: Service, names: ReadonlySet<string>): boolean {
-  const mounts = spec.TaskTemplate.ContainerSpec?.Mounts ?? [];
-  return mounts.some(({ Source: source = "" }) => isAmong(names, source));
-}
-
-/** Returns the names of the volumes that stand for anonymous ones. The key of a declared volume has no braces. */
-export function anonymousVolumesOf(services: Services): ReadonlySet<string> {
-  const uses = [...services.values()].flatMap(({ volumes = [] }) => volumes);
-  return new Set(
-    uses.flatMap(({ type, source = "" }) =>
-      type === "volume" && source.endsWith(SLOT) ? source : [],
-    ),
-  );
-}
 
 export async function existingVolumes(
   { client }: Pick<CommandContext, "client">,

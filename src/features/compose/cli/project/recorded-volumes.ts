@@ -13,9 +13,9 @@ import { scopedName } from "../../core/model.ts";
 import { anonymousVolumeName, templateOf } from "../../core/project/volumes.ts";
 import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { composeNameOf } from "./project-services.ts";
-import { isAmong } from "./project-volumes.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
+import { isAmong } from "../../core/project/volume-names.ts";
 
 export interface VolumeState {
   readonly stack: string;

@@ -5,7 +5,7 @@ import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Mount } from "../../../../cli/engine-api/container.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import type { Task } from "../../../../cli/engine-api/task.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { escapeForTerminal, writeLines } from "../../../../cli/format/terminal-text.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
@@ -18,7 +18,7 @@ import { runsAnywhere } from "../../core/up/service-labels.ts";
 import { containerIdOf, tasksOf } from "./containers.ts";
 import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
-import { composeNameOf, isJobService } from "./project-services.ts";
+import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
 import type { EffectList } from "./effect-list.ts";
 import { isPathName } from "../../../../model/task/origins.ts";
 
@@ -97,8 +97,10 @@ export async function listNewMounts(
   const found = await Promise.all(existing.map((each) => replacementsIn(context, project, each)));
   if (found.flat().length === 0) return;
   const volumes = new Set((await listVolumes(context.client)).map(({ name }) => name));
-  for (const line of found.flat().flatMap((each) => describe(each, volumes)))
-    context.stderr.write(`${escapeForTerminal(context.stderr, line)}\n`);
+  writeLines(
+    context.stderr,
+    found.flat().flatMap((each) => describe(each, volumes)),
+  );
   effects.add({
     cost: "data",
     text: "leaves unnamed volumes behind",

@@ -5,7 +5,7 @@ import { refuse } from "../../../../cli/command.ts";
 import type { ServiceSpec } from "../../../../cli/engine-api/service.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { hasSameContainer } from "../stack/same-spec.ts";
-import { composeNameOf, isJobService } from "../project/project-services.ts";
+import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
 import type { Release } from "../../../../model/generated/types.ts";
 import { hasSucceeded, rollbackTargets } from "../../../../model/projects/releases.ts";
 import { readRelease } from "../project/project-client.ts";

@@ -1,5 +1,5 @@
 import { listNames } from "../../../../base/text.ts";
-import { type CommandContext } from "../../../../cli/command.ts";
+import type { CommandContext } from "../../../../cli/command.ts";
 import { isScheduled } from "../../../../cli/progress/assess.ts";
 import { humanDuration } from "../../../../cli/format/ago.ts";
 import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
@@ -8,6 +8,7 @@ import {
   type CutoverService,
   makeCutoverService,
   type Release,
+  type ProjectImage,
 } from "../../../../model/generated/types.ts";
 import { pointTimeText } from "../../../../model/time.ts";
 import { rewoundPaths } from "../../core/up/rewound-paths.ts";
@@ -20,10 +21,10 @@ import {
   requireCutovers,
   runCutover,
 } from "../rollout/watch-cutover.ts";
-import { type ProjectPlan } from "../project/plan-project.ts";
+import type { ProjectPlan } from "../project/plan-project.ts";
 import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { recordRemoval } from "../project/former-specs.ts";
-import { isJobService } from "../project/project-services.ts";
+import { isJobService } from "../../core/project/project-services.ts";
 import type { Deployment } from "../rollout/deploy-release.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import { projectPath } from "../project/project-client.ts";
@@ -93,16 +94,21 @@ export function earlyNotes(chosen: Release, releases: readonly Release[]): reado
   return notes;
 }
 
-/** Returns the deployment in which the leader stops the project, rewinds its data, and starts the release. */
-export function withRewind(
+/** Returns the deployment that `rewindData` begins. */
+export function withRewind(deployment: Deployment, data: ProjectData): Deployment {
+  const removed = [...new Set([...deployment.removed, ...failedJobs(deployment.plan, data)])];
+  return { ...deployment, removed, noPoint: true };
+}
+
+/** Has the leader stop the project, rewind its data, and start the release. Returns the rest of the deployment. */
+export async function rewindData(
   context: CommandContext,
   held: HeldProject,
   deployment: Deployment,
-  data: ProjectData,
-): Deployment {
-  const { observer, plan, restored, dependencies, prepare } = deployment;
+  { data, images }: { readonly data: ProjectData; readonly images: readonly ProjectImage[] },
+): Promise<Deployment> {
+  const { observer, plan, restored, dependencies, removed } = deployment;
   const { stack } = observer;
-  const removed = [...new Set([...deployment.removed, ...failedJobs(plan, data)])];
   const step = {
     release: restored,
     title: `Rewinding ${listNames(data.point?.names ?? [])}`,
@@ -114,18 +120,15 @@ export function withRewind(
         );
     },
   } satisfies DataStep;
-  const cutOver = async (recorded: Deployment): Promise<Deployment> => {
-    await recordRemoval(held, stack, removed);
-    await prepare();
-    const specs = plan.steps.map(({ change }) => change.spec);
-    await held.update({ paths: rewoundPaths(specs, data.point?.names ?? [], held.record?.paths) });
-    const services = rewoundServices(plan, removed, await activeRuns(context, stack), data);
-    const names = new Set(services.map(({ name }) => name));
-    const steps = [{ ...step, services: [...names] }];
-    await runCutover(context, { stack, steps, services, dependencies });
-    return withApplied({ ...recorded, removed: [] }, names, names);
-  };
-  return { ...deployment, removed, cutOver, noPoint: true };
+  await recordRemoval(held, stack, removed);
+  await held.update({ images });
+  const specs = plan.steps.map(({ change }) => change.spec);
+  await held.update({ paths: rewoundPaths(specs, data.point?.names ?? [], held.record?.paths) });
+  const services = rewoundServices(plan, removed, await activeRuns(context, stack), data);
+  const names = new Set(services.map(({ name }) => name));
+  const steps = [{ ...step, services: [...names] }];
+  await runCutover(context, { stack, steps, services, dependencies });
+  return withApplied({ ...deployment, removed: [] }, names, names);
 }
 
 /** A container of `compose run` would continue with its code on the rewound data. */

@@ -7,17 +7,18 @@ import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { registryAuthHeader } from "../../../../cli/spec/registry-auth.ts";
 import { isAlreadyRewound } from "../../core/up/cutover-rules.ts";
 import { rollBackPaths } from "../data/roll-back-paths.ts";
-import { dataMover } from "../rollout/move-data.ts";
+import { moveData } from "../rollout/move-data.ts";
 import { isSameSpec } from "../stack/same-spec.ts";
 import { keepAutoscaledCount, keepTasks } from "../stack/service-change.ts";
 import { networkNames } from "../stack/stack-networks.ts";
 import { checkReturningWriters } from "../project/check-other-stacks.ts";
-import { isJobService } from "../project/project-services.ts";
+import { isJobService } from "../../core/project/project-services.ts";
 import { reportRelease } from "../rollout/report-routes.ts";
 import { StackObserver } from "../project/stack-observer.ts";
 import { warnOfFormerSources } from "../project/changed-sources.ts";
 import { restoredPins } from "../../core/up/release-rules.ts";
 import type {
+  ProjectData,
   ProjectImage,
   ProjectState,
   Release,
@@ -29,7 +30,12 @@ import { plannedService } from "../project/plan-stack.ts";
 import { showPlan } from "../../../../cli/plan/show-plan.ts";
 import { chooseRelease } from "./choose-release.ts";
 import { isStopped } from "../project/stopped-spec.ts";
-import { deployRelease } from "../rollout/deploy-release.ts";
+import {
+  withRelease,
+  removeFirst,
+  rollOutRest,
+  type Deployment,
+} from "../rollout/deploy-release.ts";
 import { EffectList } from "../project/effect-list.ts";
 import type { Effect } from "../../core/up/effects.ts";
 import type { HeldProject } from "../project/held-project.ts";
@@ -38,7 +44,10 @@ import { sentFilesNote } from "../../core/up/path-records.ts";
 import { inheritedServices, inOrder, isScript } from "../rollout/release-services.ts";
 import { reviewRelease } from "./review-release.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
-import { checkRewind, withRewind, rewindNotes, earlyNotes } from "./rewind-data.ts";
+import { checkRewind, withRewind, rewindNotes, earlyNotes, rewindData } from "./rewind-data.ts";
+import { ask } from "../stack/ask.ts";
+import { conversionSteps } from "../data/conversion-steps.ts";
+import type { PlannedConversion } from "../data/plan-conversions.ts";
 
 export interface RollbackOptions {
   readonly name: string;
@@ -99,18 +108,15 @@ export async function rollBack(
   const changes = projectChanges(plan);
   const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
   await checkChanges(context, { ...Stack, Services: changes.map(({ spec }) => spec) });
-  await checkReturningWriters(context, name, wanted, { ...options, record: held.record });
+  await ask(
+    context,
+    await checkReturningWriters(context, name, wanted, { ...options, record: held.record }),
+  );
   warnOfFormerSources(context, name, wanted);
   const effects = await effectsOf(context, options, wanted);
-  const listMoves = await rollBackPaths(context, held, { plan, wanted }, { ...options, effects });
-  const prepare = (): Promise<void> => held.update({ images: imagesAfter(held, contents, wanted) });
-  const release = {
-    commit,
-    restored,
-    dependencies,
-    inherited: inheritedServices(name, plan, inherited),
-  };
-  const deployment = { ...release, observer, plan, removed, timeout, prepare, withData };
+  const conversions = await rollBackPaths(context, held, { plan, wanted }, { ...options, effects });
+  const release = { commit, restored, inherited: inheritedServices(name, plan, inherited) };
+  const deployment = { ...release, dependencies, observer, plan, removed, timeout, withData };
   const rewinds = withData && !isAlreadyRewound(held.releases, restored);
   const data = rewinds ? await checkRewind(context, name, restored) : undefined;
   const files = sentFilesNote(contents.specs, held.record?.paths);
@@ -122,15 +128,43 @@ export async function rollBack(
     : [withData ? REWOUND : plainNote(context, chosen, skipped, files)];
   if (!options.plan) stdout.write(`${notes.join("\n")}\n`);
   if (data) effects.add(REWIND);
-  await effects.confirm();
+  await ask(context, effects.close());
   if (options.plan) {
     // With dependencies, the leader would predict a stop at each canary.
     const Services = changes.map((each) => plannedService({ ...each, dependsOn: [] }));
     return showPlan(context, { Stack, Services }, { notes });
   }
-  const moving = { ...deployment, cutOver: dataMover(context, await listMoves()) };
-  await deployRelease(context, held, data ? withRewind(context, held, deployment, data) : moving);
+  await applyRollback(context, held, deployment, {
+    data,
+    conversions,
+    images: imagesAfter(held, contents, wanted),
+  });
   await reportRelease(context, name, plan.steps);
+}
+
+interface DataChanges {
+  /** Set for a rewind. */
+  readonly data: ProjectData | undefined;
+  readonly conversions: readonly PlannedConversion[];
+  readonly images: readonly ProjectImage[];
+}
+
+async function applyRollback(
+  context: CommandContext,
+  held: HeldProject,
+  planned: Deployment,
+  { data, conversions, images }: DataChanges,
+): Promise<void> {
+  const moves = await conversionSteps(context, conversions, held);
+  const deployment = data ? withRewind(planned, data) : planned;
+  await withRelease(context, held, deployment, async () => {
+    const rest = data
+      ? await rewindData(context, held, deployment, { data, images })
+      : await moveData(context, deployment, moves);
+    const late = await removeFirst(context, held, rest);
+    await held.update({ images });
+    return rollOutRest(context, held, rest, late);
+  });
 }
 
 function plainNote(

@@ -1,8 +1,8 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { removeServices, waitForRemoved } from "../stack/remove-stack.ts";
+import { removeServices, tasksOfRemoved, waitForTasks } from "../stack/remove-stack.ts";
 import { recordRemoval } from "../project/former-specs.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { rollOut, type RolloutOptions } from "./rollout.ts";
 import type { StackObserver } from "../project/stack-observer.ts";
 import { waitForJobs } from "./start-service.ts";
@@ -13,7 +13,7 @@ import {
   type ReleaseDependency,
 } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
-import { type ProjectPlan, type Step } from "../project/plan-project.ts";
+import type { ProjectPlan, Step } from "../project/plan-project.ts";
 import { RESULTS } from "../../../../model/projects/releases.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import { kindsBefore } from "./release-services.ts";
@@ -30,26 +30,21 @@ export interface Deployment
   /** Of the whole project, also if the plan covers only some services. */
   readonly dependencies: readonly ReleaseDependency[];
   /** False for the dependencies of `run`, whose success says nothing about the rest. */
-  readonly isRelease?: boolean;
+  readonly isRelease?: boolean | undefined;
   /** Takes no point of the data first. */
-  readonly noPoint?: boolean;
-  /** Precedes all other changes of services. Returns the rest of the deployment. */
-  readonly cutOver?: ((deployment: Deployment) => Promise<Deployment>) | undefined;
+  readonly noPoint?: boolean | undefined;
   /** True for a rollback that also rewinds the data. */
   readonly withData?: boolean;
   /** In nanoseconds. */
-  readonly timeout: number | undefined;
-  /** Selects the removed services that go only after the last step. */
-  readonly servesUntilEnd?: ((service: Service) => boolean) | undefined;
-  /** Runs between the removals and the first step. */
-  readonly prepare: () => Promise<void>;
+  readonly timeout?: number | undefined;
 }
 
-/** Executes a plan, and records it as a release if it changes a spec. */
-export async function deployRelease(
+/** Records `work` as a release if the plan changes a spec. `work` returns the result of `rollOutRest`. */
+export async function withRelease(
   context: CommandContext,
   held: HeldProject,
   deployment: Deployment,
+  work: () => Promise<ReadonlySet<string>>,
 ): Promise<void> {
   const { observer, plan, removed, timeout, commit, restored, isRelease = true } = deployment;
   const { stack } = observer;
@@ -77,6 +72,8 @@ export async function deployRelease(
   const isNew = isRelease && (changed.length > 0 || withData || held.point === "release");
   const kinds = restored === 0 && { kinds: kindsBefore(stack, plan, held.record?.kinds) };
   const lists = { pending: plan.pending, ...kinds };
+  const left = changed.length > 0 ? tasksOfRemoved(context, stack) : Promise.resolve([]);
+  left.catch(() => undefined); // Awaited once the release is recorded.
   if (!isRelease && changed.length > 0) await takeEarlyPoint(context, held, stack);
   const hasPoint = isNew && (await ensurePoint(context, held, deployment));
   await (isNew ? report(RESULTS.running, lists) : held.update(lists));
@@ -84,12 +81,11 @@ export async function deployRelease(
   try {
     // A successor on another node would not wait for these tasks to leave shared storage.
     // A timeout here would leave the services removed.
-    if (changed.length > 0) await waitForRemoved(context, stack);
-    unfinished = await execute(
-      context,
-      held,
-      (await deployment.cutOver?.(deployment)) ?? deployment,
-    );
+    await waitForTasks(context, stack, await left, {
+      timeout: undefined,
+      command: "the same command",
+    });
+    unfinished = await work();
   } catch (error) {
     // Without this report, the release counts as interrupted.
     if (isNew) await report(RESULTS.failed, {}).catch(() => undefined);
@@ -122,28 +118,40 @@ async function ensurePoint(
   return !noPoint && takePoint(context, { stack, plan, removed, isRollback: restored > 0 });
 }
 
-/** Returns the services that wait for a promotion. */
-async function execute(
+/** Removes services, except those that must serve until the last step. Returns these. */
+export async function removeFirst(
   context: CommandContext,
   held: HeldProject,
-  { observer, plan, removed, timeout, restored, prepare, servesUntilEnd, patienceMs }: Deployment,
-): Promise<ReadonlySet<string>> {
-  await recordRemoval(held, observer.stack, removed);
+  { observer: { stack }, plan, removed }: Deployment,
+  kept: readonly Service[] = [],
+): Promise<readonly Service[]> {
+  await recordRemoval(held, stack, removed);
   // Managers without records refuse a route that another service still has.
-  const routed = held.record ? removed.filter((each) => handsOverRoute(each, plan.steps)) : [];
-  const late = removed.filter((each) => routed.includes(each) || servesUntilEnd?.(each));
+  const late = removed.filter(
+    (each) => kept.includes(each) || (held.record && handsOverRoute(each, plan.steps)),
+  );
   await removeServices(
     context,
-    observer.stack,
+    stack,
     removed.filter((each) => !late.includes(each)),
   );
   await held.confirm();
-  await prepare();
+  return late;
+}
+
+/** Executes the steps, and removes the `late` services. Returns those that wait for a promotion. */
+export async function rollOutRest(
+  context: CommandContext,
+  held: HeldProject,
+  { observer, plan, timeout, restored, patienceMs }: Deployment,
+  late: readonly Service[],
+): Promise<ReadonlySet<string>> {
   const command = restored > 0 ? "compose rollback" : "up";
   const options = { observer, held, timeout, command, patienceMs, promotes: restored > 0 };
   const unfinished = await rollOut(context, plan.steps, options);
   if (late.length > 0 && unfinished.size === 0) {
     await held.confirm();
+    const routed = late.filter((each) => held.record && handsOverRoute(each, plan.steps));
     if (routed.length > 0) await handOverRoutes(context, routed);
     await removeServices(context, observer.stack, late);
   }

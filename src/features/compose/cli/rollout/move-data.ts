@@ -7,28 +7,20 @@ import { isStopped } from "../project/stopped-spec.ts";
 import { type Step, forced } from "../project/plan-project.ts";
 import type { Deployment } from "./deploy-release.ts";
 import type { ServiceChange } from "../stack/service-change.ts";
-import { composeNameOf, isJobService } from "../project/project-services.ts";
+import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
 import { waitForJobs } from "./start-service.ts";
 import { type DataStep, cutoverServiceOf, runCutover, type CutoverOrder } from "./watch-cutover.ts";
 
 const STORAGE_KEYS = [LABELS.directories.key, LABELS.origins.key];
 
-/** Returns the part of a deployment in which the leader moves data under its services, if it has one. */
-export function dataMover(
-  context: CommandContext,
-  moves: readonly DataStep[] = [],
-  stopOthers?: CutoverOrder["stopOthers"],
-): Deployment["cutOver"] {
-  if (moves.length === 0) return undefined;
-  return (deployment) => moveData(context, deployment, moves, stopOthers);
-}
-
-async function moveData(
+/** Has the leader move data under the services. Returns the rest of the deployment. */
+export async function moveData(
   context: CommandContext,
   deployment: Deployment,
   moves: readonly DataStep[],
-  stopOthers: CutoverOrder["stopOthers"],
+  stopOthers?: CutoverOrder["stopOthers"],
 ): Promise<Deployment> {
+  if (moves.length === 0) return deployment;
   const { observer, plan, dependencies, timeout = Infinity } = deployment;
   const { stack } = observer;
   const users = new Set(moves.flatMap(({ services = [] }) => services));

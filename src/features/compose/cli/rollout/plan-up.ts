@@ -2,56 +2,37 @@ import type { CommandContext } from "../../../../cli/command.ts";
 import type { ReleaseDependency } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import { dueRuns } from "../../../../model/projects/due-runs.ts";
-import { dataMover } from "./move-data.ts";
-import type { DataStep } from "./watch-cutover.ts";
 import {
   planProject,
   withDueJobs,
   type ProjectPlan,
   type WantedService,
 } from "../project/plan-project.ts";
-import { deployRelease, type Deployment } from "./deploy-release.ts";
+import type { Deployment } from "./deploy-release.ts";
 import type { HeldProject } from "../project/held-project.ts";
-import { inheritedServices } from "./release-services.ts";
 import { withHomesFirst } from "../../core/up/homes-first.ts";
 import { dependenciesOf, type Services } from "../../core/up/order.ts";
 import type { Project } from "../files/read-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { planService, type SpecInputs } from "../stack/service-change.ts";
 import { keepDeployed } from "./keep-deployed.ts";
-import { reportRunningScripts } from "./report-scripts.ts";
 import { StackObserver } from "../project/stack-observer.ts";
-import { reportUnsavedWrites } from "./redis-logs.ts";
-import { reportFailedHooks } from "../project/report-hooks.ts";
-import { reportOmissions } from "./report-omissions.ts";
-import { reportSharedNodes } from "./report-shared-nodes.ts";
 import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
+import type { Replacements, ScopeFlags } from "../../core/up/select-services.ts";
 
-export interface UpRequest
-  extends
-    Pick<CheckedStack, "removed">,
-    Pick<Deployment, "timeout" | "isRelease" | "noPoint" | "servesUntilEnd" | "patienceMs"> {
-  readonly held: HeldProject;
-  readonly moves?: readonly DataStep[];
-  /** Stops Compose, when only the last changes are left to move. */
-  readonly stopOthers?: (() => Promise<void>) | undefined;
+export interface UpRequest extends Pick<ScopeFlags, "noRecreate">, Pick<Deployment, "isRelease"> {
   readonly project: Project;
   /** The project's services to deploy. */
-  readonly deployed: Services;
-  /** Services whose tasks are replaced even if they are unchanged. */
-  readonly recreated: ReadonlySet<string>;
-  /** Deployed services keep their settings. */
-  readonly noRecreate?: boolean;
-  /** Called before the rollout of a release in which a service wants a pool. */
-  readonly onPools?: () => void;
-  readonly onReleased?: (plan: ProjectPlan) => void;
+  readonly started: Services;
+  readonly recreated: Replacements["recreated"];
 }
 
-/** Reads the cluster's state once, and plans the services of the files. */
+/** Compares the services of the files with those that run now. */
 export async function planUp(
   context: CommandContext,
-  inputs: SpecInputs,
-  { held, project, deployed, removed, recreated, noRecreate, isRelease }: UpRequest,
+  held: HeldProject,
+  { removed, ...inputs }: SpecInputs & Pick<CheckedStack, "removed">,
+  { project, started: deployed, recreated, noRecreate, isRelease }: UpRequest,
   observer = new StackObserver(context.client, project.name),
 ): Promise<ProjectPlan> {
   const observed = await observer.all();
@@ -94,42 +75,6 @@ function warnOfPasswords({ stderr }: CommandContext, { steps }: ProjectPlan): vo
     const warning = before && after && initialPasswordWarning(name, before, after);
     if (warning) stderr.write(`WARNING: ${warning}\n`);
   }
-}
-
-export async function executeUp(
-  context: CommandContext,
-  inputs: SpecInputs,
-  request: UpRequest,
-  prepare: Deployment["prepare"],
-): Promise<void> {
-  const { held, project } = request;
-  const observer = new StackObserver(context.client, project.name);
-  const [plan, commit] = await Promise.all([
-    planUp(context, inputs, request, observer),
-    gitCommitOf(context, project.folder),
-  ]);
-  const { services } = project.model;
-  const inherited = inheritedServices(project.name, plan, [...services.keys()]);
-  const release = { commit, restored: 0, inherited, dependencies: allDependencies(services) };
-  if (request.isRelease !== false && plan.steps.some(({ pool }) => pool)) request.onPools?.();
-  await deployRelease(context, held, {
-    ...request,
-    ...release,
-    observer,
-    plan,
-    prepare,
-    cutOver: dataMover(context, request.moves, request.stopOthers),
-  });
-  if (request.isRelease === false) return;
-  request.onReleased?.(plan);
-  const replaced = plan.steps.flatMap(({ name, action, before }) =>
-    action === "keep" || !before ? [] : { name, tasks: before.tasks },
-  );
-  await reportFailedHooks(context, project.name, replaced);
-  reportUnsavedWrites(context, plan.steps);
-  await reportOmissions(context, plan.steps);
-  await reportRunningScripts(context, plan.steps, observer);
-  await reportSharedNodes(context, observer);
 }
 
 export function allDependencies(services: Services): readonly ReleaseDependency[] {

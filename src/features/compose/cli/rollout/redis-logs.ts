@@ -12,7 +12,7 @@ import {
 } from "../../../../model/task/redis-log.ts";
 import type { Step } from "../project/plan-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import type { EffectList } from "../project/effect-list.ts";
 
 /** A server with a configuration file may well have a log, so it is named only when it changes. */

@@ -1,7 +1,7 @@
 import { ownValue } from "../../../../base/object/own-value.ts";
 import type { ServiceSpec } from "../../../../cli/engine-api/service.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
-import { composeNameOf } from "../project/project-services.ts";
+import { composeNameOf } from "../../core/project/project-services.ts";
 import { alwaysRestarts, hasExited } from "../project/service-state.ts";
 import type { ProjectState, ReleaseDependency } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";

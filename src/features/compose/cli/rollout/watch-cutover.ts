@@ -2,7 +2,7 @@ import { serviceSpec } from "../../../../api/json/service-spec/service-spec-json
 import { type CommandContext, refuse } from "../../../../cli/command.ts";
 import type { Node } from "../../../../cli/engine-api/node.ts";
 import { ExitError } from "../../../../cli/exit.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { escapeForTerminal, writeLines } from "../../../../cli/format/terminal-text.ts";
 import { isTransient, poll } from "../../../../cli/progress/poll.ts";
 import { STACK_STALL_MS } from "../../../../cli/progress/stall-detector.ts";
 import { TransferBar } from "../../../../cli/progress/transfer-bar.ts";
@@ -109,7 +109,7 @@ function progressPrinter(
     for (const line of linesOf(order, cutover).filter((each) => !printed.has(each))) {
       bar.erase();
       printed.add(line);
-      stdout.write(`${escapeForTerminal(stdout, line)}\n`);
+      writeLines(stdout, [line]);
     }
     if (cutover.copiedBytes > 0) bar.show(cutover.copiedBytes, cutover.totalBytes);
     if (cutover.obstacle === "") clearMs = clock.monotonicMs();

@@ -84,7 +84,7 @@ export async function readInputs(
     stack,
     model,
     folder,
-    cli: context,
+    cli: { env: context.env },
     environments: data.environments,
     ...(await findExternals(context, stack, files)),
     missingNetworks: new Set<string>(),

@@ -91,17 +91,14 @@ export async function removeServices(
   await waitForTasks(context, stack, tasks, { timeout: undefined, command: "the same command" });
 }
 
-/** Waits for the tasks of services that an earlier command has removed. */
-export async function waitForRemoved(context: CommandContext, stack: string): Promise<void> {
-  const tasks = await listStackObjects<Task>(context.client, "tasks", stack);
-  const services = await listStackObjects<Service>(
-    context.client,
-    "services",
-    stack,
-    WITH_ONE_OFFS,
-  );
-  const left = tasks.filter((task) => services.every(({ ID: id }) => id !== task.ServiceID));
-  await waitForTasks(context, stack, left, { timeout: undefined, command: "the same command" });
+/** Returns the tasks of services that an earlier command has removed. */
+export async function tasksOfRemoved(
+  { client }: CommandContext,
+  stack: string,
+): Promise<readonly Task[]> {
+  const tasks = await listStackObjects<Task>(client, "tasks", stack);
+  const services = await listStackObjects<Service>(client, "services", stack, WITH_ONE_OFFS);
+  return tasks.filter((task) => services.every(({ ID: id }) => id !== task.ServiceID));
 }
 
 export async function networksOf(

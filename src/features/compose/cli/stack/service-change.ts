@@ -4,7 +4,7 @@ import { pinImage, withPin } from "../../../images/cli/image-digest.ts";
 import { updateService } from "../../../../cli/client/services.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 import { hasSameContainer, isSameSpec } from "./same-spec.ts";
 import { stackServiceSpec } from "./service-spec.ts";
 import type { PreparedStack } from "./stack-objects.ts";
@@ -113,7 +113,7 @@ function warnOfLostImage({ stderr }: CommandContext, { Spec: spec }: Service): v
   const { tag, pin } = taggedPinOf(spec);
   if (pin.reference === tag) return;
   const text = `WARNING: ${spec.Name ?? ""} does not keep the image ${pin.reference}, which a deployer may have chosen. To keep it, write it in the file`;
-  stderr.write(`${escapeForTerminal(stderr, text)}\n`);
+  writeLines(stderr, [text]);
 }
 
 /** The leader drops them on a deployer's shared networks. */

@@ -13,7 +13,7 @@ import { printFindings } from "../files/read-files.ts";
 import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
-import { mountsAny } from "../project/project-volumes.ts";
+import { mountsAny } from "../../core/project/volume-names.ts";
 
 /** Labels that the files do not set. */
 const ADDED_LABEL = /^(?:com\.docker|(?:io\.)?skein)\./;

@@ -7,14 +7,19 @@ import type { Project } from "../files/read-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { claimsOf, writtenBy } from "../project/claims.ts";
-import { isDisabled, isOrphan, composeNameOf } from "../project/project-services.ts";
+import { isDisabled, isOrphan, composeNameOf } from "../../core/project/project-services.ts";
+import type { UpScope, ScopeFlags } from "../../core/up/select-services.ts";
+import type { PreparedImages } from "../images/project-images.ts";
+import type { CheckedStack } from "../stack/check-stack.ts";
+import type { VolumeSummary } from "../../../../model/generated/types.ts";
+import { otherUserOf } from "../project/project-volumes.ts";
 
 /** A renamed service stays as an orphan, and two databases on the same files corrupt them. */
 export async function checkOrphans(
   cli: CommandContext,
   project: Project,
   existing: readonly Service[],
-  { selected, removeOrphans }: { selected: ReadonlySet<string>; removeOrphans: boolean },
+  { selected, removeOrphans }: Pick<UpScope, "selected"> & ScopeFlags,
 ): Promise<void> {
   const { name: stack, model, folder } = project;
   const orphans = existing.filter((each) => !removeOrphans && isOrphan(project, each));
@@ -45,8 +50,23 @@ export async function checkOrphans(
   if (problems.length > 0) refuse(problems.join("\n"));
 }
 
+export function checkRemovals(
+  { unpulled }: PreparedImages,
+  checked: CheckedStack,
+  renewed: readonly VolumeSummary[],
+  flags: ScopeFlags,
+): void {
+  if (flags.renewAnonVolumes) checkUnpulled(unpulled, checked, "-V");
+  if (flags.removeOrphans) checkUnpulled(unpulled, checked, "--remove-orphans");
+  for (const volume of renewed) {
+    const user = otherUserOf(volume, checked.removed);
+    if (user !== undefined)
+      refuse(`-V cannot renew volume ${volume.name}: remove it from service ${user} first`);
+  }
+}
+
 /** Refuses to remove services for a deployment that would stop at an image, as with a mistyped tag. */
-export function checkUnpulled(
+function checkUnpulled(
   unpulled: ReadonlyMap<string, string>,
   { existing, removed }: Readonly<Record<"existing" | "removed", readonly Service[]>>,
   flag: string,

@@ -2,7 +2,9 @@ import type { CommandContext } from "../../../../cli/command.ts";
 import { makeRelease } from "../../../../model/generated/types.ts";
 import { RESULTS } from "../../../../model/projects/releases.ts";
 import { requestPoint, takeEarlyPoint } from "../rollout/release-point.ts";
-import { allDependencies, gitCommitOf, type UpRequest } from "../rollout/plan-up.ts";
+import { allDependencies, gitCommitOf } from "../rollout/plan-up.ts";
+import type { HeldProject } from "../project/held-project.ts";
+import type { UpPlan } from "./decide-up.ts";
 
 /**
  * Takes the point before files in the `updated` volumes are replaced, and begins the release. If the
@@ -10,8 +12,8 @@ import { allDependencies, gitCommitOf, type UpRequest } from "../rollout/plan-up
  */
 export async function takePointBeforeFiles(
   context: CommandContext,
-  { held, project, deployed, noPoint, isRelease }: UpRequest,
-  updated: readonly string[] = [],
+  held: HeldProject,
+  { project, deployed, paths: { updated = [] }, options: { noPoint, isRelease } }: UpPlan,
 ): Promise<void> {
   if (updated.length === 0 || noPoint === true) return;
   const changed = [...deployed].flatMap(([key, { volumes = [] }]) =>

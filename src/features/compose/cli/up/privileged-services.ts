@@ -1,5 +1,5 @@
-import { type CommandContext } from "../../../../cli/command.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import type { CommandContext } from "../../../../cli/command.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 import type { PreparedImages } from "../images/project-images.ts";
 import { ProjectPins } from "../images/project-pins.ts";
 import type { HeldProject } from "../project/held-project.ts";
@@ -17,7 +17,7 @@ export function listOwnImages(
   if (!trust) return;
   const deployersPins = new ProjectPins(context, deployersImages, existing);
   const lost = [...lostChoices(trust, { model, selected, existing, unpulled, deployersPins })];
-  for (const text of lost) context.stderr.write(`${escapeForTerminal(context.stderr, text)}\n`);
+  writeLines(context.stderr, lost);
   if (lost.length === 0) return;
   effects.add({
     cost: "data",

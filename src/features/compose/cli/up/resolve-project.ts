@@ -1,127 +1,178 @@
-import type { CommandContext } from "../../../../cli/command.ts";
-import { withoutCover } from "../../core/cover/settings.ts";
-import { withLifecycles } from "../../core/up/lifecycle.ts";
-import { withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
-import type { Service } from "../../../../cli/engine-api/service.ts";
-import { planCover, type CoverPlan } from "../data/plan-cover.ts";
-import { readInputs, type StackInputs } from "../stack/check-stack.ts";
-import { reviewFiles } from "../stack/review-stack.ts";
-import { prepareImages, type PreparedImages } from "../images/project-images.ts";
-import { listProtection } from "../project/list-effects.ts";
-import { serviceUsers } from "../images/service-users.ts";
-import { planPaths, type PathPlan } from "../data/plan-paths.ts";
+// What precedes the plan: the checks that need no image, so that a mistake waits for no build, and the images.
+
 import type { Project } from "../files/read-project.ts";
-import { withSeccompProfiles } from "../project/seccomp-profiles.ts";
+import {
+  type UpScope,
+  selectServices,
+  withSteps,
+  subProject,
+  withServices,
+} from "../../core/up/select-services.ts";
+import { type OpenedCopy, openCopy } from "../data/data-from.ts";
+import {
+  type ComposeProject,
+  listComposeContainers,
+  findCompose,
+} from "../adoption/find-compose.ts";
+import type { Offer } from "../../core/up/effects.ts";
+import {
+  type PathPlan,
+  withOwners,
+  volumeUsesOf,
+  hasPaths,
+  planPaths,
+} from "../data/plan-paths.ts";
+import { type StackInputs, readInputs } from "../stack/check-stack.ts";
+import { EffectList } from "../project/effect-list.ts";
+import { type PreparedImages, prepareImages } from "../images/project-images.ts";
+import { type CommandContext, orRefuse } from "../../../../cli/command.ts";
+import type { HeldProject } from "../project/held-project.ts";
+import type { UpOptions } from "./up-options.ts";
+import { keepRunningImages } from "./running-images.ts";
+import { listOwnImages } from "./privileged-services.ts";
+import { serviceUsers } from "../images/service-users.ts";
+import type { EngineClient } from "../../../../cli/client/client.ts";
+import { hasRoutes, offerProxy } from "./offer-proxy.ts";
+import { takeSnapshot } from "../../../../cli/client/snapshot.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+import { readPathCluster, readTraces } from "../project/path-cluster.ts";
+import { readProxyStatus } from "../../../proxy/cli/proxy-status.ts";
+import type { Service } from "../../../../cli/engine-api/service.ts";
+import { checkUnclaimedVolumes } from "../project/own-host.ts";
 import { checkExisting } from "./check-existing.ts";
+import { checkNewRoutes } from "./check-routes.ts";
+import { listLostSchedules } from "../project/confirm-schedules.ts";
+import { isTraefikSpread, SPREAD_TRAEFIK } from "../../core/project/spread-traefik.ts";
+import { withoutSameNodeVolume } from "../../core/project/same-node.ts";
+import { nameJobVolumes } from "../data/job-volumes.ts";
+import { withSeccompProfiles } from "../project/seccomp-profiles.ts";
+import { confirmPaths } from "../data/confirm-paths.ts";
 import { checkOrphans } from "./check-orphans.ts";
 import { checkOtherStacks } from "../project/check-other-stacks.ts";
-import { keepEarlierSteps } from "./earlier-steps.ts";
-import { listStackObjects } from "../stack/stack-labels.ts";
-import { EffectList } from "../project/effect-list.ts";
-import type { HeldProject } from "../project/held-project.ts";
-import { keepSpreadTraefik } from "./spread-traefik.ts";
-import { listLostSchedules } from "../project/confirm-schedules.ts";
-import { nameJobVolumes } from "../data/job-volumes.ts";
-import { listNewMounts } from "../project/unnamed-volumes.ts";
-import { listOwnImages } from "./privileged-services.ts";
-import { checkUnclaimedVolumes } from "../project/own-host.ts";
-import type { UpOptions } from "./up-options.ts";
-import { withServices, withSteps } from "./select-services.ts";
-import { keepRunningImages } from "./running-images.ts";
-import type { Adoption } from "../adoption/adoption.ts";
-import { checkNewRoutes } from "./check-routes.ts";
+import { withPreStartJobs } from "../../core/up/pre-start-jobs.ts";
+import { withoutCover } from "../../core/cover/settings.ts";
+import { reviewFiles } from "../stack/review-stack.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 
 export interface ResolvedProject {
-  readonly project: Project;
+  /** As in the files, but isolated if it is a project copy. */
+  readonly written: Project;
+  readonly scope: UpScope;
+  readonly fill: OpenedCopy["fill"];
+  readonly compose: ComposeProject | undefined;
+  readonly proxy: Offer | undefined;
   readonly paths: PathPlan;
-  readonly images: PreparedImages;
-  readonly cover: CoverPlan;
-  readonly effects: EffectList;
-  readonly existing: readonly Service[];
-  /** Set if the leader had to review the files. */
+  /** Set if the leader had to review the files, and they are still the same. */
   readonly inputs: StackInputs | undefined;
+  readonly effects: EffectList;
+  readonly images: PreparedImages;
+  /** With its paths, images and the owners of its files. */
+  readonly project: Project;
 }
 
-/** Decides on paths, images and lifecycles. Builds images, but changes no service. */
+/** Builds and pushes images, but changes no service, no data and no record. */
 export async function resolveProject(
   context: CommandContext,
   held: HeldProject,
-  written: Project,
-  options: UpOptions & { readonly adoption: Adoption | undefined } & Readonly<
-      Record<"selected" | "renewing", ReadonlySet<string>>
-    >,
+  files: Project,
+  options: UpOptions,
 ): Promise<ResolvedProject> {
-  const { selected } = options;
+  const { project: written, fill } = await openCopy(context, held, files, options);
+  const scope = orRefuse(selectServices(written, options));
+  const client = await snapshotForChecks(context, written, scope, options);
+  const { existing, ...checked } = await checkFiles(
+    { ...context, client },
+    held,
+    { written, scope },
+    options,
+  );
+  const { compose, effects, paths: planned } = checked;
+  const { selected } = scope;
+  const running = compose?.isAdopted
+    ? await keepRunningImages(context, planned.project, compose.containers)
+    : undefined;
+  const images = await prepareImages(context, running?.project ?? planned.project, {
+    ...options,
+    written,
+    selected,
+    existing,
+    trust: held.trust,
+    imageVolumes: held.record?.imageVolumes,
+    recorded: running?.recorded ?? held.record?.images ?? [],
+    pull: running ? undefined : options.pull,
+    asks: !options.yes && !options.plan,
+  });
+  listOwnImages(context, held, images, { existing, selected }, effects);
+  const { paths, project } = await withOwners(
+    context,
+    planned,
+    images.project,
+    serviceUsers(context, images),
+  );
+  // Copies with other owners have other data.
+  const inputs = project === images.project ? checked.inputs : undefined;
+  return { ...checked, written, scope, fill, images, paths, project, inputs };
+}
+
+function snapshotForChecks(
+  context: CommandContext,
+  project: Project,
+  { selected }: UpScope,
+  { proxy }: UpOptions,
+): Promise<EngineClient> {
+  const services = withSteps(project, selected);
+  const mayEnableProxy = proxy === "enable" || (proxy && context.ask && hasRoutes(services));
+  return takeSnapshot(context.client, (client) => [
+    listStackObjects(client, "services", project.name),
+    listComposeContainers(client, project.name),
+    client.get("/networks"),
+    volumeUsesOf(project).length > 0 && readPathCluster(client),
+    hasPaths(project) && readTraces(client, project.name),
+    mayEnableProxy && readProxyStatus({ ...context, client }, [...services.keys()]),
+  ]);
+}
+
+async function checkFiles(
+  context: CommandContext,
+  { trust, record }: HeldProject,
+  { written, scope }: Pick<ResolvedProject, "written" | "scope">,
+  options: UpOptions,
+): Promise<
+  Pick<ResolvedProject, "compose" | "proxy" | "paths" | "inputs" | "effects"> & {
+    readonly existing: readonly Service[];
+  }
+> {
+  const { selected } = scope;
+  const effects = new EffectList(context, options);
+  const compose = await findCompose(context, written, options);
+  const services = withSteps(written, selected);
+  const proxy = await offerProxy(context, written, { services, freed: compose }, options);
+  if (proxy?.question) effects.ask(proxy.question);
   const existing = await listStackObjects<Service>(context.client, "services", written.name);
   if (existing.length === 0) await checkUnclaimedVolumes(context.client, written);
   await checkExisting(context, written, selected);
-  // `compose run` deploys only the dependencies of its service.
-  const deployed = new Set(
-    [...selected].filter((key) => !options.runInstead || !options.services.includes(key)),
-  );
-  await checkNewRoutes(context, subProject(written, deployed), existing);
-  const asks = options.yes !== true && options.plan !== true;
-  const effects = new EffectList(context, options);
-  listLostSchedules(context, subProject(written, deployed), existing, effects);
+  await checkNewRoutes(context, subProject(written, scope.started), existing);
+  listLostSchedules(context, subProject(written, scope.started), existing, effects);
 
   // These steps see all services, so that a spec does not depend on which of them are selected.
-  const joined = await keepSpreadTraefik(context, written, options);
-  const recorded = held.record?.volumes ?? [];
-  const named = await nameJobVolumes(context, joined, { ...options, existing, recorded });
-  const paths = await planPaths(
-    context,
-    await withSeccompProfiles(context, named),
-    held.record?.paths,
-  );
-  if (options.yes !== true) await paths.confirm(effects);
-  await checkOrphans(context, paths.project, existing, options);
-  const { trust, record } = held;
-  await checkOtherStacks(context, paths.project, { ...options, ...paths, existing, record });
-  const withJobs = withServices(paths.project, withPreStartJobs(paths.project.model.services));
+  const recreatesAll = options.forceRecreate && options.services.length === 0;
+  const isSpread = !recreatesAll && isTraefikSpread(written.model, existing);
+  if (isSpread) writeLines(context.stderr, [SPREAD_TRAEFIK]);
+  const joined = isSpread ? { ...written, model: withoutSameNodeVolume(written.model) } : written;
+  const named = await nameJobVolumes(context, joined, {
+    ...scope,
+    existing,
+    recorded: record?.volumes ?? [],
+  });
+  const paths = await planPaths(context, await withSeccompProfiles(context, named), record?.paths);
+  const { project, cluster, binds } = paths;
+  if (binds && !options.yes) await confirmPaths(context, binds, effects);
+  await checkOrphans(context, project, existing, { ...options, selected });
+  const others = { selected, existing, record, cluster, plan: options.plan };
+  for (const question of await checkOtherStacks(context, project, others)) effects.ask(question);
+  const withJobs = withServices(project, withPreStartJobs(project.model.services));
   const reviewed = withServices(withJobs, withoutCover(withSteps(withJobs, selected)));
   const inputs = trust && (await readInputs(context, written.name, reviewed));
   if (inputs) trust.addSpecs(await reviewFiles(context.client, inputs));
-  const known = { written, selected, existing, trust, recorded: held.record?.images ?? [] };
-  const adopted = options.adoption?.compose.containers;
-  const running = adopted && (await keepRunningImages(context, paths.project, adopted));
-  const images = await prepareImages(context, running?.project ?? paths.project, {
-    ...held.record,
-    ...options,
-    ...known,
-    ...(running && { recorded: running.recorded, pull: undefined }),
-    asks,
-  });
-  listOwnImages(context, held, images, { existing, selected }, effects);
-  const kept = new Set([...deployed].filter((key) => !options.renewing.has(key)));
-  await listNewMounts(context, subProject(images.project, kept), existing, effects);
-  const owned =
-    (await paths.withOwners?.(images.project, serviceUsers(context, images))) ?? images.project;
-  const completed = await completeServices(context, owned, { paths, existing, trust });
-  if (!options.noRecreate)
-    await listProtection(context, subProject(completed.project, deployed), existing, effects);
-  // Copies with other owners have other data.
-  const read = owned === images.project ? inputs : undefined;
-  return { ...completed, paths, images, existing, effects, inputs: read };
-}
-
-function subProject(project: Project, keys: ReadonlySet<string>): Project {
-  return withServices(project, withSteps(project, keys));
-}
-
-/** Adds the steps, and the settings that depend on other services. */
-async function completeServices(
-  context: CommandContext,
-  withImages: Project,
-  {
-    paths,
-    existing,
-    trust,
-  }: Pick<ResolvedProject, "paths" | "existing"> & Pick<HeldProject, "trust">,
-): Promise<Pick<ResolvedProject, "project" | "cover">> {
-  const withJobs = withServices(withImages, withPreStartJobs(withImages.model.services));
-  const cover = await planCover(context, withJobs, paths, existing);
-  const project = withServices(cover.project, withLifecycles(cover.project.model.services));
-  const trusted = existing.filter((each) => trust?.keeps(each) !== false);
-  const services = keepEarlierSteps(context, project, trusted);
-  return { project: paths.withSharing(withServices(project, services)), cover };
+  return { compose, proxy, existing, paths, inputs, effects };
 }

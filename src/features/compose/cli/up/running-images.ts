@@ -8,7 +8,7 @@ import { inspectOnManager } from "../../../images/cli/inspect-image.ts";
 import { anonymousMountsOf, keyOf } from "../../core/up/adoption.ts";
 import type { Project } from "../files/read-project.ts";
 import { wantedSpecs } from "../project/changed-sources.ts";
-import { withServices } from "./select-services.ts";
+import { withServices } from "../../core/up/select-services.ts";
 import { COMPOSE_LABELS, STAND_IN_HASH } from "../../../../model/labels/compose-labels.ts";
 
 export interface RunningImages {

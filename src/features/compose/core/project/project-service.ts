@@ -90,6 +90,11 @@ export const projectService = record(
 /** A stack's service, with the keys that only a project has. */
 export type ProjectService = NonNullable<ReadResult<typeof projectService>>;
 
+export interface NamedModel {
+  readonly name: string;
+  readonly model: ProjectModel;
+}
+
 export interface ProjectModel extends ComposeModel {
   /** Only the services that the profiles enable. */
   readonly services: ReadonlyMap<string, ProjectService>;

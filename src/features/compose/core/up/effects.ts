@@ -18,6 +18,22 @@ export interface Effect {
   readonly sparesScripts?: boolean;
 }
 
+/** A question for a terminal, whose default is no. */
+export interface Question {
+  /** Printed first. */
+  readonly lines?: readonly string[];
+  readonly text: string;
+  /** The error after the answer no. Without it, the command continues. */
+  readonly refusal?: string;
+  /** Follows the answer no. */
+  readonly next?: Question;
+}
+
+/** A part of a plan that the answer no removes. */
+export interface Offer {
+  readonly question?: Question | undefined;
+}
+
 export interface LabelChange {
   readonly key: string;
   readonly before: Labels | undefined;

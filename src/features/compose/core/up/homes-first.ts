@@ -1,5 +1,5 @@
 import type { Dependency } from "../project/depends-on.ts";
-import type { ProjectModel, ProjectService } from "../project/project-service.ts";
+import type { ProjectService, NamedModel } from "../project/project-service.ts";
 import { withDependencies, type Services } from "./order.ts";
 import { isGlobal, runsAnywhere } from "./service-labels.ts";
 import { mountedLocalVolumes } from "./volume-groups.ts";
@@ -9,7 +9,7 @@ import { mountedLocalVolumes } from "./volume-groups.ts";
  * first, it would create them on every node, and the user would have to choose a copy.
  */
 export function withHomesFirst(
-  { name, model }: { readonly name: string; readonly model: ProjectModel },
+  { name, model }: NamedModel,
   services: Services,
   isNew: (key: string) => boolean,
 ): Services {

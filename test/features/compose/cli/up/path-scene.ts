@@ -12,6 +12,7 @@ import { deployStack } from "../../../../../src/features/compose/cli/project/dep
 import {
   planPaths,
   type PathPlan,
+  withSharing,
 } from "../../../../../src/features/compose/cli/data/plan-paths.ts";
 import type { RecordedPaths } from "../../../../../src/features/compose/core/up/path-records.ts";
 import { VOLUME_HOMES } from "../../../../../src/manager/volumes/volume-records.ts";
@@ -28,6 +29,11 @@ import { realClock } from "../../../../../src/system/real/clock.ts";
 import { ApiScene } from "../../../../api/support/api-scene.ts";
 import { node } from "../../../../support/build.ts";
 import { EffectList } from "../../../../../src/features/compose/cli/project/effect-list.ts";
+import { confirmPaths } from "../../../../../src/features/compose/cli/data/confirm-paths.ts";
+import { ask } from "../../../../../src/features/compose/cli/stack/ask.ts";
+import { applyPaths } from "../../../../../src/features/compose/cli/data/apply-paths.ts";
+import type { UpPlan } from "../../../../../src/features/compose/cli/up/decide-up.ts";
+import { withUpPlan } from "../../../../../src/features/compose/cli/up/up-project.ts";
 
 const SKEIN = { [LABELS.version.key]: "0.1.0", ...featureLabels(RELEASE_FEATURES) };
 
@@ -98,15 +104,27 @@ export class PathScene implements AsyncDisposable {
     return planPaths(context, await readProject(context, { projectName: "shop" }), this.#recorded);
   }
 
+  /** Returns what `up` would do with the files that `plan` has written. */
+  async decide(): Promise<UpPlan> {
+    const context = this.#context({});
+    const project = await readProject(context, { projectName: "shop" });
+    return withUpPlan(context, project, { services: [] }, (_locked, _held, plan) =>
+      Promise.resolve(plan),
+    );
+  }
+
   /** Deploys without waiting for tasks, because no node runs them. */
   async up(services: Readonly<Record<string, object>>, options: RunOptions = {}): Promise<void> {
     this.output = "";
     const plan = await this.plan(services, options);
     const effects = new EffectList(this.#context(options), {});
-    await plan.confirm(effects);
-    await effects.confirm();
-    const project = plan.withSharing(plan.project);
-    this.#recorded = await plan.apply();
+    const context = this.#context(options);
+    if (plan.binds) await confirmPaths(context, plan.binds, effects);
+    await ask(context, effects.close());
+    const project = withSharing(plan.project, plan);
+    this.#recorded = plan.binds
+      ? await applyPaths(context, plan.binds, plan.project.model)
+      : plan.pending;
     const deploy = { prune: false, resolveImage: "never", withRegistryAuth: false } as const;
     await deployStack(this.#context(options), "shop", project, deploy);
   }

@@ -1,10 +1,10 @@
-// Over SSH each serial round trip costs the link's latency. `npx ava FILE` prints the rounds.
+// Over SSH each serial round trip costs the link's latency. A failure lists the rounds.
 
 import test, { type ExecutionContext } from "ava";
 import { IMAGES, RecordedScene, service, type Rounds } from "./recorded-scene.ts";
 
-const MAX_BEFORE_UPDATE = 30;
-const MAX_UNCHANGED = 28;
+const MAX_BEFORE_UPDATE = 16;
+const MAX_UNCHANGED = 17;
 
 function write(scene: RecordedScene, image: string): void {
   const db = service({ volumes: ["db:/data"], "x-skein": { standby: "auto" } });

@@ -6,6 +6,7 @@ import { NodeSpec_Availability, TaskState } from "../../../../../src/model/gener
 import { LABELS } from "../../../../../src/model/labels/table.ts";
 import { node, task } from "../../../../support/build.ts";
 import { PathScene } from "./path-scene.ts";
+import { withSharing } from "../../../../../src/features/compose/cli/data/plan-paths.ts";
 
 const DB = { db: ["./data:/data"] };
 const ELSEWHERE = { isElsewhere: true, checkout: "laptop" };
@@ -265,7 +266,7 @@ test("paths: services that will share a volume form a group, and get no constrai
   const services = { php: ["./www:/www"], web: ["./www:/www:ro"], db: ["./data:/data"] };
 
   const plan = await scene.plan(services, ELSEWHERE);
-  const { model } = plan.withSharing(plan.project);
+  const { model } = withSharing(plan.project, plan);
 
   t.deepEqual(
     [...model.services.values()].map((each) => constraintsOf(each).length),

@@ -3,25 +3,23 @@
 
 import { must } from "../../../../base/assert.ts";
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
-import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { splitReference } from "../../../../model/images/reference.ts";
-import type { Services } from "../../core/up/order.ts";
-import { jobName, ownerOf } from "../../core/up/pre-start-jobs.ts";
-import type { Project } from "../files/read-project.ts";
+import type { Services } from "./order.ts";
+import { jobName, ownerOf } from "./pre-start-jobs.ts";
 import { composeNameOf } from "../project/project-services.ts";
+import type { NamedModel } from "../project/project-service.ts";
 
 /** Takes the inherited entrypoint from each step whose command is deployed without it. */
 export function keepEarlierSteps(
-  { stderr }: CommandContext,
-  { name: stack, model: { services } }: Project,
+  { name: stack, model: { services } }: NamedModel,
   existing: readonly Service[],
-): Services {
+): { readonly services: Services; readonly warnings: readonly string[] } {
   const deployed = new Map(
     existing.map((each) => [composeNameOf(stack, each), each.Spec.TaskTemplate.ContainerSpec]),
   );
   const imageOf = (key: string): string => splitReference(deployed.get(key)?.Image ?? "").name;
-  const result = new Map(services);
+  const [result, warnings] = [new Map(services), [] as string[]];
   for (const [owner, { pre_start: steps = [] }] of services) {
     if (!deployed.get(owner)?.Command?.[0]) continue;
     const keys = steps.map((_, index) => jobName(owner, index));
@@ -36,15 +34,15 @@ export function keepEarlierSteps(
       // A new step may have shifted the others.
       if (earlier.some(([, spec]) => deepEqual(spec?.Args, job.command))) {
         result.set(key, job);
-        stderr.write(
-          `${subject} keeps running without the entrypoint of ${owner}, until its command changes or the project is removed. To choose now, give the step an entrypoint, or "entrypoint: []"\n`,
+        warnings.push(
+          `${subject} keeps running without the entrypoint of ${owner}, until its command changes or the project is removed. To choose now, give the step an entrypoint, or "entrypoint: []"`,
         );
       } else if (!deployed.get(key)?.Command?.length) {
-        stderr.write(
-          `${subject} now passes its command to the entrypoint of ${owner}. To run the command directly, give the step "entrypoint: []"\n`,
+        warnings.push(
+          `${subject} now passes its command to the entrypoint of ${owner}. To run the command directly, give the step "entrypoint: []"`,
         );
       }
     }
   }
-  return result;
+  return { services: result, warnings };
 }

@@ -1,8 +1,7 @@
-import type { CommandContext } from "../../../../cli/command.ts";
-import { ownerOf } from "../../core/up/pre-start-jobs.ts";
+import { ownerOf } from "../up/pre-start-jobs.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import type { Project } from "../files/read-project.ts";
 import { serviceKeyOf } from "../../../../model/labels/stack-labels.ts";
+import type { NamedModel } from "./project-service.ts";
 
 /** Returns the name that a stack's service has in the Compose files. */
 export function composeNameOf(stack: string, { Spec: spec }: Service): string {
@@ -14,28 +13,21 @@ export function isJobService({ Spec: { Mode: mode } }: Pick<Service, "Spec">): b
 }
 
 /** True if the files do not define the service. One that a profile disables is no orphan. */
-export function isOrphan({ name, model }: Project, service: Service): boolean {
+export function isOrphan({ name, model }: NamedModel, service: Service): boolean {
   const key = composeNameOf(name, service);
   return ![key, ownerOf(key)].some(
     (each) => model.services.has(each) || model.disabledServices.has(each),
   );
 }
 
-export function isDisabled({ name, model }: Project, service: Service): boolean {
+export function isDisabled({ name, model }: NamedModel, service: Service): boolean {
   return model.disabledServices.has(ownerOf(composeNameOf(name, service)));
 }
 
-export function warnOfOrphans(
-  { stderr }: CommandContext,
-  project: Project,
-  existing: readonly Service[],
-): void {
-  const keys = existing
-    .filter((each) => isOrphan(project, each))
-    .map((each) => composeNameOf(project.name, each));
-  if (keys.length === 0) return;
-  stderr.write(
-    `Keeping services that are not in the files (${keys.sort().join(", ")}): ` +
-      "use --remove-orphans to remove them\n",
+export function orphanNotes(project: NamedModel, existing: readonly Service[]): readonly string[] {
+  const keys = existing.flatMap((each) =>
+    isOrphan(project, each) ? composeNameOf(project.name, each) : [],
   );
+  const note = `Keeping services that are not in the files (${keys.sort().join(", ")}): use --remove-orphans to remove them`;
+  return keys.length > 0 ? [note] : [];
 }
