@@ -58,7 +58,7 @@ const STREAMS: Readonly<Record<string, (scene: Scene) => Promise<number>>> = {
 /**
  * Measures three managers that are 80 ms apart: each bulk stream between the two followers beside plain
  * TCP, and an unchanged `up` on a follower beside one on the leader. `--parts move,up` selects some.
- * The move also runs with the last release, or with the built checkout in BASE.
+ * The move and `up` also run with the last release, or with the built checkout in BASE.
  */
 export async function benchDistance(
   rounds: number,
@@ -68,11 +68,15 @@ export async function benchDistance(
   const list = argv.includes("--parts") ? argv[argv.indexOf("--parts") + 1] : undefined;
   const parts = select("--parts", [...Object.keys(STREAMS), "up"], list);
   if (!(await onPath("socat"))) await installPackages(["socat"]);
-  if (!parts.includes("move")) return measureBuild(".", parts, rounds, print);
+  const paired = [
+    parts.includes("move") ? MOVE_PARTS : [],
+    parts.includes("up") ? "up" : [],
+  ].flat();
+  if (paired.length === 0) return measureBuild(".", parts, rounds, print);
   const base = env["BASE"] ?? (await releasedClone(LAST_RELEASE));
   return {
-    ...(await measureBuild(".", [...parts, ...MOVE_PARTS], rounds, print)),
-    base: await measureBuild(base, MOVE_PARTS, rounds, (line) => print(`base, ${line}`)),
+    ...(await measureBuild(".", [...parts, ...paired], rounds, print)),
+    base: await measureBuild(base, paired, rounds, (line) => print(`base, ${line}`)),
   };
 }
 
