@@ -48,7 +48,7 @@ export async function checkPulledFiles(
 /** Returns a line if git tracks files at a path that is about to move, or "". */
 export async function trackedWarning(context: Programs, path: string): Promise<string> {
   return (await hasTrackedFiles(context, path))
-    ? `WARNING: git tracks files at ${path}. It will show them as deleted, and their edits will need "skein compose cp". If containers only read them, add :ro to the mount\n`
+    ? `WARNING: git tracks files at ${path}. It will show them as deleted, and their edits will need "skein compose cp". If containers only read them, add :ro to the mount`
     : "";
 }
 

@@ -6,7 +6,7 @@ import {
   unsentChanges,
 } from "../../core/up/substitutes.ts";
 import { findComposeFolder } from "../project/docker-compose.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 import type { EffectList } from "../project/effect-list.ts";
 import type { Binds } from "./apply-paths.ts";
 
@@ -17,7 +17,10 @@ export async function confirmPaths(
   effects: EffectList,
 ): Promise<void> {
   const unsent = unsentChanges(decision, compared);
-  for (const text of unsent) context.stderr.write(`${escapeForTerminal(context.stderr, text)}.\n`);
+  writeLines(
+    context.stderr,
+    unsent.map((text) => `${text}.`),
+  );
   if (unsent.length > 0)
     effects.add({
       cost: "data",
@@ -31,7 +34,10 @@ export async function confirmPaths(
     unseenSubstitution(unseen, decision, folder) ?? [],
   );
   if (all.length === 0) return;
-  for (const { text } of all) context.stderr.write(escapeForTerminal(context.stderr, `${text}.\n`));
+  writeLines(
+    context.stderr,
+    all.map(({ text }) => `${text}.`),
+  );
   const refusal = 'Nothing was changed. To continue without that data, run "skein up --yes"';
   effects.add({
     cost: "data",

@@ -35,5 +35,5 @@ export function buildWarning(path: string, { model, folder }: Project): string {
       ([, { build }]) => build && isInside(path, resolve(folder, build.context ?? ".")),
     ) ?? [];
   if (key === undefined) return "";
-  return `WARNING: ${path} is in the build context of ${key}, and later builds lack its files\n`;
+  return `WARNING: ${path} is in the build context of ${key}, and later builds lack its files`;
 }

@@ -92,7 +92,7 @@ export async function planConversions(
     planned.push(withHosts(context, { source, found }, cluster, held));
   }
   if (planned.length > 0) await requireCutovers(context);
-  writeLines(context.stderr, planned.map(describe));
+  writeLines(context.stderr, planned.flatMap(describe));
   return planned;
 }
 
@@ -157,7 +157,7 @@ function describe({
   origin,
   isBack,
   found: { step, volume, totalBytes },
-}: PlannedConversion): string {
+}: PlannedConversion): string | readonly string[] {
   const size = formatBytes(totalBytes);
   if (step === "done")
     return `${path} on ${host} has its data ${isBack ? "again" : `in volume ${volume}`}.`;
@@ -165,10 +165,10 @@ function describe({
     return `${path} on ${origin?.host ?? host} gets its data back (${size}), while its services are stopped. Volume ${volume} is then deleted, with its history.`;
   if (step === "missing")
     return `${path} on ${host} is new. Its data will be in volume ${volume}, and the path only a broken link.`;
-  return (
-    `${path} on ${host} (${size}) moves into volume ${volume}. Its services stop to finish the copy.\n` +
-    `  The original is kept. The path becomes a broken link, so that nothing starts on outdated files.`
-  );
+  return [
+    `${path} on ${host} (${size}) moves into volume ${volume}. Its services stop to finish the copy.`,
+    "  The original is kept. The path becomes a broken link, so that nothing starts on outdated files.",
+  ];
 }
 
 /** A new path has nothing to take away. */

@@ -2,7 +2,7 @@ import { OperationalError } from "../../../../base/errors.ts";
 import { groupBy } from "../../../../base/object/group-by.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
-import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { escapeForTerminal, writeLines } from "../../../../cli/format/terminal-text.ts";
 import type { Conversion } from "../../../../model/generated/types.ts";
 import type { Directory } from "../../../../model/labels/schema/volume-types.ts";
 import { wantsPool } from "../../../../model/task/history.ts";
@@ -126,7 +126,7 @@ async function checkFolder(
       await checkPulledFiles(context, project, { name: volume, path, local });
     if (!withFiles.has(name)) continue;
     const tracked = isOnNode ? await trackedWarning(context, local) : "";
-    context.stderr.write(escapeForTerminal(context.stderr, buildWarning(local, project) + tracked));
+    writeLines(context.stderr, [buildWarning(local, project), tracked].filter(Boolean));
   }
 }
 

@@ -71,6 +71,5 @@ export function reportData({ stdout }: CommandContext, data: readonly ProjectDat
   if (present.length === 0) return;
   const lines = present.map((each) => `  ${dataText(each)} on ${each.home.hostname}`);
   const advice = 'Before "docker compose up", run "skein down --to-compose HOST".';
-  const text = ["The data stays for the next deployment:", ...lines, advice].join("\n");
-  writeLines(stdout, [text]);
+  writeLines(stdout, ["The data stays for the next deployment:", ...lines, advice]);
 }
