@@ -1,9 +1,5 @@
-import {
-  TaskState,
-  type OverlayEndpoint,
-  type OverlayService,
-  type Task,
-} from "../../model/generated/types.ts";
+import { groupBy } from "../../base/object/group-by.ts";
+import { TaskState, type OverlayEndpoint, type Task } from "../../model/generated/types.ts";
 import type { NetworkMembers, NodeStatus } from "../node-control.ts";
 import type { Json } from "./networked-container.ts";
 
@@ -20,13 +16,8 @@ export function membersJson(
   if (!isVerbose) return { Peers };
   const byId = new Map(services.map((each) => [each.serviceId, each]));
   // As in Docker, standalone containers are listed under the empty name.
-  const groups = new Map<OverlayService | undefined, OverlayEndpoint[]>();
-  for (const endpoint of endpoints.filter(({ serving }) => serving)) {
-    const service = byId.get(endpoint.serviceId);
-    const group = groups.get(service) ?? [];
-    group.push(endpoint);
-    groups.set(service, group);
-  }
+  const served = endpoints.filter(({ serving }) => serving);
+  const groups = groupBy(served, ({ serviceId }) => byId.get(serviceId));
   const entries = [...groups].map(([service, tasks], index): [string, Json] => [
     service?.name ?? "",
     {

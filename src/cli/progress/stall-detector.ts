@@ -1,3 +1,4 @@
+import { MultiMap } from "../../base/object/multi-map.ts";
 import type { Service } from "../engine-api/service.ts";
 import type { Task } from "../engine-api/task.ts";
 import type { Assessment } from "./assess.ts";
@@ -22,7 +23,7 @@ export interface Observation {
 interface History {
   readonly updateState: string;
   /** IDs of failed tasks by slot. The manager retains only the last few. */
-  readonly failures: Map<string, Set<string>>;
+  readonly failures: MultiMap;
   mostDone: number;
   lastBusyMs: number;
 }
@@ -45,7 +46,7 @@ export class StallDetector {
     const history = this.#historyOf(service, nowMs);
     const newFailures = recordFailures(history, service, tasks);
     const isLooping = (task: Task): boolean =>
-      (history.failures.get(slotOf(service, task))?.size ?? 0) >= CRASH_LOOP_FAILURES;
+      history.failures.get(slotOf(service, task)).size >= CRASH_LOOP_FAILURES;
     const { lost = [] } = assessment;
     const lostIds = new Set(lost.map(({ id }) => id));
     const awaitsNode = lost.some(({ isAwaited }) => isAwaited);
@@ -75,7 +76,12 @@ export class StallDetector {
     const updateState = service.UpdateStatus?.State ?? "";
     const known = this.#histories.get(service.ID);
     if (known?.updateState === updateState) return known;
-    const history: History = { updateState, failures: new Map(), mostDone: 0, lastBusyMs: nowMs };
+    const history: History = {
+      updateState,
+      failures: new MultiMap(),
+      mostDone: 0,
+      lastBusyMs: nowMs,
+    };
     this.#histories.set(service.ID, history);
     this.#lastProgressMs = nowMs;
     return history;
@@ -87,9 +93,8 @@ function recordFailures({ failures }: History, service: Service, tasks: readonly
   const added: Task[] = [];
   for (const task of tasks.filter(hasFailed)) {
     const slot = slotOf(service, task);
-    const ids = failures.get(slot) ?? new Set();
-    if (!ids.has(task.ID)) added.push(task);
-    failures.set(slot, ids.add(task.ID));
+    if (!failures.get(slot).has(task.ID)) added.push(task);
+    failures.add(slot, task.ID);
   }
   return added;
 }

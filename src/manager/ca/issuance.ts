@@ -1,4 +1,5 @@
 import { OperationalError } from "../../base/errors.ts";
+import { MultiMap } from "../../base/object/multi-map.ts";
 import { IssuanceStatus_State, type Certificate, type Node } from "../../model/generated/types.ts";
 import { childController } from "../../system/async/deadline.ts";
 import { Wake } from "../../system/async/wake.ts";
@@ -10,7 +11,7 @@ import type { Change, Store } from "../store/store.ts";
  */
 export class Issuances {
   readonly #store: Store;
-  readonly #waiters = new Map<string, Set<Wake>>();
+  readonly #waiters = new MultiMap<Wake>();
 
   constructor(store: Store) {
     this.#store = store;
@@ -18,7 +19,7 @@ export class Issuances {
 
   onChange(change: Change): void {
     if (change.kind !== "node") return;
-    for (const wake of this.#waiters.get(change.object.id) ?? []) wake.set();
+    for (const wake of this.#waiters.get(change.object.id)) wake.set();
   }
 
   /** Resolves with the node's certificate once its request is no longer pending. */
@@ -28,8 +29,7 @@ export class Issuances {
     leadership: AbortSignal,
   ): Promise<Certificate | undefined> {
     const wake = new Wake();
-    const wakes = this.#waiters.get(nodeId) ?? new Set();
-    this.#waiters.set(nodeId, wakes.add(wake));
+    this.#waiters.add(nodeId, wake);
     const { controller, release } = childController(caller);
     const onEnd = (): void => controller.abort();
     leadership.addEventListener("abort", onEnd, { once: true });
@@ -46,8 +46,7 @@ export class Issuances {
     } finally {
       leadership.removeEventListener("abort", onEnd);
       release();
-      wakes.delete(wake);
-      if (wakes.size === 0) this.#waiters.delete(nodeId);
+      this.#waiters.delete(nodeId, wake);
     }
   }
 }

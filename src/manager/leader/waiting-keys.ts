@@ -1,31 +1,26 @@
+import { MultiMap } from "../../base/object/multi-map.ts";
+
 /** FIFO queues of keys, one for each resource that they wait for. */
 export class WaitingKeys {
-  readonly #keys = new Map<string, Set<string>>();
+  readonly #keys = new MultiMap();
   readonly #resources = new Map<string, readonly string[]>();
 
   /** Moves the key to the back of the queue of each resource. */
   add(key: string, resources: readonly string[]): void {
     this.delete(key);
     this.#resources.set(key, resources);
-    for (const resource of resources) {
-      const keys = this.#keys.get(resource) ?? new Set<string>();
-      this.#keys.set(resource, keys.add(key));
-    }
+    for (const resource of resources) this.#keys.add(resource, key);
   }
 
   delete(key: string): void {
-    for (const resource of this.#resources.get(key) ?? []) {
-      const keys = this.#keys.get(resource);
-      keys?.delete(key);
-      if (keys?.size === 0) this.#keys.delete(resource);
-    }
+    for (const resource of this.#resources.get(key) ?? []) this.#keys.delete(resource, key);
     this.#resources.delete(key);
   }
 
   /** Yields the first `limit` keys waiting for the resource, without removing them. */
   *next(resource: string, limit: number): Iterable<string> {
     let count = 0;
-    for (const key of this.#keys.get(resource) ?? []) {
+    for (const key of this.#keys.get(resource)) {
       if (count++ === limit) return;
       yield key;
     }

@@ -1,3 +1,4 @@
+import { MultiMap } from "../../base/object/multi-map.ts";
 import type { Clock } from "../../system/clock.ts";
 
 /** After this time a task stops even if some nodes have not acknowledged its withdrawal. */
@@ -19,7 +20,7 @@ export class Withdrawals {
   readonly #clock: Clock;
   readonly #onRelease: (taskId: string) => void;
   readonly #deferred = new Map<string, Withdrawal>();
-  readonly #byNode = new Map<string, Set<Withdrawal>>();
+  #byNode = new MultiMap<Withdrawal>();
 
   constructor(clock: Clock, onRelease: (taskId: string) => void) {
     this.#clock = clock;
@@ -37,14 +38,11 @@ export class Withdrawals {
     const cancel = this.#clock.after(WITHDRAWAL_LIMIT_MS, () => this.#release(withdrawal));
     const withdrawal: Withdrawal = { version, taskIds, nodeIds: pendingNodeIds, cancel };
     for (const taskId of taskIds) this.#deferred.set(taskId, withdrawal);
-    for (const nodeId of pendingNodeIds) {
-      const withdrawals = this.#byNode.get(nodeId) ?? new Set<Withdrawal>();
-      this.#byNode.set(nodeId, withdrawals.add(withdrawal));
-    }
+    for (const nodeId of pendingNodeIds) this.#byNode.add(nodeId, withdrawal);
   }
 
   onApplied(nodeId: string, version: number): void {
-    for (const withdrawal of [...(this.#byNode.get(nodeId) ?? [])]) {
+    for (const withdrawal of [...this.#byNode.get(nodeId)]) {
       if (withdrawal.version <= version) this.#acknowledge(withdrawal, nodeId);
     }
   }
@@ -58,24 +56,18 @@ export class Withdrawals {
   close(): void {
     for (const { cancel } of this.#deferred.values()) cancel();
     this.#deferred.clear();
-    this.#byNode.clear();
+    this.#byNode = new MultiMap();
   }
 
   #acknowledge(withdrawal: Withdrawal, nodeId: string): void {
-    this.#forget(withdrawal, nodeId);
+    this.#byNode.delete(nodeId, withdrawal);
     withdrawal.nodeIds.delete(nodeId);
     if (withdrawal.nodeIds.size === 0) this.#release(withdrawal);
   }
 
-  #forget(withdrawal: Withdrawal, nodeId: string): void {
-    const withdrawals = this.#byNode.get(nodeId);
-    withdrawals?.delete(withdrawal);
-    if (withdrawals?.size === 0) this.#byNode.delete(nodeId);
-  }
-
   #release(withdrawal: Withdrawal): void {
     withdrawal.cancel();
-    for (const nodeId of withdrawal.nodeIds) this.#forget(withdrawal, nodeId);
+    for (const nodeId of withdrawal.nodeIds) this.#byNode.delete(nodeId, withdrawal);
     for (const taskId of withdrawal.taskIds) {
       if (this.#deferred.get(taskId) === withdrawal && this.#deferred.delete(taskId)) {
         this.#onRelease(taskId);

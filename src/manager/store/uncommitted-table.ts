@@ -1,3 +1,4 @@
+import { MultiMap } from "../../base/object/multi-map.ts";
 import type { IndexName, TableSchema } from "./schema.ts";
 import { byId, type Identified } from "./sorted-objects.ts";
 import type { TableReader } from "./table.ts";
@@ -15,7 +16,7 @@ export class UncommittedTable<T extends Identified> implements TableReader<T> {
   /** Changed objects by id. Undefined marks a removal. */
   readonly #changed = new Map<string, T | undefined>();
   /** Ids of changed objects by index and key. Each index is built on first use. */
-  #indexed: Map<IndexName, Map<string, Set<string>>> | undefined;
+  #indexed: Map<IndexName, MultiMap> | undefined;
   #size: number;
 
   constructor(base: TableReader<T>, schema: TableSchema<T>) {
@@ -40,7 +41,7 @@ export class UncommittedTable<T extends Identified> implements TableReader<T> {
   list(index: IndexName, key: string): readonly T[] {
     if (this.#changed.size === 0) return this.#base.list(index, key);
     const ids = this.#index(index).get(key);
-    const changed = ids ? [...ids].flatMap((id) => this.#changed.get(id) ?? []) : [];
+    const changed = [...ids].flatMap((id) => this.#changed.get(id) ?? []);
     return this.#merge(this.#base.list(index, key), changed);
   }
 
@@ -62,8 +63,8 @@ export class UncommittedTable<T extends Identified> implements TableReader<T> {
     this.#changed.set(id, after);
     if (this.#indexed === undefined) return;
     for (const [index, ids] of this.#indexed) {
-      for (const key of this.#keysOf(index, before)) ids.get(key)?.delete(id);
-      for (const key of this.#keysOf(index, after)) add(ids, key, id);
+      for (const key of this.#keysOf(index, before)) ids.delete(key, id);
+      for (const key of this.#keysOf(index, after)) ids.add(key, id);
     }
   }
 
@@ -71,12 +72,12 @@ export class UncommittedTable<T extends Identified> implements TableReader<T> {
     return (object && this.#schema[index]?.(object)) ?? [];
   }
 
-  #index(index: IndexName): ReadonlyMap<string, ReadonlySet<string>> {
+  #index(index: IndexName): MultiMap {
     const existing = this.#indexed?.get(index);
     if (existing) return existing;
-    const ids = new Map<string, Set<string>>();
+    const ids = new MultiMap();
     for (const [id, object] of this.#changed) {
-      for (const key of this.#keysOf(index, object)) add(ids, key, id);
+      for (const key of this.#keysOf(index, object)) ids.add(key, id);
     }
     (this.#indexed ??= new Map()).set(index, ids);
     return ids;
@@ -115,10 +116,4 @@ function rankOf(sorted: readonly Identified[], id: string, from: number): number
     else high = middle;
   }
   return low;
-}
-
-function add(indexed: Map<string, Set<string>>, key: string, id: string): void {
-  const ids = indexed.get(key);
-  if (ids) ids.add(id);
-  else indexed.set(key, new Set([id]));
 }

@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { MultiMap } from "../../base/object/multi-map.ts";
 
 /**
  * Limits unauthenticated connections per address, so that one host cannot exhaust the manager's
@@ -7,7 +8,7 @@ import type { Socket } from "node:net";
  */
 export class AnonymousLimit {
   readonly #max: number;
-  readonly #portsByAddress = new Map<string, Set<number>>();
+  readonly #portsByAddress = new MultiMap<number>();
   readonly #maxTotal: number;
   /** Keyed by address and port, oldest first. */
   readonly #closers = new Map<string, () => void>();
@@ -23,9 +24,8 @@ export class AnonymousLimit {
    */
   admit(socket: Socket): boolean {
     const { remoteAddress = "", remotePort = 0 } = socket;
-    const ports = this.#portsByAddress.get(remoteAddress) ?? new Set();
-    if (ports.size >= this.#max) return false;
-    this.#portsByAddress.set(remoteAddress, ports.add(remotePort));
+    if (this.#portsByAddress.get(remoteAddress).size >= this.#max) return false;
+    this.#portsByAddress.add(remoteAddress, remotePort);
     socket.once("close", () => this.#release(remoteAddress, remotePort));
     this.#closers.set(`${remoteAddress}:${remotePort}`, () => {
       this.#release(remoteAddress, remotePort);
@@ -43,7 +43,6 @@ export class AnonymousLimit {
 
   #release(address: string, port: number): void {
     this.#closers.delete(`${address}:${port}`);
-    const ports = this.#portsByAddress.get(address);
-    if (ports?.delete(port) === true && ports.size === 0) this.#portsByAddress.delete(address);
+    this.#portsByAddress.delete(address, port);
   }
 }

@@ -1,4 +1,5 @@
 import { OperationalError, notLeading } from "../../base/errors.ts";
+import { MultiMap } from "../../base/object/multi-map.ts";
 import type { Clock } from "../clock.ts";
 import { childController } from "./deadline.ts";
 import { STREAMS_PER_TURN, forEachInTurns } from "./pacing.ts";
@@ -7,7 +8,7 @@ import { Wake } from "./wake.ts";
 /** A leader cannot dial a worker, so it sends its calls on a stream that the node keeps open. */
 export class NodeCalls<T> {
   readonly #streams = new Map<string, { wake: Wake; controller: AbortController }>();
-  readonly #unsent = new Map<string, Set<T>>();
+  readonly #unsent = new MultiMap<T>();
   readonly #onDisconnect: ((nodeId: string) => void) | undefined;
 
   constructor(onDisconnect?: (nodeId: string) => void) {
@@ -20,14 +21,12 @@ export class NodeCalls<T> {
 
   /** Queues a call until the node listens. The sender limits its calls, and withdraws ended ones. */
   send(nodeId: string, call: T): void {
-    this.#unsent.set(nodeId, (this.#unsent.get(nodeId) ?? new Set<T>()).add(call));
+    this.#unsent.add(nodeId, call);
     this.#streams.get(nodeId)?.wake.set();
   }
 
   withdraw(nodeId: string, call: T): void {
-    const calls = this.#unsent.get(nodeId);
-    calls?.delete(call);
-    if (calls?.size === 0) this.#unsent.delete(nodeId);
+    this.#unsent.delete(nodeId, call);
   }
 
   /** Yields each of the node's calls once. Ends the node's previous stream. */
@@ -41,7 +40,7 @@ export class NodeCalls<T> {
     try {
       for (;;) {
         controller.signal.throwIfAborted();
-        const [call] = this.#unsent.get(nodeId) ?? [];
+        const [call] = this.#unsent.get(nodeId);
         if (call === undefined) await stream.wake.wait(controller.signal);
         else {
           this.withdraw(nodeId, call);

@@ -1,4 +1,5 @@
 import { Counter } from "../../../base/object/counter.ts";
+import { groupBy } from "../../../base/object/group-by.ts";
 import { isJobTask } from "../../../manager/orchestrator/mode.ts";
 import {
   findReplicaToMove,
@@ -68,16 +69,6 @@ export function workloadsOf(facts: ClusterFacts): (node: Node) => Workload {
       .map((service) => ({ service, tasks: byService.get(service.id) ?? [], node, nodes }));
     return { node, tasks, services, attachments: own.filter(({ spec }) => spec.attachment) };
   };
-}
-
-function groupBy(tasks: readonly Task[], keyOf: (task: Task) => string): Map<string, Task[]> {
-  const groups = new Map<string, Task[]>();
-  for (const task of tasks) {
-    const group = groups.get(keyOf(task));
-    if (group) group.push(task);
-    else groups.set(keyOf(task), [task]);
-  }
-  return groups;
 }
 
 export function serviceNameOf({ serviceAnnotations }: Task): string {

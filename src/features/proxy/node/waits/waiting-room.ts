@@ -1,4 +1,5 @@
 import { errorCodeOf, OperationalError } from "../../../../base/errors.ts";
+import { Counter } from "../../../../base/object/counter.ts";
 import { VolumesService } from "../../../../wire/generated/services.ts";
 import type { SiteStates } from "../../../../model/generated/types.ts";
 import { Condition } from "../../../../system/async/condition.ts";
@@ -33,7 +34,7 @@ export class WaitingRoom {
   #leader: { readonly channel: Channel; readonly states: SiteStates } | undefined;
   /** When each site was last away. Entries outlast the requests of that time. */
   readonly #returnedMs = new Map<string, number>();
-  readonly #counts = new Map<string, number>();
+  readonly #counts = new Counter();
   #total = 0;
   #releasedMs = -Infinity;
 
@@ -67,7 +68,7 @@ export class WaitingRoom {
   /** `signal` aborts when the visitor leaves. */
   async answer(question: Question, asked: Asked, signal: AbortSignal): Promise<Answer> {
     const { serviceId } = asked;
-    const count = this.#counts.get(serviceId) ?? 0;
+    const count = this.#counts.get(serviceId);
     // A request that has begun gets twice the room, because its refusal leaves the outcome unknown.
     const factor = question === "confirm" ? 2 : 1;
     if (count >= factor * MAX_WAITING.site || this.#total >= factor * MAX_WAITING.node) {
@@ -162,9 +163,7 @@ export class WaitingRoom {
   }
 
   #count(serviceId: string, change: number): void {
-    const count = (this.#counts.get(serviceId) ?? 0) + change;
-    if (count > 0) this.#counts.set(serviceId, count);
-    else this.#counts.delete(serviceId);
+    this.#counts.add(serviceId, change);
     this.#total += change;
   }
 }
