@@ -130,24 +130,13 @@ export function specOf(request: NetworkCreateRequest): NetworkSpec {
   });
 }
 
-interface ResourceShape {
-  readonly name: string;
+interface ResourceShape extends NetworkCreateRequest {
   readonly id: string;
   readonly created: NonNullable<Meta["createdAt"]>;
-  readonly scope: string;
-  readonly driver: string;
-  readonly enableIpv6: boolean;
   readonly ipam: IpamShape;
-  readonly internal: boolean;
-  readonly attachable: boolean;
-  readonly ingress: boolean;
   readonly configFrom: { readonly network: string };
-  readonly configOnly: boolean;
-  readonly enableIpv4?: boolean | undefined;
   readonly status?: Readonly<Record<string, string>> | undefined;
   readonly containers?: Readonly<Record<string, string>> | undefined;
-  readonly options: Readonly<Record<string, string>>;
-  readonly labels: Readonly<Record<string, string>>;
 }
 
 /** Describes an object that the route adds after encoding. */

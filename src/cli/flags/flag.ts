@@ -35,14 +35,7 @@ export interface Flag<T> {
   accept(text: string, before: T | undefined): Result<T, string>;
 }
 
-export interface FlagOptions {
-  readonly short?: string;
-  readonly takes?: string;
-  readonly heading?: string;
-  readonly since?: string;
-  readonly jsonFormat?: string;
-  readonly limitsWait?: boolean;
-}
+export type FlagOptions = Omit<Flag<unknown>, "name" | "describe" | "choices" | "accept">;
 
 /** Defines a boolean flag: `--force`, `--force=false`. */
 export function switchFlag(

@@ -15,21 +15,16 @@ import type { Context } from "../../system/context.ts";
 import type { Store } from "../store/store.ts";
 import { NodeStates, type NodeEvent, type Phase } from "./core/node-states.ts";
 import type { DispatcherOptions } from "./core/options.ts";
-import type { ClusterFacts } from "./core/timeouts.ts";
+import type { ClusterFacts, RaftFacts } from "./core/timeouts.ts";
 import { Liveness } from "./liveness.ts";
 import { orphanTasks, writeState } from "./node-writes.ts";
 
-export interface FailureDetectorDeps extends Pick<Context, "clock" | "log"> {
+export interface FailureDetectorDeps extends Pick<Context, "clock" | "log">, RaftFacts {
   readonly store: Store;
   /** This manager's node id, recorded in `appliedBy`. */
   readonly nodeId: string;
   readonly stallMs: () => number;
   readonly managers: () => readonly WeightedPeer[];
-  readonly isLost: (nodeId: string) => boolean;
-  readonly lastContactMs: ClusterFacts["lastContactMs"];
-  readonly wasInterrupted: ClusterFacts["wasInterrupted"];
-  readonly leaderlessMs: () => number;
-  readonly tookOver: () => boolean;
   readonly options: DispatcherOptions;
   /** The current heartbeat period. */
   readonly periodMs: () => number;

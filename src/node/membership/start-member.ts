@@ -50,7 +50,7 @@ export interface DaemonDeps extends Context {
   readonly onDiskFailure?: (error: Error) => void;
   /** Runs in a leave, once the tasks are gone. */
   readonly releaseVolumes?: (signal: AbortSignal) => Promise<void>;
-  /** See `MemberDeps`. */
+  /** See `AgentDeps`. */
   readonly onEarlierTasksRejected?: (() => void) | undefined;
   /** Reason why this machine does not support overlay networks. */
   readonly networkLack?: string | undefined;

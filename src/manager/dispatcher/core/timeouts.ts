@@ -8,14 +8,10 @@ import {
 } from "../../../model/node/reconnect.ts";
 import type { DispatcherOptions } from "./options.ts";
 
-/** What the failure detector reads about the cluster. Times are monotonic. */
-export interface ClusterFacts {
-  readonly options: DispatcherOptions;
-  readonly periodMs: () => number;
-  readonly nodeCount: () => number;
+/** What Raft knows about the other managers and the last election. Times are monotonic. */
+export interface RaftFacts {
   /** True if the node is another manager and Raft cannot reach it. */
   readonly isLost: (nodeId: string) => boolean;
-  readonly lostManagerCount: () => number;
   /** Time of the last Raft message from the node's manager, if any. */
   readonly lastContactMs: (nodeId: string) => number | undefined;
   /** True if Raft's contact with the manager has had a gap since `sinceMs`. */
@@ -24,6 +20,14 @@ export interface ClusterFacts {
   readonly leaderlessMs: () => number;
   /** True if the previous leader handed over, as it does when its daemon is stopped. */
   readonly tookOver: () => boolean;
+}
+
+/** What the failure detector reads about the cluster. */
+export interface ClusterFacts extends RaftFacts {
+  readonly options: DispatcherOptions;
+  readonly periodMs: () => number;
+  readonly nodeCount: () => number;
+  readonly lostManagerCount: () => number;
 }
 
 /** From this many nodes on, reconnecting agents may have to queue for the leader. */
