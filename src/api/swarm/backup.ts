@@ -30,7 +30,7 @@ const HEADERS = {
   [PASSPHRASE_HEADER]: stringParameter("The backup's passphrase, in base64. Required."),
 };
 
-const RESTORE_QUERY = {
+export const RESTORE_QUERY = {
   listenAddr: stringParameter("Address to listen on for other nodes."),
   advertiseAddr: stringParameter("Address advertised to other nodes."),
   dataPathAddr: stringParameter("Address or interface for overlay traffic."),

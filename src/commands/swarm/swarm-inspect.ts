@@ -1,10 +1,10 @@
 import type { Integer } from "../../base/integer.ts";
 import { formatDuration } from "../../base/notation/duration.ts";
+import { INSPECT_FLAGS } from "../../cli/objects/inspection.ts";
 import { settingsOf } from "../../model/labels/table.ts";
 import { settingText } from "../../cli/format/objects/setting-text.ts";
 import { defineCommand, orRefuse, refuse } from "../../cli/command.ts";
 import type { Cluster, Swarm } from "../../cli/engine-api/swarm.ts";
-import { switchFlag, textFlag } from "../../cli/flags/flag.ts";
 import { renderInspection } from "../../cli/format/inspect.ts";
 
 export const inspect = defineCommand({
@@ -24,10 +24,7 @@ export const inspect = defineCommand({
     "skein info           show this node's swarm status",
   ],
   arity: { least: 0, most: 0 },
-  flags: {
-    format: textFlag("format", "Print with a Go template, json or yaml", { short: "f" }),
-    pretty: switchFlag("pretty", "Print in a human-readable format"),
-  },
+  flags: INSPECT_FLAGS,
   run: async ({ client, stdout }, { format, pretty = false }) => {
     if (pretty && format !== undefined) {
       refuse(

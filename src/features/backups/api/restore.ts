@@ -6,17 +6,8 @@ import type { RestoreLine } from "../../../api/json/backup-json.ts";
 import { restoreProgress, restoreSource, restoreVolumes } from "../../../api/json/restore-json.ts";
 import type { NodeControl } from "../../../api/node-control.ts";
 import { findNode } from "../../../api/objects/lookup.ts";
-import { restoreOptions } from "../../../api/swarm/backup.ts";
-import { sends, stringParameter, booleanParameter } from "../../../api/description/operation.ts";
-
-const RESTORE_QUERY = {
-  listenAddr: stringParameter("Address to listen on for other nodes."),
-  advertiseAddr: stringParameter("Address advertised to other nodes."),
-  dataPathAddr: stringParameter("Address or interface for overlay traffic."),
-  availability: stringParameter("Availability of this node: active, pause or drain."),
-  adopt: booleanParameter("Replace the original swarm and take over its workers."),
-  dryRun: booleanParameter("Return the report without changing anything."),
-};
+import { RESTORE_QUERY, restoreOptions } from "../../../api/swarm/backup.ts";
+import { sends } from "../../../api/description/operation.ts";
 
 /** Routes of `skein volume restore` and `skein restore --from`. They have no deadline. */
 export function restoreRoutes(node: NodeControl): readonly ApiRoute[] {

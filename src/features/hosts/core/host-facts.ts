@@ -1,3 +1,4 @@
+import { tryParseJson } from "../../../base/json.ts";
 import type { SwarmInfo } from "../../../cli/engine-api/swarm.ts";
 import { isAnonymousVolume } from "../../../model/task/named-volumes.ts";
 import { FIREWALLS, type Firewall } from "./firewall.ts";
@@ -148,11 +149,7 @@ export function parseFacts(output: string): HostFacts {
 }
 
 function parseSwarm(text: string): SwarmInfo | undefined {
-  try {
-    return (JSON.parse(text) as SwarmInfo | null) ?? undefined;
-  } catch {
-    return undefined;
-  }
+  return (tryParseJson(text) as SwarmInfo | null | undefined) ?? undefined;
 }
 
 /** Returns the node IDs that the host's skeind and engine report. */

@@ -1,6 +1,7 @@
 // ACME's transport: the directory, nonces, signed requests and errors. Source: RFC 8555, 6 and 7.1.
 
 import { OperationalError, messageOf } from "../../../../base/errors.ts";
+import { objectIn } from "../../../../base/json.ts";
 import { retryAfterMs } from "../../../../base/notation/retry-after.ts";
 import { isRecord } from "../../../../base/object/is-record.ts";
 import type { AcmeSettings } from "../../../../model/proxy/settings.ts";
@@ -158,9 +159,5 @@ export function objectsOf(value: unknown): readonly Json[] {
 }
 
 function parseObject(text: string): Json {
-  try {
-    return objectOf(JSON.parse(text));
-  } catch {
-    return {}; // A certificate, or the error page of a gateway.
-  }
+  return objectIn(text) ?? {}; // A certificate, or the error page of a gateway, has no fields.
 }
