@@ -1,6 +1,13 @@
 const STEP = 8;
-const TABLES = makeTables();
-const [T0, T1, T2, T3, T4, T5, T6, T7] = TABLES;
+/** Table k holds the CRC of each byte value followed by k zero bytes. */
+const T0 = crcTable(0x82f6_3b78);
+const T1 = nextTable(T0);
+const T2 = nextTable(T1);
+const T3 = nextTable(T2);
+const T4 = nextTable(T3);
+const T5 = nextTable(T4);
+const T6 = nextTable(T5);
+const T7 = nextTable(T6);
 
 /** Computes the checksum with slicing-by-8. Source: CRC-32C (Castagnoli), RFC 3720 appendix B.4. */
 export function crc32c(bytes: Uint8Array, from = 0, to = bytes.length): number {
@@ -36,32 +43,17 @@ function entryOf(table: Int32Array, at: number): number {
   return table[at] ?? 0;
 }
 
-type Tables = readonly [
-  Int32Array,
-  Int32Array,
-  Int32Array,
-  Int32Array,
-  Int32Array,
-  Int32Array,
-  Int32Array,
-  Int32Array,
-];
-
-/** Table k holds the CRC of each byte value followed by k zero bytes. */
-function makeTables(): Tables {
-  const first = new Int32Array(256);
+/** Returns the CRC of each byte value. `polynomial` is bit-reversed. */
+export function crcTable(polynomial: number): Int32Array {
+  const table = new Int32Array(256);
   for (let byte = 0; byte < 256; byte++) {
     let crc = byte;
-    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0x82f6_3b78 : crc >>> 1;
-    first[byte] = crc;
+    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ polynomial : crc >>> 1;
+    table[byte] = crc;
   }
-  const nextTable = (table: Int32Array): Int32Array =>
-    table.map((crc) => (crc >>> 8) ^ entryOf(first, crc & 0xff));
-  const second = nextTable(first);
-  const third = nextTable(second);
-  const fourth = nextTable(third);
-  const fifth = nextTable(fourth);
-  const sixth = nextTable(fifth);
-  const seventh = nextTable(sixth);
-  return [first, second, third, fourth, fifth, sixth, seventh, nextTable(seventh)];
+  return table;
+}
+
+function nextTable(table: Int32Array): Int32Array {
+  return table.map((crc) => (crc >>> 8) ^ entryOf(T0, crc & 0xff));
 }
