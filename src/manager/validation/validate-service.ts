@@ -22,8 +22,7 @@ import { isJobSpec, modeOf } from "../../model/task/service-mode.ts";
 import { MAX_CONSTRAINTS, MAX_PREFERENCES } from "../../model/task/task-limits.ts";
 import type { ReadTx } from "../store/store.ts";
 import { labelsOf, nameOf } from "../store/filters.ts";
-import { invalid } from "./refuse.ts";
-import { refuseUnsupported } from "./unsupported.ts";
+import { invalid, unimplemented } from "./refuse.ts";
 import {
   validateCount,
   validateName,
@@ -256,4 +255,9 @@ function validateSwap(resources: TaskSpec["resources"]): void {
     invalid(
       "memory swap provided, but no memory-limit was set: set Limits.MemoryBytes or leave out SwapBytes",
     );
+}
+
+export function refuseUnsupported({ task }: ServiceSpec): void {
+  if (task.attachment !== undefined || task.generic !== undefined)
+    unimplemented("RuntimeSpec: unimplemented runtime in service spec");
 }
