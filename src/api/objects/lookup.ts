@@ -21,6 +21,8 @@ interface Finder<T> {
   readonly describe?: (object: T) => string;
 }
 
+type Match = { readonly names: string[] } | { readonly idPrefixes: string[] };
+
 const MAX_LISTED_MATCHES = 5;
 
 /**
@@ -65,9 +67,7 @@ export function findService(
         ({ service }) => service,
       ),
     );
-  const list = (
-    filters: Parameters<typeof makeListServicesRequest_Filters>[0],
-  ): Promise<readonly Service[]> =>
+  const list = (filters: Match): Promise<readonly Service[]> =>
     control(ListServices, { filters: makeListServicesRequest_Filters(filters) }, signal).then(
       ({ services }) => services,
     );
@@ -91,9 +91,7 @@ export function findService(
 
 export function findNode(control: ControlCall, input: string, signal: AbortSignal): Promise<Node> {
   const { GetNode, ListNodes } = ControlService;
-  const list = (
-    filters: Parameters<typeof makeListNodesRequest_Filters>[0],
-  ): Promise<readonly Node[]> =>
+  const list = (filters: Match): Promise<readonly Node[]> =>
     control(ListNodes, { filters: makeListNodesRequest_Filters(filters) }, signal).then(
       ({ nodes }) => nodes,
     );
@@ -112,9 +110,7 @@ export function findNode(control: ControlCall, input: string, signal: AbortSigna
 
 export function findTask(control: ControlCall, input: string, signal: AbortSignal): Promise<Task> {
   const { GetTask, ListTasks } = ControlService;
-  const list = (
-    filters: Parameters<typeof makeListTasksRequest_Filters>[0],
-  ): Promise<readonly Task[]> =>
+  const list = (filters: Match): Promise<readonly Task[]> =>
     control(ListTasks, { filters: makeListTasksRequest_Filters(filters) }, signal).then(
       ({ tasks }) => tasks,
     );

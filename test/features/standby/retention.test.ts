@@ -1,6 +1,6 @@
 import test from "ava";
 import { historySpace, needsThinning } from "../../../src/features/standby/core/budget.ts";
-import { MAX_POINTS, pointAt, pointId } from "../../../src/features/standby/core/points.ts";
+import { MAX_POINTS, pointId } from "../../../src/features/standby/core/points.ts";
 import {
   expiredPoints,
   leastNeededPoint,
@@ -37,7 +37,8 @@ test("retention: keeps each minute for an hour, each hour for a day, and each da
   for (let ageMs = 0; ageMs <= 7 * DAY; ageMs += 7 * MINUTE) {
     const periodMs = ageMs < HOUR ? 0 : ageMs < 23 * HOUR ? HOUR : DAY;
     t.true(
-      nowMs - ageMs - pointAt(points, nowMs - ageMs)!.takenMs < periodMs + 2 * MINUTE,
+      nowMs - ageMs - points.findLast(({ takenMs }) => takenMs <= nowMs - ageMs)!.takenMs <
+        periodMs + 2 * MINUTE,
       `${ageMs}`,
     );
   }

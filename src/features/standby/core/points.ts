@@ -20,8 +20,3 @@ export function isPointId(text: string): boolean {
 export function sortedPoints(points: readonly Point[]): readonly Point[] {
   return points.toSorted((left, right) => left.takenMs - right.takenMs);
 }
-
-/** Returns the latest point that has no write from after `atMs`. */
-export function pointAt(points: readonly Point[], atMs: number): Point | undefined {
-  return points.findLast(({ takenMs }) => takenMs <= atMs);
-}
