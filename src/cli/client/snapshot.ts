@@ -1,23 +1,34 @@
-import type { EngineClient, Query } from "./client.ts";
+import type { EngineClient } from "./client.ts";
 
 /**
- * Returns a view of `client` that sends each GET once, and repeats its answer. The readers in `reads`
- * run on it in parallel. One that fails does so again for whoever needs it. Never poll a snapshot.
+ * Returns a view of `client` that sends each GET once, and repeats its answer until the view writes that
+ * kind of object. The readers in `reads` run on it in parallel. One that fails does so again for whoever
+ * needs it. Never poll a snapshot.
  */
 export async function takeSnapshot(
   client: EngineClient,
   reads: (snapshot: EngineClient) => readonly unknown[],
 ): Promise<EngineClient> {
-  const answers = new Map<string, Promise<unknown>>();
-  const get = (path: string, query: Query = {}): Promise<unknown> => {
-    const key = JSON.stringify([path, query]);
-    const answer = answers.get(key) ?? client.get(path, query);
-    answers.set(key, answer);
-    return answer;
+  const kinds = new Map<string | undefined, Map<string, Promise<unknown>>>();
+  const kindOf = (path: string): string | undefined => path.split("/")[1];
+  const own: Readonly<Record<string | symbol, unknown>> = {
+    get(...[path, query = {}, ...rest]: Parameters<EngineClient["get"]>) {
+      const answers = kinds.get(kindOf(path)) ?? new Map<string, Promise<unknown>>();
+      const key = JSON.stringify([path, query]);
+      kinds.set(
+        kindOf(path),
+        answers.set(key, answers.get(key) ?? client.get(path, query, ...rest)),
+      );
+      return answers.get(key);
+    },
+    post: (...call: Parameters<EngineClient["post"]>) =>
+      client.post(...call).finally(() => kinds.delete(kindOf(call[0]))),
+    delete: (...call: Parameters<EngineClient["delete"]>) =>
+      client.delete(...call).finally(() => kinds.delete(kindOf(call[0]))),
   };
   const snapshot = new Proxy(client, {
     get(target, key) {
-      const value: unknown = key === "get" ? get : Reflect.get(target, key);
+      const value: unknown = Object.hasOwn(own, key) ? own[key] : Reflect.get(target, key);
       return typeof value === "function" ? (value.bind(target) as unknown) : value;
     },
   });

@@ -31,8 +31,17 @@ test("snapshot: repeats its answers, while its client and other queries get new 
   t.is(await client.get("/nodes"), 2);
   t.is(await snapshot.get("/nodes"), 1);
   t.is(await snapshot.get("/nodes", { all: true }), 3);
-  t.is(await snapshot.post<number>("/nodes", {}), 4);
-  t.is(await snapshot.post<number>("/nodes", {}), 5);
+});
+
+test("snapshot: a write renews the answers about its kind of object, and no others", async (t) => {
+  const snapshot = await takeSnapshot(await connect(t), (each) => [each.get("/nodes")]);
+  t.is(await snapshot.get("/secrets"), 2);
+
+  await snapshot.post("/secrets/id/update", {});
+  t.is(await snapshot.get("/secrets"), 4);
+  await snapshot.delete("/secrets/id");
+  t.is(await snapshot.get("/secrets"), 6);
+  t.is(await snapshot.get("/nodes"), 1);
 });
 
 test("snapshot: a failed read fails only those who need it", async (t) => {
