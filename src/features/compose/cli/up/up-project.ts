@@ -81,7 +81,7 @@ export async function withUpPlan<T>(
         if (!held.record) context.stderr.write(NO_RECORD);
         const resolved = await resolveProject(locked, held, written, options);
         const plan = await decideUp(locked, held, resolved, options);
-        return act(locked, held, await askUp(locked, plan));
+        return act(locked, held, await askUp(locked, held, plan));
       },
     );
   } catch (error) {

@@ -1,5 +1,7 @@
+import { mounting } from "../../../../support/volumes.ts";
 import { NodeSpec_Availability } from "../../../../../src/model/generated/types.ts";
 import { IMAGES, TERMINAL, service, type RecordedScene, type Stories } from "./recorded-scene.ts";
+import { ControlService } from "../../../../../src/wire/generated/services.ts";
 
 const VOLUMES = { volumes: { db: {} } };
 const START_FIRST = { deploy: { update_config: { order: "start-first" } } };
@@ -141,6 +143,37 @@ export const DATA_STORIES: Stories = {
     await scene.record("its project is down", "up -p store");
     await scene.record("its project is down", "up -p store", TERMINAL);
     await scene.record("its project is down", "up -p store", { agrees: ["write the data"] });
+  },
+
+  async "while-a-question-waits"(scene) {
+    const route = { "x-skein": { route: "shop.test:80" } };
+    const volumes = { volumes: { db: { name: "rows" } } };
+    scene.write({ db: database(route) }, volumes);
+    await scene.record("Compose starts", "up", {
+      ...TERMINAL,
+      meanwhile: async () => addComposeContainer(scene, true),
+    });
+    scene.engine["GET /containers/json"] = { json: [] };
+    const labels = { "com.docker.stack.namespace": "other", "app.skein-compose.service": "db" };
+    const other = mounting("other_db", ["rows"], { labels });
+    const container = { ...other.task.container!, image: IMAGES.one };
+    const spec = { ...other, task: { ...other.task, container } };
+    const { operator, sim } = scene.cluster;
+    await scene.record("another project takes the volume", "up", {
+      ...TERMINAL,
+      meanwhile: () => sim.finish(operator.call(ControlService.CreateService, { spec })),
+    });
+  },
+
+  async "secret-without-digest"(scene) {
+    scene.writeFile("shop/pw", "one");
+    scene.write({ web: service({ secrets: ["pw"] }) }, { secrets: { pw: { file: "./pw" } } });
+    await scene.prepare("secret create --label com.docker.stack.namespace=shop shop_pw pw");
+    await scene.record("the same data", "up");
+    await scene.prepare("down");
+    await scene.prepare("secret create --label com.docker.stack.namespace=shop shop_pw pw");
+    scene.writeFile("shop/pw", "two");
+    await scene.record("other data", "up");
   },
 
   async "unnamed-volume"(scene) {

@@ -31,6 +31,8 @@ const LIMIT_MS = 120_000;
 export interface RunOptions {
   /** Runs the command on a terminal. A question that contains one of these gets "y", and any other "n". */
   readonly agrees?: readonly string[];
+  /** Happens while a question waits. */
+  readonly meanwhile?: () => Promise<unknown>;
   readonly isDeployer?: boolean;
   /** The project's folder is on m1. Otherwise it is on another machine. */
   readonly isOnNode?: boolean;
@@ -158,7 +160,8 @@ export class RecordedScene implements AsyncDisposable {
     return { code, rounds };
   }
 
-  #environment(socket: string, { project = "shop", agrees, env }: RunOptions): CliEnvironment {
+  #environment(socket: string, options: RunOptions): CliEnvironment {
+    const { project = "shop", agrees, env, meanwhile } = options;
     const folder = join(this.#root, project);
     const read = (path: string): Promise<Buffer> => readFile(resolve(folder, path));
     const output = (stream: "out" | "err"): TextOutput => ({
@@ -170,6 +173,7 @@ export class RecordedScene implements AsyncDisposable {
     const ask = async (prompt: string): Promise<string> => {
       const answer = agrees!.some((each) => prompt.includes(each)) ? "y" : "n";
       this.transcript.addQuestion(`${prompt}${answer}`);
+      await meanwhile?.();
       return answer;
     };
     // This PATH has only tar, so no command reaches the machine's own engine.
