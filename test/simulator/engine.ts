@@ -316,7 +316,11 @@ export class SimEngineHost {
     const container = this.#containers.get(taskId);
     if (container?.phase !== "running") return undefined;
     const { server } = this.fateOf(container.task);
-    if (server?.port !== port || this.#sim.nowMs < container.beganMs + server.afterMs)
+    if (
+      !server ||
+      ![server.port, 0].includes(port) ||
+      this.#sim.nowMs < container.beganMs + server.afterMs
+    )
       return undefined;
     return container.trouble === "silent" ? 0 : server.status;
   }

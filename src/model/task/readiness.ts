@@ -15,6 +15,7 @@ import { isProbed, probedPage } from "../proxy/probes.ts";
 import { redirectOf, routeName, routesOf } from "../proxy/routes.ts";
 import { encodeReason, reasonIn } from "../status/reasons.ts";
 import { isOfProject } from "./project-habits.ts";
+import { type Page, pageOfLetter, PAGES } from "../proxy/page.ts";
 
 /** Each includes the ones before it. `works` is a status below 500. */
 export const ANSWERS = { none: 0, listens: 1, responds: 2, works: 3 } as const;
@@ -46,6 +47,10 @@ export interface Readiness {
   readonly isTrial?: true | undefined;
   /** Set while the task runs without the answers that it needs, because the update limit has passed. */
   readonly isLate?: true | undefined;
+  /** Set if an earlier task of its spec and slot may have written to the volumes. */
+  readonly followsWrites?: true | undefined;
+  /** Set while a release's trial follows the task's pages. Each new round asks for a new report. */
+  readonly watchRound?: number | undefined;
   /** The version of the spec whose update asks for new answers, and when it did. */
   readonly round?: number;
   readonly askedMs?: number;
@@ -57,7 +62,12 @@ export interface ProbeReport {
   readonly answers: Readonly<Record<number, number>>;
   /** True if a trial has ended without a write to its volumes. */
   readonly wroteNothing?: boolean;
+  /** The present pages of `watchedProbes`, in their order. */
+  readonly watch?: { readonly round: number; readonly pages: readonly Page[] } | undefined;
 }
+
+/** For a service whose ports the files do not name. */
+export const ANY_PORT: TaskProbe = { name: "*", port: 0, needs: ANSWERS.listens };
 
 const NO_READINESS: Readiness = { probes: [] };
 
@@ -79,6 +89,12 @@ export function probesOf(spec: ServiceSpec): readonly TaskProbe[] {
     .filter(({ port }, index, all) => all.findIndex((each) => each.port === port) === index)
     .slice(0, MAX_PROBES)
     .map((probe) => ({ ...probe, needs: ANSWERS.none }));
+}
+
+/** Returns what a trial follows: the pages of the routes, or else whether the container listens. */
+export function watchedProbes(probes: readonly TaskProbe[]): readonly TaskProbe[] {
+  const routed = probes.filter(({ request }) => request);
+  return routed.length > 0 ? routed : [ANY_PORT];
 }
 
 export function hasReadiness(spec: ServiceSpec): boolean {
@@ -114,7 +130,9 @@ const parsedReadiness = memoize(
 
 /** Returns undefined if the task needs no label. */
 export function readinessText(readiness: Readiness): string | undefined {
-  return readiness.probes.length > 0 || readiness.isTrial ? JSON.stringify(readiness) : undefined;
+  const { probes, isTrial, followsWrites, watchRound } = readiness;
+  const isNeeded = probes.length > 0 || (isTrial ?? followsWrites ?? watchRound);
+  return isNeeded ? JSON.stringify(readiness) : undefined;
 }
 
 export function isTrial(task: Task): boolean {
@@ -138,18 +156,27 @@ export function hasNeverListened(task: Task): boolean {
 }
 
 export function probeReportOf({ unknownFields }: TaskStatus): ProbeReport {
-  const [kind, round, list = "", writes] = reasonIn(unknownFields, "")?.split(":") ?? [];
+  const [kind, round, list = "", writes, watchRound, letters = ""] =
+    reasonIn(unknownFields, "")?.split(":") ?? [];
   if (kind !== "probes") return { round: 0, answers: {} };
   const pairs = [...list.matchAll(/(\d+)=(\d)/g)].map(
     ([, port, answer]) => [Number(port), Number(answer)] as const,
   );
-  return { round: Number(round), answers: Object.fromEntries(pairs), wroteNothing: writes === "0" };
+  const report = {
+    round: Number(round),
+    answers: Object.fromEntries(pairs),
+    wroteNothing: writes === "0",
+  };
+  const pages = Array.from(letters, pageOfLetter);
+  return watchRound ? { ...report, watch: { round: Number(watchRound), pages } } : report;
 }
 
 /** Keeps the status's time, which counts as that of the task's start. */
 export function withProbeReport(status: TaskStatus, report: ProbeReport): TaskStatus {
   const list = Object.entries(report.answers).map((pair) => pair.join("="));
-  const reason = `probes:${report.round}:${list.join()}:${report.wroteNothing ? "0" : ""}` as const;
+  const { round, wroteNothing, watch } = report;
+  const watched = watch ? `:${watch.round}:${watch.pages.map((page) => PAGES[page]).join("")}` : "";
+  const reason = `probes:${round}:${list.join()}:${wroteNothing ? "0" : ""}${watched}` as const;
   return { ...status, unknownFields: encodeReason(reason, "") };
 }
 

@@ -65,7 +65,11 @@ export class RunningTasks {
     ];
     if (isKept) operations.push((inner) => this.#stopWhenDue(watch, inner));
     const probes = isKept ? this.#deps.runners.get(task.id)?.probes : undefined;
-    if (probes) operations.push((inner) => probes.follow(inner));
+    if (probes)
+      operations.push(
+        (inner) => probes.follow(inner),
+        (inner) => probes.watch(inner),
+      );
     this.#watches.set(task.id, watch);
     try {
       await runConcurrently(signal, operations, { untilFirst: true });

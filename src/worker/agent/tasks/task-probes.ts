@@ -13,6 +13,7 @@ import {
   probeReportOf,
   readinessOf,
   withProbeReport,
+  watchedProbes,
 } from "../../../model/task/readiness.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
 import { childController, withDeadline } from "../../../system/async/deadline.ts";
@@ -22,6 +23,7 @@ import type { Context } from "../../../system/context.ts";
 import { type Engine, type Exit, type ProbeAnswer, exitOf } from "../../engine/engine.ts";
 import type { Observation } from "../../task/task-status.ts";
 import { observeCached } from "./observe.ts";
+import { type Page, pageOf } from "../../../model/proxy/page.ts";
 
 interface Deps extends Pick<Context, "clock"> {
   readonly engine: Engine;
@@ -43,6 +45,8 @@ const QUIET_MS = 2000;
 const LAST_RETRY_MS = 256_000;
 /** An update is paused until such a task answers, however long its migration takes. */
 const LATE_RETRY_MS = 15_000;
+/** Between the requests of a trial. */
+const WATCH_MS = 1000;
 /** The report of a crash waits for the search for changed files. */
 const SEARCH_MS = 15_000;
 
@@ -51,6 +55,7 @@ export class TaskProbes {
   readonly #deps: Deps;
   readonly #runner: Runner;
   readonly #changed = new Wake();
+  readonly #watchChanged = new Wake();
   /** Wall time before the container's first start. Unknown after a restart of the daemon. */
   #startMs: number | undefined;
   #isUnstarted = false;
@@ -72,6 +77,8 @@ export class TaskProbes {
   onAssigned(before: Task | undefined, task: Task): void {
     if (!before) this.#isUnstarted = task.status.state <= TaskState.ASSIGNED;
     else if (!deepEqual(questionOf(before), questionOf(task))) this.#changed.set();
+    if (before && readinessOf(before).watchRound !== readinessOf(task).watchRound)
+      this.#watchChanged.set();
   }
 
   beforeStart(): void {
@@ -93,6 +100,7 @@ export class TaskProbes {
         await this.#awaitAnswers(inner);
         isReady = true;
       },
+      (inner: AbortSignal) => this.watch(inner),
     ];
     await runConcurrently(signal, operations, { untilFirst: true }).catch((error: unknown) => {
       if (!exit && !isReady) throw error; // Otherwise one operation has interrupted the other.
@@ -124,6 +132,23 @@ export class TaskProbes {
     }
   }
 
+  /** Reports the present pages while the leader watches the task, until `signal` aborts. */
+  async watch(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#deps;
+    while (!signal.aborted) {
+      const { probes, watchRound: round } = readinessOf(this.#task);
+      const ask = async (probe: TaskProbe): Promise<Page> => {
+        const { answer, status } = await this.#ask(probe, PAGE_MS, signal);
+        return !probe.request && answer >= ANSWERS.listens ? "answer" : pageOf(status);
+      };
+      if (round) {
+        const pages = await Promise.all(watchedProbes(probes).map(ask));
+        this.#report({ watch: { round, pages } });
+      } else if (probeReportOf(this.#task.status).watch) this.#report({ watch: undefined });
+      await this.#watchChanged.wait(signal, round ? { clock, ms: WATCH_MS } : undefined);
+    }
+  }
+
   /** Reports whether a trial has written to its volumes. Call it before reporting the task's end. */
   async afterEnd(signal: AbortSignal): Promise<void> {
     const { engine, clock } = this.#deps;
@@ -134,10 +159,11 @@ export class TaskProbes {
       (await withDeadline(clock, SEARCH_MS, signal, async (inner) =>
         engine.hasWritten?.(task, sinceMs, inner),
       ).catch(() => true));
-    this.#report({ ...probeReportOf(task.status), wroteNothing: hasWritten === false });
+    this.#report({ wroteNothing: hasWritten === false });
   }
 
-  #report(report: ProbeReport): void {
+  #report(change: Partial<ProbeReport>): void {
+    const report = { ...probeReportOf(this.#task.status), ...change };
     const status = withProbeReport(this.#task.status, report);
     if (!deepEqual(status, this.#task.status)) this.#runner.setStatus(status);
   }
@@ -200,11 +226,12 @@ export class TaskProbes {
 }
 
 function questionOf(task: Task): Readiness {
-  return { ...readinessOf(task), isTrial: undefined };
+  return { ...readinessOf(task), isTrial: undefined, watchRound: undefined };
 }
 
 function waitText({ port, request }: TaskProbe, { answer, status }: ProbeAnswer): string {
-  if (!request || answer === ANSWERS.none) return `waiting for it to listen on port ${port}`;
+  if (!request || answer === ANSWERS.none)
+    return `waiting for it to listen${port ? ` on port ${port}` : ""}`;
   const page = `${request.host}${request.path}`;
   return status === undefined
     ? `waiting for an answer to ${page} on port ${port}`

@@ -18,6 +18,7 @@ export interface ServerSockets {
   readonly isListening: boolean;
 }
 
+/** The port 0 stands for all. */
 export async function readSockets(pid: number, ports: readonly number[]): Promise<ServerSockets> {
   const read = (name: string): Promise<string> =>
     text(createReadStream(`/proc/${pid}/net/${name}`, { end: MAX_BYTES })).catch(() => "");
@@ -29,7 +30,7 @@ export async function readSockets(pid: number, ports: readonly number[]): Promis
       state,
       queued: Number.parseInt(queued, 16),
     }))
-    .filter(({ port }) => ports.includes(port));
+    .filter(({ port }) => ports.includes(port) || ports.includes(0));
   const { established, closeWait, listen } = STATES;
   return {
     connections: rows.filter(({ state }) => state === established || state === closeWait),
