@@ -53,6 +53,8 @@ interface RunOptions {
   readonly project?: string;
   /** Runs the command on a terminal, with this answer to every question. */
   readonly answer?: string;
+  /** Makes stdout a terminal too. */
+  readonly isTerminal?: boolean;
   /** Runs before each request to the leader. */
   readonly onCall?: (path: string) => Promise<void>;
   readonly onRead?: (path: string) => void;
@@ -107,7 +109,13 @@ export class SharedCluster implements AsyncDisposable {
   async run(
     role: "admin" | "deployer",
     line: string,
-    { project = "shop", onCall = () => Promise.resolve(), onRead, answer }: RunOptions = {},
+    {
+      project = "shop",
+      onCall = () => Promise.resolve(),
+      onRead,
+      answer,
+      isTerminal = false,
+    }: RunOptions = {},
   ): Promise<Result> {
     const options = role === "deployer" ? ",role=deployer,stack=shop" : "";
     await using api = await ApiScene.open(
@@ -125,7 +133,7 @@ export class SharedCluster implements AsyncDisposable {
     });
     const folder = join(this.#root, project);
     mkdirSync(folder, { recursive: true });
-    const cli = inProcessCli({ host: `unix://${api.socket}`, folder });
+    const cli = inProcessCli({ host: `unix://${api.socket}`, folder, isTerminal });
     const read = (path: string): Promise<Buffer> => {
       onRead?.(path);
       return readFile(resolve(folder, path));

@@ -113,6 +113,7 @@ const FLAGS = {
   scale: listFlag("scale", "Override a replica count: SERVICE=REPLICAS", parseReplicas),
   ...ROLLOUT_FLAGS,
   takeLock: TAKE_LOCK_FLAG,
+  wait: switchFlag("wait", "Keep watching the release after its new version serves"),
   yes: switchFlag(
     "yes",
     "Do not ask before data is copied, a path starts without its data or changes, a job runs without its schedule, or a volume gets two writers",
@@ -123,7 +124,6 @@ const FLAGS = {
   ...ATTACH_FLAGS,
   quietPull: switchFlag("quiet-pull", "Print no progress of pulls", ACCEPTED),
   detach: switchFlag("detach", "Leave the services running", { short: "d", ...ACCEPTED }),
-  wait: switchFlag("wait", "Wait until the services are ready", ACCEPTED),
 } as const;
 
 export const up = defineCommand({
@@ -163,6 +163,7 @@ export const up = defineCommand({
     refuseWindows(context); // Before its paths cause other errors.
     const project = await readProject(context, flags, services);
     const scaled = orRefuse(withScales(project.model.services, flags.scale ?? []));
+    const isOnTerminal = context.ask !== undefined && context.stdout.isTerminal;
     const options = {
       ...flags,
       services,
@@ -170,6 +171,8 @@ export const up = defineCommand({
       copyData: flags.noCopyData === true || flags.dataFrom !== undefined ? false : flags.copyData,
       proxy: proxyChoice(flags),
       timeout: timeoutOf(flags),
+      // A script relies on the exit status to show an early crash.
+      isQuick: isOnTerminal && flags.wait !== true && !isAttached,
     };
     const wanted = withServices(project, scaled);
     if (!isAttached) return upProject(withProgress(context, flags), wanted, options);

@@ -23,7 +23,9 @@ import { takePoint, withUndoAdvice, takeEarlyPoint } from "./release-point.ts";
 const NS_PER_MS = 1e6;
 
 export interface Deployment
-  extends Pick<Release, "commit" | "restored" | "inherited">, Pick<RolloutOptions, "patienceMs"> {
+  extends
+    Pick<Release, "commit" | "restored" | "inherited">,
+    Pick<RolloutOptions, "patienceMs" | "isQuick"> {
   readonly observer: StackObserver;
   readonly plan: ProjectPlan;
   readonly removed: readonly Service[];
@@ -143,12 +145,12 @@ export async function removeFirst(
 export async function rollOutRest(
   context: CommandContext,
   held: HeldProject,
-  { observer, plan, timeout, restored, patienceMs }: Deployment,
+  { observer, plan, timeout, restored, patienceMs, isQuick }: Deployment,
   late: readonly Service[],
 ): Promise<ReadonlySet<string>> {
   const command = restored > 0 ? "compose rollback" : "up";
   const options = { observer, held, timeout, command, patienceMs, promotes: restored > 0 };
-  const unfinished = await rollOut(context, plan.steps, options);
+  const unfinished = await rollOut(context, plan.steps, { ...options, isQuick });
   if (late.length > 0 && unfinished.size === 0) {
     await held.confirm();
     const routed = late.filter((each) => held.record && handsOverRoute(each, plan.steps));

@@ -19,10 +19,10 @@ import { checkPlacement } from "./check-placement.ts";
 import { describeProgress, isUnstable, startTracker } from "../project/service-state.ts";
 import type { StackObserver } from "../project/stack-observer.ts";
 import { applyStep } from "./start-service.ts";
-import { EXITED, waitUntilReady } from "./wait-ready.ts";
+import { EXITED, type ReadyOptions, waitUntilReady } from "./wait-ready.ts";
 import { wantsPool } from "../../../../model/task/history.ts";
 
-export interface RolloutOptions {
+export interface RolloutOptions extends Pick<ReadyOptions, "isQuick"> {
   readonly observer: StackObserver;
   readonly held: HeldProject;
   /** For the whole rollout, in nanoseconds. If undefined, the wait ends when a service stalls. */
@@ -179,6 +179,7 @@ class Rollout {
     return waitUntilReady(context, name, {
       timeout: this.#options.timeout,
       promotes: this.#options.promotes,
+      isQuick: this.#options.isQuick,
       undoCommand: `skein rollback -p ${observer.stack}${command === "up" ? "" : " --to RELEASE"}`,
       unchanged: unchanged?.service,
       isStable: !!unchanged && !step.isUnverified && !isUnstable(unchanged, context.clock.wallMs()),

@@ -29,6 +29,8 @@ export interface ReadyOptions extends Omit<WaitOptions, "quiet" | "isDone"> {
   readonly mayRecover: () => boolean;
   /** Ends the wait at a ready canary, also if it would be promoted automatically. */
   readonly promotes: boolean;
+  /** An answered probe replaces the monitor period, as a health check does. */
+  readonly isQuick?: boolean | undefined;
 }
 
 /** Waits until a service is ready or has finished, and returns that state. Errors quote its output. */
@@ -40,7 +42,7 @@ export async function waitUntilReady(
   const failures = new TaskFailures();
   let last: Observation | undefined;
   let firstOutput: Promise<void> | undefined;
-  const health = new HealthWatch(context);
+  const health = new HealthWatch(context, options.isQuick === true);
   const hasSettled = partialExitTracker(context, options);
   const checkOverdue = overdueCheck(context, name);
   const observe = async (mustBeNew: boolean): Promise<Observation> => {

@@ -149,6 +149,7 @@ async function planDeployment(
     inherited: inheritedServices(project.name, plan, [...services.keys()]),
     dependencies: allDependencies(services),
     patienceMs: adoption && PATIENCE_MS,
+    isQuick: options.isQuick,
   };
 }
 
