@@ -14,6 +14,7 @@ import {
 } from "../../src/model/generated/types.ts";
 import { compareTimes } from "../../src/model/log-position.ts";
 import { needsLease } from "../../src/model/node/leases.ts";
+import { pageOf, pageWorks } from "../../src/model/proxy/page.ts";
 import { ANSWERS, type TaskProbe } from "../../src/model/task/readiness.ts";
 import type { TaskFile } from "../../src/model/task/task-file.ts";
 import { untilAborted } from "../../src/system/async/deadline.ts";
@@ -231,7 +232,7 @@ export class SimEngine implements Engine {
     const status = this.#host.statusOf(task.id, probe.port);
     if (status === undefined) return { answer: ANSWERS.none };
     if (probe.request && status > 0)
-      return { answer: status < 500 ? ANSWERS.works : ANSWERS.responds, status };
+      return { answer: pageWorks(pageOf(status)) ? ANSWERS.works : ANSWERS.responds, status };
     if (probe.request) await this.#process.clock.sleep(limitMs, signal);
     return { answer: ANSWERS.listens };
   }

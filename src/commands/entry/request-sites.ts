@@ -9,6 +9,7 @@ import { inBackground, poll } from "../../cli/progress/poll.ts";
 import { CLUSTER_CA } from "../../features/proxy/core/certificates/issuers.ts";
 import { readProxyStatus } from "../../features/proxy/cli/proxy-status.ts";
 import type { CertificateJson } from "../../features/proxy/json/proxy-json.ts";
+import { pageOf, pageWorks } from "../../model/proxy/page.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import { CERTIFICATES_PATH } from "../../features/proxy/cli/cert.ts";
 import { send, transportTo } from "../../rpc/engine-api/http-client.ts";
@@ -98,7 +99,7 @@ async function visit({ clock, interrupt }: CommandContext, site: Site): Promise<
   );
 }
 
-/** Follows redirects within the name. A status below 500 counts as an answer, because a site may ask for a login. */
+/** Follows redirects within the name. It passes a CDN, which may change the scheme. */
 async function follow(
   { url, ca }: Site,
   earlier: readonly string[],
@@ -116,7 +117,7 @@ async function follow(
     location !== undefined && status >= 300 && status < 400 ? new URL(location, url) : undefined;
   const seen = [...earlier, url.href];
   if (next?.hostname !== url.hostname || seen.length > MAX_REDIRECTS)
-    return { works: status < 500, text: answer };
+    return { works: pageWorks(pageOf(status)), text: answer };
   if (!seen.includes(next.href)) return follow({ url: next, ca }, seen, signal);
   return {
     works: false,

@@ -3,6 +3,7 @@
 import { memoize } from "../../base/object/memoize.ts";
 import {
   PortConfig_Protocol,
+  type Service,
   type ServiceSpec,
   type Task,
   TaskState,
@@ -11,22 +12,20 @@ import {
 import type { Labels } from "../labels/schema/label.ts";
 import type { Route } from "../labels/schema/proxy-types.ts";
 import { LABELS } from "../labels/table.ts";
-import { isProbed, probedPage } from "../proxy/probes.ts";
+import { type PageRequest, isProbed, probedPage } from "../proxy/probes.ts";
 import { redirectOf, routeName, routesOf } from "../proxy/routes.ts";
 import { encodeReason, reasonIn } from "../status/reasons.ts";
 import { isOfProject } from "./project-habits.ts";
 import { type Page, pageOfLetter, PAGES } from "../proxy/page.ts";
 
-/** Each includes the ones before it. `works` is a status below 500. */
+/** Each includes the ones before it. `works` is a page for which `pageWorks` holds. */
 export const ANSWERS = { none: 0, listens: 1, responds: 2, works: 3 } as const;
 export type Answer = (typeof ANSWERS)[keyof typeof ANSWERS];
 
 /** A report has room for 127 bytes. */
 const MAX_PROBES = 8;
 
-export interface ProbeRequest {
-  readonly host: string;
-  readonly path: string;
+export interface ProbeRequest extends PageRequest {
   /** As the visitor uses it. The container gets no TLS. */
   readonly protocol: "http" | "https" | "grpc";
 }
@@ -39,6 +38,8 @@ export interface TaskProbe {
   readonly request?: ProbeRequest;
   /** The task runs once it has given this answer. */
   readonly needs: Answer;
+  /** The page of the task that it replaces. A worse one only `responds`. */
+  readonly before?: Page | undefined;
 }
 
 export interface Readiness {
@@ -60,6 +61,8 @@ export interface ProbeReport {
   readonly round: number;
   /** By port. */
   readonly answers: Readonly<Record<number, number>>;
+  /** By port, for the routes. Releases up to 0.6.0 report none. */
+  readonly pages?: Readonly<Record<number, Page | undefined>>;
   /** True if a trial has ended without a write to its volumes. */
   readonly wroteNothing?: boolean;
   /** The present pages of `watchedProbes`, in their order. */
@@ -71,15 +74,18 @@ export const ANY_PORT: TaskProbe = { name: "*", port: 0, needs: ANSWERS.listens 
 
 const NO_READINESS: Readiness = { probes: [] };
 
-/** Returns one probe for each port of the container that visitors use. */
-export function probesOf(spec: ServiceSpec): readonly TaskProbe[] {
+/** Returns one probe for each port of the container that visitors use. `services` may have routes below its own. */
+export function probesOf(
+  spec: ServiceSpec,
+  services: readonly Service[] = [],
+): readonly TaskProbe[] {
   if (!hasReadiness(spec)) return [];
   const routed = routesOf(spec)
     .filter(({ host }) => redirectOf(spec, host) === undefined)
     .map((route) => ({
       name: routeName(route),
       port: route.port,
-      request: requestOf(spec, route),
+      request: requestOf(spec, route, services),
     }));
   const published = (spec.endpoint?.ports ?? [])
     .filter(({ protocol }) => protocol === PortConfig_Protocol.TCP)
@@ -101,13 +107,14 @@ export function hasReadiness(spec: ServiceSpec): boolean {
   return isOfProject(spec.annotations) && !!(spec.replicated ?? spec.global) && isProbed(spec);
 }
 
-function requestOf(spec: ServiceSpec, route: Route): ProbeRequest {
+function requestOf(spec: ServiceSpec, route: Route, services: readonly Service[]): ProbeRequest {
   const { labels } = spec.annotations;
-  const { host, path } = probedPage(spec, route);
+  const page = probedPage(spec, route, services);
+  const stripped = LABELS.routeStripPrefix.read(labels) ? route.path : "";
   const scheme = LABELS.routeHttp.read(labels) === "only" ? "http" : "https";
   return {
-    host,
-    path: LABELS.routeStripPrefix.read(labels) ? path.slice(route.path.length) || "/" : path,
+    ...page,
+    ...(stripped && { stripped, path: page.path.slice(stripped.length) || "/" }),
     protocol: LABELS.routeGrpc.read(labels) ? "grpc" : scheme,
   };
 }
@@ -159,21 +166,23 @@ export function probeReportOf({ unknownFields }: TaskStatus): ProbeReport {
   const [kind, round, list = "", writes, watchRound, letters = ""] =
     reasonIn(unknownFields, "")?.split(":") ?? [];
   if (kind !== "probes") return { round: 0, answers: {} };
-  const pairs = [...list.matchAll(/(\d+)=(\d)/g)].map(
-    ([, port, answer]) => [Number(port), Number(answer)] as const,
-  );
-  const report = {
-    round: Number(round),
-    answers: Object.fromEntries(pairs),
-    wroteNothing: writes === "0",
-  };
+  const answers: Record<number, number> = {};
+  const ofPorts: Record<number, Page> = {};
+  for (const [, port, answer, letter] of list.matchAll(/(\d+)=(\d)([a-z])?/g)) {
+    answers[Number(port)] = Number(answer);
+    if (letter) ofPorts[Number(port)] = pageOfLetter(letter);
+  }
+  const report = { round: Number(round), answers, pages: ofPorts, wroteNothing: writes === "0" };
   const pages = Array.from(letters, pageOfLetter);
   return watchRound ? { ...report, watch: { round: Number(watchRound), pages } } : report;
 }
 
 /** Keeps the status's time, which counts as that of the task's start. */
 export function withProbeReport(status: TaskStatus, report: ProbeReport): TaskStatus {
-  const list = Object.entries(report.answers).map((pair) => pair.join("="));
+  const list = Object.entries(report.answers).map(([port, answer]) => {
+    const page = report.pages?.[Number(port)];
+    return `${port}=${answer}${page ? PAGES[page] : ""}`;
+  });
   const { round, wroteNothing, watch } = report;
   const watched = watch ? `:${watch.round}:${watch.pages.map((page) => PAGES[page]).join("")}` : "";
   const reason = `probes:${round}:${list.join()}:${wroteNothing ? "0" : ""}${watched}` as const;
@@ -183,6 +192,10 @@ export function withProbeReport(status: TaskStatus, report: ProbeReport): TaskSt
 export function answerOf({ status }: Task, { port }: TaskProbe): Answer {
   const reported = probeReportOf(status).answers[port];
   return Object.values(ANSWERS).find((each) => each === reported) ?? ANSWERS.none;
+}
+
+export function reportedPage({ status }: Task, { port }: TaskProbe): Page | undefined {
+  return probeReportOf(status).pages?.[port];
 }
 
 export function lesserAnswer(left: Answer, right: Answer): Answer {

@@ -16,10 +16,10 @@ function routed(route: string, more: object = {}): object {
   return { "x-skein": { route, route_http: "only", update_limit: "15s", ...more } };
 }
 
-function server({ status = 200, port = 80, first = "" } = {}): object {
+function server({ status = 200, port = 80, first = "", location = "" } = {}): object {
   const script = `${first}
 mkdir -p /w/cgi-bin; cd /w/cgi-bin
-printf '%s\\n' '#!/bin/sh' "printf 'HTTP/1.0 ${status} Status\\r\\nConnection: close\\r\\n\\r\\n'" >index.cgi
+printf '%s\\n' '#!/bin/sh' "printf 'HTTP/1.0 ${status} Status\\r\\nLocation: ${location}\\r\\nConnection: close\\r\\n\\r\\n'" >index.cgi
 chmod +x index.cgi; echo serving ${status} on ${port}; exec httpd -f -p ${port} -h /w`;
   return { ...BASE, command: ["sh", "-c", script] };
 }
@@ -56,6 +56,9 @@ rigTest("readiness: neither a bad release nor a slow start fails a request", asy
     [server({ first: "echo no key; exit 3" }), /code 3[^]*no key/],
     [server({ port: 3000 }), /listen on port 80[^]*serving 200 on 3000/],
     [server({ status: 500 }), /answers 500[^]*serving 500/],
+    [server({ status: 404 }), /answers 404/],
+    [server({ status: 302, location: "/" }), /redirects without end/],
+    [server({ status: 302, location: "/cgi-bin/absent" }), /answers 404/],
     [routed("shop.internal:81"), /listen on port 81/],
   ] as const) {
     const { code, stderr } = await up({ web: { ...server(), ...route, ...change } });

@@ -12,7 +12,6 @@ import { isUp } from "../../../model/node/condition.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import {
   ANSWERS,
-  type Answer,
   type Readiness,
   type TaskProbe,
   answerOf,
@@ -24,6 +23,7 @@ import {
   probeReportOf,
   probesOf,
   readinessOf,
+  reportedPage,
 } from "../../../model/task/readiness.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
 import { isDirty } from "../dirty.ts";
@@ -43,14 +43,14 @@ interface ProjectView extends ClusterView {
 
 /** A new task must answer as well as the one that it replaces. `service` has the new task's spec. */
 export function firstReadiness(view: ProjectView, service: Service, task: Task): Readiness {
-  const probes = probesOf(service.spec);
+  const probes = probesOf(service.spec, view.services.all());
   if (!hasReadiness(service.spec)) return { probes };
   const slotTasks = tasksInSlotOf(view, task);
   const isOutdated = (other: Task): boolean => isDirty(service, other, undefined);
   const old = slotTasks.find((each) => stateOf(each) === TaskState.RUNNING && isOutdated(each));
   if (old) {
     const worked = probes.length > 0 ? hasWorked(old) : hasWorkingSite(view, service);
-    const needed = withNeeds(probes, old, (probe) => answerOf(old, probe));
+    const needed = withNeeds(probes, old, (probe) => barOf(old, probe));
     return { probes: needed, isTrial: worked || undefined };
   }
   const last = newestOf(slotTasks);
@@ -62,7 +62,7 @@ export function firstReadiness(view: ProjectView, service: Service, task: Task):
     // Nothing returns by itself past an earlier trial that may have changed the data.
     const mayReturn = !isOutdated(last) || !writesStorage(last.spec);
     return {
-      probes: withNeeds(probes, last, ({ needs }) => needs),
+      probes: withNeeds(probes, last, (probe) => probe),
       isTrial: mayReturn || undefined,
     };
   }
@@ -70,14 +70,16 @@ export function firstReadiness(view: ProjectView, service: Service, task: Task):
   const replica = probes[0] && view.tasks.ofService(service.id).find((each) => works(view, each));
   if (!replica) return { probes };
   // Errors of the same code come from elsewhere, as from its database.
-  const limit = isOutdated(replica) ? ANSWERS.works : ANSWERS.responds;
-  const needsOf = (probe: TaskProbe): Answer => lesserAnswer(answerOf(replica, probe), limit);
+  const needsOf = (probe: TaskProbe): Bar =>
+    isOutdated(replica)
+      ? barOf(replica, probe)
+      : { needs: lesserAnswer(answerOf(replica, probe), ANSWERS.responds) };
   return { probes: withNeeds(probes, replica, needsOf) };
 }
 
 /** Follows changes of routes, ends a trial with its update, and ends the wait for answers at the update limit. */
 export function nextReadiness(
-  view: ClusterView,
+  view: ProjectView,
   service: Service,
   task: Task,
   ageMs: PullsView["ageMs"],
@@ -91,7 +93,10 @@ export function nextReadiness(
     (currentUpdateConfig(service)?.failureAction === UpdateConfig_FailureAction.CONTINUE ||
       (!isUpdating(service) &&
         !view.tasks.ofService(service.id).some((each) => isWanted(each) && isOutdated(each))));
-  const probes = withNeeds(probesOf(service.spec), task, ({ needs }) => needs);
+  // Once the task has passed, its own page is the bar for the next one.
+  const hasPassed = isServing(task) && !before.isLate && !isUpdating(service);
+  const needsOf = (probe: TaskProbe): Bar => (hasPassed ? { needs: probe.needs } : probe);
+  const probes = withNeeds(probesOf(service.spec, view.services.all()), task, needsOf);
   const lacksAnswer = probes.some((each) => answerOf(task, each) < each.needs);
   const isOver = !hasReadiness(service.spec) || (isServing(task) && !isUpdating(service));
   return {
@@ -128,10 +133,16 @@ function canAnswer(task: Task, { service, findNode }: SlotsView): boolean {
   return readinessOf(task).probes.length > 0 && isUp(node) && hasFeature(node, FEATURES.probes);
 }
 
+type Bar = Pick<TaskProbe, "needs" | "before">;
+
+function barOf(task: Task, probe: TaskProbe): Bar {
+  return { needs: answerOf(task, probe), before: reportedPage(task, probe) };
+}
+
 function withNeeds(
   probes: readonly TaskProbe[],
   other: Task,
-  needsOf: (counterpart: TaskProbe) => Answer,
+  needsOf: (counterpart: TaskProbe) => Bar,
 ): readonly TaskProbe[] {
   const known = readinessOf(other).probes;
   const isGone = (old: TaskProbe): boolean =>
@@ -141,9 +152,14 @@ function withNeeds(
       known.find(({ name }) => name === probe.name) ??
       known.find(({ port }) => port === probe.port) ??
       known.find((old) => old.request && probe.request && isGone(old));
-    return counterpart
-      ? { ...probe, needs: lesserAnswer(needsOf(counterpart), bestAnswerTo(probe)) }
-      : probe;
+    if (!counterpart) return probe;
+    const { needs, before } = needsOf(counterpart);
+    return {
+      ...probe,
+      needs: lesserAnswer(needs, bestAnswerTo(probe)),
+      // Another route may well have no page.
+      before: counterpart.name === probe.name ? before : undefined,
+    };
   });
 }
 

@@ -1,6 +1,7 @@
 import { must } from "../../../base/assert.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { type Task, TaskState, type TaskStatus } from "../../../model/generated/types.ts";
+import { PAGE_TEXTS, type Page, isWorse, pageOf } from "../../../model/proxy/page.ts";
 import {
   ANSWERS,
   type Answer,
@@ -10,8 +11,10 @@ import {
   answerOf,
   bestAnswerTo,
   isTrial,
+  lesserAnswer,
   probeReportOf,
   readinessOf,
+  reportedPage,
   withProbeReport,
   watchedProbes,
 } from "../../../model/task/readiness.ts";
@@ -23,7 +26,6 @@ import type { Context } from "../../../system/context.ts";
 import { type Engine, type Exit, type ProbeAnswer, exitOf } from "../../engine/engine.ts";
 import type { Observation } from "../../task/task-status.ts";
 import { observeCached } from "./observe.ts";
-import { type Page, pageOf } from "../../../model/proxy/page.ts";
 
 interface Deps extends Pick<Context, "clock"> {
   readonly engine: Engine;
@@ -34,6 +36,9 @@ interface Runner {
   setStatus(status: TaskStatus): void;
   reportWait(error: string, observation?: Observation): void;
 }
+
+/** By port. */
+type Results = ReadonlyMap<number, ProbeAnswer>;
 
 /** A new program may compile its first page. */
 const FIRST_PAGE_MS = 60_000;
@@ -117,15 +122,17 @@ export class TaskProbes {
       const allWork = (): boolean =>
         probes.every((each) => answerOf(this.#task, each) >= bestAnswerTo(each));
       if (!allWork() || (probes.length > 0 && probeReportOf(this.#task.status).round !== round)) {
-        const answers: Record<number, Answer> = {};
+        const results = new Map<number, ProbeAnswer>();
         const ask = async (probe: TaskProbe): Promise<void> => {
-          const { answer } = await this.#ask(probe, PAGE_MS, signal);
+          const first = await this.#ask(probe, PAGE_MS, signal);
           // One slow or failed page must not lower the bar for the next release.
-          const isWorse = answer < answerOf(this.#task, probe);
-          answers[probe.port] = isWorse ? (await this.#ask(probe, PAGE_MS, signal)).answer : answer;
+          const isLower =
+            first.answer < answerOf(this.#task, probe) ||
+            isWorse(reportedPage(this.#task, probe), pageOf(first.status));
+          results.set(probe.port, isLower ? await this.#ask(probe, PAGE_MS, signal) : first);
         };
         await Promise.all(probes.map(ask));
-        this.#report({ round, answers });
+        this.#reportAnswers(round, probes, results);
       }
       const ms = readinessOf(this.#task).isLate ? Math.min(retryMs, LATE_RETRY_MS) : retryMs;
       await this.#changed.wait(signal, allWork() || ms > LAST_RETRY_MS ? undefined : { clock, ms });
@@ -168,23 +175,33 @@ export class TaskProbes {
     if (!deepEqual(status, this.#task.status)) this.#runner.setStatus(status);
   }
 
+  #reportAnswers(round: number, probes: readonly TaskProbe[], results: Results): void {
+    const answers: Record<number, number> = {};
+    const pages: Record<number, Page> = {};
+    for (const { port } of probes) {
+      const { answer = ANSWERS.none, status } = results.get(port) ?? {};
+      answers[port] = answer;
+      if (status !== undefined) pages[port] = pageOf(status);
+    }
+    this.#report({ round, answers, pages });
+  }
+
   async #awaitAnswers(signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const startMs = clock.monotonicMs();
-    const answers = new Map<number, Answer>();
-    const answerTo = ({ port }: TaskProbe): Answer => answers.get(port) ?? ANSWERS.none;
+    const results = new Map<number, ProbeAnswer>();
+    const answerTo = ({ port }: TaskProbe): Answer => results.get(port)?.answer ?? ANSWERS.none;
     for (;;) {
       const { probes, isLate } = readinessOf(this.#task);
       const probe = probes.find((each) => answerTo(each) < each.needs);
       if (!probe || isLate) {
-        const pairs = probes.map((each) => [each.port, answerTo(each)] as const);
-        this.#report({ round: 0, answers: Object.fromEntries(pairs) });
+        this.#reportAnswers(0, probes, results);
         return;
       }
       const onSlow = (): void =>
         this.#runner.reportWait(waitText(probe, { answer: ANSWERS.listens }));
       const result = await this.#askPatiently(probe, onSlow, signal);
-      answers.set(probe.port, result.answer);
+      results.set(probe.port, result);
       if (result.answer >= probe.needs) continue;
       const ageMs = clock.monotonicMs() - startMs;
       if (ageMs >= QUIET_MS) this.#runner.reportWait(waitText(probe, result));
@@ -221,7 +238,11 @@ export class TaskProbes {
     const result = await engine.probe?.(this.#task, probe, limitMs, signal);
     signal.throwIfAborted();
     // A task of an engine without probes waits for nothing.
-    return result ?? { answer: probe.needs };
+    if (!result) return { answer: probe.needs };
+    const isRefused = isWorse(probe.before, pageOf(result.status));
+    return isRefused
+      ? { ...result, answer: lesserAnswer(result.answer, ANSWERS.responds) }
+      : result;
   }
 }
 
@@ -233,7 +254,7 @@ function waitText({ port, request }: TaskProbe, { answer, status }: ProbeAnswer)
   if (!request || answer === ANSWERS.none)
     return `waiting for it to listen${port ? ` on port ${port}` : ""}`;
   const page = `${request.host}${request.path}`;
-  return status === undefined
-    ? `waiting for an answer to ${page} on port ${port}`
-    : `waiting for a status below 500: ${page} answers ${status}`;
+  if (status === undefined) return `waiting for an answer to ${page} on port ${port}`;
+  const fault = pageOf(status) === "loop" ? PAGE_TEXTS.loop : `answers ${status}`;
+  return `waiting for a working page: ${page} ${fault}`;
 }

@@ -1,18 +1,15 @@
+import { once } from "node:events";
 import { connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import type { Task } from "../../../model/generated/types.ts";
-import {
-  PROBE_AGENT,
-  EMPTY_GRPC_MESSAGE,
-  GRPC_PROBE_PATH,
-  MAX_PAGE_HEADER_BYTES,
-} from "../../../model/proxy/probes.ts";
+import { pageOf, pageWorks } from "../../../model/proxy/page.ts";
+import { PROBE_AGENT, EMPTY_GRPC_MESSAGE, GRPC_PROBE_PATH } from "../../../model/proxy/probes.ts";
 import { ANSWERS, type ProbeRequest, type TaskProbe } from "../../../model/task/readiness.ts";
-import { send, transportTo } from "../../../rpc/engine-api/http-client.ts";
-import { withDeadline } from "../../../system/async/deadline.ts";
+import { unlessAborted, withDeadline } from "../../../system/async/deadline.ts";
 import type { Clock } from "../../../system/clock.ts";
 import { bareAddress } from "../../overlay/addresses.ts";
 import type { ProbeAnswer } from "../engine.ts";
+import { requestPage } from "./request-page.ts";
 import { readSockets } from "./server-sockets.ts";
 
 /** A dropped packet must not use the time for a slow page. */
@@ -30,32 +27,26 @@ export async function probeTask(
     const { isListening } = await readSockets(task.status.container?.pid ?? 0, [port]);
     return { answer: isListening ? ANSWERS.listens : ANSWERS.none };
   }
+  const within = <T>(
+    ms: number,
+    work: (inner: AbortSignal) => Promise<T>,
+  ): Promise<T | undefined> =>
+    withDeadline(clock, ms, signal, (inner) => unlessAborted(work(inner), inner)).catch(
+      () => undefined,
+    );
   for (const host of taskAddresses(task)) {
-    const socket = connect({ host, port }).on("error", () => undefined);
-    const within = <T>(
-      ms: number,
-      work: (done: (value: T) => void) => void,
-    ): Promise<T | undefined> =>
-      withDeadline(
-        clock,
-        ms,
-        signal,
-        (inner) =>
-          new Promise<T | undefined>((resolve) => {
-            inner.addEventListener("abort", () => resolve(undefined), { once: true });
-            socket.once("close", () => resolve(undefined));
-            if (inner.aborted) resolve(undefined);
-            else work(resolve);
-          }),
-      ).catch(() => undefined);
+    const next = (): Socket => connect({ host, port }).on("error", () => undefined);
+    const socket = next();
     try {
-      if (!(await within(CONNECT_MS, (done) => socket.once("connect", () => done(true))))) continue;
-      const ask = request.protocol === "grpc" ? sendGrpc : sendHttp;
-      const status = await within<number | undefined>(limitMs, (done) =>
-        ask(socket, request, done),
+      if (!(await within(CONNECT_MS, () => once(socket, "connect")))) continue;
+      const headers = forwardedHeaders(request);
+      const status = await within(limitMs, (inner) =>
+        request.protocol === "grpc"
+          ? new Promise<number | undefined>((done) => sendGrpc(socket, request, done))
+          : requestPage(request, { first: socket, next }, { headers, signal: inner }),
       );
       if (status === undefined) return { answer: ANSWERS.listens };
-      return { answer: status < 500 ? ANSWERS.works : ANSWERS.responds, status };
+      return { answer: pageWorks(pageOf(status)) ? ANSWERS.works : ANSWERS.responds, status };
     } finally {
       socket.destroy();
     }
@@ -70,31 +61,19 @@ export function taskAddresses({ networks }: Task): readonly string[] {
     .flatMap(({ addresses }) => addresses.slice(0, 1).map(bareAddress));
 }
 
-type StatusListener = (status: number | undefined) => void;
-
-function sendHttp(
-  socket: Socket,
-  { host, path, protocol }: ProbeRequest,
-  done: StatusListener,
-): void {
-  const headers = {
-    Host: host,
-    "User-Agent": PROBE_AGENT,
-    Accept: "*/*",
+function forwardedHeaders({ host, protocol, stripped }: ProbeRequest): Record<string, string> {
+  return {
     // Otherwise an application would only redirect to HTTPS.
     "X-Forwarded-Proto": protocol,
     "X-Forwarded-Host": host,
     // A server that trusts its private network must not take this for a local request.
     "X-Forwarded-For": "192.0.2.1",
+    ...(stripped && { "X-Forwarded-Prefix": stripped }),
   };
-  const options = { maxHeaderSize: MAX_PAGE_HEADER_BYTES, insecureHTTPParser: true };
-  send(transportTo({ ...options, createConnection: () => socket }), { path, headers }).then(
-    (response) => done(response.destroy().statusCode),
-    () => done(undefined),
-  );
 }
 
-function sendGrpc(socket: Socket, { host }: ProbeRequest, done: StatusListener): void {
+function sendGrpc(socket: Socket, { host }: ProbeRequest, done: (status?: number) => void): void {
+  socket.once("close", () => done());
   connectHttp2(`http://${host}`, { createConnection: () => socket })
     .on("error", () => done(undefined))
     .request({

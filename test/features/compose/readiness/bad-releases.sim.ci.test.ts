@@ -17,6 +17,8 @@ for (const [defect, command, cause] of [
   ],
   ["hangs", "serve 0 0", /waiting for an answer to shop.internal\/ on port 80/],
   ["answers 500", "serve 0 500", /shop.internal\/ answers 500/],
+  ["loses its page", "serve 0 404", /shop.internal\/ answers 404/],
+  ["redirects in a loop", "serve 0 508", /shop.internal\/ redirects without end/],
 ] as const) {
   test.serial(`bad release: one that ${defect} is rolled back, and fails no request`, async (t) => {
     await using site = await Site.open({ web: web(GOOD) });

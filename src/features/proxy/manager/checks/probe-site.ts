@@ -8,7 +8,8 @@ import type {
   Service,
 } from "../../../../model/generated/types.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
-import { probedPage, GRPC_PROBE_PATH } from "../../../../model/proxy/probes.ts";
+import { PAGE_TEXTS, pageOf, pageWorks } from "../../../../model/proxy/page.ts";
+import { type PageRequest, probedPage, GRPC_PROBE_PATH } from "../../../../model/proxy/probes.ts";
 import { TARGET_PORTS, findProxy } from "../../../../model/proxy/proxy-service.ts";
 import { loadedConfigId } from "../../../../model/proxy/reload.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
@@ -22,7 +23,7 @@ import type { ProbeResult } from "../../core/checks/site-evidence.ts";
 /** A firewall between the hosts would cost each further proxy another timeout. */
 const MAX_PROXIES = 2;
 
-export interface SiteRequest extends Pick<Route, "host" | "path"> {
+export interface SiteRequest extends PageRequest {
   readonly address: string;
   readonly port: number;
   readonly isTls: boolean;
@@ -85,7 +86,9 @@ function resultOf(
   if (response === "expired") return failed("its certificate has expired");
   if (response === "misnamed") return failed("its certificate is for another name");
   if (response === "silent") return failed(`a request for ${path} gets no answer`);
-  if (response >= 500) return failed(`a request for ${path} gets the status ${response}`);
+  const page = pageOf(response);
+  if (page === "loop") return failed(`a request for ${path} ${PAGE_TEXTS.loop}`);
+  if (!pageWorks(page)) return failed(`a request for ${path} gets the status ${response}`);
   const isGuarded =
     [401, 403].includes(response) && isProtected({ protection: protectionOf(spec, tx.secrets) });
   return { kind: isGuarded ? "guarded" : "answered" };
@@ -100,7 +103,7 @@ function requestsOf(
   const isTls = LABELS.routeHttp.read(spec.annotations.labels) !== "only";
   const isGrpc = LABELS.routeGrpc.read(spec.annotations.labels);
   const page = {
-    ...probedPage(spec, route),
+    ...probedPage(spec, route, tx.services.all()),
     ...(isGrpc && { path: route.path + GRPC_PROBE_PATH }),
   };
   const target = isTls ? TARGET_PORTS.https : TARGET_PORTS.http;
