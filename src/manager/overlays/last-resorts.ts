@@ -1,5 +1,5 @@
-// A task on a sick or silent node may still answer. Nodes use it while no other task of its service
-// serves, and probe it if its node is down. Docker Engines and earlier releases read only `serving`.
+// A task on a sick or silent node may still answer, and so may one that is not ready. Nodes use it while no other
+// task of its service serves, and probe it if its node is down. Docker Engines and earlier releases read only `serving`.
 
 import {
   TaskState,
@@ -17,7 +17,12 @@ import {
   mountsNamedVolume,
   namedVolumesOf,
 } from "../../model/task/named-volumes.ts";
-import { isOnNetwork, isServing, isStopping } from "../assignment/describe-networks.ts";
+import {
+  isOnNetwork,
+  isServing,
+  isStartingMember,
+  isStopping,
+} from "../assignment/describe-networks.ts";
 import { endpointKeys, nodeNetworks, type NetworkEntryKey } from "../assignment/network-usage.ts";
 import { isLeaseWithheld } from "../recovery/withheld-leases.ts";
 import { TASK_LEASES } from "../replicated-store/records/lease-records.ts";
@@ -31,6 +36,8 @@ import { STACK_LABEL } from "../../model/labels/stack-labels.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { routesOf } from "../../model/proxy/routes.ts";
 import { isOfProject } from "../../model/task/project-habits.ts";
+import { awaitsAnswers, readinessOf } from "../../model/task/readiness.ts";
+import { namesMissingAnswer } from "../../model/status/stored-texts.ts";
 import { writesStorage } from "../../model/task/shared-storage.ts";
 
 /** A "withdrawn" task is about to lose its data or lease, and a "fenced" one has lost it. */
@@ -47,13 +54,22 @@ export function withLastResort(
   if (!isInDoubt(node)) {
     const isLeaving =
       task.status.state === TaskState.RUNNING && (isStopping(task) || isShutDown(node));
-    return isLeaving && servesSites(tx, task) ? { ...endpoint, isLastResort: true } : endpoint;
+    const isLastResort = isLeaving
+      ? servesSites(tx, task)
+      : isUnready(task) && !tx.tasks.ofService(task.serviceId).some(isServing);
+    return isLastResort ? { ...endpoint, isLastResort } : endpoint;
   }
   const standing = standingOf(tx, node, task);
   if (standing === "usable") return { ...endpoint, isLastResort: isServing(task) };
   // The node may never confirm the task's end, and its clients must not wait for that.
   const givenUp = endpoint.givenUp || (standing === "fenced" && isStopping(task));
   return { ...endpoint, serving: false, starting: false, givenUp };
+}
+
+/** True if a task with visitors has passed its health check, and lacks only answers. It may show an upgrade page. */
+function isUnready(task: Task): boolean {
+  if (!isStartingMember(task) || !awaitsAnswers(task)) return false;
+  return namesMissingAnswer(task.status) && readinessOf(task).probes.some(({ port }) => port > 0);
 }
 
 /** True for a task such as a site's database. It stays in use until it stops, for the requests in progress. */
@@ -96,8 +112,14 @@ export class LastResorts {
   }
 
   #apply(change: Change, tx: ReadTx): readonly NetworkEntryKey[] {
-    if (change.kind === "task" && change.object.networks.length > 0)
-      this.#track(tx, change.object.id);
+    if (change.kind === "task" && change.object.networks.length > 0) {
+      const { object: task } = change;
+      this.#track(tx, task.id);
+      const before = change.action === "update" ? change.previous : undefined;
+      if (isOfProject(task.serviceAnnotations) && isServing(before) !== isServing(task))
+        return tx.tasks.ofService(task.serviceId).filter(isUnready).flatMap(endpointKeys);
+      if (before && isUnready(before) !== isUnready(task)) return endpointKeys(task);
+    }
     if (change.kind === "cluster" && this.#onlyReports !== onlyReports(tx)) {
       this.#onlyReports = !this.#onlyReports;
       return tx.nodes.all().flatMap(peerKeys);

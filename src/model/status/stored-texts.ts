@@ -75,6 +75,11 @@ export function awaitedLeaseIn(
   return host === undefined ? undefined : { host, end };
 }
 
+/** True if the agent says what a started container lacks, as in "waiting for it to listen". */
+export function namesMissingAnswer({ err }: TaskStatus): boolean {
+  return err.startsWith("waiting for ");
+}
+
 export function differsOnlyInDetail(error: string, other: string): boolean {
   return textBefore(error, ": ") === textBefore(other, ": ");
 }

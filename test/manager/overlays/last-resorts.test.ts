@@ -19,11 +19,14 @@ import * as model from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { withEngineLabel } from "../../../src/model/node/engine-labels.ts";
 import { withFinding } from "../../../src/model/node/findings.ts";
+import { STACK_LABEL } from "../../../src/model/labels/stack-labels.ts";
+import { NOT_HEALTHY_YET } from "../../../src/model/status/stored-texts.ts";
+import { ANSWERS, readinessText } from "../../../src/model/task/readiness.ts";
 import { Simulation } from "../../simulator/simulation.ts";
 import { LocalStore } from "../../support/local-store.ts";
 
 const { READY, DOWN, UNKNOWN } = model.NodeStatus_State;
-const { RUNNING, SHUTDOWN } = model.TaskState;
+const { STARTING, RUNNING, SHUTDOWN } = model.TaskState;
 const attachments = [
   model.makeNetworkAttachment({
     network: model.makeNetwork({ id: "net" }),
@@ -39,7 +42,26 @@ function setState(tx: WriteTx, state: model.NodeStatus_State, message = ""): voi
   tx.update("node", { ...node, status: { ...node.status, state, message } });
 }
 
+function setStarting(tx: WriteTx, err: string): void {
+  const probes = [{ name: "shop.internal", port: 80, needs: ANSWERS.works }];
+  const labels = { [LABELS.readiness.key]: readinessText({ probes })! };
+  const container = model.makeContainerStatus({ pid: 7 });
+  tx.update("task", {
+    ...tx.tasks.get("task")!,
+    annotations: model.makeAnnotations({ labels }),
+    status: model.makeTaskStatus({ state: STARTING, container, err }),
+  });
+}
+
 const STEPS = {
+  unchecked: (tx) => setStarting(tx, NOT_HEALTHY_YET),
+  unready: (tx) => setStarting(tx, "waiting for it to listen on port 80"),
+  addReplica: (tx) => {
+    const status = model.makeTaskStatus({ state: RUNNING });
+    const networks = attachments.map((each) => ({ ...each, addresses: ["10.0.1.6/24"] }));
+    tx.create("task", { ...tx.tasks.get("task")!, id: "replica", networks, status });
+  },
+  removeReplica: (tx) => tx.remove("task", "replica"),
   ready: (tx) => setState(tx, READY),
   election: (tx) => setState(tx, UNKNOWN),
   silent: (tx) => setState(tx, DOWN),
@@ -80,6 +102,7 @@ function createObjects(tx: WriteTx, labels: Record<string, string>): void {
     "task",
     model.makeTask({
       id: "task",
+      serviceId: "service",
       nodeId: "node",
       desiredState: RUNNING,
       networks: attachments,
@@ -110,7 +133,8 @@ async function flagsAfter(steps: readonly (keyof typeof STEPS)[], labels = {}): 
   store.onCommit(({ changes }) =>
     store.view((tx) => {
       const keys = changes.flatMap((change) => usage.applyChange(change, tx));
-      for (const { kind } of [...keys, ...lastResorts.applyChanges(changes, tx)]) send(tx, kind);
+      for (const { kind, id } of [...keys, ...lastResorts.applyChanges(changes, tx)])
+        if (id !== "replica") send(tx, kind);
     }),
   );
   const flags = [];
@@ -124,6 +148,18 @@ async function flagsAfter(steps: readonly (keyof typeof STEPS)[], labels = {}): 
   }
   return flags;
 }
+
+test.serial(
+  "last resorts: a healthy task that is not ready is one while no other serves",
+  async (t) => {
+    const labels = { [STACK_LABEL]: "shop", [LABELS.composeService.key]: "web" };
+
+    t.deepEqual(
+      await flagsAfter(["unchecked", "unready", "addReplica", "removeReplica", "stop"], labels),
+      ["starting", "starting isLastResort", "starting", "starting isLastResort", ""],
+    );
+  },
+);
 
 test.serial("last resorts: a task on a down node is one until it must stop", async (t) => {
   t.deepEqual(await flagsAfter(["silent", "ready", "faulty", "stop"]), [

@@ -158,7 +158,7 @@ export class OverlayNames {
     const [best] = matches.toSorted((left, right) => rank(left) - rank(right));
     if (!best) return undefined;
     const serving = this.#resolve(best, "serving");
-    // The proxy looks up task lists, and its routes wait for a healthy task.
+    // The proxy looks up task lists, and its routes wait for the health check.
     if (best.isTaskList) return serving;
     const resolution = serving.targets.length > 0 ? serving : this.#resolve(best, "starting");
     return this.#withOwnTask(resolution, best, ownTaskId);
@@ -252,7 +252,16 @@ export class OverlayNames {
   #resolve({ isTaskList, services, endpoints }: Match, state: EndpointState): NameResolution {
     const named = isTaskList ? endpoints : endpoints.map(withReplicaAddress);
     const containers = targetsOf(withoutExcluded(named, this.#excluded), state);
-    const all = services.map((service) => ({ service, tasks: this.#tasksOf(service, state) }));
+    const all = services.map((service) => ({
+      service,
+      // Of the services that share an alias, one whose last resort is still starting comes last.
+      tasks: targetsOf(
+        this.#membersOf(service).filter(
+          (each) => isTaskList || state === "starting" || !each.starting,
+        ),
+        state,
+      ),
+    }));
     const active = all.filter(({ tasks }) => tasks.length > 0);
     const chosen = active.length + containers.length > 0 ? active : all;
     const addresses = chosen.flatMap(({ service, tasks }) =>
@@ -279,10 +288,10 @@ export class OverlayNames {
     return { ...resolution, addresses: [...new Set([...endpointAddresses(own), ...others])] };
   }
 
-  #tasksOf(service: OverlayService, state: EndpointState): NameResolution["targets"] {
+  #membersOf(service: OverlayService): readonly OverlayEndpoint[] {
     const keys = this.#members.get(`${service.networkId} ${serviceKey(service)}`);
     const endpoints = [...keys].flatMap((key) => this.#tables?.endpoints.get(key) ?? []);
-    return targetsOf(withoutExcluded(endpoints, this.#excluded), state);
+    return withoutExcluded(endpoints, this.#excluded);
   }
 
   #withoutNetwork(networkId: string, name: string): string | undefined {

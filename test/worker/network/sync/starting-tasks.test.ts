@@ -21,6 +21,27 @@ test("starting tasks: a name leads to them only while it has no healthy task", (
   t.deepEqual(resolve(endpoint(1, 1), starting(2)), ["10.0.1.11", "10.0.1.11", "10.0.1.12"]);
 });
 
+test("starting tasks: a last resort backs the task list and the published port, but no shared alias", (t) => {
+  const plan = new OverlayPlan(LOCAL_NODE);
+  const shared = { ...service(1), virtualAddresses: [], aliases: ["app"] };
+  const other = { ...shared, serviceId: "other", name: "other" };
+  const unready = [starting(1), starting(1, 0)].map((each) => ({ ...each, isLastResort: true }));
+
+  plan.apply(
+    makeOverlayChange({
+      networks: [network(0, true), network(1)],
+      services: [service(0), shared, other],
+      endpoints: [...unready, { ...endpoint(1, 2), serviceId: "other" }],
+    }),
+  );
+
+  t.deepEqual(
+    ["tasks.web", "web", "app"].map((name) => plan.names.find(["net1"], name)?.addresses.join()),
+    ["10.0.1.11", "10.0.1.11", "10.0.1.12"],
+  );
+  t.like(plan.meshServices(), [{ backends: ["10.0.0.11"] }]);
+});
+
 test("starting tasks: a published port has no backend", (t) => {
   const plan = new OverlayPlan(LOCAL_NODE);
   const change = { networks: [network(0, true)], services: [service(0)] };
