@@ -31,7 +31,9 @@ export class SimMachine {
   /** From its next start, the daemon also checks its host, probes its peers, and outlives a failed disk. */
   checksHost = false;
   /** Called at each start of the daemon. No simulated proxy takes requests, so most runs need none. */
-  siteFollower?: (context: Pick<Context, "clock" | "log">) => Pick<MemberDeps, "followSites">;
+  siteFollower?: (
+    context: Pick<Context, "clock" | "log">,
+  ) => Pick<MemberDeps, "followSites" | "requestSite">;
   /** Answers this machine's requests to the outside. */
   outside = async (_request: AlertRequest, _signal: AbortSignal): Promise<AlertOutcome> =>
     makeAlertOutcome({ error: "no route" });

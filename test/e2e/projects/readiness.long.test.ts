@@ -72,6 +72,79 @@ rigTest("readiness: neither a bad release nor a slow start fails a request", asy
   t.deepEqual([...new Set(await Promise.all(visits))], [200]);
 });
 
+/** Its page answers 503 until `/tmp/up` exists, which a visit to `/cgi-bin/upgrade` creates. */
+function gated(first: string): object {
+  const script = `mkdir -p /w/cgi-bin; cd /w/cgi-bin
+printf '%s\\n' '#!/bin/sh' 'cat >/dev/null; [ -e /tmp/up ] || echo Status: 503 Starting; echo' >index.cgi
+printf '%s\\n' '#!/bin/sh' 'touch /tmp/up; echo Status: 201 Upgraded; echo' >upgrade; chmod +x *
+${first}
+exec httpd -f -h /w`;
+  return { ...BASE, command: ["sh", "-c", script], volumes: ["files:/files"] };
+}
+
+rigTest(
+  "readiness: the only container's upgrade page is reachable, and other pages wait",
+  async (t) => {
+    const { host, up, visit, untilServed } = await project("wiki");
+    const route = routed("wiki.internal", { update_limit: "10m" });
+    const release = (first: string): Promise<Outcome> =>
+      up({ web: { ...gated(first), ...route, ports: ["8080:80"] } }, { volumes: { files: {} } });
+    await release("touch /tmp/up");
+    await untilServed();
+
+    const upgrade = release("echo new >/w/version");
+    const target = { address: host.address, host: "wiki.internal" };
+    const hasVersion = (port: number) => async (): Promise<boolean> =>
+      (await send({ ...target, port, path: "/version" }).catch(() => undefined))?.status === 200;
+    await until("the route leads to the new container", hasVersion(80));
+    await until("the published port leads to it", hasVersion(8080));
+    const page = visit();
+    t.like(await send({ ...target, path: "/cgi-bin/upgrade" }), { status: 201 });
+
+    t.deepEqual([await page, (await upgrade).code], [200, 0]);
+  },
+);
+
+rigTest(
+  "readiness: visitors wait out the warm-up after an update, a rollback and a rewind",
+  async (t) => {
+    const { host, folder, up, untilServed } = await project("warm");
+    const route = routed("warm.internal", { update_limit: "10m" });
+    const release = (first: string): Promise<Outcome> =>
+      up(
+        { web: { ...gated(`${first}\n(sleep 6; touch /tmp/up) &`), ...route } },
+        { volumes: { files: {} }, "x-skein": { history: "1d" } },
+      );
+    await release("");
+    await untilServed();
+    const visits: Promise<number>[] = [];
+    const timer = setInterval(() => {
+      const form = visits.length % 2 === 1 && { body: "a=1" };
+      const sent = send({
+        address: host.address,
+        host: "warm.internal",
+        timeoutMs: 60_000,
+        ...form,
+      });
+      visits.push(
+        sent.then(
+          ({ status }) => status,
+          () => 0,
+        ),
+      );
+    }, 500);
+    t.teardown(() => clearInterval(timer));
+
+    t.regex((await release("exit 3")).stderr, /was rolled back/);
+    await untilServed();
+    t.is((await release("true")).code, 0);
+    await folder.run("skein rollback --data --yes");
+    await untilServed();
+
+    t.deepEqual([...new Set(await Promise.all(visits))], [200]);
+  },
+);
+
 rigTest("readiness: a new image returns from a crash only if it wrote nothing", async (t) => {
   const { host, up, untilServed } = await project("files");
   await importImages([host], ["nginx"]);

@@ -34,7 +34,7 @@ export class WaitScene {
     this.volumes = new VolumeScene(cluster);
   }
 
-  static async up({ seed = 1, standby = "auto" } = {}): Promise<WaitScene> {
+  static async up({ seed = 1, standby = "auto", isProbed = false } = {}): Promise<WaitScene> {
     const scene = new WaitScene(
       await SimCluster.boot(seed, {
         managers: 3,
@@ -48,12 +48,16 @@ export class WaitScene {
       machine.siteFollower = (context) => {
         const follower = new SiteFollower(context, () => undefined);
         scene.#followers.set(machine, follower);
-        return { followSites: (channel, signal) => follower.follow(channel, signal) };
+        return {
+          followSites: (channel, signal) => follower.follow(channel, signal),
+          requestSite: isProbed ? async () => scene.status : undefined,
+        };
       };
       machine.kill();
       machine.start();
       await sim.advance(5000);
     }
+    if (isProbed) scene.serve({});
     await volumes.setClusterLabels({ "skein.proxy": "on" });
     const network = makeNetworkSpec({
       annotations: makeAnnotations({ name: "shop" }),
@@ -74,6 +78,26 @@ export class WaitScene {
     await sim.advance(30_000);
     scene.#siteId = cluster.view((tx) => tx.services.byName("shop_web")!.id);
     return scene;
+  }
+
+  /** The status of the site's page. */
+  get status(): number {
+    const statuses = this.cluster.machines.flatMap(({ engine }) =>
+      engine.running.flatMap(({ task }) => engine.statusOf(task.id, 80) ?? []),
+    );
+    return statuses[0] ?? 502;
+  }
+
+  /** Sets how the site's containers answer, counting from their start. */
+  serve(fate: { listensMs?: number; warmMs?: number; status?: number }): void {
+    const { listensMs = 0, warmMs = 0, status = 200 } = fate;
+    const { machines, sim } = this.cluster;
+    for (const { engine } of machines)
+      engine.fateOf = ({ id, serviceAnnotations }) => {
+        if (serviceAnnotations.name !== "shop_web") return {};
+        const isWarm = sim.nowMs >= (engine.find(id)?.beganMs ?? 0) + warmMs;
+        return { server: { port: 80, afterMs: listensMs, status: isWarm ? status : 503 } };
+      };
   }
 
   get home(): SimMachine {

@@ -7,15 +7,12 @@ import { volumeView } from "../../../../manager/volumes/volume-records.ts";
 import type { SiteStates } from "../../../../model/generated/types.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { Condition } from "../../../../system/async/condition.ts";
-import { withDeadline } from "../../../../system/async/deadline.ts";
 import { Wake } from "../../../../system/async/wake.ts";
 import { watchStore } from "../../../../system/async/watch-store.ts";
 import { findAbsences, type SiteAbsence } from "./absences.ts";
-import { untilReturned, type ReturnDeps } from "./site-return.ts";
+import { pagePastOf, untilReturned, type PagePast, type ReturnDeps } from "./site-return.ts";
 import { AWAY_SITES } from "../../../../manager/replicated-store/records/site-checks.ts";
 
-/** A service that never listens, or a page that always fails, delays the visitors no longer. */
-export const RETURN_LIMIT_MS = 20_000;
 /** No commit tells that an absence has become too long. */
 const POLL_MS = 1000;
 /** The loop rests this many times as long as its last pass took. */
@@ -23,6 +20,7 @@ const REST_FACTOR = 10;
 
 interface Away {
   readonly absentIds: Set<string>;
+  readonly past: PagePast;
   /** Present while the site is checked. */
   check?: AbortController | undefined;
 }
@@ -75,7 +73,7 @@ export class AwaySites {
   #judge(tx: ReadTx): void {
     const sites = findAbsences(tx, this.#deps.clock.wallMs());
     this.#watchedIds = new Set(sites.flatMap(({ watched }) => watched.map(({ id }) => id)));
-    for (const each of sites) this.#begin(each);
+    for (const each of sites) this.#begin(tx, each);
     for (const [id, away] of this.#away)
       if (!away.check && !sites.some(({ site, absent }) => site.id === id && absent.length > 0))
         this.#check(id, away);
@@ -102,9 +100,9 @@ export class AwaySites {
     );
   }
 
-  #begin({ site, absent }: SiteAbsence): void {
+  #begin(tx: ReadTx, { site, absent }: SiteAbsence): void {
     if (absent.length === 0) return;
-    const away = this.#away.get(site.id) ?? { absentIds: new Set() };
+    const away = this.#away.get(site.id) ?? { absentIds: new Set(), past: pagePastOf(tx, site) };
     if (away.absentIds.size === 0) this.#deps.log.info("requests wait", { serviceId: site.id });
     this.#away.set(site.id, away);
     for (const { id } of absent) away.absentIds.add(id);
@@ -113,11 +111,9 @@ export class AwaySites {
   }
 
   #check(serviceId: string, away: Away): void {
-    const { clock, log } = this.#deps;
+    const { log } = this.#deps;
     const check = (away.check = new AbortController());
-    void withDeadline(clock, RETURN_LIMIT_MS, check.signal, (signal) =>
-      untilReturned(this.#deps, serviceId, [...away.absentIds], signal),
-    )
+    void untilReturned(this.#deps, serviceId, [...away.absentIds], away.past, check.signal)
       .catch((error: unknown) => log.debug("cannot check a site", { error }))
       .then(() => {
         if (check.signal.aborted) return;

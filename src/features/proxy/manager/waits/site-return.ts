@@ -1,59 +1,103 @@
 import { outageOf, works } from "../../../../manager/board/outages/service-outage.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
-import type { Service } from "../../../../model/generated/types.ts";
+import type { Service, Task } from "../../../../model/generated/types.ts";
 import { isLoopback } from "../../../../model/node/listeners.ts";
 import { isProbed } from "../../../../model/proxy/probes.ts";
-import { redirectOf, routesOf } from "../../../../model/proxy/routes.ts";
+import { redirectOf, routeName, routesOf } from "../../../../model/proxy/routes.ts";
 import type { LeaderDeps } from "../../../../manager/leader/loop-deps.ts";
 import { probeSite, type SiteProbeDeps } from "../checks/probe-site.ts";
+import { createdAtMs, newestOf } from "../../../../manager/orchestrator/task-order.ts";
+import { SITE_CHECKS } from "../../../../manager/replicated-store/records/site-checks.ts";
+import { ANSWERS, answerOf, readinessOf } from "../../../../model/task/readiness.ts";
+import { withDeadline } from "../../../../system/async/deadline.ts";
+import { ABSENCE_LIMIT_MS } from "./absences.ts";
 
+/** A service that crashes or never listens, or a page that did not work before, delays the visitors no longer. */
+const GRACE_MS = 20_000;
 /** A database accepts connections a moment before it accepts queries. */
 const MARGIN_MS = 1000;
 const POLL_MS = 100;
-const PROBE_MS = { deadline: 5000, pause: 500 };
+const PROBE_MS = { deadline: 10_000, pause: 500 };
 
 export interface ReturnDeps extends Pick<LeaderDeps, "store" | "clock"> {
   /** If absent, a site is back once its tasks run. */
   readonly probes: SiteProbeDeps | undefined;
 }
 
-/** Resolves once the services that were away run and listen, and the site's page works. Also if `signal` aborts. */
+/** "unknown" includes a page that never works, such as the root of some APIs. */
+export type PagePast = "worked" | "broken" | "unknown";
+
+/** Call it when the site's absence begins: a slow start is also recorded as a fault. */
+export function pagePastOf(tx: ReadTx, { id, spec }: Service): PagePast {
+  const hasWorked = (task: Task): boolean =>
+    readinessOf(task).probes.some((each) => answerOf(task, each) >= ANSWERS.works);
+  if (!tx.tasks.ofService(id).some(hasWorked)) return "unknown";
+  return routesOf(spec).some((each) => SITE_CHECKS.get(tx, routeName(each))?.fault)
+    ? "broken"
+    : "worked";
+}
+
+/** Resolves once the services that were away run and listen, and the site's page works. Also at a limit, or if `signal` aborts. */
 export async function untilReturned(
   { store, clock, probes }: ReturnDeps,
   siteId: string,
   absentIds: readonly string[],
-  signal: AbortSignal,
+  past: PagePast,
+  outer: AbortSignal,
 ): Promise<void> {
-  const until = async (
-    isDone: () => boolean | Promise<boolean>,
-    pauseMs: number,
-  ): Promise<void> => {
-    while (!signal.aborted && !(await isDone())) await clock.sleep(pauseMs, signal);
-  };
-  const services = (tx: ReadTx): readonly Service[] =>
-    absentIds.flatMap((id) => tx.services.get(id) ?? []);
-  await until(() => store.view((tx) => services(tx).every((each) => !outageOf(tx, each))), POLL_MS);
-  if (!probes) return;
-  await until(async () => {
-    const taskIds = store.view((tx) =>
-      absentIds.flatMap((id) => tx.tasks.ofService(id).find((task) => works(tx, task))?.id ?? []),
+  const tasksOf = (id: string): readonly Task[] => store.view((tx) => tx.tasks.ofService(id));
+  const allRun = (): boolean =>
+    store.view((tx) =>
+      absentIds.flatMap((id) => tx.services.get(id) ?? []).every((each) => !outageOf(tx, each)),
     );
-    const { namespaces } = await probes.findListeners({ hostPorts: [], taskIds }, signal);
-    return namespaces.every(
-      ({ containerId, listeners }) =>
-        containerId === "" || listeners.some((each) => !isLoopback(each)),
+  const newest = past === "worked" ? newestOf(absentIds.flatMap(tasksOf)) : undefined;
+  const ageMs = newest ? Math.max(0, clock.wallMs() - createdAtMs(newest)) : Infinity;
+  const graceEndMs = clock.monotonicMs() + GRACE_MS;
+  const isLate = (): boolean => clock.monotonicMs() >= graceEndMs;
+  await withDeadline(clock, Math.max(GRACE_MS, ABSENCE_LIMIT_MS - ageMs), outer, async (signal) => {
+    const until = async (
+      isDone: () => boolean | Promise<boolean>,
+      pauseMs: number,
+    ): Promise<void> => {
+      while (!signal.aborted && !(await isDone())) await clock.sleep(pauseMs, signal);
+    };
+    await until(() => allRun() || isLate(), POLL_MS);
+    if (!probes) return;
+    await until(async () => isLate() || (await allListen(probes, absentIds, signal)), 2 * POLL_MS);
+    if (absentIds.some((id) => id !== siteId)) await clock.sleep(MARGIN_MS, signal);
+    else if (past === "unknown") return;
+    await until(
+      async () => (isLate() && !allRun()) || (await hasPage(probes, siteId, signal)),
+      PROBE_MS.pause,
     );
-  }, 2 * POLL_MS);
-  // A project's new task has already answered for itself.
-  if (absentIds.every((id) => id === siteId)) return;
-  await clock.sleep(MARGIN_MS, signal);
-  await until(async () => {
-    const service = store.view((tx) => tx.services.get(siteId));
-    const [route] = routesOf(service?.spec).filter(
-      ({ host }) => service && redirectOf(service.spec, host) === undefined,
-    );
-    if (!service || !route || !isProbed(service.spec)) return true;
-    const probe = { service, route, deadlineMs: PROBE_MS.deadline, turn: 0 };
-    return (await probeSite(probes, probe, signal)).kind !== "failed";
-  }, PROBE_MS.pause);
+  });
+}
+
+async function allListen(
+  probes: SiteProbeDeps,
+  ids: readonly string[],
+  signal: AbortSignal,
+): Promise<boolean> {
+  const taskIds = probes.store.view((tx) =>
+    ids.flatMap((id) => tx.tasks.ofService(id).find((task) => works(tx, task))?.id ?? []),
+  );
+  const { namespaces } = await probes.findListeners({ hostPorts: [], taskIds }, signal);
+  return namespaces.every(
+    ({ containerId, listeners }) =>
+      containerId === "" || listeners.some((each) => !isLoopback(each)),
+  );
+}
+
+async function hasPage(
+  probes: SiteProbeDeps,
+  siteId: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const service = probes.store.view((tx) => tx.services.get(siteId));
+  if (!service || !isProbed(service.spec)) return true;
+  const route = routesOf(service.spec).find(
+    ({ host }) => redirectOf(service.spec, host) === undefined,
+  );
+  const probe = route && { service, route, deadlineMs: PROBE_MS.deadline, turn: 0 };
+  return !probe || (await probeSite(probes, probe, signal)).kind !== "failed";
 }
