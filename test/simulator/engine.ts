@@ -318,7 +318,7 @@ export class SimEngineHost {
     const { server } = this.fateOf(container.task);
     if (
       !server ||
-      ![server.port, 0].includes(port) ||
+      ![server.port, server.sidePort, 0].includes(port) ||
       this.#sim.nowMs < container.beganMs + server.afterMs
     )
       return undefined;

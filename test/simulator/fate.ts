@@ -17,7 +17,12 @@ export interface Fate {
   /** Time until the health check fails, which kills the container. */
   readonly unhealthyAfterMs?: number;
   /** Its web server. With the status 0, that accepts requests and never answers. */
-  readonly server?: { readonly port: number; readonly afterMs: number; readonly status: number };
+  readonly server?: {
+    readonly port: number;
+    readonly sidePort?: number;
+    readonly afterMs: number;
+    readonly status: number;
+  };
   /** Lines printed at startup, each with its stream. */
   readonly prints?: readonly (readonly ["stdout" | "stderr", string])[];
   /** Ignores the stop signal and is killed after the grace period. */

@@ -202,6 +202,13 @@ export const needsManagers = (problem: string): boolean => problem.endsWith(NEED
 /** True for EIO. LevelDB's own "IO error" also covers a full disk. */
 export const isDeviceError = (fault: string): boolean => /\bEIO\b|input\/output error/i.test(fault);
 
+/** Ends a warning in the error of a running task. */
+export const CLOSED_PORT = "is published, but was still closed when the container began to serve";
+
+export function closedPortsIn(error = ""): readonly string[] {
+  return error.split("; ").filter((each) => each.endsWith(CLOSED_PORT));
+}
+
 /** Begins the cause of a failed update. The text is Swarm's. */
 export const TASK_FAILURE = "failure or early termination of task";
 

@@ -194,6 +194,16 @@ export function answerOf({ status }: Task, { port }: TaskProbe): Answer {
   return Object.values(ANSWERS).find((each) => each === reported) ?? ANSWERS.none;
 }
 
+/** True if all routes and at least one port answer as they must. A release may close other ports on purpose. */
+export function hasMainAnswers(
+  probes: readonly TaskProbe[],
+  answerTo: (probe: TaskProbe) => Answer,
+): boolean {
+  const isMet = (probe: TaskProbe): boolean => answerTo(probe) >= probe.needs;
+  const needed = probes.filter(({ needs }) => needs > ANSWERS.none);
+  return needed.some(isMet) && needed.every((each) => !each.request || isMet(each));
+}
+
 export function reportedPage({ status }: Task, { port }: TaskProbe): Page | undefined {
   return probeReportOf(status).pages?.[port];
 }

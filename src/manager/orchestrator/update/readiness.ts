@@ -17,6 +17,7 @@ import {
   answerOf,
   awaitsAnswers,
   bestAnswerTo,
+  hasMainAnswers,
   hasReadiness,
   isTrial,
   lesserAnswer,
@@ -97,7 +98,9 @@ export function nextReadiness(
   const hasPassed = isServing(task) && !before.isLate && !isUpdating(service);
   const needsOf = (probe: TaskProbe): Bar => (hasPassed ? { needs: probe.needs } : probe);
   const probes = withNeeds(probesOf(service.spec, view.services.all()), task, needsOf);
-  const lacksAnswer = probes.some((each) => answerOf(task, each) < each.needs);
+  const lacksAnswer =
+    probes.some((each) => answerOf(task, each) < each.needs) &&
+    !hasMainAnswers(probes, (each) => answerOf(task, each));
   const isOver = !hasReadiness(service.spec) || (isServing(task) && !isUpdating(service));
   return {
     ...before,

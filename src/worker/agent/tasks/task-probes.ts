@@ -2,6 +2,7 @@ import { must } from "../../../base/assert.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { type Task, TaskState, type TaskStatus } from "../../../model/generated/types.ts";
 import { PAGE_TEXTS, type Page, isWorse, pageOf } from "../../../model/proxy/page.ts";
+import { CLOSED_PORT } from "../../../model/status/stored-texts.ts";
 import {
   ANSWERS,
   type Answer,
@@ -10,6 +11,7 @@ import {
   type TaskProbe,
   answerOf,
   bestAnswerTo,
+  hasMainAnswers,
   isTrial,
   lesserAnswer,
   probeReportOf,
@@ -44,6 +46,8 @@ type Results = ReadonlyMap<number, ProbeAnswer>;
 const FIRST_PAGE_MS = 60_000;
 /** An update waits for this answer of the old task. */
 const PAGE_MS = 5000;
+/** A published port has this long to open, once the routes or another port answer. */
+const SIDE_PORT_MS = 10_000;
 /** A shorter wait is not worth a message. */
 const QUIET_MS = 2000;
 /** A running task that does not work is asked again after pauses that double up to this one. */
@@ -57,6 +61,8 @@ const SEARCH_MS = 15_000;
 
 /** Asks one task's container what the leader wants to know. */
 export class TaskProbes {
+  /** Names the published ports without which the task began to run. */
+  warnings: readonly string[] = [];
   readonly #deps: Deps;
   readonly #runner: Runner;
   readonly #changed = new Wake();
@@ -191,13 +197,20 @@ export class TaskProbes {
     const startMs = clock.monotonicMs();
     const results = new Map<number, ProbeAnswer>();
     const answerTo = ({ port }: TaskProbe): Answer => results.get(port)?.answer ?? ANSWERS.none;
-    for (;;) {
+    for (let endMs = Infinity; ;) {
       const { probes, isLate } = readinessOf(this.#task);
-      const probe = probes.find((each) => answerTo(each) < each.needs);
-      if (!probe || isLate) {
+      const unmet = probes.filter((each) => answerTo(each) < each.needs);
+      const nowMs = clock.monotonicMs();
+      endMs = hasMainAnswers(probes, answerTo) ? Math.min(endMs, nowMs + SIDE_PORT_MS) : Infinity;
+      const [probe, ...others] = unmet;
+      if (!probe || isLate || nowMs >= endMs) {
+        this.warnings = isLate ? [] : unmet.map(({ port }) => `port ${port} ${CLOSED_PORT}`);
         this.#reportAnswers(0, probes, results);
         return;
       }
+      // The routes come first, so these are all published ports.
+      for (const each of probe.request ? [] : others)
+        results.set(each.port, await this.#ask(each, QUIET_MS, signal));
       const onSlow = (): void =>
         this.#runner.reportWait(waitText(probe, { answer: ANSWERS.listens }));
       const result = await this.#askPatiently(probe, onSlow, signal);

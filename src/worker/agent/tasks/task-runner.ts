@@ -239,7 +239,8 @@ export class TaskRunner {
     for (const reason of warnings) this.#log.warn("task setting has no effect", { reason });
     const isExit = outcome.kind === "failed" || (work === "wait" && outcome.kind === "done");
     if (isExit && this.probes.watchesData) await this.probes.afterEnd(signal);
-    this.#recordOutcome(step, { ...outcome, warnings });
+    const closedPorts = work === "start" ? this.probes.warnings : [];
+    this.#recordOutcome(step, { ...outcome, warnings: [...warnings, ...closedPorts] });
     if (outcome.kind === "postponed") await this.#backOff(outcome.error, signal);
     else this.#failures = 0;
   }

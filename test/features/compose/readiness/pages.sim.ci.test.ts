@@ -1,6 +1,8 @@
 import test from "ava";
 import { isServing } from "../../../../src/manager/orchestrator/task-order.ts";
 import { readinessOf } from "../../../../src/model/task/readiness.ts";
+import { plain } from "../../../manager/access/shared-cluster.ts";
+import { fateByCommand } from "../../../simulator/fate.ts";
 import { DATA, Site, web } from "./site.ts";
 
 test.serial("pages: a login, 501, and a 404 after anything but 2xx are answers", async (t) => {
@@ -31,4 +33,57 @@ test.serial("pages: a container with data that has lost its page never passes", 
   await site.advance(60);
 
   t.is((await site.up({ web: web("serve 0 404", DATA) })).code, 1);
+});
+
+const PORTS = { ports: ["2222:22", "8080:80"] };
+
+/** Deploys `serviceOf("serve 0")` with a container that also listens on port 22. */
+async function withSidePort(serviceOf: (command: string) => object): Promise<Site> {
+  const site = await Site.open({ web: serviceOf("serve 1") });
+  for (const engine of site.engines) {
+    engine.fateOf = (task) =>
+      task.spec.container?.command[1] === "0"
+        ? { server: { port: 80, sidePort: 22, afterMs: 0, status: 200 } }
+        : fateByCommand(task);
+  }
+  await site.up({ web: serviceOf("serve 0") });
+  return site;
+}
+
+for (const [title, serviceOf] of [
+  ["a route", (command: string) => web(command, { ...PORTS, ...DATA })],
+  ["another port", (command: string) => plain({ entrypoint: command.split(" "), ...PORTS })],
+] as const) {
+  test.serial(`side port: one that closes beside ${title} is a warning`, async (t) => {
+    await using site = await withSidePort(serviceOf);
+
+    const { code, text } = await site.up({ web: serviceOf("serve 2") });
+
+    t.regex(text, /^WARNING: shop_web: port 22 is published, but was still closed/m);
+    t.deepEqual([code, site.running()], [0, ["serve 2"]]);
+    t.notRegex((await site.up({ web: serviceOf("serve 3") })).text, /port 22/);
+  });
+}
+
+test.serial("side port: an open one does not excuse the route", async (t) => {
+  await using site = await withSidePort((command) => web(command, PORTS));
+  for (const engine of site.engines) {
+    const { fateOf } = engine;
+    engine.fateOf = (task) =>
+      task.spec.container?.command[0] === "ssh"
+        ? { server: { port: 22, afterMs: 0, status: 200 } }
+        : fateOf(task);
+  }
+
+  t.regex((await site.up({ web: web("ssh", PORTS) })).text, /was rolled back.*on port 80/);
+});
+
+test.serial("side port: a closed one does not keep a late container's update paused", async (t) => {
+  const serviceOf = (command: string): object => web(command, { ...PORTS, ...DATA });
+  await using site = await withSidePort(serviceOf);
+
+  await site.up({ web: serviceOf("serve 60000") });
+  await site.advance(60);
+
+  t.is((await site.up({ web: serviceOf("serve 60000") })).code, 0);
 });

@@ -1,5 +1,6 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import { ExitError } from "../../../../cli/exit.ts";
+import { escapeControls } from "../../../../cli/format/terminal-text.ts";
 import { MonitorPeriod } from "../../../../cli/progress/monitor-period.ts";
 import { pollPauseMs } from "../../../../cli/progress/poll.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
@@ -11,7 +12,7 @@ import { checkImageVolumes } from "../project/unnamed-volumes.ts";
 import { HealthWatch } from "./health-watch.ts";
 import { alwaysRestarts, hasExited, hasPartlyExited } from "../project/service-state.ts";
 import { canaryOf } from "../../../../cli/engine-api/service.ts";
-import { failureIn } from "../../../../model/status/stored-texts.ts";
+import { closedPortsIn, failureIn } from "../../../../model/status/stored-texts.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 
 /** Failures per replica after which a service is given up, unless waiting may help. */
@@ -85,12 +86,21 @@ export async function waitUntilReady(
     if (!last) return "scheduled"; // Only the wait for a scheduled job ends without a look at its tasks.
     const state = finalState(name, last);
     if (options.isStable !== true) await checkImageVolumes(context, last);
+    if (!options.unchanged) warnOfClosedPorts(context, name, last);
     return state;
   } catch (error) {
     throw await withOutput(context, error, last);
   } finally {
     await firstOutput;
   }
+}
+
+function warnOfClosedPorts({ stderr }: CommandContext, name: string, { tasks }: Observation): void {
+  const running = tasks.filter(({ Status: status }) => status.State === "running");
+  for (const text of new Set(running.flatMap(({ Status: status }) => closedPortsIn(status.Err))))
+    stderr.write(
+      `WARNING: ${name}: ${escapeControls(text)}. If it is unused, remove it from ports\n`,
+    );
 }
 
 /** Returns a function that tells if some replicas have finished, and the others have lasted the monitor period. */
