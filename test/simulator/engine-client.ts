@@ -34,6 +34,7 @@ import {
   type TroubleListener,
   type Watchdog,
   type ProbeAnswer,
+  type WriteCheck,
 } from "../../src/worker/engine/engine.ts";
 import { linesOfTail } from "../../src/worker/engine/docker-logs.ts";
 import type { SimProcess } from "./process.ts";
@@ -237,9 +238,11 @@ export class SimEngine implements Engine {
     return { answer: ANSWERS.listens };
   }
 
-  hasWritten(task: Task, _sinceMs: number, signal: AbortSignal): Promise<boolean> {
-    const data = this.#host.dataOf(task);
-    return this.#request(0, signal, () => (this.#host.get(task.id).firstData ?? data) !== data);
+  async watchWrites(task: Task): Promise<WriteCheck> {
+    return (signal) => {
+      const data = this.#host.dataOf(task);
+      return this.#request(0, signal, () => (this.#host.get(task.id).firstData ?? data) !== data);
+    };
   }
 
   async shutDown(task: Task, signal: AbortSignal): Promise<void> {

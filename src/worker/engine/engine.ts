@@ -88,8 +88,8 @@ export interface Engine {
     limitMs: number,
     signal: AbortSignal,
   ): Promise<ProbeAnswer | undefined>;
-  /** False only if no file that the task could write has changed since the wall time. */
-  hasWritten?(task: Task, sinceMs: number, signal: AbortSignal): Promise<boolean>;
+  /** Call it before the container's first start. */
+  watchWrites?(task: Task, signal: AbortSignal): Promise<WriteCheck | undefined>;
   /**
    * Sends the stop signal, then kills the task after its grace period. Succeeds if the task is not
    * running.
@@ -334,6 +334,9 @@ export interface ProbeAnswer {
   readonly answer: Answer;
   readonly status?: number;
 }
+
+/** False only if no file that the task could write has changed. A new empty directory is no change. */
+export type WriteCheck = (signal: AbortSignal) => Promise<boolean>;
 
 export type RunListener = (status: RunStatus) => void;
 

@@ -163,7 +163,10 @@ rigTest("readiness: a new image returns from a crash only if it wrote nothing", 
   await release("date >>/files/starts", IMAGE);
   await untilServed();
 
-  t.regex((await release("chmod 755 /files; exit 3", tagOf("nginx"))).stderr, /was rolled back/);
+  t.regex(
+    (await release("chmod 755 /files; mkdir -p /files/19/docker; exit 3", tagOf("nginx"))).stderr,
+    /was rolled back/,
+  );
   await untilServed();
   const { stderr } = await release("date >>/files/starts; exit 3", tagOf("nginx"));
   t.regex(stderr, /may have changed its data. "skein rollback --data"/);

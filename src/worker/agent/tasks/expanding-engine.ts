@@ -10,7 +10,7 @@ import { needsLease } from "../../../model/node/leases.ts";
 import type { AgentPools } from "../volumes/carry-out.ts";
 import { checkConvertedExist, checkVolumes } from "../volumes/check-volumes.ts";
 import type { TaskFile } from "../../../model/task/task-file.ts";
-import { holdsLease, isTemporary, type ProbeAnswer } from "../../engine/engine.ts";
+import { holdsLease, isTemporary, type ProbeAnswer, type WriteCheck } from "../../engine/engine.ts";
 import type {
   Engine,
   Exit,
@@ -192,9 +192,9 @@ export class ExpandingEngine implements Engine {
     return this.#engine.probe?.(...args);
   }
 
-  async hasWritten(task: Task, sinceMs: number, signal: AbortSignal): Promise<boolean> {
+  async watchWrites(task: Task, signal: AbortSignal): Promise<WriteCheck | undefined> {
     const expanded = expandTask(task, await this.#readNode(signal), new TemplateBudget());
-    return this.#engine.hasWritten?.(valueOrThrow(expanded), sinceMs, signal) ?? true;
+    return this.#engine.watchWrites?.(valueOrThrow(expanded), signal);
   }
 
   watchStops(listener: StopListener): () => void {

@@ -25,7 +25,13 @@ import { childController, withDeadline } from "../../../system/async/deadline.ts
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
 import { Wake } from "../../../system/async/wake.ts";
 import type { Context } from "../../../system/context.ts";
-import { type Engine, type Exit, type ProbeAnswer, exitOf } from "../../engine/engine.ts";
+import {
+  type Engine,
+  type Exit,
+  type ProbeAnswer,
+  type WriteCheck,
+  exitOf,
+} from "../../engine/engine.ts";
 import type { Observation } from "../../task/task-status.ts";
 import { observeCached } from "./observe.ts";
 
@@ -67,8 +73,8 @@ export class TaskProbes {
   readonly #runner: Runner;
   readonly #changed = new Wake();
   readonly #watchChanged = new Wake();
-  /** Wall time before the container's first start. Unknown after a restart of the daemon. */
-  #startMs: number | undefined;
+  /** Unknown after a restart of the daemon. */
+  #hasWritten: WriteCheck | undefined;
   #isUnstarted = false;
 
   constructor(deps: Deps, runner: Runner) {
@@ -92,8 +98,10 @@ export class TaskProbes {
       this.#watchChanged.set();
   }
 
-  beforeStart(): void {
-    if (this.#isUnstarted) this.#startMs ??= this.#deps.clock.wallMs();
+  async beforeStart(signal: AbortSignal): Promise<void> {
+    if (this.#isUnstarted && this.watchesData)
+      this.#hasWritten = await this.#deps.engine.watchWrites?.(this.#task, signal);
+    this.#isUnstarted = false;
   }
 
   /** Waits for the answers that let the task run. Returns a failure if the container exits first. */
@@ -164,14 +172,9 @@ export class TaskProbes {
 
   /** Reports whether a trial has written to its volumes. Call it before reporting the task's end. */
   async afterEnd(signal: AbortSignal): Promise<void> {
-    const { engine, clock } = this.#deps;
-    const task = this.#task;
-    const sinceMs = this.#startMs;
+    const check = this.#hasWritten;
     const hasWritten =
-      sinceMs === undefined ||
-      (await withDeadline(clock, SEARCH_MS, signal, async (inner) =>
-        engine.hasWritten?.(task, sinceMs, inner),
-      ).catch(() => true));
+      check && (await withDeadline(this.#deps.clock, SEARCH_MS, signal, check).catch(() => true));
     this.#report({ wroteNothing: hasWritten === false });
   }
 

@@ -296,7 +296,7 @@ export class TaskRunner {
       case "start":
         if (this.#mustPrepareAgain) await permits.run(signal, () => engine.prepare(task, signal));
         this.#mustPrepareAgain = false;
-        this.probes.beforeStart();
+        await this.probes.beforeStart(signal);
         await permits.run(signal, () => engine.start(task, signal, this.#uncheckedListener(task)));
         return awaitsAnswers(task) ? this.probes.untilReady(signal) : undefined;
       case "restart":

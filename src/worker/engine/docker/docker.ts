@@ -36,6 +36,7 @@ import {
   type TroubleListener,
   type Watchdog,
   type ProbeAnswer,
+  type WriteCheck,
 } from "../engine.ts";
 import { ImagePulls } from "../create/image-pulls.ts";
 import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./joined-networks.ts";
@@ -53,7 +54,7 @@ import { discardContainer } from "./discard-container.ts";
 import { ContainerHooks } from "./container-hooks.ts";
 import { ContainerWatch } from "./container-watch.ts";
 import { createContainer, pullEarly, type CreateDeps } from "../create/create-container.ts";
-import { hasWritten } from "../volumes/changed-files.ts";
+import { watchWrites } from "../volumes/changed-files.ts";
 import { watchAnswers } from "../health/answer-watch.ts";
 import { volumeWarnings } from "../volumes/volume-warnings.ts";
 import { LoopbackGuard } from "../create/host-ports.ts";
@@ -366,8 +367,8 @@ export class DockerEngine implements Engine {
     return probeTask(this.#clock, task, { ...probe, limitMs }, signal);
   }
 
-  hasWritten(task: Task, sinceMs: number, signal: AbortSignal): Promise<boolean> {
-    return hasWritten(this.volumes, task, sinceMs, signal);
+  watchWrites(task: Task, signal: AbortSignal): Promise<WriteCheck> {
+    return watchWrites(this.volumes, task, this.#clock, signal);
   }
 
   watchStops(listener: StopListener): () => void {
