@@ -202,6 +202,14 @@ export const needsManagers = (problem: string): boolean => problem.endsWith(NEED
 /** True for EIO. LevelDB's own "IO error" also covers a full disk. */
 export const isDeviceError = (fault: string): boolean => /\bEIO\b|input\/output error/i.test(fault);
 
+/** Starts the error of a task that gets no requests because of its page. */
+export const PAGE_WAIT = "waiting for a working page";
+
+/** Also matches the words of 0.6.0. */
+export function hasRefusedPage(text: string): boolean {
+  return text.includes(PAGE_WAIT) || text.includes("waiting for a status below 500");
+}
+
 /** Ends a warning in the error of a running task. */
 export const CLOSED_PORT = "is published, but was still closed when the container began to serve";
 
@@ -218,6 +226,13 @@ export function taskFailureIn(
 ): { readonly taskId: string; readonly cause: string } | undefined {
   const [cause, taskId] = new RegExp(`${TASK_FAILURE} (\\w+).*`).exec(message) ?? [];
   return cause === undefined || taskId === undefined ? undefined : { taskId, cause };
+}
+
+/** Rewords a quoted status of an update. Swarm's text repeats the state, and also says "termination" of a task that still starts. */
+export function withPlainCause(text: string): string {
+  return text
+    .replace(new RegExp(`${TASK_FAILURE} \\w+: it did`), "its new container did")
+    .replace(/: (?:update|rollback) (?:paused|rolled back) due to /, ": ");
 }
 
 /** Ends the message of an update that pauses for the sake of its data. */

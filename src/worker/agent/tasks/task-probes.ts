@@ -2,7 +2,7 @@ import { must } from "../../../base/assert.ts";
 import { deepEqual } from "../../../base/object/deep-equal.ts";
 import { type Task, TaskState, type TaskStatus } from "../../../model/generated/types.ts";
 import { PAGE_TEXTS, type Page, isWorse, pageOf } from "../../../model/proxy/page.ts";
-import { CLOSED_PORT } from "../../../model/status/stored-texts.ts";
+import { CLOSED_PORT, PAGE_WAIT } from "../../../model/status/stored-texts.ts";
 import {
   ANSWERS,
   type Answer,
@@ -272,5 +272,5 @@ function waitText({ port, request }: TaskProbe, { answer, status }: ProbeAnswer)
   const page = `${request.host}${request.path}`;
   if (status === undefined) return `waiting for an answer to ${page} on port ${port}`;
   const fault = pageOf(status) === "loop" ? PAGE_TEXTS.loop : `answers ${status}`;
-  return `waiting for a working page: ${page} ${fault}`;
+  return `${PAGE_WAIT}: ${page} ${fault}`;
 }

@@ -87,3 +87,26 @@ test.serial("side port: a closed one does not keep a late container's update pau
 
   t.is((await site.up({ web: serviceOf("serve 60000") })).code, 0);
 });
+
+test.serial("messages: a refused page names the key probe, which deploys it", async (t) => {
+  await using site = await Site.open({ web: web("serve 0") });
+
+  const { text } = await site.up({ web: web("serve 0 503") });
+
+  t.regex(text, /answers 503[^]*probe: off/);
+  t.notRegex(text, /termination/);
+  await site.up({ web: web("serve 0 503", {}, { probe: "off" }) });
+  t.deepEqual(site.running(), ["serve 0 503"]);
+});
+
+test.serial("messages: a slow start pauses once, and is no termination", async (t) => {
+  await using site = await Site.open({ web: web("serve 0", DATA) });
+  const slow = { web: web("serve 600000", DATA) };
+
+  const [first, second] = [await site.up(slow), await site.up(slow)];
+
+  t.regex(first.text, /^service update paused: its new container did not run within 20 s/m);
+  t.regex(second.text, /has not answered yet: its new container did not run/);
+  t.notRegex(first.text + second.text, /termination|due to|probe/);
+  t.regex(site.service.updateStatus!.message, /^update paused due to failure or early termination/);
+});

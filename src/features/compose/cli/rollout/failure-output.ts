@@ -4,11 +4,18 @@ import { EXIT, ExitError, exitCodeOf } from "../../../../cli/exit.ts";
 import { lastOutput } from "../../../../cli/logs/last-output.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { describeCauses } from "../../../../cli/progress/task-failure.ts";
-import { taskFailureIn } from "../../../../model/status/stored-texts.ts";
+import {
+  hasRefusedPage,
+  taskFailureIn,
+  withPlainCause,
+} from "../../../../model/status/stored-texts.ts";
 import { tasksOf } from "../project/containers.ts";
 
 /** Enough for a stack trace and the message above it. */
 const OUTPUT_LINES = 50;
+
+const PROBE_ADVICE =
+  "If that page is intended, name another with x-skein: { probe: /PATH }, or turn the check off with probe: off";
 
 /** Quotes the task that has ended the update, or else the service's last failed one. */
 export async function failureOutput(
@@ -41,6 +48,8 @@ export async function withOutput(
   last: Observation | undefined,
 ): Promise<unknown> {
   if (exitCodeOf(error) === EXIT.interrupted || !last) return error;
-  const lines = [messageOf(error), ...(await failureOutput(context, last))];
+  const message = withPlainCause(messageOf(error));
+  const advice = hasRefusedPage(message) ? [PROBE_ADVICE] : [];
+  const lines = [message, ...(await failureOutput(context, last)), ...advice];
   return new ExitError(lines.join("\n"), EXIT.failed, { cause: error });
 }
