@@ -1,6 +1,6 @@
 import test from "ava";
 import { withOutages } from "../../src/manager/board/lanes.ts";
-import { judgeSites } from "../../src/manager/board/outages/judge-sites.ts";
+import { judgeSites } from "../../src/manager/orchestrator/health/judge-sites.ts";
 import { leadOf } from "../../src/manager/board/outages/lead.ts";
 import type { Situation } from "../../src/manager/board/situation.ts";
 import { TrafficRelay } from "../../src/manager/dispatcher/usage/traffic-relay.ts";

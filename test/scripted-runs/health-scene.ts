@@ -1,5 +1,5 @@
 import { explainService } from "../../src/manager/orchestrator/explain/explain.ts";
-import { isServing } from "../../src/manager/assignment/describe-networks.ts";
+import { getsTraffic } from "../../src/manager/assignment/describe-networks.ts";
 import {
   RestartPolicy_RestartCondition,
   makeHealthConfig,
@@ -71,7 +71,7 @@ export class HealthScene {
   serving(): readonly string[] {
     return idsOf(
       "shop_web",
-      this.store.view((tx) => tx.tasks.all().filter(isServing)),
+      this.store.view((tx) => tx.tasks.all().filter(getsTraffic)),
     );
   }
 

@@ -54,7 +54,7 @@ export function isOnNetwork({ networks, nodeId, status }: Task): boolean {
 }
 
 /** True if the task has passed its first check, and is neither avoided nor being stopped. */
-export function isServing(task: Task | undefined): boolean {
+export function getsTraffic(task: Task | undefined): boolean {
   if (!task || isTaskAvoided(task)) return false;
   return task.status.state === TaskState.RUNNING && !isStopping(task) && !hasStopped(task.status);
 }
@@ -140,8 +140,8 @@ export function describeEndpoint(
     replicaAddress: replicaAddressOf(task, networkId) ?? "",
     // Earlier releases and Docker Engines keep the container's id as its hostname.
     aliases: attachment.aliases.concat(stableHostnameOf(task) ?? []),
-    hostname: taskHostname(task, node, isServing(task) || isStartingMember(task)),
-    serving: isServing(task) && !down,
+    hostname: taskHostname(task, node, getsTraffic(task) || isStartingMember(task)),
+    serving: getsTraffic(task) && !down,
     starting: isStartingMember(task) && !down && !isIngress(attachment.network),
     // During a shutdown, the task finishes its requests within its grace period.
     givenUp: isStopping(task) && down && !isShutDown(node),

@@ -15,7 +15,7 @@ import {
   networksOf,
 } from "../allocator/attachments.ts";
 import type { Change, ReadTx } from "../store/store.ts";
-import { isOnNetwork, isServing, isStartingMember, isStopping } from "./describe-networks.ts";
+import { isOnNetwork, getsTraffic, isStartingMember, isStopping } from "./describe-networks.ts";
 import { FEATURES, hasFeature } from "../../model/node/features.ts";
 
 export type EntryKind = "network" | "peer" | "endpoint" | "service";
@@ -148,7 +148,7 @@ export class NetworkUsage {
       before?.networks === after?.networks &&
       left.length === joined.length &&
       before?.nodeId === after?.nodeId &&
-      isServing(before) === isServing(after) &&
+      getsTraffic(before) === getsTraffic(after) &&
       isStartingMember(before) === isStartingMember(after) &&
       isStopping(before) === isStopping(after);
     if (same) return [];

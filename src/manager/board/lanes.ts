@@ -15,8 +15,9 @@ import { isPerNode } from "../orchestrator/mode.ts";
 import { stoppingPredecessor } from "../orchestrator/restart.ts";
 import { byAge, createdAtMs, isWanted, reachedAtMs, stateOf } from "../orchestrator/task-order.ts";
 import type { ReadTx } from "../store/store.ts";
-import { currentOf, hasFailed, healthOf, isLost } from "./tiles.ts";
+import { healthOf } from "./tiles.ts";
 import { hasClient } from "../../model/task/one-off.ts";
+import { currentOf, hasFailed, isLost } from "../orchestrator/health/failures.ts";
 
 /** In larger services, replicas that are not running take precedence. */
 const MAX_LANES = 60;

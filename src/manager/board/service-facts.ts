@@ -13,7 +13,7 @@ import { isJob } from "../orchestrator/mode.ts";
 import { isServing } from "../orchestrator/task-order.ts";
 import type { ReadTx } from "../store/store.ts";
 import { addressesText, publishedPorts } from "./published-ports.ts";
-import { isLost } from "./tiles.ts";
+import { isLost } from "../orchestrator/health/failures.ts";
 
 /** Values that Docker's JSON has for a field that is not set. */
 const EMPTY_VALUES = [NOT_SET, "", "0", "0 B", "0 ms", "false", "null"];

@@ -13,7 +13,7 @@ import type {
 } from "../../model/generated/types.ts";
 import type { VolumeView } from "../volumes/core/volume-view.ts";
 import type { ReadTx } from "../store/store.ts";
-import type { SiteFacts } from "./outages/judge-sites.ts";
+import type { SiteFacts } from "../orchestrator/health/judge-sites.ts";
 import type { Projection } from "./projection.ts";
 import type { WriterPause } from "../../model/status/writer-pause.ts";
 import type { Symptom } from "../../model/node/symptoms.ts";
@@ -44,7 +44,7 @@ export interface Validity {
 }
 
 /** Facts from outside the store. Undefined means not known yet. */
-export interface Facts extends SiteFacts {
+export interface Facts extends SiteFacts<ReadTx> {
   /** In the store, but encoded. */
   volumes(tx: ReadTx): VolumeView;
   backups(tx: ReadTx): readonly BackupRecord[];

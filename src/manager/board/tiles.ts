@@ -1,19 +1,19 @@
 import type { BoardTask, Health } from "../../model/board/messages.ts";
 import { TaskState, type Task } from "../../model/generated/types.ts";
-import { isDown, serves } from "../../model/node/condition.ts";
 import { hasStopped } from "../../model/status/stored-texts.ts";
 import { troubleOf } from "../../model/task/health.ts";
 import { NO_RESOURCES, reservedBy } from "../../model/task/requirements.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import type { ClusterView } from "../orchestrator/explain/cluster-view.ts";
-import { isCompletedJobTask } from "../orchestrator/mode.ts";
-import { completedOrFailed } from "../orchestrator/restart.ts";
 import {
-  byAge,
+  currentOf,
+  failuresOf,
+  hasFailed,
+  hasSameSpecAndRun,
+  isLost,
+} from "../orchestrator/health/failures.ts";
+import {
   createdAtMs,
-  hasSpecVersion,
-  isOfIteration,
-  isServing,
   isUnassigned,
   isWanted,
   newestOf,
@@ -48,34 +48,6 @@ export function tileOf(
     ...(failures > 0 && { failures }),
     ...(trouble !== undefined && { trouble }),
   };
-}
-
-/** Returns the slot's tasks with the same spec that ended unasked, oldest first. */
-export function failuresOf(task: Task, slotTasks: readonly Task[]): readonly Task[] {
-  return slotTasks
-    .filter((other) => completedOrFailed(other) && !isCompletedJobTask(other))
-    .filter((other) => hasSameSpecAndRun(other, task))
-    .sort(byAge);
-}
-
-function hasSameSpecAndRun(other: Task, task: Task): boolean {
-  return hasSpecVersion(other, task.specVersion) && isOfIteration(other, task.jobIteration);
-}
-
-/** Returns the task that represents a slot. A dropped replacement is newer than the task that stayed. */
-export function currentOf(slotTasks: readonly Task[]): Task | undefined {
-  return newestOf(slotTasks.filter(isWanted)) ?? newestOf(slotTasks);
-}
-
-export function hasFailed(task: Task): boolean {
-  return completedOrFailed(task) && stateOf(task) !== TaskState.COMPLETE;
-}
-
-/** A node that cannot write to its disk is down, but its running tasks keep their traffic. */
-export function isLost(view: ClusterView, task: Task): boolean {
-  const node = view.nodes.get(task.nodeId);
-  if (node === undefined || !isDown(node)) return false;
-  return !(serves(node) && isServing(task));
 }
 
 export function healthOf(

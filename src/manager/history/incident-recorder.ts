@@ -6,7 +6,7 @@ import { routeNames } from "../../model/proxy/routes.ts";
 import { Wake } from "../../system/async/wake.ts";
 import type { Clock } from "../../system/clock.ts";
 import { followStore } from "../../system/async/watch-store.ts";
-import { judgeSites, type SiteVerdict } from "../board/outages/judge-sites.ts";
+import { judgeSites, type SiteVerdict } from "../orchestrator/health/judge-sites.ts";
 import { maintenanceOf } from "../board/outages/maintenance.ts";
 import { dependenciesOf } from "../orchestrator/health/dependencies.ts";
 import { INCIDENTS, incidentsOf } from "../replicated-store/records/incident-records.ts";

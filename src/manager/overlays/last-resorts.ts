@@ -19,7 +19,7 @@ import {
 } from "../../model/task/named-volumes.ts";
 import {
   isOnNetwork,
-  isServing,
+  getsTraffic,
   isStartingMember,
   isStopping,
 } from "../assignment/describe-networks.ts";
@@ -56,11 +56,11 @@ export function withLastResort(
       task.status.state === TaskState.RUNNING && (isStopping(task) || isShutDown(node));
     const isLastResort = isLeaving
       ? servesSites(tx, task)
-      : isUnready(task) && !tx.tasks.ofService(task.serviceId).some(isServing);
+      : isUnready(task) && !tx.tasks.ofService(task.serviceId).some(getsTraffic);
     return isLastResort ? { ...endpoint, isLastResort } : endpoint;
   }
   const standing = standingOf(tx, node, task);
-  if (standing === "usable") return { ...endpoint, isLastResort: isServing(task) };
+  if (standing === "usable") return { ...endpoint, isLastResort: getsTraffic(task) };
   // The node may never confirm the task's end, and its clients must not wait for that.
   const givenUp = endpoint.givenUp || (standing === "fenced" && isStopping(task));
   return { ...endpoint, serving: false, starting: false, givenUp };
@@ -116,7 +116,7 @@ export class LastResorts {
       const { object: task } = change;
       this.#track(tx, task.id);
       const before = change.action === "update" ? change.previous : undefined;
-      if (isOfProject(task.serviceAnnotations) && isServing(before) !== isServing(task))
+      if (isOfProject(task.serviceAnnotations) && getsTraffic(before) !== getsTraffic(task))
         return tx.tasks.ofService(task.serviceId).filter(isUnready).flatMap(endpointKeys);
       if (before && isUnready(before) !== isUnready(task)) return endpointKeys(task);
     }
@@ -167,7 +167,7 @@ function standingOf(tx: ReadTx, node: Node, task: Task): Standing {
 function sendsLastWrites(view: VolumeView, node: Node, task: Task): boolean {
   const onlyLacksEngine = conditionOf(node) === "faulty" && !isEvacuated(node);
   const canSend = onlyLacksEngine || (isConnected(node) && onlyEngineHangs(node));
-  if (!canSend || !isServing(task)) return false;
+  if (!canSend || !getsTraffic(task)) return false;
   const records = namedVolumesOf(task).flatMap(({ name }) => standbyRecordOf(view, name) ?? []);
   return records.length > 0 && records.every((each) => failureOf(each, "copy") === "");
 }

@@ -24,7 +24,7 @@ import { NetworkUsage, type NetworkEntryKey } from "../assignment/network-usage.
 import { Checks, type CheckTarget } from "./checks.ts";
 import { Descriptions } from "./descriptions.ts";
 import { STREAMS_PER_TURN, TurnLimit, forEachInTurns } from "../../system/async/pacing.ts";
-import { isOnNetwork, isServing } from "../assignment/describe-networks.ts";
+import { isOnNetwork, getsTraffic } from "../assignment/describe-networks.ts";
 import { indexOverlays } from "./index-overlays.ts";
 import { LastResorts, servesSites } from "./last-resorts.ts";
 import { Watcher } from "./watcher.ts";
@@ -304,7 +304,7 @@ function isStopRequest(change: ChangeOf<"task">): boolean {
   if (change.action !== "update") return false;
   const { object: task, previous } = change;
   return (
-    hasAddress(task) && isServing(previous) && !isServing(task) && hasSameState(task, previous)
+    hasAddress(task) && getsTraffic(previous) && !getsTraffic(task) && hasSameState(task, previous)
   );
 }
 

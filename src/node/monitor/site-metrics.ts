@@ -1,4 +1,4 @@
-import { judgeSites } from "../../manager/board/outages/judge-sites.ts";
+import { judgeSites } from "../../manager/orchestrator/health/judge-sites.ts";
 import { SITE_FACTS } from "../../manager/replicated-store/records/site-checks.ts";
 import type { ReadTx } from "../../manager/store/store.ts";
 import { gauge, type MetricFamily, type Sample } from "../../system/metrics.ts";

@@ -1,7 +1,7 @@
 import test from "ava";
 import type { SiteResponse } from "../../../src/features/proxy/manager/checks/probe-site.ts";
 import { SiteWatch } from "../../../src/features/proxy/manager/checks/site-watch.ts";
-import { judgeSites } from "../../../src/manager/board/outages/judge-sites.ts";
+import { judgeSites } from "../../../src/manager/orchestrator/health/judge-sites.ts";
 import {
   SITE_CHECKS,
   SITE_FACTS,

@@ -1,5 +1,5 @@
 import test from "ava";
-import { outageOf } from "../../../src/manager/board/outages/service-outage.ts";
+import { outageOf } from "../../../src/manager/orchestrator/health/service-outage.ts";
 import { stopDaemon } from "../../simulator/shut-down.ts";
 import { GatedSite } from "./gated-site.ts";
 

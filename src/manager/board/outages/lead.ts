@@ -13,9 +13,9 @@ import { releaseAdvice } from "../problems/release-problems.ts";
 import { isFailoverKey } from "../problems/standby-problems.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
-import { judgeSites, type SiteVerdict } from "./judge-sites.ts";
+import { judgeSites, type SiteVerdict } from "../../orchestrator/health/judge-sites.ts";
 import { outlookOf } from "./outlook.ts";
-import { outageOf, type Outage } from "./service-outage.ts";
+import { outageOf, type Outage } from "../../orchestrator/health/service-outage.ts";
 
 const MAX_NAMED = 2;
 const REQUESTS_WAIT = "Requests wait for up to a minute instead of failing.";

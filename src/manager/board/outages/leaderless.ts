@@ -6,7 +6,7 @@ import { isServing } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
 import { serviceName } from "../rows.ts";
 import type { Situation } from "../situation.ts";
-import { judgeSites } from "./judge-sites.ts";
+import { judgeSites } from "../../orchestrator/health/judge-sites.ts";
 import { siteRow } from "./lead.ts";
 
 /** Without a leader, the store no longer follows the tasks. */

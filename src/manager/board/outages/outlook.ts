@@ -20,9 +20,9 @@ import { failsOverAutomatically } from "../../recovery/data-steps.ts";
 import { completeStandby } from "../../volumes/core/standby.ts";
 import { isBound } from "../../volumes/core/volume-rule.ts";
 import type { Situation } from "../situation.ts";
-import { currentOf, failuresOf } from "../tiles.ts";
-import type { Outage } from "./service-outage.ts";
+import type { Outage } from "../../orchestrator/health/service-outage.ts";
 import type { ReadTx } from "../../store/store.ts";
+import { currentOf, failuresOf } from "../../orchestrator/health/failures.ts";
 
 const ROUNDING_MS = 5000;
 /** After this delay, Skein no longer promises that a step succeeds without the operator. */

@@ -14,7 +14,7 @@ import { awaitsNode, downPatienceMs, isPinned } from "../../orchestrator/moves/d
 import { mayRestart } from "../../orchestrator/restart.ts";
 import { isUnassigned } from "../../orchestrator/task-order.ts";
 import type { Finding, Situation } from "../situation.ts";
-import { currentOf, isLost } from "../tiles.ts";
+import { currentOf, isLost } from "../../orchestrator/health/failures.ts";
 
 /** Reports the tasks that stay on a down node without a replacement. */
 export function strandedProblems(situation: Situation, row: BoardNode): readonly Finding[] {

@@ -7,7 +7,7 @@ import { unresolvedRun } from "../../orchestrator/schedules/runs.ts";
 import { newestOf } from "../../orchestrator/task-order.ts";
 import { awaitedNodeId } from "../../recovery/awaited-node.ts";
 import type { Finding, Situation } from "../situation.ts";
-import { hasFailed } from "../tiles.ts";
+import { hasFailed } from "../../orchestrator/health/failures.ts";
 
 /** Reports an invalid schedule, and a run that did not succeed until a later one has. */
 export function jobProblems(

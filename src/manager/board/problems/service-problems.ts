@@ -17,9 +17,7 @@ import { isDown } from "../../../model/node/condition.ts";
 import { tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { isWanted, reachedAtMs } from "../../orchestrator/task-order.ts";
 import type { ReadTx } from "../../store/store.ts";
-import { mayBeInterrupted, withoutInterruptions } from "../interruptions.ts";
 import type { Finding, Remedy, Situation } from "../situation.ts";
-import { failuresOf, hasFailed } from "../tiles.ts";
 import { healthProblems } from "./health-problems.ts";
 import { volumeCopyProblems } from "./volume-problems.ts";
 import { leaseProblems, rollback, unmatchedProblems, waitingProblems } from "./waiting-problems.ts";
@@ -36,6 +34,12 @@ import {
   NOT_HEALTHY_YET,
   isHealthOverdue,
 } from "../../../model/status/stored-texts.ts";
+import {
+  failuresOf,
+  hasFailed,
+  mayBeInterrupted,
+  withoutInterruptions,
+} from "../../orchestrator/health/failures.ts";
 
 /** A restart loop is over after twice its period without a failure, within these limits. */
 const MIN_QUIET_MS = 60_000;

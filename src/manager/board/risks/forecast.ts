@@ -26,11 +26,11 @@ import type { ReadTx } from "../../store/store.ts";
 import { keptRooms } from "../../volumes/core/kept-room.ts";
 import { volumeRuleOf } from "../../volumes/core/volume-rule.ts";
 import { currentHome } from "../../volumes/core/volume-view.ts";
-import { currentOf, isLost } from "../tiles.ts";
 import { Dependents } from "./dependents.ts";
 import { FailedView } from "./failed-view.ts";
 import { replacementTimes } from "./replacement-times.ts";
 import type { RiskView } from "./risk-view.ts";
+import { currentOf, isLost } from "../../orchestrator/health/failures.ts";
 
 /** Why a task gets no replacement. "room" also covers ports, platforms and limits per node. */
 export type Obstacle = "global" | "restart" | "constraint" | "data" | "room";

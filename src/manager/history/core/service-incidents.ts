@@ -10,9 +10,12 @@ import { isEvacuated } from "../../../model/node/findings.ts";
 import { exitCodeIn } from "../../../model/status/stored-texts.ts";
 import { timestampMs } from "../../../model/time.ts";
 import type { Maintenance } from "../../board/outages/maintenance.ts";
-import { outageOf, type Outage, type OutageCause } from "../../board/outages/service-outage.ts";
+import {
+  outageOf,
+  type Outage,
+  type OutageCause,
+} from "../../orchestrator/health/service-outage.ts";
 import { serviceName } from "../../board/rows.ts";
-import { hasFailed } from "../../board/tiles.ts";
 import { nodeName, tasksInSlotOf } from "../../orchestrator/explain/cluster-view.ts";
 import { OUTAGE_MARGIN_MS, isAway } from "../../orchestrator/health/outages.ts";
 import { isJob } from "../../orchestrator/mode.ts";
@@ -28,6 +31,7 @@ import type { ReadTx } from "../../store/store.ts";
 import { reviewHost } from "./host-incidents.ts";
 import { maintenanceIncident } from "./maintenance-incidents.ts";
 import { RELATED_MS, isAboutHost, reaches, type Review } from "./review.ts";
+import { hasFailed } from "../../orchestrator/health/failures.ts";
 
 /** An update or a move may stop a service for this long without an incident. */
 const PLANNED_MS = 30_000;

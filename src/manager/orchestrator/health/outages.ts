@@ -5,31 +5,42 @@ import { needsLease } from "../../../model/node/leases.ts";
 import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { isExcused, troubleOf, verdictOf } from "../../../model/task/health.ts";
 import { isProjectServer } from "../../../model/task/project-habits.ts";
-import { isTrial } from "../../../model/task/readiness.ts";
+import { hasNeverListened, isTrial } from "../../../model/task/readiness.ts";
 import { tasksInSlotOf, type ClusterView } from "../explain/cluster-view.ts";
 import { createdAtMs, isServing, isWanted, newestOf, reachedAtMs, stateOf } from "../task-order.ts";
 
 /** A program notices an outage up to this long before the leader does, and its end this long after. */
 export const OUTAGE_MARGIN_MS = 30_000;
 
-/** True if the task can take the requests of other replicas. One on an unfit node is only a last resort. */
-export function works(view: ClusterView, task: Task): boolean {
-  return answers(view, task) && !isUnfit(view.nodes.get(task.nodeId));
+// Each of the next four conditions includes the one before it.
+
+/** True if the task runs, and its node's last report has no complaint about it. */
+export function isSound(task: Task): boolean {
+  return isServing(task) && !hasStopped(task.status) && !troubleOf(task) && !hasNeverListened(task);
 }
 
-/** True if requests to the task can be expected to succeed. */
-function answers(view: ClusterView, task: Task): boolean {
-  if (!isServing(task) || hasStopped(task.status) || troubleOf(task) !== undefined) return false;
+/** True if requests reach the task now. */
+export function answers(view: ClusterView, task: Task): boolean {
+  return isSound(task) && serves(view.nodes.get(task.nodeId));
+}
+
+/** False on an evacuated node, unless only its engine hangs. It may be unable to report that a lease has run out. */
+function keepsAnswering(view: ClusterView, task: Task): boolean {
   const node = view.nodes.get(task.nodeId);
-  if (!isEvacuated(node)) return serves(node);
-  // The node may be unable to report that a lease has run out.
-  return serves(node) && onlyEngineHangs(node) && !needsLease(task);
+  return (
+    answers(view, task) && (!isEvacuated(node) || (onlyEngineHangs(node) && !needsLease(task)))
+  );
+}
+
+/** True if the task can take the requests of other replicas. One on an unfit node is only a last resort. */
+export function works(view: ClusterView, task: Task): boolean {
+  return keepsAnswering(view, task) && !isUnfit(view.nodes.get(task.nodeId));
 }
 
 /** False for a script that has finished its work. */
 export function isAway(view: ClusterView, { id }: Service): boolean {
   const tasks = view.tasks.ofService(id);
-  if (tasks.some(isWanted)) return !tasks.some((task) => answers(view, task));
+  if (tasks.some(isWanted)) return !tasks.some((task) => keepsAnswering(view, task));
   const last = newestOf(tasks);
   return last?.status.state !== TaskState.COMPLETE || last.desiredState === TaskState.REMOVE;
 }
@@ -57,7 +68,7 @@ export function excuseOf(
 
 /** A dependency without a health check runs before it accepts connections. */
 function isJustBack(view: ClusterView, { id }: Service, task: Task): boolean {
-  const working = view.tasks.ofService(id).filter((each) => answers(view, each));
+  const working = view.tasks.ofService(id).filter((each) => keepsAnswering(view, each));
   const sinceMs = working.reduce((ms, each) => Math.min(ms, reachedAtMs(each)), Infinity);
   if (Math.abs(reachedAtMs(task) - sinceMs) > OUTAGE_MARGIN_MS) return false;
   return createdAtMs(task) < sinceMs || tasksInSlotOf(view, task).some(isExcused);
@@ -72,6 +83,6 @@ export function hasJustReturned(
 ): boolean {
   const isRecent = (other: Task): boolean =>
     reachedAtMs(other) > createdAtMs(task) && ageMs(other, reachedAtMs(other)) < OUTAGE_MARGIN_MS;
-  const working = view.tasks.ofService(id).filter((other) => answers(view, other));
+  const working = view.tasks.ofService(id).filter((other) => keepsAnswering(view, other));
   return working.length > 0 && working.every(isRecent);
 }

@@ -3,12 +3,8 @@ import type { Task } from "../../../../cli/engine-api/task.ts";
 import { describeDownNodes } from "../../../../cli/progress/assess.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { isCurrent, lastFailure } from "../../../../cli/progress/task-failure.ts";
+import { HEALTH_GRACE_MS } from "../../core/up/cutover-rules.ts";
 
-/**
- * How long dependents with `service_started` wait for the health of a started container. Some become
- * healthy only once their dependent runs.
- */
-const HEALTH_GRACE_MS = 10_000;
 /** After a crash, an unchanged service is monitored like a changed one for this long. */
 const RECENT_CRASH_MS = 60_000;
 

@@ -14,9 +14,7 @@ import { alwaysRestarts, hasExited, hasPartlyExited } from "../project/service-s
 import { canaryOf } from "../../../../cli/engine-api/service.ts";
 import { closedPortsIn, failureIn } from "../../../../model/status/stored-texts.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
-
-/** Failures per replica after which a service is given up, unless waiting may help. */
-const MAX_FAILURES = 3;
+import { MAX_FAILURES } from "../../core/up/cutover-rules.ts";
 
 const MISSING_IMAGE =
   "If only one host has the image, add build: to the service, or use the name that skein image push prints";

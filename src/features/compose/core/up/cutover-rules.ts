@@ -6,6 +6,10 @@ import {
 } from "../../../../model/generated/types.ts";
 import { hasSucceeded } from "../../../../model/projects/releases.ts";
 
+/** Dependents with `service_started` wait this long for a service's health, which may need them. */
+export const HEALTH_GRACE_MS = 10_000;
+/** Failures per replica after which a start is given up. An application may crash until its database is ready. */
+export const MAX_FAILURES = 3;
 /** A stop or start without progress for this long may need a command to repair it. */
 const STUCK_MS = 60_000;
 

@@ -1,12 +1,12 @@
 import { errorCodeOf, reasonOf } from "../../../../base/errors.ts";
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
 import { groupBy } from "../../../../base/object/group-by.ts";
+import { answers } from "../../../../manager/orchestrator/health/outages.ts";
 import { isJob } from "../../../../manager/orchestrator/mode.ts";
 import { completedOrFailed, stopWaitMs } from "../../../../manager/orchestrator/restart.ts";
 import {
   hasSpecVersion,
   isLive,
-  isServing,
   isUnassigned,
   isWanted,
   stateOf,
@@ -32,16 +32,17 @@ import { withDeadline } from "../../../../system/async/deadline.ts";
 import { retry } from "../../../../system/async/retry.ts";
 import { ChangesService, ControlService } from "../../../../wire/generated/services.ts";
 import { untilStored } from "../../../volumes/manager/command-call.ts";
-import { awaitedBy, outcomeFor } from "../../core/up/cutover-rules.ts";
+import {
+  HEALTH_GRACE_MS,
+  MAX_FAILURES,
+  awaitedBy,
+  outcomeFor,
+} from "../../core/up/cutover-rules.ts";
 import type { CutoverCall } from "./cutover-call.ts";
 import { rewoundHomes } from "./steps.ts";
 
-/** A dependency's health may need its dependents. */
-const STARTED_MS = 15_000;
 /** After this time, dependents start in any case, and a rollback counts as failed. */
 const HEALTHY_MS = 300_000;
-/** An application may crash until its database accepts connections. */
-const MAX_FAILURES = 3;
 
 export async function stopCutoverServices(call: CutoverCall): Promise<void> {
   const ranked = call.cutover.services.toSorted((left, right) => left.stopRank - right.stopRank);
@@ -89,7 +90,7 @@ export async function startCutoverServices(call: CutoverCall): Promise<boolean> 
       ({ service }) => serviceNameOf(stack, service) === each.name,
     )?.service;
     for (const [on, isHealthy] of awaitedBy(dependencies, key ?? ""))
-      await untilSettled(call, serviceNameOf(stack, on), isHealthy ? HEALTHY_MS : STARTED_MS);
+      await untilSettled(call, serviceNameOf(stack, on), isHealthy ? HEALTHY_MS : HEALTH_GRACE_MS);
     await attempt(call, each, { isFinished: true }, async () => {
       if (outcomeOf(each) === "new") await deploy(call, each);
       else if (outcomeOf(each) === "before" && !each.wasStopped)
@@ -183,9 +184,10 @@ function stateIn(tx: ReadTx, name: string): "starting" | "running" | "failed" {
   const service = tx.services.byName(name);
   if (!service || isJob(service) || hasStop(service.spec)) return "running";
   const tasks = tasksOf(tx, name).filter((task) => hasSpecVersion(task, service.specVersion));
-  const started = tasks.filter((task) => isServing(task) || stateOf(task) === TaskState.COMPLETE);
-  if (started.length >= (service.spec.replicated?.replicas ?? 1)) return "running";
-  return tasks.filter(completedOrFailed).length >= MAX_FAILURES ? "failed" : "starting";
+  const started = tasks.filter((task) => answers(tx, task) || stateOf(task) === TaskState.COMPLETE);
+  const replicas = Number(service.spec.replicated?.replicas ?? 1);
+  if (started.length >= replicas) return "running";
+  return tasks.filter(completedOrFailed).length >= MAX_FAILURES * replicas ? "failed" : "starting";
 }
 
 function tasksOf(tx: ReadTx, name: string): readonly Task[] {

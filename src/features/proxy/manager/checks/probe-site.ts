@@ -1,4 +1,3 @@
-import { works } from "../../../../manager/board/outages/service-outage.ts";
 import type { LeaderDeps } from "../../../../manager/leader/loop-deps.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
 import type { Route } from "../../../../model/labels/schema/proxy-types.ts";
@@ -19,6 +18,7 @@ import { closedPortProblem, listenerRequest } from "../rollout/observed.ts";
 import { contentsOf } from "../rollout/revisions.ts";
 import { protectionOf } from "../../../../model/proxy/protection.ts";
 import type { ProbeResult } from "../../core/checks/site-evidence.ts";
+import { answers } from "../../../../manager/orchestrator/health/outages.ts";
 
 /** A firewall between the hosts would cost each further proxy another timeout. */
 const MAX_PROXIES = 2;
@@ -115,7 +115,7 @@ function requestsOf(
       const node = tx.nodes.get(task.nodeId);
       const config = tx.secrets.get(loadedConfigId(task) ?? "");
       // Without the route, the proxy's own 404 would pass for an answer.
-      if (!node || !works(tx, task) || !config || !contentsOf(config).hasRoute(route)) return [];
+      if (!node || !answers(tx, task) || !config || !contentsOf(config).hasRoute(route)) return [];
       return node.id === ownId ? "127.0.0.1" : node.status.addr || [];
     })
     .slice(0, MAX_PROXIES);

@@ -1,6 +1,8 @@
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
-import { type SiteVerdict, judgeSites } from "../../../../manager/board/outages/judge-sites.ts";
-import { works } from "../../../../manager/board/outages/service-outage.ts";
+import {
+  type SiteVerdict,
+  judgeSites,
+} from "../../../../manager/orchestrator/health/judge-sites.ts";
 import type { LeaderDeps } from "../../../../manager/leader/loop-deps.ts";
 import { byAge } from "../../../../manager/orchestrator/task-order.ts";
 import { declaredDependencies } from "../../../../manager/replicated-store/records/project-records.ts";
@@ -15,6 +17,7 @@ import { unlessAborted, withDeadline } from "../../../../system/async/deadline.t
 import { followStore } from "../../../../system/async/watch-store.ts";
 import { SiteEvidence } from "../../core/checks/site-evidence.ts";
 import { type SiteProbeDeps, probeSite } from "./probe-site.ts";
+import { answers } from "../../../../manager/orchestrator/health/outages.ts";
 
 const TICK_MS = 1000;
 /** Spreads the probes of a new leader. */
@@ -158,7 +161,7 @@ function evidenceKey(tx: ReadTx, { service, needed }: SiteVerdict, route: Route)
     ({ id }) =>
       tx.tasks
         .ofService(id)
-        .filter((task) => works(tx, task))
+        .filter((task) => answers(tx, task))
         .sort(byAge)[0]?.id,
   );
   return [...oldest, route.port, LABELS.probe.read(service.spec.annotations.labels)].join();

@@ -1,6 +1,6 @@
 import { groupBy } from "../../../../base/object/group-by.ts";
 import { memoize } from "../../../../base/object/memoize.ts";
-import { judgeSites } from "../../../../manager/board/outages/judge-sites.ts";
+import { judgeSites } from "../../../../manager/orchestrator/health/judge-sites.ts";
 import {
   awaitedLock,
   isStoppedByDeployment,
@@ -10,7 +10,7 @@ import {
   outageOf,
   type Outage,
   findsNoNode,
-} from "../../../../manager/board/outages/service-outage.ts";
+} from "../../../../manager/orchestrator/health/service-outage.ts";
 import { isJob } from "../../../../manager/orchestrator/mode.ts";
 import { createdAtMs, newestOf } from "../../../../manager/orchestrator/task-order.ts";
 import { isUpdating } from "../../../../manager/orchestrator/update/update-slots.ts";
@@ -27,7 +27,7 @@ import { servingTasks } from "../../core/plan/proxy-state.ts";
 import { findProxy } from "../../../../model/proxy/proxy-service.ts";
 import { reloadReportOf } from "../../../../model/proxy/reload.ts";
 import { cannotMove } from "../../../../manager/board/outages/outlook.ts";
-import { currentOf } from "../../../../manager/board/tiles.ts";
+import { currentOf } from "../../../../manager/orchestrator/health/failures.ts";
 
 /** A site may work without a service that does not return, so requests wait for it no longer. */
 export const ABSENCE_LIMIT_MS = 120_000;

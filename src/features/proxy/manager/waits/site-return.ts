@@ -1,4 +1,4 @@
-import { outageOf, works } from "../../../../manager/board/outages/service-outage.ts";
+import { outageOf } from "../../../../manager/orchestrator/health/service-outage.ts";
 import type { ReadTx } from "../../../../manager/store/store.ts";
 import type { Service, Task } from "../../../../model/generated/types.ts";
 import { isLoopback } from "../../../../model/node/listeners.ts";
@@ -11,6 +11,7 @@ import { SITE_CHECKS } from "../../../../manager/replicated-store/records/site-c
 import { ANSWERS, answerOf, readinessOf } from "../../../../model/task/readiness.ts";
 import { withDeadline } from "../../../../system/async/deadline.ts";
 import { ABSENCE_LIMIT_MS } from "./absences.ts";
+import { answers } from "../../../../manager/orchestrator/health/outages.ts";
 
 /** A service that crashes or never listens, or a page that did not work before, delays the visitors no longer. */
 const GRACE_MS = 20_000;
@@ -54,50 +55,31 @@ export async function untilReturned(
   const ageMs = newest ? Math.max(0, clock.wallMs() - createdAtMs(newest)) : Infinity;
   const graceEndMs = clock.monotonicMs() + GRACE_MS;
   const isLate = (): boolean => clock.monotonicMs() >= graceEndMs;
+  const isOwn = absentIds.every((id) => id === siteId);
   await withDeadline(clock, Math.max(GRACE_MS, ABSENCE_LIMIT_MS - ageMs), outer, async (signal) => {
-    const until = async (
-      isDone: () => boolean | Promise<boolean>,
-      pauseMs: number,
-    ): Promise<void> => {
+    const until = async (pauseMs: number, isDone: () => Promise<boolean>): Promise<void> => {
       while (!signal.aborted && !(await isDone())) await clock.sleep(pauseMs, signal);
     };
-    await until(() => allRun() || isLate(), POLL_MS);
+    await until(POLL_MS, async () => allRun() || isLate());
     if (!probes) return;
-    await until(async () => isLate() || (await allListen(probes, absentIds, signal)), 2 * POLL_MS);
-    if (absentIds.some((id) => id !== siteId)) await clock.sleep(MARGIN_MS, signal);
-    else if (past === "unknown") return;
-    await until(
-      async () => (isLate() && !allRun()) || (await hasPage(probes, siteId, signal)),
-      PROBE_MS.pause,
-    );
+    await until(2 * POLL_MS, async () => {
+      if (isLate()) return true;
+      const taskIds = store.view((tx) =>
+        absentIds.flatMap(
+          (id) => tx.tasks.ofService(id).find((task) => answers(tx, task))?.id ?? [],
+        ),
+      );
+      const { namespaces } = await probes.findListeners({ hostPorts: [], taskIds }, signal);
+      return namespaces.every((each) => !each.containerId || !each.listeners.every(isLoopback));
+    });
+    if (isOwn && past === "unknown") return;
+    if (!isOwn) await clock.sleep(MARGIN_MS, signal);
+    await until(PROBE_MS.pause, async () => {
+      const service = store.view((tx) => tx.services.get(siteId));
+      if (!service || !isProbed(service.spec) || (isLate() && !allRun())) return true;
+      const route = routesOf(service.spec).find(({ host }) => !redirectOf(service.spec, host));
+      const probe = route && { service, route, deadlineMs: PROBE_MS.deadline, turn: 0 };
+      return !probe || (await probeSite(probes, probe, signal)).kind !== "failed";
+    });
   });
-}
-
-async function allListen(
-  probes: SiteProbeDeps,
-  ids: readonly string[],
-  signal: AbortSignal,
-): Promise<boolean> {
-  const taskIds = probes.store.view((tx) =>
-    ids.flatMap((id) => tx.tasks.ofService(id).find((task) => works(tx, task))?.id ?? []),
-  );
-  const { namespaces } = await probes.findListeners({ hostPorts: [], taskIds }, signal);
-  return namespaces.every(
-    ({ containerId, listeners }) =>
-      containerId === "" || listeners.some((each) => !isLoopback(each)),
-  );
-}
-
-async function hasPage(
-  probes: SiteProbeDeps,
-  siteId: string,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const service = probes.store.view((tx) => tx.services.get(siteId));
-  if (!service || !isProbed(service.spec)) return true;
-  const route = routesOf(service.spec).find(
-    ({ host }) => redirectOf(service.spec, host) === undefined,
-  );
-  const probe = route && { service, route, deadlineMs: PROBE_MS.deadline, turn: 0 };
-  return !probe || (await probeSite(probes, probe, signal)).kind !== "failed";
 }

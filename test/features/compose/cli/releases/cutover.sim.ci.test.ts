@@ -1,5 +1,8 @@
 import test from "ava";
-import { CUTOVERS } from "../../../../../src/manager/replicated-store/records/project-records.ts";
+import {
+  CUTOVERS,
+  PROJECTS,
+} from "../../../../../src/manager/replicated-store/records/project-records.ts";
 import {
   type Cutover,
   makeCopyVolumeRequest,
@@ -8,10 +11,10 @@ import {
   makeCutoverStep,
   type Unlisted,
 } from "../../../../../src/model/generated/types.ts";
-import { LOCK_TTL_MS } from "../../../../../src/model/projects/releases.ts";
+import { LOCK_TTL_MS, resultOf } from "../../../../../src/model/projects/releases.ts";
 import { ProjectsService } from "../../../../../src/wire/generated/services.ts";
 import { problemsOf } from "../../../../board/cluster-board.ts";
-import { killedAfter, privileged } from "../../../../manager/access/shared-cluster.ts";
+import { killedAfter, plain, privileged } from "../../../../manager/access/shared-cluster.ts";
 import { append, dataOf, openShop, write } from "./undo-scene.ts";
 
 const ROLLBACK = "rollback --data --yes";
@@ -39,6 +42,36 @@ for (const role of ["admin", "deployer"] as const) {
     },
   );
 }
+
+test.serial("cutover: a rollback fails if a service has become unhealthy by its end", async (t) => {
+  const more = {
+    slow: plain({
+      entrypoint: ["healthy", "20000"],
+      depends_on: ["db"],
+      volumes: ["cache:/cache"],
+    }),
+  };
+  await using shop = await openShop(more);
+  const { cluster } = shop;
+  write(shop, "2", { more });
+  await shop.must("admin", "up");
+  for (const { engine } of cluster.machines) {
+    const { onStart } = engine;
+    engine.onStart = (task) => {
+      onStart(task);
+      if (task.serviceAnnotations.name === "shop_web")
+        cluster.sim.schedule(2000, () => engine.setTrouble(task.id, "unhealthy"));
+    };
+  }
+
+  await shop.run("admin", ROLLBACK, { onCall: killedAfter("/BeginCutover") });
+  await cluster.sim.runUntil(
+    () => cluster.view((tx) => CUTOVERS.get(tx, "shop"))?.phase === "done",
+    60_000,
+  );
+
+  t.is(resultOf(cluster.view((tx) => PROJECTS.get(tx, "shop"))!.releases.at(-1)!), "failed");
+});
 
 test.serial("cutover: a deployer's has only a deployer's rights", async (t) => {
   await using shop = await openShop({ agent: privileged() });

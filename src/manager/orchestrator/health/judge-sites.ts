@@ -5,12 +5,10 @@ import type { ReleaseDependency, Service, SiteCheck } from "../../../model/gener
 import { findProxy } from "../../../model/proxy/proxy-service.ts";
 import { redirectOf, routeName, routesOf } from "../../../model/proxy/routes.ts";
 import { isOfProject } from "../../../model/task/project-habits.ts";
-import { dependenciesOf, presumedNeeds } from "../../orchestrator/health/dependencies.ts";
-import { isJob } from "../../orchestrator/mode.ts";
-import type { ReadTx } from "../../store/store.ts";
-import { publishedPorts } from "../published-ports.ts";
-import { serviceName } from "../rows.ts";
-import { stackNameOf } from "./maintenance.ts";
+import { dependenciesOf, presumedNeeds } from "./dependencies.ts";
+import { isJob } from "../mode.ts";
+import type { ClusterView } from "../explain/cluster-view.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { outageOf, type Outage, type OutageCause } from "./service-outage.ts";
 
 /** A web server also exits, or fails its check, while its database's host is down. */
@@ -26,12 +24,16 @@ const ROOT_FIRST: readonly OutageCause[] = [
   "new",
 ];
 
-export interface SiteFacts {
-  dependencies(tx: ReadTx, service: Service): readonly ReleaseDependency[];
+type SitesView = ClusterView & {
+  readonly services: { all(): readonly Service[]; byName(name: string): Service | undefined };
+};
+
+export interface SiteFacts<View> {
+  dependencies(tx: View, service: Service): readonly ReleaseDependency[];
   /** Returns the result of the requests to a route. Without it, only the tasks count. */
-  check?(tx: ReadTx, name: string): SiteCheck | undefined;
+  check?(tx: View, name: string): SiteCheck | undefined;
   /** True while the proxies make the requests to the service wait. */
-  isAway?(tx: ReadTx, serviceId: string): boolean;
+  isAway?(tx: View, serviceId: string): boolean;
 }
 
 /** A route, or the first published port of a service without one. */
@@ -52,12 +54,15 @@ export interface SiteVerdict {
 }
 
 /** Judges what visitors get from each site. Sorted by name. */
-export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[] {
+export function judgeSites<View extends SitesView>(
+  tx: View,
+  facts: SiteFacts<View>,
+): readonly SiteVerdict[] {
   const proxy = findProxy(tx.services);
   const outagesOf = memoize((service: Service) => [outageOf(tx, service) ?? []].flat());
   const projects = groupBy(
     tx.services.all().filter((each) => isOfProject(each.spec.annotations) && !isJob(each)),
-    stackNameOf,
+    ({ spec }) => spec.annotations.labels[STACK_LABEL],
   );
   const verdicts = tx.services.all().flatMap((service) => {
     const sites = service === proxy || isJob(service) ? [] : namesOf(service, proxy !== undefined);
@@ -67,7 +72,7 @@ export function judgeSites(tx: ReadTx, facts: SiteFacts): readonly SiteVerdict[]
     const needed =
       named.length + declared.length > 0
         ? named
-        : presumedNeeds(service, projects.get(stackNameOf(service)));
+        : presumedNeeds(service, projects.get(service.spec.annotations.labels[STACK_LABEL]));
     return sites.map(({ name, host }): SiteVerdict => {
       const found = [...needed, service, ...(proxy && host ? [proxy] : [])]
         .flatMap((each) => outagesOf(each))
@@ -104,14 +109,13 @@ function namesOf(service: Service, hasProxy: boolean): readonly { name: string; 
     .filter(({ host }) => redirectOf(service.spec, host) === undefined)
     .map((route) => ({ name: routeName(route), host: route.host }));
   if (routes.length > 0) return routes;
-  return publishedPorts(service)
-    .slice(0, 1)
-    .map(({ port }) => ({ name: `${serviceName(service)}:${port.publishedPort}`, host: "" }));
+  const port = service.endpoint?.ports[0];
+  return port ? [{ name: `${service.spec.annotations.name}:${port.publishedPort}`, host: "" }] : [];
 }
 
 function failedRequests(service: Service, check: SiteCheck | undefined): readonly Outage[] {
   if (!check?.fault) return [];
-  const text = `${serviceName(service)} runs, but ${check.fault}`;
+  const text = `${service.spec.annotations.name} runs, but ${check.fault}`;
   return [{ cause: "errors", service, nodeId: "", text }];
 }
 

@@ -7,16 +7,13 @@ import { LABELS } from "../../../model/labels/table.ts";
 import { conditionOf } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
 import { waitReason } from "../../../model/status/reasons.ts";
-import { hasStopped } from "../../../model/status/stored-texts.ts";
 import { troubleOf } from "../../../model/task/health.ts";
 import { hasNeverListened } from "../../../model/task/readiness.ts";
 import { hasStop } from "../../../model/task/stopped.ts";
-import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
-import { isServing, isUnassigned, isWanted, newestOf } from "../../orchestrator/task-order.ts";
-import type { ReadTx } from "../../store/store.ts";
-import { withoutInterruptions } from "../interruptions.ts";
-import { serviceName } from "../rows.ts";
-import { currentOf, failuresOf, hasFailed, isLost } from "../tiles.ts";
+import { nodeName, type ClusterView } from "../explain/cluster-view.ts";
+import { isServing, isUnassigned, isWanted, newestOf } from "../task-order.ts";
+import { currentOf, failuresOf, hasFailed, isLost, withoutInterruptions } from "./failures.ts";
+import { answers, isSound } from "./outages.ts";
 
 export type OutageCause =
   | "hostDown"
@@ -52,38 +49,34 @@ const UNFINISHED: readonly UpdateStatus_UpdateState[] = [
   ROLLBACK_PAUSED,
 ];
 
-export function works(tx: ReadTx, task: Task): boolean {
-  return !isLost(tx, task) && workedLast(task);
-}
-
 /** A task that waits for its predecessor's lease has not looked for a node yet. */
 export function findsNoNode(task: Task): boolean {
   if (waitReason(task.status) === "lease") return false;
   return isWanted(task) && isUnassigned(task) && task.status.err !== "";
 }
 
-function workedLast(task: Task): boolean {
-  return isServing(task) && !hasStopped(task.status) && !troubleOf(task) && !hasNeverListened(task);
-}
-
 /** With `live-restore`, containers keep their traffic while only the engine is away, as in its upgrade. */
-function outlivesEngine(tx: ReadTx, task: Task): boolean {
+function outlivesEngine(tx: ClusterView, task: Task): boolean {
   const node = tx.nodes.get(task.nodeId);
   if (conditionOf(node) !== "faulty" || isEvacuated(node)) return false;
-  return !LABELS.liveRestore.isSet(node?.description?.engine?.labels) && workedLast(task);
+  return !LABELS.liveRestore.isSet(node?.description?.engine?.labels) && isSound(task);
 }
 
-/** Returns undefined while at least one task works. */
-export function outageOf(tx: ReadTx, service: Service): Outage | undefined {
+/** Returns undefined while at least one task answers. */
+export function outageOf(tx: ClusterView, service: Service): Outage | undefined {
   const tasks = tx.tasks.ofService(service.id);
-  if (tasks.some((task) => works(tx, task) || outlivesEngine(tx, task))) return undefined;
+  if (tasks.some((task) => answers(tx, task) || outlivesEngine(tx, task))) return undefined;
   const [cause, predicate, nodeId = ""] = diagnose(tx, service, tasks);
-  return { cause, service, nodeId, text: `${serviceName(service)} ${predicate}` };
+  return { cause, service, nodeId, text: `${service.spec.annotations.name} ${predicate}` };
 }
 
 type Diagnosis = readonly [cause: OutageCause, predicate: string, nodeId?: string];
 
-function diagnose(tx: ReadTx, { spec, updateStatus }: Service, tasks: readonly Task[]): Diagnosis {
+function diagnose(
+  tx: ClusterView,
+  { spec, updateStatus }: Service,
+  tasks: readonly Task[],
+): Diagnosis {
   if (hasStop(spec) || spec.replicated?.replicas === 0) return ["stopped", "is stopped"];
   const current = currentOf(tasks);
   if (!current) return ["new", "has no task yet"];
@@ -104,7 +97,7 @@ function diagnose(tx: ReadTx, { spec, updateStatus }: Service, tasks: readonly T
   return tasks.every(isWanted) ? ["new", "is starting"] : ["restarting", "is restarting"];
 }
 
-function hostFault(tx: ReadTx, task: Task | undefined): Diagnosis | undefined {
+function hostFault(tx: ClusterView, task: Task | undefined): Diagnosis | undefined {
   if (!task) return undefined;
   const host = nodeName(tx, task.nodeId);
   if (isEvacuated(tx.nodes.get(task.nodeId)))
