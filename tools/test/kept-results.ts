@@ -15,7 +15,7 @@ export interface StepOutcome {
 /** These select other software or fewer cases, so such a run must not count for the usual one. */
 const SETTINGS = [
   ...["RIG_ENGINE", "TEST_NODE", "RELEASE_COMMIT", "PROJECTS", "RECOVERIES", "BACKUPS", "DUMP_MB"],
-  ...["UNDO_MB", "FAULTS"],
+  ...["UNDO_MB", "FAULTS", "APPS"],
   ...["SEED", "SEEDS", "SEEDS_FROM", "IMAGE_SEEDS", "COPY_ROUNDS", "KILL_AFTER", "REBOOTS"],
   ...["SKEIN_REQUESTS", "SKEIN_CYCLES", "SKEIN_HOSTS", "FULL_HTTPS", "FULL_RESTORE", "ALL_SOCKETS"],
   "UPGRADE_FROM",

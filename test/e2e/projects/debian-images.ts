@@ -1,14 +1,16 @@
 import { createHash } from "node:crypto";
-import { writeFile } from "node:fs/promises";
+import { cp, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { APP_RECIPES } from "../apps/images.ts";
 import { aptGet } from "../rig/apt.ts";
 import { cached } from "../rig/cache.ts";
 import { createPrefix } from "../rig/conda.ts";
 import { imageArchive } from "../rig/engine-image.ts";
 import type { Host } from "../rig/host.ts";
+import { downloadDebianPackages } from "../rig/newer-engine.ts";
 import { run } from "../rig/shell.ts";
 
-interface Recipe {
+export interface Recipe {
   readonly packages: readonly string[];
   /** Shell patterns of the packages' files to copy. Their shared libraries are added. */
   readonly files: string;
@@ -18,6 +20,11 @@ interface Recipe {
   readonly isConda?: boolean;
   /** The folder in `EXTRAS`. Default: the image's name. */
   readonly extras?: string;
+  /** Packages from another source. Only npm adds their dependencies. */
+  readonly application?:
+    | { readonly conda: string }
+    | { readonly npm: string }
+    | { readonly debian: string; readonly release: string };
 }
 
 const POSTGRES_FILES =
@@ -149,6 +156,7 @@ const RECIPES = {
     files: "usr/sbin/keepalived usr/bin/curl usr/bin/ip",
     config: { Cmd: ["sh"] },
   },
+  ...APP_RECIPES,
 } satisfies Record<string, Recipe>;
 
 export type ImageName = keyof typeof RECIPES;
@@ -222,13 +230,15 @@ function extrasOf(name: ImageName): string {
 }
 
 function scriptOf(name: ImageName): string {
-  const { isConda }: Recipe = RECIPES[name];
-  return (isConda ? UNPACK_CONDA : UNPACK_DEBIAN) + BUILD_SCRIPT;
+  const { isConda, application }: Recipe = RECIPES[name];
+  const addition = application ? "cp -a application/usr/. packages/usr\n" : "";
+  return (isConda ? UNPACK_CONDA : UNPACK_DEBIAN) + addition + BUILD_SCRIPT;
 }
 
 /** Unpacks the packages instead of installing them, which would start their servers. */
 async function build(name: ImageName, cwd: string): Promise<string> {
-  const { packages, files, config, isConda }: Recipe = RECIPES[name];
+  const { packages, files, config, isConda, application }: Recipe = RECIPES[name];
+  if (application) await fetchApplication(application, join(cwd, "application"));
   if (isConda) await createPrefix(cwd, ["--relocate-prefix", "/usr", ...packages]);
   else await aptGet(["download", ...(await withDependencies(packages))], cwd);
   await writeFile(join(cwd, "busybox.tar"), await imageArchive());
@@ -245,6 +255,22 @@ async function build(name: ImageName, cwd: string): Promise<string> {
   const script = ["sh", "-ec", scriptOf(name), "image", extrasOf(name), files];
   await run(script, { cwd, timeoutMs: 600_000 });
   return "image.tar";
+}
+
+/** Unpacks the package below `root`/usr. */
+async function fetchApplication(
+  source: NonNullable<Recipe["application"]>,
+  root: string,
+): Promise<void> {
+  const usr = join(root, "usr");
+  if ("debian" in source)
+    await downloadDebianPackages(source.release, source.debian.split(" "), root);
+  else if ("conda" in source)
+    await cp(await createPrefix(root, ["--no-deps", source.conda]), usr, { recursive: true });
+  else {
+    const options = ["--global", "--ignore-scripts", "--omit=optional", "--prefix", usr];
+    await run(["npm", "install", ...options, source.npm], { timeoutMs: 600_000 });
+  }
 }
 
 /** Lists what apt would install on an empty system. */

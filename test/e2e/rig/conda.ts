@@ -39,6 +39,8 @@ export async function condaProgram(name: keyof typeof VERSIONS): Promise<string 
 
 /** Installs packages into the folder `prefix` of `cwd`, and returns its path. */
 export async function createPrefix(cwd: string, args: readonly string[]): Promise<string> {
+  if (!(await onPath("micromamba")))
+    throw new Error(`Cannot get ${args.at(-1)} from conda-forge: install micromamba`);
   const options = ["--yes", "--quiet", "--override-channels", "--channel", "conda-forge"];
   const prefix = join(cwd, "prefix");
   await run(["micromamba", "create", ...options, "--prefix", prefix, ...args], {

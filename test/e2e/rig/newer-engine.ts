@@ -96,7 +96,7 @@ async function unpackEngine(release: string, draft: string): Promise<void> {
 }
 
 /** Unpacks packages of any release below `root`, without their dependencies. */
-async function downloadDebianPackages(
+export async function downloadDebianPackages(
   release: string,
   names: readonly string[],
   root: string,
