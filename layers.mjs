@@ -112,7 +112,10 @@ export const SHELL = {
   "manager/volumes": [...WIRE, ...TASKS, "scheduler"],
   "manager/leader": [...SYSTEM, ...TASKS, "scheduler", "cron"],
   "manager/control-api": [...WIRE, ...TASKS, ...manager("images", "recovery"), "cron"],
-  "manager/access": [...RECORDS, ...manager("control-api", "passages", "volumes", "images")],
+  "manager/access": [
+    ...RECORDS,
+    ...manager("control-api", "orchestrator", "passages", "volumes", "images"),
+  ],
   "worker/agent": [...WIRE, ...worker("task", "overlay", "engine", "network")],
   "features/*/manager": [...LEADER, "features/*/core"],
 };

@@ -141,6 +141,7 @@ export const LISTED_FIELDS: Readonly<Record<string, string>> = {
   "StandbyStatus.state": "missing|copying|current|behind|local",
   "TaskChange.action": "start|stop|replace|move",
   "TaskMove.state": "planned|moving|moved|cancelled|failed",
+  "Trial.phase": "asking|open|passed|failed|ended",
   "VolumeCopy.role": "home|missing|superseded|other",
   "VolumeProgress.step":
     "pulling|stopping|copying|verifying|moved|waiting|drained|checking|evicting|pooling|warning|vacant|occupied|copied",

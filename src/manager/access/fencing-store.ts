@@ -2,6 +2,8 @@ import { PROJECTS } from "../replicated-store/records/project-records.ts";
 import type { ReadTx, Store } from "../store/store.ts";
 import { precondition } from "../validation/refuse.ts";
 import { authorOf, lostLockText } from "../../model/projects/releases.ts";
+import { ownTrialOf } from "../../model/projects/trials.ts";
+import { withTrialWrites } from "./trial-writes.ts";
 
 /** Returns a store that refuses the transactions of a command that has lost its project's lock. */
 export function fencingStore(store: Store): Store {
@@ -11,9 +13,10 @@ export function fencingStore(store: Store): Store {
     update: (change, options) =>
       store.update((tx) => {
         const [name, id] = options?.caller?.lock?.split(" ") ?? [];
-        if (name !== undefined && PROJECTS.get(tx, name)?.lock?.id !== id)
-          precondition(lostLockText(name));
-        return change(tx);
+        if (name === undefined) return change(tx);
+        const project = PROJECTS.get(tx, name);
+        if (project?.lock?.id !== id) precondition(lostLockText(name));
+        return project && ownTrialOf(project) ? withTrialWrites(tx, project, change) : change(tx);
       }, options),
   };
 }

@@ -34,6 +34,9 @@ import { isEntryJob } from "../../model/task/service-mode.ts";
 import { withEntryVariable } from "../orchestrator/entry/runs.ts";
 import { lastRun } from "../orchestrator/schedules/runs.ts";
 import { JOB_HISTORIES } from "../replicated-store/records/job-histories.ts";
+import { readinessOnTrial, followsWrites } from "../orchestrator/update/readiness.ts";
+import { openTrialOf } from "../replicated-store/records/project-records.ts";
+import { readinessOf, readinessText } from "../../model/task/readiness.ts";
 
 interface LabelledTarget extends TaskTarget {
   /** Task labels that tie a replacement to the task that it replaces. */
@@ -53,6 +56,11 @@ export function createTask(
   let task = successorTask(tx, service, target, { id: newId(entropy), at, desiredState }, reason);
   if (isEntryJob(service.spec))
     task = withEntryVariable(task, lastRun(JOB_HISTORIES.get(tx, service.id)));
+  const readiness = {
+    ...readinessOnTrial(openTrialOf(tx, service), service, task, readinessOf(task)),
+    followsWrites: followsWrites(tx, task) || undefined,
+  };
+  task = withTaskLabel(task, LABELS.readiness.key, readinessText(readiness));
   // Tasks in a slot are ordered by creation time, so the new task must be the newest.
   const predecessor = newestOf(tasksInSlotOf(tx, task));
   const mayOverlap = predecessor !== undefined && updatesStartFirst(service);

@@ -4738,6 +4738,7 @@ export interface ProjectRecord extends Extensible {
   readonly adminState?: ProjectState | undefined;
   readonly deployer: string;
   readonly lostRuns: readonly LostRun[];
+  readonly trial?: Trial | undefined;
 }
 
 /** Creates a ProjectRecord. Omitted fields are absent or zero. */
@@ -4747,6 +4748,46 @@ export function makeProjectRecord(fields: Partial<ProjectRecord> = {}): ProjectR
     releases: NOTHING,
     deployer: "",
     lostRuns: NOTHING,
+    ...fields,
+  };
+}
+
+export interface Trial extends Extensible {
+  readonly release: number;
+  readonly phase: string;
+  readonly pages: Readonly<Record<string, string>>;
+  readonly away: readonly string[];
+  readonly versions: Readonly<Record<string, number>>;
+  readonly changed: readonly string[];
+  readonly returnable: readonly string[];
+  readonly dependencies: readonly ReleaseDependency[];
+  readonly monitorMs: number;
+  readonly round: number;
+  readonly answeredRound: number;
+  readonly problem: string;
+  readonly verdict: readonly string[];
+  readonly returned: readonly string[];
+  readonly needsData: boolean;
+}
+
+/** Creates a Trial. Omitted fields are absent or zero. */
+export function makeTrial(fields: Partial<Trial> = {}): Trial {
+  return {
+    release: 0,
+    phase: "",
+    pages: NO_ENTRIES,
+    away: NOTHING,
+    versions: NO_ENTRIES,
+    changed: NOTHING,
+    returnable: NOTHING,
+    dependencies: NOTHING,
+    monitorMs: 0,
+    round: 0,
+    answeredRound: 0,
+    problem: "",
+    verdict: NOTHING,
+    returned: NOTHING,
+    needsData: false,
     ...fields,
   };
 }
@@ -5165,6 +5206,8 @@ export interface UpdateProjectRequest extends Extensible {
   readonly clear: boolean;
   readonly unlock: boolean;
   readonly adminState?: ProjectState | undefined;
+  readonly asksPages: boolean;
+  readonly endsTrial: boolean;
 }
 
 /** Creates a UpdateProjectRequest. Omitted fields are absent or zero. */
@@ -5175,11 +5218,14 @@ export function makeUpdateProjectRequest(fields: Partial<UpdateProjectRequest> =
     dependencies: NOTHING,
     clear: false,
     unlock: false,
+    asksPages: false,
+    endsTrial: false,
     ...fields,
   };
 }
 
 export interface UpdateProjectResponse extends Extensible {
+  readonly trial?: Trial | undefined;
 }
 
 /** Creates a UpdateProjectResponse. Omitted fields are absent or zero. */

@@ -118,6 +118,7 @@ export const FEATURES = {
   tokenPort: sinceLevel(2, "the cluster's port for tokens"),
   confirmedReplies: sinceLevel(2, "confirmed replies"),
   previews: sinceLevel(2, "tokens for previews"),
+  trials: sinceLevel(3, "trials of releases"),
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

@@ -2,7 +2,7 @@ import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 
 /** The first release of each protocol level. A node has the features of its level and of all lower ones. */
-export const LEVEL_RELEASES = { 1: "0.5.0", 2: "0.6.0" } as const;
+export const LEVEL_RELEASES = { 1: "0.5.0", 2: "0.6.0", 3: "0.7.0" } as const;
 
 export type ProtocolLevel = keyof typeof LEVEL_RELEASES;
 

@@ -232,6 +232,7 @@ export function taskFailureIn(
 export function withPlainCause(text: string): string {
   return text
     .replace(new RegExp(`${TASK_FAILURE} \\w+: it did`), "its new container did")
+    .replace(new RegExp(`${TASK_FAILURE} \\w+: `), "")
     .replace(/: (?:update|rollback) (?:paused|rolled back) due to /, ": ");
 }
 

@@ -7,10 +7,15 @@ import { projectCalls } from "../../features/compose/manager/project-calls.ts";
 import type { Route } from "../../system/rpc.ts";
 import { keptImageCalls } from "../../features/images/manager/kept-calls.ts";
 import { endedPreviews } from "../../features/compose/manager/ended-previews.ts";
+import { releaseTrials } from "../../features/compose/manager/trials.ts";
 
 /** Lists the features' calls that need only the store. `ManagerServices` lists those with state of their own. */
 export function featureCalls(deps: ControlDeps): readonly Route[] {
   return [...projectCalls(deps), ...imageCalls(deps), ...keptImageCalls(deps)];
 }
 
-export const FEATURE_LOOPS: readonly CreateReconciler[] = [imageRetention, endedPreviews];
+export const FEATURE_LOOPS: readonly CreateReconciler[] = [
+  imageRetention,
+  endedPreviews,
+  releaseTrials,
+];

@@ -18256,6 +18256,10 @@ export function writeProjectRecord(w: Writer, m: model.ProjectRecord): Writer {
     w.uint32(58);
     writeLostRun(w.fork(), item).ldelim();
   }
+  if (m.trial !== undefined) {
+    w.uint32(66);
+    writeTrial(w.fork(), m.trial).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -18269,6 +18273,7 @@ export function readProjectRecord(r: Reader, end: number, depth: number): model.
   let adminState: model.ProjectRecord["adminState"] = undefined;
   let deployer: model.ProjectRecord["deployer"] = "";
   let lostRuns: model.ProjectRecord["lostRuns"] = rt.NOTHING;
+  let trial: model.ProjectRecord["trial"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -18309,6 +18314,11 @@ export function readProjectRecord(r: Reader, end: number, depth: number): model.
         (lostRuns = rt.grown(lostRuns)).push(readLostRun(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 8: {
+        rt.checkWire(tag, 2);
+        trial = readTrial(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -18323,11 +18333,208 @@ export function readProjectRecord(r: Reader, end: number, depth: number): model.
     adminState,
     deployer,
     lostRuns,
+    trial,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const ProjectRecordCodec: Codec<model.ProjectRecord> = rt.codec("ProjectRecord", writeProjectRecord, readProjectRecord);
+
+export function writeTrial(w: Writer, m: model.Trial): Writer {
+  if (m.release !== 0) {
+    w.uint32(8);
+    w.uint32(m.release);
+  }
+  if (m.phase !== "") {
+    w.uint32(18);
+    w.string(m.phase);
+  }
+  for (const key of Object.keys(m.pages).sort()) {
+    const item = m.pages[key];
+    if (item === undefined) continue;
+    w.uint32(26).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const item of m.away) {
+    w.uint32(34);
+    w.string(item);
+  }
+  for (const key of Object.keys(m.versions).sort()) {
+    const item = m.versions[key];
+    if (item === undefined) continue;
+    w.uint32(42).fork().uint32(10).string(key).uint32(16);
+    rt.writeInt64(w, item);
+    w.ldelim();
+  }
+  for (const item of m.changed) {
+    w.uint32(50);
+    w.string(item);
+  }
+  for (const item of m.returnable) {
+    w.uint32(58);
+    w.string(item);
+  }
+  for (const item of m.dependencies) {
+    w.uint32(66);
+    writeReleaseDependency(w.fork(), item).ldelim();
+  }
+  if (m.monitorMs !== 0) {
+    w.uint32(72);
+    rt.writeInt64(w, m.monitorMs);
+  }
+  if (m.round !== 0) {
+    w.uint32(80);
+    w.uint32(m.round);
+  }
+  if (m.answeredRound !== 0) {
+    w.uint32(88);
+    w.uint32(m.answeredRound);
+  }
+  if (m.problem !== "") {
+    w.uint32(98);
+    w.string(m.problem);
+  }
+  for (const item of m.verdict) {
+    w.uint32(106);
+    w.string(item);
+  }
+  for (const item of m.returned) {
+    w.uint32(114);
+    w.string(item);
+  }
+  if (m.needsData) {
+    w.uint32(120);
+    w.bool(m.needsData);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readTrial(r: Reader, end: number, depth: number): model.Trial {
+  rt.checkDepth(depth);
+  let release: model.Trial["release"] = 0;
+  let phase: model.Trial["phase"] = "";
+  let pages: model.Trial["pages"] = rt.NO_ENTRIES;
+  let away: model.Trial["away"] = rt.NOTHING;
+  let versions: model.Trial["versions"] = rt.NO_ENTRIES;
+  let changed: model.Trial["changed"] = rt.NOTHING;
+  let returnable: model.Trial["returnable"] = rt.NOTHING;
+  let dependencies: model.Trial["dependencies"] = rt.NOTHING;
+  let monitorMs: model.Trial["monitorMs"] = 0;
+  let round: model.Trial["round"] = 0;
+  let answeredRound: model.Trial["answeredRound"] = 0;
+  let problem: model.Trial["problem"] = "";
+  let verdict: model.Trial["verdict"] = rt.NOTHING;
+  let returned: model.Trial["returned"] = rt.NOTHING;
+  let needsData: model.Trial["needsData"] = false;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 0);
+        release = r.uint32();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        phase = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        pages = rt.readEntry(r, pages, () => "", () => r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        (away = rt.grown(away)).push(r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        versions = rt.readEntry(r, versions, () => 0, () => rt.readUint64(r));
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        (changed = rt.grown(changed)).push(r.string());
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 2);
+        (returnable = rt.grown(returnable)).push(r.string());
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        (dependencies = rt.grown(dependencies)).push(readReleaseDependency(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 9: {
+        rt.checkWire(tag, 0);
+        monitorMs = rt.readUint64(r);
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 0);
+        round = r.uint32();
+        break;
+      }
+      case 11: {
+        rt.checkWire(tag, 0);
+        answeredRound = r.uint32();
+        break;
+      }
+      case 12: {
+        rt.checkWire(tag, 2);
+        problem = r.string();
+        break;
+      }
+      case 13: {
+        rt.checkWire(tag, 2);
+        (verdict = rt.grown(verdict)).push(r.string());
+        break;
+      }
+      case 14: {
+        rt.checkWire(tag, 2);
+        (returned = rt.grown(returned)).push(r.string());
+        break;
+      }
+      case 15: {
+        rt.checkWire(tag, 0);
+        needsData = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    release,
+    phase,
+    pages,
+    away,
+    versions,
+    changed,
+    returnable,
+    dependencies,
+    monitorMs,
+    round,
+    answeredRound,
+    problem,
+    verdict,
+    returned,
+    needsData,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const TrialCodec: Codec<model.Trial> = rt.codec("Trial", writeTrial, readTrial);
 
 export function writeLostRun(w: Writer, m: model.LostRun): Writer {
   if (m.job !== "") {
@@ -20002,6 +20209,14 @@ export function writeUpdateProjectRequest(w: Writer, m: model.UpdateProjectReque
     w.uint32(66);
     writeProjectState(w.fork(), m.adminState).ldelim();
   }
+  if (m.asksPages) {
+    w.uint32(72);
+    w.bool(m.asksPages);
+  }
+  if (m.endsTrial) {
+    w.uint32(80);
+    w.bool(m.endsTrial);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -20016,6 +20231,8 @@ export function readUpdateProjectRequest(r: Reader, end: number, depth: number):
   let clear: model.UpdateProjectRequest["clear"] = false;
   let unlock: model.UpdateProjectRequest["unlock"] = false;
   let adminState: model.UpdateProjectRequest["adminState"] = undefined;
+  let asksPages: model.UpdateProjectRequest["asksPages"] = false;
+  let endsTrial: model.UpdateProjectRequest["endsTrial"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -20061,6 +20278,16 @@ export function readUpdateProjectRequest(r: Reader, end: number, depth: number):
         adminState = readProjectState(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 9: {
+        rt.checkWire(tag, 0);
+        asksPages = r.bool();
+        break;
+      }
+      case 10: {
+        rt.checkWire(tag, 0);
+        endsTrial = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -20076,6 +20303,8 @@ export function readUpdateProjectRequest(r: Reader, end: number, depth: number):
     clear,
     unlock,
     adminState,
+    asksPages,
+    endsTrial,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -20083,20 +20312,27 @@ export function readUpdateProjectRequest(r: Reader, end: number, depth: number):
 export const UpdateProjectRequestCodec: Codec<model.UpdateProjectRequest> = rt.codec("UpdateProjectRequest", writeUpdateProjectRequest, readUpdateProjectRequest);
 
 export function writeUpdateProjectResponse(w: Writer, m: model.UpdateProjectResponse): Writer {
-
+  if (m.trial !== undefined) {
+    w.uint32(10);
+    writeTrial(w.fork(), m.trial).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
 
 export function readUpdateProjectResponse(r: Reader, end: number, depth: number): model.UpdateProjectResponse {
   rt.checkDepth(depth);
-
+  let trial: model.UpdateProjectResponse["trial"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
     const tag = r.uint32();
     switch (tag >>> 3) {
-
+      case 1: {
+        rt.checkWire(tag, 2);
+        trial = readTrial(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -20104,7 +20340,7 @@ export function readUpdateProjectResponse(r: Reader, end: number, depth: number)
   }
   rt.checkEnd(r, end);
   return {
-
+    trial,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -1,12 +1,5 @@
 import { ApiError, badRequest } from "../../../api/api-error.ts";
-import {
-  OK,
-  json,
-  list,
-  param,
-  type ApiRequest,
-  type ApiRoute,
-} from "../../../api/http/request.ts";
+import { json, list, param, type ApiRequest, type ApiRoute } from "../../../api/http/request.ts";
 import { adviseUpgrade } from "../../../api/swarm/old-leader.ts";
 import { OperationalError } from "../../../base/errors.ts";
 import {
@@ -23,11 +16,12 @@ import {
   projectRecord,
   projectUpdate,
   releaseContents,
+  projectUpdated,
 } from "../json/project-json.ts";
 import { SPECS } from "../../../api/http/body-limits.ts";
 import { stackChanges, stackProblem } from "../../../api/json/stack-check-json.ts";
 import { specOf } from "../../../api/json/network-resource-json.ts";
-import { returns, arrayOf, DONE } from "../../../api/description/operation.ts";
+import { returns, arrayOf } from "../../../api/description/operation.ts";
 
 const POLL_MS = 250;
 /** For calls that outlive the client: a grant that it never receives must still be released. */
@@ -74,12 +68,12 @@ export function projectRoutes(clock: Clock): readonly ApiRoute[] {
       summary:
         "Renew a project's lock and change its record: at most 256 KiB, or three times that with AdminState, of which 32 KiB for the release.",
       accepts: projectUpdate.schema,
-      answers: DONE,
+      answers: returns("The trial, with AsksPages.", projectUpdated.schema),
       handle: async (request) => {
         const name = param(request, "name");
         const update = { ...projectUpdate.read(await request.json(), ""), name };
-        await request.control(ProjectsService.Update, update, request.signal).catch(onOldLeader);
-        return OK;
+        const call = request.control(ProjectsService.Update, update, request.signal);
+        return json(projectUpdated.write(await call.catch(onOldLeader)));
       },
     },
     REVIEW_ROUTE,

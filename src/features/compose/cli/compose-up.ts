@@ -113,7 +113,7 @@ const FLAGS = {
   scale: listFlag("scale", "Override a replica count: SERVICE=REPLICAS", parseReplicas),
   ...ROLLOUT_FLAGS,
   takeLock: TAKE_LOCK_FLAG,
-  wait: switchFlag("wait", "Keep watching the release after its new version serves"),
+  wait: switchFlag("wait", "Also wait until the release has passed its trial"),
   yes: switchFlag(
     "yes",
     "Do not ask before data is copied, a path starts without its data or changes, a job runs without its schedule, or a volume gets two writers",

@@ -33,6 +33,8 @@ import {
   makeUpdateProjectRequest,
   makePoolNeeds,
   makeLostRun,
+  makeTrial,
+  makeUpdateProjectResponse,
 } from "../../../model/generated/types.ts";
 import { RESULTS } from "../../../model/projects/releases.ts";
 
@@ -167,6 +169,24 @@ const lostRun = record(makeLostRun, {
   fromMs: always("FromUnixMs", count),
 });
 
+const trial = record(makeTrial, {
+  release: always("Release", uint32),
+  phase: always("Phase", listed()),
+  pages: HIDDEN,
+  away: HIDDEN,
+  versions: HIDDEN,
+  changed: HIDDEN,
+  returnable: HIDDEN,
+  dependencies: HIDDEN,
+  monitorMs: always("MonitorMs", count),
+  round: HIDDEN,
+  answeredRound: HIDDEN,
+  problem: omitEmpty("Problem", text),
+  verdict: omitEmpty("Verdict", listOf(text)),
+  returned: omitEmpty("Returned", listOf(text)),
+  needsData: omitEmpty("NeedsData", flag),
+});
+
 export const projectRecord = named(
   "ProjectRecord",
   record(makeProjectRecord, {
@@ -177,6 +197,7 @@ export const projectRecord = named(
     adminState: always("AdminState", state),
     deployer: omitEmpty("Deployer", text),
     lostRuns: omitEmpty("LostRuns", listOf(lostRun)),
+    trial: omitEmpty("Trial", trial),
   }),
 );
 
@@ -202,6 +223,12 @@ export const projectUpdate = record(makeUpdateProjectRequest, {
   clear: always("Clear", flag),
   unlock: always("Unlock", flag),
   adminState: always("AdminState", state),
+  asksPages: omitEmpty("AsksPages", flag),
+  endsTrial: omitEmpty("EndsTrial", flag),
+});
+
+export const projectUpdated = record(makeUpdateProjectResponse, {
+  trial: omitEmpty("Trial", trial),
 });
 
 export const releaseContents = record(makeReleaseContents, {

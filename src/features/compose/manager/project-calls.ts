@@ -31,6 +31,7 @@ import { updateProject } from "./update-project.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { refusePreview } from "../../../manager/access/previews.ts";
 import { PREVIEWS } from "../../../manager/access/token-records.ts";
+import { answeredTrial } from "./open-trial.ts";
 
 /** Each project is a series of the metrics. */
 const MAX_PROJECTS = 1000;
@@ -63,7 +64,8 @@ export function projectCalls({ store, clock }: ControlDeps): readonly Route[] {
       const options = { ...onBehalfOf(context), divisible: true };
       await store.update((tx) => updateProject(tx, request, options.caller), options);
       noteRenewal(request.name);
-      return {};
+      if (!request.asksPages) return {};
+      return { trial: await answeredTrial({ store, clock }, request.name, context.signal) };
     }),
     serve(ProjectsService.GetRelease, async ({ name, number }) =>
       store.view((tx) => {

@@ -33,6 +33,8 @@ import {
 } from "./rollback-points.ts";
 import type { Caller } from "../../../model/access/caller.ts";
 import { removePreviewImages } from "../../../manager/access/previews.ts";
+import { endedTrial, askedTrial } from "./open-trial.ts";
+import { ownTrialOf } from "../../../model/projects/trials.ts";
 
 /** With these limits, a record fits into one log entry. */
 const MAX_REQUEST_BYTES = 256 * 1024;
@@ -59,16 +61,25 @@ export function updateProject(tx: WriteTx, request: UpdateProjectRequest, caller
     invalid(`Release: at most ${MAX_RELEASE_BYTES} bytes: deploy fewer services at once`);
   if (hasCycle(request.dependencies)) invalid("Dependencies: they form a cycle: remove one");
   const stored = PROJECTS.get(tx, name);
+  if (request.endsTrial) {
+    const trial = stored && endedTrial(stored);
+    if (stored && trial !== stored.trial) PROJECTS.put(tx, name, { ...stored, trial });
+    return;
+  }
   if (stored?.lock?.id !== request.lockId) precondition(lostLockText(name));
   const lock = { ...stored.lock, renewals: stored.lock.renewals + 1, isReleased: unlock };
   let next: LockedRecord = { ...stored, state: request.state ?? stored.state, lock };
   if (stored.adminState && adminState) next = { ...next, adminState };
   if (request.clear) next = cleared(next, isByDeployer);
   else if (release) {
-    if (release.result === RESULTS.running)
-      next = withEarlierDeployment(tx, next, request.dependencies);
+    const own = ownTrialOf(next);
+    if (own?.phase === "failed" && release.result !== RESULTS.failed)
+      precondition(own.verdict[0] ?? "");
+    if (release.result === RESULTS.running && !own)
+      next = withEarlierDeployment(tx, { ...next, trial: endedTrial(next) }, request.dependencies);
     next = withRelease(tx, next, release, request.dependencies);
   }
+  if (request.asksPages) next = { ...next, trial: askedTrial(tx, next, request) };
   if (unlock && isEmpty(next) && !CUTOVERS.get(tx, name)) PROJECTS.remove(tx, name);
   else PROJECTS.put(tx, name, next);
   pruneRollbackPoints(tx, stored, next);
@@ -78,7 +89,7 @@ export function updateProject(tx: WriteTx, request: UpdateProjectRequest, caller
 function cleared(project: LockedRecord, isByDeployer: boolean): LockedRecord {
   const releases = project.releases.filter((each) => isByDeployer && !each.isByDeployer);
   const admins = isByDeployer ? {} : { adminState: undefined, deployer: "" };
-  return { ...project, ...admins, state: undefined, releases };
+  return { ...project, ...admins, state: undefined, releases, trial: undefined };
 }
 
 /** Services that precede the record become its first release, so that a rollback can return to them. */

@@ -92,7 +92,7 @@ export function rolledBackProblems(situation: Situation): readonly Problem[] {
     const { state, message, startedAt } = service.updateStatus ?? {};
     const failure = state === ROLLBACK_COMPLETED ? taskFailureIn(message) : undefined;
     const newest = failure && releasesOf(situation, stackNameOf(service)).at(-1);
-    if (!newest || newest.result === RESULTS.failed) return [];
+    if (!newest || (newest.result === RESULTS.failed && !newest.isUnreported)) return [];
     if (timestampMs(startedAt) < timestampMs(newest.at)) return [];
     const { name } = service.spec.annotations;
     return {

@@ -34,6 +34,10 @@ import { readEntryStatus } from "./entry.ts";
 import { pauseText } from "../../../model/status/writer-pause.ts";
 import { writerPause } from "../../volumes/writer-records.ts";
 import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
+import { PROJECTS } from "../../replicated-store/records/project-records.ts";
+import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
+import { isOpenTrial } from "../../../model/projects/trials.ts";
+import { capitalized } from "../../../model/board/text.ts";
 
 /** Keeps the explanation short for a service with a volume per slot. */
 const MAX_VOLUME_NOTES = 10;
@@ -62,6 +66,7 @@ export function explanationCalls({ store, clock }: ControlDeps): readonly Route[
                 tx.tasks.ofService(serviceId).filter(isWanted),
                 nowMs,
               ),
+              ...explainTrial(tx, serviceId),
               ...explainImage(tx, serviceId),
               ...explainFeatures(tx, serviceId),
             ]
@@ -136,4 +141,13 @@ function explainFeatures(tx: ReadTx, serviceId: string): readonly string[] {
     tx.clusters.all()[0],
   );
   return conflicts.map(({ warning }) => `There is ${warning}.`);
+}
+
+function explainTrial(tx: ReadTx, serviceId: string): readonly string[] {
+  const { name = "", labels = {} } = tx.services.get(serviceId)?.spec.annotations ?? {};
+  const { trial } = PROJECTS.get(tx, labels[STACK_LABEL] ?? "") ?? {};
+  if (trial?.changed.includes(name) !== true) return [];
+  if (!isOpenTrial(trial))
+    return trial.verdict.map((line, index) => `${index === 0 ? capitalized(line) : line}.`);
+  return [`Release ${trial.release} is on trial${trial.problem && `, and ${trial.problem}`}.`];
 }

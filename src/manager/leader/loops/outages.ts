@@ -1,6 +1,6 @@
 // Tells the failures of a task or release from those that an outage has caused.
 import { memoize } from "../../../base/object/memoize.ts";
-import type { Service, Task } from "../../../model/generated/types.ts";
+import { type Service, type Task, type Trial, TaskState } from "../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { withTaskLabel } from "../../../model/labels/task-cause.ts";
@@ -16,12 +16,17 @@ import {
   mayBeExcused,
 } from "../../orchestrator/health/outages.ts";
 import { isJob } from "../../orchestrator/mode.ts";
-import { isWanted } from "../../orchestrator/task-order.ts";
+import { isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import { isUpdating, type UpdateView } from "../../orchestrator/update/update.ts";
-import { declaredDependencies } from "../../replicated-store/records/project-records.ts";
+import {
+  declaredDependencies,
+  openTrialOf,
+} from "../../replicated-store/records/project-records.ts";
 import type { ReadTx, WriteTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import { storedAges } from "../stored-ages.ts";
+import { isScheduledJob } from "../../../model/task/service-mode.ts";
+import { isTerminal } from "../../../model/task/task-state.ts";
 
 /** Time for a node to report its tasks, after its return or an election. */
 const REPORT_MS = 10_000;
@@ -49,7 +54,23 @@ export function withExcuse(
   ofRelease = releaseLookup(tx),
 ): Task {
   const dependencies = isTrial(task) ? ofRelease(service) : storedDependencies(tx, service);
-  return withTaskLabel(task, LABELS.excused.key, excuseOf(tx, task, dependencies));
+  const job = isTrial(task) ? runningJobOf(tx, openTrialOf(tx, service)) : undefined;
+  const excuse = job ? `${job} was running` : excuseOf(tx, task, dependencies);
+  return withTaskLabel(task, LABELS.excused.key, excuse);
+}
+
+/** Returns a job of the release that has not ended. */
+export function runningJobOf(tx: ReadTx, trial: Trial | undefined): string | undefined {
+  return trial?.changed.find((name) => {
+    const service = tx.services.byName(name);
+    const tasks =
+      service && isJob(service) && !isScheduledJob(service.spec)
+        ? tx.tasks.ofService(service.id)
+        : [];
+    return tasks.some(
+      (task) => task.desiredState <= TaskState.COMPLETE && !isTerminal(stateOf(task)),
+    );
+  });
 }
 
 /** Remembers an outage briefly: a returning host's tasks seem to run until it has reported them. */
@@ -87,7 +108,7 @@ function releaseLookup(tx: ReadTx): (service: Service) => readonly Service[] {
   return memoize((service: Service) => releaseDependencies(tx, service));
 }
 
-/** The site has worked without a service that is stopped. A presumed one that stays away must not prevent a rollback. */
+/** The site has worked without a service that is stopped, or was away before the trial. A presumed one that stays away must not prevent a rollback. */
 function releaseDependencies(tx: ReadTx, service: Service): readonly Service[] {
   const stackOf = ({ spec }: Service): string | undefined => spec.annotations.labels[STACK_LABEL];
   const project = tx.services
@@ -97,7 +118,9 @@ function releaseDependencies(tx: ReadTx, service: Service): readonly Service[] {
   const presumed = presumedNeeds(service, project).filter(
     (each) => isUpdating(each) || !isAway(tx, each),
   );
-  return [...storedDependencies(tx, service), ...presumed].filter(
-    ({ spec }) => spec.replicated?.replicas !== 0,
+  const { away = [], dependencies = declaredDependencies(tx, service) } =
+    openTrialOf(tx, service) ?? {};
+  return [...dependenciesOf(tx, service, dependencies), ...presumed].filter(
+    ({ spec }) => spec.replicated?.replicas !== 0 && !away.includes(spec.annotations.name),
   );
 }

@@ -11,7 +11,7 @@ import { OUTAGE_MARGIN_MS, mayBeExcused } from "../../orchestrator/health/outage
 import { judgeHealth } from "../../orchestrator/health/verdicts.ts";
 import { isServing, reachedAtMs, isWanted, stateOf } from "../../orchestrator/task-order.ts";
 import type { PullsView } from "../../orchestrator/update/early-pulls.ts";
-import { nextReadiness } from "../../orchestrator/update/readiness.ts";
+import { nextReadiness, readinessOnTrial } from "../../orchestrator/update/readiness.ts";
 import { MAX_WRITES, type ReadTx } from "../../store/store.ts";
 import { updateTask } from "../../store/update-task.ts";
 import type { LoopDeps } from "../loop-deps.ts";
@@ -19,6 +19,7 @@ import type { Reconciler } from "../reconciler.ts";
 import { storedAges } from "../stored-ages.ts";
 import { storedDependencies, withExcuse } from "./outages.ts";
 import { resumeUpdate } from "./update-status.ts";
+import { openTrialOf } from "../../replicated-store/records/project-records.ts";
 
 /** A verdict also depends on nodes, other services and the time. */
 const POLL_MS = 1000;
@@ -95,7 +96,8 @@ function withReadiness(tx: ReadTx, task: Task, ageMs: PullsView["ageMs"]): Task 
   const isLive = isProjectServer(task) && isWanted(task) && !isTerminal(stateOf(task));
   const service = isLive ? tx.services.get(task.serviceId) : undefined;
   if (!service) return task;
-  const text = readinessText(nextReadiness(tx, service, task, ageMs));
+  const next = nextReadiness(tx, service, task, ageMs);
+  const text = readinessText(readinessOnTrial(openTrialOf(tx, service), service, task, next));
   return withValue(task, LABELS.readiness.key, text);
 }
 

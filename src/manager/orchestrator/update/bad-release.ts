@@ -52,11 +52,12 @@ export function breaksSite(service: Service, task: Task): boolean {
   return !wasInterrupted(task.status) && !isExcused(task);
 }
 
-/** Returns why the service must not return to `previous` by itself. */
+/** Returns why the service must not return to `previous` by itself. `hasBrokenPage` shows that `failed` is not merely slow. */
 export function returnObstacle(
   view: SlotsView,
   previous: ServiceSpec,
   failed: Task,
+  hasBrokenPage = false,
 ): string | undefined {
   const { service, tasks } = view;
   const { task: wanted, annotations } = service.spec;
@@ -75,9 +76,10 @@ export function returnObstacle(
     deepEqual(wanted.container, previous.task.container) &&
     portsOf(previous) !== portsOf(service.spec);
   if (!writesStorage(wanted) || isMisrouted) return undefined;
-  if (!completedOrFailed(failed))
+  const hasSameImage = wanted.container?.image === previous.task.container?.image;
+  if (!completedOrFailed(failed) && !(hasSameImage && hasBrokenPage))
     return `it keeps running, because it may be migrating its data. ${advice}`;
-  if (wanted.container?.image === previous.task.container?.image) return undefined;
+  if (hasSameImage) return undefined;
   const isNew = (task: Task): boolean =>
     hasSpecVersion(task, service.specVersion) ||
     isFromBeforeScaling(task, service) ||
@@ -87,7 +89,8 @@ export function returnObstacle(
     : `the new image may have changed its data. ${advice}`;
 }
 
-function wroteNothing(task: Task): boolean {
+export function wroteNothing(task: Task): boolean {
+  if (readinessOf(task).followsWrites) return false;
   if (stateOf(task) < TaskState.STARTING || stateOf(task) === TaskState.REJECTED) return true;
   return completedOrFailed(task) && probeReportOf(task.status).wroteNothing === true;
 }

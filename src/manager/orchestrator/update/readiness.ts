@@ -4,6 +4,7 @@ import {
   TaskState,
   UpdateConfig_FailureAction,
   UpdateStatus_UpdateState,
+  type Trial,
 } from "../../../model/generated/types.ts";
 import { specVersionOf } from "../../../model/labels/early-pull.ts";
 import { updateLimitMs } from "../../../model/labels/service-options.ts";
@@ -25,15 +26,25 @@ import {
   probesOf,
   readinessOf,
   reportedPage,
+  ANY_PORT,
 } from "../../../model/task/readiness.ts";
 import { writesStorage } from "../../../model/task/shared-storage.ts";
 import { isDirty } from "../dirty.ts";
 import { type ClusterView, tasksInSlotOf } from "../explain/cluster-view.ts";
 import { works } from "../health/outages.ts";
 import { currentUpdateConfig } from "../moves/replacement.ts";
-import { createdAtMs, isServing, isWanted, newestOf, stateOf } from "../task-order.ts";
+import {
+  createdAtMs,
+  isServing,
+  isWanted,
+  newestOf,
+  stateOf,
+  hasSpecVersion,
+} from "../task-order.ts";
 import type { PullsView } from "./early-pulls.ts";
 import { type SlotsView, type UpdateSlot, isUpdating } from "./update-slots.ts";
+import { pageWorks } from "../../../model/proxy/page.ts";
+import { wroteNothing } from "./bad-release.ts";
 
 /** Covers two probes that get no answer. After it, the task's earlier answers count. */
 const REPORT_LIMIT_MS = 12_000;
@@ -97,7 +108,10 @@ export function nextReadiness(
   // Once the task has passed, its own page is the bar for the next one.
   const hasPassed = isServing(task) && !before.isLate && !isUpdating(service);
   const needsOf = (probe: TaskProbe): Bar => (hasPassed ? { needs: probe.needs } : probe);
-  const probes = withNeeds(probesOf(service.spec, view.services.all()), task, needsOf);
+  const own = withNeeds(probesOf(service.spec, view.services.all()), task, needsOf);
+  const awaitsPort =
+    before.probes[0]?.port === ANY_PORT.port && answerOf(task, ANY_PORT) < ANY_PORT.needs;
+  const probes = own.length === 0 && awaitsPort && hasReadiness(service.spec) ? [ANY_PORT] : own;
   const lacksAnswer =
     probes.some((each) => answerOf(task, each) < each.needs) &&
     !hasMainAnswers(probes, (each) => answerOf(task, each));
@@ -108,6 +122,34 @@ export function nextReadiness(
     isLate: isOverdue || (before.isLate === true && lacksAnswer) || undefined,
     isTrial: isOver ? undefined : before.isTrial,
   };
+}
+
+/** Adds what a release's trial asks of a task with the service's present spec. */
+export function readinessOnTrial(
+  trial: Trial | undefined,
+  service: Service,
+  task: Task,
+  readiness: Readiness,
+): Readiness {
+  if (!trial) return { ...readiness, watchRound: undefined };
+  const { name } = service.spec.annotations;
+  const isNew =
+    hasSpecVersion(task, service.specVersion) && trial.versions[name] === specVersionOf(service);
+  if (!isNew || !trial.returnable.includes(name)) return readiness;
+  // A backend takes over once it listens, if its old container did.
+  const awaitsPort =
+    readiness.probes.length === 0 &&
+    stateOf(task) === TaskState.NEW &&
+    pageWorks(trial.pages[name]);
+  return { ...readiness, isTrial: true, ...(awaitsPort && { probes: [ANY_PORT] }) };
+}
+
+/** True if an earlier task of this spec and slot may have changed the data. The store keeps only the last few. */
+export function followsWrites(view: ClusterView, task: Task): boolean {
+  const last = writesStorage(task.spec) ? newestOf(tasksInSlotOf(view, task)) : undefined;
+  if (!last || !isTrial(last) || last.spec.container?.image !== task.spec.container?.image)
+    return false;
+  return !wroteNothing(last);
 }
 
 /** Returns the slot's old tasks that the update has yet to ask whether they still work. */

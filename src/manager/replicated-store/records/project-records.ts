@@ -3,6 +3,7 @@ import type {
   ReleaseDependency,
   Service,
   ServiceSpec,
+  Trial,
 } from "../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import {
@@ -14,6 +15,8 @@ import {
 } from "../../../wire/generated/codecs.ts";
 import type { Change, ReadTx } from "../../store/store.ts";
 import { ResourceKind } from "../resources.ts";
+import { RESULTS } from "../../../model/projects/releases.ts";
+import { isOpenTrial } from "../../../model/projects/trials.ts";
 
 /** By name, which contains no dot. */
 export const PROJECTS = new ResourceKind("skein.v1.ProjectRecord", ProjectRecordCodec);
@@ -47,10 +50,15 @@ export function releasedSpecs(tx: ReadTx, project: ProjectRecord): readonly Serv
 /** Returns all `depends_on` of the service's project, as of its last release that succeeded. */
 export function declaredDependencies(tx: ReadTx, { spec }: Service): readonly ReleaseDependency[] {
   const name = spec.annotations.labels[STACK_LABEL] ?? "";
-  const points = (PROJECTS.get(tx, name)?.releases ?? []).flatMap(
-    ({ number }) => ROLLBACK_POINTS.get(tx, `${name}.${number}`) ?? [],
+  const points = (PROJECTS.get(tx, name)?.releases ?? []).flatMap(({ number, result }) =>
+    result === RESULTS.failed ? [] : (ROLLBACK_POINTS.get(tx, `${name}.${number}`) ?? []),
   );
   return points.at(-1)?.dependencies ?? [];
+}
+
+export function openTrialOf(tx: ReadTx, { spec }: Service): Trial | undefined {
+  const { trial } = PROJECTS.get(tx, spec.annotations.labels[STACK_LABEL] ?? "") ?? {};
+  return isOpenTrial(trial) ? trial : undefined;
 }
 
 /** Returns undefined for a change of another kind. */

@@ -1,5 +1,7 @@
 import { isServing } from "../../../../src/manager/orchestrator/task-order.ts";
-import type { Service, Task } from "../../../../src/model/generated/types.ts";
+import type { ProjectRecord, Service, Task } from "../../../../src/model/generated/types.ts";
+import { PROJECTS } from "../../../../src/manager/replicated-store/records/project-records.ts";
+import { fateByCommand } from "../../../simulator/fate.ts";
 import { SharedCluster, plain, killedAfter } from "../../../manager/access/shared-cluster.ts";
 import type { SimEngineHost } from "../../../simulator/engine.ts";
 
@@ -9,6 +11,11 @@ export const DATA = { volumes: ["files:/files"] };
 export function web(command: string, more: object = {}, settings: object = {}): object {
   const own = { route: "shop.internal", update_limit: "20s", ...settings };
   return plain({ entrypoint: command.split(" "), "x-skein": own, ...more });
+}
+
+/** A service without a route. */
+export function backend(command: string, more: object = {}): object {
+  return plain({ entrypoint: command.split(" "), ...more });
 }
 
 /** A deployed project, and a visitor who asks the tasks that get traffic. */
@@ -47,9 +54,35 @@ export class Site implements AsyncDisposable {
       .sort();
   }
 
-  up(services: object, role: "admin" | "deployer" = "admin"): ReturnType<SharedCluster["run"]> {
+  get record(): ProjectRecord {
+    return this.shop.cluster.view((tx) => PROJECTS.get(tx, "shop")!);
+  }
+
+  /** Makes `web` a web server in front of `backend`: it passes on that status, or answers 502. */
+  passOn(backend: string): void {
+    const status = (): number => {
+      const { cluster } = this.shop;
+      const service = cluster.leader && cluster.view((tx) => tx.services.byName(backend));
+      const tasks = service ? cluster.view((tx) => tx.tasks.ofService(service.id)) : [];
+      const id = tasks.findLast(isServing)?.id ?? "";
+      return service
+        ? (this.engines.flatMap((each) => each.statusOf(id, 80) ?? [])[0] ?? 502)
+        : 200;
+    };
+    for (const engine of this.engines)
+      engine.fateOf = (task) =>
+        task.serviceAnnotations.name === "shop_web"
+          ? { server: { port: 80, afterMs: 0, status: status() } }
+          : fateByCommand(task);
+  }
+
+  up(
+    services: object,
+    role: "admin" | "deployer" = "admin",
+    flags = "",
+  ): ReturnType<SharedCluster["run"]> {
     this.shop.write(services, { volumes: { files: {} } });
-    return this.shop.run(role, "up");
+    return this.shop.run(role, `up ${flags}`.trim());
   }
 
   /** The laptop closes as soon as the leader has the new spec. */
@@ -76,4 +109,16 @@ export class Site implements AsyncDisposable {
       this.engines.some((each) => each.statusOf(id, 80) === 200);
     if (tasks.length === 0 || !tasks.every(works)) this.failedMs += 100;
   }
+}
+
+/** Ends the service's containers, and lets new ones fail until the result is called. */
+export function breakService(site: Site, name: string): () => void {
+  const fates = site.engines.map(({ fateOf }) => fateOf);
+  for (const [index, engine] of site.engines.entries()) {
+    engine.fateOf = (task) =>
+      task.serviceAnnotations.name === name ? { startError: "no" } : fates[index]!(task);
+    for (const { task } of engine.running)
+      if (task.serviceAnnotations.name === name) engine.stop(task.id);
+  }
+  return () => site.engines.forEach((engine, index) => (engine.fateOf = fates[index]!));
 }

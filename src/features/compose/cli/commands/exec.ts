@@ -17,6 +17,9 @@ import {
 } from "./attach.ts";
 import { INDEX_FLAG, containerIdOf, runningTasks, serviceOrOneOff } from "../project/containers.ts";
 import { passedVariables } from "./passed-variables.ts";
+import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { endTrial } from "../project/project-client.ts";
 
 /** An engine can close the output shortly before it records the exit code. */
 const EXIT_POLLS = 20;
@@ -80,6 +83,10 @@ async function execute(
   const command = words[0] === "--" ? words.slice(1) : words;
   if (command.length === 0) refuse("the command is missing: add it after --");
   const container = containerIdOf((await runningTasks(context, service, flags.index))[0]);
+  const stack = service.Spec.Labels?.[STACK_LABEL];
+  // The command may migrate the data, after which the old version must not return.
+  if (stack !== undefined && LABELS.composeService.isSet(service.Spec.Labels))
+    await endTrial(client, stack);
   const streams = streamsOf(context, flags);
   const { detach = false } = flags;
   const tty = streams.hasTty && { Tty: true, ConsoleSize: [stdout.rows ?? 24, stdout.columns] };

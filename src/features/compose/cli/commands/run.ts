@@ -34,6 +34,7 @@ import { hasDeployersImage } from "../../../../model/labels/stack-labels.ts";
 import { withProgress } from "./output.ts";
 import { selectServices } from "../../core/up/select-services.ts";
 import { applyUp } from "../up/apply-up.ts";
+import { endTrial } from "../project/project-client.ts";
 
 /** After this, the removal is left to the leader. */
 const DISCARD_MS = 5_000;
@@ -203,6 +204,8 @@ async function createJob(
   const flags = { build, pull, noBuild, noDeps, withRegistryAuth, takeLock };
   const options = { ...flags, services: [key], run: key, isRelease: false };
   return withUpPlan(context, project, options, async (locked, held, plan) => {
+    // The job may migrate the data, after which the old version must not return.
+    if (held.trial) await endTrial(context.client, project.name);
     const { prepared } = await applyUp(locked, held, plan);
     const { spec, headers } = await planService(context, prepared, key, {
       current: undefined,

@@ -7,12 +7,16 @@ import {
   type ReleaseDependency,
   type UpdateProjectRequest,
   type LostRun,
+  type UpdateProjectResponse,
+  type Trial,
 } from "../../../../model/generated/types.ts";
 import { trustedState, withChange } from "../../../../model/projects/delegation.ts";
 import type { StackTrust } from "../../core/up/stack-trust.ts";
+import { isOpenTrial } from "../../../../model/projects/trials.ts";
+import { RESULTS } from "../../../../model/projects/releases.ts";
 
 export interface RecordWriter {
-  send(update: Partial<UpdateProjectRequest>): Promise<void>;
+  send(update: Partial<UpdateProjectRequest>): Promise<UpdateProjectResponse>;
   confirm(): Promise<void>;
 }
 
@@ -23,6 +27,8 @@ export class HeldProject {
   readonly lostRuns: readonly LostRun[];
   /** The point that this command has taken before it planned its services. */
   point: "release" | "early" | undefined;
+  /** The trial that was open at the start of this command, or that its release has opened. */
+  trial: Trial | undefined;
   /** Set for an admin's command in a project that deployers change too. */
   readonly trust: StackTrust | undefined;
   readonly #writer: RecordWriter | undefined;
@@ -36,6 +42,7 @@ export class HeldProject {
     };
     this.releases = project?.releases ?? [];
     this.lostRuns = project?.lostRuns ?? [];
+    this.trial = isOpenTrial(project?.trial) ? project.trial : undefined;
     this.trust = trust;
     this.#writer = writer;
   }
@@ -67,7 +74,15 @@ export class HeldProject {
     dependencies: readonly ReleaseDependency[],
   ): Promise<void> {
     this.#apply(lists);
-    await this.#writer?.send({ ...this.#states, release, dependencies });
+    const asksPages = release.result === RESULTS.running && release.restored === 0;
+    const answer = await this.#writer?.send({ ...this.#states, release, dependencies, asksPages });
+    if (release.result === RESULTS.running)
+      this.trial = isOpenTrial(answer?.trial) ? answer.trial : undefined;
+  }
+
+  /** Returns the trial once it has the sites' present pages. */
+  async askPages(): Promise<Trial | undefined> {
+    return (await this.#writer?.send({ asksPages: true }))?.trial;
   }
 
   async remove(): Promise<void> {

@@ -6,6 +6,7 @@ import {
   type ReleaseContents,
 } from "../../../../model/generated/types.ts";
 import { projectRecord, releaseContents } from "../../json/project-json.ts";
+import { ignoreFailure } from "../../../images/cli/inspect-image.ts";
 
 export function projectPath(name: string): string {
   return `/skein/projects/${encodeURIComponent(name)}`;
@@ -41,4 +42,9 @@ export async function readRelease(
   number: number,
 ): Promise<ReleaseContents> {
   return releaseContents.read(await client.get(`${projectPath(name)}/releases/${number}`), "");
+}
+
+/** After this, the leader no longer rolls the last release back. Older managers refuse it, and have no trials. */
+export async function endTrial(client: EngineClient, name: string): Promise<void> {
+  await client.post(`${projectPath(name)}/update`, { EndsTrial: true }).catch(ignoreFailure);
 }

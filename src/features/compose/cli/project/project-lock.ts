@@ -9,9 +9,15 @@ import {
   makeUpdateProjectRequest,
   type ProjectRecord,
   type UpdateProjectRequest,
+  type UpdateProjectResponse,
 } from "../../../../model/generated/types.ts";
 import { childController } from "../../../../system/async/deadline.ts";
-import { lockRequest, lockResponse, projectUpdate } from "../../json/project-json.ts";
+import {
+  lockRequest,
+  lockResponse,
+  projectUpdate,
+  projectUpdated,
+} from "../../json/project-json.ts";
 import { LOCK_TTL_MS, authorOf } from "../../../../model/projects/releases.ts";
 import { HeldProject, type RecordWriter } from "./held-project.ts";
 import { projectPath, readProjectRecord, listProjects } from "./project-client.ts";
@@ -106,8 +112,8 @@ class LockClient implements RecordWriter {
     return project;
   }
 
-  async send(update: Partial<UpdateProjectRequest>): Promise<void> {
-    await this.#retried(() => this.#post(update));
+  send(update: Partial<UpdateProjectRequest>): Promise<UpdateProjectResponse> {
+    return this.#retried(() => this.#post(update));
   }
 
   async confirm(): Promise<void> {
@@ -168,12 +174,13 @@ class LockClient implements RecordWriter {
     });
   }
 
-  async #post(update: Partial<UpdateProjectRequest>): Promise<void> {
+  async #post(update: Partial<UpdateProjectRequest>): Promise<UpdateProjectResponse> {
     const { client, clock } = this.#context;
     const startMs = clock.wallMs();
     const body = projectUpdate.write(makeUpdateProjectRequest({ ...update, lockId: this.#lockId }));
-    await client.post(`${projectPath(this.#name)}/update`, body);
+    const answer = await client.post<unknown>(`${projectPath(this.#name)}/update`, body);
     this.#renewedMs = startMs;
+    return projectUpdated.read(answer ?? {}, "");
   }
 
   #retried<T>(request: () => Promise<T>): Promise<T> {

@@ -44,7 +44,7 @@ export async function checkRewind(
 
 export function rewindNotes(
   data: ProjectData,
-  { restored, plan }: Deployment,
+  { restored, plan }: Pick<Deployment, "restored" | "plan">,
   nowMs: number,
 ): readonly string[] {
   const { point, untouched, users, privileged } = data;

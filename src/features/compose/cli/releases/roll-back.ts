@@ -152,10 +152,14 @@ interface DataChanges {
 async function applyRollback(
   context: CommandContext,
   held: HeldProject,
-  planned: Deployment,
+  untimed: Omit<Deployment, "deadlineMs">,
   { data, conversions, images }: DataChanges,
 ): Promise<void> {
   const moves = await conversionSteps(context, conversions, held);
+  const planned = {
+    ...untimed,
+    deadlineMs: context.clock.monotonicMs() + (untimed.timeout ?? Infinity) / 1e6,
+  };
   const deployment = data ? withRewind(planned, data) : planned;
   await withRelease(context, held, deployment, async () => {
     const rest = data

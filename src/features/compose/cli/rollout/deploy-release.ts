@@ -4,7 +4,6 @@ import { removeServices, tasksOfRemoved, waitForTasks } from "../stack/remove-st
 import { recordRemoval } from "../project/former-specs.ts";
 import { composeNameOf } from "../../core/project/project-services.ts";
 import { rollOut, type RolloutOptions } from "./rollout.ts";
-import type { StackObserver } from "../project/stack-observer.ts";
 import { waitForJobs } from "./start-service.ts";
 import {
   makeRelease,
@@ -17,17 +16,16 @@ import type { ProjectPlan, Step } from "../project/plan-project.ts";
 import { RESULTS } from "../../../../model/projects/releases.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import { kindsBefore } from "./release-services.ts";
-import { handOverRoutes, handsOverRoute } from "./hand-over-routes.ts";
+import { handOverRoutes, handsOverRoute, canOutlast } from "./hand-over-routes.ts";
 import { takePoint, withUndoAdvice, takeEarlyPoint } from "./release-point.ts";
-
-const NS_PER_MS = 1e6;
+import { type TrialScope, withVerdict, awaitTrial } from "./await-trial.ts";
+import { endTrial } from "../project/project-client.ts";
 
 export interface Deployment
   extends
+    TrialScope,
     Pick<Release, "commit" | "restored" | "inherited">,
     Pick<RolloutOptions, "patienceMs" | "isQuick"> {
-  readonly observer: StackObserver;
-  readonly plan: ProjectPlan;
   readonly removed: readonly Service[];
   /** Of the whole project, also if the plan covers only some services. */
   readonly dependencies: readonly ReleaseDependency[];
@@ -39,6 +37,8 @@ export interface Deployment
   readonly withData?: boolean;
   /** In nanoseconds. */
   readonly timeout?: number | undefined;
+  /** Waits for the end of the release's trial. */
+  readonly wait?: boolean | undefined;
 }
 
 /** Records `work` as a release if the plan changes a spec. `work` returns the result of `rollOutRest`. */
@@ -48,13 +48,12 @@ export async function withRelease(
   deployment: Deployment,
   work: () => Promise<ReadonlySet<string>>,
 ): Promise<void> {
-  const { observer, plan, removed, timeout, commit, restored, isRelease = true } = deployment;
+  const { observer, plan, removed, deadlineMs, commit, restored, isRelease = true } = deployment;
   const { stack } = observer;
   const removedKeys = removed.map((each) => composeNameOf(stack, each));
   const disturbed = disturbedBy(deployment, removedKeys).flatMap(
     (key) => plan.observed.get(serviceNameOf(stack, key)) ?? [],
   );
-  const deadlineMs = context.clock.monotonicMs() + (timeout ?? Infinity) / NS_PER_MS;
   // A rewind undoes the work of a running job.
   if (deployment.withData !== true) await waitForJobs(context, observer, disturbed, deadlineMs);
 
@@ -88,7 +87,8 @@ export async function withRelease(
       command: "the same command",
     });
     unfinished = await work();
-  } catch (error) {
+  } catch (cause) {
+    const error = isNew ? await withVerdict(context, held, deployment, cause) : cause;
     // Without this report, the release counts as interrupted.
     if (isNew) await report(RESULTS.failed, {}).catch(() => undefined);
     throw isRelease && restored === 0 ? withUndoAdvice(context, held, hasPoint, error) : error;
@@ -129,9 +129,10 @@ export async function removeFirst(
 ): Promise<readonly Service[]> {
   await recordRemoval(held, stack, removed);
   // Managers without records refuse a route that another service still has.
-  const late = removed.filter(
-    (each) => kept.includes(each) || (held.record && handsOverRoute(each, plan.steps)),
-  );
+  const isLate = (each: Service): boolean =>
+    (held.trial && canOutlast(each, plan.steps)) === true ||
+    (!!held.record && handsOverRoute(each, plan.steps));
+  const late = removed.filter((each) => kept.includes(each) || isLate(each));
   await removeServices(
     context,
     stack,
@@ -145,14 +146,21 @@ export async function removeFirst(
 export async function rollOutRest(
   context: CommandContext,
   held: HeldProject,
-  { observer, plan, timeout, restored, patienceMs, isQuick }: Deployment,
+  deployment: Deployment,
   late: readonly Service[],
 ): Promise<ReadonlySet<string>> {
+  const { observer, plan, timeout, restored, patienceMs, isQuick, isRelease, wait } = deployment;
   const command = restored > 0 ? "compose rollback" : "up";
   const options = { observer, held, timeout, command, patienceMs, promotes: restored > 0 };
   const unfinished = await rollOut(context, plan.steps, { ...options, isQuick });
-  if (late.length > 0 && unfinished.size === 0) {
+  if (unfinished.size > 0) return unfinished;
+  if (isRelease !== false)
+    held.trial = await awaitTrial(context, held, deployment, wait === true || late.length > 0);
+  if (late.length > 0) {
     await held.confirm();
+    // The old version cannot return without them.
+    await endTrial(context.client, observer.stack);
+    held.trial = undefined;
     const routed = late.filter((each) => held.record && handsOverRoute(each, plan.steps));
     if (routed.length > 0) await handOverRoutes(context, routed);
     await removeServices(context, observer.stack, late);

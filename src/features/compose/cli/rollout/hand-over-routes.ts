@@ -1,11 +1,14 @@
 import { servicePath } from "../../../../cli/client/services.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import { readProxyStatus } from "../../../proxy/cli/proxy-status.ts";
-import type { Service } from "../../../../cli/engine-api/service.ts";
+import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
 import { applyUnlessChanged } from "./start-service.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { routeKeysOf } from "../../../../model/proxy/routes.ts";
 import type { Step } from "../project/plan-project.ts";
+import { claimsOf } from "../project/claims.ts";
+import { isJobService } from "../../core/project/project-services.ts";
+import { findOverlap } from "../../../../model/task/second-writer.ts";
 
 /** After this, the services are removed although a proxy is outdated. */
 const HANDOVER_LIMIT_MS = 30_000;
@@ -43,4 +46,23 @@ export async function handOverRoutes(
     await clock.sleep(POLL_MS, interrupt);
     interrupt.throwIfAborted();
   }
+}
+
+/** True if a removed server holds no name, data, port or reservation that the steps need. */
+export function canOutlast(service: Service, steps: readonly Step[]): boolean {
+  const claimed = (spec: ServiceSpec): readonly string[] => [
+    spec.Name ?? "",
+    ...claimsOf({ ...service, Spec: spec }, []).aliases,
+    ...(spec.EndpointSpec?.Ports ?? []).flatMap(({ PublishedPort: port }) =>
+      port ? `:${port}` : [],
+    ),
+    ...(Object.keys(spec.TaskTemplate.Resources?.Reservations ?? {}).length > 0 ? [":room"] : []),
+  ];
+  const changed = steps.flatMap(({ action, change }) => (action === "keep" ? [] : change.spec));
+  const storage = changed.flatMap((Spec) => claimsOf({ ...service, Spec }, []).storage);
+  return (
+    !isJobService(service) &&
+    !changed.flatMap(claimed).some((each) => claimed(service.Spec).includes(each)) &&
+    findOverlap(storage, claimsOf(service, []).storage) === undefined
+  );
 }

@@ -1,7 +1,6 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import { makeCutoverService } from "../../../../model/generated/types.ts";
 import { IMAGE_LABEL, serviceNameOf } from "../../../../model/labels/stack-labels.ts";
-import { LABELS } from "../../../../model/labels/table.ts";
 import { awaitedBy } from "../../core/up/cutover-rules.ts";
 import { isStopped } from "../project/stopped-spec.ts";
 import { type Step, forced } from "../project/plan-project.ts";
@@ -10,8 +9,7 @@ import type { ServiceChange } from "../stack/service-change.ts";
 import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
 import { waitForJobs } from "./start-service.ts";
 import { type DataStep, cutoverServiceOf, runCutover, type CutoverOrder } from "./watch-cutover.ts";
-
-const STORAGE_KEYS = [LABELS.directories.key, LABELS.origins.key];
+import { withStorageLabels } from "../../core/trial/plan-return.ts";
 
 /** Has the leader move data under the services. Returns the rest of the deployment. */
 export async function moveData(
@@ -92,10 +90,7 @@ function interimChange(
   if (!old || !steps.some(isAwaited)) return undefined;
   const { TaskTemplate: task, Labels: serviceLabels } = change.spec;
   const { Mounts = [], Labels: labels = {} } = task.ContainerSpec ?? {};
-  const Labels = Object.fromEntries([
-    ...Object.entries(old.Labels ?? {}).filter(([key]) => !STORAGE_KEYS.includes(key)),
-    ...Object.entries(labels).filter(([key]) => STORAGE_KEYS.includes(key)),
-  ]);
+  const Labels = withStorageLabels(old.Labels ?? {}, labels);
   const others = (old.Mounts ?? []).filter(({ Target }) =>
     Mounts.every((each) => each.Target !== Target),
   );

@@ -101,5 +101,5 @@ export function withUndoAdvice(
   if (!good || !(error instanceof ExitError) || error.exitCode !== EXIT.failed) return error;
   if (awaitsPoint(good) && !(hasPoint && good === releases.at(-1))) return error;
   const advice = `If a migration has damaged the data, '${program} rollback --data' returns to release ${good.number} and its data`;
-  return new ExitError(`${error.message}\n${advice}`, EXIT.failed, { cause: error.cause });
+  return new ExitError(`${error.message}\n${advice}`, EXIT.failed, { cause: error });
 }

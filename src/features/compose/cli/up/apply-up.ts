@@ -28,6 +28,7 @@ import { networkNames, createNetworks } from "../stack/stack-networks.ts";
 import { StackObserver } from "../project/stack-observer.ts";
 import { planUp, gitCommitOf, allDependencies } from "../rollout/plan-up.ts";
 import { inheritedServices } from "../rollout/release-services.ts";
+import type { Trial } from "../../../../model/generated/types.ts";
 
 /** The site is down during an adoption, and its databases need no first start. */
 const PATIENCE_MS = 15_000;
@@ -37,8 +38,8 @@ export interface AppliedUp {
   readonly plan: UpPlan;
   readonly prepared: PreparedStack;
   readonly deployment: Deployment;
-  /** When the rollout began, in monotonic time. */
-  readonly startMs: number;
+  /** Set if the leader still judges the release. */
+  readonly trial: Trial | undefined;
 }
 
 /** Makes the plan's changes, and resolves when the services are ready. */
@@ -56,7 +57,6 @@ export async function applyUp(
     ...(await conversionSteps(context, plan.conversions, held)),
   ];
   const deployment = await planDeployment(context, held, plan, prepared);
-  const startMs = context.clock.monotonicMs();
   const isProxyLate = awaitsOwnProxy(plan);
   await withRelease(context, held, deployment, async () => {
     const rest = await moveData(
@@ -65,6 +65,8 @@ export async function applyUp(
       moves,
       adoption && (() => adoption.stop(context)),
     );
+    // The new data of a project copy replaces the volumes of its orphans too.
+    if (fill) held.trial = undefined;
     const late = await removeFirst(
       context,
       held,
@@ -79,7 +81,7 @@ export async function applyUp(
   if (isProxyLate) await changeLabels(context, PROXY_ON);
   if (options.run === undefined)
     await removeOldVersions(context, prepared, options.removeOrphans === true);
-  return { plan, prepared, deployment, startMs };
+  return { plan, prepared, deployment, trial: held.trial };
 }
 
 /** The first part of `applyUp`: all that precedes the services. */
@@ -136,7 +138,7 @@ async function planDeployment(
   { project, started, recreated, options, checked: { removed }, adoption }: UpPlan,
   prepared: PreparedStack,
 ): Promise<Deployment> {
-  const { timeout, isRelease, noPoint, noRecreate } = options;
+  const { timeout, isRelease, noPoint, noRecreate, wait } = options;
   const { services } = project.model;
   const observer = new StackObserver(context.client, project.name);
   const request = { project, started, recreated, noRecreate, isRelease };
@@ -148,6 +150,8 @@ async function planDeployment(
     ...{ observer, plan, removed, commit, restored: 0, timeout, isRelease, noPoint },
     inherited: inheritedServices(project.name, plan, [...services.keys()]),
     dependencies: allDependencies(services),
+    wait,
+    deadlineMs: context.clock.monotonicMs() + (timeout ?? Infinity) / 1e6,
     patienceMs: adoption && PATIENCE_MS,
     isQuick: options.isQuick,
   };

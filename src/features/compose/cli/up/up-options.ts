@@ -9,7 +9,7 @@ export interface UpOptions
     DataFromOptions,
     AdoptOptions,
     CopyOptions,
-    Pick<Deployment, "timeout" | "isRelease" | "noPoint" | "isQuick"> {
+    Pick<Deployment, "timeout" | "isRelease" | "noPoint" | "wait" | "isQuick"> {
   /** Overrides each service's `pull_policy`. */
   readonly pull?: string | undefined;
   readonly withRegistryAuth?: boolean | undefined;

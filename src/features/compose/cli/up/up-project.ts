@@ -27,6 +27,10 @@ import { reportUnsavedWrites } from "../rollout/redis-logs.ts";
 import { reportOmissions } from "../rollout/report-omissions.ts";
 import { reportRunningScripts } from "../rollout/report-scripts.ts";
 import { reportSharedNodes } from "../rollout/report-shared-nodes.ts";
+import { trialLength, TrialError } from "../rollout/await-trial.ts";
+import { messageOf } from "../../../../base/errors.ts";
+import { rollBack } from "../releases/roll-back.ts";
+import { ExitError } from "../../../../cli/exit.ts";
 
 const NO_RECORD =
   "The managers keep no record of projects, so this deployment has no lock and records no release: upgrade them to 0.3.0 or newer\n";
@@ -48,18 +52,42 @@ export async function upProject(
     await reportServices(context, applied.deployment);
     await awaitProxy(context, applied.plan);
   } catch (error) {
-    throw adoption ? await adoption.undo(context, error) : error;
+    throw adoption
+      ? await adoption.undo(context, error)
+      : options.yes
+        ? error
+        : await offerUndo(context, written.name, error);
   }
-  const { plan, deployment, startMs } = applied;
+  const { plan, deployment, trial } = applied;
   await removeContainers(context, plan.adoption?.compose.containers ?? []);
   const { steps } = deployment.plan;
-  if (steps.some(({ pool }) => pool))
-    await reportProtection(
-      context,
-      written.name,
-      startMs + ((options.timeout ?? 0) || Infinity) / 1e6,
-    );
+  const endMs = options.timeout ? deployment.deadlineMs : Infinity;
+  if (steps.some(({ pool }) => pool)) await reportProtection(context, written.name, endMs);
   await reportRelease(context, written.name, steps);
+  if (trial && context.ask)
+    context.stdout.write(
+      `For up to ${trialLength(trial)} more, the cluster rolls the release back if it breaks a site.\n`,
+    );
+}
+
+/** Offers the rollback with data on a terminal. It asks before it gives up any write. */
+async function offerUndo(context: CommandContext, name: string, error: unknown): Promise<unknown> {
+  const { cause } = error instanceof Error ? error : {};
+  const isStuck = cause instanceof TrialError && cause.needsData;
+  if (!isStuck || !context.ask) return error;
+  context.stderr.write(`${messageOf(error)}\n`);
+  const options = {
+    name,
+    to: undefined,
+    plan: false,
+    withData: true,
+    withRegistryAuth: false,
+    timeout: undefined,
+  };
+  await withProject(context, name, { command: "rollback" }, (held, locked) =>
+    rollBack(locked, held, options),
+  );
+  return new ExitError("The release has failed, and was undone");
 }
 
 /** The first steps of `up`. `act` gets the plan that the user has agreed to, while the project is locked. */

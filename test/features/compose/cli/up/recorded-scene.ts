@@ -65,6 +65,8 @@ export class RecordedScene implements AsyncDisposable {
   };
   /** The programs that listen on m1. The simulator has no such sockets. */
   readonly listeners: Listener[] = [];
+  /** The virtual time that passes after each command. */
+  pauseMs = PAUSE_MS;
   readonly #root = mkdtempSync(join(tmpdir(), "skein-up-"));
 
   private constructor(volumes: VolumeScene) {
@@ -156,7 +158,7 @@ export class RecordedScene implements AsyncDisposable {
       },
     );
     this.transcript.learnNames();
-    await this.cluster.sim.advance(PAUSE_MS);
+    await this.cluster.sim.advance(this.pauseMs);
     return { code, rounds };
   }
 

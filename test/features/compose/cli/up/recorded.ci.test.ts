@@ -4,6 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import test from "ava";
 import { RecordedScene } from "./recorded-scene.ts";
 import { DATA_STORIES } from "./recorded-data-stories.ts";
+import { TRIAL_STORIES } from "./recorded-trial-stories.ts";
 import { STORIES } from "./recorded-stories.ts";
 
 const FOLDER = "test/features/compose/cli/up/recordings";
@@ -24,7 +25,7 @@ function comparable(text: string): readonly string[] {
   });
 }
 
-for (const [name, story] of Object.entries({ ...STORIES, ...DATA_STORIES })) {
+for (const [name, story] of Object.entries({ ...STORIES, ...DATA_STORIES, ...TRIAL_STORIES })) {
   test.serial(`recorded up: ${name}`, async (t) => {
     await using scene = await RecordedScene.open();
     await story(scene);

@@ -1,0 +1,126 @@
+import type { StackObserver } from "../project/stack-observer.ts";
+import type { ProjectPlan } from "../project/plan-project.ts";
+import { ExitError } from "../../../../cli/exit.ts";
+import type { Trial, ProjectRecord } from "../../../../model/generated/types.ts";
+import type { CommandContext } from "../../../../cli/command.ts";
+import type { HeldProject } from "../project/held-project.ts";
+import { LABELS } from "../../../../model/labels/table.ts";
+import { readProjectRecord } from "../project/project-client.ts";
+import { poll } from "../../../../cli/progress/poll.ts";
+import { isOpenTrial, TRIAL_MS } from "../../../../model/projects/trials.ts";
+import { writeLines, escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
+import { durationText } from "../../../../model/duration-text.ts";
+import { messageOf } from "../../../../base/errors.ts";
+
+const POLL_MS = 250;
+/** The leader decides at the update limit, unless an outage excuses the release. */
+const VERDICT_MS = 60_000;
+const CONTINUES = "The cluster continues the release's trial. 'skein status' shows its sites.";
+
+export interface TrialScope {
+  readonly observer: StackObserver;
+  readonly plan: ProjectPlan;
+  /** The end of `--wait-timeout`, in monotonic time. */
+  readonly deadlineMs: number;
+}
+
+/** The error of a release that has failed its trial. */
+export class TrialError extends ExitError {
+  readonly lines: readonly string[];
+  readonly needsData: boolean;
+
+  constructor(lines: readonly string[], { needsData }: Pick<Trial, "needsData">) {
+    super(lines.join("\n"));
+    this.lines = lines;
+    this.needsData = needsData;
+  }
+}
+
+/** Waits while a page is worse, or with `isWhole` for the trial's end. Returns the trial if it continues. */
+export async function awaitTrial(
+  context: CommandContext,
+  held: HeldProject,
+  deployment: TrialScope,
+  isWhole: boolean,
+): Promise<Trial | undefined> {
+  if (!held.trial) return undefined;
+  const { clock, stdout } = context;
+  const limitsMs = deployment.plan.steps.map(({ change }) =>
+    LABELS.updateLimit.read(change.spec.Labels),
+  );
+  const printed = new Set<string>();
+  let [isAsked, goodMs] = [false, clock.monotonicMs()];
+  const read = async (): Promise<Pick<ProjectRecord, "trial">> => {
+    if (isAsked) return (await readProjectRecord(context.client, deployment.observer.stack)) ?? {};
+    isAsked = true;
+    return { trial: await held.askPages() };
+  };
+  const { trial } = await poll(
+    context,
+    { intervalMs: POLL_MS, interrupted: CONTINUES },
+    read,
+    ({ trial: each }) => {
+      if (!isOpenTrial(each)) return true;
+      const nowMs = clock.monotonicMs();
+      if (each.problem === "") goodMs = nowMs;
+      if (nowMs >= Math.min(deployment.deadlineMs, goodMs + Math.max(0, ...limitsMs) + VERDICT_MS))
+        return true;
+      if (each.problem === "" && !isWhole) return true;
+      const line = each.problem
+        ? `Waiting, because ${each.problem}`
+        : `Watching the sites for ${trialLength(each)}`;
+      if (!printed.has(line)) writeLines(stdout, [line]);
+      printed.add(line);
+      return false;
+    },
+  );
+  if (trial?.phase === "failed")
+    throw new TrialError(await afterReturn(context, deployment, trial), trial);
+  if (!isOpenTrial(trial)) return undefined;
+  if (trial.problem === "") return trial;
+  throw new ExitError(
+    `${escapeForTerminal(context.stderr, trial.problem)}, although it worked before\n${CONTINUES}`,
+  );
+}
+
+export function trialLength({ monitorMs }: Trial): string {
+  return durationText(monitorMs || TRIAL_MS);
+}
+
+/** Adds the verdict to the error of a step. The step's own update may have paused just before it. */
+export async function withVerdict(
+  context: CommandContext,
+  held: HeldProject,
+  deployment: TrialScope,
+  error: unknown,
+): Promise<unknown> {
+  if (context.interrupt.aborted || error instanceof TrialError) return error;
+  const verdict = await awaitTrial(context, held, deployment, false).catch((each: unknown) => each);
+  if (!(verdict instanceof TrialError)) return error;
+  // The leader refuses the remaining steps with the verdict's first line.
+  const [headline = ""] = verdict.lines;
+  const lines = messageOf(error)
+    .split("\n")
+    .filter((line) => !line.endsWith(headline));
+  return new TrialError([...lines, ...verdict.lines], verdict);
+}
+
+/** Waits until the returned services run again, and returns the verdict. */
+async function afterReturn(
+  context: CommandContext,
+  { observer }: TrialScope,
+  { returned, verdict }: Trial,
+): Promise<readonly string[]> {
+  const endMs = context.clock.monotonicMs() + VERDICT_MS;
+  const lines = escapeForTerminal(context.stderr, verdict);
+  const options = { intervalMs: POLL_MS, interrupted: lines.join("\n") };
+  await poll(
+    context,
+    options,
+    () => observer.all(),
+    (all) =>
+      context.clock.monotonicMs() >= endMs ||
+      returned.every((name) => all.get(name)?.assessment.converged !== false),
+  );
+  return lines;
+}

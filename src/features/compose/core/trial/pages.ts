@@ -1,0 +1,92 @@
+// What a trial watches: one task of each site, and at the start one of each backend that is about to change.
+
+import type { Service, Task, ReleaseDependency } from "../../../../model/generated/types.ts";
+import type { Page } from "../../../../model/proxy/page.ts";
+import {
+  probesOf,
+  hasReadiness,
+  awaitsAnswers,
+  probeReportOf,
+  watchedProbes,
+  readinessOf,
+} from "../../../../model/task/readiness.ts";
+import type { ClusterView } from "../../../../manager/orchestrator/explain/cluster-view.ts";
+import { newestOf, isWanted } from "../../../../manager/orchestrator/task-order.ts";
+import { works } from "../../../../manager/orchestrator/health/outages.ts";
+import { isJob } from "../../../../manager/orchestrator/mode.ts";
+import {
+  dependenciesOf,
+  presumedNeeds,
+} from "../../../../manager/orchestrator/health/dependencies.ts";
+import type { ReadTx } from "../../../../manager/store/store.ts";
+
+export interface WatchedPage {
+  /** The route, or the name of a service without one. */
+  readonly name: string;
+  readonly service: Service;
+  /** Undefined if no container could answer. */
+  readonly task: Task | undefined;
+  /** Undefined until the task's node has reported. */
+  readonly page: Page | undefined;
+  readonly round: number | undefined;
+}
+
+export function nameOf({ spec }: Service): string {
+  return spec.annotations.name;
+}
+
+export function isSite({ spec }: Service): boolean {
+  return probesOf(spec).length > 0;
+}
+
+/** A route that is moving counts for the service that the release gives it to. */
+export function watchedPages(
+  view: ClusterView,
+  services: readonly Service[],
+  changed: readonly string[],
+): readonly WatchedPage[] {
+  const rank = (service: Service): number => Number(changed.includes(nameOf(service)));
+  const pages = services
+    .filter(({ spec }) => hasReadiness(spec) && spec.replicated?.replicas !== 0)
+    .sort((left, right) => rank(left) - rank(right))
+    .flatMap((service) => pagesOf(view, service));
+  return [...new Map(pages.map((each) => [each.name, each])).values()];
+}
+
+function pagesOf(view: ClusterView, service: Service): readonly WatchedPage[] {
+  const tasks = view.tasks.ofService(service.id);
+  const working = newestOf(tasks.filter((each) => works(view, each)));
+  const task = working ?? newestOf(tasks.filter((each) => isWanted(each) && isAsked(each)));
+  const { round, pages = [] } = (task && probeReportOf(task.status).watch) ?? {};
+  return watchedProbes(probesOf(service.spec)).map((probe, index) => ({
+    name: probe.request ? probe.name : nameOf(service),
+    service,
+    task,
+    page: pages[index] ?? (working ? undefined : "silent"),
+    round,
+  }));
+}
+
+/** A node watches a task that is not ready only while it asks for its answers. */
+function isAsked(task: Task): boolean {
+  return awaitsAnswers(task) || readinessOf(task).isLate === true;
+}
+
+/** Returns the services that `service` needs. A project's only site may name them only in its configuration. */
+export function needsOf(
+  { view, services, dependencies }: ProjectFacts,
+  service: Service,
+): readonly Service[] {
+  const servers = services.filter((each) => !isJob(each));
+  const named = dependenciesOf(view, service, dependencies);
+  const isOnlySite = isSite(service) && servers.filter(isSite).length === 1;
+  if (named.length === 0 && isOnlySite) return servers.filter((each) => each !== service);
+  return [...new Set([...named, ...presumedNeeds(service, servers)])];
+}
+
+export interface ProjectFacts {
+  readonly view: ReadTx;
+  readonly services: readonly Service[];
+  /** Those of the release and of the one before it. */
+  readonly dependencies: readonly ReleaseDependency[];
+}

@@ -1,0 +1,173 @@
+import type { LoopDeps } from "../../../manager/leader/loop-deps.ts";
+import type { Reconciler } from "../../../manager/leader/reconciler.ts";
+import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
+import { isOpenTrial } from "../../../model/projects/trials.ts";
+import { PROJECTS, CUTOVERS } from "../../../manager/replicated-store/records/project-records.ts";
+import { STACK_LABEL, serviceNameOf } from "../../../model/labels/stack-labels.ts";
+import { type TrialFacts, judgeTrial, type TrialFailure } from "../core/trial/judge-trial.ts";
+import { servicesOf } from "./rollback-points.ts";
+import { isWanted } from "../../../manager/orchestrator/task-order.ts";
+import { readinessText, readinessOf } from "../../../model/task/readiness.ts";
+import { updateTask } from "../../../manager/store/update-task.ts";
+import { withTaskLabel } from "../../../model/labels/task-cause.ts";
+import { LABELS } from "../../../model/labels/table.ts";
+import type { ProjectRecord, Trial } from "../../../model/generated/types.ts";
+import {
+  type WatchedPage,
+  nameOf,
+  isSite,
+  needsOf,
+  watchedPages,
+  type ProjectFacts,
+} from "../core/trial/pages.ts";
+import { excuseTrials, runningJobOf } from "../../../manager/leader/loops/outages.ts";
+import { deepEqual } from "../../../base/object/deep-equal.ts";
+import { pageWorks } from "../../../model/proxy/page.ts";
+import { planReturn, type ServiceReturn } from "../core/trial/plan-return.ts";
+import { TASK_FAILURE } from "../../../model/status/stored-texts.ts";
+import { writeUpdateStatus } from "../../../manager/leader/loops/update-status.ts";
+import { isPaused } from "../../../manager/orchestrator/update/unfinished.ts";
+import { RESULTS } from "../../../model/projects/releases.ts";
+
+/** A verdict also depends on nodes and on the time. */
+const POLL_MS = 500;
+/** Covers a page that gets no answer. After it, the trial goes on without the node's report. */
+export const ASK_LIMIT_MS = 8000;
+
+/** Judges each project's last release. Its timers are in memory, so a new leader restarts them. */
+export function releaseTrials(deps: LoopDeps): Reconciler {
+  const timers = new Map<string, ReadonlyMap<string, number>>();
+  const isActive = (tx: ReadTx, name: string): boolean =>
+    timers.has(name) || isOpenTrial(PROJECTS.get(tx, name)?.trial);
+  return {
+    name: "trials",
+    batchDelayMs: 5,
+
+    allKeys: (tx) => PROJECTS.keys(tx).filter((name) => isActive(tx, name)),
+
+    keysFor(change, tx) {
+      const name =
+        change.kind === "task"
+          ? change.object.serviceAnnotations.labels[STACK_LABEL]
+          : PROJECTS.keyChangedBy(change);
+      return name !== undefined && isActive(tx, name) ? [name] : [];
+    },
+
+    reconcile(tx, name) {
+      const project = PROJECTS.get(tx, name);
+      const [before, since] = [timers.get(name), new Map<string, number>()];
+      const nowMs = deps.clock.monotonicMs();
+      const lastedMs: TrialFacts["lastedMs"] = (condition, holds) => {
+        const key = `${project?.trial?.release} ${condition}`;
+        if (holds ?? before?.has(key)) since.set(key, before?.get(key) ?? nowMs);
+        return since.has(key) ? nowMs - (since.get(key) ?? nowMs) : -1;
+      };
+      const services = servicesOf(tx, name);
+      const watched =
+        project && isOpenTrial(project.trial)
+          ? advance(tx, deps, { ...project, trial: project.trial }, lastedMs)
+          : [];
+      const { trial } = PROJECTS.get(tx, name) ?? {};
+      const round = isOpenTrial(trial) ? trial.round : undefined;
+      for (const task of services.flatMap(({ id }) => tx.tasks.ofService(id)).filter(isWanted)) {
+        const watchRound = watched.some((each) => each.task?.id === task.id) ? round : undefined;
+        const text = readinessText({ ...readinessOf(task), watchRound });
+        if (readinessOf(task).watchRound !== watchRound)
+          updateTask(tx, withTaskLabel(task, LABELS.readiness.key, text));
+      }
+      if (round === undefined) timers.delete(name);
+      else timers.set(name, since);
+      return round === undefined ? undefined : POLL_MS;
+    },
+  };
+}
+
+type OnTrial = ProjectRecord & { readonly trial: Trial };
+
+/** Stores the trial's next state, and returns the pages to watch. */
+function advance(
+  tx: WriteTx,
+  deps: LoopDeps,
+  project: OnTrial,
+  lastedMs: TrialFacts["lastedMs"],
+): readonly WatchedPage[] {
+  const { name, trial, lock, releases } = project;
+  const services = servicesOf(tx, name);
+  const isAsking = trial.phase === "asking";
+  for (const each of services) if (trial.returnable.includes(nameOf(each))) excuseTrials(tx, each);
+  const facts = { view: tx, trial, services, dependencies: trial.dependencies };
+  const sites = services.filter(isSite);
+  const planned = (releases.at(-1)?.changed ?? []).map((key) => serviceNameOf(name, key));
+  const needed = isAsking ? sites.flatMap((each) => needsOf(facts, each)) : [];
+  const subjects = new Set([...sites, ...needed.filter((each) => planned.includes(nameOf(each)))]);
+  const pages = watchedPages(tx, [...subjects], trial.changed);
+  const isAnswered =
+    lastedMs(`round ${trial.round}`, true) >= ASK_LIMIT_MS ||
+    pages.every(({ task, round }) => !task || round === trial.round);
+  let next = isAnswered ? { ...trial, answeredRound: trial.round } : trial;
+  if (isAsking) {
+    if (isAnswered || trial.changed.length > 0) next = withFirstPages(next, pages);
+  } else {
+    const isWorking = !!lock?.cutover || runningJobOf(tx, trial) !== undefined;
+    const verdict = judgeTrial({ ...facts, pages, isWorking, lastedMs });
+    if (verdict.phase === "failed") {
+      fail(tx, deps, project, { ...facts, failure: verdict });
+      return [];
+    }
+    next = { ...next, ...verdict };
+  }
+  if (!deepEqual(next, trial)) PROJECTS.put(tx, name, { ...project, trial: next });
+  return pages;
+}
+
+/** Without a site that works, nothing can get worse. A service whose own site fails counts as away. */
+function withFirstPages(trial: Trial, watched: readonly WatchedPage[]): Trial {
+  const working = watched.filter(({ page }) => pageWorks(page));
+  const broken = watched.filter(
+    ({ service }) => isSite(service) && working.every((each) => each.service !== service),
+  );
+  return {
+    ...trial,
+    phase: working.some(({ service }) => isSite(service)) ? "open" : "ended",
+    pages: Object.fromEntries(working.map(({ name, page = "" }) => [name, page])),
+    away: [...new Set([...trial.away, ...broken.map(({ service }) => nameOf(service))])],
+  };
+}
+
+function fail(
+  tx: WriteTx,
+  deps: LoopDeps,
+  project: OnTrial,
+  { failure, ...facts }: ProjectFacts & { readonly failure: TrialFailure },
+): void {
+  const { name, trial } = project;
+  const cutover = CUTOVERS.get(tx, name);
+  const moved = (cutover?.steps ?? []).flatMap(({ isDone, services }) => (isDone ? services : []));
+  const { rollBack, pause, ...outcome } = planReturn({ ...facts, trial }, failure, moved);
+  const causeOf = ({ taskId }: ServiceReturn): string =>
+    `${TASK_FAILURE} ${taskId}: ${failure.cause}`;
+  for (const each of rollBack) {
+    const verdict = {
+      kind: "rollBack",
+      cause: causeOf(each),
+      message: `update rolled back due to ${causeOf(each)}`,
+    } as const;
+    writeUpdateStatus(tx, deps, { ...each.service, previousSpec: each.previous }, verdict);
+  }
+  if (pause && !isPaused(pause.service)) {
+    const message = `update paused due to ${causeOf(pause)}; it is not rolled back: ${pause.obstacle ?? ""}`;
+    writeUpdateStatus(tx, deps, pause.service, { kind: "pause", message });
+  }
+  deps.log.warn("release failed its trial", {
+    serviceId: failure.service.id,
+    reason: failure.cause,
+  });
+  const releases = project.releases.map((each) =>
+    each.number < trial.release ? each : { ...each, result: RESULTS.failed, isUnreported: true },
+  );
+  PROJECTS.put(tx, name, {
+    ...project,
+    releases,
+    trial: { ...trial, ...outcome, phase: "failed", problem: "" },
+  });
+}
