@@ -108,18 +108,18 @@ function releaseLookup(tx: ReadTx): (service: Service) => readonly Service[] {
   return memoize((service: Service) => releaseDependencies(tx, service));
 }
 
-/** The site has worked without a service that is stopped, or was away before the trial. A presumed one that stays away must not prevent a rollback. */
+/** The site has worked without a service that is stopped, or was away before the trial. Without a trial, a presumed one that is away may have been so before. */
 function releaseDependencies(tx: ReadTx, service: Service): readonly Service[] {
   const stackOf = ({ spec }: Service): string | undefined => spec.annotations.labels[STACK_LABEL];
   const project = tx.services
     .all()
     .filter((each) => stackOf(each) === stackOf(service))
     .filter((each) => isOfProject(each.spec.annotations) && !isJob(each));
+  const trial = openTrialOf(tx, service);
   const presumed = presumedNeeds(service, project).filter(
-    (each) => isUpdating(each) || !isAway(tx, each),
+    (each) => trial !== undefined || isUpdating(each) || !isAway(tx, each),
   );
-  const { away = [], dependencies = declaredDependencies(tx, service) } =
-    openTrialOf(tx, service) ?? {};
+  const { away = [], dependencies = declaredDependencies(tx, service) } = trial ?? {};
   return [...dependenciesOf(tx, service, dependencies), ...presumed].filter(
     ({ spec }) => spec.replicated?.replicas !== 0 && !away.includes(spec.annotations.name),
   );

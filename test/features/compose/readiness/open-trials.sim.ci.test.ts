@@ -80,7 +80,12 @@ test.serial("open trial: an outage that begins now is an excuse", async (t) => {
   t.true(isApiNew(scene));
 });
 
-for (const line of ["service scale shop_web=2", "compose run --detach --no-deps web", "rollback"])
+for (const line of [
+  "service scale shop_web=2",
+  "compose scale --no-deps api=0",
+  "compose run --detach --no-deps web",
+  "rollback",
+])
   test.serial(`open trial: ${line} ends it`, async (t) => {
     await using scene = await openTrial();
 

@@ -67,14 +67,15 @@ export class HeldProject {
     if (!deepEqual(before, this.#states)) await this.#writer?.send({ ...this.#states });
   }
 
-  /** Begins this command's release or sets its result, and replaces the given lists atomically. */
+  /** Begins this command's release or sets its result, and replaces the given lists atomically. Scaling opens no trial. */
   async report(
     release: Release,
     lists: Partial<ProjectState>,
     dependencies: readonly ReleaseDependency[],
+    { onlyScales = false } = {},
   ): Promise<void> {
     this.#apply(lists);
-    const asksPages = release.result === RESULTS.running && release.restored === 0;
+    const asksPages = release.result === RESULTS.running && release.restored === 0 && !onlyScales;
     const answer = await this.#writer?.send({ ...this.#states, release, dependencies, asksPages });
     if (release.result === RESULTS.running)
       this.trial = isOpenTrial(answer?.trial) ? answer.trial : undefined;

@@ -11,10 +11,13 @@ import { isOpenTrial, TRIAL_MS } from "../../../../model/projects/trials.ts";
 import { writeLines, escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import { durationText } from "../../../../model/duration-text.ts";
 import { messageOf } from "../../../../base/errors.ts";
+import { RETURNED } from "./trial-watch.ts";
 
 const POLL_MS = 250;
 /** The leader decides at the update limit, unless an outage excuses the release. */
 const VERDICT_MS = 60_000;
+/** A step's own update may pause just before the verdict. */
+const LATE_VERDICT_MS = 3000;
 const CONTINUES = "The cluster continues the release's trial. 'skein status' shows its sites.";
 
 export interface TrialScope {
@@ -87,7 +90,7 @@ export function trialLength({ monitorMs }: Trial): string {
   return durationText(monitorMs || TRIAL_MS);
 }
 
-/** Adds the verdict to the error of a step. The step's own update may have paused just before it. */
+/** Adds the verdict to the error of a step. */
 export async function withVerdict(
   context: CommandContext,
   held: HeldProject,
@@ -95,8 +98,13 @@ export async function withVerdict(
   error: unknown,
 ): Promise<unknown> {
   if (context.interrupt.aborted || error instanceof TrialError) return error;
-  const verdict = await awaitTrial(context, held, deployment, false).catch((each: unknown) => each);
+  const deadlineMs = context.clock.monotonicMs() + LATE_VERDICT_MS;
+  const verdict = await awaitTrial(context, held, { ...deployment, deadlineMs }, false).catch(
+    (each: unknown) => each,
+  );
   if (!(verdict instanceof TrialError)) return error;
+  // Nothing else has changed, so the step has said it all.
+  if (verdict.lines.length === 2 && messageOf(error).includes(RETURNED)) return error;
   // The leader refuses the remaining steps with the verdict's first line.
   const [headline = ""] = verdict.lines;
   const lines = messageOf(error)

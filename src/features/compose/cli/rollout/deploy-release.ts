@@ -59,6 +59,8 @@ export async function withRelease(
 
   const written = plan.steps.filter((step) => changesAnything(step, held));
   const changed = [...new Set([...written.map(({ key }) => key), ...removedKeys])];
+  const onlyScales =
+    removed.length === 0 && written.length > 0 && written.every(({ change }) => change.onlyScales);
   const { inherited, dependencies, withData = false } = deployment;
   const report = (
     result: Release["result"],
@@ -69,6 +71,7 @@ export async function withRelease(
       makeRelease({ commit, restored, changed, result, inherited, deferred, withData }),
       lists,
       dependencies,
+      { onlyScales },
     );
   const isNew = isRelease && (changed.length > 0 || withData || held.point === "release");
   const kinds = restored === 0 && { kinds: kindsBefore(stack, plan, held.record?.kinds) };

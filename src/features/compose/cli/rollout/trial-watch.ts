@@ -10,6 +10,8 @@ import { readinessIn } from "../../../../model/task/readiness.ts";
 /** The leader decides at the update limit, unless a dependency is away. */
 const VERDICT_MS = 60_000;
 
+export const RETURNED = "was rolled back, and its old version runs";
+
 /** True if the leader has given up the update, so that the observed tasks are the old ones. */
 export function isRolledBack(
   { service }: Observation,
@@ -25,7 +27,7 @@ export function checkReturned(name: string, { service, assessment }: Observation
   const { State: state, Message: message } = service.UpdateStatus ?? {};
   if (state !== "rollback_completed" || !assessment.converged) return;
   const cause = taskFailureIn(message)?.cause ?? "";
-  throw new ExitError(`service ${name} was rolled back, and its old version runs: ${cause}`);
+  throw new ExitError(`service ${name} ${RETURNED}: ${cause}`);
 }
 
 /** Throws if an earlier command's update still waits for its task to answer. */
