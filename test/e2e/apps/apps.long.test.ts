@@ -34,6 +34,8 @@ rigTest("apps: good releases pass, bad ones fail, and a power cut loses no write
   // All data gets the same home.
   for (const node of ["h2", "h3"]) await scene.skein(`node update --availability pause ${node}`);
   await take({ "first up": (each) => each.firstUp() });
+  for (const { name, falseAlarms } of healthy)
+    faults.push(...falseAlarms.map((line) => `${name}, first up: ${line}`));
   for (const node of ["h2", "h3"]) await scene.skein(`node update --availability active ${node}`);
 
   // The bad release comes first, because MediaWiki's needs the old schema.
