@@ -121,7 +121,7 @@ test.serial(
     );
 
     const declined = await site.shop.run("admin", "up", { answer: "n" });
-    t.regex(declined.text, /shop_web stays new: it keeps running[^]*Give up these writes\?/);
+    t.regex(declined.text, /it keeps running[^]*Give up these writes\?/);
     t.deepEqual([declined.code, site.running()], [1, [BROKEN]]);
 
     await site.shop.must("admin", "rollback --data --yes");

@@ -103,14 +103,14 @@ export async function withVerdict(
     (each: unknown) => each,
   );
   if (!(verdict instanceof TrialError)) return error;
+  const message = messageOf(error);
   // Nothing else has changed, so the step has said it all.
-  if (verdict.lines.length === 2 && messageOf(error).includes(RETURNED)) return error;
-  // The leader refuses the remaining steps with the verdict's first line.
-  const [headline = ""] = verdict.lines;
-  const lines = messageOf(error)
-    .split("\n")
-    .filter((line) => !line.endsWith(headline));
-  return new TrialError([...lines, ...verdict.lines], verdict);
+  if (verdict.lines.length === 2 && message.includes(RETURNED)) return error;
+  // A paused update, and the refusal of a later step, repeat a line of the verdict.
+  const added = verdict.lines.filter(
+    (line) => !message.includes(line.replace(/^\S+ stays new: /, "")),
+  );
+  return new TrialError([message, ...added], verdict);
 }
 
 /** Waits until the returned services run again, and returns the verdict. */
