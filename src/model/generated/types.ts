@@ -4754,7 +4754,7 @@ export function makeProjectRecord(fields: Partial<ProjectRecord> = {}): ProjectR
 
 export interface Trial extends Extensible {
   readonly release: number;
-  readonly phase: string;
+  readonly phase: "asking" | "open" | "passed" | "failed" | "ended" | Unlisted;
   readonly pages: Readonly<Record<string, string>>;
   readonly away: readonly string[];
   readonly versions: Readonly<Record<string, number>>;

@@ -18440,7 +18440,7 @@ export function readTrial(r: Reader, end: number, depth: number): model.Trial {
       }
       case 2: {
         rt.checkWire(tag, 2);
-        phase = r.string();
+        phase = r.string() as model.Unlisted;
         break;
       }
       case 3: {

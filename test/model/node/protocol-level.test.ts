@@ -23,7 +23,7 @@ test("protocol level: it is the only label that this build adds to those of 0.4.
   const released = Object.fromEntries(featuresOf("0.4.0").map(({ label }) => [label, "true"]));
 
   t.is(Object.keys(released).length, 25);
-  t.deepEqual(featureLabels(RELEASE_FEATURES), { ...released, [KEY]: "2" });
+  t.deepEqual(featureLabels(RELEASE_FEATURES), { ...released, [KEY]: "3" });
 });
 
 test("protocol level: a node that lacks one of its features does not announce it", (t) => {
