@@ -236,6 +236,14 @@ export function withPlainCause(text: string): string {
     .replace(/: (?:update|rollback) (?:paused|rolled back) due to /, ": ");
 }
 
+/** Returns the cause in a route's problem, if a program that is still starting would have the same. */
+export function slowStartIn(problem = ""): string | undefined {
+  const cause = problem.replace(/^The route \S+ does not work\. /, "");
+  return /Nothing listens on port|no answer|gets the status 50[234]/.test(cause)
+    ? cause
+    : undefined;
+}
+
 /** Ends the message of an update that pauses for the sake of its data. */
 export const DATA_ADVICE = {
   withHistory: '"skein rollback --data" returns to the old version and its data',

@@ -139,7 +139,7 @@ export async function rollBack(
     conversions,
     images: imagesAfter(held, contents, wanted),
   });
-  await reportRelease(context, name, plan.steps);
+  await reportRelease(context, name, plan.steps, data !== undefined);
 }
 
 interface DataChanges {
