@@ -10,8 +10,9 @@ import type { PathRecord } from "../../core/up/path-records.ts";
 import { volumePath } from "../../../volumes/cli/volume-client.ts";
 import { isSent, type FileSet, type VolumeState } from "../../core/up/path-changes.ts";
 import { hashOf } from "./compare-folders.ts";
-import { archiveOf } from "./fill-volume.ts";
+import { archiveFor } from "./fill-volume.ts";
 import { PLACEHOLDER } from "../../../../model/task/data-identity.ts";
+import { SINGLE_FILE } from "../../../../model/task/origins.ts";
 import { UPDATE_LIST, listedFile } from "../../../../model/task/sent-files.ts";
 
 /** A deployment reads this much of a directory, and after a change downloads as much of its volume. */
@@ -35,7 +36,7 @@ export async function compareVolume(
   { name, directory, isNew, sent, mountPoints }: VolumeSource,
 ): Promise<VolumeState> {
   // A database that has run on this machine leaves files that the user cannot read.
-  const here = await listArchive(archiveOf(context, directory), mountPoints).catch(
+  const here = await listArchive(archiveFor(name, context, directory), mountPoints).catch(
     (error: unknown): undefined => {
       if (!(error instanceof ExitError)) throw error;
     },
@@ -61,7 +62,11 @@ export async function compareVolume(
       local,
       volume: { digest: "large", time: 0, isIntact: false, isFuller: true, outdated: undefined },
     };
-  const old = [...there].filter(([, { time }]) => time <= (sent?.time ?? 0));
+  // An empty single file counts as an empty directory, but an update must list it.
+  const files = [...there].filter(
+    ([path, { digest }]) => path !== SINGLE_FILE || digest !== sha256(""),
+  );
+  const old = files.filter(([, { time }]) => time <= (sent?.time ?? 0));
   const isIntact = fileSetOf(old).digest === sent?.digest;
   const outdated = old.find(([path, { digest }]) => here.get(path)?.digest !== digest)?.[0];
   const hasAllLocal = [...here].every(([path, { digest }]) => there.get(path)?.digest === digest);
@@ -70,7 +75,7 @@ export async function compareVolume(
     local,
     listed: [...new Set([...(unfinished ?? linesOf(there)), ...linesOf(here)])],
     isUnfinished: unfinished !== undefined,
-    volume: { ...fileSetOf([...there]), isIntact, isFuller, hasAllLocal, outdated },
+    volume: { ...fileSetOf(files), isIntact, isFuller, hasAllLocal, outdated },
   };
 }
 

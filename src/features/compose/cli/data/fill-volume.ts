@@ -31,9 +31,7 @@ export async function fillVolume(
   async function* upload(): AsyncGenerator<Uint8Array> {
     try {
       if (listed) yield await listEntry(listed);
-      yield* bar.follow(
-        holdsSingleFile(name) ? archiveOfFile(source, owner) : archiveOf(context, source, owner),
-      );
+      yield* bar.follow(archiveFor(name, context, source, owner));
     } catch (error) {
       readError = error;
       throw error;
@@ -47,6 +45,15 @@ export async function fillVolume(
   } finally {
     bar.erase();
   }
+}
+
+export function archiveFor(
+  volume: string,
+  context: CommandContext,
+  source: string,
+  owner?: Owner,
+): AsyncGenerator<Uint8Array> {
+  return holdsSingleFile(volume) ? archiveOfFile(source, owner) : archiveOf(context, source, owner);
 }
 
 /** Returns an archive of the list without its end, so that another one can follow. */

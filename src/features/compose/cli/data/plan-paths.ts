@@ -25,7 +25,7 @@ import {
   type HostPath,
   type PathCluster,
 } from "../../core/up/host-path.ts";
-import type { FolderState, VolumeState } from "../../core/up/path-changes.ts";
+import { isDataVolume, type FolderState, type VolumeState } from "../../core/up/path-changes.ts";
 import { rewritePaths, withCopiesOf, type Copy } from "../../core/up/rewrite-paths.ts";
 import { withSharedData } from "../../core/up/shared-data.ts";
 import type { Project } from "../files/read-project.ts";
@@ -186,7 +186,7 @@ async function compare(
   const volumes = new Map<string, VolumeState>();
   for (const [path, storage] of rootsOf(layout)) {
     const { name, directory, nodeId } = storage;
-    if ((data.get(name)?.convertedTo ?? directoryNameOf(name)) !== undefined) continue;
+    if (data.get(name)?.convertedTo !== undefined || isDataVolume(name, path)) continue;
     const local = localRootOf(path, storage);
     const sent = recorded?.find((each) => each.name === name && each.source === (directory ?? ""));
     if (directory === undefined) {

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "../../../../base/result.ts";
-import { directoryNameOf } from "../../../../model/task/origins.ts";
+import { directoryNameOf, holdsSingleFile } from "../../../../model/task/origins.ts";
 import { UNKNOWN, pathRecord, type PathRecord } from "./path-records.ts";
 import type { HostPath } from "./host-path.ts";
 
@@ -74,6 +74,11 @@ export function isSent(local: FileSet | undefined, sent: PathRecord | undefined)
   return sent?.pending === "" && local?.digest === sent.digest;
 }
 
+/** A converted path is data. So is a single file, unless it no longer looks like one that is written. */
+export function isDataVolume(name: string, { kind }: HostPath): boolean {
+  return holdsSingleFile(name) ? kind !== "file" : directoryNameOf(name) !== undefined;
+}
+
 /** Decides what a volume gets of the directory that it stands for. */
 export function sendingOf(path: HostPath, input: SendingInput): Result<Sending, string> {
   const { name, sent, local, volume } = input;
@@ -81,15 +86,17 @@ export function sendingOf(path: HostPath, input: SendingInput): Result<Sending, 
   const time = Math.max(local?.time ?? 0, volume?.time ?? 0);
   const record = local && pathRecord({ name, ...local, time });
   if (input.isNew) return ok({ action: "fill", record });
-  const isData = path.use.read_only === false || directoryNameOf(name) !== undefined;
+  const isData = path.use.read_only === false || isDataVolume(name, path);
   if (!path.hasFiles || isData || isSent(local, sent)) return ok({ action: "none", record: sent });
   if (record && input.isUnfinished === true) return ok({ action: "update", record });
+  // A single file that began empty has no record.
+  const sentDigest = sent?.digest ?? (holdsSingleFile(name) ? "" : undefined);
   const isUnwritten =
     !!volume &&
-    (volume.digest === sent?.digest ||
+    (volume.digest === sentDigest ||
       (volume.digest !== "" && sent?.pending.split(",").includes(volume.digest) === true));
   // The files of a volume that began empty are data, even if this machine has a copy.
-  if (record && volume?.digest === record.digest && (isUnwritten || sent?.digest !== ""))
+  if (record && volume?.digest === record.digest && (isUnwritten || sentDigest !== ""))
     return ok({ action: "none", record: { ...record, time: volume.time } });
   if (volume?.isFuller === true && volume.isIntact) return ok({ action: "withhold", record: sent });
   if (record && isUnwritten) return ok({ action: "update", record });
