@@ -128,7 +128,11 @@ function withRelease(
   const replaced = own ?? nextToExpire(releases, reported);
   const { at, author, caller } = lock;
   const release = { ...reported, number, at, author, caller, isRewound: own?.isRewound ?? false };
-  const resumed = lock.point && resumedRelease(releases, reported, servicesOf(tx, project.name));
+  const { name } = project;
+  const tasksOf = (id: string) => tx.tasks.ofService(id);
+  const resumed =
+    lock.point &&
+    resumedRelease(releases, reported, { name, services: servicesOf(tx, name), tasksOf });
   const earlier = releases
     .filter((each) => each !== replaced)
     .map((each) => {

@@ -84,7 +84,7 @@ export function earlyNotes(chosen: Release, releases: readonly Release[]): reado
     );
   else if (earlyMs > 0 && earlyMs < point.takenMs)
     notes.push(
-      `Unreleased code or files were already used at ${pointTimeText(earlyMs)}, as by "compose run" or a release that was rolled back, and those changes stay. ` +
+      `Unreleased code or files were already used at ${pointTimeText(earlyMs)}, as by "compose run" or a release that failed, and those changes stay. ` +
         `To undo them too, then run ${restore(earlyMs)}.`,
     );
   if (newest?.earlyMs)

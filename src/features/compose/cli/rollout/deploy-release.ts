@@ -17,7 +17,7 @@ import { RESULTS } from "../../../../model/projects/releases.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import { kindsBefore } from "./release-services.ts";
 import { handOverRoutes, handsOverRoute, canOutlast } from "./hand-over-routes.ts";
-import { takePoint, withUndoAdvice, takeEarlyPoint } from "./release-point.ts";
+import { UnstartedError, takePoint, withUndoAdvice, takeEarlyPoint } from "./release-point.ts";
 import { type TrialScope, withVerdict, awaitTrial } from "./await-trial.ts";
 import { endTrial } from "../project/project-client.ts";
 
@@ -94,7 +94,8 @@ export async function withRelease(
     const error = isNew ? await withVerdict(context, held, deployment, cause) : cause;
     // Without this report, the release counts as interrupted.
     if (isNew) await report(RESULTS.failed, {}).catch(() => undefined);
-    throw isRelease && restored === 0 ? withUndoAdvice(context, held, hasPoint, error) : error;
+    const mayNeedUndo = isRelease && restored === 0 && !(cause instanceof UnstartedError);
+    throw mayNeedUndo ? withUndoAdvice(context, held, hasPoint, error) : error;
   }
   const pending = plan.pending.filter(({ service }) =>
     plan.steps.some(({ key }) => key === service)

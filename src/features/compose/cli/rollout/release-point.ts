@@ -7,10 +7,15 @@ import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import { awaitsPoint, hasSucceeded } from "../../../../model/projects/releases.ts";
 import { wantsPool } from "../../../../model/task/history.ts";
 import { projectData } from "../../json/project-json.ts";
-import type { ProjectPlan } from "../project/plan-project.ts";
+import type { ProjectPlan, Step } from "../project/plan-project.ts";
 import { writtenBy } from "../project/claims.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import { projectPath } from "../project/project-client.ts";
+import type { Observation } from "../../../../cli/progress/stall-detector.ts";
+import { pullFailureIn, taskFailureIn } from "../../../../model/status/stored-texts.ts";
+import { tasksOf } from "../project/containers.ts";
+
+const UNSTARTED = ["new", "pending", "assigned", "accepted", "preparing", "ready", "rejected"];
 
 interface PointOptions {
   readonly stack: string;
@@ -88,6 +93,28 @@ function touchesData({ steps }: ProjectPlan, removed: readonly Service[]): boole
   ];
   const mounts = specs.flatMap((spec) => spec?.TaskTemplate.ContainerSpec?.Mounts ?? []);
   return changed.some(({ kind }) => kind === "job") || mounts.flatMap(writtenBy).length > 0;
+}
+
+/** A rollout has failed before any of its containers started. */
+export class UnstartedError extends ExitError {}
+
+/** After a rollback, the observed tasks are the old ones, so the task that caused it counts. */
+export async function mayHaveStarted(
+  context: CommandContext,
+  { action, isUnverified, before }: Step,
+  { service, tasks }: Observation,
+): Promise<boolean> {
+  if (action === "keep" && !isUnverified) return false;
+  const oldIds = action === "keep" ? [] : (before?.tasks ?? []).map(({ ID: id }) => id);
+  const { State: state = "", Message: message = "" } = service.UpdateStatus ?? {};
+  if (!state.startsWith("rollback"))
+    return tasks.some(
+      ({ ID: id, Status: status }) => !oldIds.includes(id) && !UNSTARTED.includes(status.State),
+    );
+  if (pullFailureIn(message) !== undefined) return false;
+  const { taskId } = taskFailureIn(message) ?? {};
+  const failed = (await tasksOf(context, service.ID)).find(({ ID: id }) => id === taskId);
+  return failed?.Status.State !== "rejected";
 }
 
 /** Names `rollback --data` in the error of a failed release, if that command would work. */

@@ -18,6 +18,7 @@ import { awaitJobWrites } from "./await-job-writes.ts";
 import { checkPlacement } from "./check-placement.ts";
 import { describeProgress, isUnstable, startTracker } from "../project/service-state.ts";
 import type { StackObserver } from "../project/stack-observer.ts";
+import { UnstartedError, mayHaveStarted } from "./release-point.ts";
 import { applyStep } from "./start-service.ts";
 import { EXITED, type ReadyOptions, waitUntilReady } from "./wait-ready.ts";
 import { wantsPool } from "../../../../model/task/history.ts";
@@ -66,6 +67,7 @@ class Rollout {
   readonly #failures: unknown[] = [];
   readonly #startMs: number;
   readonly #width: number;
+  #hasStartedAny = false;
 
   constructor(context: CommandContext, steps: readonly Step[], options: RolloutOptions) {
     this.#context = context;
@@ -94,7 +96,7 @@ class Rollout {
     const [lines, code] = interrupt.aborted
       ? [[...skipped, `Started updates continue in the background. Run ${again}`], EXIT.interrupted]
       : [[...this.#failures.map(messageOf), ...skipped], EXIT.failed];
-    throw new ExitError(lines.join("\n"), code, { cause });
+    throw new (this.#hasStartedAny ? ExitError : UnstartedError)(lines.join("\n"), code, { cause });
   }
 
   /** Includes unchanged services, which an interrupted command may have scaled. */
@@ -185,7 +187,7 @@ class Rollout {
       isStable: !!unchanged && !step.isUnverified && !isUnstable(unchanged, context.clock.wallMs()),
       startMs: this.#startMs,
       stalls: this.#stalls,
-      observe: (mustBeNew) => this.#observe(name, mustBeNew),
+      observe: (mustBeNew) => this.#observe(step, mustBeNew),
       mayRecover: () => this.#mayRecover(step),
       onProgress: (observation, isHealthy) => {
         const { converged } = observation.assessment;
@@ -207,9 +209,11 @@ class Rollout {
     });
   }
 
-  async #observe(name: string, mustBeNew: boolean): Promise<Observation> {
+  async #observe(step: Step, mustBeNew: boolean): Promise<Observation> {
     const { observer, timeout } = this.#options;
-    const observation = await observer.next(name, mustBeNew);
+    const observation = await observer.next(step.name, mustBeNew);
+    if (!this.#hasStartedAny && (await mayHaveStarted(this.#context, step, observation)))
+      this.#hasStartedAny = true;
     if (timeout === undefined) checkPlacement(this.#context, observation, observer.nodes);
     return observation;
   }

@@ -1,22 +1,32 @@
+import { deepEqual } from "../../../../base/object/deep-equal.ts";
 import {
+  TaskState,
   UpdateStatus_UpdateState,
   type Release,
   type Service,
+  type Task,
 } from "../../../../model/generated/types.ts";
+import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import { hasSucceeded } from "../../../../model/projects/releases.ts";
+import { probeReportOf } from "../../../../model/task/readiness.ts";
+import { isJobSpec, isScheduledJob } from "../../../../model/task/service-mode.ts";
+import { writesStorage } from "../../../../model/task/shared-storage.ts";
 import { timestampMs } from "../../../../model/time.ts";
 
-const { UNKNOWN, COMPLETED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
-const SETTLED: readonly UpdateStatus_UpdateState[] = [UNKNOWN, COMPLETED, ROLLBACK_COMPLETED];
+export interface DeployedProject {
+  readonly name: string;
+  readonly services: readonly Service[];
+  readonly tasksOf: (serviceId: string) => readonly Task[];
+}
 
 /**
- * Returns the last good release, if it has kept serving since the leader rolled a later one back.
- * Its data then ends only with `next`, so that an undo of that gives up no days of writes.
+ * Returns the last good release, if it has kept serving and the failed ones since cannot have changed its
+ * data. That data then ends only with `next`, so that an undo of that gives up no days of writes.
  */
 export function resumedRelease(
   releases: readonly Release[],
   next: Release,
-  services: readonly Service[],
+  { name, services, tasksOf }: DeployedProject,
 ): Release | undefined {
   const good = releases.findLast(hasSucceeded);
   const failed = good ? releases.slice(releases.indexOf(good) + 1) : [];
@@ -25,11 +35,44 @@ export function resumedRelease(
   // A deployer must not take an admin's way back.
   if (!good.isByDeployer && [...failed, next].some(({ isByDeployer }) => isByDeployer))
     return undefined;
-  const statuses = services.flatMap(({ updateStatus }) => updateStatus ?? []);
-  const wasRolledBack = statuses.some(
-    ({ state, startedAt }) =>
-      state === ROLLBACK_COMPLETED && timestampMs(startedAt) >= timestampMs(last.at),
+  const sinceMs = timestampMs(last.at);
+  // The earlier ones were judged when `last` began. If they were harmless, the point has moved there.
+  if (failed.length > 1 && (good.point?.takenMs ?? 0) < sinceMs) return undefined;
+  const changed = last.changed.map((key) => serviceNameOf(name, key));
+  // A job also runs again without a change of its own.
+  const involved = services.filter(
+    ({ spec }) =>
+      changed.includes(spec.annotations.name) || (isJobSpec(spec) && !isScheduledJob(spec)),
   );
-  // A job that has failed may have damaged the data.
-  return wasRolledBack && statuses.every(({ state }) => SETTLED.includes(state)) ? good : undefined;
+  const isKnown = (each: string): boolean =>
+    involved.some(({ spec }) => spec.annotations.name === each);
+  const isHarmless = involved.every((each) => leftDataAlone(each, tasksOf(each.id), sinceMs));
+  return changed.length > 0 && changed.every(isKnown) && isHarmless ? good : undefined;
+}
+
+/** Old tasks are removed from the store, so their absence proves nothing. */
+function leftDataAlone(service: Service, tasks: readonly Task[], sinceMs: number): boolean {
+  const { spec, meta, jobStatus, updateStatus } = service;
+  if (timestampMs(meta.updatedAt) < sinceMs) return true;
+  const recent = tasks.filter((task) => timestampMs(task.meta.createdAt) >= sinceMs);
+  if (isJobSpec(spec))
+    return recent.length > 0
+      ? recent.every(neverStarted)
+      : timestampMs(jobStatus?.lastExecution) < sinceMs;
+  const hasReturned = updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_COMPLETED;
+  const added = recent.filter((task) => deepEqual(task.spec, spec.task) !== hasReturned);
+  const running = tasks.filter(
+    (task) => task.status.state === TaskState.RUNNING && !added.includes(task),
+  );
+  const hasData = writesStorage(spec.task) || added.some((task) => writesStorage(task.spec));
+  if (hasReturned && !hasData) return true;
+  const wroteNothing = (task: Task): boolean =>
+    neverStarted(task) || (hasReturned && probeReportOf(task.status).wroteNothing === true);
+  const hasStayed = running.some((task) => !recent.includes(task));
+  const isOnRecord = added.length > 0 && (running.length > 0 || !hasData);
+  return (hasStayed || isOnRecord) && added.every(wroteNothing);
+}
+
+function neverStarted({ status: { state } }: Task): boolean {
+  return state < TaskState.STARTING || state === TaskState.REJECTED;
 }

@@ -1,0 +1,102 @@
+import test from "ava";
+import { IMAGES, plain, type SharedCluster } from "../../../../manager/access/shared-cluster.ts";
+import { web } from "../../readiness/site.ts";
+import { append, dataOf, openShop, write } from "./undo-scene.ts";
+
+const ADVICE = /If a migration has damaged the data/;
+const MISSING = { image: IMAGES.later };
+const GOOD = "serve 0";
+const CRASH = "sleep 100 3";
+const FILES = { volumes: ["cache:/files"] };
+
+async function open(more: object): Promise<SharedCluster> {
+  const shop = await openShop(more);
+  for (const { engine } of shop.cluster.machines)
+    engine.registry = (image) => (image.startsWith(IMAGES.later) ? "manifest unknown" : 0);
+  return shop;
+}
+
+/** Returns the output. */
+async function fail(shop: SharedCluster, version: string, more: object): Promise<string> {
+  write(shop, version, { more });
+  const { code, text } = await shop.run("admin", "up");
+  if (code !== 1) throw new Error(text);
+  await shop.cluster.sim.advance(10_000);
+  return text;
+}
+
+/** Returns the data after a write, a good release and its undo. */
+async function undoNext(shop: SharedCluster, more: object): Promise<string> {
+  append(shop, "later");
+  write(shop, "9", { more });
+  await shop.must("admin", "up");
+  await shop.must("admin", "rollback --data --yes");
+  return dataOf(shop);
+}
+
+const job = (more: object = {}): object =>
+  plain({
+    entrypoint: ["sleep", "100", "0"],
+    deploy: { mode: "replicated-job" },
+    restart: "no",
+    ...more,
+  });
+
+for (const [subject, before, after] of [
+  [
+    "a service with data",
+    { site: web(GOOD, FILES) },
+    { site: web(GOOD, { ...FILES, ...MISSING }) },
+  ],
+  ["a service without data", { site: web(GOOD) }, { site: web(GOOD, MISSING) }],
+  ["a new service", {}, { site: web(GOOD, MISSING) }],
+  ["a job", { seed: job() }, { seed: job(MISSING) }],
+] as const) {
+  test.serial(`undo: it keeps the writes since a failed pull of ${subject}`, async (t) => {
+    await using shop = await open(before);
+
+    t.notRegex(await fail(shop, "1", after), ADVICE);
+    t.notRegex(await fail(shop, "1", after), ADVICE);
+
+    t.is(await undoNext(shop, { site: web(GOOD), ...before }), "V=1;order;later;");
+  });
+}
+
+test.serial(
+  "undo: a failed release whose job ran is undone too, also after another one",
+  async (t) => {
+    const site = (more: object): object => ({ site: web(GOOD, { depends_on: ["web"], ...more }) });
+    await using shop = await open(site({}));
+
+    t.regex(await fail(shop, "2", site(MISSING)), ADVICE);
+    await fail(shop, "2", site({ ...MISSING, environment: { A: "1" } }));
+
+    t.is(await undoNext(shop, site({})), "V=1;order;");
+  },
+);
+
+for (const [title, writes, data] of [
+  ["keeps the writes since a rollback that wrote nothing", false, "V=1;order;later;"],
+  ["goes back before a container that wrote, and was rolled back", true, "V=1;order;"],
+] as const) {
+  test.serial(`undo: it ${title}`, async (t) => {
+    await using shop = await open({ site: web(GOOD, FILES) });
+    const { engine } = shop.cluster.machine(shop.scene.hostOf("shop_site"));
+    const { onStart } = engine;
+    if (writes) engine.onStart = () => engine.volumes.write("shop_cache", "changed");
+
+    t.regex(await fail(shop, "1", { site: web(CRASH, FILES) }), /was rolled back/);
+    engine.onStart = onStart;
+
+    t.is(await undoNext(shop, { site: web(GOOD, FILES) }), data);
+  });
+}
+
+test.serial("undo: it goes back before a paused update whose container ran", async (t) => {
+  const pausing = { deploy: { update_config: { failure_action: "pause" } } };
+  await using shop = await open({ site: web(GOOD, pausing) });
+
+  t.regex(await fail(shop, "1", { site: web(CRASH, pausing) }), ADVICE);
+
+  t.is(await undoNext(shop, { site: web(GOOD, pausing) }), "V=1;order;");
+});
