@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
+import { must } from "../src/base/assert.ts";
 import { ProjectFolder } from "../test/e2e/projects/project-folder.ts";
 import { IMAGE } from "../test/e2e/rig/engine-image.ts";
 import { until } from "../test/e2e/rig/shell.ts";
@@ -8,6 +9,7 @@ import { Cluster } from "../test/e2e/skein/cluster.ts";
 import { Daemon } from "../test/e2e/skein/daemon.ts";
 import { profileCommand, type CommandProfile } from "./swarm/command-profile.ts";
 import { compare } from "./swarm/statistics.ts";
+import { compareEdits } from "./edit-to-prompt.ts";
 import { compareReleases } from "./good-release.ts";
 
 const ROUND_TRIP_MS = 50;
@@ -24,13 +26,15 @@ interface Side {
 /**
  * Times one project under `skein compose` and `docker compose`, each on its own host.
  * `--services 5,50` sets the sizes. A size above 20 gets one round, unless `--rounds` is given.
- * Prints the profile of each command.
+ * Prints the profile of each command. With `BASE`, it compares a release instead, or with `--edit` an edit.
  */
 export async function benchProjects(
   rounds: number,
   print: (text: string) => void,
 ): Promise<unknown> {
   const { argv, env } = process;
+  if (argv.includes("--edit"))
+    return compareEdits(must(env["BASE"], "--edit needs a built checkout in BASE"), rounds, print);
   if (env["BASE"]) return compareReleases(env["BASE"], rounds);
   const sizes = argv.includes("--services") ? (argv[argv.indexOf("--services") + 1] ?? "") : "5,50";
   const hosts = [{ engine: "newer" }, { engine: "newer" }] as const;
@@ -96,7 +100,8 @@ async function timeCommands(
   }
   await whileRunning?.();
   await folder.write("compose.yaml", composeFile(image, size, 2));
-  await time("one change", "up -d");
+  const change = await time("one change", "up -d");
+  (timings["the changed container runs"] ??= []).push(change.events["start"]?.[1] ?? NaN);
   await time("down", "down");
   const areRemoved = async (): Promise<boolean> => (await daemon.host.docker("ps", "-aq")) === "";
   await until("the containers are removed", areRemoved);

@@ -1,20 +1,13 @@
-import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { archiveOf, tagOf } from "../projects/debian-images.ts";
-import { blocksOf } from "../recovery/page.ts";
+import { blockOf, blocksOf } from "../recovery/page.ts";
 import { rigTests } from "../rig/guard.ts";
 import { run } from "../rig/shell.ts";
 import { hostsOfReplicas, loseHost, replaceNginx, requestAt } from "../services/nginx.ts";
 import { PROXY_FLAGS, startHosts } from "./scene.ts";
 
 const rigTest = await rigTests();
-
-function blockOf(page: string, language: string): string {
-  return new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\``, "m").exec(
-    readFileSync(page, "utf8"),
-  )![1]!;
-}
 
 function commandsOf(heading: string): string {
   return blocksOf("../README.md", heading).join("\n");

@@ -60,7 +60,8 @@ export class ProjectFolder {
     await this.write(file, before.replace(text, replacement));
   }
 
-  attempt(line: string): Promise<Outcome> {
+  /** On a terminal, stdout has all output. The line must then need no quoting. */
+  attempt(line: string, { onTerminal = false } = {}): Promise<Outcome> {
     const [program = "", ...args] = line.split(" ");
     const { host, installation, socket } = this.#daemon;
     const env = {
@@ -71,7 +72,8 @@ export class ProjectFolder {
         : { DOCKER_HOST: `unix://${host.socketPath}` }),
     };
     const command = [...(program === "skein" ? installation.skein : [program]), ...args];
-    return host.attempt(command, { env, cwd: this.path, timeoutMs: COMMAND_TIMEOUT_MS });
+    const wrapped = onTerminal ? ["script", "-qefc", command.join(" "), "/dev/null"] : command;
+    return host.attempt(wrapped, { env, cwd: this.path, timeoutMs: COMMAND_TIMEOUT_MS });
   }
 
   /** Runs a line with pipes, as a user would paste it from a message. Throws on failure. */

@@ -58,3 +58,10 @@ async function untilDown(manager: Daemon, nodes: readonly string[]): Promise<voi
     await until(`${node} is down`, isDown, { withinMs: 60_000, everyMs: 200 });
   }
 }
+
+/** Returns the first block in that language. `page` is relative to the checkout. */
+export function blockOf(page: string, language: string): string {
+  return new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\``, "m").exec(
+    readFileSync(page, "utf8"),
+  )![1]!;
+}
