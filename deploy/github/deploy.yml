@@ -66,7 +66,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - name: Deploy
-        run: skein up -p "$PROJECT" --remove-orphans
+        run: skein up -p "$PROJECT" --remove-orphans --wait
 
   preview:
     # GitHub gives no secrets to pull requests from forks or from Dependabot.
@@ -88,7 +88,7 @@ jobs:
         name: Deploy the preview
         run: |
           export SITE="$NUMBER.$PREVIEW_DOMAIN"
-          skein up -p "$PROJECT-pr-$NUMBER" --remove-orphans
+          skein up -p "$PROJECT-pr-$NUMBER" --remove-orphans --wait
           echo "Preview: https://$SITE" >>"$GITHUB_STEP_SUMMARY"
       - if: github.event.action == 'closed'
         name: Remove the preview and its data

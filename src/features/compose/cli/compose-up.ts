@@ -144,7 +144,7 @@ export const up = defineCommand({
     ["skein compose up -p staging --data-from shop", "Rehearse a migration in a project copy"],
     ["skein compose up --no-deps web", "Deploy one service"],
     [
-      "skein compose up --remove-orphans --wait-timeout 300",
+      "skein compose up --remove-orphans --wait --wait-timeout 300",
       "For a pipeline: exits with 1 if it fails",
     ],
     ["skein compose up --exit-code-from tests", "Run the tests, then stop all services"],
