@@ -2038,6 +2038,34 @@ export function makeVolumeSize(fields: Partial<VolumeSize> = {}): VolumeSize {
   };
 }
 
+export interface PlannedPulls extends Extensible {
+  readonly pulls: readonly PlannedPull[];
+}
+
+/** Creates a PlannedPulls. Omitted fields are absent or zero. */
+export function makePlannedPulls(fields: Partial<PlannedPulls> = {}): PlannedPulls {
+  return {
+    pulls: NOTHING,
+    ...fields,
+  };
+}
+
+export interface PlannedPull extends Extensible {
+  readonly nodeId: string;
+  readonly image: string;
+  readonly registryAuth: string;
+}
+
+/** Creates a PlannedPull. Omitted fields are absent or zero. */
+export function makePlannedPull(fields: Partial<PlannedPull> = {}): PlannedPull {
+  return {
+    nodeId: "",
+    image: "",
+    registryAuth: "",
+    ...fields,
+  };
+}
+
 export interface MeasureVolumesRequest extends Extensible {
   readonly name: string;
 }

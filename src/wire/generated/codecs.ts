@@ -7600,6 +7600,100 @@ export function readVolumeSize(r: Reader, end: number, depth: number): model.Vol
 
 export const VolumeSizeCodec: Codec<model.VolumeSize> = rt.codec("VolumeSize", writeVolumeSize, readVolumeSize);
 
+export function writePlannedPulls(w: Writer, m: model.PlannedPulls): Writer {
+  for (const item of m.pulls) {
+    w.uint32(10);
+    writePlannedPull(w.fork(), item).ldelim();
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPlannedPulls(r: Reader, end: number, depth: number): model.PlannedPulls {
+  rt.checkDepth(depth);
+  let pulls: model.PlannedPulls["pulls"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        (pulls = rt.grown(pulls)).push(readPlannedPull(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    pulls,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PlannedPullsCodec: Codec<model.PlannedPulls> = rt.codec("PlannedPulls", writePlannedPulls, readPlannedPulls);
+
+export function writePlannedPull(w: Writer, m: model.PlannedPull): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  if (m.image !== "") {
+    w.uint32(18);
+    w.string(m.image);
+  }
+  if (m.registryAuth !== "") {
+    w.uint32(26);
+    w.string(m.registryAuth);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPlannedPull(r: Reader, end: number, depth: number): model.PlannedPull {
+  rt.checkDepth(depth);
+  let nodeId: model.PlannedPull["nodeId"] = "";
+  let image: model.PlannedPull["image"] = "";
+  let registryAuth: model.PlannedPull["registryAuth"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        image = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        registryAuth = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    image,
+    registryAuth,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PlannedPullCodec: Codec<model.PlannedPull> = rt.codec("PlannedPull", writePlannedPull, readPlannedPull);
+
 export function writeMeasureVolumesRequest(w: Writer, m: model.MeasureVolumesRequest): Writer {
   if (m.name !== "") {
     w.uint32(10);

@@ -322,6 +322,13 @@ export const VolumesService = {
     response: codecs.VolumeSummaryCodec,
     authorized: [NodeRole.MANAGER],
   } satisfies UnaryMethod<model.SetVolumeHomeRequest, model.VolumeSummary>,
+  StartPulls: {
+    path: "/skein.v1.Volumes/StartPulls",
+    kind: "unary",
+    request: codecs.PlannedPullsCodec,
+    response: codecs.PlannedPullsCodec,
+    authorized: [NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.PlannedPulls, model.PlannedPulls>,
   Measure: {
     path: "/skein.v1.Volumes/Measure",
     kind: "unary",

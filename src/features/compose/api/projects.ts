@@ -1,5 +1,12 @@
 import { ApiError, badRequest } from "../../../api/api-error.ts";
-import { json, list, param, type ApiRequest, type ApiRoute } from "../../../api/http/request.ts";
+import {
+  OK,
+  json,
+  list,
+  param,
+  type ApiRequest,
+  type ApiRoute,
+} from "../../../api/http/request.ts";
 import { adviseUpgrade } from "../../../api/swarm/old-leader.ts";
 import { OperationalError } from "../../../base/errors.ts";
 import {
@@ -9,10 +16,15 @@ import {
 } from "../../../model/generated/types.ts";
 import { untilAborted } from "../../../system/async/deadline.ts";
 import type { Clock } from "../../../system/clock.ts";
-import { ProjectsService, DeployersService } from "../../../wire/generated/services.ts";
+import {
+  ProjectsService,
+  DeployersService,
+  VolumesService,
+} from "../../../wire/generated/services.ts";
 import {
   lockRequest,
   lockResponse,
+  plannedPulls,
   projectRecord,
   projectUpdate,
   releaseContents,
@@ -21,7 +33,7 @@ import {
 import { SPECS } from "../../../api/http/body-limits.ts";
 import { stackChanges, stackProblem } from "../../../api/json/stack-check-json.ts";
 import { specOf } from "../../../api/json/network-resource-json.ts";
-import { returns, arrayOf } from "../../../api/description/operation.ts";
+import { returns, arrayOf, DONE } from "../../../api/description/operation.ts";
 
 const POLL_MS = 250;
 /** For calls that outlive the client: a grant that it never receives must still be released. */
@@ -41,6 +53,22 @@ const REVIEW_ROUTE: ApiRoute = {
     const review = { ...changes, networks: changes.networks.map(specOf) };
     const call = request.control(DeployersService.Review, review, request.signal);
     return list(stackProblem, (await call.catch(adviseUpgrade("review stacks"))).problems);
+  },
+};
+
+const PULLS_ROUTE: ApiRoute = {
+  method: "POST",
+  path: "/skein/pulls",
+  access: "update node",
+  body: SPECS,
+  summary:
+    "Have nodes start pulling images by digest: at most 500, of which each node takes 8. A node that is already pulling takes none.",
+  accepts: plannedPulls.schema,
+  answers: DONE,
+  handle: async ({ control, signal, json: readBody }) => {
+    const request = plannedPulls.read(await readBody(), "");
+    await control(VolumesService.StartPulls, request, signal).catch(adviseUpgrade("pull early"));
+    return OK;
   },
 };
 
@@ -77,6 +105,7 @@ export function projectRoutes(clock: Clock): readonly ApiRoute[] {
       },
     },
     REVIEW_ROUTE,
+    PULLS_ROUTE,
     {
       method: "GET",
       path: "/skein/projects/{name}/releases/{number}",

@@ -19,6 +19,8 @@ import {
   makePendingChange,
   makeProjectImage,
   makeProjectLock,
+  makePlannedPull,
+  makePlannedPulls,
   makeProjectRecord,
   makeProjectState,
   makeProjectVolume,
@@ -245,4 +247,14 @@ export const projectData = record(makeProjectData, {
   users: omitEmpty("Users", listOf(text)),
   privileged: omitEmpty("Privileged", listOf(text)),
   kept: omitEmpty("Kept", textMap),
+});
+
+const plannedPull = record(makePlannedPull, {
+  nodeId: always("NodeID", text),
+  image: always("Image", text),
+  registryAuth: omitEmpty("RegistryAuth", text),
+});
+
+export const plannedPulls = record(makePlannedPulls, {
+  pulls: always("Pulls", listOf(plannedPull)),
 });

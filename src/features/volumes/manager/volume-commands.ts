@@ -27,6 +27,7 @@ import { VolumeLocks } from "./volume-locks.ts";
 import { VolumeDrains } from "./volume-drains.ts";
 import { copyVolume } from "./copy-volume.ts";
 import { runConcurrently } from "../../../system/async/run-concurrently.ts";
+import { startPulls } from "./planned-pulls.ts";
 import { changeForm } from "./forms.ts";
 
 export interface VolumeCommandsDeps extends Pick<Context, "clock" | "entropy" | "log"> {
@@ -52,6 +53,10 @@ export class VolumeCommands {
     serve(VolumesService.Measure, ({ name }, context) =>
       this.call(context, async (call) => ({ sizes: await measureCopies(call, name) })),
     ),
+    serve(VolumesService.StartPulls, async ({ pulls }) => {
+      startPulls(this.#leading(), pulls);
+      return { pulls: [] };
+    }),
     serve(VolumesService.Remove, (request, context) =>
       this.call(context, async (call) => ({ copies: await removeCopies(call, request) })),
     ),

@@ -100,7 +100,7 @@ function dueChange(key: string, job: Service): PendingChange {
 }
 
 /** Returns the plan's requests, with dependencies first. */
-export function projectChanges({ steps }: ProjectPlan): readonly OrderedChange[] {
+export function projectChanges({ steps }: Pick<ProjectPlan, "steps">): readonly OrderedChange[] {
   return steps.flatMap(({ action, change, after }) => {
     const dependsOn = steps.flatMap(({ key, name }) => (after.has(key) ? name : []));
     return action === "keep" ? [] : { ...change, dependsOn };

@@ -19,6 +19,7 @@ import { checkPlacement } from "./check-placement.ts";
 import { describeProgress, isUnstable, startTracker } from "../project/service-state.ts";
 import type { StackObserver } from "../project/stack-observer.ts";
 import { UnstartedError, mayHaveStarted } from "./release-point.ts";
+import { startPulls } from "./start-pulls.ts";
 import { applyStep } from "./start-service.ts";
 import { EXITED, type ReadyOptions, waitUntilReady } from "./wait-ready.ts";
 import { wantsPool } from "../../../../model/task/history.ts";
@@ -46,11 +47,12 @@ const VERBS = { create: "creating", update: "updating", restart: "restarting" } 
  * failure stops the rollout, unless the service is only an optional dependency. Returns the services
  * that wait for a promotion.
  */
-export function rollOut(
+export async function rollOut(
   context: CommandContext,
   steps: readonly Step[],
   options: RolloutOptions,
 ): Promise<ReadonlySet<string>> {
+  await startPulls(context, steps, options.observer.nodes);
   return new Rollout(context, steps, options).run();
 }
 

@@ -100,3 +100,17 @@ test.serial("undo: it goes back before a paused update whose container ran", asy
 
   t.is(await undoNext(shop, { site: web(GOOD, pausing) }), "V=1;order;");
 });
+
+test.serial("undo: it keeps the writes since a trial that returned two services", async (t) => {
+  const services = (command: string, V: string): object => ({
+    site: web(command, { depends_on: ["api"], deploy: {} }),
+    api: plain({ entrypoint: ["talk"], environment: { V }, deploy: {} }),
+  });
+  await using shop = await open(services(GOOD, "1"));
+  write(shop, "1", { more: services("serve 0 500", "2") });
+  await shop.run("admin", "up");
+  await shop.cluster.sim.advance(60_000);
+  t.deepEqual(shop.container("shop_api")?.env, ["V=1"]);
+
+  t.is(await undoNext(shop, services(GOOD, "1")), "V=1;order;later;");
+});
