@@ -57,6 +57,7 @@ const DISPLAY_ONLY = [
   "commands/advice/next-command.ts",
   "commands/objects/network-check.ts",
   "commands/operations/events.ts",
+  "features/compose/cli/rollout/await-trial.ts",
   "features/compose/cli/stack/service-change.ts",
   "features/compose/cli/stack/validate-stack.ts",
   "manager/orchestrator/explain/explain.ts",
