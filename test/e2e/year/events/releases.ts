@@ -12,6 +12,10 @@ export const RELEASE_EVENTS: Readonly<Record<string, YearEvent>> = {
   "release-wrong-port": { allowance: { alerts: true }, run: badRelease("web", "wrong port") },
   "release-hangs": { allowance: { alerts: true }, run: badRelease("web", "hangs") },
   "release-answers-500": { allowance: { alerts: true }, run: badRelease("web", "answers 500") },
+  "backend-breaks-site": {
+    allowance: { outageSeconds: 45, failures: "any", alerts: true },
+    run: breakBackend,
+  },
   "uploads-release": {
     allowance: { outageSeconds: 15 },
     run: (step) => step.release(step.shop.change("uploads"), "uploads"),
@@ -35,6 +39,37 @@ function badRelease(service: Service, defect: Defect): YearEvent["run"] {
     await step.deploy({ ...step.shop.change(service, { defect }), edit }, service);
     if (!(await step.isServedWithin(NOTICE_MS / 1000))) await step.repair("rollback");
   };
+}
+
+/** The site gets a backend, whose next release listens but answers with errors. */
+async function breakBackend(step: Step): Promise<void> {
+  const { shop, laptop } = step;
+  const checkOut = (defect: Defect | ""): Promise<void> => {
+    const prices = `
+    environment: { PRICES_URL: "http://prices:8000" }
+  prices:
+    build: .
+    restart: always
+    env_file: db.env
+    environment: { DEFECT: "${defect}" }
+    x-skein: { update_limit: 20s }
+  migrate:
+    build:`;
+    const edit = (text: string): string =>
+      text
+        .replace("\n  migrate:\n    build:", prices)
+        .replace("depends_on:\n", "$&      prices: { condition: service_started }\n");
+    return shop.checkOut({ ...shop.main, edit });
+  };
+  await checkOut("");
+  await laptop.must("up");
+  await checkOut("answers 500");
+  const { code, stdout } = await laptop.attempt("up");
+  if (!(await step.isServedWithin(NOTICE_MS / 1000))) await step.repair("rollback");
+  await shop.checkOut(shop.main);
+  await laptop.must("up --remove-orphans");
+  if (code === 0 || !stdout.includes("Rolled back: shop_prices"))
+    throw new Error(`up of a broken backend exited with ${code}, and did not roll it back`);
 }
 
 /** The branch is from before the project had a standby. */
