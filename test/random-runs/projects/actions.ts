@@ -1,10 +1,23 @@
 import type { Prng } from "../../../src/base/prng.ts";
-import type { Checkout } from "./checkout.ts";
+import { chance } from "../../support/random.ts";
+import { CACHES, type Checkout } from "./checkout.ts";
 import type { CommandRecord } from "./laptop.ts";
 import type { Project, Scene } from "./scene.ts";
+import { TRIAL_LIMIT_MS } from "./trial-invariants.ts";
 
 export const UP = "up --yes --remove-orphans";
 const UNDO = "rollback --data --yes";
+/** After the other releases of a site, the next step begins during the trial. */
+const AWAITED_SHARE = 0.75;
+/** An excused trial may stay open. */
+const AWAIT_MS = TRIAL_LIMIT_MS + 10_000;
+
+const DEFECTS = {
+  backendCrashes: { api: "crashes late" },
+  backendBreaksPage: { api: "answers 500" },
+  siteCrashes: { web: "crashes late" },
+  siteBreaks: { web: "answers 500" },
+} as const;
 
 export interface Turn {
   readonly scene: Scene;
@@ -76,7 +89,33 @@ export const ACTIONS: readonly Action[] = [
     weight: 0.7,
     run: ({ scene, skein }) => skein(UP, scene.project("blog").main),
   },
+  ...Object.entries(DEFECTS).map(([name, defects]) => siteAction(name, () => ({ defects }))),
+  siteAction("goodSite", () => ({})),
+  siteAction("orphan", ({ project, prng }) => {
+    const cache = CACHES.find((each) => each !== project.main.cache);
+    if (chance(prng, 0.5)) return { cache, defects: prng.pick(Object.values(DEFECTS)) };
+    project.main = { ...project.main, cache };
+    return {};
+  }),
 ];
+
+/** Releases new versions of `web`, `api` and `migrate`, with these further changes. */
+function siteAction(name: string, changesOf: (turn: Turn) => Partial<Checkout>): Action {
+  return {
+    name,
+    weight: 2,
+    applies: ({ main }) => main.cache !== undefined,
+    async run(turn) {
+      const { scene, project, prng } = turn;
+      const { sim } = scene.cluster;
+      const command = await release(turn, changesOf(turn));
+      const endMs = sim.nowMs + (chance(prng, AWAITED_SHARE) ? AWAIT_MS : 0);
+      while (sim.nowMs < endMs && scene.trials.openOf(project.main.project))
+        await sim.advance(1000);
+      return command;
+    },
+  };
+}
 
 function release({ project, skein }: Turn, changes?: Partial<Checkout>): Promise<CommandRecord> {
   project.main = { ...project.main, version: project.main.version + 1 };

@@ -3,6 +3,7 @@ import type { CommandRecord } from "./laptop.ts";
 import type { Write, Ledger } from "./ledger.ts";
 import type { Undo } from "./losses.ts";
 import type { Project, Scene } from "./scene.ts";
+import { TRIAL_INVARIANTS } from "./trial-invariants.ts";
 
 export interface Invariant {
   readonly name: string;
@@ -161,6 +162,7 @@ const INVARIANTS: readonly Invariant[] = [
         return state === "current" ? [] : `the standby of ${ledger.service} is ${state} ${problem}`;
       }),
   },
+  ...TRIAL_INVARIANTS,
 ];
 
 export function firstViolation(scene: Scene, when: Invariant["when"]): string | undefined {

@@ -12,6 +12,7 @@ import { runSteps } from "./steps.ts";
 
 const DIRECTORY = "/srv/simulated/uploads";
 const DIRECTORY_SHARE = 0.3;
+const SITE_SHARE = 0.6;
 /** At the default speed, a full copy of the largest size needs 8 s. */
 const SIZES_BYTES = [10e6, 100e6, 800e6];
 const SETTLE_MS = 300_000;
@@ -52,6 +53,7 @@ async function setUp(scene: Scene): Promise<void> {
   const shop = scene.project("shop");
   for (const name of ["shop_db", "shop_uploads", DIRECTORY])
     cluster.sim.sizes.set(name, cluster.sim.fork(`size of ${name}`).pick(SIZES_BYTES));
+  if (chance(cluster.sim.fork("site"), SITE_SHARE)) shop.main = { ...shop.main, cache: "redis" };
   if (chance(cluster.sim.prng, DIRECTORY_SHARE)) {
     shop.main = { ...shop.main, directory: DIRECTORY };
     cluster.machine(API_HOST).engine.volumes.setPath(DIRECTORY, "");

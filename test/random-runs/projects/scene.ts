@@ -8,6 +8,8 @@ import type { Laptop } from "./laptop.ts";
 import { Ledger } from "./ledger.ts";
 import { Losses } from "./losses.ts";
 import { Protections } from "./protections.ts";
+import { siteFate } from "./site.ts";
+import { Trials } from "./trials.ts";
 import { Versions } from "./versions.ts";
 
 const ORDER_MS = 1000;
@@ -28,6 +30,7 @@ export class Scene {
   readonly losses: Losses;
   readonly protections: Protections;
   readonly versions: Versions;
+  readonly trials: Trials;
   readonly projects: Project[] = [];
   /** Called after the ledgers have read the data: every second, and when a container starts to answer. */
   onRead: () => void = () => undefined;
@@ -38,14 +41,15 @@ export class Scene {
     this.laptop = laptop;
     this.losses = new Losses(cluster, laptop.commands);
     this.versions = new Versions(cluster);
+    this.trials = new Trials(cluster, laptop.commands);
     this.protections = new Protections(cluster, laptop.commands);
     for (const { engine } of cluster.machines) {
-      const { onStart, fateOf } = engine;
+      const { onStart } = engine;
       // A migration fails without its database.
       engine.fateOf = (task) =>
         this.#migratedBy(task)?.writers.length === 0
-          ? { ...fateOf(task), exitCode: 1 }
-          : fateOf(task);
+          ? { ...siteFate(cluster, task), exitCode: 1 }
+          : siteFate(cluster, task);
       engine.onStart = (task) => {
         onStart(task);
         this.#migrate(task);
@@ -66,7 +70,7 @@ export class Scene {
     if (known) return known;
     const ledgers = WRITERS.map((service) => new Ledger(this.cluster, `${name}_${service}`));
     const project = {
-      main: { project: name, version: 1, hasLine: true, directory: undefined },
+      main: { project: name, version: 1, hasLine: true, directory: undefined, cache: undefined },
       ledgers,
       apartMs: Infinity,
     };
@@ -120,6 +124,7 @@ export class Scene {
   }
 
   #orderRegularly(): void {
+    this.trials.noteExcuses();
     this.#order();
     this.cluster.sim.schedule(ORDER_MS, () => this.#orderRegularly());
   }
