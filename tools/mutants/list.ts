@@ -6,6 +6,7 @@ import { NETWORK_MUTANTS } from "./networks.ts";
 import { ORCHESTRATION_MUTANTS } from "./orchestration.ts";
 import { RECOVERY_MUTANTS } from "./recovery.ts";
 import { PROTECTION_MUTANTS } from "./protections.ts";
+import { TRIAL_MUTANTS } from "./trials.ts";
 import { REWIND_MUTANTS } from "./rewinds.ts";
 import { SCHEDULE_MUTANTS } from "./schedules.ts";
 import { SICK_HOST_MUTANTS } from "./sick-hosts.ts";
@@ -44,6 +45,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...STANDBY_MUTANTS,
   ...CONFIRM_MUTANTS,
   ...PROTECTION_MUTANTS,
+  ...TRIAL_MUTANTS,
   ...REWIND_MUTANTS,
   ...SICK_HOST_MUTANTS,
   ...TAKEOVER_MUTANTS,
