@@ -31,9 +31,7 @@ export class Writer implements AsyncDisposable {
   async #run(addresses: readonly string[], port: number): Promise<void> {
     for (let attempt = 0; !this.#isStopped; attempt++) {
       try {
-        const address = addresses[attempt % addresses.length]!;
-        using connection = await Connection.open(address, port, TIMEOUT_MS);
-        await this.#write(connection);
+        await this.#write(addresses[attempt % addresses.length]!, port);
       } catch (error) {
         this.lastError = String(error);
         await setTimeout(PAUSE_MS);
@@ -41,7 +39,8 @@ export class Writer implements AsyncDisposable {
     }
   }
 
-  async #write(connection: Connection): Promise<void> {
+  async #write(address: string, port: number): Promise<void> {
+    using connection = await Connection.open(address, port, TIMEOUT_MS);
     const host = await connection.query("SHOW cluster_name");
     const rows = this.acknowledged.get(host) ?? [];
     this.acknowledged.set(host, rows);
