@@ -178,11 +178,6 @@ export class TaskProbes {
     this.#report({ wroteNothing: hasWritten === false });
   }
 
-  /** Reports that a trial which never started has written nothing. */
-  afterShutdown(): void {
-    if (this.#isUnstarted) this.#report({ wroteNothing: true });
-  }
-
   #report(change: Partial<ProbeReport>): void {
     const report = { ...probeReportOf(this.#task.status), ...change };
     const status = withProbeReport(this.#task.status, report);

@@ -239,7 +239,6 @@ export class TaskRunner {
     for (const reason of warnings) this.#log.warn("task setting has no effect", { reason });
     const isExit = outcome.kind === "failed" || (work === "wait" && outcome.kind === "done");
     if (isExit && this.probes.watchesData) await this.probes.afterEnd(signal);
-    else if (work === "shutDown" && this.probes.watchesData) this.probes.afterShutdown();
     const closedPorts = work === "start" ? this.probes.warnings : [];
     this.#recordOutcome(step, { ...outcome, warnings: [...warnings, ...closedPorts] });
     if (outcome.kind === "postponed") await this.#backOff(outcome.error, signal);

@@ -8,10 +8,12 @@ import {
 } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
 import { hasSucceeded } from "../../../../model/projects/releases.ts";
-import { probeReportOf } from "../../../../model/task/readiness.ts";
 import { isJobSpec, isScheduledJob } from "../../../../model/task/service-mode.ts";
 import { writesStorage } from "../../../../model/task/shared-storage.ts";
 import { timestampMs } from "../../../../model/time.ts";
+
+const { UNKNOWN, COMPLETED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
+const SETTLED: readonly UpdateStatus_UpdateState[] = [UNKNOWN, COMPLETED, ROLLBACK_COMPLETED];
 
 export interface DeployedProject {
   readonly name: string;
@@ -20,8 +22,8 @@ export interface DeployedProject {
 }
 
 /**
- * Returns the last good release, if it has kept serving and the failed ones since cannot have changed its
- * data. That data then ends only with `next`, so that an undo of that gives up no days of writes.
+ * Returns the last good release, if it has kept serving because a later one was rolled back or never
+ * started. Its data then ends only with `next`, so that an undo of that gives up no days of writes.
  */
 export function resumedRelease(
   releases: readonly Release[],
@@ -36,6 +38,7 @@ export function resumedRelease(
   if (!good.isByDeployer && [...failed, next].some(({ isByDeployer }) => isByDeployer))
     return undefined;
   const sinceMs = timestampMs(last.at);
+  if (wasRolledBack(services, sinceMs)) return good;
   // The earlier ones were judged when `last` began. If they were harmless, the point has moved there.
   if (failed.length > 1 && (good.point?.takenMs ?? 0) < sinceMs) return undefined;
   const changed = last.changed.map((key) => serviceNameOf(name, key));
@@ -50,27 +53,33 @@ export function resumedRelease(
   return changed.length > 0 && changed.every(isKnown) && isHarmless ? good : undefined;
 }
 
+/** A job that has failed may have damaged the data. Its update is not settled. */
+function wasRolledBack(services: readonly Service[], sinceMs: number): boolean {
+  const statuses = services.flatMap(({ updateStatus }) => updateStatus ?? []);
+  return (
+    statuses.every(({ state }) => SETTLED.includes(state)) &&
+    statuses.some(
+      ({ state, startedAt }) => state === ROLLBACK_COMPLETED && timestampMs(startedAt) >= sinceMs,
+    )
+  );
+}
+
 /** Old tasks are removed from the store, so their absence proves nothing. */
 function leftDataAlone(service: Service, tasks: readonly Task[], sinceMs: number): boolean {
-  const { spec, meta, jobStatus, updateStatus } = service;
+  const { spec, meta, jobStatus } = service;
   if (timestampMs(meta.updatedAt) < sinceMs) return true;
   const recent = tasks.filter((task) => timestampMs(task.meta.createdAt) >= sinceMs);
   if (isJobSpec(spec))
     return recent.length > 0
       ? recent.every(neverStarted)
       : timestampMs(jobStatus?.lastExecution) < sinceMs;
-  const hasReturned = updateStatus?.state === UpdateStatus_UpdateState.ROLLBACK_COMPLETED;
-  const added = recent.filter((task) => deepEqual(task.spec, spec.task) !== hasReturned);
+  const added = recent.filter((task) => deepEqual(task.spec, spec.task));
   const running = tasks.filter(
     (task) => task.status.state === TaskState.RUNNING && !added.includes(task),
   );
-  const hasData = writesStorage(spec.task) || added.some((task) => writesStorage(task.spec));
-  if (hasReturned && !hasData) return true;
-  const wroteNothing = (task: Task): boolean =>
-    neverStarted(task) || (hasReturned && probeReportOf(task.status).wroteNothing === true);
   const hasStayed = running.some((task) => !recent.includes(task));
-  const isOnRecord = added.length > 0 && (running.length > 0 || !hasData);
-  return (hasStayed || isOnRecord) && added.every(wroteNothing);
+  const isOnRecord = added.length > 0 && (running.length > 0 || !writesStorage(spec.task));
+  return (hasStayed || isOnRecord) && added.every(neverStarted);
 }
 
 function neverStarted({ status: { state } }: Task): boolean {

@@ -63,10 +63,10 @@ for (const [subject, before, after] of [
 }
 
 test.serial(
-  "undo: a failed release whose job ran is undone too, also after another one",
+  "undo: a release that ran its job and was not rolled back is undone too, also after another one",
   async (t) => {
     const site = (more: object): object => ({ site: web(GOOD, { depends_on: ["web"], ...more }) });
-    await using shop = await open(site({}));
+    await using shop = await open({});
 
     t.regex(await fail(shop, "2", site(MISSING)), ADVICE);
     await fail(shop, "2", site({ ...MISSING, environment: { A: "1" } }));
@@ -75,21 +75,36 @@ test.serial(
   },
 );
 
-for (const [title, writes, data] of [
-  ["keeps the writes since a rollback that wrote nothing", false, "V=1;order;later;"],
-  ["goes back before a container that wrote, and was rolled back", true, "V=1;order;"],
+test.serial(
+  "undo: it keeps the writes since a release that was rolled back after its job",
+  async (t) => {
+    const site = (more: object): object => ({ site: web(GOOD, { depends_on: ["web"], ...more }) });
+    await using shop = await open(site({}));
+
+    t.regex(await fail(shop, "2", site(MISSING)), ADVICE);
+
+    t.is(await undoNext(shop, site({})), "V=1;order;V=2;later;");
+  },
+);
+
+for (const [subject, writes] of [
+  ["wrote nothing", false],
+  ["wrote a file", true],
 ] as const) {
-  test.serial(`undo: it ${title}`, async (t) => {
-    await using shop = await open({ site: web(GOOD, FILES) });
-    const { engine } = shop.cluster.machine(shop.scene.hostOf("shop_site"));
-    const { onStart } = engine;
-    if (writes) engine.onStart = () => engine.volumes.write("shop_cache", "changed");
+  test.serial(
+    `undo: it keeps the writes since the rollback of a container that ${subject}`,
+    async (t) => {
+      await using shop = await open({ site: web(GOOD, FILES) });
+      const { engine } = shop.cluster.machine(shop.scene.hostOf("shop_site"));
+      const { onStart } = engine;
+      if (writes) engine.onStart = () => engine.volumes.write("shop_cache", "changed");
 
-    t.regex(await fail(shop, "1", { site: web(CRASH, FILES) }), /was rolled back/);
-    engine.onStart = onStart;
+      t.regex(await fail(shop, "1", { site: web(CRASH, FILES) }), /was rolled back/);
+      engine.onStart = onStart;
 
-    t.is(await undoNext(shop, { site: web(GOOD, FILES) }), data);
-  });
+      t.is(await undoNext(shop, { site: web(GOOD, FILES) }), "V=1;order;later;");
+    },
+  );
 }
 
 test.serial("undo: it goes back before a paused update whose container ran", async (t) => {
