@@ -20,6 +20,7 @@ interface PointDisk {
   readonly sizes: Sizes;
   readonly copier: Copier;
   sendMs(): number;
+  completesPoints(): boolean;
   readonly received: PointTransfer[];
 }
 
@@ -36,9 +37,10 @@ export function simPointStore(disk: PointDisk, read: Request, write: Request): P
       Object.entries(id === "" ? {} : filesAt(poolId, id)).filter(([name]) => names.includes(name)),
     );
   const keep = (poolId: string, point: Point, files: Files): void => {
-    if (pointsOf(poolId).has(point.id)) return;
-    const names = Object.keys(files).sort();
-    pointsOf(poolId).set(point.id, { point: { ...point, names }, files });
+    const own = pointsOf(poolId).get(point.id);
+    const all = { ...files, ...own?.files };
+    const names = Object.keys(all).sort();
+    pointsOf(poolId).set(point.id, { point: { ...(own?.point ?? point), names }, files: all });
   };
   return {
     list: (id, signal) =>
@@ -46,6 +48,7 @@ export function simPointStore(disk: PointDisk, read: Request, write: Request): P
     add: (id, point, snapshot, signal) =>
       write(signal, () => {
         const files = disk.filesOf(id, snapshot);
+        if (pointsOf(id).has(point.id)) return;
         keep(id, { ...point, dataBytes: disk.usage(id).dataBytes }, files);
       }),
     remove: (poolId, ids, signal) =>
@@ -72,7 +75,9 @@ export function simPointStore(disk: PointDisk, read: Request, write: Request): P
       const [base, files] = await parseStream<[Files, Files]>(stream);
       if (!deepEqual(base, own))
         throw new OperationalError("failedPrecondition", "the bases differ");
-      await write(signal, () => keep(poolId, point, files));
+      await write(signal, () => {
+        if (disk.completesPoints() || !pointsOf(poolId).has(point.id)) keep(poolId, point, files);
+      });
       disk.received.push({ point, baseId, names });
     },
     directoryOf: (poolId, id) => `${poolId}/${id}`,

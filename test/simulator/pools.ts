@@ -71,6 +71,8 @@ export class SimPools {
   pointBytes = 0;
   /** The time to send a point to another pool, beyond that for its data. */
   pointSendMs = STEP_MS;
+  /** False as in release 0.6, which adds no volumes to a point that it has. */
+  completesPoints = true;
   /** The pools into which a snapshot is arriving. */
   readonly receivingIds = new Set<string>();
   readonly receivedPoints: PointTransfer[] = [];
@@ -214,6 +216,7 @@ export class SimPools {
       sizes: this.#volumes.sizes,
       copier,
       sendMs: () => this.pointSendMs,
+      completesPoints: () => this.completesPoints,
       received: this.receivedPoints,
     };
     return new PoolPoints(simPointStore(disk, read, write));

@@ -1,5 +1,5 @@
 import type { HistoryPolicy, Point } from "../../../model/generated/types.ts";
-import { sortedPoints } from "./points.ts";
+import { missingNames, sortedPoints } from "./points.ts";
 import { expiredPoints, sparedPoints } from "./retention.ts";
 
 export interface PointListing {
@@ -72,7 +72,7 @@ function offersOf<Pool extends PointListing>(
   const points = source.points.filter(({ names }) => names.length > 0);
   const common = points.filter(({ id, names }) => present.get(id) === names.join());
   return points
-    .filter(({ id }) => !present.has(id))
+    .filter((point) => missingNames(point, target.points).length > 0)
     .map((point) => {
       const distanceOf = ({ takenMs }: Point): number => Math.abs(takenMs - point.takenMs);
       const bases = common.toSorted((left, right) => distanceOf(left) - distanceOf(right));

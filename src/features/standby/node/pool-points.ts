@@ -38,7 +38,7 @@ export interface PointStore {
   toSnapshot(poolId: string, id: string, snapshot: string, signal: AbortSignal): Promise<void>;
   /** A pool sends or receives one point at a time. */
   send(poolId: string, transfer: PointTransfer, signal: AbortSignal): AsyncIterable<Uint8Array>;
-  /** The point appears only once it is complete. */
+  /** A volume appears only once it is complete. An existing point keeps its volumes, and gains the others. */
   receive(
     poolId: string,
     transfer: PointTransfer,

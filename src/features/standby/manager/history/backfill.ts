@@ -42,7 +42,7 @@ export class Backfill {
   readonly #call: StandbyCall;
   /** Shared by all groups: a node sends or receives one point at a time. */
   readonly #busyNodeIds: Set<string>;
-  /** The points that a pool has had or declined, by `placeOf`. Otherwise each one that it deletes would return. */
+  /** The points that a pool has had or declined, by `placesOf`. Otherwise each one that it deletes would return. */
   #settled = new Set<string>();
   /** By `routeOf`. */
   readonly #failures = new Map<string, { count: number; dueMs: number; reason: string }>();
@@ -114,8 +114,8 @@ export class Backfill {
     const all = pools.flatMap(({ points }) => points);
     this.#settled = new Set(
       pools.flatMap((pool) => [
-        ...pool.points.map((each) => placeOf(each, pool)),
-        ...all.map((each) => placeOf(each, pool)).filter((each) => this.#settled.has(each)),
+        ...pool.points.flatMap((each) => placesOf(each, pool)),
+        ...all.flatMap((each) => placesOf(each, pool)).filter((each) => this.#settled.has(each)),
       ]),
     );
     const homeSinceMs = HISTORIES.get(tx, keysOf(group)[0] ?? "")?.homeSinceMs ?? 0;
@@ -123,7 +123,8 @@ export class Backfill {
     const isEarlier = (point: Point): boolean =>
       point.takenMs < homeSinceMs && point.names.some((name) => isAncestor(tx, name, point));
     const isWanted = (point: Point, target: Pool): boolean =>
-      !this.#settled.has(placeOf(point, target)) && (target.role !== "home" || isEarlier(point));
+      placesOf(point, target).some((each) => !this.#settled.has(each)) &&
+      (target.role !== "home" || isEarlier(point));
     return missingCopies(pools, policy, nowMs, isWanted);
   }
 
@@ -176,7 +177,8 @@ export class Backfill {
         fits || point.release !== 0
           ? []
           : all.filter((each) => each.source === source && each.point.release === 0);
-      for (const each of [copy, ...declined]) this.#settled.add(placeOf(each.point, target));
+      for (const place of [copy, ...declined].flatMap((each) => placesOf(each.point, target)))
+        this.#settled.add(place);
       return true;
     } catch (error) {
       ignoreOperational(error);
@@ -197,8 +199,8 @@ function unchanged(tx: ReadTx, planned: StandbyGroup): StandbyGroup | undefined 
   return isSettled(tx, group) && holdersOf(tx, group).home ? group : undefined;
 }
 
-function placeOf({ id }: Point, { role }: Pool): string {
-  return `${role} ${id}`;
+function placesOf({ id, names }: Point, { role }: Pool): readonly string[] {
+  return names.map((name) => `${role} ${id} ${name}`);
 }
 
 function routeOf({ point, source }: Copy): string {

@@ -6,6 +6,7 @@ import type { HistoryStatus, Standby, Node } from "../../../../model/generated/t
 import { isReady } from "../../../../scheduler/filters.ts";
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
 import { hasService, standbyGroups, type StandbyGroup } from "../../core/groups.ts";
+import { missingNames } from "../../core/points.ts";
 import { HOME, wantedSize } from "../../core/space.ts";
 import { holderOf, holdersOf, keyOf, keysOf, orderPoints } from "../points.ts";
 import { measurePool } from "../standby-call.ts";
@@ -70,8 +71,9 @@ export async function hasAwaitedPoints(
   });
   for (const group of groups) {
     const { home } = store.view((tx) => holdersOf(tx, group));
-    const ids = home ? (await orderPoints(call, home)).points.map(({ id }) => id) : [];
-    if (facts?.points.some(({ id }) => !ids.includes(id)) === true) return true;
+    const present = home ? (await orderPoints(call, home)).points : [];
+    const missing = facts?.points.flatMap((each) => missingNames(each, present)) ?? [];
+    if (missing.some((name) => group.names.includes(name) && names.includes(name))) return true;
   }
   return false;
 }

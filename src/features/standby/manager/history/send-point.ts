@@ -1,10 +1,13 @@
 import { OperationalError } from "../../../../base/errors.ts";
-import type { HistoryPolicy, VolumeChunk } from "../../../../model/generated/types.ts";
+import { precondition } from "../../../../manager/validation/refuse.ts";
+import type { HistoryPolicy, Point, VolumeChunk } from "../../../../model/generated/types.ts";
+import { displayName } from "../../../../model/node/node-name.ts";
 import { childController } from "../../../../system/async/deadline.ts";
 import type { CommandCall } from "../../../volumes/manager/command-call.ts";
 import { planLink } from "../../../volumes/manager/plan-link.ts";
-import type { PointCopy } from "../../core/point-copies.ts";
-import type { PointHolder } from "../points.ts";
+import type { PointCopy, PointListing } from "../../core/point-copies.ts";
+import { missingNames } from "../../core/points.ts";
+import { orderPoints, type PointHolder } from "../points.ts";
 import { unlessStalled, type Allow } from "../stall.ts";
 import { noFacts, poolOrder } from "../standby-call.ts";
 import { RELAYED_BYTES } from "../transfer.ts";
@@ -21,7 +24,7 @@ interface CopyTerms {
 /** Returns false if the target's budget has no room for the point. */
 export async function sendPoint(
   call: CommandCall,
-  { point, source, target, isSpared }: PointCopy<PointHolder>,
+  { point, source, target, isSpared }: PointCopy<PointHolder & PointListing>,
   { names, ...terms }: CopyTerms,
 ): Promise<boolean> {
   const { relay, clock } = call;
@@ -47,10 +50,23 @@ export async function sendPoint(
     const [reply] = await unlessStalled(call, target.node, SILENCE_MS, (signal, allow) =>
       relay.call(target.node, receive, signal, chunks(allow)),
     );
-    return (reply?.pool ?? noFacts(target.node)).refusal === "";
+    const fits = (reply?.pool ?? noFacts(target.node)).refusal === "";
+    if (fits && target.points.some(({ id }) => id === point.id))
+      await checkCompleted(call, target, point);
+    return fits;
   } finally {
     controller.abort(new OperationalError("cancelled", "The command has ended"));
     release();
     await replies.return(undefined);
   }
+}
+
+/** Up to release 0.6, a node adds no volumes to a point that it has, but reports success. */
+async function checkCompleted(call: CommandCall, target: PointHolder, point: Point): Promise<void> {
+  const { points } = await orderPoints(call, target);
+  const missing = points.some(({ id }) => id === point.id) ? missingNames(point, points) : [];
+  if (missing.length > 0)
+    precondition(
+      `${displayName(target.node)} has not added volume ${missing.join(", ")} to a point that it has: upgrade it`,
+    );
 }

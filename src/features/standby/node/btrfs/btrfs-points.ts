@@ -19,7 +19,7 @@ import { duplicate, type Subvolumes } from "./subvolumes.ts";
 import { DEFAULT_HISTORY_MS } from "../../../../model/task/history.ts";
 import type { BtrfsRewinds } from "./rewinds.ts";
 import { isUnchanged } from "./unchanged.ts";
-import { pointStream, withReceivedPoint } from "./point-streams.ts";
+import { addVolumes, pointStream, withReceivedPoint } from "./point-streams.ts";
 import type { Room } from "./room.ts";
 
 const INDEX_FILE = "points.json";
@@ -94,6 +94,7 @@ export class BtrfsPoints implements PointStore {
       pointWrites.run(async () => {
         if (await this.#index(poolId, point, path))
           await duplicate(path, subvolumes.pointPath(point.id), signal);
+        else await this.#complete(poolId, transfer, path, signal);
       }, signal);
     try {
       await withReceivedPoint(subvolumes, transfer, { stream: room.aheadOf(input), keep }, signal);
@@ -109,9 +110,30 @@ export class BtrfsPoints implements PointStore {
     const names = await volumeNamesIn(source);
     const points = await this.list(poolId);
     if (points.some(({ id }) => id === point.id)) return false;
-    const path = join(this.#poolOf(poolId).file.mountPoint, INDEX_FILE);
-    await writeFileAtomically(path, JSON.stringify([...points, { ...point, names }]), "open");
+    await this.#writeIndex(poolId, [...points, { ...point, names }]);
     return true;
+  }
+
+  /** The index changes last, so that the leader repeats an interrupted attempt. */
+  async #complete(
+    poolId: string,
+    { point: { id }, names: wanted }: PointTransfer,
+    source: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const directory = this.directoryOf(poolId, id);
+    await addVolumes(source, directory, wanted, signal);
+    const names = await volumeNamesIn(directory);
+    const points = await this.list(poolId);
+    await this.#writeIndex(
+      poolId,
+      points.map((each) => (each.id === id ? { ...each, names } : each)),
+    );
+  }
+
+  #writeIndex(poolId: string, points: readonly Point[]): Promise<void> {
+    const path = join(this.#poolOf(poolId).file.mountPoint, INDEX_FILE);
+    return writeFileAtomically(path, JSON.stringify(points), "open");
   }
 
   async remove(poolId: string, ids: readonly string[], signal: AbortSignal): Promise<void> {

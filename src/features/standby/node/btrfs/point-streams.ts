@@ -3,9 +3,14 @@
 // The stream has that UUID, a digest of the point, and the output of `btrfs send`.
 
 import { createHash } from "node:crypto";
+import { mkdir, rename } from "node:fs/promises";
+import { join } from "node:path";
 import { listTree } from "../../../../worker/engine/volume-copies/listing.ts";
 import { refusal } from "../../../../worker/engine/volumes/directories.ts";
+import { syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
 import type { PointTransfer } from "../pool-points.ts";
+import { run } from "./programs.ts";
+import { volumeNamesIn } from "./read-copy.ts";
 import { aliasStream } from "./stream-format.ts";
 import { duplicate, receiveSubvolume, sendSubvolume, type Subvolumes } from "./subvolumes.ts";
 import { describe } from "./unchanged.ts";
@@ -59,6 +64,37 @@ export async function withReceivedPoint(
     await stream.return(undefined);
     await subvolumes.deleteTransfer(UNCANCELLED);
   }
+}
+
+/** Clones those of `names` that the point lacks from `source`. It works in place, so no crash loses the point's own volumes. */
+export async function addVolumes(
+  source: string,
+  point: string,
+  names: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  const present = await volumeNamesIn(point);
+  const added = (await volumeNamesIn(source)).filter(
+    (name) => names.includes(name) && !present.includes(name),
+  );
+  // No volume has such a name. The second level hides the clone from `volumeNamesIn`.
+  const staging = join(point, ".incoming");
+  const clone = join(staging, "volume");
+  const clear = (): Promise<string> => run("rm", ["-rf", staging], UNCANCELLED);
+  await run("btrfs", ["property", "set", "-ts", point, "ro", "false"], signal);
+  try {
+    await clear();
+    await mkdir(staging);
+    for (const name of added) {
+      await run("cp", ["-aT", "--reflink=auto", join(source, name), clone], signal);
+      await syncFileSystem(point, signal);
+      await rename(clone, join(point, name));
+    }
+  } finally {
+    await clear();
+    await run("btrfs", ["property", "set", "-ts", point, "ro", "true"], UNCANCELLED);
+  }
+  await syncFileSystem(point, signal);
 }
 
 /** Transfers use duplicates, so that retention can delete any point during one. */
