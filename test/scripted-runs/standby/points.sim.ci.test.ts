@@ -1,5 +1,7 @@
 import test from "ava";
+import { LABELS } from "../../../src/model/labels/table.ts";
 import { volumeHistoryMetrics } from "../../../src/node/monitor/volume-history-metrics.ts";
+import { databaseSpec } from "./ledger.ts";
 import { pointsOf } from "./points.ts";
 import { Scene } from "./scene.ts";
 
@@ -26,4 +28,31 @@ test("points: a volume with a standby has them on both nodes, and they survive a
     before.map((each) => ({ ...each, nodeIds: [nodeId, successorId] })),
   );
   t.like((await scene.volumes.volume("data"))?.history, { count: 4, oldestMs: before[0]!.takenMs });
+});
+
+test("points: none is lost with the standby after the home was cut off when one was due", async (t) => {
+  const scene = await Scene.up(databaseSpec("manual"));
+  const { sim, network, machines } = scene.volumes.cluster;
+  const pools = () => machines.flatMap(({ engine }) => [...engine.pools.byId.values()]);
+  const onDisks = (): readonly string[] => [
+    ...new Set(pools().flatMap(({ points }) => [...(points?.keys() ?? [])])),
+  ];
+  await scene.advance(30_000);
+  const count = onDisks().length;
+  await sim.runUntil(() => onDisks().length > count, 60_000, "the next point");
+  await scene.advance(58_000);
+  scene.isolate(scene.home);
+  await scene.advance(10_000);
+  network.links.heal();
+  await scene.advance(20_000);
+  const before = onDisks();
+
+  await scene.volumes.setLabels("db", { [LABELS.history.key]: "1d" });
+  await scene.advance(150_000);
+
+  t.is(pools().length, 1);
+  t.deepEqual(
+    before.filter((id) => !onDisks().includes(id)),
+    [],
+  );
 });

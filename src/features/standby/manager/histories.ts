@@ -27,7 +27,9 @@ import {
   isSettled,
   keyOf,
   keysOf,
+  mayKeepOnStandby,
   orderPoints,
+  unchanged,
   type PointHolder,
 } from "./points.ts";
 import { ignoreOperational, type StandbyCall } from "./standby-call.ts";
@@ -137,12 +139,16 @@ export class Histories {
         );
     };
     const atHome = this.#run(key, group.homeId, () => keep(key, home, order));
-    const onStandby =
-      standby &&
-      this.#run(keyOf(standby), "", () =>
-        keep(keyOf(standby), standby, snapshot === "" ? { policy, nowMs } : order),
+    const onBoth = atHome.then(async () => {
+      if (!standby || call.signal.aborted || !call.store.view((now) => unchanged(now, group)))
+        return;
+      const isCommon = snapshot !== "" && mayKeepOnStandby(point, listings.get(key));
+      await this.#run(keyOf(standby), "", () =>
+        keep(keyOf(standby), standby, isCommon ? order : { policy, nowMs }),
       );
-    this.#backfill(group, backfill, () => Promise.all([atHome, onStandby]).then(() => listings));
+    });
+    this.#background.start(onBoth);
+    this.#backfill(group, backfill, () => onBoth.then(() => listings));
   }
 
   #backfill(group: StandbyGroup, backfill: Backfill, list: () => Promise<Listings>): void {

@@ -109,11 +109,14 @@ export async function keepCommonPoint(call: CommandCall, name: string): Promise<
   const takenMs = takenMsOf(group.record.snapshot);
   const order = { snapshot, point: makePoint({ id: pointId(takenMs), takenMs, keepMs }) };
   await call.update((tx) => recordFirstPoint(tx, group, order.point));
-  await Promise.all(
-    [home, standby].map((each) =>
-      orderPoints(call, each, order, BRIEF_MS).catch(ignoreOperational),
-    ),
-  );
+  const facts = await orderPoints(call, home, order, BRIEF_MS).catch(ignoreOperational);
+  if (mayKeepOnStandby(order.point, facts?.points))
+    await orderPoints(call, standby, order, BRIEF_MS).catch(ignoreOperational);
+}
+
+/** The home goes first: it accepts no point of its own time from another node, so that point would end with the standby. */
+export function mayKeepOnStandby(point: Point | undefined, atHome: readonly Point[] = []): boolean {
+  return atHome.some(({ id }) => id === point?.id);
 }
 
 /** True if the standby's snapshot is recent enough to serve as a point. */
@@ -182,6 +185,13 @@ export function checkArrived(name: string, { nodeIds, takenMs }: Point): void {
     precondition(
       `the point of ${pointTimeText(takenMs)} is not copied to the new pool yet: repeat the command once "skein volume history ${name}" shows its node`,
     );
+}
+
+/** Returns the group as it is now, if it has the same pools and its home takes points. */
+export function unchanged(tx: ReadTx, planned: StandbyGroup): StandbyGroup | undefined {
+  const group = groupWith(volumeView(tx), planned.names[0] ?? "");
+  if (!group || keysOf(group).join() !== keysOf(planned).join()) return undefined;
+  return isSettled(tx, group) && holdersOf(tx, group).home ? group : undefined;
 }
 
 /** False while a command replaces the data, or the home may have the wrong data. */

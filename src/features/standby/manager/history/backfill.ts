@@ -19,10 +19,10 @@ import {
   holdersOf,
   isAncestor,
   isCopyCurrent,
-  isSettled,
   keyOf,
   keysOf,
   orderPoints,
+  unchanged,
   type PointHolder,
 } from "../points.ts";
 import { ignoreOperational, type StandbyCall } from "../standby-call.ts";
@@ -190,13 +190,6 @@ export class Backfill {
       for (const { node } of [source, target]) this.#busyNodeIds.delete(node.id);
     }
   }
-}
-
-/** Returns the group as it is now, if it has the same pools and its home takes points. */
-function unchanged(tx: ReadTx, planned: StandbyGroup): StandbyGroup | undefined {
-  const group = groupWith(volumeView(tx), planned.names[0] ?? "");
-  if (!group || keysOf(group).join() !== keysOf(planned).join()) return undefined;
-  return isSettled(tx, group) && holdersOf(tx, group).home ? group : undefined;
 }
 
 function placesOf({ id, names }: Point, { role }: Pool): readonly string[] {
