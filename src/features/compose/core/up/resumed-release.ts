@@ -12,8 +12,7 @@ import { isJobSpec, isScheduledJob } from "../../../../model/task/service-mode.t
 import { writesStorage } from "../../../../model/task/shared-storage.ts";
 import { timestampMs } from "../../../../model/time.ts";
 
-const { UNKNOWN, COMPLETED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
-const SETTLED: readonly UpdateStatus_UpdateState[] = [UNKNOWN, COMPLETED, ROLLBACK_COMPLETED];
+const { PAUSED, ROLLBACK_COMPLETED } = UpdateStatus_UpdateState;
 
 export interface DeployedProject {
   readonly name: string;
@@ -38,7 +37,6 @@ export function resumedRelease(
   if (!good.isByDeployer && [...failed, next].some(({ isByDeployer }) => isByDeployer))
     return undefined;
   const sinceMs = timestampMs(last.at);
-  if (wasRolledBack(services, sinceMs)) return good;
   // The earlier ones were judged when `last` began. If they were harmless, the point has moved there.
   if (failed.length > 1 && (good.point?.takenMs ?? 0) < sinceMs) return undefined;
   const changed = last.changed.map((key) => serviceNameOf(name, key));
@@ -49,19 +47,18 @@ export function resumedRelease(
   );
   const isKnown = (each: string): boolean =>
     involved.some(({ spec }) => spec.annotations.name === each);
-  const isHarmless = involved.every((each) => leftDataAlone(each, tasksOf(each.id), sinceMs));
-  return changed.length > 0 && changed.every(isKnown) && isHarmless ? good : undefined;
-}
-
-/** A job that has failed may have damaged the data. Its update is not settled. */
-function wasRolledBack(services: readonly Service[], sinceMs: number): boolean {
-  const statuses = services.flatMap(({ updateStatus }) => updateStatus ?? []);
-  return (
-    statuses.every(({ state }) => SETTLED.includes(state)) &&
-    statuses.some(
-      ({ state, startedAt }) => state === ROLLBACK_COMPLETED && timestampMs(startedAt) >= sinceMs,
-    )
+  const returned = involved.filter(
+    ({ updateStatus: status }) =>
+      status?.state === ROLLBACK_COMPLETED && timestampMs(status.startedAt) >= sinceMs,
   );
+  // The old code has since served on the results of the jobs. One that has failed may have damaged the data.
+  const isAccepted = ({ spec, updateStatus }: Service): boolean =>
+    isJobSpec(spec) && returned.length > 0 && updateStatus?.state !== PAUSED;
+  const isHarmless = involved.every(
+    (each) =>
+      returned.includes(each) || isAccepted(each) || leftDataAlone(each, tasksOf(each.id), sinceMs),
+  );
+  return changed.length > 0 && changed.every(isKnown) && isHarmless ? good : undefined;
 }
 
 /** Old tasks are removed from the store, so their absence proves nothing. */

@@ -63,10 +63,10 @@ for (const [subject, before, after] of [
 }
 
 test.serial(
-  "undo: a release that ran its job and was not rolled back is undone too, also after another one",
+  "undo: a failed release whose job ran is undone too, also after another one",
   async (t) => {
     const site = (more: object): object => ({ site: web(GOOD, { depends_on: ["web"], ...more }) });
-    await using shop = await open({});
+    await using shop = await open(site({}));
 
     t.regex(await fail(shop, "2", site(MISSING)), ADVICE);
     await fail(shop, "2", site({ ...MISSING, environment: { A: "1" } }));
@@ -78,12 +78,16 @@ test.serial(
 test.serial(
   "undo: it keeps the writes since a release that was rolled back after its job",
   async (t) => {
-    const site = (more: object): object => ({ site: web(GOOD, { depends_on: ["web"], ...more }) });
-    await using shop = await open(site({}));
+    const depends_on = { seed: { condition: "service_completed_successfully" } };
+    const services = (A: string, command: string): object => ({
+      seed: job({ environment: { A } }),
+      site: web(command, { depends_on }),
+    });
+    await using shop = await open(services("1", GOOD));
 
-    t.regex(await fail(shop, "2", site(MISSING)), ADVICE);
+    t.regex(await fail(shop, "1", services("2", CRASH)), /was rolled back/);
 
-    t.is(await undoNext(shop, site({})), "V=1;order;V=2;later;");
+    t.is(await undoNext(shop, services("2", GOOD)), "V=1;order;later;");
   },
 );
 
