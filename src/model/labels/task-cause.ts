@@ -21,3 +21,10 @@ export function withTaskLabel(task: Task, label: string, value: string | undefin
   // A spread would create a hidden class for each task (docs/internals/performance.md).
   return Object.assign({}, task, { annotations: { ...annotations, labels } });
 }
+
+/** Removes the label if `value` is undefined. */
+export function withLabelValue(task: Task, key: string, value: string | undefined): Task {
+  if (task.annotations.labels[key] === value) return task;
+  const { [key]: _old, ...labels } = task.annotations.labels;
+  return withTaskLabel({ ...task, annotations: { ...task.annotations, labels } }, key, value);
+}

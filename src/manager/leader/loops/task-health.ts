@@ -1,6 +1,6 @@
 import type { Service, Task } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { withTaskLabel } from "../../../model/labels/task-cause.ts";
+import { withLabelValue } from "../../../model/labels/task-cause.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { routesOf } from "../../../model/proxy/routes.ts";
 import { troubleOf, verdictText } from "../../../model/task/health.ts";
@@ -88,8 +88,8 @@ function withLabels(tx: ReadTx, task: Task, verdict: string | undefined): Task {
   const ports = routedPorts(tx.services.get(task.serviceId));
   const isWatched =
     ports !== undefined && hasFeature(tx.nodes.get(task.nodeId), FEATURES.taskHealth);
-  const judged = withValue(task, LABELS.healthVerdict.key, verdict);
-  return withValue(judged, LABELS.watchedPorts.key, isWatched ? ports : undefined);
+  const judged = withLabelValue(task, LABELS.healthVerdict.key, verdict);
+  return withLabelValue(judged, LABELS.watchedPorts.key, isWatched ? ports : undefined);
 }
 
 function withReadiness(tx: ReadTx, task: Task, ageMs: PullsView["ageMs"]): Task {
@@ -98,7 +98,7 @@ function withReadiness(tx: ReadTx, task: Task, ageMs: PullsView["ageMs"]): Task 
   if (!service) return task;
   const next = nextReadiness(tx, service, task, ageMs);
   const text = readinessText(readinessOnTrial(openTrialOf(tx, service), service, task, next));
-  return withValue(task, LABELS.readiness.key, text);
+  return withLabelValue(task, LABELS.readiness.key, text);
 }
 
 /** Returns undefined unless the proxy can choose among replicas. */
@@ -107,10 +107,4 @@ function routedPorts(service: Service | undefined): string | undefined {
   if (!spec?.global && (spec?.replicated?.replicas ?? 0) <= 1) return undefined;
   const routes = routesOf(spec);
   return routes.length > 0 ? [...new Set(routes.map(({ port }) => port))].join() : undefined;
-}
-
-function withValue(task: Task, key: string, value: string | undefined): Task {
-  if (task.annotations.labels[key] === value) return task;
-  const { [key]: _old, ...labels } = task.annotations.labels;
-  return withTaskLabel({ ...task, annotations: { ...task.annotations, labels } }, key, value);
 }
