@@ -8,6 +8,7 @@ import { specVersionOf } from "../../model/labels/early-pull.ts";
 import { precondition } from "../validation/refuse.ts";
 import { returnsByDefault } from "../orchestrator/update/bad-release.ts";
 import { hasCanary } from "../orchestrator/update/canary-specs.ts";
+import { writesStorage } from "../../model/task/shared-storage.ts";
 import { durationMs } from "../../model/time.ts";
 import { TRIAL_MS, specVersionsOf } from "../../model/projects/trials.ts";
 
@@ -29,10 +30,19 @@ export function withTrialWrites<T>(
     if ((service && specVersionOf(service)) === (old && specVersionOf(old))) continue;
     // A cutover must start the services that it has stopped.
     if (next.phase === "failed" && !project.lock?.cutover) precondition(next.verdict[0] ?? "");
+    if (old && service && isSuspect(next, old)) {
+      const { previousSpec, previousSpecVersion } = old;
+      tx.update("service", { ...service, previousSpec, previousSpecVersion });
+    }
     next = withWrite(next, name, { old, service, isPlanned: planned.includes(name) });
   }
   if (next !== project.trial) PROJECTS.put(tx, stack, { ...project, trial: next });
   return result;
+}
+
+/** True if a return must skip this spec, under which a page is worse. One with data may have changed that. */
+function isSuspect({ problem, returnable }: Trial, { spec }: Service): boolean {
+  return problem !== "" && returnable.includes(spec.annotations.name) && !writesStorage(spec.task);
 }
 
 interface Write extends Readonly<Record<"old" | "service", Service | undefined>> {
@@ -50,15 +60,16 @@ function withWrite(trial: Trial, name: string, { old, service, isPlanned }: Writ
     returnsByDefault(service.spec) &&
     !hasCanary(service) &&
     !trial.away.includes(name);
-  const isChanged = !!service && isPlanned;
+  const isChanged = !!service && (isPlanned || trial.changed.includes(name));
   const monitorMs = isChanged ? durationMs(service.spec.update?.monitor, 0) || TRIAL_MS : 0;
   return {
     ...trial,
     // A step may come long after the one before it.
-    phase: trial.phase === "passed" ? "open" : trial.phase,
+    phase: trial.phase === "failed" ? "failed" : "open",
     versions: { ...versions, ...specVersionsOf(service ? [service] : []) },
     changed: withName(trial.changed, isChanged),
-    returnable: withName(trial.returnable, isChanged && mayReturn),
+    // The old versions may need a service that is removed.
+    returnable: service ? withName(trial.returnable, isChanged && mayReturn) : [],
     monitorMs: Math.max(trial.monitorMs, Math.ceil(monitorMs)),
   };
 }

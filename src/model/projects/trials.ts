@@ -1,5 +1,6 @@
 import type { Trial, ProjectRecord, Service } from "../generated/types.ts";
 import { specVersionOf } from "../labels/early-pull.ts";
+import { hasSucceeded } from "./releases.ts";
 
 /** How long a trial lasts after the last step, and how long a page may be worse. */
 export const TRIAL_MS = 30_000;
@@ -13,6 +14,18 @@ export function isOpenTrial(
 /** Returns the trial of the release that the lock's holder has begun. */
 export function ownTrialOf({ trial, lock }: ProjectRecord): Trial | undefined {
   return trial?.release === lock?.release ? trial : undefined;
+}
+
+/** Returns the changed services whose release has not proved itself, so that the next one is judged with them. */
+export function unprovenServices({
+  trial,
+  releases,
+}: Pick<ProjectRecord, "trial" | "releases">): readonly string[] {
+  const last = releases.at(-1);
+  if (!trial || trial.release !== last?.number) return [];
+  const isUnfinished = isOpenTrial(trial) && !hasSucceeded(last);
+  if (!isUnfinished && trial.phase !== "failed" && trial.problem === "") return [];
+  return trial.changed.filter((name) => !trial.returned.includes(name));
 }
 
 export function specVersionsOf(services: readonly Service[]): Trial["versions"] {

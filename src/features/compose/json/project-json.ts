@@ -177,7 +177,7 @@ const trial = record(makeTrial, {
   pages: HIDDEN,
   away: HIDDEN,
   versions: HIDDEN,
-  changed: HIDDEN,
+  changed: omitEmpty("Changed", listOf(text)),
   returnable: HIDDEN,
   dependencies: HIDDEN,
   monitorMs: always("MonitorMs", count),

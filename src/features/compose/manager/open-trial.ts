@@ -7,7 +7,12 @@ import {
   makeTrial,
 } from "../../../model/generated/types.ts";
 import { RESULTS } from "../../../model/projects/releases.ts";
-import { ownTrialOf, isOpenTrial, specVersionsOf } from "../../../model/projects/trials.ts";
+import {
+  ownTrialOf,
+  isOpenTrial,
+  specVersionsOf,
+  unprovenServices,
+} from "../../../model/projects/trials.ts";
 import { servicesOf } from "./rollback-points.ts";
 import { isJob } from "../../../manager/orchestrator/mode.ts";
 import { isAway } from "../../../manager/orchestrator/health/outages.ts";
@@ -21,9 +26,13 @@ import type { ControlDeps } from "../../../manager/control-api/control-deps.ts";
 import { watchStore } from "../../../system/async/watch-store.ts";
 import { ASK_LIMIT_MS } from "./trials.ts";
 
-/** Returns the trial after a request for new pages. A release that begins opens one. */
+/**
+ * Returns the trial after a request for new pages. A release that begins opens one, which keeps the
+ * pages and the services of an unproven release before it. `earlier` is the record before the request.
+ */
 export function askedTrial(
   tx: ReadTx,
+  earlier: ProjectRecord,
   project: ProjectRecord,
   request: UpdateProjectRequest,
 ): Trial | undefined {
@@ -32,8 +41,13 @@ export function askedTrial(
   if (request.release?.result !== RESULTS.running || ownTrialOf(project))
     return isOpenTrial(trial) ? { ...trial, round } : trial;
   const services = servicesOf(tx, name);
-  const away = services.filter((each) => !isJob(each) && isAway(tx, each));
-  const site = services.find((each) => isSite(each) && !away.includes(each));
+  const changed = unprovenServices(earlier);
+  const kept = changed.length > 0 ? earlier.trial : undefined;
+  const returnable = isOpenTrial(kept) ? kept.returnable : [];
+  const away = services.filter(
+    (each) => !isJob(each) && isAway(tx, each) && !returnable.includes(nameOf(each)),
+  );
+  const site = services.find((each) => isSite(each) && (kept ?? !away.includes(each)));
   if (
     !site ||
     request.release.restored > 0 ||
@@ -48,6 +62,11 @@ export function askedTrial(
     release: lock?.release ?? 0,
     phase: "asking",
     round,
+    changed,
+    returnable,
+    pages: kept?.pages ?? {},
+    problem: kept?.problem ?? "",
+    monitorMs: kept?.monitorMs ?? 0,
     away: away.map(nameOf),
     versions: specVersionsOf(services),
     dependencies: [

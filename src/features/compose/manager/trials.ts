@@ -4,12 +4,13 @@ import type { ReadTx, WriteTx } from "../../../manager/store/store.ts";
 import { isOpenTrial } from "../../../model/projects/trials.ts";
 import { PROJECTS, CUTOVERS } from "../../../manager/replicated-store/records/project-records.ts";
 import { STACK_LABEL, serviceNameOf } from "../../../model/labels/stack-labels.ts";
-import { type TrialFacts, judgeTrial, type TrialFailure } from "../core/trial/judge-trial.ts";
+import { judgeTrial, type TrialFailure } from "../core/trial/judge-trial.ts";
+import { TrialTimers } from "../core/trial/trial-timers.ts";
 import { servicesOf } from "./rollback-points.ts";
 import { isWanted } from "../../../manager/orchestrator/task-order.ts";
 import { readinessText, readinessOf } from "../../../model/task/readiness.ts";
 import { updateTask } from "../../../manager/store/update-task.ts";
-import { withTaskLabel } from "../../../model/labels/task-cause.ts";
+import { withLabelValue } from "../../../model/labels/task-cause.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { ProjectRecord, Trial } from "../../../model/generated/types.ts";
 import {
@@ -18,6 +19,7 @@ import {
   isSite,
   needsOf,
   watchedPages,
+  withFirstPages,
   type ProjectFacts,
 } from "../core/trial/pages.ts";
 import { excuseTrials, runningJobOf } from "../../../manager/leader/loops/outages.ts";
@@ -33,10 +35,12 @@ import { RESULTS } from "../../../model/projects/releases.ts";
 const POLL_MS = 500;
 /** Covers a page that gets no answer. After it, the trial goes on without the node's report. */
 export const ASK_LIMIT_MS = 8000;
+/** A site that fails at the start is asked for this long, so that one error does not lower the bar. */
+const FIRST_PAGE_MS = 2500;
 
 /** Judges each project's last release. Its timers are in memory, so a new leader restarts them. */
 export function releaseTrials(deps: LoopDeps): Reconciler {
-  const timers = new Map<string, ReadonlyMap<string, number>>();
+  const timers = new Map<string, TrialTimers>();
   const isActive = (tx: ReadTx, name: string): boolean =>
     timers.has(name) || isOpenTrial(PROJECTS.get(tx, name)?.trial);
   return {
@@ -55,17 +59,12 @@ export function releaseTrials(deps: LoopDeps): Reconciler {
 
     reconcile(tx, name) {
       const project = PROJECTS.get(tx, name);
-      const [before, since] = [timers.get(name), new Map<string, number>()];
-      const nowMs = deps.clock.monotonicMs();
-      const lastedMs: TrialFacts["lastedMs"] = (condition, holds) => {
-        const key = `${project?.trial?.release} ${condition}`;
-        if (holds ?? before?.has(key)) since.set(key, before?.get(key) ?? nowMs);
-        return since.has(key) ? nowMs - (since.get(key) ?? nowMs) : -1;
-      };
+      const release = project?.trial?.release ?? 0;
+      const timer = new TrialTimers(release, deps.clock.monotonicMs(), timers.get(name));
       const services = servicesOf(tx, name);
       const watched =
         project && isOpenTrial(project.trial)
-          ? advance(tx, deps, { ...project, trial: project.trial }, lastedMs)
+          ? advance(tx, deps, { ...project, trial: project.trial }, timer)
           : [];
       const { trial } = PROJECTS.get(tx, name) ?? {};
       const round = isOpenTrial(trial) ? trial.round : undefined;
@@ -73,10 +72,10 @@ export function releaseTrials(deps: LoopDeps): Reconciler {
         const watchRound = watched.some((each) => each.task?.id === task.id) ? round : undefined;
         const text = readinessText({ ...readinessOf(task), watchRound });
         if (readinessOf(task).watchRound !== watchRound)
-          updateTask(tx, withTaskLabel(task, LABELS.readiness.key, text));
+          updateTask(tx, withLabelValue(task, LABELS.readiness.key, text));
       }
       if (round === undefined) timers.delete(name);
-      else timers.set(name, since);
+      else timers.set(name, timer);
       return round === undefined ? undefined : POLL_MS;
     },
   };
@@ -89,7 +88,7 @@ function advance(
   tx: WriteTx,
   deps: LoopDeps,
   project: OnTrial,
-  lastedMs: TrialFacts["lastedMs"],
+  timers: TrialTimers,
 ): readonly WatchedPage[] {
   const { name, trial, lock, releases } = project;
   const services = servicesOf(tx, name);
@@ -101,15 +100,18 @@ function advance(
   const needed = isAsking ? sites.flatMap((each) => needsOf(facts, each)) : [];
   const subjects = new Set([...sites, ...needed.filter((each) => planned.includes(nameOf(each)))]);
   const pages = watchedPages(tx, [...subjects], trial.changed);
+  const askedMs = timers.lastedMs(`round ${trial.round}`, true);
+  const mayRecover = ({ service, page }: WatchedPage): boolean =>
+    isAsking && askedMs < FIRST_PAGE_MS && isSite(service) && !pageWorks(page);
   const isAnswered =
-    lastedMs(`round ${trial.round}`, true) >= ASK_LIMIT_MS ||
-    pages.every(({ task, round }) => !task || round === trial.round);
+    askedMs >= ASK_LIMIT_MS ||
+    pages.every((each) => !each.task || (each.round === trial.round && !mayRecover(each)));
   let next = isAnswered ? { ...trial, answeredRound: trial.round } : trial;
   if (isAsking) {
-    if (isAnswered || trial.changed.length > 0) next = withFirstPages(next, pages);
+    if (isAnswered) next = withFirstPages(next, pages, services);
   } else {
     const isWorking = !!lock?.cutover || runningJobOf(tx, trial) !== undefined;
-    const verdict = judgeTrial({ ...facts, pages, isWorking, lastedMs });
+    const verdict = judgeTrial({ ...facts, pages, isWorking, timers });
     if (verdict.phase === "failed") {
       fail(tx, deps, project, { ...facts, failure: verdict });
       return [];
@@ -118,20 +120,6 @@ function advance(
   }
   if (!deepEqual(next, trial)) PROJECTS.put(tx, name, { ...project, trial: next });
   return pages;
-}
-
-/** Without a site that works, nothing can get worse. A service whose own site fails counts as away. */
-function withFirstPages(trial: Trial, watched: readonly WatchedPage[]): Trial {
-  const working = watched.filter(({ page }) => pageWorks(page));
-  const broken = watched.filter(
-    ({ service }) => isSite(service) && working.every((each) => each.service !== service),
-  );
-  return {
-    ...trial,
-    phase: working.some(({ service }) => isSite(service)) ? "open" : "ended",
-    pages: Object.fromEntries(working.map(({ name, page = "" }) => [name, page])),
-    away: [...new Set([...trial.away, ...broken.map(({ service }) => nameOf(service))])],
-  };
 }
 
 function fail(

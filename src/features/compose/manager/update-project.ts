@@ -79,7 +79,7 @@ export function updateProject(tx: WriteTx, request: UpdateProjectRequest, caller
       next = withEarlierDeployment(tx, { ...next, trial: endedTrial(next) }, request.dependencies);
     next = withRelease(tx, next, release, request.dependencies);
   }
-  if (request.asksPages) next = { ...next, trial: askedTrial(tx, next, request) };
+  if (request.asksPages) next = { ...next, trial: askedTrial(tx, stored, next, request) };
   if (unlock && isEmpty(next) && !CUTOVERS.get(tx, name)) PROJECTS.remove(tx, name);
   else PROJECTS.put(tx, name, next);
   pruneRollbackPoints(tx, stored, next);

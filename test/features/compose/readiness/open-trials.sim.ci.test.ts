@@ -80,6 +80,57 @@ test.serial("open trial: an outage that begins now is an excuse", async (t) => {
   t.true(isApiNew(scene));
 });
 
+test.serial("open trial: a power cut is no crash", async (t) => {
+  await using scene = await openTrial();
+  const { machines, sim } = scene.cluster;
+  const host = machines.find(({ engine }) =>
+    engine.running.some(({ task }) => task.serviceAnnotations.name === "shop_api"),
+  )!;
+
+  host.losePower();
+  await sim.advance(8000);
+  host.start();
+  await sim.advance(90_000);
+
+  t.is(recordOf(scene).trial?.phase, "passed");
+});
+
+test.serial("open trial: a database that restarts has time to answer", async (t) => {
+  await using scene = await openTrial();
+
+  change(scene, { shop_web: { server: { port: 80, afterMs: 0, status: 500 } } }, "shop_db");
+  await scene.cluster.sim.advance(60_000);
+  change(scene, {});
+  await scene.cluster.sim.advance(60_000);
+
+  t.is(recordOf(scene).trial?.phase, "passed");
+});
+
+test.serial("open trial: a page that fails most of the time fails it", async (t) => {
+  await using scene = await openTrial();
+
+  for (let count = 0; count < 4; count++) {
+    change(scene, { shop_web: { server: { port: 80, afterMs: 0, status: 500 } } });
+    await scene.cluster.sim.advance(12_000);
+    change(scene, {});
+    await scene.cluster.sim.advance(3000);
+  }
+
+  t.false(isApiNew(scene));
+});
+
+test.serial("open trial: an orphan stays if the time is up before its end", async (t) => {
+  await using scene = await openTrial();
+  const web = service({ entrypoint: ["serve", "0"], "x-skein": { route: "shop.test:80" } });
+  scene.write({ web, api: service({ entrypoint: ["serve", "2"] }) });
+
+  await scene.record("a short wait", "up --remove-orphans --wait --wait-timeout 20");
+
+  t.regex(scene.transcript.text, /shop_db stayed/);
+  t.truthy(scene.cluster.view((tx) => tx.services.byName("shop_db")));
+  t.is(recordOf(scene).trial?.phase, "open");
+});
+
 for (const line of [
   "service scale shop_web=2",
   "compose scale --no-deps api=0",

@@ -2,6 +2,8 @@
 
 import test from "ava";
 import { readinessOf } from "../../../../src/model/task/readiness.ts";
+import type { Task } from "../../../../src/model/generated/types.ts";
+import { fateByCommand } from "../../../simulator/fate.ts";
 import { DATA, Site, backend, breakService, web } from "./site.ts";
 
 const GOOD = "serve 0";
@@ -131,4 +133,52 @@ test.serial("trial: a file's own failure_action decides alone", async (t) => {
   await site.advance(60);
 
   t.deepEqual(site.shop.container("shop_api")?.command, LATE_CRASH.split(" "));
+});
+
+/** Lets `web` answer with this status, at each request. */
+function answerWith(site: Site, statusOf: (task: Task) => number): void {
+  for (const engine of site.engines)
+    engine.fateOf = (task) =>
+      task.serviceAnnotations.name === "shop_web"
+        ? { server: { port: 80, afterMs: 0, status: statusOf(task) } }
+        : fateByCommand(task);
+}
+
+test.serial("trial: one error at its start does not lower the bar", async (t) => {
+  await using site = await openFront();
+  let count = 0;
+  answerWith(site, () => (count++ < 2 || site.running("shop_api").includes(BROKEN) ? 500 : 200));
+
+  t.is((await site.up({ web: front, api: backend(BROKEN) })).code, 1);
+});
+
+test.serial("trial: a site whose route is renamed must still work", async (t) => {
+  await using site = await openFront();
+  const renamed = web(GOOD, { depends_on: ["api"] }, { route: "www.shop.internal" });
+
+  t.is((await site.up({ web: renamed, api: backend(BROKEN) })).code, 1);
+  t.deepEqual(site.running("shop_api"), [GOOD]);
+});
+
+test.serial("trial: up fails if the site needed an orphan", async (t) => {
+  await using site = await Site.open({ web: web(GOOD), api: backend(GOOD) });
+  answerWith(site, () => (site.running("shop_api").length > 0 ? 200 : 502));
+
+  const { code, text } = await site.up({ web: web(GOOD) }, "admin", "--remove-orphans");
+
+  t.is(code, 1);
+  t.regex(text, /answers 502, 503 or 504, although it worked before/);
+});
+
+test.serial("trial: the watch of an old backend ends with one write", async (t) => {
+  await using site = await openFront();
+  await site.upAndLeave({ web: front, api: backend("serve 45000") });
+  await site.advance(10);
+  const versions = (): unknown =>
+    site.shop.cluster.view((tx) => tx.tasks.all().map(({ meta }) => meta.version));
+  const before = versions();
+
+  await site.advance(5);
+
+  t.deepEqual(versions(), before);
 });

@@ -12,7 +12,7 @@ import {
 } from "../../../../model/generated/types.ts";
 import { trustedState, withChange } from "../../../../model/projects/delegation.ts";
 import type { StackTrust } from "../../core/up/stack-trust.ts";
-import { isOpenTrial } from "../../../../model/projects/trials.ts";
+import { isOpenTrial, unprovenServices } from "../../../../model/projects/trials.ts";
 import { RESULTS } from "../../../../model/projects/releases.ts";
 
 export interface RecordWriter {
@@ -29,6 +29,8 @@ export class HeldProject {
   point: "release" | "early" | undefined;
   /** The trial that was open at the start of this command, or that its release has opened. */
   trial: Trial | undefined;
+  /** True if the last release has failed its trial, and some of its changes have stayed. */
+  readonly hasFailedChanges: boolean;
   /** Set for an admin's command in a project that deployers change too. */
   readonly trust: StackTrust | undefined;
   readonly #writer: RecordWriter | undefined;
@@ -43,6 +45,7 @@ export class HeldProject {
     this.releases = project?.releases ?? [];
     this.lostRuns = project?.lostRuns ?? [];
     this.trial = isOpenTrial(project?.trial) ? project.trial : undefined;
+    this.hasFailedChanges = !!project && !this.trial && unprovenServices(project).length > 0;
     this.trust = trust;
     this.#writer = writer;
   }

@@ -4,6 +4,7 @@ import { describeDownNodes } from "../../../../cli/progress/assess.ts";
 import type { Observation } from "../../../../cli/progress/stall-detector.ts";
 import { isCurrent, lastFailure } from "../../../../cli/progress/task-failure.ts";
 import { HEALTH_GRACE_MS } from "../../core/up/cutover-rules.ts";
+import { readinessIn } from "../../../../model/task/readiness.ts";
 
 /** After a crash, an unchanged service is monitored like a changed one for this long. */
 const RECENT_CRASH_MS = 60_000;
@@ -62,11 +63,21 @@ export function needsRetry(observation: Observation): boolean {
   if (hasPartlyExited(observation)) return false;
   if (converged || state === "updating" || state === "rollback_started") return false;
   if (canaryOf(service.UpdateStatus) === "ready") return false;
+  if (tasks.some(mayBeMigrating)) return false;
   const live = tasks.filter(isCurrent).length;
   if (isJob) return state === "paused" || (live === 0 && tasks.length > done);
   return (
     state.endsWith("paused") || (!alwaysRestarts(service) && tasks.length > live && live < wanted)
   );
+}
+
+/** True for a container with data that a failed release has left running. */
+export function mayBeMigrating(task: Task): boolean {
+  const writes = (task.Spec.ContainerSpec?.Mounts ?? []).some(
+    (mount) => mount.ReadOnly !== true && mount.Type !== "tmpfs",
+  );
+  const { isTrial = false } = readinessIn(task.Labels);
+  return isCurrent(task) && task.Status.State === "starting" && isTrial && writes;
 }
 
 /** True if a running task would not show that the service works: it may be between two crashes. */

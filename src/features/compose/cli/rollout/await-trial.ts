@@ -19,6 +19,7 @@ const VERDICT_MS = 60_000;
 /** A step's own update may pause just before the verdict. */
 const LATE_VERDICT_MS = 3000;
 const CONTINUES = "The cluster continues the release's trial. 'skein status' shows its sites.";
+const ENDED = "Another command has ended the release's trial, so nothing is rolled back.";
 
 export interface TrialScope {
   readonly observer: StackObserver;
@@ -42,7 +43,7 @@ export class TrialError extends ExitError {
 /** Waits while a page is worse, or with `isWhole` for the trial's end. Returns the trial if it continues. */
 export async function awaitTrial(
   context: CommandContext,
-  held: HeldProject,
+  held: Pick<HeldProject, "trial" | "askPages">,
   deployment: TrialScope,
   isWhole: boolean,
 ): Promise<Trial | undefined> {
@@ -79,10 +80,10 @@ export async function awaitTrial(
   );
   if (trial?.phase === "failed")
     throw new TrialError(await afterReturn(context, deployment, trial), trial);
-  if (!isOpenTrial(trial)) return undefined;
-  if (trial.problem === "") return trial;
+  if (!trial?.problem) return isOpenTrial(trial) ? trial : undefined;
+  const outlook = isOpenTrial(trial) ? CONTINUES : ENDED;
   throw new ExitError(
-    `${escapeForTerminal(context.stderr, trial.problem)}, although it worked before\n${CONTINUES}`,
+    `${escapeForTerminal(context.stderr, trial.problem)}, although it worked before\n${outlook}`,
   );
 }
 

@@ -19,7 +19,7 @@ import { kindsBefore } from "./release-services.ts";
 import { handOverRoutes, handsOverRoute, canOutlast } from "./hand-over-routes.ts";
 import { UnstartedError, takePoint, withUndoAdvice, takeEarlyPoint } from "./release-point.ts";
 import { type TrialScope, withVerdict, awaitTrial } from "./await-trial.ts";
-import { endTrial } from "../project/project-client.ts";
+import { listNames } from "../../../../base/text.ts";
 
 export interface Deployment
   extends
@@ -73,7 +73,7 @@ export async function withRelease(
       dependencies,
       { onlyScales },
     );
-  const isNew = isRelease && (changed.length > 0 || withData || held.point === "release");
+  const isNew = isRelease && (changed.length > 0 || withData || isDue(held, restored));
   const kinds = restored === 0 && { kinds: kindsBefore(stack, plan, held.record?.kinds) };
   const lists = { pending: plan.pending, ...kinds };
   const left = changed.length > 0 ? tasksOfRemoved(context, stack) : Promise.resolve([]);
@@ -107,6 +107,11 @@ export async function withRelease(
   if (!isRelease || isPartial) await held.update({ pending });
   else if (unfinished.size === 0) await report(RESULTS.succeeded, { pending });
   else if (isNew) await report(RESULTS.canary, {}, deferredBy(unfinished, plan));
+}
+
+/** True if the command is a release even without a changed spec. A failed release must not pass by being repeated. */
+function isDue(held: HeldProject, restored: number): boolean {
+  return held.point === "release" || (held.hasFailedChanges && restored === 0);
 }
 
 /** A job that is due again changes the data, although its spec stays. */
@@ -158,17 +163,23 @@ export async function rollOutRest(
   const options = { observer, held, timeout, command, patienceMs, promotes: restored > 0 };
   const unfinished = await rollOut(context, plan.steps, { ...options, isQuick });
   if (unfinished.size > 0) return unfinished;
+  const { trial } = held;
   if (isRelease !== false)
     held.trial = await awaitTrial(context, held, deployment, wait === true || late.length > 0);
-  if (late.length > 0) {
-    await held.confirm();
-    // The old version cannot return without them.
-    await endTrial(context.client, observer.stack);
-    held.trial = undefined;
-    const routed = late.filter((each) => held.record && handsOverRoute(each, plan.steps));
-    if (routed.length > 0) await handOverRoutes(context, routed);
-    await removeServices(context, observer.stack, late);
+  if (late.length === 0) return unfinished;
+  if (held.trial) {
+    context.stderr.write(
+      `WARNING: the time is up before the trial's end, so ${listNames(late.map(({ Spec: spec }) => spec.Name ?? ""))} stayed. Repeat the command to remove what is unused\n`,
+    );
+    return unfinished;
   }
+  await held.confirm();
+  const routed = late.filter((each) => held.record && handsOverRoute(each, plan.steps));
+  if (routed.length > 0) await handOverRoutes(context, routed);
+  await removeServices(context, observer.stack, late);
+  // The removal opens the trial again, but nothing returns any more.
+  if (trial)
+    await awaitTrial(context, { trial, askPages: () => held.askPages() }, deployment, false);
   return unfinished;
 }
 

@@ -6,6 +6,7 @@ import type { WaitOptions } from "../../../../cli/progress/wait.ts";
 import { LABELS } from "../../../../model/labels/table.ts";
 import { taskFailureIn } from "../../../../model/status/stored-texts.ts";
 import { readinessIn } from "../../../../model/task/readiness.ts";
+import { mayBeMigrating } from "../project/service-state.ts";
 
 /** The leader decides at the update limit, unless a dependency is away. */
 const VERDICT_MS = 60_000;
@@ -35,7 +36,7 @@ export function checkLate(name: string, { service, tasks }: Observation): void {
   const { State: state, Message: message = "" } = service.UpdateStatus ?? {};
   const isLate = (task: Task): boolean =>
     task.Status.State === "running" && readinessIn(task.Labels).isLate === true;
-  if (state === "paused" && tasks.some(isLate))
+  if (state === "paused" && tasks.some((task) => isLate(task) || mayBeMigrating(task)))
     throw new ExitError(`service ${name} has not answered yet: ${message}`);
 }
 

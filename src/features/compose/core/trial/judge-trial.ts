@@ -1,4 +1,6 @@
-import { type ProjectFacts, type WatchedPage, nameOf, needsOf } from "./pages.ts";
+import { type ProjectFacts, type WatchedPage, firstPageOf, nameOf, needsOf } from "./pages.ts";
+import type { TrialTimers } from "./trial-timers.ts";
+import { withoutInterruptions } from "../../../../manager/orchestrator/health/failures.ts";
 import {
   type Trial,
   type Service,
@@ -30,14 +32,16 @@ import { isWorse, mayBeStarting, PAGE_TEXTS } from "../../../../model/proxy/page
 import { isAway } from "../../../../manager/orchestrator/health/outages.ts";
 import { isUp } from "../../../../model/node/condition.ts";
 
+/** A page shows an outage up to this long after its end. */
+const NOTICE_MS = 5000;
+
 export interface TrialFacts extends ProjectFacts {
   readonly trial: Trial;
   /** Of the sites. */
   readonly pages: readonly WatchedPage[];
   /** True during a job or a cutover of the release. */
   readonly isWorking: boolean;
-  /** Returns for how long `holds` has been true for this key, or -1. Undefined keeps the last value. */
-  readonly lastedMs: (key: string, holds: boolean | undefined) => number;
+  readonly timers: TrialTimers;
 }
 
 export interface TrialFailure {
@@ -55,7 +59,7 @@ export type TrialVerdict =
   | ({ readonly phase: "failed" } & TrialFailure);
 
 export function judgeTrial(facts: TrialFacts): TrialVerdict {
-  const { trial, services, pages, isWorking, lastedMs } = facts;
+  const { trial, services, pages, isWorking, timers } = facts;
   const returnable = services.filter((each) => trial.returnable.includes(nameOf(each)));
   const returned = returnable.find((each) => hasReturned(trial, each));
   if (returned) {
@@ -66,7 +70,8 @@ export function judgeTrial(facts: TrialFacts): TrialVerdict {
       cause: `${nameOf(returned)} was rolled back: ${withPlainCause(cause)}`,
     };
   }
-  if (!deepEqual(specVersionsOf(services), trial.versions)) return { phase: "ended", problem: "" };
+  if (!deepEqual(specVersionsOf(services), trial.versions))
+    return { phase: "ended", problem: trial.problem };
   const crash = isWorking ? undefined : returnable.flatMap((each) => crashOf(facts, each) ?? [])[0];
   if (crash) return { phase: "failed", ...crash };
   const starting = services.filter((each) => isStarting(facts, each));
@@ -74,7 +79,7 @@ export function judgeTrial(facts: TrialFacts): TrialVerdict {
   const failure = worse.find(({ isOver }) => isOver);
   if (failure) return { phase: "failed", ...failure };
   const isQuiet = worse.length === 0 && starting.length === 0 && !isWorking;
-  const quietMs = lastedMs(`quiet ${Object.values(trial.versions).join()}`, isQuiet);
+  const quietMs = timers.lastedMs(`quiet ${Object.values(trial.versions).join()}`, isQuiet);
   return {
     phase: quietMs >= (trial.monitorMs || TRIAL_MS) ? "passed" : "open",
     problem: worse[0]?.cause ?? "",
@@ -92,7 +97,9 @@ function crashOf({ view }: TrialFacts, service: Service): TrialFailure | undefin
   const tasks = view.tasks
     .ofService(service.id)
     .filter((each) => hasSpecVersion(each, service.specVersion));
-  const crashed = tasks.filter((each) => completedOrFailed(each) && breaksSite(service, each));
+  const crashed = withoutInterruptions(
+    tasks.filter((each) => completedOrFailed(each) && breaksSite(service, each)),
+  );
   const task = newestOf(crashed);
   if (!task || crashed.length / tasks.length <= (service.spec.update?.maxFailureRatio ?? 0))
     return undefined;
@@ -104,13 +111,19 @@ function crashOf({ view }: TrialFacts, service: Service): TrialFailure | undefin
 }
 
 /** True while a changed service replaces its tasks, and they are within their limit. */
-function isStarting({ view, trial, lastedMs }: TrialFacts, service: Service): boolean {
+function isStarting({ view, trial, timers }: TrialFacts, service: Service): boolean {
   const name = nameOf(service);
   if (!trial.changed.includes(name) || isJob(service) || isPaused(service) || hasCanary(service))
     return false;
-  const tasks = view.tasks.ofService(service.id).filter(isWanted);
+  const all = view.tasks.ofService(service.id);
+  const hasCrashed = all.some(
+    (each) => completedOrFailed(each) && hasSpecVersion(each, service.specVersion),
+  );
+  // Its crashes do not end the trial, so its restarts must not prolong it.
+  if (hasCrashed && !trial.returnable.includes(name)) return false;
+  const tasks = all.filter(isWanted);
   const isInTime =
-    lastedMs(`change ${name} ${specVersionOf(service)}`, true) < updateLimitMs(service);
+    timers.lastedMs(`change ${name} ${specVersionOf(service)}`, true) < updateLimitMs(service);
   return tasks.some((task) =>
     isDirty(service, task, undefined)
       ? isUpdating(service)
@@ -118,23 +131,26 @@ function isStarting({ view, trial, lastedMs }: TrialFacts, service: Service): bo
   );
 }
 
-/** Returns undefined unless the page is worse than at the start. */
+/** Returns undefined unless the page is worse than at the start. Its bad times add up until an excuse. */
 function judgePage(
   facts: TrialFacts,
-  { name, service, page }: WatchedPage,
+  watched: WatchedPage,
   starting: readonly Service[],
 ): (TrialFailure & { readonly isOver: boolean }) | undefined {
-  const { trial, services, lastedMs } = facts;
-  const isNowWorse = page && isWorse(trial.pages[name], page);
-  if (lastedMs(`worse ${name}`, isNowWorse) < 0) return undefined;
+  const { trial, services, pages, timers } = facts;
+  const { name, service, page } = watched;
   const needs = needsOf(facts, service);
-  const isExcused =
-    facts.isWorking ||
-    isInOutage(facts, service, needs) ||
-    needs.some((each) => starting.includes(each));
-  const hasBrokenPage = page && !mayBeStarting(page);
-  const worseMs = lastedMs(`unexcused ${name}`, !isExcused);
-  const brokenMs = lastedMs(`broken ${name}`, !isExcused && hasBrokenPage);
+  const isNowWorse = page && isWorse(firstPageOf(trial, pages, watched), page);
+  const hasOutage = isInOutage(facts, service, needs);
+  const lastedMs = timers.lastedMs(`worse ${name}`, isNowWorse);
+  const calmMs = timers.lastedMs(`calm ${name}`, !hasOutage);
+  // A database runs long before it answers.
+  const mayRecover = calmMs < Math.min(timers.lastedMs(`seen ${name}`, true), lastedMs + NOTICE_MS);
+  const isExcused = facts.isWorking || hasOutage || needs.some((each) => starting.includes(each));
+  const isBroken = lastedMs >= 0 && !!page && !mayBeStarting(page) && !mayRecover;
+  const worseMs = isExcused ? -1 : timers.totalMs(`unexcused ${name}`, lastedMs >= 0);
+  const brokenMs = isExcused ? -1 : timers.totalMs(`broken ${name}`, isBroken);
+  if (lastedMs < 0) return undefined;
   // Any site may need what a job has done. A file's own policy decides alone.
   const suspects = [service, ...needs, ...services.filter(isJob)].filter(
     (each) =>
@@ -145,7 +161,7 @@ function judgePage(
   return {
     service,
     cause: `${name} ${PAGE_TEXTS[page ?? "silent"]}`,
-    hasBrokenPage: brokenMs >= 0,
+    hasBrokenPage: isBroken && !isExcused,
     isOver: suspects.length > 0 && (worseMs >= limitMs || brokenMs >= TRIAL_MS),
   };
 }

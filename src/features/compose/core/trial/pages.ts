@@ -1,7 +1,7 @@
 // What a trial watches: one task of each site, and at the start one of each backend that is about to change.
 
-import type { Service, Task, ReleaseDependency } from "../../../../model/generated/types.ts";
-import type { Page } from "../../../../model/proxy/page.ts";
+import type { Service, Task, ReleaseDependency, Trial } from "../../../../model/generated/types.ts";
+import { isWorse, type Page, pageWorks } from "../../../../model/proxy/page.ts";
 import {
   probesOf,
   hasReadiness,
@@ -70,6 +70,49 @@ function pagesOf(view: ClusterView, service: Service): readonly WatchedPage[] {
 /** A node watches a task that is not ready only while it asks for its answers. */
 function isAsked(task: Task): boolean {
   return awaitsAnswers(task) || readinessOf(task).isLate === true;
+}
+
+/** Opens the trial, unless no site works. It may already have the pages of an earlier release. */
+export function withFirstPages(
+  trial: Trial,
+  watched: readonly WatchedPage[],
+  services: readonly Service[],
+): Trial {
+  const pages = { ...trial.pages };
+  for (const { name, service, page = "" } of watched.filter((each) => pageWorks(each.page))) {
+    if (pages[name] !== "ok") pages[name] = page;
+    // Another route may well have no page.
+    if (isSite(service)) pages[renamedKey(service)] = "answer";
+  }
+  const working = watched.filter(({ name }) => pageWorks(pages[name])).map((each) => each.service);
+  const broken = watched.map((each) => each.service).filter((each) => !working.includes(each));
+  // No old version would repair what an earlier release has left broken.
+  const isRepair =
+    trial.returnable.length === 0 &&
+    watched.some(
+      ({ name, service, page }) => isSite(service) && page && isWorse(trial.pages[name], page),
+    );
+  const away = (isRepair ? services : broken.filter(isSite)).map(nameOf);
+  return {
+    ...trial,
+    phase: working.some(isSite) ? "open" : "ended",
+    pages,
+    away: [...new Set([...trial.away, ...away])],
+  };
+}
+
+/** Returns how the page answered at the start. If all routes of a site are new, its former ones count. */
+export function firstPageOf(
+  { pages }: Trial,
+  watched: readonly WatchedPage[],
+  { name, service }: WatchedPage,
+): string | undefined {
+  const isRenamed = watched.every((each) => each.service !== service || !pages[each.name]);
+  return pages[isRenamed ? renamedKey(service) : name];
+}
+
+function renamedKey(service: Service): string {
+  return `routes of ${nameOf(service)}`;
 }
 
 /** Returns the services that `service` needs. A project's only site may name them only in its configuration. */
