@@ -30,9 +30,9 @@ export const CONFIRM_MUTANTS: readonly Mutant[] = [
     name: "reply released before it is unprotected",
     bug: "A leader that cannot commit releases replies, and the next one fails over.",
     file: `${MANAGER}/held-replies.ts`,
-    find: "const names = await this.#term.update(",
+    find: "const done = await this.#term.update(",
     replace:
-      "coverage.settle([...waitsMs.keys()], ticket); this.#answer(); const names = await this.#term.update(",
+      "for (const each of releases) coverage.settle([each.name], each.ticket); this.#answer(); const done = await this.#term.update(",
     ...RANDOM,
   },
   {
@@ -58,6 +58,15 @@ export const CONFIRM_MUTANTS: readonly Mutant[] = [
     find: "await this.#checkLeader(signal);",
     replace: "",
     ...SCRIPTED,
+  },
+  {
+    name: "reply released without its home's answer",
+    bug: "A dead home that is still stored as ready loses a confirmed write, and blocks the failover.",
+    file: `${MANAGER}/held-replies.ts`,
+    find: "this.#answers.ticketOf(home.nodeId)",
+    replace: "this.coverage.newest",
+    tests: ["build/test/scripted-runs/standby/confirm.sim.ci.test.js"],
+    profile: "confirm",
   },
   {
     name: "reply protected by an earlier round",

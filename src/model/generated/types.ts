@@ -1927,6 +1927,7 @@ export interface StandbyStatus extends Extensible {
   readonly failoverMs: number;
   readonly awaitsGate: boolean;
   readonly unprotectedMs: number;
+  readonly slowRoundMs: number;
 }
 
 /** Creates a StandbyStatus. Omitted fields are absent or zero. */
@@ -1949,6 +1950,7 @@ export function makeStandbyStatus(fields: Partial<StandbyStatus> = {}): StandbyS
     failoverMs: 0,
     awaitsGate: false,
     unprotectedMs: 0,
+    slowRoundMs: 0,
     ...fields,
   };
 }
@@ -2923,6 +2925,7 @@ export interface Standby extends Extensible {
   readonly awaySinceMs: number;
   readonly isRestored: boolean;
   readonly hasLastWrites: boolean;
+  readonly slowRoundMs: number;
 }
 
 /** Creates a Standby. Omitted fields are absent or zero. */
@@ -2955,6 +2958,7 @@ export function makeStandby(fields: Partial<Standby> = {}): Standby {
     awaySinceMs: 0,
     isRestored: false,
     hasLastWrites: false,
+    slowRoundMs: 0,
     ...fields,
   };
 }

@@ -44,6 +44,12 @@ export function unprotectedText(name: string, sinceMs: number): string {
   );
 }
 
+/** Returns "" for rounds that are quick. */
+export function slowRepliesText(name: string, roundMs: number): string {
+  if (roundMs === 0) return "";
+  return `each form waits for a copy of volume ${name}, and the last one took ${wholeSeconds(roundMs)}: the network or a disk is too slow for the writes`;
+}
+
 /** Returns the problem, unless that is only that replies are unprotected, as during a first copy. */
 export function faultOf(name: string, { problem, unprotectedMs }: StandbyStatus): string {
   return unprotectedMs > 0 && problem === unprotectedText(name, unprotectedMs) ? "" : problem;

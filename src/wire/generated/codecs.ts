@@ -7127,6 +7127,10 @@ export function writeStandbyStatus(w: Writer, m: model.StandbyStatus): Writer {
     w.uint32(1120);
     rt.writeInt64(w, m.unprotectedMs);
   }
+  if (m.slowRoundMs !== 0) {
+    w.uint32(1200);
+    rt.writeInt64(w, m.slowRoundMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7151,6 +7155,7 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
   let failoverMs: model.StandbyStatus["failoverMs"] = 0;
   let awaitsGate: model.StandbyStatus["awaitsGate"] = false;
   let unprotectedMs: model.StandbyStatus["unprotectedMs"] = 0;
+  let slowRoundMs: model.StandbyStatus["slowRoundMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7246,6 +7251,11 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
         unprotectedMs = rt.readUint64(r);
         break;
       }
+      case 150: {
+        rt.checkWire(tag, 0);
+        slowRoundMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7271,6 +7281,7 @@ export function readStandbyStatus(r: Reader, end: number, depth: number): model.
     failoverMs,
     awaitsGate,
     unprotectedMs,
+    slowRoundMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -11295,6 +11306,10 @@ export function writeStandby(w: Writer, m: model.Standby): Writer {
     w.uint32(1008);
     w.bool(m.hasLastWrites);
   }
+  if (m.slowRoundMs !== 0) {
+    w.uint32(1200);
+    rt.writeInt64(w, m.slowRoundMs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -11332,6 +11347,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
   let awaySinceMs: model.Standby["awaySinceMs"] = 0;
   let isRestored: model.Standby["isRestored"] = false;
   let hasLastWrites: model.Standby["hasLastWrites"] = false;
+  let slowRoundMs: model.Standby["slowRoundMs"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -11492,6 +11508,11 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
         hasLastWrites = r.bool();
         break;
       }
+      case 150: {
+        rt.checkWire(tag, 0);
+        slowRoundMs = rt.readUint64(r);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -11530,6 +11551,7 @@ export function readStandby(r: Reader, end: number, depth: number): model.Standb
     awaySinceMs,
     isRestored,
     hasLastWrites,
+    slowRoundMs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -13,7 +13,7 @@ export const ROUND_WAIT_MS = 30_000;
 export interface ReplyWait {
   /** Time for which replies have waited without a round. */
   readonly waitedMs: number;
-  /** True from an unprotected release until the next quick round. */
+  /** True from an unprotected release until a round has taken less than `ROUND_WAIT_MS`. */
   readonly isSlow: boolean;
 }
 

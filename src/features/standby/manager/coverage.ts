@@ -4,11 +4,8 @@
 import type { WriteTx } from "../../../manager/store/store.ts";
 import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
 import type { Clock } from "../../../system/clock.ts";
-import { replyVerdictOf, type ReplyVerdict } from "../core/release-rule.ts";
+import { ROUND_WAIT_MS, replyVerdictOf, type ReplyVerdict } from "../core/release-rule.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
-
-/** After an unprotected release, replies wait again once a round has taken at most this long. */
-const QUICK_ROUND_MS = 10_000;
 
 export interface RoundStart {
   /** The newest ticket at that time. */
@@ -70,7 +67,7 @@ export class Coverage {
   /** Call it once the round's record is committed. */
   endRound(names: readonly string[], { ticket, atMs }: RoundStart): void {
     const known = names.filter((name) => this.#volumes.has(name));
-    if (this.#clock.monotonicMs() - atMs <= QUICK_ROUND_MS)
+    if (this.#clock.monotonicMs() - atMs < ROUND_WAIT_MS)
       for (const name of known) this.#stateOf(name).isSlow = false;
     this.settle(known, ticket);
     this.#onRound(known);

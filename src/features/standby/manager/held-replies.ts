@@ -7,6 +7,8 @@ import { Wake } from "../../../system/async/wake.ts";
 import { followStore } from "../../../system/async/watch-store.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import { Coverage } from "./coverage.ts";
+import { HomeAnswers } from "./home-answers.ts";
+import type { WaitGroup } from "../../../system/async/wait-group.ts";
 import { ignoreOperational } from "./standby-call.ts";
 
 /** For each service. */
@@ -34,6 +36,14 @@ interface Queue {
   isCurrent: boolean;
 }
 
+/** The replies up to `ticket` may leave without a round of this volume. */
+interface Release {
+  readonly name: string;
+  readonly waitedMs: number;
+  readonly ticket: number;
+  readonly wasProtected: boolean;
+}
+
 /** Holds the proxies' replies to writing requests, during one term, until no automatic failover can lose their writes. */
 export class HeldReplies {
   readonly coverage: Coverage;
@@ -45,12 +55,19 @@ export class HeldReplies {
   /** The volumes that need a round, with the monotonic time from which the wait for it counts. */
   #awaitedSinceMs = new Map<string, number>();
   readonly #wake = new Wake();
+  readonly #answers: HomeAnswers;
 
   /** Calls `onAwaited` when a volume begins to need a round. */
-  constructor(term: CommandCall, checkLeader: LeaderCheck, onAwaited: () => void) {
+  constructor(
+    term: CommandCall,
+    background: WaitGroup,
+    checkLeader: LeaderCheck,
+    onAwaited: () => void,
+  ) {
     this.#term = term;
     this.#checkLeader = checkLeader;
     this.#onAwaited = onAwaited;
+    this.#answers = new HomeAnswers(term, background, () => this.#wake.set());
     this.coverage = new Coverage(term.clock, (names) => {
       for (const name of names) this.#awaitedSinceMs.delete(name);
       this.#wake.set();
@@ -135,23 +152,45 @@ export class HeldReplies {
   /** One transaction serves all replies that have arrived since the last. */
   async #releaseWithoutRound(signal: AbortSignal): Promise<void> {
     const { coverage } = this;
-    const waitsMs = this.#sortVolumes();
+    const releases = this.#provenReleases(this.#sortVolumes());
     const needsNoVolume = [...this.#queues.values()].some(({ names }) => names.length === 0);
-    if (waitsMs.size === 0 && !needsNoVolume) return;
-    const { newest: ticket } = coverage;
-    const wereProtected = this.#term.store.view((tx) =>
-      [...waitsMs.keys()].filter((name) => VOLUME_HOMES.get(tx, name)?.unprotectedMs === 0),
-    );
-    const names = await this.#term.update((tx) =>
-      [...waitsMs].flatMap(([name, ms]) => (coverage.unprotect(tx, name, ms, ticket) ? name : [])),
+    if (releases.length === 0 && !needsNoVolume) return;
+    const { newest } = coverage;
+    const done = await this.#term.update((tx) =>
+      releases.filter(({ name, waitedMs, ticket }) =>
+        coverage.unprotect(tx, name, waitedMs, ticket),
+      ),
     );
     // A transaction that writes nothing also succeeds on a leader that has been replaced.
     await this.#checkLeader(signal);
-    coverage.settle(names, ticket);
+    coverage.settle([], newest);
+    for (const { name, ticket } of done) coverage.settle([name], ticket);
     this.#wake.set();
-    const volume = names.filter((name) => wereProtected.includes(name)).join(", ");
+    const volume = done.flatMap(({ name, wasProtected }) => (wasProtected ? name : [])).join(", ");
     if (volume)
       this.#term.log.warn("replies leave before the standby has their writes", { volume });
+  }
+
+  /** Returns the releases that their homes' answers allow, and asks for the missing answers. */
+  #provenReleases(waitsMs: ReadonlyMap<string, number>): readonly Release[] {
+    return [...waitsMs].flatMap(([name, waitedMs]) => {
+      const home = this.#term.store.view((tx) => VOLUME_HOMES.get(tx, name));
+      if (!home) return [];
+      this.#answers.ask(home.nodeId, this.coverage.newest);
+      const ticket = this.#answers.ticketOf(home.nodeId);
+      const wasProtected = home.unprotectedMs === 0;
+      return this.#hasWaiter(name, ticket) ? { name, waitedMs, ticket, wasProtected } : [];
+    });
+  }
+
+  /** True if a reply up to this ticket waits for the volume. */
+  #hasWaiter(name: string, newest: number): boolean {
+    const settled = this.coverage.settledOf([name]);
+    return [...this.#queues.values()].some(
+      ({ names, waiters }) =>
+        names.includes(name) &&
+        [...waiters.keys()].some((each) => each > settled && each <= newest),
+    );
   }
 
   /** Notes the volumes that need a round. Returns those that need a release instead, with their waits. */
@@ -168,8 +207,9 @@ export class HeldReplies {
       );
       // A home that returns gets the whole time for its round.
       if (verdict === "held") awaited.set(name, nowMs);
-      else if (verdict === "waiting") awaited.set(name, sinceMs);
-      else waitsMs.set(name, nowMs - sinceMs);
+      // The wait also counts while the home is asked.
+      else awaited.set(name, sinceMs);
+      if (verdict === "unprotected" || verdict === "passing") waitsMs.set(name, nowMs - sinceMs);
     }
     this.#awaitedSinceMs = awaited;
     if ([...awaited.keys()].some((name) => !earlier.has(name))) this.#onAwaited();

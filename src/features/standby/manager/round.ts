@@ -18,7 +18,7 @@ import type { StandbyGroup } from "../core/groups.ts";
 import { expectsFailover } from "../core/next-step.ts";
 import { failureOutlastsRound } from "../core/record.ts";
 import { takenMsOf } from "../core/snapshots.ts";
-import { changeRecord, linkRecord, sameGroup, recordMount } from "./records.ts";
+import { changeRecord, linkRecord, observe, sameGroup, recordMount } from "./records.ts";
 import { standbyOf, type StandbyCall, type StandbyTarget } from "./standby-call.ts";
 import { FEATURES, hasFeature } from "../../../model/node/features.ts";
 import { compareCopies, describePool, withoutConflict } from "./compare.ts";
@@ -29,6 +29,9 @@ import { type RoundStart } from "./coverage.ts";
 import { isRewinding } from "../../../manager/volumes/core/rewinding.ts";
 import { standbyRecordOf } from "../../../manager/volumes/core/standby.ts";
 import { type VolumeView } from "../../../manager/volumes/core/volume-view.ts";
+
+/** A held reply waits for one or two rounds. */
+const SLOW_ROUND_MS = 5_000;
 
 /** Sends a snapshot to the standby, and records it once it is on that disk. Returns the bytes sent. */
 export async function copyOnce(
@@ -64,6 +67,10 @@ export async function recordRound(
     recordCopy(tx, call, group, group.record, copy, copiedMs);
     recordMount(tx, call, group, copy.mountId);
     if (!start) return [];
+    const roundMs = Math.ceil(call.clock.monotonicMs() - start.atMs);
+    observe(tx, group.record, {
+      slowRoundMs: roundMs > SLOW_ROUND_MS && !copy.isWhole ? roundMs : 0,
+    });
     const names = group.names.filter((name) => hasPresentData(volumeView(tx), name, copy.snapshot));
     // A home that has sent its last writes takes no more.
     const ticket = copy.hasLastWrites ? Infinity : start.ticket;

@@ -68,7 +68,11 @@ export class Standbys {
   readonly #wake = new Wake();
 
   constructor(term: CommandCall, leaseTimer: LeaseTimer, checkLeader: LeaderCheck) {
-    this.replies = new HeldReplies(term, checkLeader, () => this.#wake.set());
+    this.#background = new WaitGroup((error) => {
+      if (!(error instanceof OperationalError))
+        term.log.error("a step of a standby failed", { error });
+    });
+    this.replies = new HeldReplies(term, this.#background, checkLeader, () => this.#wake.set());
     this.#term = {
       ...term,
       leaseTimer,
@@ -79,10 +83,6 @@ export class Standbys {
       matching: new Set(),
     };
     this.#startMs = term.clock.monotonicMs();
-    this.#background = new WaitGroup((error) => {
-      if (!(error instanceof OperationalError))
-        term.log.error("a step of a standby failed", { error });
-    });
     this.#pulls = new StandbyPulls(this.#term, this.#background);
     this.#histories = new Histories(this.#term, this.#background);
     this.#checks = new Checks(this.#term, this.#background);

@@ -56,6 +56,7 @@ const standbyStatus = record(makeStandbyStatus, {
   failoverMs: omitEmpty("FailoverMs", count),
   awaitsGate: omitEmpty("AwaitsGate", flag),
   unprotectedMs: omitEmpty("UnprotectedSince", epochTime),
+  slowRoundMs: omitEmpty("SlowRoundMs", count),
 });
 
 const historyPolicy = record(makeHistoryPolicy, {

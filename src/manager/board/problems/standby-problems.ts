@@ -7,7 +7,7 @@ import { NodeRole, type StandbyStatus } from "../../../model/generated/types.ts"
 import { isDown } from "../../../model/node/condition.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { constraintsOf } from "../../../model/task/requirements.ts";
-import { lossText, faultOf } from "../../../model/status/standby-status.ts";
+import { lossText, faultOf, slowRepliesText } from "../../../model/status/standby-status.ts";
 import { needsManagers } from "../../../model/status/stored-texts.ts";
 import { isReady } from "../../../scheduler/filters.ts";
 import { isWanted } from "../../orchestrator/task-order.ts";
@@ -37,8 +37,17 @@ export function standbyProblems({ tx, facts }: Situation): readonly Finding[] {
       detail: `${capitalized(status.problem)}.`,
       causeId: downStandbyId(facts.volumes(tx), name, status),
       ...adviceFor(tx, status),
+      ...(status.problem === slowRepliesText(name, status.slowRoundMs) && slowForms(name)),
     };
   });
+}
+
+function slowForms(name: string): Pick<Problem, "title" | "advice"> {
+  return {
+    title: `Forms wait for the standby of ${name}`,
+    advice:
+      'Pause any import or other heavy writer, or turn "confirm" off. To see whether it recovers:',
+  };
 }
 
 /** A cluster of one node can use the same Compose file as a larger one, so this is no problem. */

@@ -36,6 +36,7 @@ export type Observations = Pick<
   | "awaitsLeases"
   | "hasUncheckedStart"
   | "seenMs"
+  | "slowRoundMs"
 >;
 
 export function stateOf({ nodeId, snapshot, conflict }: Standby): StandbyState {

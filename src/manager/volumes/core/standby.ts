@@ -13,12 +13,14 @@ import { displayName } from "../../../model/node/node-name.ts";
 import {
   wholeSeconds,
   replacementOf,
+  slowRepliesText,
   unprotectedText,
 } from "../../../model/status/standby-status.ts";
 import { instantText } from "../../../model/time.ts";
 import { ownValue } from "../../../base/object/own-value.ts";
 import { isRecreated } from "./identity.ts";
 import { currentHome, hasCopy, type VolumeView } from "./volume-view.ts";
+import { hasConfirmedWrites } from "./confirmations.ts";
 import { homeWaitText } from "./awaited-homes.ts";
 import {
   conflictProblem,
@@ -71,12 +73,15 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
   const state = isCopied ? copyState : node ? "copying" : isLocal ? "local" : "missing";
   const cause = error === "" ? "" : `: ${error}`;
   const unprotectedMs = currentHome(view, name)?.unprotectedMs ?? 0;
+  const slowRoundMs = delaysReplies(view, name, record) ? record.slowRoundMs : 0;
   const problems = {
     missing: error && missingText(name, record),
     local: error && `the pool of volume ${name} needs attention${cause}`,
     copying: error && `volume ${name} has no complete copy on ${hostname}${cause}`,
     behind: `the copy of volume ${name} on ${hostname} is ${wholeSeconds(lagMs)} behind: ${lagCause(record, node)}`,
-    current: obstacleText(name, record, node, unprotectedMs) || (homeWaitText(view, name) ?? ""),
+    current:
+      obstacleText(name, record, node, unprotectedMs) ||
+      (homeWaitText(view, name) ?? slowRepliesText(name, slowRoundMs)),
   };
   const fault =
     conflictProblem(view, name) ??
@@ -97,6 +102,7 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     lagMs,
     problem: unprotectedMs > 0 ? withUnprotected(name, unprotectedMs, fault) : fault,
     unprotectedMs,
+    slowRoundMs,
     volumes,
     progress: record.progress,
     failoverMs: record.failoverMs,
@@ -104,6 +110,11 @@ export function standbyStatusOf(view: VolumeView, name: string): StandbyStatus |
     ...faultsOf(record),
     isAhead: standbyAheadOf(view, name) !== undefined,
   });
+}
+
+function delaysReplies(view: VolumeView, name: string, { slowRoundMs }: Standby): boolean {
+  const homeId = currentHome(view, name)?.nodeId ?? "";
+  return slowRoundMs > 0 && isUp(view.nodes.get(homeId)) && hasConfirmedWrites(view, name);
 }
 
 function missingText(name: string, { mode, error }: Standby): string {
