@@ -1,12 +1,13 @@
 import { listNames } from "../../base/text.ts";
 import type { ServiceSpec } from "../generated/types.ts";
+import { splitReference } from "../images/reference.ts";
 import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { failsOverAlone } from "../node/leases.ts";
 import { mountsWith } from "./mount-policies.ts";
 import { isNamedVolume } from "./mount-kind.ts";
 import { isAnchor, mountsOf } from "./named-volumes.ts";
-import { redisWithoutLog } from "./redis-log.ts";
+import { redisWithData } from "./redis-log.ts";
 import { isJobSpec, isScheduledJob } from "./service-mode.ts";
 import { placeOf } from "./uncopied-mounts.ts";
 
@@ -16,8 +17,20 @@ const LATE_COMMITS = [
   [/innodb[_-]flush[_-]log[_-]at[_-]trx[_-]commit[= ]0\b/i, "innodb_flush_log_at_trx_commit=0"],
 ] as const;
 
+const MONGO_IMAGE = /(^|\/)(mongo|mongodb|mongodb-community-server|percona-server-mongodb)$/;
+
 export function holdsReplies(labels: Labels | undefined): boolean {
   return LABELS.confirm.isSet(labels) && LABELS.route.isSet(labels);
+}
+
+/** Takes the services of a project. True if visitors reach its data only through routes that hold their replies. */
+export function holdsAllReplies(specs: readonly ServiceSpec[]): boolean {
+  const routed = specs.filter(hasRoute);
+  return (
+    routed.length > 0 &&
+    routed.every(({ annotations }) => holdsReplies(annotations.labels)) &&
+    !specs.some((spec) => hasData(spec) && hasPorts(spec))
+  );
 }
 
 /** Takes the services of a project with `confirm`. Names the writes that a failover can still lose. */
@@ -39,13 +52,10 @@ export function confirmGaps(all: readonly ServiceSpec[]): readonly string[] {
       "the routes of",
       where((spec) => hasRoute(spec) && !holdsReplies(spec.annotations.labels)),
     ),
-    ...gap(
-      "the published ports of",
-      where(({ endpoint }) => (endpoint?.ports.length ?? 0) > 0),
-    ),
+    ...gap("the published ports of", where(hasPorts)),
     ...gap("the data without standby: auto in", uncopiedPlaces(specs)),
     ...specs.flatMap((spec) => {
-      const reason = memoryReason(spec);
+      const reason = memoryReason(spec, specs);
       return reason === undefined ? [] : `the memory of ${nameOf(spec)}, which ${reason}`;
     }),
   ];
@@ -62,13 +72,35 @@ function uncopiedPlaces(specs: readonly ServiceSpec[]): readonly string[] {
     .map(placeOf);
 }
 
-function memoryReason(spec: ServiceSpec): string | undefined {
-  const redis = redisWithoutLog(spec);
+function memoryReason(spec: ServiceSpec, all: readonly ServiceSpec[]): string | undefined {
+  const redis = redisWithData(spec);
+  if (redis?.log === "on") return redis.syncsAlways ? undefined : 'lacks "--appendfsync always"';
   if (redis) return redis.log === "unknown" ? "may have no log" : "has no log";
-  const { command = [], args = [], env = [] } = spec.task.container ?? {};
-  const words = [...command, ...args, ...env].join(" ");
+  const words = wordsOf(spec);
+  if (isSingleMongo(spec) && !all.some((each) => /[?&;]journal=true/i.test(wordsOf(each))))
+    return "replies before it writes, unless the clients' URI has journal=true";
   const setting = LATE_COMMITS.find(([pattern]) => pattern.test(words))?.[1];
   return setting && `has ${setting}`;
+}
+
+/** A replica set waits for its journal by default. */
+function isSingleMongo(spec: ServiceSpec): boolean {
+  const { name } = splitReference(spec.task.container?.image ?? "");
+  const isServer = MONGO_IMAGE.test(name) || /(^|[\s/])mongod(\s|$)/.test(wordsOf(spec));
+  return isServer && hasData(spec) && !/--replSet|REPLICA_SET_MODE=/.test(wordsOf(spec));
+}
+
+function wordsOf({ task }: ServiceSpec): string {
+  const { command = [], args = [], env = [] } = task.container ?? {};
+  return [...command, ...args, ...env].join(" ");
+}
+
+function hasData({ task }: ServiceSpec): boolean {
+  return mountsWith("data", task).length > 0;
+}
+
+function hasPorts({ endpoint }: ServiceSpec): boolean {
+  return (endpoint?.ports.length ?? 0) > 0;
 }
 
 function hasRoute({ annotations }: ServiceSpec): boolean {

@@ -18,6 +18,8 @@ export interface RedisServer {
   readonly log: "on" | "off" | "declined" | "unknown";
   /** False if its options replace the default times of snapshots. */
   readonly savesHourly: boolean;
+  /** Otherwise it postpones writes to its log for up to 2 s during a sync. */
+  readonly syncsAlways: boolean;
   /** Describes the edit that turns the log on. */
   readonly setting: string;
 }
@@ -51,7 +53,8 @@ export function redisServerOf({ image, words, env }: Invocation): RedisServer | 
         ? `give it the command "${program}-server --appendonly yes"`
         : 'add "--appendonly yes" to its command';
   const log = logOf(options, isBitnami);
-  return { program, log, savesHourly: !isBitnami && !/--save|\.conf\b/.test(options), setting };
+  const savesHourly = !isBitnami && !/--save|\.conf\b/.test(options);
+  return { program, log, savesHourly, syncsAlways: /appendfsync\s+always/.test(options), setting };
 }
 
 function logOf(options: string, isOnByDefault: boolean): RedisServer["log"] {
@@ -62,11 +65,15 @@ function logOf(options: string, isOnByDefault: boolean): RedisServer["log"] {
   return /\.conf\b|-server [./]/.test(options) ? "unknown" : "off";
 }
 
-/** Returns the service's server if it has data, and may have no log. */
-export function redisWithoutLog({ task }: ServiceSpec): RedisServer | undefined {
+export function redisWithData({ task }: ServiceSpec): RedisServer | undefined {
   if (!task.container || mountsWith("data", task).length === 0) return undefined;
   const { image, command, args, env } = task.container;
-  const server = redisServerOf({ image, words: [...command, ...args], env });
+  return redisServerOf({ image, words: [...command, ...args], env });
+}
+
+/** Returns the service's server if it has data, and may have no log. */
+export function redisWithoutLog(spec: ServiceSpec): RedisServer | undefined {
+  const server = redisWithData(spec);
   return server?.log === "on" ? undefined : server;
 }
 
