@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { NODE_VERSION } from "../tools/release/node-binary.ts";
 import { cachedNode } from "../tools/test/cached-node.ts";
+import { CONFIRM_EVENT, timeConfirmedForms } from "./healing/confirmed-forms.ts";
 import { EVENTS, type HealingEvent, type Phase } from "./healing/events.ts";
 import { DATABASE_EVENTS, compareFailovers } from "./healing/failovers.ts";
 import { REPLICA_EVENT, compareLostReplicas } from "./healing/lost-replica.ts";
@@ -26,7 +27,7 @@ export async function benchHealing(print: (text: string) => void): Promise<unkno
   });
   const names = select(
     "--events",
-    [...EVENTS.map(({ name }) => name), ...DATABASE_EVENTS, REPLICA_EVENT],
+    [...EVENTS.map(({ name }) => name), ...DATABASE_EVENTS, CONFIRM_EVENT, REPLICA_EVENT],
     values.events,
   );
   const node = process.env["TEST_NODE"] ?? cachedNode(NODE_VERSION);
@@ -49,7 +50,8 @@ export async function benchHealing(print: (text: string) => void): Promise<unkno
   }
   if (rows.length > 0) print(`\n${tableText(rows)}\n`);
   if (failures.length > 0) print(`Incomplete. Repeat with --events ${failures.join()}`);
-  const database = await compareFailovers(names, node, print);
+  const database = [...(await compareFailovers(names, node, print))];
+  if (names.includes(CONFIRM_EVENT)) database.push(await timeConfirmedForms(node));
   const replica = names.includes(REPLICA_EVENT) ? await compareLostReplicas(node) : undefined;
   return {
     bench: "healing",

@@ -47,19 +47,15 @@ export async function benchConfirm(rounds: number, print: Print): Promise<object
   return results;
 }
 
-async function deployShop(scene: StandbyScene, name: Name, site: Target): Promise<void> {
+/** The shop `with` has `confirm`. */
+export async function deployShop(scene: StandbyScene, name: Name, site: Target): Promise<void> {
   const common = {
     image: tagOf("postgres"),
     pull_policy: "never",
     restart: "always",
     environment: { POSTGRES_PASSWORD: "shop", PGPASSWORD: "shop", PGUSER: "postgres" },
   };
-  const test = ["CMD", "pg_isready", "-h", "127.0.0.1"];
-  const db = {
-    ...common,
-    volumes: ["data:/var/lib/postgresql/data"],
-    healthcheck: { test, interval: "5s", start_period: "5m" },
-  };
+  const db = { ...common, volumes: ["data:/var/lib/postgresql/data"] };
   const web = {
     ...common,
     command: ["sh", "-ec", SITE],
