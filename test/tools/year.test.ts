@@ -5,6 +5,8 @@ import {
   makeVolumeCopy,
   makeVolumeSummary,
 } from "../../src/model/generated/types.ts";
+import { isExcused, untilServing } from "../e2e/year/absences.ts";
+import { openAlerts } from "../e2e/year/alerts.ts";
 import { judge } from "../e2e/year/checks.ts";
 import { costsOf } from "../e2e/year/costs.ts";
 import { EVENTS, scheduleOf } from "../e2e/year/events/list.ts";
@@ -34,7 +36,8 @@ const POINTS = [
   { atMs: 5000, isRelease: true },
   { atMs: 9000, isRelease: false },
 ];
-const ALERT = { atMs: 25_000, title: "h3 is down", text: "" };
+const ALERT = { atMs: 25_000, key: "down/3", title: "h3 is down", text: "" };
+const ABSENCE = { host: "h3", startMs: 18_500, endMs: 70_000 };
 const DEPLOYMENT = { site: SITES.web, version: 1, code: 0, startMs: 70_000, endMs: 80_000 };
 const INCIDENT: IncidentJson = {
   ID: "1",
@@ -54,8 +57,9 @@ const FAILOVER: Evidence = {
   startMs: 0,
   endMs: 100_000,
   servedMs: 62_000,
-  allowance: { outageSeconds: 60, failures: "any", lossSeconds: 30, alerts: true },
+  allowance: { outageSeconds: 60, failures: "any", lossSeconds: 30, alerts: ["standby"] },
   visits: VISITS.map((visit) => (isAway(visit) ? { ...visit, error: "502" } : visit)),
+  absences: [ABSENCE],
   earlierVisits: [],
   versions: { [SITES.web]: 1 },
   previews: [],
@@ -97,6 +101,15 @@ const WAITING: Evidence = {
   ),
 };
 const ONE_WAIT = { ...QUIET, visits: VISITS.with(20, { ...VISITS[20]!, endMs: 60_000 }) };
+/** The visitors wait for 12 s. */
+const SHORT: Evidence = {
+  ...FAILOVER,
+  ...QUIET,
+  allowance: EVENTS["power-cut-confirm"]!.allowance,
+  visits: VISITS.map((visit, id) => (id >= 20 && id < 32 ? { ...visit, endMs: 32_000 } : visit)),
+  survey: FAILOVER.survey,
+};
+const FULL_DISK = { ...ALERT, key: "disk/1", title: "A disk is full" };
 const LEFTOVER = { key: "failover/shop_data", title: "shop_data failed over from h3" };
 
 const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, finding: RegExp])[] = [
@@ -146,7 +159,63 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
   ],
   ["a late alert", { alerts: [{ ...ALERT, atMs: 90_000 }] }, /^truth: no alert/],
   ["a missing alert", { alerts: [] }, /^truth: no alert/],
-  ["a false alarm", { ...QUIET, allowance: {} }, /^truth: a false alarm/],
+  ["a false alarm", { ...QUIET, absences: [] }, /^truth: a false alarm/],
+  [
+    "an alert of the wrong host",
+    { alerts: [ALERT, { ...ALERT, key: "down/2", title: "h2 is down" }] },
+    /^truth: a false alarm: h2/,
+  ],
+  [
+    "an unrelated alert in an outage",
+    { alerts: [ALERT, FULL_DISK] },
+    /^truth: a false alarm: A disk/,
+  ],
+  [
+    "an alert of a site that has long worked",
+    { alerts: [ALERT, { ...ALERT, key: "errors/shop", atMs: 95_000 }] },
+    /^truth: a false alarm: .*errors/,
+  ],
+  [
+    "only an alert that does not explain the outage",
+    { allowance: { ...FAILOVER.allowance, alerts: ["disk"] }, alerts: [FULL_DISK] },
+    /^truth: no alert, but/,
+  ],
+  [
+    "a short failover without an alert",
+    { ...SHORT, alerts: [] },
+    /^truth: no alert names the lost host h3/,
+  ],
+  [
+    "a short failover without an incident",
+    { ...SHORT, survey: QUIET.survey },
+    /^truth: no incident names the lost host h3/,
+  ],
+  [
+    "a reboot that interrupts a site without an incident",
+    { ...SHORT, allowance: EVENTS["reboot"]!.allowance, survey: QUIET.survey },
+    /^truth: no incident names/,
+  ],
+  [
+    "an undo without a report",
+    {
+      ...QUIET,
+      stock: stockWithout(20),
+      undos: [{ startMs: 20_000, endMs: 60_000 }],
+      orders: VISITS,
+      allowance: { lossSeconds: 60 },
+    },
+    /^orders: 40 /,
+  ],
+  [
+    "a standby that cannot take over",
+    surveyed({
+      volumes: FAILOVER.survey.volumes.map((each) => ({
+        ...each,
+        standby: { ...each.standby!, problem: "h2 lacks the memory" },
+      })),
+    }),
+    /^protection: .* can take over/,
+  ],
   [
     "an incident without its site",
     surveyed({ incidents: [{ ...INCIDENT, Sites: [] }] }),
@@ -224,17 +293,23 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
   ],
   [
     "an error where visitors may only wait",
-    { ...WAITING, allowance: { outageSeconds: 60, lossSeconds: 30, alerts: true } },
+    { ...WAITING, allowance: { outageSeconds: 60, lossSeconds: 30 } },
     /^cost: 3 requests failed/,
   ],
   [
-    "a failed page before the host counts as down",
+    "a failed page in the first seconds",
     { ...WAITING, visits: WAITING.visits.with(21, { ...FAILOVER.visits[21]!, isOrder: false }) },
     /^cost: 1 requests failed, first a page/,
   ],
   [
-    "a failed form after the host counts as down",
-    { ...WAITING, visits: WAITING.visits.with(24, FAILOVER.visits[24]!) },
+    "a failed form after the first seconds, however late the host counts as down",
+    {
+      ...WAITING,
+      ...surveyed({
+        incidents: [{ ...INCIDENT, Steps: [{ Time: timeAt(40), Text: "Marked h3 as down" }] }],
+      }),
+      visits: WAITING.visits.with(24, FAILOVER.visits[24]!),
+    },
     /^cost: 1 requests failed, first a form/,
   ],
   [
@@ -242,16 +317,46 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
     { allowance: { ...FAILOVER.allowance, lossSeconds: 3 } },
     /^cost: 5 confirmed orders of 4 s/,
   ],
-  [
-    "a needless loss",
-    { allowance: { outageSeconds: 60, failures: "any", alerts: true } },
-    /^cost: 5 confirmed/,
-  ],
+  ["a needless loss", { allowance: { outageSeconds: 60, failures: "any" } }, /^cost: 5 confirmed/],
 ];
 
 test("year: a correct failover passes all checks", (t) => {
   t.deepEqual(judge(FAILOVER), []);
   t.deepEqual(judge(WAITING), []);
+  t.deepEqual(judge(SHORT), []);
+});
+
+test("year: an alert that is still open need not be posted again", (t) => {
+  const posts = [
+    { ...ALERT, state: "open", atMs: -9000 },
+    { ...FULL_DISK, state: "open", atMs: -8000 },
+    { ...FULL_DISK, state: "ended", atMs: -7000 },
+    { ...ALERT, state: "ended" },
+  ];
+
+  t.deepEqual(openAlerts(posts, 0), [posts[0]]);
+  t.deepEqual(judge({ ...SHORT, alerts: [], openAlerts: openAlerts(posts, 0) }), []);
+});
+
+test("year: an absence excuses its host until that serves again, for at most a minute more", (t) => {
+  const visits = VISITS.map((visit, id) => ({
+    ...visit,
+    host: "h3",
+    site: id < 80 ? SITES.web : SITES.uploads,
+  }));
+  const absence = untilServing(ABSENCE, visits);
+  const excused = visits.filter((visit) => isExcused(visit, [absence]));
+
+  t.deepEqual([excused[0]?.id, excused.at(-1)?.id], [19, 80]);
+  t.false(isExcused(VISITS[30]!, [absence]));
+  t.is(untilServing(ABSENCE, []).endMs, 130_000);
+});
+
+test("year: a drain excuses only refused connections", (t) => {
+  const excuses = (error: string): boolean =>
+    isExcused({ ...VISITS[30]!, host: "h3", error }, [{ ...ABSENCE, isDrain: true }]);
+
+  t.deepEqual(["connect ECONNREFUSED", "502", "socket hang up"].map(excuses), [true, false, false]);
 });
 
 for (const [fault, change, finding] of FAULTS)

@@ -20,7 +20,8 @@ export async function pictureFailover(page: Page, path: string): Promise<void> {
     await page.screenshot({ path });
   }
 
-  const run = (step: Step): Promise<void> => step.lose("home").cutPower(() => takePicture(step));
+  const run = (step: Step): Promise<void> =>
+    step.lose(step.roles.home, (home) => home.cutPower(() => takePicture(step)));
   const events = [
     ...eventsNamed(["release", "release-migrates"]),
     ["power-cut", { allowance: {}, run }] as const,

@@ -5,6 +5,7 @@ import { json } from "node:stream/consumers";
 
 export interface Post {
   readonly atMs: number;
+  readonly key?: string;
   readonly state?: string;
   readonly title?: string;
   readonly text: string;

@@ -3,8 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { commitSeed } from "../../random-runs/first-seed.ts";
 import { rigTests } from "../rig/guard.ts";
 import { excessFailures, failureText, isServed, lengthOf, secondsText } from "../year/costs.ts";
-import { VOLUMES, type Allowance } from "../year/evidence.ts";
-import type { Server } from "../year/server.ts";
+import { VOLUMES, type Absence, type Allowance } from "../year/evidence.ts";
 import type { Habits, Visitors } from "../year/visitors.ts";
 import { VisitedScene } from "./scene.ts";
 
@@ -38,8 +37,7 @@ const COMMENTING: Habits = {
 
 interface BlogEvent {
   readonly allowance: Allowance;
-  /** Returns the host that was away. */
-  readonly run: (scene: VisitedScene, visitors: Visitors) => Promise<Server | undefined>;
+  readonly run: (scene: VisitedScene, visitors: Visitors) => Promise<Absence | undefined>;
 }
 
 const EVENTS: Readonly<Record<string, BlogEvent>> = {
@@ -59,7 +57,7 @@ const EVENTS: Readonly<Record<string, BlogEvent>> = {
 };
 
 rigTest(
-  "waiting: WordPress fails only the comments sent before a dead host counts as down",
+  "waiting: WordPress fails only the comments of the first seconds of a power cut",
   async (t) => {
     t.timeout(1_800_000);
     await using scene = await VisitedScene.up();
@@ -74,15 +72,15 @@ rigTest(
         const startMs = Date.now();
         const lost = await run(scene, visitors);
         await scene.untilServed(visitors);
-        await visitors.finish(new Set(lost && [lost.name]));
+        await visitors.finish(new Set(lost && [lost.host]));
 
-        const visits = visitors.since(startMs).filter(({ host }) => host !== lost?.name);
+        const visits = visitors.since(startMs).filter(({ host }) => host !== lost?.host);
         const served = visits.filter(isServed);
         const wait = secondsText(Math.max(...served.map(lengthOf)));
         t.log(
           `${name}: ${visits.length - served.length} of ${visits.length} failed, longest wait ${wait}`,
         );
-        const excess = excessFailures(visits, allowance, await scene.incidents());
+        const excess = excessFailures(visits, allowance, lost ? [lost] : []);
         failures.push(...excess.map((visit) => `${name}: ${failureText(visit)}`));
       }
       t.deepEqual(failures, []);
@@ -97,7 +95,8 @@ function loseHome(fault: "reboot" | "cutPower"): BlogEvent["run"] {
   return async (scene, visitors) => {
     const { home } = await scene.roles();
     await sleep(2000); // Visitors before the fault.
+    const startMs = Date.now();
     await scene.without(home, () => home[fault](() => scene.untilServed(visitors)));
-    return home;
+    return { host: home.name, startMs, endMs: Date.now() };
   };
 }

@@ -29,7 +29,7 @@ export function judge(evidence: Evidence): readonly Finding[] {
 export function unprotected(volumes: readonly VolumeSummary[], sinceMs: number): readonly string[] {
   return VOLUMES.filter((name) => {
     const standby = volumes.find((each) => each.name === name)?.standby;
-    return standby?.mode !== "auto" || standby.copiedMs < sinceMs;
+    return standby?.mode !== "auto" || standby.problem !== "" || standby.copiedMs < sinceMs;
   });
 }
 
@@ -50,7 +50,9 @@ export function missingUploads({ stock: { rows, files } }: Evidence): readonly s
 
 function missingProtection({ survey, servedMs, repairs, allowance }: Evidence): readonly string[] {
   return [
-    ...unprotected(survey.volumes, servedMs).map((name) => `${name} has no current standby`),
+    ...unprotected(survey.volumes, servedMs).map(
+      (name) => `${name} has no current standby that can take over`,
+    ),
     ...repairs.slice(allowance.repairs ?? 0).map((line) => `a human had to type "${line}"`),
   ];
 }

@@ -1,8 +1,8 @@
-import type { IncidentJson } from "../../../src/api/json/incident-json.ts";
 import { groupBy } from "../../../src/base/object/group-by.ts";
 import {
   SITES,
   VOLUMES,
+  type Absence,
   type Allowance,
   type Evidence,
   type Span,
@@ -11,8 +11,12 @@ import {
 
 /** A page that takes this long is slow, but no outage. */
 export const SLOW_PAGE_SECONDS = 10;
-/** Time for the proxies to hear of the leader's decision. */
-const SPREAD_MS = 500;
+/** Skein must notice within this time that a site has failed, or works again. */
+export const NOTICE_MS = 30_000;
+/** A visit that takes longer supports a report of trouble. */
+export const PROMPT_MS = 2000;
+/** Three missed heartbeats, an election, and the way of the leader's decision to the proxies. */
+const EARLY_MS = 5000;
 
 export interface Costs {
   readonly requests: number;
@@ -54,7 +58,7 @@ export function excessCosts(evidence: Evidence): readonly string[] {
   const times = lostOrders(evidence).map(({ endMs }) => endMs);
   const lossMs = Math.max(...times) - Math.min(...times);
   const limit = outageSeconds ?? SLOW_PAGE_SECONDS;
-  const failed = excessFailures(evidence.visits, evidence.allowance, evidence.survey.incidents);
+  const failed = excessFailures(evidence.visits, evidence.allowance, evidence.absences ?? []);
   return [
     failed.length > 0 && `${failed.length} requests failed, first ${failureText(failed[0]!)}`,
     waitMs > limit * 1000 && `a visitor waited ${secondsText(waitMs)}, and the limit is ${limit} s`,
@@ -68,18 +72,13 @@ export function excessCosts(evidence: Evidence): readonly string[] {
 export function excessFailures(
   visits: readonly Visit[],
   { failures }: Allowance,
-  incidents: readonly IncidentJson[],
+  absences: readonly Span[],
 ): readonly Visit[] {
   if (failures === "any") return [];
   const failed = visits.filter((visit) => !isServed(visit));
   if (failures === undefined) return failed;
-  const downMs = incidents
-    .flatMap(({ Steps }) => Steps)
-    .filter(({ Text }) => /^Marked \S+ as down/.test(Text))
-    .map(({ Time }) => Date.parse(Time))
-    .filter((atMs) => atMs >= (visits[0]?.startMs ?? 0));
-  const lateMs = downMs.length > 0 ? Math.min(...downMs) + SPREAD_MS : 0;
-  return failed.filter(({ isOrder, startMs }) => !isOrder || startMs >= lateMs);
+  const early = absences.map(({ startMs }) => ({ startMs, endMs: startMs + EARLY_MS }));
+  return failed.filter((visit) => !visit.isOrder || !isWithin(early, visit));
 }
 
 export function failureText(visit: Visit): string {
@@ -93,12 +92,11 @@ export function missingOrders({ orders, stock }: Evidence): readonly Visit[] {
   return orders.filter(({ id }) => !kept.has(id));
 }
 
-/** Returns the missing orders that no undo has given up. An undo must also keep to its own report. */
+/** Returns the missing orders that no undo has given up. An undo must also report them. */
 export function lostOrders(evidence: Evidence): readonly Visit[] {
   const rewinds = reportedLosses(evidence, "rewinds");
   return missingOrders(evidence).filter(
-    (order) =>
-      !isWithin(evidence.undos, order) || (rewinds.length > 0 && !isWithin(rewinds, order)),
+    (order) => !isWithin(evidence.undos, order) || !isWithin(rewinds, order),
   );
 }
 
@@ -127,6 +125,21 @@ export function outagesOf({ visits, endMs }: Evidence): readonly Outage[] {
   });
 }
 
+/** Returns the outages that Skein must report. A long wait is one, even while other visitors are served. */
+export function longOutages(evidence: Evidence): readonly Outage[] {
+  const isLong = (span: Span): boolean => lengthOf(span) > NOTICE_MS;
+  const outages: Outage[] = outagesOf(evidence).filter(isLong);
+  for (const visit of evidence.visits.filter(isServed).filter(isLong))
+    if (!outages.some((each) => each.site === visit.site && overlaps(each, visit)))
+      outages.push(visit);
+  return outages;
+}
+
+/** Returns the absences that Skein must report, however short. Without a record of them, any host will do. */
+export function lostHosts({ allowance, absences, startMs, endMs }: Evidence): readonly Absence[] {
+  return allowance.hostLoss ? (absences ?? [{ host: "", startMs, endMs }]) : [];
+}
+
 /** Returns the spans in which all pages of a site failed through one host, or all its orders. */
 function partialOutages(visits: readonly Visit[]): readonly Span[] {
   const lanes = groupBy(visits, ({ site, host, isOrder }) => [site, host, isOrder].join());
@@ -145,6 +158,10 @@ export function isWithin(spans: readonly Span[], visit: Span): boolean {
 
 export function isServed({ error }: Visit): boolean {
   return error === undefined;
+}
+
+export function isPrompt(visit: Visit): boolean {
+  return isServed(visit) && lengthOf(visit) < PROMPT_MS;
 }
 
 export function overlaps(one: Span, other: Span): boolean {

@@ -21,15 +21,25 @@ export interface Visit extends Span {
   readonly error?: string;
 }
 
+/** The time in which an event keeps a host from serving. */
+export interface Absence extends Span {
+  readonly host: string;
+  /** The host is up, but stops its proxy. */
+  readonly isDrain?: true;
+}
+
 /** The most that an event may cost. It may cost nothing that is omitted. */
 export interface Allowance {
   /** Requests may wait, but each visitor has a page within this time, if need be by reloading. */
   readonly outageSeconds?: number;
-  /** Early forms are the orders that were sent before a host counted as down. */
+  /** Early forms are the orders that were in flight when a host failed, or sent just after. */
   readonly failures?: "early forms" | "any";
   /** The writes of this time, if Skein reports their loss. An ordered undo needs no allowance. */
   readonly lossSeconds?: number;
-  readonly alerts?: true;
+  /** The kinds of problem that the event causes even if no visitor notices, as in their keys. */
+  readonly alerts?: readonly string[];
+  /** Each absence needs an alert, and an incident unless it is announced and no visitor notices. */
+  readonly hostLoss?: "sudden" | "announced";
   readonly repairs?: number;
 }
 
@@ -84,8 +94,9 @@ export interface Evidence extends Span {
   readonly allowance: Allowance;
   /** When the sites were served again. A current standby is newer. */
   readonly servedMs: number;
-  /** By their start, without those through a host that the event took away. */
+  /** By their start, without those that an absence excuses. */
   readonly visits: readonly Visit[];
+  readonly absences?: readonly Absence[];
   /** Those of the previous step. */
   readonly earlierVisits: readonly Visit[];
   /** By site: the release that must answer in the end. */
@@ -100,6 +111,8 @@ export interface Evidence extends Span {
   readonly deployments: readonly Deployment[];
   readonly statuses: readonly Status[];
   readonly alerts: readonly Post[];
+  /** Those of earlier steps that had not ended when this one began. Skein need not repeat them. */
+  readonly openAlerts?: readonly Post[];
   /** Commands that were needed only because something stayed broken. */
   readonly repairs: readonly string[];
   readonly earlierPoints: readonly ListedPoint[];

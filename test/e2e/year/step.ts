@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Prng } from "../../../src/base/prng.ts";
-import { SITES, type Allowance, type Deployment, type Span } from "./evidence.ts";
+import { SITES, type Absence, type Allowance, type Deployment, type Span } from "./evidence.ts";
 import type { Laptop } from "./laptop.ts";
 import type { Server } from "./server.ts";
 import type { Commit, Service, Shop } from "./shop.ts";
@@ -35,8 +35,7 @@ export class Step {
   readonly undos: Span[] = [];
   readonly previews: number[] = [];
   readonly repairs: string[] = [];
-  /** DNS would lead around these hosts, so failures through them do not count. Their orders do. */
-  readonly lostHosts = new Set<string>();
+  readonly absences: Absence[] = [];
   readonly #production: Production;
 
   constructor(production: Production, roles: Roles, prng: Prng) {
@@ -48,13 +47,20 @@ export class Step {
   }
 
   get survivors(): readonly Server[] {
-    return this.#production.servers.filter(({ name }) => !this.lostHosts.has(name));
+    return this.#production.servers.filter(
+      ({ name }) => !this.absences.some(({ host, endMs }) => host === name && endMs === Infinity),
+    );
   }
 
-  /** Returns the host that the event is about to take away. */
-  lose(role: keyof Roles): Server {
-    this.lostHosts.add(this.roles[role].name);
-    return this.roles[role];
+  /** Records the absence of a host during `fault`. */
+  async lose(
+    server: Server,
+    fault: (server: Server) => Promise<unknown>,
+    kind: Pick<Absence, "isDrain"> = {},
+  ): Promise<void> {
+    const absence = { ...kind, host: server.name, startMs: Date.now(), endMs: Infinity };
+    this.absences.push(absence);
+    await fault(server).finally(() => (absence.endMs = Date.now()));
   }
 
   sleep(seconds: number): Promise<void> {

@@ -1,30 +1,38 @@
 import type { IncidentJson } from "../../../src/api/json/incident-json.ts";
+import { falseAlarms, missingAlerts } from "./alerts.ts";
 import {
-  SLOW_PAGE_SECONDS,
+  NOTICE_MS,
+  PROMPT_MS,
+  isPrompt,
   isServed,
   lengthOf,
+  longOutages,
+  lostHosts,
   outagesOf,
   overlaps,
   secondsText,
   spanOf,
-  type Outage,
 } from "./costs.ts";
 import { SITES, type Evidence, type Span, type Visit } from "./evidence.ts";
 
-/** Skein must notice within this time that a site has failed, or works again. */
-export const NOTICE_MS = 30_000;
 /** A site may be called working this long before a visitor happens to get its first page. */
 const START_MS = 4000;
-/** A visit that takes longer supports a report of trouble. */
-const PROMPT_MS = 2000;
 /** With fewer, the visitors may have missed a short outage. */
 const MIN_WITNESSES = 10;
 
 /** Describes each statement of Skein's that the visitors contradict, and each one that is missing. */
 export function untruths(evidence: Evidence): readonly string[] {
-  return [exitStatuses, releases, omittedSites, statuses, alerts, incidents, waits].flatMap(
-    (check) => check(evidence),
-  );
+  return [
+    exitStatuses,
+    releases,
+    omittedSites,
+    statuses,
+    falseAlarms,
+    missingAlerts,
+    incidents,
+    hostIncidents,
+    waits,
+  ].flatMap((check) => check(evidence));
 }
 
 function exitStatuses({ deployments, visits }: Evidence): readonly string[] {
@@ -80,20 +88,6 @@ function statuses(step: Evidence): readonly string[] {
   );
 }
 
-function alerts(evidence: Evidence): readonly string[] {
-  const { alerts: posts, allowance, visits } = evidence;
-  const isSmooth = visits.every(
-    (visit) => isServed(visit) && lengthOf(visit) <= SLOW_PAGE_SECONDS * 1000,
-  );
-  if (!allowance.alerts && isSmooth) return posts.map(({ title }) => `a false alarm: ${title}`);
-  // An interruption that the operator has ordered needs no alert while it keeps to its limit.
-  const expectedMs = allowance.alerts ? 0 : (allowance.outageSeconds ?? 0) * 1000;
-  return longOutages(evidence)
-    .filter((outage) => lengthOf(outage) > expectedMs)
-    .filter(({ endMs }) => !posts.some(({ atMs }) => atMs <= endMs))
-    .map((outage) => `no alert, but ${outage.site} was away for ${secondsText(lengthOf(outage))}`);
-}
-
 function incidents(evidence: Evidence): readonly string[] {
   const recorded = evidence.survey.incidents.flatMap(({ Sites, Start, End, Cause }) =>
     Sites.map((site) => ({ site, cause: Cause, ...spanOf(Start, End) })),
@@ -114,6 +108,22 @@ function incidents(evidence: Evidence): readonly string[] {
   ];
 }
 
+function hostIncidents(evidence: Evidence): readonly string[] {
+  const { allowance, visits, survey } = evidence;
+  if (allowance.hostLoss === "announced" && visits.every(isPrompt)) return [];
+  return lostHosts(evidence)
+    .filter(
+      (loss) =>
+        !survey.incidents.some(
+          ({ Kind, Cause, Steps, Start, End }) =>
+            Kind.endsWith("host") &&
+            [Cause, ...Steps.map(({ Text }) => Text)].some((text) => text.includes(loss.host)) &&
+            overlaps(spanOf(Start, End), loss),
+        ),
+    )
+    .map(({ host }) => `no incident names the lost host ${host}`);
+}
+
 function waits({ visits, survey }: Evidence): readonly string[] {
   return uncountedWaits(visits, survey.incidents);
 }
@@ -131,20 +141,7 @@ export function uncountedWaits(
     });
 }
 
-/** Returns the outages that Skein must report. A long wait is one, even while other visitors are served. */
-function longOutages(evidence: Evidence): readonly Outage[] {
-  const isLong = (span: Span): boolean => lengthOf(span) > NOTICE_MS;
-  const outages: Outage[] = outagesOf(evidence).filter(isLong);
-  for (const visit of evidence.visits.filter(isServed).filter(isLong))
-    if (!outages.some((each) => each.site === visit.site && overlaps(each, visit)))
-      outages.push(visit);
-  return outages;
-}
-
 function wasFine({ visits }: Evidence, site: string, span: Span): boolean {
   const witnesses = visits.filter((visit) => visit.site === site && overlaps(visit, span));
-  return (
-    witnesses.length >= MIN_WITNESSES &&
-    witnesses.every((visit) => isServed(visit) && lengthOf(visit) < PROMPT_MS)
-  );
+  return witnesses.length >= MIN_WITNESSES && witnesses.every(isPrompt);
 }

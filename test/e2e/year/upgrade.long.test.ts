@@ -46,7 +46,7 @@ rigTest(
       ...eventsNamed(["power-cut"]),
       [
         "undo-to-old-point",
-        { allowance: { outageSeconds: 30, alerts: true }, run: returnToOldPoint },
+        { allowance: { outageSeconds: 30, alerts: ["due"] }, run: returnToOldPoint },
       ],
     ];
     const folder = newFolder();

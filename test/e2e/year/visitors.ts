@@ -15,6 +15,12 @@ interface Entrance {
   readonly address: string;
 }
 
+interface OpenVisit {
+  readonly host: string;
+  readonly agent: Agent;
+  readonly startMs: number;
+}
+
 /** An application, as its visitors use it. Half of them read its first page, and half send a form. */
 export interface Habits {
   readonly sites: readonly string[];
@@ -42,7 +48,7 @@ export const SHOPPING: Habits = {
 export class Visitors {
   /** The ledger, in the order in which the visits ended. */
   readonly visits: Visit[] = [];
-  readonly #open = new Map<Promise<void>, { readonly host: string; readonly agent: Agent }>();
+  readonly #open = new Map<Promise<void>, OpenVisit>();
   readonly #entrances: readonly Entrance[];
   readonly #ca: string;
   readonly #prng: Prng;
@@ -75,9 +81,13 @@ export class Visitors {
     );
   }
 
-  /** Waits for the requests in flight. Those through `lostHosts` are abandoned. */
-  async finish(lostHosts: ReadonlySet<string>): Promise<void> {
-    for (const { host, agent } of this.#open.values()) if (lostHosts.has(host)) agent.destroy();
+  /** Waits for the requests in flight. Those through `lostHosts` are abandoned, and those that `isLost` selects. */
+  async finish(
+    lostHosts: ReadonlySet<string>,
+    isLost?: (visit: OpenVisit) => boolean,
+  ): Promise<void> {
+    for (const visit of this.#open.values())
+      if (lostHosts.has(visit.host) || isLost?.(visit)) visit.agent.destroy();
     await Promise.all(this.#open.keys());
   }
 
@@ -99,7 +109,7 @@ export class Visitors {
       const entrance = this.#prng.pick(this.#entrances);
       const agent = new Agent({ secureContext });
       const visit = this.#visit(id, entrance, agent).finally(() => this.#open.delete(visit));
-      this.#open.set(visit, { host: entrance.name, agent });
+      this.#open.set(visit, { host: entrance.name, agent, startMs: Date.now() });
       await sleep(-Math.log(1 - this.#prng.unit()) * this.#habits.meanGapMs);
     }
   }

@@ -1,13 +1,15 @@
 import { messageOf } from "../../../src/base/errors.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import type { Chat } from "../sick/chat.ts";
+import { isExcused, untilServing } from "./absences.ts";
+import { openAlerts } from "./alerts.ts";
 import { judge, missingUploads, type Finding } from "./checks.ts";
-import { isServed, missingOrders } from "./costs.ts";
+import { NOTICE_MS, isServed, missingOrders } from "./costs.ts";
 import { SITES, type Evidence, type Survey, type Visit } from "./evidence.ts";
 import { rolesOf, takeSurvey, watchStatus } from "./observe.ts";
 import { awaitStandby, restoreService } from "./recover.ts";
 import { Step, type Production, type YearEvent } from "./step.ts";
-import { NOTICE_MS, uncountedWaits } from "./truth.ts";
+import { uncountedWaits } from "./truth.ts";
 import { burdens } from "./upkeep.ts";
 
 export interface Verdict {
@@ -77,12 +79,13 @@ export class Year {
 
   async #collect(step: Step): Promise<Omit<Evidence, "allowance" | "servedMs" | "statuses">> {
     const { visitors } = this.#production;
-    const { undos, deployments, previews, repairs, lostHosts } = step;
+    const { undos, deployments, previews, repairs } = step;
     const { web, uploads } = step.shop.main;
     const startMs = this.#startMs;
     const survey = await persist(step, () => takeSurvey(this.#production));
     const endMs = Date.now();
-    await visitors.finish(lostHosts);
+    const absences = step.absences.map((each) => untilServing(each, visitors.since(startMs)));
+    await visitors.finish(new Set(), (visit) => isExcused({ ...visit, endMs }, absences));
     // Only an order that was confirmed before the stock is read must be in it.
     const orders = visitors.visits.filter(
       (visit) => visit.isOrder && isServed(visit) && !this.#lostOrders.has(visit.id),
@@ -92,6 +95,7 @@ export class Year {
       endMs,
       survey,
       orders,
+      absences,
       undos,
       deployments,
       previews,
@@ -101,10 +105,11 @@ export class Year {
       stock: await persist(step, () => visitors.readStock()),
       visits: visitors
         .since(startMs)
-        .filter((visit) => visit.startMs < endMs && !lostHosts.has(visit.host)),
+        .filter((visit) => visit.startMs < endMs && !isExcused(visit, absences)),
       alerts: this.#chat.posts.filter(
         ({ state, atMs }) => state === "open" && atMs >= startMs && atMs < endMs,
       ),
+      openAlerts: openAlerts(this.#chat.posts, startMs),
       earlierPoints: this.#survey.points,
     };
   }

@@ -17,7 +17,7 @@ export const DATA_EVENTS: Readonly<Record<string, YearEvent>> = {
   "undo-mistake": { allowance: { outageSeconds: 30 }, run: returnToPoint },
   "restore-backup": { allowance: { outageSeconds: 30 }, run: restoreBackup },
   "restore-before-migration": {
-    allowance: { outageSeconds: 90, failures: "any", alerts: true },
+    allowance: { outageSeconds: 90, failures: "any", alerts: ["due"] },
     run: restoreBeforeMigration,
   },
   move: { allowance: { outageSeconds: 30 }, run: moveToThirdHost },

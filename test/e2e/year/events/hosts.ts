@@ -1,33 +1,42 @@
-import type { Allowance } from "../evidence.ts";
+import { unprotected } from "../checks.ts";
+import { VOLUMES, type Allowance } from "../evidence.ts";
+import { awaitStandby } from "../recover.ts";
+import type { Server } from "../server.ts";
 import type { Roles, Step, YearEvent } from "../step.ts";
 
-const LOST_HOST: Allowance = { outageSeconds: 60, failures: "early forms", alerts: true };
+const LOST_HOST: Allowance = { outageSeconds: 60, failures: "early forms", hostLoss: "sudden" };
+const REBOOT: Allowance = { outageSeconds: 15, hostLoss: "announced" };
 /** The README's promise: back in about a minute, without the last seconds of writes. */
 const FAILOVER: Allowance = { ...LOST_HOST, lossSeconds: 30 };
 /** The duration of a boot, a live migration, a switch's restart or a change of disk. */
 const AWAY_SECONDS = 30;
 
 export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
-  reboot: {
-    allowance: { outageSeconds: 15, alerts: true },
-    run: (step) => step.lose("home").reboot(() => step.sleep(AWAY_SECONDS)),
-  },
+  reboot: { allowance: REBOOT, run: reboot("home") },
+  "reboot-standby": { allowance: REBOOT, run: reboot("standby") },
   "docker-restart": {
     allowance: {},
     run: ({ roles }) => roles.home.system.sh("systemctl restart docker"),
   },
-  "package-upgrades": { allowance: { alerts: true }, run: upgradePackages },
+  "package-upgrades": { allowance: { alerts: ["sick"] }, run: upgradePackages },
   pause: {
     allowance: FAILOVER,
-    run: (step) => step.lose("home").pause(() => step.sleep(AWAY_SECONDS)),
+    run: (step) => step.lose(step.roles.home, (home) => home.pause(() => step.sleep(AWAY_SECONDS))),
   },
   "network-cut": {
     // The gate closes after 6 s, and the last round may be 5 s older.
     allowance: { ...FAILOVER, lossSeconds: 14 },
-    run: (step) => step.lose("home").separate(step.survivors, () => step.sleep(AWAY_SECONDS)),
+    run: (step) =>
+      step.lose(step.roles.home, (home) =>
+        home.separate(step.survivors, () => step.sleep(AWAY_SECONDS)),
+      ),
   },
   "power-cut": { allowance: FAILOVER, run: powerCut("home") },
-  "power-cut-confirm": { allowance: LOST_HOST, run: powerCutWithConfirm },
+  "power-cut-confirm": { allowance: LOST_HOST, run: withConfirm(powerCut("home")) },
+  "confirm-without-standby": {
+    allowance: { ...LOST_HOST, alerts: ["standby"] },
+    run: withConfirm(loseStandbyThenHome),
+  },
   // The host may also run the only container of `web`.
   "power-cut-standby": { allowance: { ...LOST_HOST, outageSeconds: 30 }, run: powerCut("standby") },
   // The application answers with errors until the host has noticed.
@@ -47,35 +56,68 @@ async function upgradePackages(step: Step): Promise<void> {
   }
 }
 
+function reboot(role: keyof Roles): YearEvent["run"] {
+  return (step) =>
+    step.lose(step.roles[role], (host) => host.reboot(() => step.sleep(AWAY_SECONDS)));
+}
+
 function powerCut(role: keyof Roles): YearEvent["run"] {
-  return (step) => step.lose(role).cutPower(() => outlast(step));
+  return (step) => step.lose(step.roles[role], (host) => host.cutPower(() => outlast(step)));
 }
 
 /** The other events run without `confirm`, which is the default. */
-async function powerCutWithConfirm(step: Step): Promise<void> {
-  const { main } = step.shop;
+function withConfirm(fault: YearEvent["run"]): YearEvent["run"] {
   const edit = (text: string): string => text.replace("standby: auto", "$&, confirm: true");
-  await step.release({ ...main, edit });
-  await step.sleep(10); // Orders for the cut to lose.
+  return async (step) => {
+    const { main } = step.shop;
+    await step.release({ ...main, edit });
+    await step.sleep(10); // Orders for the fault to lose.
+    try {
+      await fault(step);
+    } finally {
+      await step.isServedWithin(90);
+      await step.release(main);
+    }
+  };
+}
+
+/** Replies leave unprotected while the standby is away. After its return, `confirm` must hold again. */
+async function loseStandbyThenHome(step: Step): Promise<void> {
+  const { laptop, roles } = step;
+  const isReported = async (): Promise<boolean> =>
+    (await laptop.volumes(VOLUMES).catch(() => [])).some(({ standby }) => standby?.unprotectedMs);
+  let wasReported = false;
+  await step.lose(roles.standby, (standby) =>
+    standby.unplug(async () => {
+      await step.sleep(15);
+      wasReported = await step.within(15, isReported, 2);
+    }),
+  );
+  if (!wasReported) throw new Error("no volume reported its unprotected replies");
+  await step.isServedWithin(90);
+  const backMs = Date.now();
+  await awaitStandby(step, backMs);
+  if (unprotected(await laptop.volumes(VOLUMES), backMs).length > 0)
+    throw new Error("the protection did not return with the standby");
   await powerCut("home")(step);
-  await step.isServedWithin(90, Object.values(step.roles));
-  await step.release(main);
 }
 
-async function loseDisk(step: Step): Promise<void> {
-  const home = step.lose("home");
-  await home.disk.fail();
-  await outlast(step);
-  await home.replaceDisk(() => step.sleep(AWAY_SECONDS));
-  await step.repair(`node replace --yes ${home.name} root@${home.name}`);
+function loseDisk(step: Step): Promise<void> {
+  return step.lose(step.roles.home, async (home) => {
+    await home.disk.fail();
+    await outlast(step);
+    await home.replaceDisk(() => step.sleep(AWAY_SECONDS));
+    await step.repair(`node replace --yes ${home.name} root@${home.name}`);
+  });
 }
 
-async function drain(step: Step, role: keyof Roles): Promise<void> {
+function drain(step: Step, role: keyof Roles): Promise<void> {
   const { laptop } = step;
-  const { name } = step.lose(role);
-  await laptop
-    .must(`node drain --yes ${name}`)
-    .finally(() => laptop.must(`node update --availability active ${name}`));
+  const work = ({ name }: Server): Promise<void> =>
+    laptop
+      .must(`node drain --yes ${name}`)
+      .finally(() => laptop.must(`node update --availability active ${name}`));
+  return step.lose(step.roles[role], work, { isDrain: true });
 }
 
 /** Waits until the sites work without the host. */

@@ -1,6 +1,9 @@
+import type { Allowance } from "../evidence.ts";
 import type { Defect, Service } from "../shop.ts";
 import type { Step, YearEvent } from "../step.ts";
-import { NOTICE_MS } from "../truth.ts";
+import { NOTICE_MS } from "../costs.ts";
+
+const REJECTED: Allowance = { alerts: ["rolled-back"] };
 
 export const RELEASE_EVENTS: Readonly<Record<string, YearEvent>> = {
   release: { allowance: {}, run: (step) => step.release(step.shop.change("web")) },
@@ -8,12 +11,12 @@ export const RELEASE_EVENTS: Readonly<Record<string, YearEvent>> = {
     allowance: {},
     run: (step) => step.release(step.shop.change("web", { schema: step.shop.main.web.schema + 1 })),
   },
-  "release-crashes": { allowance: { alerts: true }, run: badRelease("web", "crashes") },
-  "release-wrong-port": { allowance: { alerts: true }, run: badRelease("web", "wrong port") },
-  "release-hangs": { allowance: { alerts: true }, run: badRelease("web", "hangs") },
-  "release-answers-500": { allowance: { alerts: true }, run: badRelease("web", "answers 500") },
+  "release-crashes": { allowance: REJECTED, run: badRelease("web", "crashes") },
+  "release-wrong-port": { allowance: REJECTED, run: badRelease("web", "wrong port") },
+  "release-hangs": { allowance: REJECTED, run: badRelease("web", "hangs") },
+  "release-answers-500": { allowance: REJECTED, run: badRelease("web", "answers 500") },
   "backend-breaks-site": {
-    allowance: { outageSeconds: 45, failures: "any", alerts: true },
+    allowance: { outageSeconds: 45, failures: "any", ...REJECTED },
     run: breakBackend,
   },
   "uploads-release": {
@@ -21,10 +24,10 @@ export const RELEASE_EVENTS: Readonly<Record<string, YearEvent>> = {
     run: (step) => step.release(step.shop.change("uploads"), "uploads"),
   },
   "uploads-crashes": {
-    allowance: { outageSeconds: 30, failures: "any", alerts: true },
+    allowance: { outageSeconds: 30, failures: "any", ...REJECTED },
     run: badRelease("uploads", "crashes"),
   },
-  "old-branch": { allowance: { outageSeconds: 30, alerts: true }, run: deployOldBranch },
+  "old-branch": { allowance: { outageSeconds: 30 }, run: deployOldBranch },
   "read-replica": { allowance: {}, run: tryReadReplica },
   preview: { allowance: {}, run: (step) => preview(step).then(() => previewOnSameData(step)) },
   "killed-up": { allowance: {}, run: killDeployment },
