@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { messageOf } from "../src/base/errors.ts";
 import { onPath } from "../test/e2e/rig/prerequisites.ts";
 import { secondsText } from "../test/e2e/year/costs.ts";
-import { EVENTS, eventsNamed, scheduleOf } from "../test/e2e/year/events/list.ts";
+import { EVENTS, busyEventsNamed, eventsNamed, scheduleOf } from "../test/e2e/year/events/list.ts";
 import { rentHosts } from "../test/e2e/year/install.ts";
 import { newFolder, runYear } from "../test/e2e/year/run.ts";
 import { tableOf, type StepResult } from "../test/e2e/year/table.ts";
@@ -23,11 +23,18 @@ const command = new Command("year")
     positiveInteger,
   )
   .option("--only <events>", `comma-separated, from: ${NAMES.join(", ")}`, eventNames)
+  .option("--busy", "40 requests a second, a connection pool, 1 GB of data and five previews")
   .option("--list", "print the events in their order, and run nothing")
   .addHelpText("after", "\nExample:\n  npm run year -- --seed 7 --only reboot,power-cut --steps 6")
   .parse();
-const options = command.opts<{ seed: number; steps?: number; only?: string[]; list?: true }>();
-const { seed, only, steps = (only ?? NAMES).length } = options;
+const options = command.opts<{
+  seed: number;
+  steps?: number;
+  only?: string[];
+  busy?: true;
+  list?: true;
+}>();
+const { seed, only, busy: isBusy = false, steps = (only ?? NAMES).length } = options;
 if (steps > MAX_STEPS) command.error(`error: --steps must be at most ${MAX_STEPS}`);
 const events = scheduleOf(seed, only ?? NAMES, steps);
 if (options.list) {
@@ -45,14 +52,15 @@ const interrupt = new AbortController();
 for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => interrupt.abort());
 
 const folder = newFolder();
-const selection = only ? ` --only ${only.join()}` : "";
+const selection = `${only ? ` --only ${only.join()}` : ""}${isBusy ? " --busy" : ""}`;
 console.log(`To repeat these events: npm run year -- --seed ${seed} --steps ${steps}${selection}`);
 console.log(`Installing three hosts. Commands and logs: ${folder}`);
 const results: StepResult[] = [];
 try {
   await using scene = await rentHosts(node);
   console.log(await scene.systems[0]!.sh(DESCRIBE_ENGINE));
-  const year = { seed, events: eventsNamed(events), folder, signal: interrupt.signal };
+  const named = (isBusy ? busyEventsNamed : eventsNamed)(events);
+  const year = { seed, events: named, isBusy, folder, signal: interrupt.signal };
   for await (const result of runYear(scene, year)) {
     const { event, costs, findings } = result;
     const heading = `${findings.length === 0 ? "✔" : "✘"} ${results.push(result)}/${steps} ${event}`;

@@ -1,116 +1,31 @@
 import test from "ava";
-import type { IncidentJson } from "../../src/api/json/incident-json.ts";
-import {
-  makeStandbyStatus,
-  makeVolumeCopy,
-  makeVolumeSummary,
-} from "../../src/model/generated/types.ts";
 import { isExcused, untilServing } from "../e2e/year/absences.ts";
 import { openAlerts } from "../e2e/year/alerts.ts";
 import { judge } from "../e2e/year/checks.ts";
 import { costsOf } from "../e2e/year/costs.ts";
-import { EVENTS, scheduleOf } from "../e2e/year/events/list.ts";
-import {
-  SITES,
-  VOLUMES,
-  uploadOf,
-  type Evidence,
-  type Status,
-  type Survey,
-  type Visit,
-} from "../e2e/year/evidence.ts";
+import { EVENTS, busyEventsNamed, scheduleOf } from "../e2e/year/events/list.ts";
+import { SITES, type Evidence } from "../e2e/year/evidence.ts";
 import { tableOf } from "../e2e/year/table.ts";
-
-/** One order a second, for 100 s. */
-const VISITS: readonly Visit[] = Array.from({ length: 100 }, (_, id) => ({
-  id,
-  site: SITES.web,
-  host: "h1",
-  isOrder: true,
-  startMs: id * 1000,
-  endMs: id * 1000 + 50,
-  version: 1,
-}));
-const HOST = { name: "h1", daemonMiB: 200, idlePools: 0, volumes: VOLUMES };
-const POINTS = [
-  { atMs: 5000, isRelease: true },
-  { atMs: 9000, isRelease: false },
-];
-const ALERT = { atMs: 25_000, key: "down/3", title: "h3 is down", text: "" };
-const ABSENCE = { host: "h3", startMs: 18_500, endMs: 70_000 };
-const DEPLOYMENT = { site: SITES.web, version: 1, code: 0, startMs: 70_000, endMs: 80_000 };
-const INCIDENT: IncidentJson = {
-  ID: "1",
-  Kind: "host",
-  Start: timeAt(20),
-  End: timeAt(60),
-  Cause: "h3 stopped answering",
-  Sites: [SITES.web],
-  Outages: [],
-  Requests: { Waited: 37, LongestWaitMs: 37_000, Failed: 3 },
-  Steps: [{ Time: timeAt(23), Text: "Marked h3 as down" }],
-  LostWrites: [{ Volume: VOLUMES[0], From: timeAt(15), To: timeAt(60) }],
-};
-
-/** A correct failover: the site is away from second 20 to 60, and five orders are lost. */
-const FAILOVER: Evidence = {
-  startMs: 0,
-  endMs: 100_000,
-  servedMs: 62_000,
-  allowance: { outageSeconds: 60, failures: "any", lossSeconds: 30, alerts: ["standby"] },
-  visits: VISITS.map((visit) => (isAway(visit) ? { ...visit, error: "502" } : visit)),
-  absences: [ABSENCE],
-  earlierVisits: [],
-  versions: { [SITES.web]: 1 },
-  previews: [],
-  orders: VISITS.filter((visit) => !isAway(visit)),
-  stock: stockWithout(15),
-  undos: [],
-  deployments: [DEPLOYMENT],
-  statuses: [statusAt(25, "working"), statusAt(55, "failing"), statusAt(65, "failing")],
-  alerts: [ALERT],
-  repairs: [],
-  earlierPoints: POINTS,
-  survey: {
-    status: statusAt(99, "working"),
-    volumes: VOLUMES.map((name) =>
-      makeVolumeSummary({
-        name,
-        copies: [makeVolumeCopy({ hostname: "h1", role: "home" })],
-        standby: makeStandbyStatus({ hostname: "h2", mode: "auto", copiedMs: 90_000 }),
-      }),
-    ),
-    points: POINTS,
-    incidents: [INCIDENT],
-    hosts: [HOST],
-    refusals: [],
-  },
-};
-const QUIET = {
-  ...surveyed({ incidents: [] }),
-  visits: VISITS,
-  stock: stockWithout(60),
-  statuses: [],
-};
-/** The same failover with waiting: only the orders before second 23 fail. */
-const WAITING: Evidence = {
-  ...FAILOVER,
-  allowance: { ...FAILOVER.allowance, failures: "early forms" },
-  visits: FAILOVER.visits.map((visit, id) =>
-    isAway(visit) && id >= 23 ? { ...VISITS[id]!, endMs: 60_000 } : visit,
-  ),
-};
-const ONE_WAIT = { ...QUIET, visits: VISITS.with(20, { ...VISITS[20]!, endMs: 60_000 }) };
-/** The visitors wait for 12 s. */
-const SHORT: Evidence = {
-  ...FAILOVER,
-  ...QUIET,
-  allowance: EVENTS["power-cut-confirm"]!.allowance,
-  visits: VISITS.map((visit, id) => (id >= 20 && id < 32 ? { ...visit, endMs: 32_000 } : visit)),
-  survey: FAILOVER.survey,
-};
-const FULL_DISK = { ...ALERT, key: "disk/1", title: "A disk is full" };
-const LEFTOVER = { key: "failover/shop_data", title: "shop_data failed over from h3" };
+import {
+  ABSENCE,
+  ALERT,
+  BUSY,
+  DEPLOYMENT,
+  FAILOVER,
+  FULL_DISK,
+  HOST,
+  INCIDENT,
+  LEFTOVER,
+  ONE_WAIT,
+  QUIET,
+  SHORT,
+  VISITS,
+  WAITING,
+  statusAt,
+  stockWithout,
+  surveyed,
+  timeAt,
+} from "./year-evidence.ts";
 
 const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, finding: RegExp])[] = [
   ["a loss from before the reported one", { stock: stockWithout(14) }, /^orders: 1 confirmed/],
@@ -313,6 +228,36 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
     /^cost: 1 requests failed, first a form/,
   ],
   [
+    "a busy site that fails more requests than began while it was away",
+    {
+      ...BUSY,
+      visits: BUSY.visits.map((visit, id) =>
+        id > 60 && id < 70 && id % 2 ? { ...visit, error: "500" } : visit,
+      ),
+    },
+    /^cost: 4 requests failed/,
+  ],
+  [
+    "a busy site that fails a request without being away",
+    {
+      ...QUIET,
+      alerts: [],
+      allowance: { failures: "as without waiting" },
+      visits: VISITS.with(9, { ...VISITS[9]!, error: "500" }),
+    },
+    /^cost: 1 requests failed/,
+  ],
+  [
+    "a preview with a standby",
+    surveyed({
+      volumes: [
+        ...FAILOVER.survey.volumes,
+        { ...FAILOVER.survey.volumes[0]!, name: "shop-pr-1_data" },
+      ],
+    }),
+    /^upkeep: the preview's volume/,
+  ],
+  [
     "a large loss",
     { allowance: { ...FAILOVER.allowance, lossSeconds: 3 } },
     /^cost: 5 confirmed orders of 4 s/,
@@ -324,6 +269,15 @@ test("year: a correct failover passes all checks", (t) => {
   t.deepEqual(judge(FAILOVER), []);
   t.deepEqual(judge(WAITING), []);
   t.deepEqual(judge(SHORT), []);
+  t.deepEqual(judge(BUSY), []);
+});
+
+test("year: on a busy site, a release or a reboot may fail no request, and no event any number", (t) => {
+  const failuresOf = (names: readonly string[]): readonly unknown[] =>
+    busyEventsNamed(names).map(([, { allowance }]) => allowance.failures);
+
+  t.false(failuresOf(["release", "uploads-release", "reboot", "reboot-standby"]).some(Boolean));
+  t.false(failuresOf(Object.keys(EVENTS)).includes("any"));
 });
 
 test("year: an alert that is still open need not be posted again", (t) => {
@@ -385,27 +339,3 @@ test("year: a seed repeats its events, and has every kind before it repeats one"
   t.notDeepEqual(scheduleOf(8, names, names.length), events);
   t.deepEqual([...new Set(events)].toSorted(), names.toSorted());
 });
-
-function timeAt(second: number): string {
-  return new Date(second * 1000).toISOString();
-}
-
-function isAway({ id }: Visit): boolean {
-  return id >= 20 && id < 60;
-}
-
-function statusAt(second: number, state: string): Status {
-  const code = state === "working" ? 0 : 3;
-  const startMs = second * 1000;
-  return { startMs, endMs: startMs + 500, code, sites: [{ name: SITES.web, state }], problems: [] };
-}
-
-/** Lacks the orders from `firstLost` until second 60. */
-function stockWithout(firstLost: number): Evidence["stock"] {
-  const kept = VISITS.filter(({ id }) => id < firstLost || id >= 60);
-  return { rows: kept.map(({ id }) => ({ id, hasUpload: id === 3 })), files: { 3: uploadOf(3) } };
-}
-
-function surveyed(change: Partial<Survey>): Pick<Evidence, "survey"> {
-  return { survey: { ...FAILOVER.survey, ...change } };
-}

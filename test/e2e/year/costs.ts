@@ -77,8 +77,18 @@ export function excessFailures(
   if (failures === "any") return [];
   const failed = visits.filter((visit) => !isServed(visit));
   if (failures === undefined) return failed;
+  if (failures === "as without waiting")
+    return [...groupBy(failed, ({ site }) => site)].flatMap(([site, own]) =>
+      own.slice(countWhileAway(visits.filter((visit) => visit.site === site))),
+    );
   const early = absences.map(({ startMs }) => ({ startMs, endMs: startMs + EARLY_MS }));
   return failed.filter((visit) => !visit.isOrder || !isWithin(early, visit));
+}
+
+/** Counts one site's visits that began while it was away: it gave no good answer for `PROMPT_MS`. */
+function countWhileAway(visits: readonly Visit[]): number {
+  const away = gapsOf(visits, Infinity).filter((gap) => lengthOf(gap) >= PROMPT_MS);
+  return visits.filter(({ startMs }) => isWithin(away, { startMs, endMs: startMs })).length;
 }
 
 export function failureText(visit: Visit): string {
@@ -112,17 +122,28 @@ export function reportedLosses(evidence: Evidence, by: "rewinds" | "failovers"):
 
 /** Returns the spans from a request to its site's next good answer, to any visitor. */
 export function outagesOf({ visits, endMs }: Evidence): readonly Outage[] {
-  return Object.values(SITES).flatMap((site) => {
-    const own = visits.filter((visit) => visit.site === site);
-    const answers = own.filter(isServed).toSorted((left, right) => left.endMs - right.endMs);
-    const outages: Outage[] = [];
-    for (const { startMs } of own) {
-      if (startMs < (outages.at(-1)?.endMs ?? 0)) continue;
-      const next = answers.find((answer) => answer.endMs >= startMs);
-      outages.push({ site, startMs, endMs: next?.endMs ?? endMs });
-    }
-    return outages;
-  });
+  return Object.values(SITES).flatMap((site) =>
+    gapsOf(
+      visits.filter((visit) => visit.site === site),
+      endMs,
+    ).map((gap) => ({ site, ...gap })),
+  );
+}
+
+/** A gap without a later good answer lasts until `endMs`. */
+function gapsOf(visits: readonly Visit[], endMs: number): readonly Span[] {
+  const answers = visits
+    .filter(isServed)
+    .map((visit) => visit.endMs)
+    .toSorted((left, right) => left - right);
+  const gaps: Span[] = [];
+  let next = 0;
+  for (const { startMs } of visits) {
+    if (startMs < (gaps.at(-1)?.endMs ?? 0)) continue;
+    while ((answers[next] ?? Infinity) < startMs) next++;
+    gaps.push({ startMs, endMs: answers[next] ?? endMs });
+  }
+  return gaps;
 }
 
 /** Returns the outages that Skein must report. A long wait is one, even while other visitors are served. */

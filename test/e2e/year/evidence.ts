@@ -3,6 +3,7 @@ import type { VolumeSummary } from "../../../src/model/generated/types.ts";
 import type { Post } from "../sick/chat.ts";
 
 export const SITES = { web: "shop.internal", uploads: "uploads.internal" } as const;
+export const PREVIEW_PREFIX = "shop-pr-";
 export const VOLUMES = ["shop_data", "shop_files"] as const;
 
 export interface Span {
@@ -32,8 +33,11 @@ export interface Absence extends Span {
 export interface Allowance {
   /** Requests may wait, but each visitor has a page within this time, if need be by reloading. */
   readonly outageSeconds?: number;
-  /** Early forms are the orders that were in flight when a host failed, or sent just after. */
-  readonly failures?: "early forms" | "any";
+  /**
+   * Early forms are the orders that were in flight when a host failed, or sent just after.
+   * Without waiting, as many requests would fail as began while their site was away.
+   */
+  readonly failures?: "early forms" | "as without waiting" | "any";
   /** The writes of this time, if Skein reports their loss. An ordered undo needs no allowance. */
   readonly lossSeconds?: number;
   /** The kinds of problem that the event causes even if no visitor notices, as in their keys. */

@@ -6,6 +6,7 @@ import { CADDY_IMAGES, importCaddy } from "../proxy/caddy-image.ts";
 import { NETWORK, addressOf } from "../rig/network.ts";
 import { REGISTRY_PORT, startRegistry } from "../rig/registry.ts";
 import type { Chat } from "../sick/chat.ts";
+import { makeBusy } from "./busy.ts";
 import type { Laptop } from "./laptop.ts";
 import { addDisk } from "./server.ts";
 import { Shop } from "./shop.ts";
@@ -34,18 +35,24 @@ function trustRegistry(slot: number): string {
 }
 
 /** Follows the tutorial, without its DNS. The laptop serves the images and stores the backups. */
-export async function install(scene: HostsScene, laptop: Laptop, chat: Chat): Promise<Shop> {
+export async function install(
+  scene: HostsScene,
+  laptop: Laptop,
+  chat: Chat,
+  isBusy: boolean,
+): Promise<Shop> {
   const registry = await publishImages(scene);
   const storage = await sftpStorage(scene.laptop);
   await scene.addLoopDevices();
   await addRestic(scene);
-  const shop = new Shop(scene.folder, registry);
+  const shop = new Shop(scene.folder, registry, isBusy);
   await shop.checkOut(shop.main);
   await laptop.must(`node add ${scene.systems.map(({ host }) => `root@${host.name}`).join(" ")}`);
   await laptop.must(
     `proxy enable --image ${registry}/caddy:2 --acme-directory https://127.0.0.1/unused`,
   );
   await laptop.must("up");
+  if (isBusy) await makeBusy(scene, laptop);
   // Its output has the backups' key.
   await scene.sh(`skein backup enable ${storage.args.join(" ")}`);
   await laptop.must(`swarm alerts set ${await chat.listen(addressOf(scene.rig.slot, 254))}`);

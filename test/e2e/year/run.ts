@@ -4,6 +4,7 @@ import { Prng } from "../../../src/base/prng.ts";
 import type { HostsScene } from "../hosts/scene.ts";
 import { until } from "../rig/shell.ts";
 import { Chat } from "../sick/chat.ts";
+import { CROWD } from "./busy.ts";
 import { costsOf } from "./costs.ts";
 import { install } from "./install.ts";
 import { Laptop } from "./laptop.ts";
@@ -11,7 +12,7 @@ import { takeSurvey } from "./observe.ts";
 import { Server } from "./server.ts";
 import type { YearEvent } from "./step.ts";
 import type { StepResult } from "./table.ts";
-import { Visitors } from "./visitors.ts";
+import { SHOPPING, Visitors } from "./visitors.ts";
 import { Year } from "./year.ts";
 
 export interface YearOptions {
@@ -19,6 +20,8 @@ export interface YearOptions {
   readonly events: readonly (readonly [name: string, event: YearEvent])[];
   /** Gets the commands' output, and each step's evidence and daemon logs. */
   readonly folder: string;
+  /** Ten times the visitors, with a pool of connections, 1 GB of data, a background writer and previews. */
+  readonly isBusy?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -31,15 +34,16 @@ export async function* runYear(
   scene: HostsScene,
   options: YearOptions,
 ): AsyncGenerator<StepResult> {
-  const { seed, events, folder, signal = new AbortController().signal } = options;
+  const { seed, events, folder, isBusy = false, signal = new AbortController().signal } = options;
   await mkdir(folder, { recursive: true });
   const chat = new Chat();
   using _chat = { [Symbol.dispose]: () => chat.close() };
   const laptop = new Laptop(scene, join(folder, "transcript.log"));
-  const shop = await install(scene, laptop, chat);
+  const shop = await install(scene, laptop, chat, isBusy);
   const servers = scene.systems.map((system) => new Server(scene.rig, system));
   const hosts = servers.map(({ name }) => name);
-  using visitors = new Visitors(servers, await scene.sh("skein proxy cert root"), new Prng(seed));
+  const ca = await scene.sh("skein proxy cert root");
+  using visitors = new Visitors(servers, ca, new Prng(seed), isBusy ? CROWD : SHOPPING);
   await until("the sites are served", () => visitors.areServed(hosts, 0), { withinMs: 180_000 });
   const production = { servers, laptop, shop, visitors, signal };
   const year = new Year(production, chat, await takeSurvey(production));

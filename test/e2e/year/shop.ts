@@ -4,6 +4,16 @@ import type { SITES } from "./evidence.ts";
 
 const FIXTURE = "test/fixtures/year-shop";
 
+const WRITER = `
+  writer:
+    build: uploads
+    command: [python3, /app.py, write]
+    depends_on: [db]
+    restart: always
+    env_file: db.env
+  db:
+`;
+
 export type Service = keyof typeof SITES;
 export type Defect = "crashes" | "wrong port" | "hangs" | "answers 500" | "erases addresses";
 
@@ -26,11 +36,13 @@ export class Shop {
   main: Commit = { web: { version: 1, schema: 0 }, uploads: { version: 1, schema: 0 } };
   readonly #folder: string;
   readonly #registry: string;
+  readonly #isBusy: boolean;
   #version = 1;
 
-  constructor(folder: string, registry: string) {
+  constructor(folder: string, registry: string, isBusy: boolean) {
     this.#folder = folder;
     this.#registry = registry;
+    this.#isBusy = isBusy;
   }
 
   /** Returns a commit on top of `main` with a new version of one service. */
@@ -42,14 +54,21 @@ export class Shop {
   }
 
   async checkOut({ web, uploads, edit = (text) => text }: Commit): Promise<void> {
-    const compose = edit(await readFile(join(FIXTURE, "compose.yaml"), "utf8"));
-    await writeFile(
-      join(this.#folder, "compose.yaml"),
-      compose.replaceAll("image: ", `image: ${this.#registry}/`),
-    );
-    await writeFile(join(this.#folder, "db.env"), "POSTGRES_PASSWORD=example\n");
+    const addWriter = (text: string): string => text.replace("\n  db:\n", WRITER);
+    await this.#writeCompose("compose.yaml", (text) => edit(this.#isBusy ? addWriter(text) : text));
+    await this.#writeCompose("preview.yaml", (text) => text);
+    const pool = this.#isBusy ? "POOL_SIZE=5\n" : "";
+    await writeFile(join(this.#folder, "db.env"), `POSTGRES_PASSWORD=example\n${pool}`);
     await this.#writeContext(this.#folder, web);
     await this.#writeContext(join(this.#folder, "uploads"), uploads);
+  }
+
+  async #writeCompose(name: string, edit: (compose: string) => string): Promise<void> {
+    const compose = edit(await readFile(join(FIXTURE, name), "utf8"));
+    await writeFile(
+      join(this.#folder, name),
+      compose.replaceAll("image: ", `image: ${this.#registry}/`),
+    );
   }
 
   async #writeContext(folder: string, code: Code): Promise<void> {

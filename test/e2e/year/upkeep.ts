@@ -1,5 +1,5 @@
 import { isWithin, reportedLosses } from "./costs.ts";
-import { VOLUMES, type Evidence, type HostFacts, type Survey } from "./evidence.ts";
+import { PREVIEW_PREFIX, VOLUMES, type Evidence, type HostFacts, type Survey } from "./evidence.ts";
 
 /** The manual promises each minute's point for an hour, and those of five releases. */
 const TIMED_POINT_MS = 3_600_000;
@@ -43,6 +43,9 @@ export function burdens(survey: Survey): readonly string[] {
     ...status.problems
       .filter(({ title }) => status.code !== 0 && LEFTOVER.test(title))
       .map(({ key }) => `a leftover fails status: ${key}`),
+    ...survey.volumes
+      .filter(({ name, standby }) => name.startsWith(PREVIEW_PREFIX) && standby)
+      .map(({ name }) => `the preview's volume ${name} takes a pool`),
     ...refusals.map((text) => `a move is refused: ${text}`),
   ];
 }

@@ -10,6 +10,15 @@ export function eventsNamed(names: readonly string[]): YearOptions["events"] {
   return names.map((name) => [name, EVENTS[name]!]);
 }
 
+/** Waiting must not make a busy site worse. Releases and reboots that may fail no request still may not. */
+export function busyEventsNamed(names: readonly string[]): YearOptions["events"] {
+  return eventsNamed(names).map(([name, event]) => {
+    const { allowance } = event;
+    if (!allowance.failures && (name in RELEASE_EVENTS || allowance.hostLoss)) return [name, event];
+    return [name, { ...event, allowance: { ...allowance, failures: "as without waiting" } }];
+  });
+}
+
 /** Returns `count` of the names in a random order. None comes again before all have had their turn. */
 export function scheduleOf(
   seed: number,
