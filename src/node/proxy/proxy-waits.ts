@@ -71,7 +71,7 @@ export class ProxyWaits {
       const { SiteFollower } = await import("../../features/proxy/node/waits/follow-sites.ts");
       const { WaitFiles, waitPathOf } =
         await import("../../features/proxy/node/waits/wait-files.ts");
-      const { room } = (this.#follower ??= new SiteFollower(this.#deps, () => this.#setFlags()));
+      const { room } = (this.#follower ??= new SiteFollower(this.#deps));
       this.#loaded.changed();
       await WaitFiles.open(waitPathOf(pid), room, log).then(
         (files) => this.#files.set(pid, files),
@@ -79,17 +79,6 @@ export class ProxyWaits {
           log.warn("the proxy's requests cannot wait", { reason: messageOf(error) }),
       );
     }
-    this.#setFlags();
     return this.#files.size === pids.length;
-  }
-
-  #setFlags(): void {
-    for (const files of this.#files.values()) {
-      try {
-        files.setFlags(this.#follower?.room.awayIds ?? new Set());
-      } catch (error) {
-        this.#deps.log.warn("the proxy's requests cannot wait", { reason: messageOf(error) });
-      }
-    }
   }
 }

@@ -92,7 +92,6 @@ export class WaitingCaddy {
       awayIds: isAway ? [SERVICE] : [],
       generations: { [SERVICE]: generation },
     });
-    this.#files?.setFlags(this.room.awayIds);
   }
 
   setAway(isAway: boolean): void {

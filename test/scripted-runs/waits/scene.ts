@@ -46,7 +46,7 @@ export class WaitScene {
     const { operator, sim } = cluster;
     for (const machine of cluster.machines) {
       machine.siteFollower = (context) => {
-        const follower = new SiteFollower(context, () => undefined);
+        const follower = new SiteFollower(context);
         scene.#followers.set(machine, follower);
         return {
           followSites: (channel, signal) => follower.follow(channel, signal),

@@ -2,7 +2,7 @@
 
 export const WAIT_DIRECTORY = "/tmp";
 export const SOCKET_NAME = "skein-wait.sock";
-/** With a service's ID, it names a file that exists while that service's site is away. */
+/** With a service's ID, it names a file that exists while that service's site is away, and until its queue has left. */
 export const FLAG_PREFIX = "skein-away-";
 
 /** From a request's arrival. Below the 60 s after which many balancers and clients give up. */

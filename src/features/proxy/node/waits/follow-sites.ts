@@ -13,12 +13,10 @@ const RETRIES: Backoff = { firstMs: 50, maxMs: 10_000 };
 export class SiteFollower {
   readonly room: WaitingRoom;
   readonly #deps: Pick<Context, "clock" | "log">;
-  readonly #onChange: () => void;
   #cancelExpiry: (() => void) | undefined;
 
-  constructor(deps: Pick<Context, "clock" | "log">, onChange: () => void) {
+  constructor(deps: Pick<Context, "clock" | "log">) {
     this.#deps = deps;
-    this.#onChange = onChange;
     this.room = new WaitingRoom(deps.clock);
   }
 
@@ -31,7 +29,6 @@ export class SiteFollower {
           failures = 1;
           this.close();
           this.room.update(channel, states);
-          this.#onChange();
         }
       } catch (error) {
         if (!(error instanceof OperationalError) && !signal.aborted) throw error;
@@ -51,9 +48,6 @@ export class SiteFollower {
   #loseLeader(): void {
     this.room.loseLeader();
     if (this.room.awayIds.size === 0) return;
-    this.#cancelExpiry ??= this.#deps.clock.after(WAIT_LIMIT_MS, () => {
-      this.room.forget();
-      this.#onChange();
-    });
+    this.#cancelExpiry ??= this.#deps.clock.after(WAIT_LIMIT_MS, () => this.room.forget());
   }
 }

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { closeSync, constants, openSync, readdirSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { join } from "node:path";
-import { OperationalError } from "../../../../base/errors.ts";
+import { messageOf, OperationalError } from "../../../../base/errors.ts";
 import { FLAG_PREFIX, QUESTIONS, SOCKET_NAME, WAIT_DIRECTORY } from "../../core/waits/protocol.ts";
 import { MAX_WAITING, type WaitingRoom } from "./waiting-room.ts";
 import { admit, type Entrance } from "../../../../api/access/admit.ts";
@@ -25,6 +25,7 @@ export class WaitFiles {
   /** Stays valid if the container's process ends, and another gets its ID. */
   readonly #directory: string;
   readonly #server: Server;
+  #unwatch: (() => void) | undefined;
 
   private constructor(path: string, server: Server) {
     this.#descriptor = openSync(
@@ -51,7 +52,14 @@ export class WaitFiles {
       rmSync(socket, { force: true });
       await once(server.listen({ path: socket, writableAll: true, backlog: 4096 }), "listening");
       server.on("error", onError);
-      files.setFlags(room.awayIds);
+      files.#setFlags(room.flaggedIds);
+      files.#unwatch = room.watchFlags(() => {
+        try {
+          files.#setFlags(room.flaggedIds);
+        } catch (error) {
+          log.warn("the proxy's requests cannot wait", { reason: messageOf(error) });
+        }
+      });
       return files;
     } catch (error) {
       files.close();
@@ -59,7 +67,7 @@ export class WaitFiles {
     }
   }
 
-  setFlags(serviceIds: ReadonlySet<string>): void {
+  #setFlags(serviceIds: ReadonlySet<string>): void {
     const wanted = [...serviceIds].filter((id) => WORD.test(id)).map((id) => FLAG_PREFIX + id);
     const found = readdirSync(this.#directory).filter((name) => name.startsWith(FLAG_PREFIX));
     for (const name of wanted)
@@ -70,6 +78,7 @@ export class WaitFiles {
 
   /** The proxy forwards the requests that were waiting, except those that need a confirmation. */
   close(): void {
+    this.#unwatch?.();
     this.#server.close().closeAllConnections();
     closeSync(this.#descriptor);
   }
