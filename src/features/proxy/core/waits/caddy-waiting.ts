@@ -30,6 +30,7 @@ const READS = { method: ["GET", "HEAD", "OPTIONS"] };
 const PROBE = { header: { "User-Agent": [PROBE_AGENT] } };
 const WRITES = { not: [READS, PROBE] };
 const PAGES = { ...READS, not: [PROBE] };
+const UNRELEASED_PAGES = { ...READS, not: [PROBE, verdictIs("go")] };
 /** Such a page may have hung on a host that does not count as down yet. */
 const SLOW = { vars_regexp: { "{http.request.duration_ms}": { pattern: "^\\d{4}" } } };
 /** Leaves a subroute for its error routes. No client gets it. */
@@ -137,13 +138,18 @@ function withRepeat(step: Step, serviceId: string, flag: object): Step {
     after("refuse", RELOADS),
     { handle: [{ handler: "copy_response" }] },
   ];
+  // Otherwise all pages of the last 10 s would redial, and reach the new container together.
+  const afterFirst = [
+    { match: [{ ...UNRELEASED_PAGES, ...flag }], handle: again },
+    after("refuse", RELOADS),
+  ];
   const afterSecond = [
     {
       handle: [
         { handler: "vars", status: "{http.error.status_code}", cause: "{http.error.message}" },
       ],
     },
-    { match: [{ ...PAGES, not: [PROBE, verdictIs("go")] }], handle: again },
+    { match: [UNRELEASED_PAGES], handle: again },
     after("go", subroute(...twice.errors.routes)),
     after("refuse", RELOADS),
     {
@@ -156,7 +162,7 @@ function withRepeat(step: Step, serviceId: string, flag: object): Step {
   });
   const reset = { handler: "vars", verdict: "" };
   const second = attempt(twice.errors.routes, afterSecond);
-  return { ...step, handle: [attempt(twice.routes, [{ handle: [reset, second] }])] };
+  return { ...step, handle: [attempt(twice.routes, [...afterFirst, { handle: [reset, second] }])] };
 }
 
 function onStatus(attempt: Step, classes: readonly number[], routes: readonly Step[]): Step {
