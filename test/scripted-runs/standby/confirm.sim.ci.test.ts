@@ -3,7 +3,7 @@ import {
   makeListClustersRequest,
   makeUpdateClusterRequest,
 } from "../../../src/model/generated/types.ts";
-import { ControlService } from "../../../src/wire/generated/services.ts";
+import { ControlService, VolumesService } from "../../../src/wire/generated/services.ts";
 import { runStatus } from "../../board/cluster-board.ts";
 import { standbyMetrics } from "../../../src/node/monitor/standby-metrics.ts";
 import { Shop } from "./shop.ts";
@@ -64,6 +64,22 @@ test.serial("confirm: a dead home that is still stored as ready confirms nothing
   t.not(visit.outcome, "confirmed");
   t.is(shop.home, standby);
 });
+
+test.serial(
+  "confirm: after a forced failover, no write to the former home is confirmed",
+  async (t) => {
+    const shop = await Shop.up(SMALL);
+    const { cluster, home, standby, volumes } = shop;
+    shop.isolate(home);
+    await cluster.sim.advance(5000);
+    await volumes.do(() => cluster.operator.call(VolumesService.FailOver, { name: "db" }));
+    t.is(shop.home, standby);
+
+    t.is(await shop.outcomeOf(shop.visit()), "aborted");
+    await cluster.sim.runUntil(() => volumes.hostsOf("db").includes(standby.name), 30_000, "db");
+    t.is(await shop.outcomeOf(shop.visit()), "confirmed");
+  },
+);
 
 /** Visitors keep writing, and each round with a change takes this long. */
 async function busyShop(roundSeconds: number): Promise<Shop> {

@@ -1,3 +1,4 @@
+import { hasFormerWriter } from "../../../manager/volumes/core/confirmations.ts";
 import { dataProblem } from "../../../manager/volumes/core/problems.ts";
 import { isRewinding } from "../../../manager/volumes/core/rewinding.ts";
 import { standbyRecordOf } from "../../../manager/volumes/core/standby.ts";
@@ -33,6 +34,7 @@ export function replyVerdictOf(view: VolumeView, name: string, wait: ReplyWait):
   const node = view.nodes.get(home?.nodeId ?? "");
   if (!home || !isUp(node) || isRewinding(home) || dataProblem(view, home) !== undefined)
     return "held";
+  if (hasFormerWriter(view, home)) return "held";
   const record = standbyRecordOf(view, name);
   const standby = view.nodes.get(record?.nodeId ?? "");
   if (!record?.names.includes(name) || (isDownOrRemoved(standby) && !takesRounds(standby)))

@@ -3,7 +3,7 @@
 import type { Service, VolumeHome } from "../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
 import { LABELS } from "../../../model/labels/table.ts";
-import { isAnchor } from "../../../model/task/named-volumes.ts";
+import { isAnchor, namedVolumesOf } from "../../../model/task/named-volumes.ts";
 import { currentHome, mountedVolumes, type VolumeView } from "./volume-view.ts";
 import { holdsReplies } from "../../../model/task/confirm-gaps.ts";
 
@@ -26,9 +26,21 @@ export function hasConfirmedWrites(view: VolumeView, name: string): boolean {
 
 /** Returns a short text that changes whenever the covered data may have gone back. A new volume does not change it. */
 export function generationOf(view: VolumeView, service: Service): string {
-  return homesOf(view, service)
-    .reduce((sum, { generation }) => sum + BigInt(generation), 0n)
-    .toString(36);
+  const homes = homesOf(view, service);
+  const text = homes.reduce((sum, { generation }) => sum + BigInt(generation), 0n).toString(36);
+  return homes.some((home) => hasFormerWriter(view, home)) ? `${text}x` : text;
+}
+
+/** A failover by command does not wait for the leases, so a write may still go to the former home. */
+export function hasFormerWriter(view: VolumeView, { name, nodeId, failover }: VolumeHome): boolean {
+  if (!failover || failover.nodeId === nodeId) return false;
+  return view.tasks
+    .onNode(failover.nodeId)
+    .some(
+      (task) =>
+        namedVolumesOf(task).some((each) => each.name === name) &&
+        view.leaseOf?.(task.id) !== undefined,
+    );
 }
 
 /** For data that may have gone back. No reply to an earlier request is confirmed after this. */
