@@ -258,6 +258,11 @@ const FAULTS: readonly (readonly [fault: string, change: Partial<Evidence>, find
     /^upkeep: the preview's volume/,
   ],
   [
+    "an alert of a preview",
+    { alerts: [ALERT, { ...ALERT, key: "node-down/1", title: "shop-pr-1_db is down" }] },
+    /^truth: a false alarm: shop-pr-1/,
+  ],
+  [
     "a large loss",
     { allowance: { ...FAILOVER.allowance, lossSeconds: 3 } },
     /^cost: 5 confirmed orders of 4 s/,

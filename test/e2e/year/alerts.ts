@@ -8,7 +8,7 @@ import {
   overlaps,
   secondsText,
 } from "./costs.ts";
-import type { Evidence, Span } from "./evidence.ts";
+import { PREVIEW_PREFIX, type Evidence, type Span } from "./evidence.ts";
 
 /** Kinds of problem, as in their keys. */
 const HOST_KINDS = new Set(["down", "sick"]);
@@ -60,16 +60,18 @@ export function missingAlerts(evidence: Evidence): readonly string[] {
 
 function hasCause(post: Post, evidence: Evidence): boolean {
   const { allowance, absences = [], earlierVisits, visits } = evidence;
-  const kind = kindOf(post.key);
+  const { key, title = "" } = post;
+  const kind = kindOf(key);
   const isRecent = (span: Span): boolean =>
     overlaps(span, { startMs: post.atMs - NOTICE_MS, endMs: post.atMs });
+  // A preview's problems are notices.
+  if (title.includes(PREVIEW_PREFIX)) return false;
   // A new leader repeats the open alerts.
-  if (evidence.openAlerts?.some(({ key }) => key === post.key)) return true;
+  if (evidence.openAlerts?.some((open) => open.key === key)) return true;
   if (allowance.alerts?.includes(kind)) return true;
-  if (kind === "failover") return absences.some(({ host }) => post.title?.includes(`from ${host}`));
   if (SERVICE_KINDS.has(kind))
     return [...earlierVisits, ...visits].some((visit) => !isPrompt(visit) && isRecent(visit));
-  return absences.some((each) => !each.isDrain && isRecent(each) && isAboutHost(post, each.host));
+  return absences.some((each) => !each.isDrain && isRecent(each) && title.includes(each.host));
 }
 
 function isAboutHost({ key, title = "" }: Post, host: string): boolean {

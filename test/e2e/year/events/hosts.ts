@@ -39,8 +39,11 @@ export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
   },
   // The host may also run the only container of `web`.
   "power-cut-standby": { allowance: { ...LOST_HOST, outageSeconds: 30 }, run: powerCut("standby") },
-  // The application answers with errors until the host has noticed.
-  "dead-disk": { allowance: { ...FAILOVER, failures: "any", repairs: 1 }, run: loseDisk },
+  // The application answers with errors until the host has noticed. Its replacement leaves two managers for a while.
+  "dead-disk": {
+    allowance: { ...FAILOVER, failures: "any", repairs: 1, alerts: ["quorum", "standby"] },
+    run: loseDisk,
+  },
   drain: { allowance: { outageSeconds: 30 }, run: (step) => drain(step, "home") },
   "drain-standby": { allowance: {}, run: (step) => drain(step, "standby") },
 };
