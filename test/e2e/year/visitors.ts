@@ -105,12 +105,15 @@ export class Visitors {
 
   async #arrive(): Promise<void> {
     const secureContext = createSecureContext({ ca: this.#ca });
+    let dueMs = Date.now();
     for (let id = 1; !this.#isOver; id++) {
       const entrance = this.#prng.pick(this.#entrances);
       const agent = new Agent({ secureContext });
       const visit = this.#visit(id, entrance, agent).finally(() => this.#open.delete(visit));
       this.#open.set(visit, { host: entrance.name, agent, startMs: Date.now() });
-      await sleep(-Math.log(1 - this.#prng.unit()) * this.#habits.meanGapMs);
+      // Late timers must not lower the rate.
+      dueMs += -Math.log(1 - this.#prng.unit()) * this.#habits.meanGapMs;
+      await sleep(Math.max(0, dueMs - Date.now()));
     }
   }
 
