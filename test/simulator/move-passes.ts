@@ -30,11 +30,18 @@ export function simReceiver(
   staging: string,
   dataOf: (name: string) => string,
   signal: AbortSignal,
+  onCopied: (seconds: number) => void,
 ): MoveReceiver {
+  async function* counted(archive: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const chunk of archive) {
+      onCopied(chunk.filter((byte) => byte === 0).length);
+      yield chunk;
+    }
+  }
   const first = `${staging}-0`;
   return {
     async *firstPass(archive) {
-      await volumes.stage(first, archive, signal);
+      await volumes.stage(first, counted(archive), signal);
       yield* bytesOf(dataOf(first));
     },
     async secondPass({ kept, archive }) {

@@ -26,13 +26,11 @@ import {
   filesOf,
   keepSnapshots,
   receiveSnapshot,
-  streamOf,
+  sendSnapshot,
 } from "./snapshots.ts";
 import type { SimPool } from "./sim-pool.ts";
 import { simRewinds } from "./rewinds.ts";
 
-/** A stream has this many chunks, so that a fault can hit in between. */
-const CHUNKS = 3;
 const STEP_MS = 200;
 const DISK_BYTES = 2 ** 40;
 
@@ -87,6 +85,10 @@ export class SimPools {
     this.#hostname = hostname;
     this.#host = host;
     this.#volumes = volumes;
+    volumes.onStaged = (path, bytes) => {
+      const pool = this.byId.get(path);
+      if (pool) pool.stagedBytes = (pool.stagedBytes ?? 0) + bytes;
+    };
     volumes.onLeftPool = (id) => {
       if (this.byId.has(id)) this.#dropIfEmpty(id);
     };
@@ -183,7 +185,12 @@ export class SimPools {
       repeatSnapshot: (id, snapshot, base, signal) =>
         step(signal, () => this.#addSnapshot(id, snapshot, this.#snapshot(id, base))),
       isUnchanged: (id, snapshot, signal) =>
-        request(signal, () => deepEqual(this.#filesIn(id), this.#snapshot(id, snapshot))),
+        request(
+          signal,
+          () =>
+            !this.#pool(id).stagedBytes &&
+            deepEqual(this.#filesIn(id), this.#snapshot(id, snapshot)),
+        ),
       nestedNames: () => Promise.resolve(this.nestedNames),
       reserve: (id, bytes, signal) => step(signal, () => void this.#reserve(id, bytes)),
       discard: (id, signal) => step(signal, () => void this.byId.delete(id)),
@@ -246,8 +253,10 @@ export class SimPools {
         await step(signal, () => this.#volumes.rename(name, kept));
       },
       expect: (id, _name, signal) =>
-        request(signal, (): undefined => {
-          if (id !== "") this.#pool(id).hasVolumes = true;
+        request(signal, () => {
+          if (id === "") return undefined;
+          this.#pool(id).hasVolumes = true;
+          return { path: id, replace: false };
         }),
       adopt: async (id, name, staging) => {
         const signal = new AbortController().signal;
@@ -314,20 +323,12 @@ export class SimPools {
     if (base === undefined && this.#pool(id).rot) refuse("btrfs: send ioctl failed");
     const pool = this.#pool(id);
     if (pool.unsendableBases?.includes(base ?? "")) refuse("btrfs: File name too long");
-    const stream = streamOf(pool, snapshot, base);
-    if (!stream.difference)
-      return yield await step(signal, () => Buffer.from(JSON.stringify(stream)));
-    yield* copier.stream(
-      this.#volumes.sizes.ofFiles(filesOf(pool, snapshot), filesOf(pool, base)),
+    yield* sendSnapshot(
+      pool,
+      { snapshot, base },
+      { step, copier, sizes: this.#volumes.sizes },
       signal,
     );
-    // The padding makes a round count as one with changes.
-    const bytes = Buffer.from(JSON.stringify(stream).padStart(2048));
-    const size = Math.ceil(bytes.length / CHUNKS);
-    for (let at = 0; at < CHUNKS; at++) {
-      await step(signal, () => this.#snapshot(id, snapshot));
-      yield bytes.subarray(at * size, (at + 1) * size);
-    }
   }
 
   #addSnapshot(id: string, name: string, files: Files): void {
@@ -357,10 +358,12 @@ export class SimPools {
       data: this.#volumes.get(staging)?.data ?? refuse("no copy"),
       poolId: id || undefined,
     });
+    if (id !== "") this.#pool(id).stagedBytes = 0;
     if (former !== undefined) this.#dropIfEmpty(former);
   }
 
   #dropIfEmpty(id: string): void {
+    delete this.byId.get(id)?.stagedBytes;
     if (Object.keys(this.#filesIn(id)).length === 0) this.byId.delete(id);
   }
 

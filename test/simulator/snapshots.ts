@@ -3,18 +3,33 @@ import type { Digests } from "../../src/features/standby/core/content-check.ts";
 import { deepEqual } from "../../src/base/object/deep-equal.ts";
 import { applied, differenceOf, type SnapshotStream } from "./differences.ts";
 import { refuse } from "./refuse.ts";
-import type { Files } from "./sizes.ts";
+import type { Copier } from "./copier.ts";
+import type { Files, Sizes } from "./sizes.ts";
+import type { Request } from "./volumes.ts";
+
+/** A stream has this many chunks, so that a fault can hit in between. */
+const CHUNKS = 3;
 
 /** Plain data, so that a disk image can clone it. */
 export interface SimSnapshots {
   readonly snapshots: Map<string, Files>;
   /** By snapshot. A received one has the sender's. Btrfs finds a base by this, not by its name. */
   uuids?: Map<string, string>;
+  /** The bytes that a copy into the pool has written so far. */
+  stagedBytes?: number;
+  /** Those that each snapshot has. */
+  stagedIn?: Map<string, number>;
 }
 
 export function addSnapshot(pool: SimSnapshots, name: string, files: Files, uuid: string): void {
   pool.snapshots.set(name, files);
   (pool.uuids ??= new Map()).set(name, uuid);
+  if (pool.stagedBytes) (pool.stagedIn ??= new Map()).set(name, pool.stagedBytes);
+}
+
+/** Negative once the copy has become a volume, whose data the base then has already. */
+function stagedSince({ stagedIn }: SimSnapshots, snapshot: string, base = ""): number {
+  return (stagedIn?.get(snapshot) ?? 0) - (stagedIn?.get(base) ?? 0);
 }
 
 export function keepSnapshots({ snapshots, uuids }: SimSnapshots, kept: readonly string[]): void {
@@ -37,11 +52,32 @@ export function digestsOf(pool: SimSnapshots, name: string): Digests {
   return { contentsDigest, metadataDigest: "none" };
 }
 
-export function streamOf(
+export async function* sendSnapshot(
   pool: SimSnapshots,
-  snapshot: string,
-  base: string | undefined,
-): SnapshotStream {
+  { snapshot, base }: { readonly snapshot: string; readonly base: string | undefined },
+  {
+    step,
+    copier,
+    sizes,
+  }: { readonly step: Request; readonly copier: Copier; readonly sizes: Sizes },
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void, void> {
+  const stream = streamOf(pool, snapshot, base);
+  const stagedBytes = stagedSince(pool, snapshot, base);
+  if (!stream.difference && stagedBytes <= 0)
+    return yield await step(signal, () => Buffer.from(JSON.stringify(stream)));
+  const changedBytes = sizes.ofFiles(filesOf(pool, snapshot), filesOf(pool, base));
+  yield* copier.stream(changedBytes + stagedBytes, signal);
+  // The padding makes a round count as one with changes.
+  const bytes = Buffer.from(JSON.stringify(stream).padStart(2048));
+  const size = Math.ceil(bytes.length / CHUNKS);
+  for (let at = 0; at < CHUNKS; at++) {
+    await step(signal, () => filesOf(pool, snapshot));
+    yield bytes.subarray(at * size, (at + 1) * size);
+  }
+}
+
+export function streamOf(pool: SimSnapshots, snapshot: string, base: string | undefined): SnapshotStream {
   const files = filesOf(pool, snapshot);
   const before = filesOf(pool, base);
   const head = { snapshot, uuid: uuidOf(pool, snapshot), baseUuid: base && uuidOf(pool, base) };

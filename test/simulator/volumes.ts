@@ -39,6 +39,8 @@ export interface VolumesImage {
 export class SimVolumes {
   /** Called when an order has removed a volume from this pool. */
   onLeftPool: (poolId: string) => void = () => undefined;
+  /** Called as a copy to this path grows. */
+  onStaged: (path: string, bytes: number) => void = () => undefined;
   /** The free space of the disk without any volumes, paths and pools. */
   freeBytes = 2 ** 39;
   /** The speed of each copy that this host reads. */
@@ -181,7 +183,10 @@ export class SimVolumes {
           (base) => read(name, base, signal),
           signal,
         ),
-      receive: async (staging, signal) => simReceiver(volumes, staging, dataOf, signal),
+      receive: async (staging, signal, target) =>
+        simReceiver(volumes, staging, dataOf, signal, (seconds) =>
+          this.onStaged(target?.path ?? "", seconds * this.bytesPerSecond),
+        ),
       inspect: (name, signal) => request(signal, () => this.get(name)),
       watch: (signal) => this.#watch(process, request, signal),
       measure: (name, signal) =>

@@ -37,6 +37,15 @@ export const STANDBY_MUTANTS: readonly Mutant[] = [
     ...RULE,
   },
   {
+    name: "rounds stopped by a volume that enters the pool",
+    bug: "The database has no failover while its project's uploads get a standby.",
+    file: "src/features/standby/manager/relocate.ts",
+    find: "borrowed.lend();",
+    replace: "",
+    tests: ["build/test/scripted-runs/standby/long-orders.sim.ci.test.js"],
+    profile: "standby",
+  },
+  {
     name: "standby counts a partial snapshot",
     bug: "A stream that was cut can be promoted.",
     file: "src/features/standby/node/btrfs/subvolumes.ts",

@@ -119,6 +119,7 @@ export const FEATURES = {
   confirmedReplies: sinceLevel(2, "confirmed replies"),
   previews: sinceLevel(2, "tokens for previews"),
   trials: sinceLevel(3, "trials of releases"),
+  liveRelocations: sinceLevel(3, "copies into a pool beside its rounds"),
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

@@ -41,11 +41,13 @@ function dueGroups(cluster: SimCluster, tx: ReadTx): readonly StandbyGroup[] {
 function awaitsRound(tx: ReadTx, group: StandbyGroup): boolean {
   const { record, homeId, poolId } = group;
   if (!record || stateOf(record) !== "complete" || poolId === "") return false;
+  const isPooling = standbyGroups(volumeView(tx)).some(
+    (each) => each.homeId === homeId && each.record?.progress?.step === "pooling",
+  );
+  const neededFeature = isPooling ? FEATURES.liveRelocations : FEATURES.fills;
   return (
     failureOf(record, "copy") === "" &&
-    // A volume that joins the pool has it to itself.
-    record.progress?.step !== "pooling" &&
-    hasFeature(tx.nodes.get(homeId), FEATURES.fills) &&
+    hasFeature(tx.nodes.get(homeId), neededFeature) &&
     isSettled(tx, group)
   );
 }

@@ -41,5 +41,5 @@ for (const [receiver, action, fields, message] of RECEIVERS) {
 
 test("orderRow: an unknown order is logged, and ends no fill", (t) => {
   for (const action of ["pool-shred", "constructor", ""])
-    t.deepEqual(orderRow(action), { kind: "plain", queue: "pool", isSlow: false, clears: false });
+    t.deepEqual(orderRow(action), { kind: "plain", time: "short", queue: "pool", clears: false });
 });

@@ -1,6 +1,10 @@
 import { isInUse } from "../../../manager/volumes/core/copies.ts";
 import { hasOtherContents, mayLackPages } from "../../../manager/volumes/core/copy-faults.ts";
-import { dataProblem, unreachableProblem } from "../../../manager/volumes/core/problems.ts";
+import {
+  EXPORT_ACTIVITY,
+  dataProblem,
+  unreachableProblem,
+} from "../../../manager/volumes/core/problems.ts";
 import { isPromotedOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import {
@@ -251,10 +255,11 @@ export function expectsFailover(view: VolumeView, group: StandbyGroup): boolean 
   );
 }
 
-function isBlocked(view: VolumeView, { names }: StandbyGroup): boolean {
+function isBlocked(view: VolumeView, { names }: StandbyGroup, allowedActivity?: string): boolean {
   return names.some((name) => {
     const home = view.homes.get(name);
-    return home !== undefined && (home.hold ?? dataProblem(view, home)) !== undefined;
+    if (home?.hold && home.hold.activity !== allowedActivity) return true;
+    return home !== undefined && dataProblem(view, home) !== undefined;
   });
 }
 
@@ -268,7 +273,9 @@ function stepsWithoutHome(
   const node = view.nodes.get(record?.nodeId ?? "");
   if (record?.conflict) return isUp(home) ? ["compare"] : [];
   if (isSendingLastWrites(view, group, timers)) return ["copy"];
-  return canSend(view, group) && !isBlocked(view, group) && takesRounds(node) ? ["copy"] : [];
+  // An export takes long and changes no file. The pool's other services keep running.
+  const isFree = !isBlocked(view, group, EXPORT_ACTIVITY);
+  return canSend(view, group) && isFree && takesRounds(node) ? ["copy"] : [];
 }
 
 /** A host that shuts down counts as down, but it waits for a round after its tasks have stopped. */

@@ -118,7 +118,7 @@ export function plannedPoolOf(view: VolumeView, group: StandbyGroup): string | u
   return convertedPoolOn(view, { project, mode, own, others: [] }, homeId);
 }
 
-/** Returns the other groups whose pool the move changes. A pool takes one order at a time. */
+/** Returns the other groups whose pool the move changes. */
 export function affectedGroups(
   view: VolumeView,
   group: StandbyGroup,

@@ -4,14 +4,14 @@ import { makeVolumeChunk } from "../../../model/generated/types.ts";
 import { untilInventory } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { evictedNames } from "../core/relocation.ts";
-import { homeNodeOf, poolOrder, type StandbyCall } from "./standby-call.ts";
+import { homeNodeOf, poolOrder, type TurnCall } from "./standby-call.ts";
 
 /**
  * Turns the data that restores have replaced into plain volumes of the home, because a pool with other
  * volumes cannot become the standby. If the home refuses, as on a full disk, the switch leaves a superseded copy.
  */
 export async function evictReplaced(
-  call: StandbyCall,
+  call: TurnCall,
   group: Pick<StandbyGroup, "homeId" | "poolId" | "names">,
   onStart: () => void,
 ): Promise<void> {
@@ -23,7 +23,8 @@ export async function evictReplaced(
   try {
     await locks.whileLocked(names, signal, async () => {
       const permission = [makeVolumeChunk({ isEnd: true })];
-      await relay.call(home, poolOrder("pool-relocate", { id: "" }, names), signal, permission);
+      const order = poolOrder("pool-relocate", { id: "" }, names);
+      await call.besideRounds(() => relay.call(home, order, signal, permission));
       await untilInventory(call, home, (view) => evictedNames(view, group).length === 0);
     });
   } catch (error) {

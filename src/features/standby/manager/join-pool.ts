@@ -36,10 +36,11 @@ export async function joinPool(
   const { group, host } = planJoin(call, request);
   const report = moveReporter(call, { ...group, source: home }, home, 0, onProgress);
   report("pooling");
+  const move = { id: host.poolId, names: group.names, others: [host] };
   await standbys.command(
     call,
-    [...group.names, ...host.names],
-    (inner) => relocate(inner, group, { id: host.poolId, names: group.names }, () => undefined),
+    group.names,
+    (inner) => relocate(inner, group, move, () => undefined),
     { yields: true },
   );
   if (moved && !moved.isSwapped) onProgress(moved);

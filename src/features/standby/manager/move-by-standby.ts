@@ -37,10 +37,13 @@ export async function moveByNewStandby(
   if (!node || !deepEqual(plan.names.toSorted(), planned.names)) return false;
   if (!store.view((tx) => canBeStandby(tx, planned, node, request))) return false;
   const move = async (call: TurnCall): Promise<boolean> => {
-    const bytes = (await measure(call, plan)).reduce((sum, each) => sum + each.bytes, 0);
+    const sizes = await call.besideRounds(() => measure(call, plan));
+    const bytes = sizes.reduce((sum, each) => sum + each.bytes, 0);
     const report = moveReporter(call, plan, node, bytes, onProgress);
     report("pulling");
-    await relay.call(node, { action: "pull", images: imagesOf(plan) }, call.signal);
+    await call.besideRounds(() =>
+      relay.call(node, { action: "pull", images: imagesOf(plan) }, call.signal),
+    );
     const group = await requireCurrentHome(call, planned);
     const { usedBytes } = await measurePool(call, group);
     let fault: unknown;

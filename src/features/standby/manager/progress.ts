@@ -1,12 +1,13 @@
 import type { StandbyGroup } from "../core/groups.ts";
+import { pooledNames } from "../core/history-policy.ts";
 import { measurePool, type StandbyCall } from "./standby-call.ts";
 
 type CountedWork = (onBytes: (count: number) => void) => Promise<void>;
 
-/** Shows `work` in the group's record while it runs. */
+/** Shows `work` in the record of the volumes' group while it runs. */
 export function withProgress(
   { progress }: StandbyCall,
-  { names: [name = ""] }: StandbyGroup,
+  [name = ""]: readonly string[],
   step: "pooling" | "copying",
   totalBytes: number,
   work: CountedWork,
@@ -26,5 +27,5 @@ export async function withCopyProgress(
   if (names.every((name) => strays.includes(name) || record?.names.includes(name)))
     return work(() => undefined);
   const totalBytes = record?.snapshot ? 0 : (await measurePool(call, group)).usedBytes;
-  return withProgress(call, group, "copying", totalBytes, work);
+  return withProgress(call, pooledNames(group), "copying", totalBytes, work);
 }

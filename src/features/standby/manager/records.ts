@@ -29,10 +29,10 @@ function contactOf(
   group: StandbyGroup,
 ): HomeContact {
   const isConnected = relay.calls.isListening(group.homeId);
-  const poolWaitMs = relay.waitedMs(
-    group.homeId,
-    ({ action, pool }) => pool?.id === group.poolId && !orderRow(action).isSlow,
-  );
+  const poolWaitMs = relay.waitedMs(group.homeId, ({ action, pool }) => {
+    const { time, queue } = orderRow(action);
+    return pool?.id === group.poolId && (time === "short" || queue === "pool");
+  });
   const [step = fills.get(group.poolId)?.progress] = group.names.flatMap(
     (name) => progress.get(name) ?? [],
   );

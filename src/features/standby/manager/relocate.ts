@@ -14,21 +14,48 @@ import { newId } from "../../../system/entropy.ts";
 import { untilInventory, untilStopped } from "../../volumes/manager/command-call.ts";
 import type { StandbyGroup } from "../core/groups.ts";
 import { releaseCopy, sameGroup, changeRecord } from "./records.ts";
-import { homeNodeOf, poolOrder, type StandbyCall } from "./standby-call.ts";
+import { homeNodeOf, poolOrder, type TurnCall } from "./standby-call.ts";
 import { requireCurrentHome } from "./compare.ts";
 import { withProgress } from "./progress.ts";
 import { watchPools } from "../../volumes/manager/emptied-pools.ts";
 
 const LEFT = "its volumes have left their pool";
 
+interface Relocation {
+  /** The pool to enter, or "" for none. */
+  readonly id: string;
+  readonly names: readonly string[];
+  /** The other groups whose pools change. */
+  readonly others: readonly StandbyGroup[];
+}
+
 /**
- * Moves volumes of the group into the pool `id`, or with "" out of theirs. The caller must have their locks. The home copies
- * them while the services run, and these stop only for the changes. The data keeps its identity, so no record changes.
+ * Moves volumes of the group into a pool, or out of theirs. The caller must have their locks. The home copies them while
+ * the services and the rounds run, and these stop only for the changes. The data keeps its identity, so no record changes.
  */
-export async function relocate(
-  call: StandbyCall,
+export function relocate(
+  call: TurnCall,
   group: StandbyGroup,
-  { id, names }: { readonly id: string; readonly names: readonly string[] },
+  move: Relocation,
+  onStop: () => void,
+): Promise<void> {
+  return call.borrow(
+    move.others.flatMap(({ names }) => names),
+    (borrowed) => {
+      // On an older home, a round of the pool would cancel the copy into it.
+      if (move.id === "" || hasFeature(homeNodeOf(call, group), FEATURES.liveRelocations)) {
+        borrowed.lend();
+        call.lend();
+      }
+      return copyAndSwap({ ...borrowed, reclaim: call.reclaim }, group, move, onStop);
+    },
+  );
+}
+
+async function copyAndSwap(
+  call: TurnCall,
+  group: StandbyGroup,
+  { id, names }: Relocation,
   onStop: () => void,
 ): Promise<void> {
   const { store, relay, entropy, log, signal } = call;
@@ -52,6 +79,8 @@ export async function relocate(
   };
   /** The node reads this once its first pass is complete. */
   async function* permission(): AsyncGenerator<VolumeChunk> {
+    await call.reclaim();
+    signal.throwIfAborted();
     await call.update((tx) => {
       const running = runningIn(tx);
       // The copy belongs to the lineage of the pool that the volumes leave.
@@ -66,7 +95,7 @@ export async function relocate(
   store.view((tx) => checkRestartable(tx, runningIn(tx)));
   await requireCurrentHome(call, group);
   const reportPools = watchPools(call, home.id, names);
-  await withProgress(call, group, "pooling", 0, async () => {
+  await withProgress(call, names, "pooling", 0, async () => {
     await relay.call(home, poolOrder("pool-relocate", { id }, names), signal, permission());
     await untilInventory(call, home, (view) =>
       names.every(

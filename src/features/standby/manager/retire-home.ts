@@ -28,9 +28,7 @@ export async function retireHome(call: TurnCall, planned: StandbyGroup): Promise
   const home = await describePool(call, homeNodeOf(call, planned), planned.poolId);
   if (snapshot === "" || !includes(home?.history ?? [], snapshot))
     precondition(`the superseded copy on ${displayName(node)} may have writes that the home lacks`);
-  await call.besideRounds(() =>
-    evictReplaced(call, { homeId: node.id, poolId, names }, () => undefined),
-  );
+  await evictReplaced(call, { homeId: node.id, poolId, names }, () => undefined);
   const group = store.view((tx) => sameGroup(tx, planned));
   const copy = { nodeId: node.id, poolId, snapshot, copiedMs: takenMsOf(snapshot), names };
   const record = formerHome(vacated({ id: newId(entropy), mode: group.mode ?? "" }), copy);

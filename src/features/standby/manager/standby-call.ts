@@ -15,7 +15,7 @@ import type { PoolOrderName } from "../../../model/task/order-table.ts";
 import type { CommandCall } from "../../volumes/manager/command-call.ts";
 import type { OrderRequest } from "../../volumes/manager/order-relay.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import type { BesideRounds } from "./turns.ts";
+import type { Turn } from "./turns.ts";
 import { type Coverage } from "./coverage.ts";
 
 export interface StandbyCall extends CommandCall {
@@ -31,8 +31,12 @@ export interface StandbyCall extends CommandCall {
   readonly coverage: Coverage;
 }
 
-export interface TurnCall extends StandbyCall {
-  readonly besideRounds: BesideRounds;
+export interface TurnCall extends StandbyCall, Pick<Turn, "besideRounds" | "lend" | "reclaim"> {
+  /** Runs `work` in a further turn, with the locks of other groups' volumes. */
+  readonly borrow: (
+    names: readonly string[],
+    work: (call: TurnCall) => Promise<void>,
+  ) => Promise<void>;
 }
 
 export interface Fill {

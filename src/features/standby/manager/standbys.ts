@@ -20,6 +20,7 @@ import {
 import { blocksSwitch, isFailing } from "../core/sick-home.ts";
 import { disposeOfCopy } from "./dispose.ts";
 import { StandbyPulls } from "./image-pulls.ts";
+import { longOrderCheck } from "./long-orders.ts";
 import { Pacing } from "./pacing.ts";
 import { isSettled } from "./points.ts";
 import {
@@ -41,7 +42,7 @@ import { Checks } from "./checks.ts";
 import { confirmHome } from "./confirm-home.ts";
 import type { ConfirmHomeRequest } from "../../../model/generated/types.ts";
 import { Histories } from "./histories.ts";
-import { longWorkKeys, Turns, type BesideRounds, type Turn } from "./turns.ts";
+import { Turns, type BesideRounds, type Turn } from "./turns.ts";
 import { HeldReplies, type LeaderCheck } from "./held-replies.ts";
 
 /** No event tells that a lease has run out, or that a round is due. */
@@ -114,19 +115,31 @@ export class Standbys {
       const earlier = this.#turns.holdersOf(names);
       for (const { controller } of earlier)
         controller.abort(new OperationalError("cancelled", "A command needs the volume"));
-      return this.#turns.take({ names }, call.signal, async ({ signal, protect, besideRounds }) => {
-        if (!yields) protect();
+      return this.#turns.take({ names }, call.signal, async (turn) => {
+        if (!yields) turn.protect();
         await Promise.allSettled(earlier.map(({ done }) => done));
-        return work({ ...this.#term, ...call, signal, besideRounds });
+        return work(this.#callIn(turn, names, call));
       });
     });
+  }
+
+  #callIn(turn: Turn, names: readonly string[], outer: CommandCall): TurnCall {
+    const { signal, besideRounds, lend, reclaim } = turn;
+    const call: TurnCall = {
+      ...this.#term,
+      ...outer,
+      ...{ signal, besideRounds, lend, reclaim },
+      relay: outer.relay.checkedBy(longOrderCheck(outer.store, turn, names)),
+      borrow: (others, work) => this.command(call, others, work, { yields: true }),
+    };
+    return call;
   }
 
   /** Ends the work that keeps a failover waiting. On a broken home, it might never end by itself. */
   async interrupt(group: StandbyGroup): Promise<void> {
     const { store, locks, relay, clock, signal } = this.#term;
     const { names, homeId } = group;
-    const works = this.#turns.holdersOf([...names, ...longWorkKeys(names)]);
+    const works = [...this.#turns.holdersOf(names), ...this.#turns.lendersOf(names)];
     const isBroken = store.view(
       (tx) => isFailing(tx.nodes.get(homeId)) || blocksSwitch(volumeView(tx), group),
     );
@@ -227,7 +240,7 @@ export class Standbys {
     } else if (!isBusy) {
       if (this.replies.awaitsRound(group.names)) pacing.hurry(clock.monotonicMs());
       // A move that lets the rounds continue has planned with the group as it is.
-      const isMoving = isLocked && this.#turns.isTaken(longWorkKeys(group.names));
+      const isMoving = isLocked && this.#turns.lendersOf(group.names).length > 0;
       const step = neededSteps(view, group, timers).find(
         (each) =>
           (each === "copy" || !isMoving) &&
@@ -259,13 +272,11 @@ export class Standbys {
     const { clock, log } = this.#term;
     const { signal, protect, giveWay } = turn;
     const call: StepCall = {
-      ...this.#term,
-      signal,
+      ...this.#callIn(turn, group.names, this.#term),
       pacing,
       protect,
       giveWay,
       besideRounds: this.#besideRoundsOf(step, group, turn),
-      borrow: (names, work) => this.command(call, names, work, { yields: true }),
       autoObjection: (tx, now) =>
         isFailoverDue(volumeView(tx), now, this.#silenceOf(tx, now))
           ? undefined

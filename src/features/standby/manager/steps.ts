@@ -15,7 +15,7 @@ import { relocate } from "./relocate.ts";
 import { retireHome } from "./retire-home.ts";
 import { keepFailover, returnHome } from "./return-home.ts";
 import { copyOnce } from "./round.ts";
-import { homeNodeOf, measurePool, type StandbyCall, type TurnCall } from "./standby-call.ts";
+import { homeNodeOf, measurePool, type TurnCall } from "./standby-call.ts";
 import { switchOver } from "./switch-over.ts";
 import { runsOnHome } from "../core/failover-rule.ts";
 import { askStandby, compareCopies } from "./compare.ts";
@@ -41,11 +41,6 @@ export interface StepCall extends TurnCall, Pick<Turn, "protect" | "giveWay"> {
   readonly pacing: Pacing;
   /** Objects unless an automatic failover is due. */
   readonly autoObjection: Objection;
-  /** Runs `work` with the locks of other groups' volumes, and without their rounds. */
-  readonly borrow: (
-    names: readonly string[],
-    work: (call: StandbyCall) => Promise<void>,
-  ) => Promise<void>;
 }
 
 type StepWork = (call: StepCall, group: StandbyGroup) => Promise<void>;
@@ -96,7 +91,7 @@ export function keysOfStep(
 }
 
 function changePool(call: StepCall, group: StandbyGroup): Promise<void> {
-  const { move, others } = call.store.view((tx) => {
+  const move = call.store.view((tx) => {
     const view = volumeView(tx);
     const found = mayJoinPool(view, group) ? hostGroupOf(view, group) : undefined;
     const host = found?.ok ? found.value : undefined;
@@ -104,15 +99,9 @@ function changePool(call: StepCall, group: StandbyGroup): Promise<void> {
       group.mode === undefined
         ? ""
         : (host ?? group).poolId || (plannedPoolOf(view, group) ?? newId(call.entropy));
-    return {
-      move: { id, names: misplacedNames(view, group) },
-      others: affectedGroups(view, group, host),
-    };
+    return { id, names: misplacedNames(view, group), others: affectedGroups(view, group, host) };
   });
-  return call.borrow(
-    others.flatMap(({ names }) => names),
-    (inner) => relocate(inner, group, move, () => (call.pacing.hasStoppedServices = true)),
-  );
+  return relocate(call, group, move, () => (call.pacing.hasStoppedServices = true));
 }
 
 function locked(work: StepWork): StepWork {

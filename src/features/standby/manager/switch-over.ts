@@ -59,7 +59,7 @@ export async function switchOver(
   const { store, relay, clock, entropy, signal } = call;
   const { node } = standbyOf(call, planned);
   const plan = store.view((tx) => planSwitch(tx, planned, clock.wallMs()));
-  const bytes = (urgency ? [] : await measure(call, plan)).reduce(
+  const bytes = (urgency ? [] : await call.besideRounds(() => measure(call, plan))).reduce(
     (sum, each) => sum + each.bytes,
     0,
   );
@@ -69,7 +69,8 @@ export async function switchOver(
   );
   const onBytes = (count: number): void => report("copying", count);
   report("pulling");
-  await relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
+  const pull = () => relay.call(node, { action: "pull", images: imagesOf(plan) }, signal);
+  await (urgency ? pull() : call.besideRounds(pull));
   const group = urgency
     ? planned
     : await withSoundCopy(call, planned, () => report("checking"), onBytes);

@@ -12,7 +12,7 @@ import { isSnapshotName, snapshotToPromote } from "../core/snapshots.ts";
 import { LOST, existing, existingHome, refuse, type PoolCall, type Replies } from "./pool-call.ts";
 import { PoolConversions } from "./pool-conversions.ts";
 import type { Pools } from "./pools.ts";
-import { relocateVolumes } from "./relocate-order.ts";
+import { RoundPace } from "./round-pace.ts";
 import { confirm, describe, receive, send, fill, pin } from "./round-orders.ts";
 import { isPointId } from "../core/points.ts";
 import { capturePoints, keepPoints } from "./point-orders.ts";
@@ -29,6 +29,7 @@ export class PoolOrders {
     { readonly controller: AbortController; readonly ended: Promise<unknown> }
   >();
   readonly #conversions = new PoolConversions();
+  readonly #pace: RoundPace;
   #orderCount = 0;
   #isShutDown = false;
   /** For each pool that takes rounds, the number of the latest order that has sent a snapshot. */
@@ -37,6 +38,7 @@ export class PoolOrders {
   constructor(host: Pools, clock: Clock) {
     this.#clock = clock;
     this.#host = host;
+    this.#pace = new RoundPace(clock);
   }
 
   watchSends(): () => boolean {
@@ -61,6 +63,7 @@ export class PoolOrders {
       host: this.#host,
       clock: this.#clock,
       pool,
+      pace: this.#pace,
       isShutDown: this.#isShutDown,
       untilIdle: (inner) => unlessAborted(Promise.resolve(this.#latest.get(pool.id)?.ended), inner),
     });
@@ -131,13 +134,13 @@ async function* repliesTo(conversions: PoolConversions, call: PoolCall): Replies
     case "pool-reserve":
       return host.reserve(pool.id, pool.bytes, signal);
     case "pool-send":
-      return yield* send(call);
+      return yield* call.pace.round(pool, send(call));
     case "pool-pin":
       return yield* pin(call);
     case "pool-fill":
       return yield* fill(call);
     case "pool-confirm":
-      return yield* confirm(call);
+      return yield* call.pace.idleRound(pool.id, confirm(call));
     case "pool-receive":
       return yield* receive(call);
     case "pool-vacate":
@@ -147,11 +150,11 @@ async function* repliesTo(conversions: PoolConversions, call: PoolCall): Replies
     case "pool-demote":
       return host.demote(pool.id, pool.base, order.names, signal);
     case "pool-relocate":
-      return relocateVolumes(call);
+      return conversions.enter(call, false);
     case "pool-convert":
       return yield* conversions.carryOut(call);
     case "pool-enter":
-      return conversions.enter(call);
+      return conversions.enter(call, true);
     case "pool-discard":
       // A pool with volumes goes only when the user removes them.
       if ((await host.inspect(pool.id, signal))?.hasVolumes !== true)

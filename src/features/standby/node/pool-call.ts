@@ -3,6 +3,7 @@ import { makePoolFacts, type PoolOrder, type VolumeReply } from "../../../model/
 import type { Clock } from "../../../system/clock.ts";
 import type { OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
 import type { Pools, PoolState } from "./pools.ts";
+import type { RoundPace } from "./round-pace.ts";
 
 export type Replies = AsyncGenerator<Partial<VolumeReply>, void, undefined>;
 
@@ -10,6 +11,7 @@ export interface PoolCall extends OrderCall {
   readonly clock: Clock;
   readonly host: Pools;
   readonly pool: PoolOrder;
+  readonly pace: RoundPace;
   /** True if the host had stopped its tasks for a shutdown when the order arrived. */
   readonly isShutDown: boolean;
   /** Waits for the round in progress, or another order that has the pool to itself. */

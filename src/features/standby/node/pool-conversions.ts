@@ -9,7 +9,7 @@ import { refuse, type PoolCall, type Replies } from "./pool-call.ts";
 import type { PoolState } from "./pools.ts";
 import { moveFiles } from "./relocate-order.ts";
 
-/** Carries out "pool-convert" and "pool-enter", which copy a host's path or a volume of Compose into a pool. Several run at once, beside the pool's rounds. */
+/** Carries out the orders that copy a host's path or a volume into a pool. Several run at once, beside the pool's rounds. */
 export class PoolConversions {
   readonly #running = new Set<PoolCall>();
   /** A pool that has only staged copies counts as empty, so its deletion must not overlap with a start. */
@@ -19,11 +19,13 @@ export class PoolConversions {
     return conversionReplies(call, (conversion) => this.#convert(call, conversion));
   }
 
-  async enter(call: PoolCall): Promise<void> {
+  /** Without a pool's ID, the volumes leave theirs. */
+  async enter(call: PoolCall, mayBeMounted: boolean): Promise<void> {
+    if (call.pool.id === "") return moveFiles(call, mayBeMounted);
     this.#running.add(call);
     try {
       await this.#changes.run(() => stateUnlessStandby(call));
-      await moveFiles(call, true);
+      await moveFiles(call, mayBeMounted);
     } finally {
       this.#running.delete(call);
       await this.#changes.run(() => this.#dropIfUnused(call));

@@ -1,13 +1,7 @@
 import { OperationalError } from "../../../base/errors.ts";
-import { nextChunk, type OrderCall } from "../../../worker/agent/volumes/carry-out.ts";
+import { nextChunk } from "../../../worker/agent/volumes/carry-out.ts";
 import type { MoveReceiver, MoveSender } from "../../../worker/engine/engine.ts";
-import type { PoolOrder } from "../../../model/generated/types.ts";
-import type { Pools } from "./pools.ts";
-
-interface RelocateCall extends OrderCall {
-  readonly host: Pools;
-  readonly pool: PoolOrder;
-}
+import type { PoolCall } from "./pool-call.ts";
 
 interface LocalMove {
   readonly name: string;
@@ -16,18 +10,11 @@ interface LocalMove {
   readonly receiver: MoveReceiver;
 }
 
-/** Moves volumes into a pool, or out of theirs, with the two passes of a move between nodes. */
-export async function relocateVolumes(call: RelocateCall): Promise<void> {
-  const { host, pool } = call;
-  try {
-    await moveFiles(call, false);
-  } finally {
-    if (pool.id !== "") await host.dropIfEmpty(pool.id, new AbortController().signal);
-  }
-}
-
-/** With `mayBeMounted`, any container may mount the volumes until the second pass. */
-export async function moveFiles(call: RelocateCall, mayBeMounted: boolean): Promise<void> {
+/**
+ * Moves volumes into a pool, or out of theirs, with the two passes of a move between nodes.
+ * With `mayBeMounted`, any container may mount the volumes until the second pass.
+ */
+export async function moveFiles(call: PoolCall, mayBeMounted: boolean): Promise<void> {
   const { host, pool, volumes, input, signal } = call;
   const moves = await copyLive(call, mayBeMounted);
   await nextChunk(input()[Symbol.asyncIterator]()); // The services have stopped.
@@ -47,7 +34,7 @@ export async function moveFiles(call: RelocateCall, mayBeMounted: boolean): Prom
 }
 
 async function copyLive(
-  { host, pool, order, volumes, signal, ...call }: RelocateCall,
+  { host, pool, order, volumes, signal, ...call }: PoolCall,
   mayBeMounted: boolean,
 ): Promise<readonly LocalMove[]> {
   let bytes = 0;
@@ -69,7 +56,7 @@ async function copyLive(
     const target = await host.expect(pool.id, name, signal, mayBeMounted);
     const sender = await volumes.send(name, signal);
     const receiver = await volumes.receive(staging, signal, target);
-    await sender.compare(receiver.firstPass(sender.firstPass()));
+    await sender.compare(receiver.firstPass(call.pace.paced(pool.id, sender.firstPass(), signal)));
     moves.push({ name, staging, sender, receiver });
   }
   return moves;

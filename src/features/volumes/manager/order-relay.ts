@@ -23,6 +23,8 @@ const REPLY_LIMITS: QueueLimits<VolumeReply> = {
 
 export type OrderRequest = Partial<Omit<VolumeOrder, "id">>;
 
+export type OrderCheck = (node: Node, request: OrderRequest) => void;
+
 interface OpenOrder {
   readonly order: VolumeOrder;
   /** Monotonic time since which the caller has waited for a reply. Keepalives do not count. */
@@ -35,11 +37,25 @@ interface OpenOrder {
 export class OrderRelay {
   readonly #deps: Pick<Context, "clock" | "entropy">;
   /** By node id, then by order id. */
-  readonly #orders = new Map<string, Map<string, OpenOrder>>();
-  readonly calls = new NodeCalls<VolumeOrder>();
+  #orders = new Map<string, Map<string, OpenOrder>>();
+  #calls = new NodeCalls<VolumeOrder>();
+  #checks: readonly OrderCheck[] = [];
 
   constructor(deps: Pick<Context, "clock" | "entropy">) {
     this.#deps = deps;
+  }
+
+  get calls(): NodeCalls<VolumeOrder> {
+    return this.#calls;
+  }
+
+  /** Returns a view of this relay that passes each of its orders to `check` first. */
+  checkedBy(check: OrderCheck): OrderRelay {
+    const view = new OrderRelay(this.#deps);
+    view.#orders = this.#orders;
+    view.#calls = this.#calls;
+    view.#checks = [...this.#checks, check];
+    return view;
   }
 
   /** Yields the node's replies until it is done. Returning early makes the node abandon the order. */
@@ -49,6 +65,7 @@ export class OrderRelay {
     signal: AbortSignal,
     input?: AsyncIterable<VolumeChunk> | Iterable<VolumeChunk>,
   ): AsyncGenerator<VolumeReply> {
+    for (const check of this.#checks) check(node, request);
     const host = displayName(node);
     const orders = this.#orders.get(node.id) ?? new Map<string, OpenOrder>();
     if (orders.size >= MAX_ORDERS_PER_NODE)
