@@ -48,6 +48,8 @@ const DEPLOYMENT_MS = 600_000;
 const SPREAD_MS = 600_000;
 /** Outlasts the pauses of a rolling upgrade. */
 const RENEWAL_MS = 600_000;
+/** Services that do not start still get a standby after this. */
+const FIRST_COPY_WAIT_MS = 30_000;
 /** Rounds that may fail in a row before the standby gets all data again. */
 const MAX_REJECTIONS = 3;
 /** Rounds that may fail in a row on the standby before another node is tried. */
@@ -148,13 +150,25 @@ export function neededSteps(
     relocate: isReady(home) && isRelocationDue(view, group, timers),
     spread: fills.spread && Math.min(timers.steadyMs, timers.settledMs) >= SPREAD_MS,
     retire: spareHomeOf(view, group) !== undefined,
-    choose: fills.choose && !awaitsSpareHome(view, group),
+    choose: fills.choose && !awaitsSpareHome(view, group) && !awaitsStart(view, group, timers),
     renew: fills.renew && (timers.steadyMs >= RENEWAL_MS || awaitsFreshCopy(record)),
     refill: fills.refill,
     copy: isPooled && group.refusal === undefined && takesRounds(node),
     measure: isPooled && record !== undefined,
   };
   return URGENCY.filter((step) => isNeeded[step]);
+}
+
+/** After a failover, a first copy would take the disk from the services that are starting. */
+function awaitsStart(view: VolumeView, group: StandbyGroup, { wallMs }: GroupTimers): boolean {
+  const isRecent = group.names.some((name) => {
+    const failover = view.homes.get(name)?.failover;
+    return !!failover && Math.abs(wallMs - failover.atMs) < FIRST_COPY_WAIT_MS;
+  });
+  const isStarting = group.uses.some(
+    ({ task }) => task.desiredState <= TaskState.RUNNING && task.status.state < TaskState.RUNNING,
+  );
+  return isRecent && isStarting;
 }
 
 /** These steps fill a new pool beside the rounds. */
