@@ -9,6 +9,7 @@ import { countCoverage } from "../random-runs/coverage.ts";
 import type { SimRun } from "../random-runs/run.ts";
 import { GLOBAL, MIXED, type Workload } from "../random-runs/workloads.ts";
 import { between, chance } from "../support/random.ts";
+import { drawSizes } from "../random-runs/sizes.ts";
 
 export interface ChaosOptions {
   readonly faults?: readonly FaultKind[];
@@ -40,6 +41,7 @@ export async function chaos(run: SimRun, options: ChaosOptions = {}): Promise<vo
     keptEntries: prng.pick([0, 5, 500]),
   };
   const cluster = await SimCluster.boot(run.seed, { limits });
+  drawSizes(cluster.sim);
   const { sim, operator } = cluster;
   const finalCheck = options.watch?.(cluster);
   const faultMix = drawClimate(sim.fork("climate"), faults);

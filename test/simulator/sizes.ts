@@ -1,3 +1,5 @@
+import { STAGING_PREFIX } from "../../src/model/task/named-volumes.ts";
+
 /** The text of each volume, by name. */
 export type Files = Readonly<Record<string, string>>;
 
@@ -12,10 +14,17 @@ const KEPT_SUFFIX = /\.(?:replaced|original)-[\w-]+$/;
 export class Sizes {
   readonly #byName = new Map<string, Size>();
   readonly #pathsByVolume = new Map<string, string>();
+  readonly #defaults = new Map<string, Size>();
+  #defaultOf: ((name: string) => Size) | undefined;
 
   /** Sets the size of a volume or path. Each changed character of its text rewrites `bytesPerChar` of it. */
   set(name: string, bytes: number, bytesPerChar = 0): void {
     this.#byName.set(name, { bytes, bytesPerChar });
+  }
+
+  /** Gives a size to all names that have none of their own. `sizeOf` is called once for each. */
+  setDefault(sizeOf: (name: string) => number, bytesPerChar: number): void {
+    this.#defaultOf = (name) => ({ bytes: sizeOf(name), bytesPerChar });
   }
 
   /** Gives the volume the path's size, unless it has its own. */
@@ -41,7 +50,7 @@ export class Sizes {
 
   /** Returns the space for these versions in one pool, where they share unchanged data. */
   ofVersions(versions: readonly Files[]): number {
-    if (this.#byName.size === 0) return 0;
+    if (this.#byName.size === 0 && !this.#defaultOf) return 0;
     const entries = versions.flatMap((files) => Object.entries(files));
     const previous = new Map<Size | undefined, string>();
     let bytes = 0;
@@ -55,7 +64,10 @@ export class Sizes {
 
   #find(name: string): Size | undefined {
     const source = name.replace(KEPT_SUFFIX, "");
-    return this.#byName.get(source) ?? this.#byName.get(this.#pathsByVolume.get(source) ?? "");
+    const origin = this.#pathsByVolume.get(source) ?? source;
+    const size = this.#byName.get(source) ?? this.#byName.get(origin) ?? this.#defaults.get(origin);
+    if (size || !this.#defaultOf || name.startsWith(STAGING_PREFIX)) return size;
+    return this.#defaults.set(origin, this.#defaultOf(origin)).get(origin);
   }
 }
 

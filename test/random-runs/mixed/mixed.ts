@@ -16,6 +16,7 @@ import { FEATURES } from "./features.ts";
 import { SPARE } from "./placement.ts";
 import { SERVICES, Scene } from "./scene.ts";
 import { converge, settle, untilDone } from "./settle.ts";
+import { drawSizes } from "../sizes.ts";
 
 const HALF_FAULT_PHASE_MS = 10_000;
 const CLIENTS = 2;
@@ -58,6 +59,7 @@ async function setUp(run: SimRun, features: readonly Feature[]): Promise<Scene> 
     workers: 2,
     engine: { networkDrivers: ["overlay"], cpusOf },
   });
+  drawSizes(cluster.sim);
   const { sim, operator } = cluster;
   cluster.addMachine(SPARE);
   const scene: Scene = new Scene(cluster, run);

@@ -9,12 +9,11 @@ import { firstViolation, type Invariant } from "./invariants.ts";
 import { Laptop } from "./laptop.ts";
 import { Scene } from "./scene.ts";
 import { runSteps } from "./steps.ts";
+import { ALL_SIZES, drawSizes } from "../sizes.ts";
 
 const DIRECTORY = "/srv/simulated/uploads";
 const DIRECTORY_SHARE = 0.3;
 const SITE_SHARE = 0.6;
-/** At the default speed, a full copy of the largest size needs 8 s. */
-const SIZES_BYTES = [10e6, 100e6, 800e6];
 const SETTLE_MS = 300_000;
 const STEADY_MS = 3000;
 const RETRY_MS = 15_000;
@@ -28,6 +27,7 @@ export async function projects(run: SimRun): Promise<void> {
     ...size,
     engine: { networkDrivers: ["overlay"] },
   });
+  drawSizes(cluster.sim, ALL_SIZES);
   const { sim } = cluster;
   await using api = new SimApi(cluster);
   await api.open();
@@ -51,8 +51,6 @@ export async function projects(run: SimRun): Promise<void> {
 async function setUp(scene: Scene): Promise<void> {
   const { cluster } = scene;
   const shop = scene.project("shop");
-  for (const name of ["shop_db", "shop_uploads", DIRECTORY])
-    cluster.sim.sizes.set(name, cluster.sim.fork(`size of ${name}`).pick(SIZES_BYTES));
   if (chance(cluster.sim.fork("site"), SITE_SHARE)) shop.main = { ...shop.main, cache: "redis" };
   if (chance(cluster.sim.prng, DIRECTORY_SHARE)) {
     shop.main = { ...shop.main, directory: DIRECTORY };

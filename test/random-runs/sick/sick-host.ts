@@ -11,6 +11,7 @@ import { FLAP_MS, SICKNESSES, restart, sicken, type Sickness } from "../../simul
 import { chance } from "../../support/random.ts";
 import type { SimRun } from "../run.ts";
 import { Site } from "./site.ts";
+import { drawSizes } from "../sizes.ts";
 
 const NAMED_MS = 30_000;
 const WHOLE_MS = 60_000;
@@ -45,6 +46,7 @@ export async function sickHost(run: SimRun): Promise<void> {
   const managers = run.seed % 3 === 0 ? 3 : 1;
   const size = { managers, workers: 3 - managers };
   const cluster = await SimCluster.boot(run.seed, { ...size, checksHosts: true });
+  drawSizes(cluster.sim);
   const { sim } = cluster;
   const prng = sim.fork("sick host");
   const site = new Site(cluster, prng);

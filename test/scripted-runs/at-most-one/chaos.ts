@@ -11,6 +11,7 @@ import {
   type Workload,
 } from "../../random-runs/workloads.ts";
 import { SINGLE, watchWriters, withLabel, writerSpec, type WriterOptions } from "./writers.ts";
+import { drawSizes } from "../../random-runs/sizes.ts";
 
 /** A hung engine is left out: the manual names it as a limit. */
 const FAULTS: readonly FaultKind[] = [
@@ -78,6 +79,7 @@ export async function atMostOneChaos(run: SimRun): Promise<void> {
   // A run with three managers takes several times as long.
   const size = run.seed % 4 === 0 ? { managers: 3, workers: 1 } : { managers: 1, workers: 2 };
   const cluster = await SimCluster.boot(run.seed, size);
+  drawSizes(cluster.sim);
   const { sim, operator } = cluster;
   const prng = sim.fork("writers");
   watchWriters(cluster);

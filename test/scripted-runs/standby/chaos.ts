@@ -12,6 +12,7 @@ import { Ledger, VOLUMES, databaseSpec } from "./ledger.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
 import { standbyGroups } from "../../../src/features/standby/core/groups.ts";
 import { guardsPoints } from "../../../src/manager/volumes/core/history.ts";
+import { ALL_SIZES, drawSizes } from "../../random-runs/sizes.ts";
 
 /** Leaves out a hung engine, which leases cannot stop, and clock faults, which shift the reported instant. */
 const FAULTS: readonly FaultKind[] = [
@@ -64,6 +65,7 @@ export async function standbyChaos(run: SimRun): Promise<void> {
   // A run with three managers takes several times as long.
   const size = run.seed % 8 === 0 ? { managers: 3, workers: 0 } : { managers: 1, workers: 2 };
   const cluster = await SimCluster.boot(run.seed, size);
+  drawSizes(cluster.sim, ALL_SIZES);
   const { sim, operator } = cluster;
   const prng = sim.fork("standby");
   const ledger = new Ledger(cluster);

@@ -1,6 +1,7 @@
 import { assert } from "../../../src/base/assert.ts";
 import { VolumesService } from "../../../src/wire/generated/services.ts";
 import type { SimRun } from "../../random-runs/run.ts";
+import { drawSizes } from "../../random-runs/sizes.ts";
 import type { Workload } from "../../random-runs/workloads.ts";
 import { runFaults, type FaultKind } from "../../simulator/faults.ts";
 import { Shop } from "./shop.ts";
@@ -46,6 +47,7 @@ export async function shopChaos(run: SimRun): Promise<void> {
   const shop = await Shop.up(SIZES[run.seed % SIZES.length]!, run.seed, names);
   const { cluster, orders, visits } = shop;
   const { sim, operator, machines } = cluster;
+  drawSizes(sim);
   const prng = sim.fork("shop");
   const close = shop.open(prng.pick([300, 1_500]), (each) => ({
     proxy: each.pick(machines),
