@@ -22,6 +22,11 @@ import { allNetworks } from "../networks/find-network.ts";
 import { targetsOf } from "../networks/predefined-ids.ts";
 import { overrideWarnings } from "../../model/labels/autoscaling.ts";
 import { findPortConflicts } from "./port-conflicts.ts";
+import { listNames } from "../../base/text.ts";
+import { deploysPreview } from "../../model/access/rules/patterns.ts";
+import { ignoredInPreview, previewSpec } from "../../model/access/rules/preview-settings.ts";
+import { stackOf } from "../../model/access/rules/scope.ts";
+import type { ApiRequest } from "../http/request.ts";
 
 /** Returns the `Warnings` of a create or update response. Docker sends null instead of an empty list. */
 export function serviceWarnings(
@@ -104,14 +109,21 @@ function singleWriterStorageOf(spec: ServiceSpec): readonly string[] {
 
 /** Returns the warnings that depend on other objects of the cluster. */
 export async function clusterWarnings(
-  control: ControlCall,
+  { control, caller, signal }: Pick<ApiRequest, "control" | "caller" | "signal">,
   spec: ServiceSpec | undefined,
   before: ServiceSpec | undefined,
-  signal: AbortSignal,
 ): Promise<readonly string[]> {
+  const isPreview = spec !== undefined && deploysPreview(caller.stacks, stackOf(spec.annotations));
+  const ignored = isPreview
+    ? ignoredInPreview(spec.annotations.labels, [before?.annotations.labels ?? {}])
+    : [];
+  const effective = isPreview ? previewSpec(spec, before) : spec;
   return [
+    ...(ignored.length > 0
+      ? [`a preview ignores ${listNames(ignored.map(({ key }) => key))}`]
+      : []),
     ...scalingWarnings(spec, before),
-    ...(await environmentWarnings(control, spec, before, signal)),
+    ...(await environmentWarnings(control, effective, before, signal)),
   ];
 }
 

@@ -212,7 +212,7 @@ async function createService(
   const auth = registryAuth(request);
   const spec = auth === "" ? input : withRegistryAuth(input, auth);
   await checkManagerFeatures(control, spec, undefined, request.signal);
-  const warnings = await clusterWarnings(control, spec, undefined, request.signal);
+  const warnings = await clusterWarnings(request, spec, undefined);
   const unnamed = (spec.annotations?.name ?? "") === "";
   const prng = unnamed ? entropy.prng() : undefined;
   for (let attempt = 1; ; attempt++) {
@@ -250,7 +250,7 @@ async function updateService(
       ? current.previousSpec && withAutoscaledCount(current.previousSpec, current.spec)
       : spec;
   await checkManagerFeatures(control, next, current.spec, request.signal);
-  const warnings = await clusterWarnings(control, next, current.spec, request.signal);
+  const warnings = await clusterWarnings(request, next, current.spec);
   const updated = updatedSpec(spec, current, request);
   const rollback = rollbackOf(request);
   // The leader would take an unchanged login as a request to run the job again.

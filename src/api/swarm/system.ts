@@ -40,6 +40,7 @@ export function systemRoutes({ node, clock, engine }: Deps): readonly ApiRoute[]
         [CLUSTER_HEADER]: status.clusterId,
         [NODE_HEADER]: status.nodeId,
         ...(caller.role !== "admin" && { "Skein-Role": caller.role }),
+        ...(caller.stacks && { "Skein-Stacks": caller.stacks.join() }),
       },
     };
   };

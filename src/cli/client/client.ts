@@ -51,6 +51,7 @@ interface ApiResponse {
   readonly status: number;
   readonly apiVersion: string | undefined;
   readonly isDeployer: boolean;
+  readonly stacks: readonly string[];
   readonly isSkein: boolean;
   readonly reason: Reason | undefined;
   readonly text: string;
@@ -124,6 +125,11 @@ export class EngineClient {
   /** True if the daemon limits this client to some stacks, without access to its engine. */
   async isDeployer(): Promise<boolean> {
     return (await this.#ping()).isDeployer;
+  }
+
+  /** A deployer's stacks and patterns. Empty for other roles, and before 0.7.0. */
+  async stacks(): Promise<readonly string[]> {
+    return (await this.#ping()).stacks;
   }
 
   /** Also false behind a proxy that replaces the header `Server`. */
@@ -342,6 +348,7 @@ async function readResponse(incoming: IncomingMessage): Promise<ApiResponse> {
   return {
     status: incoming.statusCode ?? 0,
     isDeployer: incoming.headers["skein-role"] === "deployer",
+    stacks: incoming.headers["skein-stacks"]?.toString().split(",") ?? [],
     isSkein: String(incoming.headers["server"]).startsWith("Skein/"),
     apiVersion: typeof version === "string" && /^\d+\.\d+$/.test(version) ? version : undefined,
     reason: parseReason(incoming.headers[REASON_HEADER]),

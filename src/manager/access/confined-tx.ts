@@ -1,5 +1,5 @@
 import { must } from "../../base/assert.ts";
-import type { Annotations, Service } from "../../model/generated/types.ts";
+import type { Annotations, Service, ServiceSpec } from "../../model/generated/types.ts";
 import { GATES } from "../../model/node/feature-gate.ts";
 import { mountsOf } from "../../model/task/named-volumes.ts";
 import { checkOwnImage } from "../../model/access/rules/image-rules.ts";
@@ -17,6 +17,7 @@ import {
   stackOf,
   type StackScope,
 } from "../../model/access/rules/scope.ts";
+import { previewSpec } from "../../model/access/rules/preview-settings.ts";
 import { IMAGES, IMAGE_PUSHES } from "../images/image-records.ts";
 import { FEATURES_IN_USE } from "../replicated-store/features-in-use.ts";
 import { JOB_HISTORIES } from "../replicated-store/records/job-histories.ts";
@@ -156,7 +157,9 @@ function checkedService(
   const stored = tx.services.get(next.id);
   if (stored) checkUnprivileged(scope, stored.spec);
   const mounts = [next, stored ?? next].flatMap(({ spec }) => mountsOf(spec.task));
-  const spec = isRemoval ? next.spec : confinedSpec(scope, next.spec, stored);
+  const limited = (each: ServiceSpec): ServiceSpec =>
+    scope.facts.isPreview(scope.stack) ? previewSpec(each, stored?.spec) : each;
+  const spec = isRemoval ? next.spec : confinedSpec(scope, limited(next.spec), stored);
   // During a canary, most tasks run an earlier spec.
   if (!isRemoval && next.previousSpec && next.previousSpec !== stored?.spec)
     checkUnprivileged(scope, next.previousSpec);
@@ -169,7 +172,7 @@ function checkedService(
   return {
     ...next,
     spec,
-    previousSpec: next.previousSpec && withConfinedLabel(scope, next.previousSpec),
+    previousSpec: next.previousSpec && withConfinedLabel(scope, limited(next.previousSpec)),
   };
 }
 

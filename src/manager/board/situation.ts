@@ -49,6 +49,7 @@ export interface Facts extends SiteFacts<ReadTx> {
   volumes(tx: ReadTx): VolumeView;
   backups(tx: ReadTx): readonly BackupRecord[];
   incidents?(tx: ReadTx): readonly Incident[];
+  isPreview?(tx: ReadTx, stack: string): boolean;
   writerPause(tx: ReadTx): WriterPause | undefined;
   image(tx: ReadTx, key: string): StoredImage | undefined;
   scaling(tx: ReadTx, serviceId: string): ScalingRecord | undefined;

@@ -1,6 +1,7 @@
 import { OperationalError } from "../../base/errors.ts";
 import type { DataView } from "../../manager/board/data/copies.ts";
 import { backupsText, shownVolumes, volumeRow } from "../../manager/board/data/volume-rows.ts";
+import { isPreviewService } from "../../manager/board/problems/preview-problems.ts";
 import { findRisks } from "../../manager/board/risks/find-risks.ts";
 import { Forecast, type Fate } from "../../manager/board/risks/forecast.ts";
 import { nodeFailure } from "../../manager/board/risks/node-failure.ts";
@@ -135,7 +136,11 @@ export class Reports {
     }
     await slice.renew();
     const found = read((view) => [
-      ...findRisks(view, fates.flat(), forecast.stuckJobs),
+      ...findRisks(
+        view,
+        fates.flat().filter(({ service }) => !isPreviewService(service)),
+        forecast.stuckJobs,
+      ),
       ...alertRisks(view, alertFacts(view.tx)),
       ...oldCopyAdvice(view),
       ...upkeepAdvice(view.tx),
@@ -155,5 +160,10 @@ function alertFacts(tx: ReadTx): AlertFacts {
 
 function classified(tx: ReadTx, found: readonly FoundRisk[]): Pick<RiskReport, "risks" | "advice"> {
   const accepted = LABELS.acceptedRisks.read(tx.clusters.all()[0]?.spec.annotations.labels) ?? [];
-  return classifyRisks(found, accepted, ORIGIN.get(tx, "")?.protocolLevel ?? 0);
+  // A preview is disposable, and ignores the settings that would protect it. Its open port still matters.
+  const relevant = found.filter(
+    ({ key, serviceId = "" }) =>
+      key.startsWith("port:") || !isPreviewService(tx.services.get(serviceId)),
+  );
+  return classifyRisks(relevant, accepted, ORIGIN.get(tx, "")?.protocolLevel ?? 0);
 }

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { request, type IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { TokenAccess } from "../../../src/api/access/token-access.ts";
 import { ApiServer } from "../../../src/api/server.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import type { Clock } from "../../../src/system/clock.ts";
@@ -50,6 +51,7 @@ export class ApiScene implements AsyncDisposable {
     prepare?: (node: SoloNode) => void,
     listenerOptions = "",
     clock: Clock = realClock,
+    tokenListener?: { readonly tokens: TokenAccess; readonly host: string },
   ): Promise<ApiScene> {
     const folder = mkdtempSync(join(tmpdir(), "skein-api-"));
     const deps = {
@@ -61,8 +63,9 @@ export class ApiScene implements AsyncDisposable {
     node.socket = engineSocket;
     prepare?.(node);
     const hosts = [`unix://${folder}/daemon.sock${listenerOptions}`];
+    if (tokenListener) hosts.push(`${tokenListener.host},auth=token`);
     const server = await ApiServer.open(
-      withFeatures({ ...deps, node }),
+      withFeatures({ ...deps, node, ...(tokenListener && { tokens: tokenListener.tokens }) }),
       hosts,
       undefined,
       checkedRoutes,

@@ -20,10 +20,11 @@ import { deployerMethod } from "../../../src/wire/deployer-methods.ts";
 import { ProjectsService } from "../../../src/wire/generated/services.ts";
 import { ApiScene } from "../../api/support/api-scene.ts";
 import { RecordedDaemon } from "../../cli/recorded-daemon.ts";
-import { inProcessCli } from "../../cli/run-in-process.ts";
+import { InstantClock, inProcessCli } from "../../cli/run-in-process.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
 import { steppingChannel } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
+import type { TokenEntrance } from "./preview-token.ts";
 
 export const digest = (letter: string): string => `@sha256:${letter.repeat(64)}`;
 /** The registry has each with the digest "a". */
@@ -107,7 +108,7 @@ export class SharedCluster implements AsyncDisposable {
   }
 
   async run(
-    role: "admin" | "deployer",
+    role: "admin" | "deployer" | TokenEntrance,
     line: string,
     {
       project = "shop",
@@ -118,11 +119,14 @@ export class SharedCluster implements AsyncDisposable {
     }: RunOptions = {},
   ): Promise<Result> {
     const options = role === "deployer" ? ",role=deployer,stack=shop" : "";
+    const entrance = typeof role === "object" ? role : undefined;
     await using api = await ApiScene.open(
       this.#engine.host.slice("unix://".length),
       undefined,
       undefined,
       options,
+      undefined,
+      entrance,
     );
     const channel = steppingChannel(this.cluster, this.#queue);
     const status = { ...api.node.status(), localState: "active", controlAvailable: true } as const;
@@ -133,7 +137,16 @@ export class SharedCluster implements AsyncDisposable {
     });
     const folder = join(this.#root, project);
     mkdirSync(folder, { recursive: true });
-    const cli = inProcessCli({ host: `unix://${api.socket}`, folder, isTerminal });
+    const cli = inProcessCli({
+      host: entrance?.host ?? `unix://${api.socket}`,
+      // The listener's certificate is valid only today.
+      ...(entrance && {
+        env: { SKEIN_TOKEN: entrance.token },
+        clock: new InstantClock(Date.now()),
+      }),
+      folder,
+      isTerminal,
+    });
     const read = (path: string): Promise<Buffer> => {
       onRead?.(path);
       return readFile(resolve(folder, path));

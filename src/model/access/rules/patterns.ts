@@ -25,6 +25,11 @@ export function matchesPattern(stacks: readonly string[], name: string): boolean
   return stacks.some(matches) && PREVIEW_NAME.test(name);
 }
 
+/** True if whatever a deployer with these stacks deploys as `name` is a preview. */
+export function deploysPreview(stacks: readonly string[] = [], name = ""): boolean {
+  return matchesPattern(stacks, name) && !stacks.includes(name);
+}
+
 /** Returns the only preview to which an object, a volume or an image of this name could belong. */
 export function previewNameOf(name: string): string {
   return (name.split(/[_/]/, 1)[0] ?? "").toLowerCase();

@@ -45,6 +45,10 @@ function confinedState(
   const pins = new Map(stored?.images.map((each) => [each.name, each]));
   return {
     ...state,
+    // A planned service's needs would put a new volume into a pool.
+    pending: scope.facts.isPreview(scope.stack)
+      ? state.pending.map(({ pool: _ignored, ...change }) => change)
+      : state.pending,
     volumes: [...state.volumes.filter(isOwn), ...foreign].sort((a, b) =>
       a.name < b.name ? -1 : 1,
     ),

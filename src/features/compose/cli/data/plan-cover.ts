@@ -21,6 +21,8 @@ import { checkPulledFiles, trackedWarning } from "./checkout.ts";
 import { buildWarning, ownFilesObstacle } from "./own-files.ts";
 import { checkConversion } from "./plan-conversions.ts";
 import { withConfirm } from "../../core/cover/confirm.ts";
+import { previewNote, withOwnSettings, withUsedSettings } from "../../core/cover/previews.ts";
+import { deploysPreview } from "../../../../model/access/rules/patterns.ts";
 
 export interface CoverPlan {
   /** With the project's settings on its services, and volumes in place of their directories. */
@@ -33,6 +35,25 @@ export interface CoverPlan {
 
 /** Decides what gets a standby or history, and prints what does not. Changes nothing. */
 export async function planCover(
+  context: CommandContext,
+  project: Project,
+  paths: PathPlan,
+  existing: readonly Service[],
+): Promise<CoverPlan> {
+  const { name: stack, model } = project;
+  if (!deploysPreview(await context.client.stacks(), stack))
+    return coverOf(context, project, paths, existing);
+  const deployed = new Map(
+    existing.map((each) => [composeNameOf(stack, each), each.Spec.Labels ?? {}]),
+  );
+  const note = previewNote(stack, model, deployed);
+  if (note !== undefined) writeLines(context.stderr, [note]);
+  const reduced = { ...project, model: withUsedSettings(model, deployed) };
+  const plan = await coverOf(context, reduced, paths, existing);
+  return { ...plan, project: { ...project, model: withOwnSettings(plan.project.model, deployed) } };
+}
+
+async function coverOf(
   context: CommandContext,
   project: Project,
   paths: PathPlan,
