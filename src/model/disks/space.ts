@@ -5,6 +5,7 @@ import { withEngineLabel } from "../node/engine-labels.ts";
 
 /** Limits a node's report and its metrics. */
 export const MAX_DISKS = 32;
+export const MAX_POOLS_PER_DISK = 128;
 
 /** A disk is below a level if its free space is less than both figures. */
 interface Level {

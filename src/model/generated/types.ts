@@ -1009,6 +1009,7 @@ export interface Disk extends Extensible {
   readonly total: number;
   readonly freeInodes: number;
   readonly totalInodes: number;
+  readonly pools: readonly PoolSize[];
 }
 
 /** Creates a Disk. Omitted fields are absent or zero. */
@@ -1020,6 +1021,21 @@ export function makeDisk(fields: Partial<Disk> = {}): Disk {
     total: 0,
     freeInodes: 0,
     totalInodes: 0,
+    pools: NOTHING,
+    ...fields,
+  };
+}
+
+export interface PoolSize extends Extensible {
+  readonly id: string;
+  readonly bytes: number;
+}
+
+/** Creates a PoolSize. Omitted fields are absent or zero. */
+export function makePoolSize(fields: Partial<PoolSize> = {}): PoolSize {
+  return {
+    id: "",
+    bytes: 0,
     ...fields,
   };
 }

@@ -3786,6 +3786,10 @@ export function writeDisk(w: Writer, m: model.Disk): Writer {
     w.uint32(53);
     w.float(m.totalInodes);
   }
+  for (const item of m.pools) {
+    w.uint32(58);
+    writePoolSize(w.fork(), item).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -3798,6 +3802,7 @@ export function readDisk(r: Reader, end: number, depth: number): model.Disk {
   let total: model.Disk["total"] = 0;
   let freeInodes: model.Disk["freeInodes"] = 0;
   let totalInodes: model.Disk["totalInodes"] = 0;
+  let pools: model.Disk["pools"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -3833,6 +3838,11 @@ export function readDisk(r: Reader, end: number, depth: number): model.Disk {
         totalInodes = r.float();
         break;
       }
+      case 7: {
+        rt.checkWire(tag, 2);
+        (pools = rt.grown(pools)).push(readPoolSize(r, rt.readEnd(r), depth + 1));
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -3846,11 +3856,59 @@ export function readDisk(r: Reader, end: number, depth: number): model.Disk {
     total,
     freeInodes,
     totalInodes,
+    pools,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
 
 export const DiskCodec: Codec<model.Disk> = rt.codec("Disk", writeDisk, readDisk);
+
+export function writePoolSize(w: Writer, m: model.PoolSize): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.bytes !== 0) {
+    w.uint32(21);
+    w.float(m.bytes);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readPoolSize(r: Reader, end: number, depth: number): model.PoolSize {
+  rt.checkDepth(depth);
+  let id: model.PoolSize["id"] = "";
+  let bytes: model.PoolSize["bytes"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 5);
+        bytes = r.float();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    bytes,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const PoolSizeCodec: Codec<model.PoolSize> = rt.codec("PoolSize", writePoolSize, readPoolSize);
 
 export function writeUsageTotals(w: Writer, m: model.UsageTotals): Writer {
   for (const item of m.totals) {

@@ -9,11 +9,10 @@ import type { BoardNode, Problem } from "../../../model/board/messages.ts";
 import type { Disk } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import type { Remedy, Situation } from "../situation.ts";
+import { poolAdvice } from "./pool-advice.ts";
 
-export function diskProblems(
-  { tx, facts }: Situation,
-  { id, name }: BoardNode,
-): readonly Problem[] {
+export function diskProblems(situation: Situation, { id, name }: BoardNode): readonly Problem[] {
+  const { tx, facts } = situation;
   return facts.disks(id).flatMap((disk, index): Problem | [] => {
     const shortage = shortageOf(disk, LEVELS.warn);
     if (!shortage) return [];
@@ -25,13 +24,14 @@ export function diskProblems(
       isUnset && disk.use === "engine"
         ? ' "skein swarm update --cleanup on" limits future images and logs.'
         : "";
+    const pools = shortage === "space" ? poolAdvice(situation, id, disk) : undefined;
     return {
       key: index === 0 ? `disk/${id}` : `disk/${id}/${disk.path}`,
       tone: "waiting",
       nodeIds: [id],
       title: `The disk of ${name} is ${percentFull(disk)} % full`,
-      detail: `${freeText(disk, shortage)}.${avoided}${hint}`,
-      ...remedyFor(disk, name),
+      ...(pools ?? remedyFor(disk, name)),
+      detail: `${freeText(disk, shortage)}.${pools ? ` ${pools.detail}` : ""}${avoided}${hint}`,
     };
   });
 }

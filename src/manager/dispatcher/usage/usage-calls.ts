@@ -17,7 +17,14 @@ import { UsageService } from "../../../wire/generated/services.ts";
 import type { ReadTx, Store } from "../../store/store.ts";
 import { TASKS_PER_TURN, forEachInTurns } from "../../../system/async/pacing.ts";
 import { autoscaledIds } from "../../../model/labels/autoscaling.ts";
-import { MAX_DISKS, disksOf, judgeDisks, withFullDisk } from "../../../model/disks/space.ts";
+import {
+  MAX_DISKS,
+  MAX_POOLS_PER_DISK,
+  disksOf,
+  judgeDisks,
+  withFullDisk,
+} from "../../../model/disks/space.ts";
+import { isPoolId } from "../../../model/task/pools.ts";
 import { shortened } from "../../../base/text.ts";
 import { TrafficRelay } from "./traffic-relay.ts";
 import { largestUsers } from "../../../model/board/hosts.ts";
@@ -110,6 +117,9 @@ function accept(tx: ReadTx, nodeId: string, report: UsageReport): NodeUsage {
       ...each,
       use: shortened(each.use, MAX_PATH_CHARS) as typeof each.use,
       path: shortened(each.path, MAX_PATH_CHARS),
+      pools: each.pools
+        .filter(({ id, bytes }) => isPoolId(id) && areValid(bytes))
+        .slice(0, MAX_POOLS_PER_DISK),
     }));
   const disks = items && { items };
   const parts = tasks.flatMap(({ taskId, memory, cpus }) =>

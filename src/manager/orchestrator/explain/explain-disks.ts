@@ -10,7 +10,7 @@ export function explainDisks(view: ClusterView, tasks: readonly Task[]): readonl
     .flatMap((id) => {
       const reason = fullDiskOf(view.nodes.get(id));
       if (reason === undefined) return [];
-      return `A disk of ${nodeName(view, id)} is nearly full: ${reason}. New tasks prefer other nodes. Run "docker system df" there.`;
+      return `A disk of ${nodeName(view, id)} is nearly full: ${reason}. New tasks prefer other nodes. For the steps, run "skein status".`;
     })
     .slice(0, MAX_LISTED_NODES);
 }

@@ -1,8 +1,9 @@
-import { stat, statfs } from "node:fs/promises";
+import { readdir, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import type { Disk } from "../../../model/generated/types.ts";
+import type { Disk, PoolSize } from "../../../model/generated/types.ts";
 import type { JsonView } from "../json-view.ts";
-import { MAX_DISKS } from "../../../model/disks/space.ts";
+import { MAX_DISKS, MAX_POOLS_PER_DISK } from "../../../model/disks/space.ts";
+import { POOL_FILE_PREFIX, isPoolId } from "../../../model/task/pools.ts";
 import { imageStoreRoot } from "./containerd-root.ts";
 
 export type WatchedPath = Pick<Disk, "use" | "path">;
@@ -32,14 +33,44 @@ export async function measureDisks(
     const { bavail, bfree, blocks, bsize, ffree, files } = figures;
     // As in df, reserved blocks count as neither used nor free.
     const [free, total] = [bavail * bsize, (blocks - bfree + bavail) * bsize];
-    disks.push({ use, path, device, free, total, freeInodes: ffree, totalInodes: files });
+    disks.push({
+      use,
+      path,
+      device,
+      free,
+      total,
+      freeInodes: ffree,
+      totalInodes: files,
+      pools: [],
+    });
   }
-  return disks;
+  const volumes = paths.find(({ use }) => use === "volumes")?.path;
+  if (volumes === undefined) return disks;
+  const device = (await stat(volumes).catch(() => undefined))?.dev;
+  const pools = await poolsIn(volumes);
+  return disks.map((disk) => (disk.device === device ? { ...disk, pools } : disk));
 }
 
-/** Keeps the first entry of each file system. */
+/** Returns the largest. All blocks of a pool's file are reserved. */
+async function poolsIn(directory: string): Promise<readonly PoolSize[]> {
+  const pools: PoolSize[] = [];
+  for (const file of await readdir(directory).catch(() => [])) {
+    const id = file.slice(POOL_FILE_PREFIX.length, -".img".length);
+    if (file !== `${POOL_FILE_PREFIX}${id}.img` || !isPoolId(id)) continue;
+    const stats = await stat(join(directory, file)).catch(() => undefined);
+    if (stats?.isFile()) pools.push({ id, bytes: stats.size });
+  }
+  return pools.sort((left, right) => right.bytes - left.bytes).slice(0, MAX_POOLS_PER_DISK);
+}
+
+/** Keeps the first entry of each file system, with its pools. */
 export function distinctDisks(disks: readonly MeasuredDisk[]): readonly Disk[] {
   return disks
     .filter((disk, at) => at === disks.findIndex(({ device }) => device === disk.device))
-    .slice(0, MAX_DISKS);
+    .slice(0, MAX_DISKS)
+    .map((disk) => ({
+      ...disk,
+      pools:
+        disks.find(({ device, pools }) => device === disk.device && pools.length > 0)?.pools ?? [],
+    }));
 }
