@@ -1,6 +1,7 @@
 import { useLayoutEffect, useState } from "preact/hooks";
 import { messageOf } from "../../base/errors.ts";
 import type { BoardUpdate, Overview, Summary } from "../../model/board/messages.ts";
+import { failingSites } from "../../model/board/problem-text.ts";
 import { EMPTY_STATE, applyUpdate, type BoardState } from "../../model/board/state.ts";
 import { events, repeat, requestJson } from "./api.ts";
 import { useIsVisible } from "./hooks.ts";
@@ -77,7 +78,6 @@ async function pollTitle(): Promise<void> {
 }
 
 function setTitle(summary: Summary | undefined): void {
-  const failing = summary?.sites?.filter(({ state }) => state === "failing").length ?? 0;
-  const count = summary ? summary.problems.length || failing : "stale";
+  const count = summary ? summary.problems.length || failingSites(summary).length : "stale";
   document.title = `${count === 0 ? "" : `(${count}) `}${summary?.cluster ?? "Skein"}`;
 }

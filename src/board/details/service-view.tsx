@@ -2,7 +2,7 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import type { ServiceDetails } from "../../model/board/details.ts";
 import type { BoardService } from "../../model/board/messages.ts";
-import { affects } from "../../model/board/problem-text.ts";
+import { affects, allProblems } from "../../model/board/problem-text.ts";
 import { NOT_SET, bytesText, cpusText, figure, serviceHeadline } from "../../model/board/text.ts";
 import { usePolled } from "../data/hooks.ts";
 import { NO_TASKS, type ViewProps } from "../data/scene.ts";
@@ -43,7 +43,7 @@ export function ServiceView({ scene, service }: ServiceProps): VNode {
   );
   const spec = details.spec.filter(({ value }) => value !== NOT_SET);
   const changes = details.spec.filter(({ previous }) => previous !== undefined);
-  const problems = scene.state.summary.problems
+  const problems = allProblems(scene.state.summary)
     .filter((problem) => affects(problem, service.id))
     .map((problem) =>
       problem.key.startsWith("waiting/")

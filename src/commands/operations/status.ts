@@ -5,7 +5,7 @@ import { renderValue } from "../../cli/format/inspect.ts";
 import { alignColumns } from "../../cli/format/table.ts";
 import { escapeForTerminal, wrapForTerminal } from "../../cli/format/terminal-text.ts";
 import type { Overview, Problem, Summary } from "../../model/board/messages.ts";
-import { adviceLines, separateNotices } from "../../model/board/problem-text.ts";
+import { adviceLines, failingSites, separateNotices } from "../../model/board/problem-text.ts";
 import { projectsOf, projectText } from "../../model/board/projects.ts";
 import { NOT_CHECKED, siteStateText } from "../../model/board/site-state.ts";
 import { nodeRoleOf, nodeStateOf } from "../../model/board/state.ts";
@@ -27,7 +27,7 @@ export const status = defineCommand({
     "Shows what visitors get, then the sites, projects and nodes, and last any steps for you. " +
     "Exits with 0 if nothing is wrong, with 2 if there are problems, and with 3 if a site is " +
     "failing or the cluster has no leader. 1 means that the command itself has failed. " +
-    "A deployer sees only its own projects.",
+    "A deployer sees only its own projects. The problems of a preview count only for its token.",
   examples: [
     ["skein status", "Check the cluster"],
     ["skein status --format json", "For a script"],
@@ -80,9 +80,10 @@ function noticeLines(notice: Problem): readonly string[] {
   return [`Note: ${notice.title}. ${notice.detail}`, ...adviceLines(notice, "  ")];
 }
 
-function stateOf({ managers, problems, sites = [] }: Summary): keyof typeof EXIT_CODES {
+function stateOf(summary: Summary): keyof typeof EXIT_CODES {
+  const { managers, problems } = summary;
   const hasLeader = managers.some(({ isLeader }) => isLeader);
-  if (!hasLeader || sites.some(({ state }) => state === "failing")) return "failing";
+  if (!hasLeader || failingSites(summary).length > 0) return "failing";
   return problems.length > 0 ? "problems" : "ok";
 }
 

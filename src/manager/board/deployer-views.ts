@@ -4,7 +4,7 @@
 import { isInStacks } from "../../model/access/rules/scope.ts";
 import type { BoardVolumes } from "../../model/board/details.ts";
 import type { Consequence, Overview, Problem } from "../../model/board/messages.ts";
-import { isAboutProject } from "../../model/board/problem-text.ts";
+import { allProblems, isAboutProject } from "../../model/board/problem-text.ts";
 import type { TimelineEntry } from "../../model/board/timeline.ts";
 import { findProxy } from "../../model/proxy/proxy-service.ts";
 import { namedVolumesOf } from "../../model/task/named-volumes.ts";
@@ -40,13 +40,20 @@ export function overviewIn(scope: DeployerScope, overview: Overview): Overview {
   const { serviceIds, proxyId } = scope;
   const { summary, nodes, services = [] } = overview;
   const { cluster, headline, detail, managers } = summary;
-  const sites = (summary.sites ?? []).filter(({ serviceIds: [id = ""] }) => serviceIds.has(id));
+  // For its own token, a preview counts like any other project.
+  const sites = (summary.sites ?? [])
+    .filter(({ serviceIds: [id = ""] }) => serviceIds.has(id))
+    .map(({ isPreview: _own, ...site }) => site);
   const hasRoute = sites.some(({ isRoute }) => isRoute);
   const outages = (summary.outages ?? []).filter(
     ({ serviceId }) => serviceIds.has(serviceId) || (hasRoute && serviceId === proxyId),
   );
-  const problems = summary.problems.flatMap((each) => problemIn(scope, each) ?? []);
-  const notices = (summary.notices ?? []).flatMap((each) => problemIn(scope, each) ?? []);
+  const problems = allProblems(summary).flatMap(
+    ({ isPreview: _own, ...each }) => problemIn(scope, each) ?? [],
+  );
+  const notices = (summary.notices ?? [])
+    .filter(({ isPreview }) => !isPreview)
+    .flatMap((each) => problemIn(scope, each) ?? []);
   const lead = managers.some(({ isLeader }) => isLeader)
     ? leadText(
         sites,

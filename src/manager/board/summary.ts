@@ -18,12 +18,13 @@ import { leaderlessLead } from "./outages/leaderless.ts";
 import { joinByCause, withoutCause } from "./problems/causes.ts";
 import { strandedProblems } from "./problems/down-node-problems.ts";
 import { dueJobProblems } from "./problems/due-job-problems.ts";
+import { concernsPreview, isPreviewService } from "./problems/preview-problems.ts";
 import { markPlanned } from "./problems/planned.ts";
 import { unfinishedProblems, rolledBackProblems } from "./problems/release-problems.ts";
 import { serviceProblems } from "./problems/service-problems.ts";
 import type { ReadTx } from "../store/store.ts";
 import { sickHostProblems } from "./problems/sick-host-problems.ts";
-import type { Situation } from "./situation.ts";
+import type { Finding, Situation } from "./situation.ts";
 import { volumeRiskProblems, volumeDrainProblems } from "./problems/volume-problems.ts";
 import { rebalanceProblems } from "./problems/balancing-problems.ts";
 import { backupProblems } from "./problems/backup-problems.ts";
@@ -76,21 +77,33 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
   const problems = joinByCause(situation, [...services, ...quorum, ...others]).map((each) =>
     markPlanned(situation, each),
   );
-  const running = nodes.reduce((sum, node) => sum + node.running, 0);
-  const up = nodes.filter(({ id }) => serves(tx.nodes.get(id))).length;
-  const spare = spareManagers(managers);
-  const tolerance = spare > 0 ? `can lose ${spelled(spare, "manager")}` : "has no spare manager";
+  const lead = leadOf(situation, problems);
   return {
     cluster,
-    ...leadOf(situation, problems),
-    detail: `${counted(running, "task runs", "tasks run")} on ${up < nodes.length ? `${figure(up)} of ` : ""}${counted(nodes.length, "node")}. The cluster ${tolerance}.`,
+    ...lead,
+    detail: statusDetail(situation, spareManagers(managers)),
     managers,
     notices: [
-      ...failovers.map(withoutCause),
+      ...failovers.map((each) => failoverNotice(situation, each)),
+      ...lead.notices,
       ...leftoverNotices(situation),
       ...loneNodeNotices(situation),
     ],
   };
+}
+
+/** That of a preview is not posted. */
+function failoverNotice(situation: Situation, finding: Finding): Problem {
+  const notice = withoutCause(finding);
+  return concernsPreview(situation, notice) ? { ...notice, isNews: false } : notice;
+}
+
+function statusDetail({ tx, projection }: Situation, spare: number): string {
+  const nodes = [...projection.nodes.values()];
+  const running = nodes.reduce((sum, node) => sum + node.running, 0);
+  const up = nodes.filter(({ id }) => serves(tx.nodes.get(id))).length;
+  const tolerance = spare > 0 ? `can lose ${spelled(spare, "manager")}` : "has no spare manager";
+  return `${counted(running, "task runs", "tasks run")} on ${up < nodes.length ? `${figure(up)} of ` : ""}${counted(nodes.length, "node")}. The cluster ${tolerance}.`;
 }
 
 export function clusterTitle(tx: ReadTx): string {
@@ -99,7 +112,9 @@ export function clusterTitle(tx: ReadTx): string {
 
 function proxyProblems({ tx, facts }: Situation): readonly Problem[] {
   return (facts.proxy()?.problems ?? []).map(({ key, title, detail, advice, command, ...rest }) => {
-    const serviceId = rest.serviceIds[0] ?? findProxy(tx.services)?.id;
+    // A problem that previews share with another service is that service's.
+    const regularId = rest.serviceIds.find((id) => !isPreviewService(tx.services.get(id)));
+    const serviceId = regularId ?? rest.serviceIds[0] ?? findProxy(tx.services)?.id;
     return {
       key,
       tone: rest.isUrgent ? "failed" : "waiting",

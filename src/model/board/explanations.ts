@@ -4,7 +4,13 @@ import { listNames } from "../../base/text.ts";
 import { instantText } from "../time.ts";
 import type { BoardVolume } from "./details.ts";
 import type { BoardNode, BoardService, BoardSite, Overview, Problem } from "./messages.ts";
-import { adviceLines, affects, isAboutProject, separateNotices } from "./problem-text.ts";
+import {
+  adviceLines,
+  affects,
+  allProblems,
+  isAboutProject,
+  separateNotices,
+} from "./problem-text.ts";
 import { siteStateText } from "./site-state.ts";
 import { nodeRoleOf, nodeStateOf } from "./state.ts";
 import { ageText, bytesText, counted, serviceHeadline } from "./text.ts";
@@ -155,7 +161,7 @@ function problemsOf(
   { summary }: BoardFacts,
   services: readonly BoardService[],
 ): readonly Problem[] {
-  return summary.problems.filter((problem) =>
+  return allProblems(summary).filter((problem) =>
     services.some(
       ({ id, project = "" }) => affects(problem, id) || isAboutProject(problem, project),
     ),

@@ -95,6 +95,7 @@ const PROBLEM = object(
     canWait: described(flag, "Skein is ending the outage without these steps."),
     isPlanned: described(flag, "Planned work causes it, so it is posted only if it lasts."),
     isNews: described(flag, "A notice of a recent event, which is posted once."),
+    isPreview: described(flag, "A notice that would be a problem outside a preview."),
     consequences: described(list(CONSEQUENCE), "Other trouble that has this cause."),
     procedures: described(list(PROCEDURE), "If present, shown in place of advice and command."),
     serviceId: text,
@@ -121,6 +122,7 @@ const SITE = object(
       'False without evidence from requests: "working" then means that its tasks run.',
     ),
     isAway: described(flag, "Its requests wait in the proxy instead of failing."),
+    isPreview: described(flag, "Its failure is only a notice."),
   },
 );
 export type BoardSite = TypeOf<typeof SITE>;
@@ -148,7 +150,7 @@ const SUMMARY = object(
   },
   {
     outlook: described(text, "Sentences on what Skein is doing. They follow the headline."),
-    notices: described(list(PROBLEM), "Recent failovers and old data. They need no action."),
+    notices: described(list(PROBLEM), "Recent failovers, old data and the problems of previews."),
     sites: list(SITE),
     outages: described(list(OUTAGE), "Services that make a site fail, or that lost their node."),
   },

@@ -1,4 +1,4 @@
-import type { Problem, Procedure, Summary } from "./messages.ts";
+import type { BoardSite, Problem, Procedure, Summary } from "./messages.ts";
 
 /** Further consequences are only counted. */
 export const MAX_CONSEQUENCES = 6;
@@ -6,6 +6,16 @@ export const MAX_CONSEQUENCES = 6;
 /** True if the problem or one of its consequences is about the service. */
 export function affects(problem: Problem, serviceId: string): boolean {
   return [problem, ...(problem.consequences ?? [])].some((each) => each.serviceId === serviceId);
+}
+
+/** Includes those of previews, for the views of a single site, project or service. */
+export function allProblems({ problems, notices = [] }: Summary): readonly Problem[] {
+  return [...problems, ...notices.filter(({ isPreview }) => isPreview)];
+}
+
+/** Returns the sites that count as an outage. */
+export function failingSites({ sites = [] }: Pick<Summary, "sites">): readonly BoardSite[] {
+  return sites.filter(({ state, isPreview }) => state === "failing" && !isPreview);
 }
 
 /** Omits the notices that a problem already shows as its consequences. */

@@ -2,7 +2,7 @@ import { groupBy } from "../../base/object/group-by.ts";
 import { listNames } from "../../base/text.ts";
 import { PROXY_NAME } from "../proxy/proxy-service.ts";
 import type { BoardService, Summary } from "./messages.ts";
-import { affects } from "./problem-text.ts";
+import { affects, allProblems } from "./problem-text.ts";
 import { compareNames } from "./text.ts";
 
 /** Groups the user's services by project. Those without one are last, under "". */
@@ -18,11 +18,12 @@ export function projectsOf(
 }
 
 /** True if no task runs, other than after a stop or a successful end. */
-export function isAway({ outages = [], problems }: Summary, service: BoardService): boolean {
+export function isAway(summary: Summary, service: BoardService): boolean {
   const { id, mode, running } = service;
   if (mode === "job" || running > 0) return false;
   return (
-    outages.some(({ serviceId }) => serviceId === id) || problems.some((each) => affects(each, id))
+    summary.outages?.some(({ serviceId }) => serviceId === id) === true ||
+    allProblems(summary).some((each) => affects(each, id))
   );
 }
 
@@ -31,7 +32,7 @@ export function projectText(summary: Summary, services: readonly BoardService[])
   const away = services.filter((each) => isAway(summary, each)).map(({ name }) => name);
   if (away.length > 0) return `${listNames(away)} ${away.length === 1 ? "is" : "are"} down`;
   const troubled = services
-    .filter(({ id }) => summary.problems.some((each) => affects(each, id)))
+    .filter(({ id }) => allProblems(summary).some((each) => affects(each, id)))
     .map(({ name }) => name);
   if (troubled.length > 0) return `trouble with ${listNames(troubled)}`;
   if (services.some(({ running }) => running > 0)) return "running";

@@ -4,7 +4,7 @@ import { listNames, textBefore } from "../../base/text.ts";
 import { NO_LEADER_KEY } from "../../manager/board/problems/cluster-problems.ts";
 import { isFailoverKey } from "../../manager/board/problems/standby-problems.ts";
 import type { BoardSite, Problem, Summary } from "../../model/board/messages.ts";
-import { adviceLines, affects } from "../../model/board/problem-text.ts";
+import { adviceLines, affects, failingSites } from "../../model/board/problem-text.ts";
 import { ageText } from "../../model/board/text.ts";
 import type { Incident } from "../../model/generated/types.ts";
 import { FAILOVER_PATIENCE_MS } from "../../model/node/timers.ts";
@@ -55,10 +55,11 @@ export function isPastEvent(key: string): boolean {
 }
 
 export function chatTopics(findings: Findings): readonly Topic[] {
-  const { problems, sites = [] } = findings;
-  const failing = sites
-    .filter(({ state }) => state === "failing")
-    .map((site) => ({ site, causes: causesOf(site, findings) }));
+  const { problems } = findings;
+  const failing = failingSites(findings).map((site) => ({
+    site,
+    causes: causesOf(site, findings),
+  }));
   return [
     ...failing.map(({ site, causes }) => siteTopic(site, causes, findings)),
     ...problems.map((problem) => ({
@@ -130,7 +131,7 @@ function problemTopic(problem: Problem, { sites = [], outages = [] }: Findings):
 
 /** Offers no recovery: this manager cannot know whether the others have a leader. */
 function noLeaderTopic({ key, tone, title, detail }: Problem, sites: readonly BoardSite[]): Topic {
-  const names = sites.flatMap((site) => (site.detail === "" ? [] : site.name));
+  const names = sites.flatMap((site) => (site.detail === "" || site.isPreview ? [] : site.name));
   return {
     key,
     tone,

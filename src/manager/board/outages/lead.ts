@@ -1,5 +1,6 @@
 // The first sentences of the board and of `status`: what visitors get, and what Skein does about it.
 
+import { groupBy } from "../../../base/object/group-by.ts";
 import { listNames } from "../../../base/text.ts";
 import type { BoardOutage, BoardSite, Problem, Summary } from "../../../model/board/messages.ts";
 import { NOT_CHECKED, siteStateText, AWAY } from "../../../model/board/site-state.ts";
@@ -9,6 +10,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { routeName } from "../../../model/proxy/routes.ts";
 import { brokenRouteKey } from "../../../model/proxy/status-text.ts";
 import { isServing } from "../../orchestrator/task-order.ts";
+import { concernsPreview, isPreviewService } from "../problems/preview-problems.ts";
 import { releaseAdvice } from "../problems/release-problems.ts";
 import { isFailoverKey } from "../problems/standby-problems.ts";
 import { serviceName } from "../rows.ts";
@@ -22,31 +24,40 @@ const REQUESTS_WAIT = "Requests wait for up to a minute instead of failing.";
 
 type Lead = Pick<Summary, "headline" | "outlook" | "sites" | "outages" | "problems">;
 
-export function leadOf(situation: Situation, problems: readonly Problem[]): Lead {
+/** The previews' sites are listed, but the sentences and `problems` leave them out. */
+export function leadOf(
+  situation: Situation,
+  problems: readonly Problem[],
+): Lead & Required<Pick<Summary, "notices">> {
   const verdicts = judgeSites(situation.tx, situation.facts);
   const causes = [
     ...verdicts.filter(({ state }) => state === "failing").flatMap(rootCauses),
     ...hostOutages(situation),
-  ];
+  ].filter(({ service }) => !isPreviewService(service));
   const outages = [...new Map(causes.map((each) => [each.service.id, each])).values()]
     .map((each) => describe(situation, each))
     .sort((left, right) => Number(left.isAutomatic) - Number(right.isAutomatic));
   const broken = brokenRoutes(situation);
   const sites = verdicts.map((each) => siteOf(situation, each, broken.get(each.name)));
-  const isAutomatic =
-    outages.length > 0 && broken.size === 0 && outages.every((each) => each.isAutomatic);
+  const regular = sites.filter(({ isPreview }) => !isPreview);
+  const isBroken = [...broken.keys()].some(
+    (name) => !sites.some((site) => site.isPreview && site.name === name),
+  );
+  const isAutomatic = outages.length > 0 && !isBroken && outages.every((each) => each.isAutomatic);
   const canWait = ({ key, serviceId = "" }: Problem): boolean =>
     causes.some(({ nodeId }) => key === `down/${nodeId}`) ||
-    sites.some(({ state, serviceIds }) => state === "failing" && serviceIds.includes(serviceId));
+    regular.some(({ state, serviceIds }) => state === "failing" && serviceIds.includes(serviceId));
   const errors = verdicts
     .filter(({ name }) => !broken.has(name))
     .flatMap((each) => errorProblems(situation, each));
-  const marked = [...errors, ...problems].map((each) =>
+  const all = groupBy([...errors, ...problems], (each) => concernsPreview(situation, each));
+  const notices = (all.get(true) ?? []).map((each) => ({ ...each, isPreview: true }));
+  const marked = (all.get(false) ?? []).map((each) =>
     isAutomatic && canWait(each) ? { ...each, canWait: true } : each,
   );
-  const text = leadText(sites, outages, marked, isAutomatic);
+  const text = leadText(regular, outages, marked, isAutomatic);
   const outlook = [text.outlook, awaitedText(situation)].filter(Boolean).join(" ");
-  return { ...text, outlook, sites, outages, problems: marked };
+  return { ...text, outlook, sites, outages, problems: marked, notices };
 }
 
 /** After an election or a recovery, the tasks of a dead host count as running until it is down. */
@@ -149,7 +160,8 @@ function brokenRoutes({ facts }: Situation): ReadonlyMap<string, string> {
 
 export function siteRow({ name, host, service, needed, state, isChecked }: SiteVerdict): BoardSite {
   const serviceIds = [service, ...needed].map(({ id }) => id);
-  return { name, isRoute: host !== "", serviceIds, state, isChecked, detail: "" };
+  const row = { name, isRoute: host !== "", serviceIds, state, isChecked, detail: "" };
+  return isPreviewService(service) ? { ...row, isPreview: true } : row;
 }
 
 function siteOf(situation: Situation, verdict: SiteVerdict, fault: string | undefined): BoardSite {

@@ -3,6 +3,7 @@ import { isDown } from "../../../model/node/condition.ts";
 import { backupProblem } from "../../../model/status/backup-status.ts";
 import type { Finding, Situation } from "../situation.ts";
 import { splitCommandOutput } from "../../../model/status/stored-texts.ts";
+import { previewOfVolume } from "./preview-problems.ts";
 
 /** Backups with the same cause, such as a store that is down, are one problem. */
 export function backupProblems({ tx, facts }: Situation): readonly Finding[] {
@@ -13,7 +14,10 @@ export function backupProblems({ tx, facts }: Situation): readonly Finding[] {
     if (cause !== undefined) byCause.set(cause, [...(byCause.get(cause) ?? []), record.name]);
   }
   const view = facts.volumes(tx);
-  return [...byCause].map(([cause, names]) => {
+  const isPreview = (name: string): boolean => previewOfVolume({ tx, facts }, name) !== undefined;
+  return [...byCause].map(([cause, all]) => {
+    // The first name decides whether this is only a notice.
+    const names = all.toSorted((a, b) => Number(isPreview(a)) - Number(isPreview(b)));
     // The webhook gets the detail, but not the output.
     const [own, output] = splitCommandOutput(cause);
     const [homeId, ...others] = new Set(names.map((name) => view.homes.get(name)?.nodeId));

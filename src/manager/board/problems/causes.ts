@@ -4,6 +4,7 @@ import type { Task } from "../../../model/generated/types.ts";
 import { awaitedNodeId } from "../../recovery/awaited-node.ts";
 import { hostName, proceduresFor } from "../../recovery/procedures.ts";
 import type { Finding, Situation } from "../situation.ts";
+import { concernsPreview } from "./preview-problems.ts";
 import { isFailoverKey } from "./standby-problems.ts";
 
 /**
@@ -23,12 +24,16 @@ export function joinByCause(
     const problem = own[0] ?? removedProblem(situation, cause);
     // The projection can lag behind the store, and not have the node's problem yet.
     if (!problem) return group.map(withoutCause);
-    // Lost writes must not be among the consequences that are only counted.
     const others = group
       .filter((each) => each !== problem)
-      .sort((a, b) => Number(isFailoverKey(b.key)) - Number(isFailoverKey(a.key)));
+      .sort((a, b) => rankOf(situation, a) - rankOf(situation, b));
     return withConsequences(situation, cause, problem, others);
   });
+}
+
+/** The last consequences are only counted. So lost writes come first, and previews last. */
+function rankOf(situation: Situation, finding: Finding): number {
+  return concernsPreview(situation, finding) ? 2 : Number(!isFailoverKey(finding.key));
 }
 
 /** Returns the keys that the node's own problem can have. */
