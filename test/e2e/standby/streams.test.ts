@@ -1,5 +1,6 @@
+import { randomBytes } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { Readable } from "node:stream";
 import { rigTests } from "../rig/guard.ts";
 import { run } from "../rig/shell.ts";
@@ -7,6 +8,7 @@ import { AWKWARD_FILES, DESCRIBE, needPython } from "../skein/volume-files.ts";
 import { Pacing } from "../../../src/features/standby/manager/pacing.ts";
 import { readCopy } from "../../../src/features/standby/node/btrfs/read-copy.ts";
 import { findDamage } from "../../../src/features/standby/node/btrfs/scrub.ts";
+import { SYNC_STEP_BYTES } from "../../../src/features/standby/node/btrfs/stepwise-sync.ts";
 import { copy, mountPool, streamOf } from "./loop-pools.ts";
 import { COLD_FILE, rotScript } from "./rot.ts";
 
@@ -151,3 +153,21 @@ rigTest(
     }
   },
 );
+
+rigTest("pools: at most two steps of a large stream wait in the standby's memory", async (t) => {
+  const [home, standby] = [await mountPool(t), await mountPool(t)];
+  await home.pool.createLive(undefined, signal);
+  await writeFile(join(home.pool.live, "file"), randomBytes(4.5 * SYNC_STEP_BYTES));
+  await home.pool.take("1-1", signal);
+  const device = basename((await run(["findmnt", "-no", "SOURCE", standby.root])).trim());
+  let writtenBytes = 0;
+  async function* stream(): AsyncGenerator<Uint8Array> {
+    yield* home.pool.send("1-1", undefined, signal);
+    const counters = await readFile(`/sys/block/${device}/stat`, "utf8");
+    writtenBytes = 512 * Number(counters.trim().split(/\s+/)[6]);
+  }
+
+  await standby.pool.receive("1-1", stream(), signal);
+
+  t.true(writtenBytes > 2.5 * SYNC_STEP_BYTES, `${writtenBytes} bytes`);
+});

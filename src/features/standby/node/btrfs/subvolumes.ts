@@ -28,6 +28,7 @@ import { exists, refusal } from "../../../../worker/engine/volumes/directories.t
 import { syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
 import { startPiped } from "../../../../worker/engine/volumes/programs.ts";
 import { withCheckedClones } from "./checked-clones.ts";
+import { syncedInSteps } from "./stepwise-sync.ts";
 import { checkEnd, run } from "./programs.ts";
 
 /** The inode number of every subvolume's root. */
@@ -255,7 +256,7 @@ export async function receiveSubvolume(
   await mkdir(directory, { recursive: true });
   const program = await startPiped("btrfs", ["-q", "receive", "--chroot", "-e", directory], signal);
   try {
-    for await (const chunk of stream)
+    for await (const chunk of syncedInSteps(stream, () => syncFileSystem(directory, signal)))
       if (await new Promise((resolve) => program.input.write(chunk, resolve))) break;
     program.input.end();
     const [end] = await Promise.all([program.ended, program.printed()]);
