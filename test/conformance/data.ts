@@ -1,7 +1,7 @@
 import type { ExecutionContext } from "ava";
 import type { DataCheck, DataHost } from "./data-fixture.ts";
 import { conversionChecks, putBackChecks } from "./origins.ts";
-import { pointChecks, pointCopyChecks } from "./points.ts";
+import { partialPointChecks, pointChecks, pointCopyChecks } from "./points.ts";
 import { poolChecks, roundChecks } from "./pools.ts";
 import type { RegisterTest } from "./storage.ts";
 
@@ -20,6 +20,7 @@ export function dataConformance(
   roundChecks(check);
   pointChecks(check);
   pointCopyChecks(check);
+  partialPointChecks(check);
   conversionChecks(check);
   putBackChecks(check);
 }

@@ -124,3 +124,62 @@ export function pointCopyChecks(check: DataCheck): void {
     },
   );
 }
+
+export function partialPointChecks(check: DataCheck): void {
+  check(
+    "points: a copy adds the volumes that a point lacks, and keeps its own",
+    async (t, a, b) => {
+      const { store } = b.pools.points;
+      const copy = (point: Point, baseId: string, names: string[], isTruncated = false) => {
+        const transfer = { point, baseId, names };
+        const stream = a.pools.points.store.send(a.poolId, transfer, signal);
+        return store.receive(b.poolId, transfer, isTruncated ? truncated(stream) : stream, signal);
+      };
+      const names = ["db", "files"];
+      await addPooled(a, "db", "one");
+      await addPooled(a, "files", "first");
+      await a.fill("files", SIZE_BYTES);
+      const first = await addPoint(a, 1);
+      await a.write("db", "one two");
+      await a.write("files", "first second");
+      const second = await addPoint(a, 2);
+      await a.write("files", "first second third");
+      const third = await addPoint(a, 3);
+      await b.pools.reserve(b.poolId, 0, signal);
+      await copy(first, "", ["db"]);
+      await copy(second, first.id, ["db"]);
+
+      await t.throwsAsync(copy(first, "", names, true), REFUSED);
+      t.deepEqual(await listed(b), ["1: db", "2: db"]);
+
+      // A completed point is the base of the next, which needs equal files.
+      await copy(first, "", names);
+      await copy(second, first.id, names);
+      await copy(second, first.id, names);
+      await copy(third, second.id, names);
+      t.deepEqual(await listed(b), ["1: db,files", "2: db,files", "3: db,files"]);
+
+      await store.toSnapshot(b.poolId, second.id, "1-1", signal);
+      await b.pools.promote(b.poolId, "1-1", names, signal);
+      t.deepEqual([await b.read("db"), await b.read("files")], ["one two", "first second"]);
+      await store.remove(b.poolId, [third.id], signal);
+      t.is(Math.floor((await store.usage(b.poolId, true, signal)).usedBytes / SIZE_BYTES), 1);
+      const rewound = names.map((name) => ({ name, kept: `${name}.kept` }));
+      t.is(
+        await b.pools.rewinds.rewind({ poolId: b.poolId, pointId: first.id }, rewound, signal),
+        "",
+      );
+      t.deepEqual([await b.read("db"), await b.read("files")], ["one", "first"]);
+
+      await a.pools.points.store.remove(a.poolId, [second.id, third.id], signal);
+      const back = { point: second, baseId: first.id, names };
+      await a.pools.points.store.receive(
+        a.poolId,
+        back,
+        store.send(b.poolId, back, signal),
+        signal,
+      );
+      t.deepEqual(await listed(a), await listed(b));
+    },
+  );
+}

@@ -1,8 +1,12 @@
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Point } from "../../../src/model/generated/types.ts";
 import { fingerprintOf } from "../../../src/worker/engine/volumes/fingerprint.ts";
 import { shellIn } from "../../worker/engine/volumes/changing-tree.ts";
 import { rigTests } from "../rig/guard.ts";
+import { run } from "../rig/shell.ts";
+import { AWKWARD_FILES, DESCRIBE, needPython } from "../skein/volume-files.ts";
+import { isReadOnly } from "../../../src/features/standby/node/btrfs/subvolumes.ts";
 import { PointPool, signal } from "./point-pool.ts";
 
 const rigTest = await rigTests();
@@ -123,5 +127,42 @@ rigTest(
     t.is(await filesOf(home, point), expected);
     t.is((await standby.list()).length, 3);
     await t.notThrowsAsync(copy(pair, await home.add("", 3), undefined));
+  },
+);
+
+rigTest(
+  "point copies: awkward files arrive in a partial point, and in copies of that",
+  async (t) => {
+    await needPython();
+    const create = (): Promise<PointPool> => PointPool.create(t);
+    const [home, standby, next] = [await create(), await create(), await create()];
+    const cwd = join(await home.addVolume(), "../../files/data");
+    await mkdir(cwd, { recursive: true });
+    const filesIn = ({ id, points }: PointPool, pointId: string) =>
+      run(["python3", "-c", DESCRIBE], {
+        cwd: join(points.store.directoryOf(id, pointId), "files/data"),
+      });
+    let baseId = "";
+
+    for (const change of [
+      AWKWARD_FILES,
+      "echo tail >> dir/random && mv dir outer && ln hard second",
+    ]) {
+      await run(["sh", "-ec", change], { cwd });
+      const point = await home.add();
+      const send = (from: PointPool, to: PointPool, ...names: string[]): Promise<void> => {
+        const transfer = { point, baseId, names };
+        const stream = from.points.store.send(from.id, transfer, signal);
+        return to.points.store.receive(to.id, transfer, stream, signal);
+      };
+      await send(home, standby, "db");
+      await send(home, standby, "db", "files");
+      await send(standby, next, "db", "files");
+      baseId = point.id;
+
+      for (const pool of [standby, next])
+        t.is(await filesIn(pool, point.id), await filesIn(home, point.id), change);
+      t.true(await isReadOnly(standby.points.store.directoryOf(standby.id, point.id)));
+    }
   },
 );
