@@ -5,6 +5,7 @@ import { FIXED_RATE, type Print } from "./standby/scenes.ts";
 import { benchIdleProjects, benchSmallVolumes } from "./standby/space.ts";
 import { benchUndo } from "./standby/undo.ts";
 import { benchJournal } from "./standby/journal.ts";
+import { benchCompression } from "./standby/compression.ts";
 import { benchConfirm } from "./standby/confirm.ts";
 
 const PARTS: Readonly<Record<string, (rounds: number, print: Print) => Promise<object>>> = {
@@ -15,6 +16,7 @@ const PARTS: Readonly<Record<string, (rounds: number, print: Print) => Promise<o
   history: benchHistory,
   journal: benchJournal,
   confirm: benchConfirm,
+  compression: benchCompression,
   lag: benchLag,
   move: benchMove,
   undo: benchUndo,

@@ -7,6 +7,7 @@ import type {
   EngineVolumes,
   DirectoryTarget,
 } from "../../src/worker/engine/engine.ts";
+import { simCompressor } from "./compressor.ts";
 import { Copier } from "./copier.ts";
 import type { Sizes } from "./sizes.ts";
 import { simReceiver, simSender } from "./move-passes.ts";
@@ -174,6 +175,7 @@ export class SimVolumes {
     const copier = new Copier(this, process.clock, request);
     const read = this.#read.bind(this, request, copier);
     const volumes: EngineVolumes = {
+      compressor: simCompressor,
       origins: new SimOrigins(this, request, copier),
       send: async (name, signal) =>
         simSender(

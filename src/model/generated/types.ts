@@ -1771,6 +1771,7 @@ export function makeDirectLinkRequest(fields: Partial<DirectLinkRequest> = {}): 
 export interface DirectFrame extends Extensible {
   readonly offset: number;
   readonly data: Uint8Array;
+  readonly inflatedBytes: number;
 }
 
 /** Creates a DirectFrame. Omitted fields are absent or zero. */
@@ -1778,6 +1779,7 @@ export function makeDirectFrame(fields: Partial<DirectFrame> = {}): DirectFrame 
   return {
     offset: 0,
     data: NO_BYTES,
+    inflatedBytes: 0,
     ...fields,
   };
 }
@@ -2411,6 +2413,7 @@ export interface VolumeChunk extends Extensible {
   readonly isEnd: boolean;
   readonly fingerprint: string;
   readonly directBytes: number;
+  readonly inflatedBytes: number;
 }
 
 /** Creates a VolumeChunk. Omitted fields are absent or zero. */
@@ -2420,6 +2423,7 @@ export function makeVolumeChunk(fields: Partial<VolumeChunk> = {}): VolumeChunk 
     isEnd: false,
     fingerprint: "",
     directBytes: 0,
+    inflatedBytes: 0,
     ...fields,
   };
 }
@@ -2451,6 +2455,7 @@ export interface VolumeOrder extends Extensible {
   readonly onlySizes: boolean;
   readonly pool?: PoolOrder | undefined;
   readonly link?: DirectLink | undefined;
+  readonly mayCompress: boolean;
   readonly containers: readonly ComposeContainer[];
 }
 
@@ -2469,6 +2474,7 @@ export function makeVolumeOrder(fields: Partial<VolumeOrder> = {}): VolumeOrder 
     path: "",
     identity: "",
     onlySizes: false,
+    mayCompress: false,
     containers: NOTHING,
     ...fields,
   };

@@ -120,6 +120,7 @@ export const FEATURES = {
   previews: sinceLevel(2, "tokens for previews"),
   trials: sinceLevel(3, "trials of releases"),
   liveRelocations: sinceLevel(3, "copies into a pool beside its rounds"),
+  compressedCopies: sinceLevel(3, "compressed moves and rounds"),
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

@@ -6577,6 +6577,10 @@ export function writeDirectFrame(w: Writer, m: model.DirectFrame): Writer {
     w.uint32(18);
     w.bytes(m.data);
   }
+  if (m.inflatedBytes !== 0) {
+    w.uint32(24);
+    w.uint32(m.inflatedBytes);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -6585,6 +6589,7 @@ export function readDirectFrame(r: Reader, end: number, depth: number): model.Di
   rt.checkDepth(depth);
   let offset: model.DirectFrame["offset"] = 0;
   let data: model.DirectFrame["data"] = rt.NO_BYTES;
+  let inflatedBytes: model.DirectFrame["inflatedBytes"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -6600,6 +6605,11 @@ export function readDirectFrame(r: Reader, end: number, depth: number): model.Di
         data = rt.readBytes(r);
         break;
       }
+      case 3: {
+        rt.checkWire(tag, 0);
+        inflatedBytes = r.uint32();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -6609,6 +6619,7 @@ export function readDirectFrame(r: Reader, end: number, depth: number): model.Di
   return {
     offset,
     data,
+    inflatedBytes,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -9060,6 +9071,10 @@ export function writeVolumeChunk(w: Writer, m: model.VolumeChunk): Writer {
     w.uint32(32);
     rt.writeInt64(w, m.directBytes);
   }
+  if (m.inflatedBytes !== 0) {
+    w.uint32(40);
+    w.uint32(m.inflatedBytes);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9070,6 +9085,7 @@ export function readVolumeChunk(r: Reader, end: number, depth: number): model.Vo
   let isEnd: model.VolumeChunk["isEnd"] = false;
   let fingerprint: model.VolumeChunk["fingerprint"] = "";
   let directBytes: model.VolumeChunk["directBytes"] = 0;
+  let inflatedBytes: model.VolumeChunk["inflatedBytes"] = 0;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9095,6 +9111,11 @@ export function readVolumeChunk(r: Reader, end: number, depth: number): model.Vo
         directBytes = rt.readUint64(r);
         break;
       }
+      case 5: {
+        rt.checkWire(tag, 0);
+        inflatedBytes = r.uint32();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9106,6 +9127,7 @@ export function readVolumeChunk(r: Reader, end: number, depth: number): model.Vo
     isEnd,
     fingerprint,
     directBytes,
+    inflatedBytes,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -9208,6 +9230,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.uint32(618);
     writeDirectLink(w.fork(), m.link).ldelim();
   }
+  if (m.mayCompress) {
+    w.uint32(1360);
+    w.bool(m.mayCompress);
+  }
   for (const item of m.containers) {
     w.uint32(626);
     writeComposeContainer(w.fork(), item).ldelim();
@@ -9233,6 +9259,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let onlySizes: model.VolumeOrder["onlySizes"] = false;
   let pool: model.VolumeOrder["pool"] = undefined;
   let link: model.VolumeOrder["link"] = undefined;
+  let mayCompress: model.VolumeOrder["mayCompress"] = false;
   let containers: model.VolumeOrder["containers"] = rt.NOTHING;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
@@ -9314,6 +9341,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         link = readDirectLink(r, rt.readEnd(r), depth + 1);
         break;
       }
+      case 170: {
+        rt.checkWire(tag, 0);
+        mayCompress = r.bool();
+        break;
+      }
       case 78: {
         rt.checkWire(tag, 2);
         (containers = rt.grown(containers)).push(readComposeContainer(r, rt.readEnd(r), depth + 1));
@@ -9341,6 +9373,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     onlySizes,
     pool,
     link,
+    mayCompress,
     containers,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };

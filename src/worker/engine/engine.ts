@@ -14,6 +14,7 @@ import type {
   VolumeFacts,
   ComposeContainer,
 } from "../../model/generated/types.ts";
+import type { Compressor } from "../../system/compressor.ts";
 
 import { needsLease, type Deadline } from "../../model/node/leases.ts";
 import type { Labels } from "../../model/labels/schema/label.ts";
@@ -176,6 +177,8 @@ export async function checkLease(watchdog: Watchdog | undefined, task: Task): Pr
 
 /** The engine's named volumes. Errors are meant for the user who moves or removes one. */
 export interface EngineVolumes {
+  /** For the streams of copies between nodes. */
+  readonly compressor: Compressor;
   readonly origins?: EngineOrigins;
   /** Absent if Docker Compose cannot use this engine. */
   readonly compose?: EngineCompose;

@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import type { ExecutionContext } from "ava";
 import { Subvolumes } from "../../../src/features/standby/node/btrfs/subvolumes.ts";
 import { run } from "../rig/shell.ts";
 import { differenceOf } from "../../../src/features/standby/core/content-check.ts";
@@ -12,7 +11,7 @@ import { digestSnapshot } from "../../../src/features/standby/node/btrfs/digests
 const { signal } = new AbortController();
 
 export async function mountPool(
-  t: ExecutionContext,
+  t: { teardown(cleanup: () => Promise<void>): void },
   size = "200M",
 ): Promise<{ readonly root: string; readonly pool: Subvolumes }> {
   const directory = await mkdtemp(join(tmpdir(), "pool-"));

@@ -31,7 +31,7 @@ import {
   type StandbyTarget,
   type StandbyCall,
 } from "./standby-call.ts";
-import { bytesOf, planLink, type LinkPlan } from "../../volumes/manager/plan-link.ts";
+import { bytesOf, planLink, planRelay, type LinkPlan } from "../../volumes/manager/plan-link.ts";
 
 /** A smaller round is not worth a TLS handshake. */
 export const RELAYED_BYTES = 64 << 10;
@@ -157,7 +157,8 @@ function withSnapshot<T>(
   const home = homeNodeOf(call, group);
   const { names, pool } = snapshotOrder(call, group, record, options);
   // A failing home has no time to try a link.
-  const links = options.isLast === true ? {} : planLink(call, home, node, RELAYED_BYTES);
+  const links =
+    options.isLast === true ? planRelay(node) : planLink(call, home, node, RELAYED_BYTES);
   const order = { ...poolOrder("pool-send", pool, names), ...links.source };
   return withReplies(call, home, order, async (replies) => {
     const first = await replies.next();

@@ -6,6 +6,7 @@ import type { Context } from "../../../system/context.ts";
 import type { Dialer } from "../../../system/rpc.ts";
 import { DirectLinksService } from "../../../wire/generated/services.ts";
 import { carryOut, type OrderCall } from "../volumes/carry-out.ts";
+import { FRAMES, compressedIfSlow, inflated } from "../volumes/compression.ts";
 import type { LinkEnd } from "./link-end.ts";
 import type { LinkServer } from "./link-server.ts";
 import { DirectReceiver } from "./receiver.ts";
@@ -42,11 +43,12 @@ export class DirectLinks {
     const { controller, release } = childController(call.signal);
     let dialled: Promise<void> | undefined;
     const connect = (): void => {
-      if (link.address !== "") dialled ??= this.#dial(link, end, controller.signal);
+      if (link.address !== "") dialled ??= this.#dial(link, wire, controller.signal);
     };
     const start = { afterBytes: link.afterBytes, connect };
     const end = link.isSource ? new DirectSender(clock, start) : new DirectReceiver(clock, start);
-    const withdraw = link.address === "" ? linkServer?.expect(link, end) : undefined;
+    const wire = this.#withCompression(end, call);
+    const withdraw = link.address === "" ? linkServer?.expect(link, wire) : undefined;
     try {
       if (end instanceof DirectSender) {
         yield* end.divert(carryOut(call), call.signal);
@@ -59,6 +61,17 @@ export class DirectLinks {
       release();
       await dialled;
     }
+  }
+
+  /** Both ends count and keep inflated data, so that the relay can take over at any frame. */
+  #withCompression(end: LinkEnd, { order, volumes: { compressor } }: OrderCall): LinkEnd {
+    const deps = { clock: this.#deps.clock, compressor };
+    return {
+      frames: (signal) =>
+        order.mayCompress ? compressedIfSlow(end.frames(signal), FRAMES, deps) : end.frames(signal),
+      accept: async (frame, signal) => end.accept(await inflated(frame, compressor), signal),
+      close: () => end.close(),
+    };
   }
 
   #recordOutcome({ peerId: nodeId }: DirectLink, sender: DirectSender): void {

@@ -62,7 +62,7 @@ export class DirectSender implements LinkEnd {
     for await (const reply of replies) {
       const data = reply.chunk?.data ?? new Uint8Array();
       if (data.length > 0 && offset >= this.#start.afterBytes && this.#isUsable) {
-        this.#send({ offset, data });
+        this.#send({ offset, data, inflatedBytes: 0 });
         yield* this.#settle(WINDOW_BYTES, signal);
       } else {
         yield* this.#settle(0, signal);

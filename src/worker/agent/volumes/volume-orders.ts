@@ -13,6 +13,7 @@ import type { Channel } from "../../../system/rpc.ts";
 import { VolumeOrdersService } from "../../../wire/generated/services.ts";
 import type { Engine, EngineVolumes } from "../../engine/engine.ts";
 import type { AgentPools, BackupOrders } from "./carry-out.ts";
+import { REPLIES, compressedIfSlow, inflatedChunks } from "./compression.ts";
 import { DirectLinks, type DirectLinksDeps } from "../direct/direct-links.ts";
 
 export interface VolumeOrdersDeps extends DirectLinksDeps {
@@ -98,6 +99,7 @@ export class VolumeOrders {
 
   async #answer(order: VolumeOrder, staging: string, channel: Channel): Promise<void> {
     const { clock, log } = this.#deps;
+    const { compressor } = this.#deps.volumes;
     const { id: orderId, action, names } = order;
     const { kind } = orderRow(action);
     const replies = channel.clientStream(VolumeOrdersService.Reply, {
@@ -113,9 +115,16 @@ export class VolumeOrders {
     };
     const work = async (signal: AbortSignal): Promise<void> => {
       const input = (own = signal) =>
-        channel.serverStream(VolumeOrdersService.Fetch, { orderId }, { signal: own });
+        inflatedChunks(
+          channel.serverStream(VolumeOrdersService.Fetch, { orderId }, { signal: own }),
+          compressor,
+        );
       const call = { ...this.#deps, order, staging, input, signal };
-      for await (const reply of this.#links.carryOut(call)) await send(reply);
+      const plain = this.#links.carryOut(call);
+      const all = order.mayCompress
+        ? compressedIfSlow(plain, REPLIES, { clock, compressor })
+        : plain;
+      for await (const reply of all) await send(reply);
     };
     try {
       await runConcurrently(this.#lifetime.signal, [keepAlive, work], { untilFirst: true });

@@ -46,6 +46,7 @@ import {
 import type { VolumePools } from "./volume-pools.ts";
 import { VolumeWatch } from "./volume-watch.ts";
 import { PruneGuard } from "./prune-guard.ts";
+import { realCompressor } from "../../../system/real/compressor.ts";
 import type { Clock } from "../../../system/clock.ts";
 import type { MeasuredDisk } from "../disks/measure.ts";
 import { mainStagingOf } from "../../../model/task/named-volumes.ts";
@@ -62,6 +63,7 @@ import { ComposeContainers } from "./compose-containers.ts";
 
 /** The engine creates, lists and removes volumes. Their files are read and written directly. */
 export class DockerVolumes implements EngineVolumes {
+  readonly compressor = realCompressor;
   readonly origins: DockerOrigins;
   readonly compose: ComposeContainers;
   readonly #http: DockerHttp;
