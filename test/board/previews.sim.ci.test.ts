@@ -96,4 +96,18 @@ test.serial("status: a disk that pools fill names them, and its advice frees the
   const after = await diskProblem(4 * GIB);
   t.regex(after.detail, /Pools reserve 8 GiB: 8 GiB for shop_db\./);
   t.is(after.command, "skein volume ls");
+
+  await shop.must(
+    "admin",
+    "service update --constraint-rm node.hostname==m2 --standby auto shop_db",
+  );
+  await cluster.sim.advance(60_000);
+  await scene.lose("m2");
+  await cluster.sim.advance(90_000);
+  await scene.recover("m2");
+  const old = await diskProblem(4 * GIB);
+  t.regex(old.detail, /8 GiB for a copy of shop_db/);
+  t.is(old.command, "skein volume rm --leftovers");
+  await shop.must("admin", old.command!.slice("skein ".length), { answer: "y" });
+  t.is((await diskProblem(4 * GIB)).command, "docker system df");
 });

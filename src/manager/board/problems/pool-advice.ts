@@ -40,7 +40,7 @@ export function poolAdvice(
 
 const ENLARGE: Remedy = {
   advice:
-    'Enlarge the disk. A pool also shrinks with its data, its "history" and its "pool_size". To see the volumes:',
+    'Enlarge the disk, or move a volume. A pool also shrinks with its data, its "history" and its "pool_size". To see the volumes:',
   command: "skein volume ls",
 };
 
