@@ -97,7 +97,7 @@ for (const [source, target] of [
       const directBytesIn = async (seconds: number): Promise<number> => {
         const before = sent.direct;
         for (let at = 0; at < seconds; at += 5) {
-          scene.volumesOn(source).write("data", `${DATA}${scene.cluster.sim.wallMs}`);
+          scene.volumesOn(source).write("data", `${scene.cluster.sim.wallMs}${DATA}`);
           await scene.cluster.sim.advance(5000);
         }
         t.like((await scene.volume("data"))?.standby, { state: "current", problem: "" });
