@@ -41,9 +41,11 @@ export class Sizes {
     return Math.min(size.bytes, changedChars * size.bytesPerChar);
   }
 
+  /** Replaced data was renamed, so it differs only from the former text of its volume. */
   ofFiles(files: Files, base: Files = {}): number {
+    const baseOf = (name: string) => base[name] ?? base[name.replace(KEPT_SUFFIX, "")];
     return Object.entries(files).reduce(
-      (sum, [name, text]) => sum + this.of(name, text, base[name]),
+      (sum, [name, text]) => sum + this.of(name, text, baseOf(name)),
       0,
     );
   }
