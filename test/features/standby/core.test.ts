@@ -59,6 +59,12 @@ test("space: a pool that has just been resized neither grows nor shrinks", (t) =
     }
 });
 
+test("space: a standby's pool also takes a small step, if new data needs it", (t) => {
+  const least = leastSizeFor(GIB);
+
+  t.is(plannedSize(least - 2 ** 20, GIB, LARGE_DISK, LEAN), least);
+});
+
 test("space: a growth never shrinks a pool, and leaves the host its reserve", (t) => {
   t.is(plannedSize(10 * GIB, GIB, LARGE_DISK), 10 * GIB);
   t.is(plannedSize(10 * GIB, 9 * GIB, { sizeBytes: 100 * GIB, freeBytes: 3 * GIB }), 12 * GIB);

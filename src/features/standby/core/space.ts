@@ -84,6 +84,8 @@ export function plannedSize(
   // A guess must not take the whole disk, however often a program repeats an impossible allocation.
   const burstBytes = Math.min(demand.burstBytes, (maxBytes - dataBytes) / 2);
   const bytes = Math.min(wantedSize(dataBytes, { ...demand, burstBytes }), maxBytes);
-  const reachesMin = fileBytes < demand.minBytes && bytes >= demand.minBytes;
-  return reachesMin || bytes - fileBytes >= MIN_GROWTH_BYTES ? bytes : fileBytes;
+  const isNeeded = [demand.minBytes, leastSizeFor(dataBytes)].some(
+    (least) => fileBytes < least && bytes >= least,
+  );
+  return isNeeded || bytes - fileBytes >= MIN_GROWTH_BYTES ? bytes : fileBytes;
 }
