@@ -143,6 +143,12 @@ test("NodeStates: an interrupted forwarder gives its nodes one chance to switch"
   t.is(transcript(SKEIN, steps, "m3").at(-1), "3 deadline: down after heard");
 });
 
+test("NodeStates: a node whose own manager forwards is down without that chance", (t) => {
+  const steps: Step[] = [[0, "heartbeat", { wasInterrupted: () => true }]];
+
+  t.is(transcript(SKEIN, steps, SKEIN.id).at(-1), "3 deadline: down after heard");
+});
+
 test("NodeStates: a dead leader's node is down three periods after its last message, also in a young cluster", (t) => {
   const young = { leaderlessMs: () => Infinity, lastContactMs: () => -1_000 };
   t.deepEqual(

@@ -178,8 +178,13 @@ export class NodeStates {
     if (nowMs < this.#queueDrainedAtMs && !this.#facts.isLost(node.id))
       return { ...state, deadlineMs: nowMs + QUEUE_IDLE_MS };
     // The forwarding manager may have caused the silence, even if Raft has not given it up yet.
+    // A node's own manager shares its fate.
     const { forwarder } = state;
-    if (forwarder && this.#facts.wasInterrupted(forwarder.id, forwarder.atMs))
+    if (
+      forwarder &&
+      forwarder.id !== node.id &&
+      this.#facts.wasInterrupted(forwarder.id, forwarder.atMs)
+    )
       return { phase: "switching", deadlineMs: nowMs + failoverTimeoutMs(this.#facts, node) };
     return { phase: "down", sinceMs: nowMs, after: state.phase };
   }
