@@ -95,7 +95,13 @@ export class SimOrigins implements EngineOrigins {
     };
     const first = await this.#request(signal, readLive, COPY_MS);
     volumes.sizes.link(name, path);
-    await this.#copier.copy(volumes.sizes.of(name, first), signal, onProgress);
+    const totalBytes = volumes.sizes.of(name, first);
+    let copiedBytes = 0;
+    for await (const _ of entry.paced(this.#copier.stream(totalBytes, signal))) {
+      const stepBytes = Math.min(volumes.bytesPerSecond, totalBytes - copiedBytes);
+      volumes.onStaged(entry.target?.path ?? "", stepBytes);
+      onProgress((copiedBytes += stepBytes));
+    }
     await entry.untilStopped();
     const data = await this.#request(signal, read);
     await this.#copier.copy(volumes.sizes.ofFiles({ [name]: data }, { [name]: first }), signal);

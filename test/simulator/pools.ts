@@ -6,7 +6,7 @@ import { newVolumesOf } from "../../src/features/standby/node/new-volumes.ts";
 import { PoolOrders } from "../../src/features/standby/node/orders.ts";
 import { DiskFull, type Pools, type PoolState } from "../../src/features/standby/node/pools.ts";
 import type { AgentPools } from "../../src/worker/agent/volumes/carry-out.ts";
-import type { EngineVolumes } from "../../src/worker/engine/engine.ts";
+import type { DirectoryTarget, EngineVolumes } from "../../src/worker/engine/engine.ts";
 import type { HostState } from "./host-state.ts";
 import type { Request, SimVolumes } from "./volumes.ts";
 import { NO_MARK, type CopyMark } from "../../src/features/standby/core/copy.ts";
@@ -252,19 +252,13 @@ export class SimPools {
         await engine.checkUnused(name, signal);
         await step(signal, () => this.#volumes.rename(name, kept));
       },
-      expect: (id, _name, signal) =>
-        request(signal, () => {
-          if (id === "") return undefined;
-          this.#pool(id).hasVolumes = true;
-          return { path: id, replace: false };
-        }),
+      expect: (id, _name, signal) => request(signal, () => this.#expect(id)),
       adopt: async (id, name, staging) => {
         const signal = new AbortController().signal;
         await engine.checkUnused(name, signal);
         await request(signal, () => this.#adopt(id, name, staging));
       },
-      expectNew: (id, _name, signal) =>
-        request(signal, () => void (this.#pool(id).hasVolumes = true)),
+      expectNew: (id, _name, signal) => request(signal, () => this.#expect(id)),
       adoptNew: (id, name, staging) =>
         step(new AbortController().signal, () => {
           if (!this.#pool(id).hasVolumes || this.#volumes.has(name))
@@ -273,6 +267,12 @@ export class SimPools {
         }),
       dropIfEmpty: (id, signal) => request(signal, () => this.#dropIfEmpty(id)),
     };
+  }
+
+  #expect(id: string): DirectoryTarget | undefined {
+    if (id === "") return undefined;
+    this.#pool(id).hasVolumes = true;
+    return { path: id, replace: false };
   }
 
   #inspect(id: string): PoolState | undefined {

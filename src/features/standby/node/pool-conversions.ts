@@ -45,6 +45,7 @@ export class PoolConversions {
     try {
       return await origins.convertInto(conversion, {
         target: await this.#changes.run(() => makeRoom(call, name, found.totalBytes)),
+        paced: (archive) => call.pace.paced(pool.id, archive, signal),
         untilStopped: () => nextChunk(input()[Symbol.asyncIterator]()),
         publish: () => host.adoptNew(pool.id, name, staging),
       });

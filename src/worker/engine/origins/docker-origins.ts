@@ -125,7 +125,7 @@ export class DockerOrigins implements EngineOrigins {
     const records = await this.records(signal);
     const shelters = await sheltersFor(real, dirname(await this.#volumes.root(signal)));
     const deps = { volumes: this.#volumes, clock: this.#clock };
-    const copyChanges = await copyLivePath(deps, call, real, entry.target);
+    const copyChanges = await copyLivePath(deps, call, real, entry);
     await entry.untilStopped();
     if ((await locate(path)).real !== real)
       throw refusal(`${path} no longer leads to ${real}: try again`);

@@ -12,6 +12,8 @@ export interface ConversionCall extends Directory {
 export interface PoolEntry {
   /** Location of the staged copy. */
   readonly target: DirectoryTarget | undefined;
+  /** Slows the first pass down to what the pool's rounds can carry. */
+  paced(archive: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>;
   /** Called between the two passes. */
   untilStopped(): Promise<unknown>;
   /** Turns the staged copy into the volume. */

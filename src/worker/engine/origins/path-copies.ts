@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { OperationalError } from "../../../base/errors.ts";
 import { SINGLE_FILE, holdsSingleFile } from "../../../model/task/origins.ts";
 import type { Clock } from "../../../system/clock.ts";
-import type { DirectoryTarget, EngineVolumes } from "../engine.ts";
+import type { EngineVolumes } from "../engine.ts";
 import { moveSender } from "../volume-copies/move-passes.ts";
 import { refusal } from "../volumes/directories.ts";
 import { fingerprintOf } from "../volumes/fingerprint.ts";
-import type { ConversionCall } from "./engine-origins.ts";
+import type { ConversionCall, PoolEntry } from "./engine-origins.ts";
 
 export interface HostVolumes extends EngineVolumes {
   root(signal: AbortSignal): Promise<string>;
@@ -19,14 +19,15 @@ export async function copyLivePath(
   { volumes, clock }: { readonly volumes: HostVolumes; readonly clock: Clock },
   { name, staging, onProgress, signal }: ConversionCall,
   root: string,
-  target: DirectoryTarget | undefined,
+  entry: PoolEntry,
 ): Promise<() => Promise<void>> {
   const sender = moveSender(
     { root, signal, fingerprint: (known) => fingerprintOf(root, signal, known) },
     clock,
   );
-  const receiver = await volumes.receive(staging, signal, target);
-  await sender.compare(receiver.firstPass(withByteCount(sender.firstPass(), onProgress)));
+  const receiver = await volumes.receive(staging, signal, entry.target);
+  const first = withByteCount(entry.paced(sender.firstPass()), onProgress);
+  await sender.compare(receiver.firstPass(first));
   return async () => {
     const { kept, archive } = await sender.secondPass();
     const files = await volumes.realPath(staging, signal);
