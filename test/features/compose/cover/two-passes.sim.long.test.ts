@@ -53,7 +53,7 @@ test.serial("conversion: a large directory that joins a pool delays no round", a
   for (let step = 0; step < 60; step++) {
     volumes.write(VOLUME, `${step};`);
     await cluster.sim.advance(5_000);
-    t.true(cluster.sim.wallMs - (await scene.volume(VOLUME))!.standby!.copiedMs < 25_000);
+    t.true(cluster.sim.wallMs - (await scene.volume(VOLUME))!.standby!.copiedMs < 14_000);
   }
   const joined = volumes.get(`${clusterName("shop", "/srv/files")}.dir`);
   t.is(joined?.poolId, volumes.get(VOLUME)?.poolId);
