@@ -2,9 +2,9 @@ import test from "ava";
 import { isExcused, untilServing } from "../e2e/year/absences.ts";
 import { openAlerts } from "../e2e/year/alerts.ts";
 import { judge } from "../e2e/year/checks.ts";
-import { costsOf } from "../e2e/year/costs.ts";
+import { costsOf, excessFailures } from "../e2e/year/costs.ts";
 import { EVENTS, busyEventsNamed, scheduleOf } from "../e2e/year/events/list.ts";
-import { SITES, type Evidence } from "../e2e/year/evidence.ts";
+import { SITES, type Evidence, type Visit } from "../e2e/year/evidence.ts";
 import { tableOf } from "../e2e/year/table.ts";
 import {
   ABSENCE,
@@ -275,6 +275,23 @@ test("year: a correct failover passes all checks", (t) => {
   t.deepEqual(judge(WAITING), []);
   t.deepEqual(judge(SHORT), []);
   t.deepEqual(judge(BUSY), []);
+});
+
+test("year: on a busy site, pages may fail while none works, but the forms of that time may not", (t) => {
+  const failing = (isFailed: (visit: Visit) => boolean): number => {
+    const mixed = VISITS.map((visit) => ({ ...visit, isOrder: visit.id % 2 === 1 }));
+    const visits = mixed.map((visit) => (isFailed(visit) ? { ...visit, error: "500" } : visit));
+    return excessFailures(visits, BUSY.allowance, []).length;
+  };
+
+  t.is(
+    failing(({ id, isOrder }) => id < 20 && !isOrder),
+    0,
+  );
+  t.is(
+    failing(({ id, isOrder }) => id < 20 && isOrder),
+    10,
+  );
 });
 
 test("year: on a busy site, a release or a reboot may fail no request, and no event any number", (t) => {

@@ -85,10 +85,17 @@ export function excessFailures(
   return failed.filter((visit) => !visit.isOrder || !isWithin(early, visit));
 }
 
-/** Counts one site's visits that began while it was away: it gave no good answer for `PROMPT_MS`. */
+/**
+ * Counts one site's visits that began while it was away: it gave no good answer for `PROMPT_MS`.
+ * A broken backend may take only the pages away.
+ */
 function countWhileAway(visits: readonly Visit[]): number {
-  const away = gapsOf(visits, Infinity).filter((gap) => lengthOf(gap) >= PROMPT_MS);
-  return visits.filter(({ startMs }) => isWithin(away, { startMs, endMs: startMs })).length;
+  const pages = visits.filter(({ isOrder }) => !isOrder);
+  const begun = [visits, pages].flatMap((lane) => {
+    const away = gapsOf(lane, Infinity).filter((gap) => lengthOf(gap) >= PROMPT_MS);
+    return lane.filter(({ startMs }) => isWithin(away, { startMs, endMs: startMs }));
+  });
+  return new Set(begun).size;
 }
 
 export function failureText(visit: Visit): string {
