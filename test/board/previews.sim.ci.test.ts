@@ -1,9 +1,14 @@
 import test from "ava";
 import { overviewIn, scopeOf } from "../../src/manager/board/deployer-views.ts";
+import { incidentsOf } from "../../src/manager/replicated-store/records/incident-records.ts";
 import { volumeView } from "../../src/manager/volumes/volume-records.ts";
 import { explainNamed } from "../../src/model/board/explanations.ts";
 import type { Overview } from "../../src/model/board/messages.ts";
-import { makeDisk, makeUsageTotal } from "../../src/model/generated/types.ts";
+import {
+  NodeSpec_Availability,
+  makeDisk,
+  makeUsageTotal,
+} from "../../src/model/generated/types.ts";
 import { chatTopics } from "../../src/node/alerts/chat-topics.ts";
 import { siteMetric } from "../../src/node/monitor/site-metrics.ts";
 import { openCluster } from "../features/compose/cover/cover-scene.ts";
@@ -22,7 +27,7 @@ function overviewOf({ cluster }: SharedCluster): Promise<Overview> {
 }
 
 test.serial("status: a crashing preview is a notice, except for its token", async (t) => {
-  await using shop = await SharedCluster.up();
+  await using shop = await SharedCluster.up(1, { keepsHistory: true });
   const { cluster, scene } = shop;
   await scene.setClusterLabels({ "skein.proxy": "on" });
   const token = await previewToken(cluster);
@@ -41,6 +46,7 @@ test.serial("status: a crashing preview is a notice, except for its token", asyn
   t.regex(stdout, /^Nothing is wrong[^]*7.pr.example.org +failing[^]*\nNote: shop-pr-7_web/);
   t.notRegex(stdout, /shop-pr-7 +running/);
   t.deepEqual(chatTopics(overview.summary), []);
+  t.deepEqual(cluster.view(incidentsOf), []);
   t.deepEqual(cluster.view((tx) => siteMetric(tx, 10)).samples, []);
   const [explained] = explainNamed({ ...overview, volumes: [], timeline: [] }, "7.pr.example.org");
   t.true(explained!.Sentences.some((line) => line.startsWith(overview.summary.notices![0]!.title)));
@@ -59,6 +65,24 @@ test.serial("status: a crashing preview is a notice, except for its token", asyn
   t.is((await runStatus(cluster)).code, 3);
   t.is(summary.headline, "shop.example.org is failing");
   t.notRegex(JSON.stringify(chatTopics(summary)), /pr-7|7\.pr/);
+});
+
+test.serial("incidents: that of a dead host ends although a preview's data is there", async (t) => {
+  await using shop = await SharedCluster.up(3, { keepsHistory: true });
+  const { cluster, scene } = shop;
+  await scene.setAvailability("m2", NodeSpec_Availability.ACTIVE);
+  const deploy = { placement: { constraints: ["node.hostname==m2"] } };
+  shop.write({ db: plain({ volumes: ["db:/data"], deploy }) }, { volumes: { db: {} } });
+  await shop.must(await previewToken(cluster), "up -p shop-pr-1");
+  await cluster.sim.advance(60_000);
+
+  await scene.lose("m2");
+  await cluster.sim.advance(90_000);
+
+  t.deepEqual(
+    cluster.view(incidentsOf).map(({ kind, outages, endMs }) => [kind, outages, endMs > 0]),
+    [["host", [], true]],
+  );
 });
 
 test.serial("status: a disk that pools fill names them, and its advice frees them", async (t) => {

@@ -7,6 +7,7 @@ import { Wake } from "../../system/async/wake.ts";
 import type { Clock } from "../../system/clock.ts";
 import { followStore } from "../../system/async/watch-store.ts";
 import { judgeSites, type SiteVerdict } from "../orchestrator/health/judge-sites.ts";
+import { isPreviewService } from "../board/problems/preview-problems.ts";
 import { maintenanceOf } from "../board/outages/maintenance.ts";
 import { dependenciesOf } from "../orchestrator/health/dependencies.ts";
 import { INCIDENTS, incidentsOf } from "../replicated-store/records/incident-records.ts";
@@ -182,6 +183,7 @@ export class IncidentRecorder {
       missingSinceMs: (id) => (this.#missingIds.has(id) ? this.#leaderlessSinceMs : undefined),
       sitesOf: (ids) =>
         (sites ??= judgeSites(tx, { dependencies: declaredDependencies }))
+          .filter(({ service }) => !isPreviewService(service))
           .filter(
             (site) =>
               ids.has(site.service.id) || (site.state !== "stopped" && isAffected(site, ids)),

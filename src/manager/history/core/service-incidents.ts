@@ -10,6 +10,7 @@ import { isEvacuated } from "../../../model/node/findings.ts";
 import { exitCodeIn } from "../../../model/status/stored-texts.ts";
 import { timestampMs } from "../../../model/time.ts";
 import type { Maintenance } from "../../board/outages/maintenance.ts";
+import { isPreviewService } from "../../board/problems/preview-problems.ts";
 import {
   outageOf,
   type Outage,
@@ -81,7 +82,8 @@ export class ServiceIncidents {
       ({ endMs, outages }) =>
         endMs === 0 && outages.some((each) => each.serviceId === id && each.endMs === 0),
     );
-    if (!service || isJob(service)) {
+    // A preview has no standby, so it would keep a dead host's incident open.
+    if (!service || isJob(service) || isPreviewService(service)) {
       this.#seen.delete(id);
       if (current) endOutage(review, current, id, "was removed");
       return false;
