@@ -68,6 +68,12 @@ export class Laptop {
     return rows.map(({ Time, Release }) => ({ atMs: Date.parse(Time), isRelease: Release !== "" }));
   }
 
+  /** True if the standby has each point too. */
+  async arePointsCopied(): Promise<boolean> {
+    const rows = await this.#rows<{ Nodes: string }>(`volume history ${VOLUMES[0]}`);
+    return rows.every(({ Nodes }) => Nodes.includes(", "));
+  }
+
   incidents(): Promise<readonly IncidentJson[]> {
     return this.#rows("incidents");
   }

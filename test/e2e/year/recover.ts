@@ -35,8 +35,11 @@ export async function restoreService(
   }
 }
 
+/** A new standby gets the earlier points last. The next event may be the loss of their only other copy. */
 export async function awaitStandby(step: Step, sinceMs: number): Promise<void> {
+  const { laptop } = step;
   const isProtected = async (): Promise<boolean> =>
-    unprotected(await step.laptop.volumes(VOLUMES).catch(() => []), sinceMs).length === 0;
+    unprotected(await laptop.volumes(VOLUMES).catch(() => []), sinceMs).length === 0 &&
+    (await laptop.arePointsCopied().catch(() => false));
   await step.within(PATIENCE_SECONDS, isProtected, 1.5);
 }
