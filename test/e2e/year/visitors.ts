@@ -9,6 +9,7 @@ import { isServed } from "./costs.ts";
 import { SITES, uploadOf, type Stock, type Visit } from "./evidence.ts";
 
 const PATIENCE_MS = 60_000;
+const MAX_LATE_MS = 500;
 
 interface Entrance {
   readonly name: string;
@@ -111,7 +112,8 @@ export class Visitors {
       const agent = new Agent({ secureContext });
       const visit = this.#visit(id, entrance, agent).finally(() => this.#open.delete(visit));
       this.#open.set(visit, { host: entrance.name, agent, startMs: Date.now() });
-      // Late timers must not lower the rate.
+      // Late timers must not lower the rate, and a stall of this process must not end with a crowd.
+      dueMs = Math.max(dueMs, Date.now() - MAX_LATE_MS);
       dueMs += -Math.log(1 - this.#prng.unit()) * this.#habits.meanGapMs;
       await sleep(Math.max(0, dueMs - Date.now()));
     }
