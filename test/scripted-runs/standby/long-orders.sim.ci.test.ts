@@ -1,11 +1,19 @@
 import test from "ava";
 import { longOrderCheck } from "../../../src/features/standby/manager/long-orders.ts";
 import { poolOrder } from "../../../src/features/standby/manager/standby-call.ts";
-import { makeExportVolumeRequest } from "../../../src/model/generated/types.ts";
+import { VOLUME_HOMES } from "../../../src/manager/volumes/volume-records.ts";
+import {
+  makeExportVolumeRequest,
+  makeImportVolumeRequest,
+  makeRestoreVolumesRequest,
+  makeVolumeChunk,
+} from "../../../src/model/generated/types.ts";
 import { LABELS } from "../../../src/model/labels/table.ts";
-import { VolumesService } from "../../../src/wire/generated/services.ts";
+import { BackupsService, VolumesService } from "../../../src/wire/generated/services.ts";
+import { runLine } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
 import { featuresOf } from "../../simulator/releases.ts";
+import { SimRepositories } from "../../simulator/repositories.ts";
 import { AUTO, copiedWith, deploy, member, poolOf } from "./projects.ts";
 
 const NO_POOL = { [LABELS.history.key]: "off" };
@@ -77,6 +85,60 @@ test.serial("long orders: the database fails over during an export of its neighb
 
   t.not(scene.hostOf("shop_db"), "w1");
 });
+
+test.serial("long orders: the database fails over during an import of its neighbour", async (t) => {
+  const scene = await shopScene(AUTO);
+  const { cluster } = scene;
+  await runLine(cluster, "skein service scale -d shop_files=0");
+  await cluster.sim.advance(15_000);
+  const { signal } = new AbortController();
+  const upload = cluster.managers[0]!.control().clientStream(VolumesService.Import, { signal });
+  const start = { name: "shop_files", replace: true, nodeId: scene.idOf("w3") };
+  await cluster.sim.finish(upload.send(makeImportVolumeRequest(start)));
+  const chunk = makeVolumeChunk({ data: Buffer.from("x") });
+  const sendFor = async (seconds: number): Promise<number> => {
+    let lagMs = 0;
+    for (let sent = 0; sent < seconds; sent += 5) {
+      await cluster.sim.finish(upload.send(makeImportVolumeRequest({ chunk })).catch(() => {}));
+      lagMs = Math.max(lagMs, await watchLag(scene, 5_000));
+    }
+    return lagMs;
+  };
+  t.true((await sendFor(75)) < MAX_LAG_MS);
+  t.is(cluster.view((tx) => VOLUME_HOMES.get(tx, "shop_files"))?.hold?.activity, "imported on w3");
+
+  cluster.machine("w1").losePower();
+  await sendFor(45);
+
+  t.not(scene.hostOf("shop_db"), "w1");
+});
+
+test.serial(
+  "long orders: the database fails over while a backup is restored as a copy",
+  async (t) => {
+    const scene = await shopScene(AUTO);
+    const { cluster } = scene;
+    cluster.sim.sizes.set("shop_files", 1e6);
+    await runLine(cluster, "skein backup enable /store --schedule off");
+    await runLine(cluster, "skein backup run");
+    SimRepositories.on(cluster.network).downloadMs = 400_000;
+    const copy = { names: ["shop_files"], newName: "look", nodeId: scene.idOf("w3") };
+    const steps: string[] = [];
+    const restore = cluster.operator.read(
+      BackupsService.Restore,
+      makeRestoreVolumesRequest(copy),
+      900_000,
+      ({ step }) => steps.push(step),
+    );
+    await watchLag(scene, 20_000);
+
+    await scene.lose("w1");
+
+    t.not(scene.hostOf("shop_db"), "w1");
+    await cluster.sim.finish(restore, 900_000);
+    t.true(steps.includes("restored"));
+  },
+);
 
 test.serial("long orders: a home of 0.6.0 gets no round while a volume enters", async (t) => {
   const scene = await shopScene(NO_POOL);

@@ -56,6 +56,11 @@ export async function maintainGroup(call: BackupCall, group: readonly Saved[]): 
   });
 }
 
+/** A restore takes this lock to defer the pruning of what it reads. The volume's own lock would block its failover. */
+export function backupsLock(name: string): string {
+  return `${name}'s backups`;
+}
+
 /** Prunes all repositories without a new backup, because a full storage takes none. */
 export async function freeStorage(
   call: BackupCall,
@@ -70,7 +75,7 @@ export async function freeStorage(
       );
       const lastOfGroup = records.findLast(({ last }) => last)?.name;
       for (const { name, last, verifyError } of records.toReversed()) {
-        if (verifyError !== "" || call.locks.has(name)) continue;
+        if (verifyError !== "" || call.locks.has(backupsLock(name))) continue;
         // First, because pruning writes before it deletes. A failed first backup may have no repository.
         await attempt({ ...call, report: () => undefined }, [name], (inner) =>
           seams.open(accessOf(call, name)).removeUnused(inner.signal),
@@ -93,8 +98,7 @@ async function maintain(call: BackupCall, name: string, lastOfGroup = name): Pro
   const percent = stored.verifyError === "" ? VERIFY_PERCENT : 100;
   const isDue = percent === 100 || clock.wallMs() > stored.verifiedMs + VERIFY_INTERVAL_MS;
   if (isDue && !(await verifyBackup(call, name, percent))) return;
-  // A restore may be reading an old backup.
-  if (locks.has(name)) return;
+  if (locks.has(backupsLock(name))) return;
   report({ name, step: "pruning" });
   const sinceMs = store.view((tx) => dataSinceMs(tx, name));
   const stateMs = store.view((tx) => BACKUP_RECORDS.get(tx, STATE_RECORD)?.last?.timeMs ?? 0);

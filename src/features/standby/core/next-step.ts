@@ -1,10 +1,7 @@
 import { isInUse } from "../../../manager/volumes/core/copies.ts";
 import { hasOtherContents, mayLackPages } from "../../../manager/volumes/core/copy-faults.ts";
-import {
-  EXPORT_ACTIVITY,
-  dataProblem,
-  unreachableProblem,
-} from "../../../manager/volumes/core/problems.ts";
+import { dataProblem, unreachableProblem } from "../../../manager/volumes/core/problems.ts";
+import { isRewinding } from "../../../manager/volumes/core/rewinding.ts";
 import { isPromotedOn } from "../../../manager/volumes/core/standby.ts";
 import type { VolumeView } from "../../../manager/volumes/core/volume-view.ts";
 import {
@@ -12,6 +9,7 @@ import {
   TaskState,
   UpdateStatus_UpdateState,
   type Node,
+  type VolumeHome,
 } from "../../../model/generated/types.ts";
 import { conditionOf, isShutDown, isUp } from "../../../model/node/condition.ts";
 import { isAvoided, isEvacuated } from "../../../model/node/findings.ts";
@@ -236,7 +234,8 @@ export function settledStateOf(group: StandbyGroup): string | undefined {
 /** Returns the home if it takes orders, has the right data, and no command works on it. */
 function usableHome(view: VolumeView, group: StandbyGroup): Node | undefined {
   const node = view.nodes.get(group.homeId);
-  return node && !unreachableProblem(view, node) && !isBlocked(view, group) ? node : undefined;
+  const isFree = homesOf(view, group).every((home) => !home.hold && !dataProblem(view, home));
+  return node && !unreachableProblem(view, node) && isFree ? node : undefined;
 }
 
 /** Rounds need only the daemon. A node without its engine counts as down, but its containers may still write. */
@@ -244,14 +243,11 @@ export function takesRounds(node: Node | undefined): boolean {
   return isUp(node) || ["faulty", "diskFailed"].includes(conditionOf(node));
 }
 
-function canSend(view: VolumeView, { homeId, poolId, refusal }: StandbyGroup): boolean {
-  return poolId !== "" && refusal === undefined && takesRounds(view.nodes.get(homeId));
-}
-
-/** For a caller with the volumes' locks. A stored lock is then left from an interrupted command. */
-export function canSendLastRound(view: VolumeView, group: StandbyGroup): boolean {
-  const homes = group.names.flatMap((name) => view.homes.get(name) ?? []);
-  return canSend(view, group) && homes.every((home) => dataProblem(view, home) === undefined);
+/** Ignores stored locks. */
+export function canSendRound(view: VolumeView, group: StandbyGroup): boolean {
+  const { homeId, poolId, refusal } = group;
+  const isSound = homesOf(view, group).every((home) => !dataProblem(view, home));
+  return poolId !== "" && refusal === undefined && takesRounds(view.nodes.get(homeId)) && isSound;
 }
 
 /** An interrupted failover or switch has opened the copy. It takes no more rounds, and one would give it up. */
@@ -269,12 +265,8 @@ export function expectsFailover(view: VolumeView, group: StandbyGroup): boolean 
   );
 }
 
-function isBlocked(view: VolumeView, { names }: StandbyGroup, allowedActivity?: string): boolean {
-  return names.some((name) => {
-    const home = view.homes.get(name);
-    if (home?.hold && home.hold.activity !== allowedActivity) return true;
-    return home !== undefined && dataProblem(view, home) !== undefined;
-  });
+function homesOf(view: VolumeView, { names }: StandbyGroup): readonly VolumeHome[] {
+  return names.flatMap((name) => view.homes.get(name) ?? []);
 }
 
 function stepsWithoutHome(
@@ -287,9 +279,9 @@ function stepsWithoutHome(
   const node = view.nodes.get(record?.nodeId ?? "");
   if (record?.conflict) return isUp(home) ? ["compare"] : [];
   if (isSendingLastWrites(view, group, timers)) return ["copy"];
-  // An export takes long and changes no file. The pool's other services keep running.
-  const isFree = !isBlocked(view, group, EXPORT_ACTIVITY);
-  return canSend(view, group) && isFree && takesRounds(node) ? ["copy"] : [];
+  // A command on one volume can take long, while the pool's other services keep running. A rewind sends its own rounds.
+  const isFree = canSendRound(view, group) && !homesOf(view, group).some(isRewinding);
+  return isFree && takesRounds(node) ? ["copy"] : [];
 }
 
 /** A host that shuts down counts as down, but it waits for a round after its tasks have stopped. */

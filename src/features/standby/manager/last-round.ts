@@ -2,7 +2,7 @@ import { errorCodeOf, messageOf } from "../../../base/errors.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import { withDeadline } from "../../../system/async/deadline.ts";
 import type { StandbyGroup } from "../core/groups.ts";
-import { canSendLastRound } from "../core/next-step.ts";
+import { canSendRound } from "../core/next-step.ts";
 import { sameGroup } from "./records.ts";
 import { copyOnce } from "./round.ts";
 import { STALL_MS, flushMs, unlessStalled } from "./stall.ts";
@@ -47,8 +47,7 @@ export async function fetchLastWrites(
   limitMs?: number,
 ): Promise<boolean> {
   for (let attempt = 1; ; attempt++) {
-    if (!call.store.view((tx) => canSendLastRound(volumeView(tx), sameGroup(tx, group))))
-      return false;
+    if (!call.store.view((tx) => canSendRound(volumeView(tx), sameGroup(tx, group)))) return false;
     const seen = { bytes: false, standbyFault: false };
     const round = (signal: AbortSignal): Promise<number> =>
       watchedRound({ ...call, signal }, group, {

@@ -147,7 +147,7 @@ export class Standbys {
     const error = new OperationalError("aborted", `volume ${names.join(", ")} is failing over`);
     for (const { controller } of works) controller.abort(error);
     const isLocked = (): boolean => names.some((name) => locks.has(name));
-    if (isLocked()) relay.interrupt(homeId, names, error);
+    if (isLocked()) relay.interrupt(names, error);
     await Promise.allSettled(works.map(({ done }) => done));
     if (isLocked()) await clock.sleep(POLL_MS, signal);
   }

@@ -11,7 +11,7 @@ import { displayName } from "../../../model/node/node-name.ts";
 import { plainVolumeNamesOf, volumeNameProblem } from "../../../model/task/named-volumes.ts";
 import { isInUse } from "../../../manager/volumes/core/copies.ts";
 import { sourceOf, stoppableUses } from "../../../manager/volumes/core/move-plan.ts";
-import { EXPORT_ACTIVITY, unreachableProblem } from "../../../manager/volumes/core/problems.ts";
+import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { usesByName } from "../../../manager/volumes/core/summaries.ts";
 import { newId } from "../../../system/entropy.ts";
 import { VOLUME_HOMES, volumeView } from "../../../manager/volumes/volume-records.ts";
@@ -56,7 +56,7 @@ export async function* exportVolume(
     const node = store.view((tx) => exportedNode(tx, request));
     if (!live) {
       await call.update((tx) =>
-        beginExport(tx, call, request, { id: newId(entropy), activity: EXPORT_ACTIVITY }),
+        beginExport(tx, call, request, { id: newId(entropy), activity: "exported" }),
       );
       await untilStopped(call, node, [name]);
     }

@@ -116,10 +116,11 @@ export class OrderRelay {
     return Math.max(0, ...orders.map(({ waitingSinceMs }) => nowMs - waitingSinceMs));
   }
 
-  /** Fails the node's orders for any of the volumes. */
-  interrupt(nodeId: string, names: readonly string[], error: Error): void {
-    for (const open of this.#orders.get(nodeId)?.values() ?? [])
-      if (open.order.names.some((name) => names.includes(name))) open.replies.fail(error);
+  /** Fails the orders for any of the volumes, on every node. */
+  interrupt(names: readonly string[], error: Error): void {
+    for (const orders of this.#orders.values())
+      for (const { order, replies } of orders.values())
+        if (order.names.some((name) => names.includes(name))) replies.fail(error);
   }
 
   async *fetch(nodeId: string, orderId: string): AsyncGenerator<VolumeChunk> {

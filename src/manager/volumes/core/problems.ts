@@ -57,7 +57,6 @@ export const POOL_ACTIVITIES = {
   into: "prepared for its standby",
   outOf: "moved back from its pool",
 };
-export const EXPORT_ACTIVITY = "exported";
 
 export function lockProblem(name: string, { activity }: VolumeHold): string {
   const advice = Object.values(POOL_ACTIVITIES).includes(activity)

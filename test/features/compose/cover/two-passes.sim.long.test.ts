@@ -36,28 +36,31 @@ test.serial(
   },
 );
 
-test.serial("conversion: a large directory that joins a pool delays no round", async (t) => {
-  await using shop = await openCluster();
-  const { scene, cluster } = shop;
-  const volumes = scene.volumesOn("m1");
-  const files = plain({ image: "app.invalid/files:1", volumes: ["/srv/files:/files"] });
-  for (const path of [PATH, "/srv/files"]) volumes.setPath(path, "old");
-  shop.write({ db, files: { ...files, "x-skein": { standby: "off", history: "off" } } }, LINE);
-  await shop.must("admin", "up --yes");
-  await cluster.sim.advance(60_000);
-  cluster.sim.sizes.set("/srv/files", 10e9, 1e6);
-  shop.write({ db, files }, LINE);
+for (const change of ["joins", "leaves"])
+  test.serial(`conversion: a large directory that ${change} a pool delays no round`, async (t) => {
+    await using shop = await openCluster();
+    const { scene, cluster } = shop;
+    const volumes = scene.volumesOn("m1");
+    const inside = plain({ image: "app.invalid/files:1", volumes: ["/srv/files:/files"] });
+    const outside = { ...inside, "x-skein": { standby: "off", history: "off" } };
+    const isJoining = change === "joins";
+    for (const path of [PATH, "/srv/files"]) volumes.setPath(path, "old");
+    shop.write({ db, files: isJoining ? outside : inside }, LINE);
+    await shop.must("admin", "up --yes");
+    await cluster.sim.advance(60_000);
+    cluster.sim.sizes.set("/srv/files", 10e9, 1e6);
+    shop.write({ db, files: isJoining ? inside : outside }, LINE);
 
-  await shop.run("admin", "up --yes", { onCall: killedAfter("/BeginCutover") });
+    await shop.run("admin", "up --yes", { onCall: killedAfter("/BeginCutover") });
 
-  for (let step = 0; step < 60; step++) {
-    volumes.write(VOLUME, `${step};`);
-    await cluster.sim.advance(5_000);
-    t.true(cluster.sim.wallMs - (await scene.volume(VOLUME))!.standby!.copiedMs < 14_000);
-  }
-  const joined = volumes.get(`${clusterName("shop", "/srv/files")}.dir`);
-  t.is(joined?.poolId, volumes.get(VOLUME)?.poolId);
-});
+    for (let step = 0; step < 60; step++) {
+      volumes.write(VOLUME, `${step};`);
+      await cluster.sim.advance(5_000);
+      t.true(cluster.sim.wallMs - (await scene.volume(VOLUME))!.standby!.copiedMs < 25_000);
+    }
+    const converted = volumes.get(`${clusterName("shop", "/srv/files")}.dir`);
+    t.is(converted?.poolId, isJoining ? volumes.get(VOLUME)?.poolId : undefined);
+  });
 
 test.serial("conversion: without a pool, up fails and the path stays", async (t) => {
   await using shop = await beforeLine();

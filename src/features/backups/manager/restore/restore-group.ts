@@ -28,6 +28,7 @@ import {
 import { putHome, volumeView, VOLUME_HOMES } from "../../../../manager/volumes/volume-records.ts";
 import type { OpenHistory } from "../../../volumes/manager/volume-history.ts";
 import { usesToStop, type GroupPlan } from "../../core/group-plan.ts";
+import { backupsLock } from "../upkeep.ts";
 import type { RestoreCall } from "./plan-group.ts";
 
 const INVENTORY_MS = 30_000;
@@ -93,8 +94,7 @@ export function restoreGroup(
         keptAs: written.get(name)?.keptAs ?? "",
       });
   };
-  // The lock also defers the pruning of the backups that are read.
-  const sources = call.request.newName === "" ? [] : call.request.names;
+  const sources = (call.request.newName === "" ? names : call.request.names).map(backupsLock);
   return locks.whileLocked([...names, ...sources], call.signal, restore).finally(release);
 }
 
