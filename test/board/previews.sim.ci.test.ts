@@ -67,6 +67,20 @@ test.serial("status: a crashing preview is a notice, except for its token", asyn
   t.notRegex(JSON.stringify(chatTopics(summary)), /pr-7|7\.pr/);
 });
 
+test.serial("status: a preview's volume without a home is no problem", async (t) => {
+  await using shop = await SharedCluster.up(3);
+  shop.write({ db: plain({ volumes: ["db:/data"] }) }, { volumes: { db: {} } });
+  await shop.scene.setClusterLabels({});
+  const riskOf = async () =>
+    (await problemsOf(shop.cluster)).find(({ key }) => key === "volume-risk");
+
+  await shop.must(await previewToken(shop.cluster), "stack deploy -d -c compose.yaml shop-pr-1");
+  t.is(await riskOf(), undefined);
+
+  await shop.must("admin", "stack deploy -d -c compose.yaml shop");
+  t.is((await riskOf())?.title, "1 service may restart without data");
+});
+
 test.serial("incidents: that of a dead host ends although a preview's data is there", async (t) => {
   await using shop = await SharedCluster.up(3, { keepsHistory: true });
   const { cluster, scene } = shop;

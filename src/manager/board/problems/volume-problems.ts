@@ -8,6 +8,7 @@ import {
   volumesAtRisk,
 } from "../../volumes/core/notes.ts";
 import { serviceName } from "../rows.ts";
+import { isPreviewService } from "./preview-problems.ts";
 import type { Remedy, Situation } from "../situation.ts";
 import { isHeld } from "../../../model/node/hold.ts";
 import { namedVolumesOf } from "../../../model/task/named-volumes.ts";
@@ -28,7 +29,7 @@ export function volumeRiskProblems({ tx, facts }: Situation): readonly Problem[]
   const view = facts.volumes(tx);
   const names = tx.services
     .all()
-    .filter((service) => volumesAtRisk(view, service).length > 0)
+    .filter((service) => !isPreviewService(service) && volumesAtRisk(view, service).length > 0)
     .map(serviceName)
     .sort();
   if (names.length === 0) return [];
