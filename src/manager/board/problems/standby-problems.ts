@@ -76,7 +76,7 @@ function adviceFor(
 ): { advice: string; command: string } {
   const advice =
     unprotectedMs > 0
-      ? "Keep its home running, and a second node ready for the copy. To see its progress:"
+      ? "Keep its home running, and a second node ready for the copy. If both are, pause any import or other heavy writer. To see its progress:"
       : "To see whether it recovers:";
   const ids = tx.nodes.all().flatMap(({ id, role }) => (role === NodeRole.MANAGER ? id : []));
   return needsManagers(problem) && ids.length < SAFE_MANAGERS
