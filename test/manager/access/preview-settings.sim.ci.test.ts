@@ -104,7 +104,7 @@ test.serial("preview: one from an earlier release keeps its pool until down -v",
 
   const text = await shop.must(token, UP);
 
-  t.regex(text, /Its services keep what they have until "skein down -v -p shop-pr-1"/);
+  t.regex(text, /Its existing pools stay until "skein down -v -p shop-pr-1"/);
   t.deepEqual(stateOf(shop), before);
 
   write(

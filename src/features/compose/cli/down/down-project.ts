@@ -116,7 +116,7 @@ export async function removeProject(
   else if (
     !named &&
     !(await removeStack(context, stack, { detach: false, timeout: undefined })) &&
-    all.length === 0 &&
+    all.length + (options.volumes ? recorded.length : 0) === 0 &&
     options.wasFound !== true
   ) {
     context.stderr.write(`Nothing found in project: ${stack}\n`);

@@ -50,8 +50,6 @@ export function previewNote(
   if (rows.size === 0) return undefined;
   const names = [...rows].map(({ key, setting }) => setting?.option?.composeKey ?? key);
   const hasSome = [...deployed.values()].some((labels) => ignoredInPreview(labels).length > 0);
-  const rest = hasSome
-    ? `. Its services keep what they have until "skein down -v -p ${stack}"`
-    : "";
+  const rest = hasSome ? `. Its existing pools stay until "skein down -v -p ${stack}"` : "";
   return `${stack} is a preview, so it ignores ${listNames(names)}${rest}`;
 }
