@@ -1,4 +1,5 @@
 import test from "ava";
+import { makeHistoryStatus } from "../../src/model/generated/types.ts";
 import { isExcused, untilServing } from "../e2e/year/absences.ts";
 import { openAlerts } from "../e2e/year/alerts.ts";
 import { judge } from "../e2e/year/checks.ts";
@@ -326,6 +327,17 @@ test("year: an absence excuses its host until that serves again, for at most a m
   t.deepEqual([excused[0]?.id, excused.at(-1)?.id], [19, 80]);
   t.false(isExcused(VISITS[30]!, [absence]));
   t.is(untilServing(ABSENCE, []).endMs, 130_000);
+});
+
+test("year: only points near their budget may be thinned out, and none of a release", (t) => {
+  const findingsWith = (bytes: number, keepsRelease: boolean): number => {
+    const history = makeHistoryStatus({ bytes, budgetBytes: 100 });
+    const volumes = FAILOVER.survey.volumes.map((each) => ({ ...each, history }));
+    const points = FAILOVER.earlierPoints.filter(({ isRelease }) => isRelease === keepsRelease);
+    return judge({ ...FAILOVER, ...surveyed({ volumes, points }) }).length;
+  };
+
+  t.deepEqual([findingsWith(50, true), findingsWith(51, true), findingsWith(51, false)], [1, 0, 1]);
 });
 
 test("year: a drain excuses only refused connections", (t) => {

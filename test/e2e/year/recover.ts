@@ -4,6 +4,7 @@ import { VOLUMES } from "./evidence.ts";
 import { CommandFailure } from "./laptop.ts";
 import type { Server } from "./server.ts";
 import type { Step } from "./step.ts";
+import { areThinned } from "./upkeep.ts";
 
 const PATIENCE_SECONDS = 120;
 /** Wait for the sites after a failed command or a repair, before the next repair. */
@@ -38,8 +39,12 @@ export async function restoreService(
 /** A new standby gets the earlier points last. The next event may be the loss of their only other copy. */
 export async function awaitStandby(step: Step, sinceMs: number): Promise<void> {
   const { laptop } = step;
-  const isProtected = async (): Promise<boolean> =>
-    unprotected(await laptop.volumes(VOLUMES).catch(() => []), sinceMs).length === 0 &&
-    (await laptop.arePointsCopied().catch(() => false));
+  const isProtected = async (): Promise<boolean> => {
+    const volumes = await laptop.volumes(VOLUMES).catch(() => []);
+    if (unprotected(volumes, sinceMs).length > 0) return false;
+    // Each host thins out its own points.
+    if (areThinned(volumes) && volumes.every(({ history }) => !history?.awaited)) return true;
+    return laptop.arePointsCopied().catch(() => false);
+  };
   await step.within(PATIENCE_SECONDS, isProtected, 1.5);
 }

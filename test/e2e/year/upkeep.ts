@@ -1,3 +1,4 @@
+import type { VolumeSummary } from "../../../src/model/generated/types.ts";
 import { isWithin, reportedLosses } from "./costs.ts";
 import { PREVIEW_PREFIX, VOLUMES, type Evidence, type HostFacts, type Survey } from "./evidence.ts";
 
@@ -11,9 +12,24 @@ const MAX_DAEMON_MIB = 512;
 /** Problems whose subject is an old copy. */
 const LEFTOVER = /superseded|replaced|(old|several) cop|failed over/i;
 
+/** A host may thin out points that take over half of their budget, as those of a busy site come to do. */
+export function areThinned(volumes: readonly VolumeSummary[]): boolean {
+  const history = volumes.find(({ name }) => name === VOLUMES[0])?.history;
+  return !!history && 2 * history.bytes > history.budgetBytes;
+}
+
+/** Returns the points that must outlast the next step, unless they expire. */
+export function promisedPoints({
+  points,
+  volumes,
+}: Pick<Survey, "points" | "volumes">): Survey["points"] {
+  return areThinned(volumes) ? points.filter(({ isRelease }) => isRelease) : points;
+}
+
 export function lostPoints(evidence: Evidence): readonly string[] {
-  const { earlierPoints, endMs } = evidence;
-  const { points } = evidence.survey;
+  const { endMs } = evidence;
+  const { points, volumes } = evidence.survey;
+  const earlierPoints = promisedPoints({ points: evidence.earlierPoints, volumes });
   const releases = [...earlierPoints, ...points].filter(({ isRelease }) => isRelease);
   const latest = [...new Set(releases.map(({ atMs }) => atMs))]
     .toSorted((left, right) => left - right)

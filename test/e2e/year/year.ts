@@ -10,7 +10,7 @@ import { rolesOf, takeSurvey, watchStatus } from "./observe.ts";
 import { awaitStandby, restoreService } from "./recover.ts";
 import { Step, type Production, type YearEvent } from "./step.ts";
 import { uncountedWaits } from "./truth.ts";
-import { burdens } from "./upkeep.ts";
+import { burdens, promisedPoints } from "./upkeep.ts";
 
 export interface Verdict {
   readonly evidence: Evidence;
@@ -110,7 +110,7 @@ export class Year {
         ({ state, atMs }) => state === "open" && atMs >= startMs && atMs < endMs,
       ),
       openAlerts: openAlerts(this.#chat.posts, startMs),
-      earlierPoints: this.#survey.points,
+      earlierPoints: promisedPoints(this.#survey),
     };
   }
 }
