@@ -329,7 +329,7 @@ test("year: an absence excuses its host until that serves again, for at most a m
   t.is(untilServing(ABSENCE, []).endMs, 130_000);
 });
 
-test("year: only points near their budget may be thinned out, and none of a release", (t) => {
+test("year: only points near their budget may be thinned out, but not the last release's", (t) => {
   const findingsWith = (bytes: number, keepsRelease: boolean): number => {
     const history = makeHistoryStatus({ bytes, budgetBytes: 100 });
     const volumes = FAILOVER.survey.volumes.map((each) => ({ ...each, history }));

@@ -23,7 +23,7 @@ export function promisedPoints({
   points,
   volumes,
 }: Pick<Survey, "points" | "volumes">): Survey["points"] {
-  return areThinned(volumes) ? points.filter(({ isRelease }) => isRelease) : points;
+  return areThinned(volumes) ? points.filter(({ isRelease }) => isRelease).slice(-1) : points;
 }
 
 export function lostPoints(evidence: Evidence): readonly string[] {
