@@ -68,10 +68,10 @@ export class Laptop {
     return rows.map(({ Time, Release }) => ({ atMs: Date.parse(Time), isRelease: Release !== "" }));
   }
 
-  /** True if the standby has each point too. */
-  async arePointsCopied(): Promise<boolean> {
+  /** The standby may never get all of them, because each host keeps to its own budget. */
+  async areMostPointsCopied(): Promise<boolean> {
     const rows = await this.#rows<{ Nodes: string }>(`volume history ${VOLUMES[0]}`);
-    return rows.every(({ Nodes }) => Nodes.includes(", "));
+    return 2 * rows.filter(({ Nodes }) => Nodes.includes(", ")).length >= rows.length;
   }
 
   incidents(): Promise<readonly IncidentJson[]> {

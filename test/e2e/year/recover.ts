@@ -4,7 +4,6 @@ import { VOLUMES } from "./evidence.ts";
 import { CommandFailure } from "./laptop.ts";
 import type { Server } from "./server.ts";
 import type { Step } from "./step.ts";
-import { areThinned } from "./upkeep.ts";
 
 const PATIENCE_SECONDS = 120;
 /** Wait for the sites after a failed command or a repair, before the next repair. */
@@ -41,10 +40,12 @@ export async function awaitStandby(step: Step, sinceMs: number): Promise<void> {
   const { laptop } = step;
   const isProtected = async (): Promise<boolean> => {
     const volumes = await laptop.volumes(VOLUMES).catch(() => []);
-    if (unprotected(volumes, sinceMs).length > 0) return false;
-    // Each host thins out its own points.
-    if (areThinned(volumes) && volumes.every(({ history }) => !history?.awaited)) return true;
-    return laptop.arePointsCopied().catch(() => false);
+    return (
+      unprotected(volumes, sinceMs).length === 0 &&
+      volumes.every(({ history }) => !history?.awaited) &&
+      // The leader counts the awaited points only some time after a standby's first copy.
+      (await laptop.areMostPointsCopied().catch(() => false))
+    );
   };
   await step.within(PATIENCE_SECONDS, isProtected, 1.5);
 }

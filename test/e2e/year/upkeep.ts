@@ -1,4 +1,3 @@
-import type { VolumeSummary } from "../../../src/model/generated/types.ts";
 import { isWithin, reportedLosses } from "./costs.ts";
 import { PREVIEW_PREFIX, VOLUMES, type Evidence, type HostFacts, type Survey } from "./evidence.ts";
 
@@ -12,18 +11,14 @@ const MAX_DAEMON_MIB = 512;
 /** Problems whose subject is an old copy. */
 const LEFTOVER = /superseded|replaced|(old|several) cop|failed over/i;
 
-/** A host may thin out points that take over half of their budget, as those of a busy site come to do. */
-export function areThinned(volumes: readonly VolumeSummary[]): boolean {
-  const history = volumes.find(({ name }) => name === VOLUMES[0])?.history;
-  return !!history && 2 * history.bytes > history.budgetBytes;
-}
-
-/** Returns the points that must outlast the next step, unless they expire. */
+/** Returns the points that must last, unless they expire. A host may thin out a history that takes over half of its budget. */
 export function promisedPoints({
   points,
   volumes,
 }: Pick<Survey, "points" | "volumes">): Survey["points"] {
-  return areThinned(volumes) ? points.filter(({ isRelease }) => isRelease).slice(-1) : points;
+  const history = volumes.find(({ name }) => name === VOLUMES[0])?.history;
+  const isThinned = !!history && 2 * history.bytes > history.budgetBytes;
+  return isThinned ? points.filter(({ isRelease }) => isRelease).slice(-1) : points;
 }
 
 export function lostPoints(evidence: Evidence): readonly string[] {
