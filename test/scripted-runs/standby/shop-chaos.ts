@@ -1,4 +1,6 @@
 import { assert } from "../../../src/base/assert.ts";
+import { standbyRecordOf } from "../../../src/manager/volumes/core/standby.ts";
+import { volumeView } from "../../../src/manager/volumes/volume-records.ts";
 import { VolumesService } from "../../../src/wire/generated/services.ts";
 import type { SimRun } from "../../random-runs/run.ts";
 import { drawSizes } from "../../random-runs/sizes.ts";
@@ -67,8 +69,13 @@ export async function shopChaos(run: SimRun): Promise<void> {
   faultPhase.abort();
   await sim.finish(client);
   await cluster.converge(CONVERGE_MS);
-  // The visitors must not keep the protection from returning.
-  await sim.runUntil(() => shop.isProtected, CONVERGE_MS, "the protection to return");
+  // The visitors must not keep the protection from returning. A copy from before the faults may be about to get too old.
+  const copiedMsOf = (name: string): number | undefined =>
+    cluster.view((tx) => standbyRecordOf(volumeView(tx), name)?.copiedMs);
+  const earlier = names.map(copiedMsOf);
+  const isProtected = (): boolean =>
+    shop.isProtected && names.every((name, at) => copiedMsOf(name) !== earlier[at]);
+  await sim.runUntil(isProtected, CONVERGE_MS, "the protection to return");
   await loseHome(shop, prng);
   close();
   cluster.heal();
