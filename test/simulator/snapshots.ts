@@ -77,7 +77,11 @@ export async function* sendSnapshot(
   }
 }
 
-export function streamOf(pool: SimSnapshots, snapshot: string, base: string | undefined): SnapshotStream {
+export function streamOf(
+  pool: SimSnapshots,
+  snapshot: string,
+  base: string | undefined,
+): SnapshotStream {
   const files = filesOf(pool, snapshot);
   const before = filesOf(pool, base);
   const head = { snapshot, uuid: uuidOf(pool, snapshot), baseUuid: base && uuidOf(pool, base) };
