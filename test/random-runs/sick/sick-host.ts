@@ -16,6 +16,8 @@ import { drawSizes } from "../sizes.ts";
 const NAMED_MS = 30_000;
 const WHOLE_MS = 60_000;
 const WHOLE_IF_FLAPPING_MS = 90_000;
+/** A node waits this much longer for a stopped engine, whose package may be being upgraded. */
+const UPGRADE_MS = 15_000;
 const STEADY_MS = 5_000;
 const RETURN_MS = 20 * 60_000;
 
@@ -132,16 +134,17 @@ async function checkHealing(run: SimRun, site: Site, { kind, where }: Case): Pro
   const { sim } = site.cluster;
   const [startMs, isHarmless] = [sim.nowMs, HARMLESS.includes(kind)];
   const subject = `${kind} of ${where}`;
+  const delayMs = kind === "engineDies" ? UPGRADE_MS : 0;
   let isNamed = isHarmless;
   const findProblem = (tx: ReadTx): string | undefined => {
     isNamed ||= site.suspects.some((each) => site.isNamed(tx, each));
-    if (!isNamed && sim.nowMs - startMs > NAMED_MS)
-      sim.fail(new Error(`After ${NAMED_MS} ms, no finding names the ${subject}`));
+    if (!isNamed && sim.nowMs - startMs > NAMED_MS + delayMs)
+      sim.fail(new Error(`After ${NAMED_MS + delayMs} ms, no finding names the ${subject}`));
     const outages = (isHarmless ? [undefined] : site.suspects).map((each) => site.outage(tx, each));
     return outages.includes(undefined) ? undefined : `${outages[0]} (${subject})`;
   };
   const tookMs = await (kind === "flaps"
     ? site.until(WHOLE_IF_FLAPPING_MS, 2 * FLAP_MS, findProblem)
-    : site.until(WHOLE_MS, STEADY_MS, findProblem));
+    : site.until(WHOLE_MS + delayMs, STEADY_MS, findProblem));
   run.count(`whole within ${Math.max(1, Math.ceil(tookMs / 15_000)) * 15} s`);
 }
