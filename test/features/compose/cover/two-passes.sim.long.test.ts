@@ -56,7 +56,7 @@ for (const change of ["joins", "leaves"])
     for (let step = 0; step < 60; step++) {
       volumes.write(VOLUME, `${step};`);
       await cluster.sim.advance(5_000);
-      t.true(cluster.sim.wallMs - (await scene.volume(VOLUME))!.standby!.copiedMs < 25_000);
+      t.true(cluster.sim.wallMs - (await scene.volume(VOLUME))!.standby!.copiedMs < 14_000);
     }
     const converted = volumes.get(`${clusterName("shop", "/srv/files")}.dir`);
     t.is(converted?.poolId, isJoining ? volumes.get(VOLUME)?.poolId : undefined);
