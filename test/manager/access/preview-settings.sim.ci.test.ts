@@ -131,3 +131,17 @@ test.serial("preview: one from an earlier release keeps its pool until down -v",
   await shop.cluster.sim.advance(60_000);
   t.deepEqual([settingsOf(shop), pooledNames(shop)], [[], []]);
 });
+
+test.serial("preview: down -v after down finds nothing only the second time", async (t) => {
+  await using shop = await openCluster();
+  write(shop, {});
+  await shop.must(await previewToken(shop.cluster), UP);
+  await shop.must("admin", "down -p shop-pr-1");
+  const removeData = (): Promise<string> => shop.must("admin", "down -v --yes -p shop-pr-1");
+
+  const text = await removeData();
+
+  t.regex(text, /Removing volume shop-pr-1_db/);
+  t.notRegex(text, /Nothing found/);
+  t.regex(await removeData(), /Nothing found/);
+});
