@@ -44,8 +44,8 @@ export function rivalryOf(
   second: Program,
   target: string,
 ): "databases" | "copy" | undefined {
-  const images = [first.image ?? [], second.image ?? []].flat();
-  const isData = DATA_TARGET.test(target) || hasPostgresData(first.task, target);
+  const images = imagesOf(first, second);
+  const isData = isDataTarget(first.task, target);
   if (isData && images.every(isDatabaseImage)) return "databases";
   const isSameProgram =
     // A branch may build its own image of the database.
@@ -56,7 +56,17 @@ export function rivalryOf(
   return isSameProgram && first.key === second.key ? "copy" : undefined;
 }
 
-function hasPostgresData({ container }: TaskSpec, target: string): boolean {
+/** True if nothing suggests a database, so that two projects may both write there, as for uploads. */
+export function mayShare(first: Writer, second: Program, target: string): boolean {
+  return !isDataTarget(first.task, target) && !imagesOf(first, second).some(isDatabaseImage);
+}
+
+function imagesOf(...programs: readonly Program[]): readonly string[] {
+  return programs.flatMap(({ image }) => image ?? []);
+}
+
+function isDataTarget({ container }: TaskSpec, target: string): boolean {
+  if (DATA_TARGET.test(target)) return true;
   const variable = container?.env.findLast((each) => each.startsWith("PGDATA="));
   return variable !== undefined && isInside(variable.slice("PGDATA=".length), target);
 }

@@ -116,7 +116,7 @@ const FLAGS = {
   wait: switchFlag("wait", "Also wait until the release has passed its trial"),
   yes: switchFlag(
     "yes",
-    "Do not ask before data is copied, a path starts without its data or changes, a job runs without its schedule, or a volume gets two writers",
+    "Do not ask before data is copied, a path starts without its data or changes, a job runs without its schedule, or a volume gets two writers or another project",
     {
       short: "y",
     },

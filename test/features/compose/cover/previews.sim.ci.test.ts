@@ -71,7 +71,7 @@ test.serial("preview: a project that is down keeps its volume until that is dele
   await shop.must("deployer", "up");
   await shop.must("deployer", "down");
 
-  t.regex((await shop.run("admin", "up --yes -p pr-2")).text, /shop_db, whose project is down/);
+  t.regex((await shop.run("admin", "up -p pr-2")).text, /shop_db, whose project is down/);
   await shop.must("admin", "volume rm --yes shop_db");
   await shop.must("admin", "up -p pr-2");
   await shop.must("admin", "down -p pr-2");

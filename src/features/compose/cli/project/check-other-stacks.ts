@@ -23,6 +23,7 @@ import {
   findOverlaps,
   type NewWrite,
   type Rival,
+  type WriteConflict,
 } from "../../core/up/write-conflicts.ts";
 import type { StackFiles } from "../files/stack-files.ts";
 import type { WantedService } from "./plan-project.ts";
@@ -41,6 +42,7 @@ interface Scope {
   readonly record: ProjectState | undefined;
   readonly cluster?: PathCluster | undefined;
   readonly plan?: boolean | undefined;
+  readonly yes?: boolean | undefined;
   /** Plain stacks may share data with each other, as in Swarm. */
   readonly onlyProjects?: boolean;
 }
@@ -61,7 +63,7 @@ export function checkReturningWriters(
   cli: CommandContext,
   stack: string,
   wanted: readonly WantedService[],
-  scope: Pick<Scope, "record" | "plan">,
+  scope: Pick<Scope, "record" | "plan" | "yes">,
 ): Promise<readonly Question[]> {
   const writes = wanted.flatMap(({ change: { spec, current } }) => {
     const { Mounts: mounts = [], Labels: labels = {} } = spec.TaskTemplate.ContainerSpec ?? {};
@@ -102,7 +104,7 @@ async function checkWrites(
   if (overlaps.length === 0) return [];
 
   const former = formerWriters(
-    stack,
+    own ?? { name: stack, releases: [] },
     own ? await releasedSpecs(client, own) : [],
     scope.record?.removed,
   );
@@ -110,11 +112,21 @@ async function checkWrites(
   const exists = (source: string): boolean =>
     volumes.some(({ name }) => isAmong(new Set([source]), name));
   const conflicts = overlaps.flatMap((each) => conflictOf(each, former, exists) ?? []);
-  for (const { problem, remedy, question } of conflicts)
+  return questionsAbout(cli, conflicts, scope);
+}
+
+/** Refuses if a conflict cannot be asked about, and warns of those that need no question. */
+function questionsAbout(
+  cli: CommandContext,
+  conflicts: readonly WriteConflict[],
+  { plan, yes }: Pick<Scope, "plan" | "yes">,
+): readonly Question[] {
+  const open = conflicts.filter(({ acceptsYes }) => !(yes && acceptsYes));
+  for (const { problem, remedy, question } of open)
     if (question === undefined || !cli.ask) refuse(`${problem} Nothing was changed.\n${remedy}`);
   const lines = [...new Set(conflicts.map(({ problem }) => problem))];
-  const text = conflicts[0]?.question;
-  if (!scope.plan) return text ? [{ lines, text, refusal: DECLINED }] : [];
+  const text = plan ? undefined : open[0]?.question;
+  if (text) return [{ lines, text, refusal: DECLINED }];
   writeLines(
     cli.stderr,
     lines.map((line) => `WARNING: ${line}`),
@@ -149,7 +161,12 @@ function newWrites(
 }
 
 function rivalOf(service: Service): Rival {
-  return { ...writerOfSpec(service.Spec), aliases: claimsOf(service, []).aliases, isDown: false };
+  return {
+    ...writerOfSpec(service.Spec),
+    aliases: claimsOf(service, []).aliases,
+    deployedMs: Date.parse(service.UpdatedAt),
+    isDown: false,
+  };
 }
 
 function writerOfSpec(spec: Service["Spec"]): Writer {
@@ -174,7 +191,7 @@ async function removedRivals(
     (key) => !deployed.has(serviceNameOf(name, key)),
   );
   if (keys.length === 0) return [];
-  return formerWriters(name, await releasedSpecs(client, record), adminState?.removed)
+  return formerWriters(record, await releasedSpecs(client, record), adminState?.removed)
     .filter(({ key }) => keys.includes(key))
     .map((each) => ({ ...each, aliases: [], isDown: true }));
 }

@@ -40,7 +40,10 @@ async function checkAgain(
   if (!plan.adoption) await findCompose(context, project, { ...plan.options, adopt: undefined });
   const known = plan.questions.flatMap(({ lines = [] }) => lines);
   const scope = { selected: new Set(deployed.keys()), existing, record, cluster: paths.cluster };
-  const questions = await checkOtherStacks(context, paths.project, scope);
+  const questions = await checkOtherStacks(context, paths.project, {
+    ...scope,
+    yes: plan.options.yes,
+  });
   await ask(
     context,
     questions.filter(({ lines = [] }) => lines.some((line) => !known.includes(line))),

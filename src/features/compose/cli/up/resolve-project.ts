@@ -168,7 +168,7 @@ async function checkFiles(
   const { project, cluster, binds } = paths;
   if (binds && !options.yes) await confirmPaths(context, binds, effects);
   await checkOrphans(context, project, existing, { ...options, selected });
-  const others = { selected, existing, record, cluster, plan: options.plan };
+  const others = { selected, existing, record, cluster, plan: options.plan, yes: options.yes };
   for (const question of await checkOtherStacks(context, project, others)) effects.ask(question);
   const withJobs = withServices(project, withPreStartJobs(project.model.services));
   const reviewed = withServices(withJobs, withoutCover(withSteps(withJobs, selected)));

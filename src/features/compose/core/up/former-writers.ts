@@ -4,13 +4,10 @@ import type {
   ServiceSpec,
 } from "../../../../model/generated/types.ts";
 import { serviceNameOf } from "../../../../model/labels/stack-labels.ts";
-import {
-  findOverlap,
-  writerOf,
-  writtenStorageOf,
-  type Writer,
-} from "../../../../model/task/second-writer.ts";
-import type { NewWrite } from "./write-conflicts.ts";
+import { hasSucceeded } from "../../../../model/projects/releases.ts";
+import { findOverlap, writerOf, writtenStorageOf } from "../../../../model/task/second-writer.ts";
+import { timestampMs } from "../../../../model/time.ts";
+import type { DeployedWriter, NewWrite } from "./write-conflicts.ts";
 
 /** Returns the removed services whose data `writes` may touch. Only a hint, because deployers write these entries too. */
 export function removedKeysNear(
@@ -35,14 +32,19 @@ export function removedKeysNear(
  * `removed` adds the mounts of failed releases, and must not come from a deployer.
  */
 export function formerWriters(
-  project: string,
+  { name: project, releases }: Pick<ProjectRecord, "name" | "releases">,
   released: readonly ServiceSpec[],
   removed: readonly RemovedService[] = [],
-): readonly Writer[] {
+): readonly DeployedWriter[] {
   const writers = released.map(({ annotations, task }) => writerOf(annotations, task));
   const later = removed.flatMap(({ service: key, storage: task }) => {
     const { image, isBuilt = false } = writers.find((each) => each.key === key) ?? {};
     return task ? { project, key, name: serviceNameOf(project, key), image, isBuilt, task } : [];
   });
-  return [...writers, ...later];
+  return [...writers, ...later].map((writer) => {
+    const last = releases.findLast(
+      (each) => hasSucceeded(each) && !each.inherited.includes(writer.key),
+    );
+    return { ...writer, deployedMs: timestampMs(last?.at) };
+  });
 }
