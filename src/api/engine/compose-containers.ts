@@ -2,11 +2,11 @@
 
 import { TaskState } from "../../model/generated/types.ts";
 import {
+  composeProgramOf,
   findOverlap,
   rivalryOf,
   writerOf,
   writtenStorageOf,
-  type Program,
   type Writer,
 } from "../../model/task/second-writer.ts";
 import { isOnEveryNode } from "../../model/task/system-paths.ts";
@@ -58,7 +58,11 @@ async function refuseSecondWriter(
   mounts: readonly ContainerMount[],
   signal: AbortSignal,
 ): Promise<void> {
-  const program = composeProgramOf(config);
+  const labels = Object.entries(membersOf(fieldOf(config, "labels")));
+  const program = composeProgramOf(
+    Object.fromEntries(labels.map(([key, value]) => [key, textOf(value)])),
+    textOf(fieldOf(config, "image")),
+  );
   const written = mounts.filter(
     ({ source, isWritable }) => isWritable && !isOnEveryNode(source, "write"),
   );
@@ -76,16 +80,6 @@ async function refuseSecondWriter(
           "For separate data, use another volume name or path",
       );
   }
-}
-
-function composeProgramOf(config: Json): Program | undefined {
-  const labels = membersOf(fieldOf(config, "labels"));
-  // `docker run` inherits the other labels from an image that Compose has built.
-  if (labels["com.docker.compose.oneoff"] === undefined) return undefined;
-  const project = textOf(labels["com.docker.compose.project"]);
-  const key = textOf(labels["com.docker.compose.service"]);
-  const image = textOf(fieldOf(config, "image"));
-  return { project, key, image, isBuilt: image === `${project}-${key}` };
 }
 
 /** Returns this node's tasks. A manager adds the project's services, which may be stopped, or use NFS from another node. */

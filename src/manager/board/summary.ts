@@ -13,6 +13,7 @@ import {
   spareManagers,
 } from "./problems/cluster-problems.ts";
 import { tokenPortProblems } from "./problems/token-port-problems.ts";
+import { twinProblems } from "./problems/twin-problems.ts";
 import { leadOf } from "./outages/lead.ts";
 import { leaderlessLead } from "./outages/leaderless.ts";
 import { joinByCause, withoutCause } from "./problems/causes.ts";
@@ -47,6 +48,7 @@ export function summarize(situation: Situation): Omit<Summary, "isWritable"> {
   ].sort((left, right) => severityOf(right) - severityOf(left));
   const failovers = failoverNotices(situation);
   const others = [
+    ...nodes.flatMap(({ id }) => twinProblems(situation, id)),
     ...nodes.flatMap(({ id }) => sickHostProblems(situation, id)),
     ...writerProblems(situation),
     ...unfinishedProblems(situation),

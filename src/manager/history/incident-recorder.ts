@@ -22,6 +22,7 @@ import { recordLeaderless } from "./core/leaderless-incident.ts";
 import { reviewLoss } from "./core/maintenance-incidents.ts";
 import type { Review } from "./core/review.ts";
 import { ServiceIncidents } from "./core/service-incidents.ts";
+import { reviewTwins } from "./core/twin-incidents.ts";
 import { RequestCounts } from "./core/incident-requests.ts";
 
 /** Least time between two reviews, and so the precision of the recorded times. */
@@ -141,6 +142,7 @@ export class IncidentRecorder {
     const { nodes, services, homes } = this.#changed;
     for (const id of nodes) {
       reviewHost(review, id);
+      reviewTwins(review, id);
       for (const { serviceId } of tx.tasks.onNode(id)) services.add(serviceId);
     }
     for (const name of homes) {

@@ -1,5 +1,5 @@
 // The sentences for a node's symptoms and their repairs. Every view takes them from here.
-// Nodes write the subjects and details, so no command contains one.
+// Nodes write the subjects and details, so no command contains one, except for a valid name of a container.
 
 import { listNames } from "../../base/text.ts";
 import type { Step } from "../board/messages.ts";
@@ -9,10 +9,10 @@ import { SYMPTOMS, type Symptom, type SymptomKind } from "./symptoms.ts";
 
 interface Wording {
   /** Follows the node's name. */
-  readonly cause: (subject: string, peers: string) => string;
+  readonly cause: (subject: string, peers: string, detail: string) => string;
   readonly repair: string;
   /** For the sick host. */
-  readonly command?: string;
+  readonly command?: string | ((detail: string) => string);
 }
 
 const KERNEL_LOG = "dmesg --level err,crit,warn";
@@ -26,6 +26,7 @@ const RESUME_DISK = {
     "Reconnect the disk, or end the snapshot that has frozen it. Look for the kernel's reason.",
   command: KERNEL_LOG,
 };
+const CONTAINER_NAME = /^[a-zA-Z0-9][\w.-]*$/;
 const TEST_PATH = 'Test it with "skein network check".';
 
 const WORDINGS: Readonly<Record<SymptomKind, Wording>> = {
@@ -78,6 +79,16 @@ const WORDINGS: Readonly<Record<SymptomKind, Wording>> = {
     repair: "Give the service that grows a memory limit, or add memory.",
     command: "docker stats --no-stream",
   },
+  twin: {
+    cause: (service, _, container) =>
+      `runs a second copy of ${service} outside Skein: container ${container}`,
+    repair:
+      'Disable what has started it, probably a boot unit or cron job with "docker compose up". Then stop it.',
+    command: (container) => {
+      const name = CONTAINER_NAME.test(container) ? container : "CONTAINER";
+      return `docker update --restart no ${name} && docker stop ${name}`;
+    },
+  },
   pathBlocked: {
     cause: (port, peers) => `cannot reach ${peers} on ${port}`,
     repair: `Open that port between the hosts, in their firewalls and the provider's. ${TEST_PATH}`,
@@ -120,8 +131,11 @@ const OUTLOOKS: Readonly<Record<Verdict, string>> = {
   noFitNode: "Nothing is moved, because too few nodes are healthy",
 };
 
-const CUT_OFF_OUTLOOK =
-  "Its tasks may still take requests, and a failover or restore would lose their writes";
+/** These replace the verdict's outlook. */
+const DANGERS: Partial<Record<SymptomKind, string>> = {
+  cutOff: "Its tasks may still take requests, and a failover or restore would lose their writes",
+  twin: "Both write the same files, which can destroy them",
+};
 
 /** Returns the name of a node by its id. */
 type NameOf = (nodeId: string) => string;
@@ -130,11 +144,15 @@ type NameOf = (nodeId: string) => string;
 export function causeText(name: string, symptom: Symptom, nameOf: NameOf = String): string {
   const names = (symptom.peerIds ?? []).map((id) => nameOf(id)).sort();
   const peers = names.length === 2 ? names.join(" and ") : listNames(names);
-  return `${name} ${WORDINGS[symptom.kind].cause(symptom.subject, peers || "other nodes")}`;
+  return `${name} ${WORDINGS[symptom.kind].cause(symptom.subject, peers || "other nodes", symptom.detail)}`;
 }
 
-export function repairStep(name: string, { kind }: Pick<Symptom, "kind">): Step {
-  const { repair, command } = WORDINGS[kind];
+export function repairStep(
+  name: string,
+  { kind, detail = "" }: Pick<Symptom, "kind"> & Partial<Symptom>,
+): Step {
+  const { repair, command: given } = WORDINGS[kind];
+  const command = typeof given === "function" ? given(detail) : given;
   return command === undefined ? { text: repair } : { text: `${repair} On ${name}:`, command };
 }
 
@@ -157,7 +175,7 @@ export function describeFinding(
   const [first] = symptoms;
   const [title = name, ...rest] = symptoms.flatMap((each) => [
     causeText(name, each, nameOf),
-    ...(each.detail === "" ? [] : [`It reports: ${each.detail}`]),
+    ...(each.detail === "" || each.kind === "twin" ? [] : [`It reports: ${each.detail}`]),
   ]);
   if (returnsAtMs !== undefined || !first) {
     const wait = ageText(Math.max(0, (returnsAtMs ?? 0) - nowMs));
@@ -167,7 +185,7 @@ export function describeFinding(
     };
   }
   const moves = verdict === "unfit" && symptoms.some(({ kind }) => SYMPTOMS[kind].harmsTasks);
-  const reaction = first.kind === "cutOff" ? CUT_OFF_OUTLOOK : OUTLOOKS[verdict];
+  const reaction = DANGERS[first.kind] ?? OUTLOOKS[verdict];
   const outlook = reaction + (moves ? ", and so do its tasks if they can" : "");
   return { title, detail: `${[...rest, outlook].join(". ")}.`, repair: repairStep(name, first) };
 }

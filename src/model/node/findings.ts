@@ -47,6 +47,13 @@ export function findingOf(node: AnyNode): Finding | undefined {
   return parsed.get(labels);
 }
 
+/** Omits the twins, each of which is the problem of one service. */
+export function hostFindingOf(node: AnyNode): Finding | undefined {
+  const finding = findingOf(node);
+  const symptoms = finding?.symptoms.filter(({ kind }) => kind !== "twin") ?? [];
+  return finding && symptoms.length > 0 ? { ...finding, symptoms } : undefined;
+}
+
 /** Unlike the condition, this stays true while the node is down or awaited. */
 export function isUnfit(node: AnyNode): boolean {
   return findingOf(node)?.verdict === "unfit";

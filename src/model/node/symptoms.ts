@@ -28,6 +28,7 @@ export const SYMPTOMS = {
   rulesFail:    { source: "check",  disables: true,  harmsTasks: true  },
   cannotFork:   { source: "check",  disables: true,  harmsTasks: true  },
   outOfMemory:  { source: "check",  disables: false, harmsTasks: false },
+  twin:         { source: "check",  disables: false, harmsTasks: false },
   pathBlocked:  { source: "path",   disables: true,  harmsTasks: true  },
   pathSmall:    { source: "path",   disables: true,  harmsTasks: true  },
   pathLossy:    { source: "path",   disables: true,  harmsTasks: true  },
@@ -41,9 +42,9 @@ export type SymptomKind = keyof typeof SYMPTOMS;
 /** Each change is a write to the store, so the texts contain no durations or counters. */
 export interface Symptom {
   readonly kind: SymptomKind;
-  /** A disk's path, a pool's volume, a port such as "UDP 4789", a service whose starts fail, or "". */
+  /** A disk's path, a pool's volume, a port such as "UDP 4789", a service, or "". */
   readonly subject: string;
-  /** An error message, or "". */
+  /** An error message, the container of a twin, or "". */
   readonly detail: string;
   /** The nodes at the other end of a faulty path, or those that are cut off. */
   readonly peerIds?: readonly string[];

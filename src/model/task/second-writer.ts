@@ -3,6 +3,8 @@
 import type { Annotations, Mount, TaskSpec } from "../generated/types.ts";
 import { isDatabaseImage } from "../images/databases.ts";
 import { isStoredImage, splitReference } from "../images/reference.ts";
+import { COMPOSE_LABELS } from "../labels/compose-labels.ts";
+import type { Labels } from "../labels/schema/label.ts";
 import { IMAGE_LABEL, STACK_LABEL, serviceKeyOf } from "../labels/stack-labels.ts";
 import { LABELS } from "../labels/table.ts";
 import { isInside } from "./directories.ts";
@@ -36,6 +38,15 @@ export function writerOf(
   const key = serviceKeyOf(project, name, labels);
   const image = labels[IMAGE_LABEL] ?? deployed;
   return { name, task, project, key, image, isBuilt: isStoredImage(deployed) };
+}
+
+/** Returns undefined unless Docker Compose has created the container. */
+export function composeProgramOf(labels: Labels, image: string | undefined): Program | undefined {
+  // `docker run` inherits the other labels from an image that Compose has built.
+  if (labels[COMPOSE_LABELS.oneOff] === undefined) return undefined;
+  const project = labels[COMPOSE_LABELS.project] ?? "";
+  const key = labels[COMPOSE_LABELS.service] ?? "";
+  return { project, key, image, isBuilt: image === `${project}-${key}` };
 }
 
 /** Returns the reason why `second` must not write the files of `first`, which it mounts at `target`. */

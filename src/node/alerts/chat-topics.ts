@@ -26,6 +26,7 @@ const DATA_DANGERS = [
   "removed",
   "standby",
   "survivor",
+  "twin",
   "volume",
   "volume-risk",
   "writer",

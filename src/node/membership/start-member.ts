@@ -6,6 +6,7 @@ import type { Context } from "../../system/context.ts";
 import { gossipSockets } from "../../system/real/gossip-sockets.ts";
 import type { Engine } from "../../worker/engine/engine.ts";
 import { MemoryKills } from "../checks/memory-kills.ts";
+import { watchTwins } from "../checks/watch-twins.ts";
 import { openChecks } from "../checks/host-checks.ts";
 import { rebootLabels } from "../engine/reboot-time.ts";
 import { restartLabels } from "../engine/restart-due.ts";
@@ -124,10 +125,13 @@ export function startMember(
   const member: Member = new Member(memberDeps, memberOptions);
   member.disks = () => nodeDisks(engine, options.stateDirectory);
   const usage = usageDeps(deps, member);
-  const kills = new MemoryKills({ ...usage, symptoms: member.symptoms });
+  const reporting = { ...usage, symptoms: member.symptoms };
+  const kills = new MemoryKills(reporting);
   member.bridges = hostNetworks?.bridges;
   const controller = new AbortController();
-  const loops = hostLoops(deps, member, [images, cleanup, former, pools, kills, waits], listeners);
+  const twins = { run: (signal: AbortSignal): Promise<void> => watchTwins(reporting, signal) };
+  const parts = [images, cleanup, former, pools, kills, twins, waits];
+  const loops = hostLoops(deps, member, parts, listeners);
   const ended = runMember(memberDeps, member, controller.signal, loops)
     .catch((error: unknown) => error)
     .finally(async () => {

@@ -1,6 +1,6 @@
 import { isDown } from "../../../model/node/condition.ts";
 import {
-  findingOf,
+  hostFindingOf,
   isEvacuated,
   type Finding as HostFinding,
 } from "../../../model/node/findings.ts";
@@ -18,7 +18,7 @@ export function isSickHostKey(key: string): boolean {
 export function sickHostProblems(situation: Situation, id: string): readonly Finding[] {
   const { tx, facts, nowMs } = situation;
   const node = tx.nodes.get(id);
-  const finding = findingOf(node) ?? unstoredFinding(situation, id);
+  const finding = hostFindingOf(node) ?? unstoredFinding(situation, id);
   const kind = finding?.symptoms[0]?.kind;
   if (!finding || !kind) return [];
   const { title, detail, repair } = hostText(tx, id, finding, nowMs);

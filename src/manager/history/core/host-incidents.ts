@@ -5,6 +5,7 @@ import { nodeName } from "../../orchestrator/explain/cluster-view.ts";
 import { isLive, reachedAtMs } from "../../orchestrator/task-order.ts";
 import { faultOf, type HostFault } from "./host-faults.ts";
 import { isAboutHost, reaches, RELATED_MS, type Review } from "./review.ts";
+import { hasTwins } from "./twin-incidents.ts";
 import { addRequests } from "../../../model/board/traffic.ts";
 
 /** The error of a host's estimated start. A service that failed earlier has its own cause. */
@@ -38,6 +39,7 @@ export function reviewHost(
 export function endIncidents({ tx, book, nowMs }: Review): void {
   for (const incident of book.filter(({ endMs }) => endMs === 0)) {
     const { id, subjectId, outages, startMs } = incident;
+    if (hasTwins(incident)) continue;
     const node = tx.nodes.get(subjectId);
     if (node && isAboutHost(incident) && faultOf(tx, node)?.isUnhandled) continue;
     if (outages.every(({ endMs }) => endMs > 0))
