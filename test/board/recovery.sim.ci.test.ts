@@ -1,8 +1,11 @@
 import test, { type ExecutionContext } from "ava";
+import { makeAnnotations, makeDriver, makeNetworkSpec } from "../../src/model/generated/types.ts";
+import { bridgeConstraint, bridgeLabels } from "../../src/model/host-bridge.ts";
+import { ControlService } from "../../src/wire/generated/services.ts";
 import { backedUp } from "../features/backups/backed-up.ts";
 import { runLine, withoutNewHost } from "../features/volumes/command-line.ts";
 import { withDatabase } from "../features/volumes/data-problems.ts";
-import type { VolumeScene } from "../features/volumes/scene.ts";
+import { VolumeScene } from "../features/volumes/scene.ts";
 import { shutDown } from "../simulator/shut-down.ts";
 import { problemsOf } from "./cluster-board.ts";
 
@@ -60,6 +63,25 @@ for (const [constraint, first] of [
     t.deepEqual(await problemsOf(scene.cluster), []);
   });
 }
+
+test.serial("lost host: the steps take a service off that host's bridge", async (t) => {
+  const scene = await VolumeScene.up(1, { networkDrivers: ["overlay", "bridge"] });
+  const { cluster } = scene;
+  const bridge = { name: "proxy", nodeId: scene.idOf("w1") };
+  const annotations = makeAnnotations({ name: "shop_proxy", labels: bridgeLabels(bridge) });
+  const spec = makeNetworkSpec({ annotations, driverConfig: makeDriver({ name: "bridge" }) });
+  await scene.do(() => cluster.operator.call(ControlService.CreateNetwork, { spec }));
+  await follow(scene, [
+    `skein service create -d --no-resolve-image --name db --network shop_proxy --constraint ${bridgeConstraint(bridge)} app:1`,
+  ]);
+  await scene.lose("w1");
+
+  const commands = await lostCommands(t, scene);
+  t.regex(commands[0]!, /--constraint-rm 'node.id==\w+' --network-rm shop_proxy db$/);
+  await follow(scene, commands);
+
+  t.regex(scene.hostOf("db"), /^w[23]$/);
+});
 
 test.serial("lost host: after its removal, the remaining steps are still shown", async (t) => {
   const { scene, contents } = await constrained("node.labels.db==true");

@@ -91,17 +91,27 @@ export class LocalNetworks {
     return membersJson(current, this.#node?.status(), isVerbose);
   }
 
-  /** Returns the names of the removed networks. Spares the bridges of overlays. */
-  async prune(url: string, filters: Filters, signal: AbortSignal): Promise<readonly string[]> {
+  /** Returns the names of the removed networks. Spares the bridges of overlays, and the names in `spared`. */
+  async prune(
+    url: string,
+    filters: Filters,
+    signal: AbortSignal,
+    spared: readonly string[] = [],
+  ): Promise<readonly string[]> {
     // With a second value of `label!`, the engine would spare only networks that match both.
-    if (valuesOf(filters, "label!").length > 0) return this.#pruneEach(filters, signal);
+    if (valuesOf(filters, "label!").length + spared.length > 0)
+      return this.#pruneEach(filters, spared, signal);
     const all = { ...Object.fromEntries(filters), "label!": [LABELS.swarmNetwork.key] };
     const query = `?filters=${encodeURIComponent(JSON.stringify(all))}`;
     const { value } = await this.request("POST", url.replace(/\?.*/, "") + query, signal);
     return (value as { readonly NetworksDeleted?: readonly string[] | null }).NetworksDeleted ?? [];
   }
 
-  async #pruneEach(filters: Filters, signal: AbortSignal): Promise<readonly string[]> {
+  async #pruneEach(
+    filters: Filters,
+    spared: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
     const matches = pruneFilter(filters, this.#engine.clock.wallMs());
     const custom = encodeURIComponent(JSON.stringify({ type: ["custom"] }));
     const removed: string[] = [];
@@ -109,7 +119,7 @@ export class LocalNetworks {
       `/networks?filters=${custom}`,
       signal,
     )) {
-      if (carries !== undefined || !matches(json)) continue;
+      if (carries !== undefined || spared.includes(name) || !matches(json)) continue;
       try {
         await this.request("DELETE", `/networks/${id}`, signal);
         removed.push(name);

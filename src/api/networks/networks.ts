@@ -61,6 +61,7 @@ import {
 import { type SchemaBuilder, TEXT } from "../json/codec/schema.ts";
 import { CHECK_PORTS_ROUTE } from "../objects/port-conflicts.ts";
 import { checkRoute } from "./check-route.ts";
+import { hostBridgeOf } from "../../model/host-bridge.ts";
 
 interface Deps {
   readonly engine: LocalEngine | undefined;
@@ -191,9 +192,12 @@ async function remove(local: LocalNetworks | undefined, request: ApiRequest): Pr
 async function prune(local: LocalNetworks, request: ApiRequest): Promise<ApiResponse> {
   const { control } = request;
   const filters = parseFilters(request.query.get("filters") ?? "");
-  const removed = [...(await local.prune(request.url, filters, request.signal))];
+  const networks = await clusterNetworks(control, local, request.signal);
+  // A bridge has no container while its proxy is stopped and its services restart.
+  const bridges = networks.flatMap(({ spec }) => hostBridgeOf(spec.annotations.labels)?.name ?? []);
+  const removed = [...(await local.prune(request.url, filters, request.signal, bridges))];
   if (valuesOf(filters, "until").length === 0) {
-    for (const network of await clusterNetworks(control, local, request.signal)) {
+    for (const network of networks) {
       if (!isPrunable(network, filters)) continue;
       await local.releaseUnused(network.id);
       try {

@@ -27,6 +27,9 @@ import { isProxy } from "../../model/proxy/proxy-service.ts";
 import { untilProxyLeft } from "./services/proxy-networks.ts";
 import { encryptsOverlays } from "../../model/labels/encryption.ts";
 import { ENCRYPTED_OPTION } from "../../model/overlay-options.ts";
+import { hostBridgeOf } from "../../model/host-bridge.ts";
+import { GATES } from "../../model/node/feature-gate.ts";
+import { checkGates } from "../validation/validate-features.ts";
 
 const PREDEFINED_LABEL = "com.docker.swarm.predefined";
 /** Each subnet is compared with all others in the cluster. */
@@ -130,6 +133,7 @@ function checkCreation(tx: ReadTx, spec: NetworkSpec): void {
     invalid(
       `option ${ENCRYPTED_OPTION}=false: this swarm encrypts all networks. Remove the option`,
     );
+  if (hostBridgeOf(spec.annotations.labels)) checkGates(tx, [GATES.hostBridges]);
   const existingIngress = spec.ingress ? tx.networks.all().find(isIngress) : undefined;
   if (existingIngress) {
     throw new OperationalError(

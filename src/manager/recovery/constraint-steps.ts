@@ -11,6 +11,7 @@ import { constraintsOf } from "../../model/task/requirements.ts";
 import { sharedStorageOf } from "../../model/task/shared-storage.ts";
 import { isReady } from "../../scheduler/filters.ts";
 import { settingOf, type VolumeView } from "../volumes/core/volume-view.ts";
+import { bridgeConstraint, bridgesOf, type JoinedBridge } from "../../model/host-bridge.ts";
 
 /** Returns the steps that let another node take the tasks whose constraints match only down nodes. */
 export function constraintSteps(
@@ -31,10 +32,12 @@ export function constraintSteps(
     const files = services.some((each) => leavesFiles(view, each))
       ? `, without the files on ${host}`
       : "";
+    const isBridged = services.some(({ spec }) => bridgesOf(spec, view.networks).length > 0);
+    const edit = isBridged ? "Replace its bridge with a route" : "Remove the constraint";
     const file = same.some(
       ({ service, removed }) => removed.length > 0 && isOfProject(service.spec.annotations),
     )
-      ? ". Remove the constraint in the Compose file too"
+      ? `. ${edit} in the Compose file too`
       : "";
     return { text: `Let ${names} run on another node${files}${file}:`, command };
   });
@@ -61,12 +64,21 @@ export function constraintFix(
     .sort((left, right) => left.length - right.length);
   if (!unmet) return undefined;
   // The task may not start before a later step has brought its data.
-  const command = `skein service update --detach ${removalFlags(unmet)} ${spec.annotations.name}`;
+  const flags = removalFlags(unmet, bridgesOf(spec, view.networks));
+  const command = `skein service update --detach ${flags} ${spec.annotations.name}`;
   return { command, removed: unmet };
 }
 
-export function removalFlags(constraints: readonly string[]): string {
-  return constraints.map((one) => `--constraint-rm '${one.replaceAll("'", "'\\''")}'`).join(" ");
+/** A service loses the constraint of a bridge only together with that network. */
+export function removalFlags(
+  constraints: readonly string[],
+  bridges: readonly JoinedBridge[] = [],
+): string {
+  const left = bridges.filter((each) => constraints.includes(bridgeConstraint(each)));
+  return [
+    ...constraints.map((one) => `--constraint-rm '${one.replaceAll("'", "'\\''")}'`),
+    ...left.map(({ network }) => `--network-rm ${network}`),
+  ].join(" ");
 }
 
 /** True if the service writes files that no home keeps it with. */

@@ -24,6 +24,9 @@ import { checkMountLimits } from "../validation/validate-mounts.ts";
 import { checkEntryJob } from "../validation/validate-entry.ts";
 import { checkSecondDatabase } from "./check-databases.ts";
 import { checkConfirm } from "../validation/validate-standby.ts";
+import { bridgeConstraint, bridgesOf } from "../../model/host-bridge.ts";
+import { constraintsOf } from "../../model/task/requirements.ts";
+import { nodeName } from "../orchestrator/explain/cluster-view.ts";
 
 /** Checks a spec against the cluster's other objects. `stored` is the service before a change. */
 export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Service): void {
@@ -43,7 +46,19 @@ export function checkSpec(tx: ReadTx, id: string, spec: ServiceSpec, stored?: Se
   checkConfirm(spec, old);
   checkCaddyConfirms(tx.clusters.all()[0], spec);
   if (!old || changesNetworks(old, spec)) checkNetworks(tx, spec);
+  checkBridges(tx, spec);
   checkTaskCount(tx, spec, old);
+}
+
+function checkBridges(tx: ReadTx, spec: ServiceSpec): void {
+  for (const bridge of bridgesOf(spec, tx.networks)) {
+    const constraint = bridgeConstraint(bridge);
+    if (constraintsOf(spec.task).includes(constraint)) continue;
+    precondition(
+      `network ${bridge.network} is a bridge on ${nodeName(tx, bridge.nodeId)}: ` +
+        `give the service the constraint ${constraint}, or take it off that network`,
+    );
+  }
 }
 
 /** The routing mesh has one target per port, so the stable tasks would fail for the whole pause. */

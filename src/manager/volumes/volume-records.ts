@@ -33,12 +33,13 @@ export const HISTORIES = new ResourceKind("skein.v1.HistoryStatus", HistoryStatu
 export const AWAITED_HOMES = new ResourceKind("skein.v1.AwaitedHome", AwaitedHomeCodec);
 
 export function volumeView(tx: ReadTx): VolumeView {
-  const { nodes, services, tasks, clusters } = tx;
+  const { nodes, services, tasks, clusters, networks } = tx;
   return {
     nodes,
     services,
     tasks,
     clusters,
+    networks,
     homes: {
       get: (name) => VOLUME_HOMES.get(tx, name),
       all: () => VOLUME_HOMES.keys(tx).flatMap((name) => VOLUME_HOMES.get(tx, name) ?? []),

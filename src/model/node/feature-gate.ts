@@ -174,6 +174,8 @@ export const GATES = {
     isAddedBy: (spec, before) =>
       imageKeyOf(spec?.task) !== undefined && imageKeyOf(before?.task) === undefined,
   },
+  // An older leader would let a service leave the bridge's node.
+  hostBridges: { feature: FEATURES.hostBridges, includesWorkers: false, isAddedBy: () => false },
   // Under an older leader, backups would stop without an alert.
   backups: { feature: FEATURES.backups, includesWorkers: false, isAddedBy: () => false },
   // An older leader would neither post nor ping.
@@ -332,9 +334,10 @@ export function storedFeatureUses(store: {
   readonly resources: { all(): readonly Resource[] };
 }): readonly FeatureUse[] {
   const has = (kind: string): boolean => store.resources.all().some((each) => each.kind === kind);
+  const tokens = tokenNames(store.resources.all()).map((name) => `token ${name}`);
   return [
     ...featureUses(store.services.all(), store.clusters.all()[0]),
-    ...tokenUses(store.resources.all()),
+    ...(tokens.length > 0 ? [{ gate: GATES.tokens, serviceNames: tokens }] : []),
     // A volume keeps its standby, and a preview its volumes, after the services are removed.
     ...(has(STANDBY_KIND) ? [{ gate: GATES.standby, serviceNames: ["volumes"] }] : []),
     ...(has(PREVIEW_KIND) ? [{ gate: GATES.previews, serviceNames: ["previews"] }] : []),
@@ -345,11 +348,6 @@ export function storedFeatureUses(store: {
       ? [{ gate: GATES.backups, serviceNames: ["skein backup"] }]
       : []),
   ];
-}
-
-function tokenUses(resources: readonly Resource[]): readonly FeatureUse[] {
-  const serviceNames = tokenNames(resources).map((name) => `token ${name}`);
-  return serviceNames.length === 0 ? [] : [{ gate: GATES.tokens, serviceNames }];
 }
 
 export function describeUse({ gate, serviceNames }: FeatureUse): string {

@@ -5,11 +5,14 @@ import { labelFeatures } from "../labels/schema/effects.ts";
 import { imageKeyOf } from "../images/reference.ts";
 import { LABELS } from "../labels/table.ts";
 import { hasClient } from "../task/one-off.ts";
+import { hostBridgeOf } from "../host-bridge.ts";
 
 export const NETWORK_NEEDS: readonly (readonly [Feature, (network: Network) => boolean])[] = [
   [FEATURES.ipv6Only, isIpv6Only],
   [FEATURES.encryption, ({ driverState }: Network): boolean => isEncrypted(driverState)],
   [FEATURES.clusterEncryption, isEncryptedByCluster],
+  // An older node would create a second bridge.
+  [FEATURES.hostBridges, ({ spec }) => hostBridgeOf(spec.annotations.labels) !== undefined],
 ];
 
 const TASK_NEEDS: readonly (readonly [Feature, (task: Task) => boolean])[] = [

@@ -121,6 +121,7 @@ export const FEATURES = {
   trials: sinceLevel(3, "trials of releases"),
   liveRelocations: sinceLevel(3, "copies into a pool beside its rounds"),
   compressedCopies: sinceLevel(3, "compressed moves and rounds"),
+  hostBridges: sinceLevel(3, "services on a host's bridge"),
 } as const satisfies Readonly<Record<string, Feature>>;
 
 /** The features that every node of this release announces. */

@@ -12,6 +12,7 @@ import type { Labels } from "../labels/schema/label.ts";
 import { LABELS } from "../labels/table.ts";
 import { sharedStorageOf, writesStorage } from "./shared-storage.ts";
 import { mountsWith } from "./mount-policies.ts";
+import { engineNameOf } from "../host-bridge.ts";
 
 /** That of a short container id. */
 const HOSTNAME_LENGTH = 12;
@@ -85,7 +86,7 @@ export function discoveryLabelsOf({ serviceAnnotations, spec, networks }: Task):
   const isAmbiguous = only !== undefined && others.length === 0 && networks.length > 1;
   const isRouted = hasTraefikRoute(spec.container?.labels);
   return isOfProject(serviceAnnotations) && isAmbiguous && isRouted
-    ? { [TRAEFIK_NETWORK]: only.network.spec.annotations.name }
+    ? { [TRAEFIK_NETWORK]: engineNameOf(only.network) }
     : {};
 }
 

@@ -1,4 +1,10 @@
 import test from "ava";
+import {
+  makeAnnotations,
+  makeNetwork,
+  makeNetworkSpec,
+} from "../../../src/model/generated/types.ts";
+import { bridgeLabels } from "../../../src/model/host-bridge.ts";
 import { ApiScene } from "../support/api-scene.ts";
 import { StandInEngine } from "../support/stand-in-engine.ts";
 
@@ -35,4 +41,20 @@ test("network prune: label! spares the bridges of overlays, and the other filter
     [{ "label!": ["x", "y"] }, ["plain", "kept", "recent"]],
   ] as const)
     t.deepEqual((await prune(filters)).json(), { NetworksDeleted });
+});
+
+test("network prune: spares a host bridge that a swarm network stands for", async (t) => {
+  await using engine = await StandInEngine.open("1.47");
+  engine.handler = ({ method }, response) => {
+    if (method === "GET") response.end(JSON.stringify(NETWORKS.slice(3, 5)));
+    else response.writeHead(204).end();
+  };
+  await using scene = await ApiScene.managing(engine.socket);
+  const labels = bridgeLabels({ name: "plain", nodeId: "n1" });
+  const spec = makeNetworkSpec({ annotations: makeAnnotations({ name: "shop_bridge", labels }) });
+  await scene.node.write((tx) => tx.create("network", makeNetwork({ id: "record", spec })));
+
+  const response = await scene.request({ method: "POST", path: "/networks/prune" });
+
+  t.deepEqual(response.json(), { NetworksDeleted: ["kept", "shop_bridge"] });
 });

@@ -63,6 +63,11 @@ function usesOf(
     tokens: ["token create --role viewer ci", "token revoke ci"],
     deployers: [`-H ${deployer} ${create(`--label ${STACK} --container-label ${STACK}`)}`, REMOVE],
     previews: [create("--label skein.preview=pr.test"), REMOVE],
+    hostBridges: [
+      "network create -d bridge --label io.skein.bridge=proxy --label io.skein.bridge-node=n1 shop_proxy",
+      "network rm shop_proxy",
+      "host's bridges",
+    ],
     routeSettings: [create("--route-allow 192.0.2.1"), REMOVE],
     proxy: [
       `proxy enable --detach --acme-directory https://127.0.0.1/unused --image ${stored}`,

@@ -11,6 +11,7 @@ import {
   type Plan,
 } from "../../../src/features/takeover/core/plan.ts";
 import { host, hostFacts, runningOn, service, swarm } from "./swarm-facts.ts";
+import { bridgeLabels } from "../../../src/model/host-bridge.ts";
 
 const { VOLUME, CLUSTER } = model.Mount_Type;
 const named = (name: string, labels = {}) => model.makeAnnotations({ name, labels });
@@ -272,7 +273,14 @@ const TAKEOVER_CASES: readonly Case[] = [
   ],
 ];
 
+const BRIDGE = named("net", bridgeLabels({ name: "proxy", nodeId: "w1" }));
+
 const HANDBACK_CASES: readonly Case[] = [
+  [
+    "a host bridge",
+    { networks: [network({ annotations: BRIDGE })] },
+    /REFUSED .* bridges.*: net\./,
+  ],
   ["a stored image", { services: [service("web", 0, STORED)] }, /REFUSED .* image store.*: web\./],
   [
     "a stored image of a paused update",

@@ -16,6 +16,7 @@ import { mountsOf } from "../../../model/task/named-volumes.ts";
 import { isScheduledJob } from "../../../model/task/service-mode.ts";
 import { isCurrent, nameOf, type ClusterFacts } from "./facts.ts";
 import { refuse, warn, type Finding } from "./findings.ts";
+import { hostBridgeOf } from "../../../model/host-bridge.ts";
 
 /** Source: swarmkit manager/allocator/cnmallocator. */
 const DEFAULT_IPAM = "default";
@@ -163,6 +164,11 @@ export function handbackChecks(facts: ClusterFacts): readonly Finding[] {
       services.filter(({ spec }) => isScheduledJob(spec)).map(nameOf),
       "Docker ignores schedules, and may run these jobs at once",
       "Remove them, and start them from cron afterwards.",
+    ),
+    ...refuse(
+      networks.filter(({ spec }) => hostBridgeOf(spec.annotations.labels)).map(nameOf),
+      "Docker would not connect these networks to the host's bridges that they stand for",
+      'Move their services to an overlay, and run "skein network rm".',
     ),
     ...warn(
       networks.filter((each) => each.spec.ipv6Enabled && !isIngress(each)).map(nameOf),

@@ -33,6 +33,8 @@ import { isAttached, networkRemedy } from "./network-remedy.ts";
 import { serviceName } from "../rows.ts";
 import { isLow, type Finding, type Remedy, type Situation } from "../situation.ts";
 import { waitReason } from "../../../model/status/reasons.ts";
+import { bridgesOf } from "../../../model/host-bridge.ts";
+import { removalFlags } from "../../recovery/constraint-steps.ts";
 
 /** A constraint that no new node could satisfy. */
 const NAMES_NODE = /^\s*node\.(?:id|hostname)\s*==/i;
@@ -227,7 +229,10 @@ function moreNodes(situation: Situation, spec: TaskSpec, row: BoardService): Rem
   const constraints = constraintsOf(spec);
   const unmet = unmetConstraint(situation, constraints);
   if (unmet !== undefined) {
-    const command = `skein service update --constraint-rm '${unmet.replaceAll("'", "'\\''")}' ${row.name}`;
+    const { services, networks } = situation.tx;
+    const service = services.get(row.id);
+    const flags = removalFlags([unmet], service && bridgesOf(service.spec, networks));
+    const command = `skein service update ${flags} ${row.name}`;
     const data = writesStorage(spec) ? "Local volumes do not move to another node. " : "";
     return { advice: `${data}Label a node to match, or remove the constraint:`, command };
   }

@@ -11,6 +11,7 @@ import { serviceName } from "../rows.ts";
 import type { Fate } from "./forecast.ts";
 import { homelessFiles } from "./homeless-files.ts";
 import { changeOf, type FoundRisk, type RiskView } from "./risk-view.ts";
+import { bridgeRisk } from "./bridge-risks.ts";
 
 type Change = Pick<FoundRisk, "advice" | "command">;
 
@@ -20,7 +21,7 @@ export function constraintRisks(view: RiskView, fates: readonly Fate[]): readonl
   if (!pinned) return [];
   const name = serviceName(pinned.service);
   return [
-    {
+    bridgeRisk(view, pinned) ?? {
       key: `constraint:${name}`,
       title: `${name} can run only on ${nodeName(view.tx, pinned.task.nodeId)}`,
       detail: "No other active node satisfies its constraints.",

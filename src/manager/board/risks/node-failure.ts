@@ -23,6 +23,7 @@ import { withUnsavedWrites } from "./redis-risks.ts";
 import type { RiskView } from "./risk-view.ts";
 import { uncopiedNotes } from "./uncopied-notes.ts";
 import { withOmissions } from "./omission-risks.ts";
+import { bridgesOf } from "../../../model/host-bridge.ts";
 
 const EFFECTS = ["away", "degraded", "interrupted"];
 /** Times are estimates, so they are rounded up to this. */
@@ -148,9 +149,11 @@ function serviceLoss(view: RiskView, impact: Impact): ServiceLoss | undefined {
 
 function reasonOf(
   view: RiskView,
-  { obstacles: [obstacle], volumes }: Fate,
+  { obstacles: [obstacle], volumes, service }: Fate,
   keepsQuorum: boolean,
 ): string {
+  const [bridge] = bridgesOf(service.spec, view.tx.networks);
+  if (bridge) return `no other node has its network ${bridge.name}`;
   if (obstacle === "global") return "it runs on no other node";
   if (obstacle === "constraint") return "no other node satisfies its constraints";
   if (obstacle === "restart") return "its restart condition allows no replacement";

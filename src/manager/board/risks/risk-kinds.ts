@@ -39,6 +39,7 @@ const COUNTS_FROM = {
   architecture: 2,
   confirm: 2,
   history: 2,
+  bridge: 3,
   unconfirmed: NEVER,
   "old-copy": NEVER,
   "plain-dns": NEVER,

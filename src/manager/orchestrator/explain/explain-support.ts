@@ -6,7 +6,8 @@ import { featuresNeededBy } from "../../../model/node/feature-use.ts";
 import { hasFeature } from "../../../model/node/features.ts";
 import { displayName } from "../../../model/node/node-name.ts";
 import { isUnassigned, isWanted, newestOf } from "../task-order.ts";
-import type { ClusterView } from "./cluster-view.ts";
+import { nodeName, type ClusterView } from "./cluster-view.ts";
+import { hostBridgeOf } from "../../../model/host-bridge.ts";
 
 const MAX_LISTED_NODES = 20;
 
@@ -23,4 +24,13 @@ export function explainSupport(view: ClusterView, tasks: readonly Task[]): reado
     if (missing === undefined) return [];
     return `Nodes without ${missing}: ${listNames(nodes.map(displayName).sort(), MAX_LISTED_NODES)}.`;
   });
+}
+
+export function explainBridges(view: ClusterView, tasks: readonly Task[]): readonly string[] {
+  return (newestOf(tasks.filter(isWanted))?.networks ?? [])
+    .flatMap(({ network }) => hostBridgeOf(network.spec.annotations.labels) ?? [])
+    .map(
+      ({ name, nodeId }) =>
+        `Its network ${name} is a bridge on ${nodeName(view, nodeId)}, so it cannot fail over until a route replaces that network.`,
+    );
 }

@@ -14,7 +14,7 @@ import {
 import { isJob } from "../mode.ts";
 import { explainHosts } from "./explain-hosts.ts";
 import { explainHealth } from "./explain-health.ts";
-import { explainSupport } from "./explain-support.ts";
+import { explainBridges, explainSupport } from "./explain-support.ts";
 import {
   explainBlockedStart,
   explainHold,
@@ -53,6 +53,7 @@ export function explainTask(view: ClusterView, taskId: string, nowMs: number): r
     ...stopText(task, slotTasks),
     ...explainHealth(view, [task]),
     ...nextStep(view, task, slotTasks, nowMs),
+    ...explainBridges(view, [task]),
     ...explainSupport(view, [task]),
     ...explainHosts(view, [task], nowMs),
     ...explainDisks(view, [task]),
@@ -81,6 +82,7 @@ export function explainService(
         ...nextStep(view, task, slotTasks, nowMs),
       ];
     }),
+    ...explainBridges(view, tasks),
     ...explainSupport(view, tasks),
     ...explainHosts(view, tasks, nowMs),
     ...explainDisks(view, tasks),

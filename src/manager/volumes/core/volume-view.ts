@@ -3,6 +3,7 @@ import type {
   BackupRecord,
   Cluster,
   Mount,
+  Network,
   Node,
   Service,
   Standby,
@@ -39,6 +40,7 @@ export interface VolumeView {
   readonly homes: { get(name: string): VolumeHome | undefined; all(): readonly VolumeHome[] };
   /** Docker Engines and nodes of earlier releases have none. */
   readonly inventoryOf: (nodeId: string) => VolumeInventory | undefined;
+  readonly networks?: { get(id: string): Network | undefined };
   readonly backupOf?: (name: string) => BackupRecord | undefined;
   readonly standbys?: () => readonly Standby[];
   readonly histories?: () => readonly HistoryStatus[];

@@ -18,6 +18,7 @@ import { checkLabels, checkNames, onlyFields } from "./allow-lists.ts";
 import { quoted, deny, requireShare, stackOf, type StackScope } from "./scope.ts";
 import { checkVolume } from "./volume-rules.ts";
 import { tmpfsOptionsOf } from "../../task/tmpfs-options.ts";
+import { engineNameOf } from "../../host-bridge.ts";
 
 export const CONTAINER = "TaskTemplate.ContainerSpec.";
 const MOUNTS = `${CONTAINER}Mounts`;
@@ -108,7 +109,7 @@ function checkAttachment(scope: StackScope, network: Network | undefined): void 
   const field = "TaskTemplate.Networks";
   if (isOwnOverlay(scope, network)) return;
   if (!network) deny(field, "a network does not exist");
-  const { name } = network.spec.annotations;
+  const name = engineNameOf(network);
   if (name === "host" || network.spec.driverConfig?.name === "host")
     deny(field, "a deployer cannot use the host's network");
   requireShare(scope, ["network", name], field, `${name} is not an overlay of ${scope.stack}`);

@@ -15,6 +15,7 @@ import { CONTAINER, isOwnOverlay } from "./task-rules.ts";
 import { isAutomaticAlias } from "../../labels/stack-labels.ts";
 import { MAX_PROTECTION_ENTRIES, entryCount, protectionOf } from "../../proxy/protection.ts";
 import { isBelow } from "./patterns.ts";
+import { hostBridgeOf } from "../../host-bridge.ts";
 
 /** The routing mesh takes a port from the programs of every host, such as sshd. */
 const FREE_PORTS = [
@@ -89,17 +90,19 @@ export function checkRouteReserve(
 
 /**
  * Checks the service's DNS names on a network. On a shared network, it drops the automatic aliases,
- * because another stack may have a `db` too.
+ * because another stack may have a `db` too. On a host bridge they need a share, because a proxy may use them.
  */
 export function confinedAttachment(
   scope: StackScope,
   { annotations, task }: ServiceSpec,
   attachment: NetworkAttachmentConfig,
 ): NetworkAttachmentConfig {
-  const isOwn = isOwnOverlay(scope, scope.facts.networks.get(attachment.target));
+  const network = scope.facts.networks.get(attachment.target);
+  const isOwn = isOwnOverlay(scope, network);
   const aliases = attachment.aliases.filter(
     (alias) =>
       isOwn ||
+      hostBridgeOf(network?.spec.annotations.labels) !== undefined ||
       !isAutomaticAlias(scope.stack, annotations.name, alias) ||
       isShared(scope, "alias", alias),
   );

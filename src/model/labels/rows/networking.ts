@@ -82,6 +82,12 @@ export const NETWORKING_LABELS = {
     description: "Attachable networks that a standalone container joins",
     setting: { title: "Networks", onInvalid: "warn", replacesTasks: true, support: "skein" },
   }),
+  bridge: internalLabel(
+    "io.skein.bridge",
+    "network",
+    "Name of the host's bridge that the swarm network stands for",
+  ),
+  bridgeNode: internalLabel("io.skein.bridge-node", "network", "ID of the node with that bridge"),
   encrypt: label({
     key: "skein.encrypt",
     scopes: ["cluster"],

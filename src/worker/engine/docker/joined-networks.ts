@@ -2,6 +2,7 @@ import { omitUndefined } from "../../../base/object/omit-undefined.ts";
 import type { NetworkAttachment, Task } from "../../../model/generated/types.ts";
 import { LABELS } from "../../../model/labels/table.ts";
 import { bareAddress, hardwareAddress, isIpv6, preferIpv4 } from "../../overlay/addresses.ts";
+import { engineNameOf } from "../../../model/host-bridge.ts";
 
 /** A container's attachment to an overlay. */
 export interface JoinedNetwork {
@@ -43,7 +44,7 @@ export function nodeLocalOf({ networks }: Task): readonly NetworkAttachment[] {
 }
 
 export function networkName({ network }: NetworkAttachment): string {
-  return network.spec.annotations.name;
+  return engineNameOf(network);
 }
 
 /** The engine assigns the addresses on these networks and resolves the aliases. */

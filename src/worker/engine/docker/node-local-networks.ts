@@ -7,6 +7,7 @@ import type { JsonView } from "../json-view.ts";
 import { pathOf, type DockerHttp } from "./docker-http.ts";
 import { networkName, nodeLocalOf } from "./joined-networks.ts";
 import { omitZero } from "./omit-empty.ts";
+import { hostBridgeOf } from "../../../model/host-bridge.ts";
 
 /** Returns the networks to release after the removal of a container with these labels. */
 export function createdNetworksOf(labels: JsonView): readonly string[] {
@@ -19,7 +20,7 @@ export function createdNetworksOf(labels: JsonView): readonly string[] {
 
 /**
  * Swarm networks with a driver such as macvlan, ipvlan or bridge. Each node has its own engine network
- * of the same name, from its first container to its last.
+ * of the same name, from its first container to its last. A host bridge is never created or removed.
  */
 export class NodeLocalNetworks {
   readonly #http: DockerHttp;
@@ -65,6 +66,11 @@ export class NodeLocalNetworks {
     const name = networkName(attachment);
     const spec = attachment.network.spec;
     const existing = await this.#find(name, signal);
+    if (hostBridgeOf(spec.annotations.labels)) {
+      if (existing) return;
+      const text = `The bridge "${name}" no longer exists on this node: start the Compose project that creates it, or run "docker network create ${name}"`;
+      throw new OperationalError("failedPrecondition", text);
+    }
     if (existing) {
       refuseConflict(name, spec, existing);
       if (await this.#isLabelled(name, signal)) this.#created.add(name);

@@ -29,6 +29,7 @@ import {
 } from "../project/project-data.ts";
 import { scopedName } from "../../core/model.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
+import { missingExternalNetworks } from "../stack/stack-networks.ts";
 
 type Options = Pick<DownOptions, "plan" | "yes" | "takeLock">;
 type Scope = Pick<HandBack, "stack" | "project">;
@@ -75,7 +76,7 @@ async function run(
   const lines = [
     ...data.flatMap((each) => describe(each, target)),
     `Any stopped containers of docker compose on ${host} are removed. Their volumes stay.`,
-    ...externalWarnings(target),
+    ...(await externalWarnings(context, target)),
     ...(freesProxy ? ["The proxy has no other routes, and is disabled."] : []),
   ];
   writeLines(stderr, lines);
@@ -115,14 +116,14 @@ function describe(
   ].filter((line) => line !== false);
 }
 
-function externalWarnings({
-  stack,
-  project,
-  host,
-}: Omit<HandBack, "freesProxy">): readonly string[] {
+async function externalWarnings(
+  { client }: CommandContext,
+  { stack, project, host }: Omit<HandBack, "freesProxy">,
+): Promise<readonly string[]> {
+  const local = project ? await missingExternalNetworks(client, stack, project.model) : [];
   return [...(project?.model.networks ?? [])].flatMap(([key, network]) => {
     const name = scopedName(stack, key, network);
-    return isExternal(network) && !["host", "bridge", "none"].includes(name)
+    return isExternal(network) && !["host", "bridge", "none", ...local].includes(name)
       ? `WARNING: Compose cannot use the overlay ${name}. Before you start it, run "skein network rm ${name}", and on ${host} "docker network create ${name}"`
       : [];
   });

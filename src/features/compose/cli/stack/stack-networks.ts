@@ -6,6 +6,7 @@ import { isExternal, type ComposeNetwork } from "../../core/fields/read-resource
 import type { NetworkSummary } from "../../../../cli/engine-api/network.ts";
 import { nonEmpty } from "../../../../cli/spec/create-spec.ts";
 import { listStackObjects, stackLabels } from "./stack-labels.ts";
+import { hostBridgeOf } from "../../../../model/host-bridge.ts";
 
 /** The engine's built-in networks, which always exist. */
 const PREDEFINED = new Set(["host", "bridge", "none"]);
@@ -136,10 +137,12 @@ export function networkRequest(
     ...omitUndefined({ Driver: ipam?.driver }),
     ...nonEmpty({ Config: pools, Options: Object.fromEntries(ipam?.options ?? []) }),
   };
+  const Labels = stackLabels(stack, labels);
   return {
     Name: name,
     Driver: driver ?? "overlay",
-    Labels: stackLabels(stack, labels),
+    ...(hostBridgeOf(Labels) && { Scope: "swarm" }),
+    Labels,
     ...nonEmpty({ Options: Object.fromEntries(options ?? []), IPAM: address }),
     ...omitUndefined({
       Internal: network?.internal,

@@ -14,6 +14,8 @@ import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { mountsAny } from "../../core/project/volume-names.ts";
+import { listNames } from "../../../../base/text.ts";
+import { containersOn, projectOf } from "./network-members.ts";
 
 /** Labels that the files do not set. */
 const ADDED_LABEL = /^(?:com\.docker|(?:io\.)?skein)\./;
@@ -32,7 +34,7 @@ export async function checkExisting(
 ): Promise<void> {
   const { client } = context;
   const report = new Report();
-  await checkNetworks(client, project, report);
+  await checkNetworks(client, project, selected, report);
   await checkExternalVolumes(client, project, selected, report);
   printFindings(context, report);
 }
@@ -40,6 +42,7 @@ export async function checkExisting(
 async function checkNetworks(
   client: EngineClient,
   { name: stack, model }: Project,
+  selected: ReadonlySet<string>,
   report: Report,
 ): Promise<void> {
   const existing = await client.get<StoredNetwork[]>("/networks");
@@ -57,12 +60,33 @@ async function checkNetworks(
       report.warn(keyAt(network, field), `networks.${key}.${field}`, message);
     }
     if (!stored && isExternal(network) && name !== "bridge" && namesakes[0]?.Driver === "bridge") {
-      const message =
-        `network ${name} is a bridge on this node only: replace it with ` +
-        `docker network rm ${name} and skein network create -d overlay --attachable ${name}`;
+      const remedy = (await client.isDeployer())
+        ? "an admin must run the project's first skein up"
+        : `replace it with docker network rm ${name} and skein network create -d overlay --attachable ${name}`;
+      const message = `network ${name} is a bridge on this node only: ${remedy}`;
       report.error(network.at, `networks.${key}`, message);
     }
+    const isUsed = [...selected].some((each) => model.services.get(each)?.networks?.has(key));
+    const isReplaced = isUsed && !stored && !isExternal(network) && namesakes.length > 0;
+    const problem = isReplaced ? await neighbourProblem(client, stack, name) : undefined;
+    if (problem !== undefined) report.error(network.at, `networks.${key}`, problem);
   }
+}
+
+/** The engine would refuse to remove the local network, after an adoption has stopped the site. */
+async function neighbourProblem(
+  client: EngineClient,
+  stack: string,
+  network: string,
+): Promise<string | undefined> {
+  const names = (await containersOn(client, network))
+    .filter((each) => projectOf(each) !== stack)
+    .map(({ Names: [name = ""] }) => name.replace(/^\//, ""));
+  if (names.length === 0) return undefined;
+  return (
+    `network ${network} cannot become an overlay, because it also connects ${listNames(names.sort())}: ` +
+    `to keep the bridge, declare it as { name: ${network}, external: true }. Otherwise run docker network disconnect ${network} CONTAINER`
+  );
 }
 
 /** The stored network has more options and subnets than were requested, so only the requested ones count. */

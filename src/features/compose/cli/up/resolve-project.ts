@@ -40,6 +40,7 @@ import { readProxyStatus } from "../../../proxy/cli/proxy-status.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { checkUnclaimedVolumes } from "../project/own-host.ts";
 import { checkExisting } from "./check-existing.ts";
+import { joinBridges } from "./join-bridges.ts";
 import { checkNewRoutes } from "./check-routes.ts";
 import { listLostSchedules } from "../project/confirm-schedules.ts";
 import { isTraefikSpread, SPREAD_TRAEFIK } from "../../core/project/spread-traefik.ts";
@@ -150,7 +151,8 @@ async function checkFiles(
   if (proxy?.question) effects.ask(proxy.question);
   const existing = await listStackObjects<Service>(context.client, "services", written.name);
   if (existing.length === 0) await checkUnclaimedVolumes(context.client, written);
-  await checkExisting(context, written, selected);
+  const bridged = await joinBridges(context, written, options.run ? [] : [...selected]);
+  await checkExisting(context, bridged, selected);
   await checkNewRoutes(context, subProject(written, scope.started), existing);
   listLostSchedules(context, subProject(written, scope.started), existing, effects);
 
@@ -158,7 +160,7 @@ async function checkFiles(
   const recreatesAll = options.forceRecreate && options.services.length === 0;
   const isSpread = !recreatesAll && isTraefikSpread(written.model, existing);
   if (isSpread) writeLines(context.stderr, [SPREAD_TRAEFIK]);
-  const joined = isSpread ? { ...written, model: withoutSameNodeVolume(written.model) } : written;
+  const joined = isSpread ? { ...bridged, model: withoutSameNodeVolume(bridged.model) } : bridged;
   const named = await nameJobVolumes(context, joined, {
     ...scope,
     existing,

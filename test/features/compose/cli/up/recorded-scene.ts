@@ -93,7 +93,7 @@ export class RecordedScene implements AsyncDisposable {
   }
 
   static async open(): Promise<RecordedScene> {
-    return new RecordedScene(await VolumeScene.up(1, { networkDrivers: ["overlay"] }));
+    return new RecordedScene(await VolumeScene.up(1, { networkDrivers: ["overlay", "bridge"] }));
   }
 
   writeFile(path: string, text: string): void {
