@@ -152,7 +152,7 @@ export class Customers {
 
   /** Returns the project's orders that were confirmed by `endMs`, and that `ledger` does not have exactly once. */
   lostIn(ledger: string, project: ProjectName, endMs: number): readonly Order[] {
-    const stored = ledger.split("\n").map(Number);
+    const stored = ledger.split("\n").map((line) => Number.parseInt(line, 10));
     return this.orders
       .filter((order) => order.project === project && isConfirmed(order) && order.endMs < endMs)
       .filter(({ id }) => stored.filter((each) => each === id).length !== 1);
