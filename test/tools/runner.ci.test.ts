@@ -54,6 +54,19 @@ test("runner: a group's results are reported by file, with the details of a fail
   t.regex(output, /\n2 passed, 1 failed, 0 skipped$/);
 });
 
+test("runner: the summary of a failed step omits the logs of passed tests", (t) => {
+  const lines: string[] = [];
+  const report = new Report((line) => lines.push(line));
+  const log = ["  ✔ talks", "    ℹ first", ...Array<string>(50).fill("      more")];
+  const output = [...log, "  ✘ [fail]: adds", "    ℹ own log", ...log, "  wrong sum"];
+  const step: Step = { name: "unit tests", kind: "unit", command: [], cores: 1 };
+
+  report.addStep(step, { passed: false, hasFailedTests: true, output, ms: 1 });
+  report.finish({ allowSkips: true });
+
+  t.regex(lines.join("\n"), /\nfailures\n.*unit tests\n.*adds\n.*own log\n.*wrong sum\n/);
+});
+
 test("runner: names the test that was running when its worker ended", async (t) => {
   const { passed, output } = await runGroup(t, {
     "a.test.js": `${PASSING} test("stuck", () => process.exit(1));`,

@@ -15,6 +15,7 @@ const SLOWEST_FILES = 10;
 const AVA_NOISE =
   /^\s*($|- \[(todo|skip)\] |◌ |─$|\d+ tests? (passed|todo|skipped)$|⚠ Experiments)/;
 const PASSED_TEST = /^\s*✔ /;
+const TEST_LOG = /^ {4}/;
 
 /** Prints results as they arrive, and the summary of a test run. */
 export class Report {
@@ -47,8 +48,7 @@ export class Report {
     if (!passed) {
       if (!hasFailedTests) this.#counts = add(this.#counts, { ...NONE, failed: 1 });
       if (!hasFailedTests) this.#failedSteps.push(name);
-      const details = lines.filter((line) => !PASSED_TEST.test(line));
-      this.#fail(name, details);
+      this.#fail(name, withoutPassedTests(lines));
     } else if (kind === "static") {
       this.#counts = add(this.#counts, { ...NONE, passed: 1 });
       this.#print(`✔ ${name} (${seconds(ms)})`);
@@ -99,6 +99,15 @@ export class Report {
     });
     return `Skipped tests: ${parts.join("; ")}. Run the same command as root on Debian, with apt and npm access, to get them`;
   }
+}
+
+/** Their logs would push the failure out of the summary. */
+function withoutPassedTests(lines: readonly string[]): readonly string[] {
+  let hasPassed = false;
+  return lines.filter((line) => {
+    hasPassed = PASSED_TEST.test(line) || (hasPassed && TEST_LOG.test(line));
+    return !hasPassed;
+  });
 }
 
 function seconds(ms: number): string {
