@@ -70,7 +70,7 @@ siteTest(
     t.log(...new Set(site.chat.posts.map(({ title }) => `\nposted: ${title}`)));
     t.is((await site.volume("shop_data")).failover, undefined);
     t.is(await site.pidOf("h2", "db"), database);
-    t.log(`the gate had at least ${gates.leastMs()} ms left`);
+    t.log(`the gate had at least ${gates.leastMs()} ms left`, [...gates.leastByMinute].join(" "));
     t.true(gates.leastMs() > 0);
   },
 );

@@ -85,6 +85,7 @@ export class GateScene extends StandbyScene {
 }
 
 export interface GateWatch extends Disposable {
+  readonly leastByMinute: ReadonlyMap<string, number>;
   /** The least time that a gate had left. It is not positive if one has closed. */
   leastMs(): number;
 }
@@ -93,15 +94,20 @@ export interface GateWatch extends Disposable {
 export async function watchGates(daemon: Daemon): Promise<GateWatch> {
   const files = new DeadlineFiles(await leasesDirectoryOf(daemon));
   let leastMs = Infinity;
+  const leastByMinute = new Map<string, number>();
   const timer = setInterval(() => {
     const nowMs = awakeTimeMs();
     for (const [taskId, { isGated }] of files.readAll()) {
       const gate = isGated ? files.readGate(taskId) : undefined;
-      if (gate) leastMs = Math.min(leastMs, gate.closesAtMs - nowMs);
+      if (!gate) continue;
+      const leftMs = Math.round(gate.closesAtMs - nowMs);
+      const minute = new Date().toISOString().slice(11, 16);
+      leastByMinute.set(minute, Math.min(leastByMinute.get(minute) ?? Infinity, leftMs));
+      leastMs = Math.min(leastMs, leftMs);
     }
   }, GATE_POLL_MS).unref();
   await until(`${daemon.name} has a gate`, async () => leastMs < Infinity, PATIENCE);
-  return { leastMs: () => leastMs, [Symbol.dispose]: () => clearInterval(timer) };
+  return { leastMs: () => leastMs, leastByMinute, [Symbol.dispose]: () => clearInterval(timer) };
 }
 
 async function watchdogOf(daemon: Daemon): Promise<number> {
