@@ -22,6 +22,9 @@ const SERVICE_KINDS = new Set([
   "unhealthy",
 ]);
 
+/** It is the cause of an outage after a restore. */
+const DUE_MIGRATION = "due";
+
 /** Returns the alerts that had not ended at `atMs`. */
 export function openAlerts(posts: readonly Post[], atMs: number): readonly Post[] {
   const earlier = posts.filter((post) => post.atMs < atMs);
@@ -43,7 +46,9 @@ export function missingAlerts(evidence: Evidence): readonly string[] {
   const isOrdered = !allowance.hostLoss && !allowance.alerts;
   const expectedMs = isOrdered ? (allowance.outageSeconds ?? 0) * 1000 : 0;
   const explains = (post: Post): boolean =>
-    SERVICE_KINDS.has(kindOf(post.key)) || absences.some(({ host }) => isAboutHost(post, host));
+    SERVICE_KINDS.has(kindOf(post.key)) ||
+    kindOf(post.key) === DUE_MIGRATION ||
+    absences.some(({ host }) => isAboutHost(post, host));
   const outages = longOutages(evidence)
     .filter((outage) => lengthOf(outage) > expectedMs)
     .filter(({ endMs }) => !posts.some((post) => post.atMs <= endMs && explains(post)));
