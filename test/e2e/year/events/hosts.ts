@@ -1,5 +1,6 @@
+import { messageOf } from "../../../../src/base/errors.ts";
 import { unprotected } from "../checks.ts";
-import { VOLUMES, type Allowance } from "../evidence.ts";
+import { PREVIEW_PREFIX, VOLUMES, type Allowance } from "../evidence.ts";
 import { awaitStandby } from "../recover.ts";
 import type { Server } from "../server.ts";
 import type { Roles, Step, YearEvent } from "../step.ts";
@@ -110,8 +111,20 @@ function loseDisk(step: Step): Promise<void> {
     await home.disk.fail();
     await outlast(step);
     await home.replaceDisk(() => step.sleep(AWAY_SECONDS));
-    await step.repair(`node replace --yes ${home.name} root@${home.name}`);
+    await step
+      .repair(`node replace --yes ${home.name} root@${home.name}`)
+      .catch((error: unknown) => giveUpPreviews(step, error));
   });
+}
+
+/** Follows the advice for volumes without a backup, if all of them belong to previews. */
+async function giveUpPreviews({ laptop }: Step, error: unknown): Promise<void> {
+  const [, list, nodeId] =
+    /has the data of (.*)\. If it .*'skein node rm (\w+)'/.exec(messageOf(error)) ?? [];
+  const names = list?.split(", ") ?? [""];
+  if (!names.every((name) => name.startsWith(PREVIEW_PREFIX))) throw error;
+  for (const name of names) await laptop.must(`volume forget --yes ${name}`);
+  await laptop.must(`node rm ${nodeId}`);
 }
 
 function drain(step: Step, role: keyof Roles): Promise<void> {
