@@ -8,6 +8,7 @@ import type {
   DirectoryTarget,
 } from "../../src/worker/engine/engine.ts";
 import { simCompressor } from "./compressor.ts";
+import { SimCompose } from "./compose.ts";
 import { Copier } from "./copier.ts";
 import type { Sizes } from "./sizes.ts";
 import { simReceiver, simSender } from "./move-passes.ts";
@@ -47,6 +48,7 @@ export class SimVolumes {
   /** The speed of each copy that this host reads. */
   bytesPerSecond = 100e6;
   readonly sizes: Sizes;
+  readonly compose: SimCompose;
   /** Changes the data on its way to the disk. */
   corrupt: ((data: string) => string) | undefined;
   /** The host's directories, by path. Each is one text, like a volume. */
@@ -60,6 +62,7 @@ export class SimVolumes {
   constructor(sizes: Sizes, running: () => readonly Task[], pooledBytes: () => number) {
     this.sizes = sizes;
     this.#running = running;
+    this.compose = new SimCompose(running, (name) => this.has(name));
     this.#pooledBytes = pooledBytes;
   }
 
@@ -176,6 +179,7 @@ export class SimVolumes {
     const read = this.#read.bind(this, request, copier);
     const volumes: EngineVolumes = {
       compressor: simCompressor,
+      compose: this.compose.connect(request),
       origins: new SimOrigins(this, request, copier),
       send: async (name, signal) =>
         simSender(
@@ -337,7 +341,9 @@ export class SimVolumes {
   checkUnused(name: string): void {
     const mounts = this.#running().flatMap(({ spec }) => mountsOf(spec));
     const used = this.get(name)?.directory?.path ?? name;
-    if (mounts.some(({ source }) => source === used)) refuse(`a container uses volume ${name}`);
+    const others = this.compose.running.flatMap((each) => Object.values(each.mounts));
+    if (mounts.some(({ source }) => source === used) || others.includes(used))
+      refuse(`a container uses volume ${name}`);
   }
 
   #existing(name: string): SimVolume {

@@ -105,7 +105,7 @@ const POOL_MODES = "auto|manual|history";
 const DIFFERENCES = "contents|metadata";
 const COPY_METHODS = "pause|live|command|off";
 const LEFTOVER_KINDS = "superseded|replaced|surviving|files";
-const CUTOVER_PHASES = "preparing|stopping|moving|starting|done";
+const CUTOVER_PHASES = "preparing|stopping|moving|starting|watching|finishing|returning|done";
 
 /** String fields of `skein.v1` with a fixed set of values. The comments in proto/ explain them. */
 export const LISTED_FIELDS: Readonly<Record<string, string>> = {

@@ -160,10 +160,9 @@ export class EngineClient {
     await this.#sendVersioned({ method: "DELETE", path, query });
   }
 
-  /** Like `delete`, but also after Ctrl-C. */
-  async discard(path: string, signal: AbortSignal): Promise<void> {
-    const call = { path, signal, ignoresInterrupt: true };
-    await this.#sendVersioned({ ...call, method: "DELETE" });
+  /** Like `get` and `delete`, but also after Ctrl-C. */
+  sendAnyway<T>(method: "GET" | "DELETE", path: string, signal?: AbortSignal): Promise<T> {
+    return this.#json<T>({ method, path, signal, ignoresInterrupt: true });
   }
 
   /** Sends a GET and streams the response body. `signal` aborts only this request. */

@@ -51,7 +51,7 @@ export function volumeView(tx: ReadTx): VolumeView {
     historyOf: (key) => HISTORIES.get(tx, key),
     standbyOf: (id) => STANDBYS.get(tx, id),
     missingImagesOn: (nodeId) => MISSING_IMAGES.get(tx, nodeId),
-    cutoverOf: (name) => CUTOVERS.get(tx, name),
+    cutovers: () => CUTOVERS.keys(tx).flatMap((name) => CUTOVERS.get(tx, name) ?? []),
     projectOf: (name) => PROJECTS.get(tx, name),
     leaseOf: (taskId) => TASK_LEASES.get(tx, taskId),
     awaitedHomeOf: (nodeId) => AWAITED_HOMES.get(tx, nodeId),

@@ -2345,6 +2345,54 @@ export function makeComposeContainer(fields: Partial<ComposeContainer> = {}): Co
   };
 }
 
+export interface ComposeAdoption extends Extensible {
+  readonly nodeId: string;
+  readonly containers: readonly AdoptedContainer[];
+  readonly networks: readonly string[];
+  readonly copies: Readonly<Record<string, string>>;
+  readonly data: Readonly<Record<string, string>>;
+  readonly enablesProxy: boolean;
+  readonly isReturning: boolean;
+  readonly archives: readonly string[];
+}
+
+/** Creates a ComposeAdoption. Omitted fields are absent or zero. */
+export function makeComposeAdoption(fields: Partial<ComposeAdoption> = {}): ComposeAdoption {
+  return {
+    nodeId: "",
+    containers: NOTHING,
+    networks: NOTHING,
+    copies: NO_ENTRIES,
+    data: NO_ENTRIES,
+    enablesProxy: false,
+    isReturning: false,
+    archives: NOTHING,
+    ...fields,
+  };
+}
+
+export interface AdoptedContainer extends Extensible {
+  readonly id: string;
+  readonly name: string;
+  readonly stopRank: number;
+  readonly wasRunning: boolean;
+  readonly volumes: readonly string[];
+  readonly details: string;
+}
+
+/** Creates a AdoptedContainer. Omitted fields are absent or zero. */
+export function makeAdoptedContainer(fields: Partial<AdoptedContainer> = {}): AdoptedContainer {
+  return {
+    id: "",
+    name: "",
+    stopRank: 0,
+    wasRunning: false,
+    volumes: NOTHING,
+    details: "",
+    ...fields,
+  };
+}
+
 export interface Conversion extends Extensible {
   readonly step: "copying" | "done" | "possible" | "missing" | "prepared" | Unlisted;
   readonly volume: string;
@@ -2457,6 +2505,7 @@ export interface VolumeOrder extends Extensible {
   readonly link?: DirectLink | undefined;
   readonly mayCompress: boolean;
   readonly containers: readonly ComposeContainer[];
+  readonly adoption?: ComposeAdoption | undefined;
 }
 
 /** Creates a VolumeOrder. Omitted fields are absent or zero. */
@@ -4706,13 +4755,14 @@ export interface Cutover extends Extensible {
   readonly dependencies: readonly ReleaseDependency[];
   readonly id: string;
   readonly caller: Readonly<Record<string, string>>;
-  readonly phase: "preparing" | "stopping" | "moving" | "starting" | "done" | Unlisted;
+  readonly phase: "preparing" | "stopping" | "moving" | "starting" | "watching" | "finishing" | "returning" | "done" | Unlisted;
   readonly updatedMs: number;
   readonly obstacle: string;
   readonly error: string;
   readonly copiedBytes: number;
   readonly totalBytes: number;
   readonly isHeld: boolean;
+  readonly adoption?: ComposeAdoption | undefined;
 }
 
 /** Creates a Cutover. Omitted fields are absent or zero. */
@@ -5017,7 +5067,7 @@ export interface ProjectLock extends Extensible {
   readonly release: number;
   readonly isTaken: boolean;
   readonly point?: ReleasePoint | undefined;
-  readonly cutover: "preparing" | "stopping" | "moving" | "starting" | "done" | Unlisted;
+  readonly cutover: "preparing" | "stopping" | "moving" | "starting" | "watching" | "finishing" | "returning" | "done" | Unlisted;
 }
 
 /** Creates a ProjectLock. Omitted fields are absent or zero. */

@@ -5,6 +5,7 @@ export const COMPOSE_LABELS = {
   number: "com.docker.compose.container-number",
   oneOff: "com.docker.compose.oneoff",
   /** Compose ignores a container without it, and replaces one with another value. */
+  version: "com.docker.compose.version",
   configHash: "com.docker.compose.config-hash",
 } as const;
 

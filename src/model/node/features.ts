@@ -118,6 +118,7 @@ export const FEATURES = {
   tokenPort: sinceLevel(2, "the cluster's port for tokens"),
   confirmedReplies: sinceLevel(2, "confirmed replies"),
   previews: sinceLevel(2, "tokens for previews"),
+  adoptions: sinceLevel(3, "adoptions by the leader"),
   trials: sinceLevel(3, "trials of releases"),
   liveRelocations: sinceLevel(3, "copies into a pool beside its rounds"),
   compressedCopies: sinceLevel(3, "compressed moves and rounds"),

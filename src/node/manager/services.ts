@@ -131,7 +131,7 @@ export class ManagerServices {
     this.#autoscaler = new Autoscaler({ store, clock, entropy, log: log.child("autoscaling") });
     this.alerts = new AlertSender(deps);
     this.rebalancer = new Rebalancer(deps);
-    this.#cutovers = new Cutovers({ store, clock, log, channel: () => this.local });
+    this.#cutovers = new Cutovers({ ...deps, channel: () => this.local, volumes: this.#volumes });
     const control = this.#controlRoutes(fenced);
     const volumeRoutes = [...this.#volumes.clientRoutes, ...this.#standbys.routes(this.#volumes)];
     control.push(...deployerCalls(fenced, [...control, ...volumeRoutes]));

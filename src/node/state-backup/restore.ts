@@ -32,6 +32,7 @@ import { readBackup, type Backup } from "./read-backup.ts";
 import { checkManagersLost, surveyWorkers, type Survey } from "./survey.ts";
 import { TOKENS } from "../../manager/access/token-records.ts";
 import { LABELS } from "../../model/labels/table.ts";
+import { withoutAdoptions } from "../../manager/replicated-store/records/project-records.ts";
 import { withAdoption } from "../../manager/volumes/writer-records.ts";
 
 /** Object versions are raft indexes. The gap avoids reusing those issued after the backup. */
@@ -106,7 +107,7 @@ export async function planRestore(
   const restored = survey
     ? adoptingStore(withAdoption(marked, adoption), node, survey.responses)
     : copiedStore(withCopiedEntryList(backup.store), node, clusterId);
-  const store = hooks?.amend(restored.store) ?? restored.store;
+  const store = withoutAdoptions(hooks?.amend(restored.store) ?? restored.store);
   const term = survey ? adoptingTerm(backup, survey, context) : 1;
   const self = { raftId: newRaftId(entropy), nodeId: node.id, address: advertise };
   const state: NodeState = {

@@ -8789,6 +8789,216 @@ export function readComposeContainer(r: Reader, end: number, depth: number): mod
 
 export const ComposeContainerCodec: Codec<model.ComposeContainer> = rt.codec("ComposeContainer", writeComposeContainer, readComposeContainer);
 
+export function writeComposeAdoption(w: Writer, m: model.ComposeAdoption): Writer {
+  if (m.nodeId !== "") {
+    w.uint32(10);
+    w.string(m.nodeId);
+  }
+  for (const item of m.containers) {
+    w.uint32(18);
+    writeAdoptedContainer(w.fork(), item).ldelim();
+  }
+  for (const item of m.networks) {
+    w.uint32(26);
+    w.string(item);
+  }
+  for (const key of Object.keys(m.copies).sort()) {
+    const item = m.copies[key];
+    if (item === undefined) continue;
+    w.uint32(34).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  for (const key of Object.keys(m.data).sort()) {
+    const item = m.data[key];
+    if (item === undefined) continue;
+    w.uint32(42).fork().uint32(10).string(key).uint32(18);
+    w.string(item);
+    w.ldelim();
+  }
+  if (m.enablesProxy) {
+    w.uint32(48);
+    w.bool(m.enablesProxy);
+  }
+  if (m.isReturning) {
+    w.uint32(56);
+    w.bool(m.isReturning);
+  }
+  for (const item of m.archives) {
+    w.uint32(66);
+    w.string(item);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readComposeAdoption(r: Reader, end: number, depth: number): model.ComposeAdoption {
+  rt.checkDepth(depth);
+  let nodeId: model.ComposeAdoption["nodeId"] = "";
+  let containers: model.ComposeAdoption["containers"] = rt.NOTHING;
+  let networks: model.ComposeAdoption["networks"] = rt.NOTHING;
+  let copies: model.ComposeAdoption["copies"] = rt.NO_ENTRIES;
+  let data: model.ComposeAdoption["data"] = rt.NO_ENTRIES;
+  let enablesProxy: model.ComposeAdoption["enablesProxy"] = false;
+  let isReturning: model.ComposeAdoption["isReturning"] = false;
+  let archives: model.ComposeAdoption["archives"] = rt.NOTHING;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        (containers = rt.grown(containers)).push(readAdoptedContainer(r, rt.readEnd(r), depth + 1));
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 2);
+        (networks = rt.grown(networks)).push(r.string());
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 2);
+        copies = rt.readEntry(r, copies, () => "", () => r.string());
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        data = rt.readEntry(r, data, () => "", () => r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 0);
+        enablesProxy = r.bool();
+        break;
+      }
+      case 7: {
+        rt.checkWire(tag, 0);
+        isReturning = r.bool();
+        break;
+      }
+      case 8: {
+        rt.checkWire(tag, 2);
+        (archives = rt.grown(archives)).push(r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    nodeId,
+    containers,
+    networks,
+    copies,
+    data,
+    enablesProxy,
+    isReturning,
+    archives,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const ComposeAdoptionCodec: Codec<model.ComposeAdoption> = rt.codec("ComposeAdoption", writeComposeAdoption, readComposeAdoption);
+
+export function writeAdoptedContainer(w: Writer, m: model.AdoptedContainer): Writer {
+  if (m.id !== "") {
+    w.uint32(10);
+    w.string(m.id);
+  }
+  if (m.name !== "") {
+    w.uint32(18);
+    w.string(m.name);
+  }
+  if (m.stopRank !== 0) {
+    w.uint32(24);
+    w.uint32(m.stopRank);
+  }
+  if (m.wasRunning) {
+    w.uint32(32);
+    w.bool(m.wasRunning);
+  }
+  for (const item of m.volumes) {
+    w.uint32(42);
+    w.string(item);
+  }
+  if (m.details !== "") {
+    w.uint32(50);
+    w.string(m.details);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readAdoptedContainer(r: Reader, end: number, depth: number): model.AdoptedContainer {
+  rt.checkDepth(depth);
+  let id: model.AdoptedContainer["id"] = "";
+  let name: model.AdoptedContainer["name"] = "";
+  let stopRank: model.AdoptedContainer["stopRank"] = 0;
+  let wasRunning: model.AdoptedContainer["wasRunning"] = false;
+  let volumes: model.AdoptedContainer["volumes"] = rt.NOTHING;
+  let details: model.AdoptedContainer["details"] = "";
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        id = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        stopRank = r.uint32();
+        break;
+      }
+      case 4: {
+        rt.checkWire(tag, 0);
+        wasRunning = r.bool();
+        break;
+      }
+      case 5: {
+        rt.checkWire(tag, 2);
+        (volumes = rt.grown(volumes)).push(r.string());
+        break;
+      }
+      case 6: {
+        rt.checkWire(tag, 2);
+        details = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    id,
+    name,
+    stopRank,
+    wasRunning,
+    volumes,
+    details,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const AdoptedContainerCodec: Codec<model.AdoptedContainer> = rt.codec("AdoptedContainer", writeAdoptedContainer, readAdoptedContainer);
+
 export function writeConversion(w: Writer, m: model.Conversion): Writer {
   if (m.step !== "") {
     w.uint32(10);
@@ -9238,6 +9448,10 @@ export function writeVolumeOrder(w: Writer, m: model.VolumeOrder): Writer {
     w.uint32(626);
     writeComposeContainer(w.fork(), item).ldelim();
   }
+  if (m.adoption !== undefined) {
+    w.uint32(634);
+    writeComposeAdoption(w.fork(), m.adoption).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -9261,6 +9475,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
   let link: model.VolumeOrder["link"] = undefined;
   let mayCompress: model.VolumeOrder["mayCompress"] = false;
   let containers: model.VolumeOrder["containers"] = rt.NOTHING;
+  let adoption: model.VolumeOrder["adoption"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -9351,6 +9566,11 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
         (containers = rt.grown(containers)).push(readComposeContainer(r, rt.readEnd(r), depth + 1));
         break;
       }
+      case 79: {
+        rt.checkWire(tag, 2);
+        adoption = readComposeAdoption(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -9375,6 +9595,7 @@ export function readVolumeOrder(r: Reader, end: number, depth: number): model.Vo
     link,
     mayCompress,
     containers,
+    adoption,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -18090,6 +18311,10 @@ export function writeCutover(w: Writer, m: model.Cutover): Writer {
     w.uint32(104);
     w.bool(m.isHeld);
   }
+  if (m.adoption !== undefined) {
+    w.uint32(114);
+    writeComposeAdoption(w.fork(), m.adoption).ldelim();
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -18109,6 +18334,7 @@ export function readCutover(r: Reader, end: number, depth: number): model.Cutove
   let copiedBytes: model.Cutover["copiedBytes"] = 0;
   let totalBytes: model.Cutover["totalBytes"] = 0;
   let isHeld: model.Cutover["isHeld"] = false;
+  let adoption: model.Cutover["adoption"] = undefined;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -18179,6 +18405,11 @@ export function readCutover(r: Reader, end: number, depth: number): model.Cutove
         isHeld = r.bool();
         break;
       }
+      case 14: {
+        rt.checkWire(tag, 2);
+        adoption = readComposeAdoption(r, rt.readEnd(r), depth + 1);
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -18199,6 +18430,7 @@ export function readCutover(r: Reader, end: number, depth: number): model.Cutove
     copiedBytes,
     totalBytes,
     isHeld,
+    adoption,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }

@@ -12,7 +12,6 @@ import type {
   Task,
   Timestamp,
   VolumeFacts,
-  ComposeContainer,
 } from "../../model/generated/types.ts";
 import type { Compressor } from "../../system/compressor.ts";
 
@@ -25,6 +24,7 @@ import type { MeasuredDisk } from "./disks/measure.ts";
 import type { Gates } from "./gates.ts";
 import { LEASE_EXPIRED } from "../../model/status/stored-texts.ts";
 import type { InstantCopy } from "./volumes/volume-pools.ts";
+import type { EngineCompose } from "./engine-compose.ts";
 import type { EngineOrigins } from "./origins/engine-origins.ts";
 import type { DirectoryTarget } from "./volumes/directory-target.ts";
 
@@ -381,16 +381,4 @@ export function containerSpecOf(task: Task): ContainerSpec {
     "invalidArgument",
     `Cannot run task "${task.id}": its spec has no container`,
   );
-}
-
-/** Leaves in an engine what Docker Compose needs to continue a project. */
-export interface EngineCompose {
-  tag(container: ComposeContainer, signal: AbortSignal): Promise<void>;
-  /**
-   * Replaces the project's stopped containers by stand-ins, which cannot start and have only the
-   * anonymous volumes. Those of `wanted` take precedence. Throws if a container runs.
-   */
-  leave(project: string, wanted: readonly ComposeContainer[], signal: AbortSignal): Promise<void>;
-  /** Returns the names of the networks that carry overlays. */
-  overlays(signal: AbortSignal): Promise<readonly string[]>;
 }

@@ -157,31 +157,66 @@ rigTest(
   },
 );
 
-for (const next of ["skein down --to-compose h1 --yes", "skein up --adopt --yes"]) {
-  rigTest(`adoption: after Ctrl-C and "${next}", Compose gets the current data`, async (t) => {
-    const slow = { ...COUNTER, deploy: { update_config: { monitor: "8s" } } };
-    const folder = await underCompose(`cut-${next[6]}`, {
-      services: { db: slow },
-      volumes: { data: {} },
-    });
-    await untilStarts(folder, "docker", 1);
-    await folder.runShell(
-      "set -m; skein up --adopt >log 2>&1 & until grep -q '1 of 1 running' log; do sleep 0.1; done; kill -INT -- -$!; wait",
-    );
-    await until("up has ended", async () =>
-      (await folder.read("log")).includes("compose is stopped"),
-    );
+for (const [signal, line, more] of [
+  ["INT", "1 of 1 running", {}],
+  ["INT", "into its pool", POOLED],
+  ["HUP", "Stopping container", POOLED],
+  ["KILL", "1 of 1 running", POOLED],
+] as const) {
+  rigTest(
+    `adoption: after SIG${signal} at "${line}", Compose runs on the current data`,
+    async (t) => {
+      const slow = { ...COUNTER, deploy: { update_config: { monitor: "8s" } } };
+      const name = `cut-${signal}-${line.length}`.toLowerCase();
+      const folder = await underCompose(name, {
+        services: { db: slow },
+        volumes: { data: {} },
+        ...more,
+      });
+      await untilStarts(folder, "docker", 1);
+      await folder.runShell(`docker exec ${name}-db-1 sh -c 'echo mine >/notes'`);
+      const count = line === "1 of 1 running" ? 3 : 2;
 
-    t.notRegex((await folder.attempt(next)).stderr, /does not carry over/);
-    // This leaves a container with a new anonymous volume.
-    if (next.includes("--adopt")) await folder.attempt("docker compose create");
-    await folder.run("skein down --to-compose h1 --yes");
-    await folder.run("docker compose up -d");
+      await folder.runShell(
+        `set -m; skein up --adopt --yes >log 2>&1 & until grep -q '${line}' log; do sleep 0.05; done; kill -${signal} -- -$!; wait`,
+      );
 
-    await untilStarts(folder, "docker", 3);
-    await folder.run("docker compose down --timeout 0");
-  });
+      await untilStarts(folder, "docker", count);
+      t.is(await folder.run("docker compose exec -T db cat /notes"), "mine\n");
+      t.regex((await folder.attempt("skein up")).stderr, /repeat the command with --adopt/);
+      if (signal === "INT") t.regex(await folder.read("log"), /docker compose runs again/);
+      await folder.run("skein up --adopt --yes");
+      await untilStarts(folder, "skein", count + 1);
+      await folder.run("skein down --to-compose h1 --yes");
+      await folder.run("docker compose up -d");
+      await untilStarts(folder, "docker", count + 2);
+      await folder.run("docker compose down --timeout 0");
+    },
+  );
 }
+
+rigTest("adoption: files outside volumes stay in an archive that only root reads", async (t) => {
+  const folder = await underCompose("layer", {
+    services: { db: COUNTER, web: serverOf("site"), idle: { ...BASE, command: ["sleep", "999"] } },
+    ...POOLED,
+  });
+  await folder.runShell(
+    "docker exec layer-db-1 sh -c 'mkdir /up; echo cat >/up/photo; echo x >>/etc/passwd'",
+  );
+  const images = await folder.run("docker images -q");
+
+  const output = await folder.run("skein up --adopt --yes");
+
+  const [db = "", web = "", ...others] = (output.match(/\/\S+\.tar$/gm) ?? []).toSorted();
+  t.deepEqual(others, []);
+  t.is(await folder.run(`tar -tf ${db}`), "etc/\netc/passwd\nup/\nup/photo\n");
+  t.is(await folder.run(`tar -xOf ${web} tmp/index.html`), "site\n");
+  t.is(await folder.run(`stat -c %a ${db}`), "600\n");
+  t.is(await folder.run("docker images -q"), images);
+  t.regex(await folder.run("skein volume rm --leftovers --yes"), /layer-db-1/);
+  t.not((await folder.attempt(`stat ${db}`)).code, 0);
+  await folder.run("skein down");
+});
 
 rigTest("adoption: a service with data keeps the image that runs, not its tag's", async (t) => {
   const { host } = (await sharedCluster()).daemon(1);

@@ -19,7 +19,7 @@ import type { UnaryMethod } from "../../../src/system/rpc.ts";
 import { deployerMethod } from "../../../src/wire/deployer-methods.ts";
 import { ProjectsService } from "../../../src/wire/generated/services.ts";
 import { ApiScene } from "../../api/support/api-scene.ts";
-import { RecordedDaemon } from "../../cli/recorded-daemon.ts";
+import { RecordedDaemon, type Routes } from "../../cli/recorded-daemon.ts";
 import { InstantClock, inProcessCli } from "../../cli/run-in-process.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
 import { steppingChannel } from "../../features/volumes/command-line.ts";
@@ -57,7 +57,10 @@ interface RunOptions {
   /** Makes stdout a terminal too. */
   readonly isTerminal?: boolean;
   /** Runs before each request to the leader. */
-  readonly onCall?: (path: string) => Promise<void>;
+  readonly onCall?: (path: string, request: unknown) => Promise<void>;
+  readonly clock?: InstantClock;
+  /** Stands for Ctrl-C. */
+  readonly interrupt?: AbortSignal;
   readonly onRead?: (path: string) => void;
 }
 
@@ -65,11 +68,14 @@ interface RunOptions {
 export class SharedCluster implements AsyncDisposable {
   readonly scene: VolumeScene;
   readonly cluster: SimCluster;
+  /** Responses of the engine of m1. */
+  readonly routes: Record<string, Routes[string]>;
   readonly #root = mkdtempSync(join(tmpdir(), "skein-roles-"));
   readonly #queue = new SerialQueue();
   readonly #engine: RecordedDaemon;
 
-  private constructor(scene: VolumeScene, engine: RecordedDaemon) {
+  private constructor(scene: VolumeScene, engine: RecordedDaemon, routes: Routes) {
+    this.routes = routes;
     this.scene = scene;
     this.cluster = scene.cluster;
     this.#engine = engine;
@@ -95,6 +101,7 @@ export class SharedCluster implements AsyncDisposable {
     return new SharedCluster(
       await VolumeScene.up(managers, { networkDrivers: ["overlay"] }, keepsHistory),
       await new RecordedDaemon(routes).listen(),
+      routes,
     );
   }
 
@@ -114,6 +121,8 @@ export class SharedCluster implements AsyncDisposable {
       project = "shop",
       onCall = () => Promise.resolve(),
       onRead,
+      clock,
+      interrupt,
       answer,
       isTerminal = false,
     }: RunOptions = {},
@@ -133,7 +142,8 @@ export class SharedCluster implements AsyncDisposable {
     api.node.status = () => ({ ...status, nodeId: this.scene.idOf("m1") });
     api.node.control = () => ({
       ...channel,
-      unary: (method, ...rest) => onCall(method.path).then(() => channel.unary(method, ...rest)),
+      unary: (method, ...rest) =>
+        onCall(method.path, rest[0]).then(() => channel.unary(method, ...rest)),
     });
     const folder = join(this.#root, project);
     mkdirSync(folder, { recursive: true });
@@ -159,6 +169,8 @@ export class SharedCluster implements AsyncDisposable {
           return Promise.resolve(answer);
         },
       }),
+      ...(clock && { clock }),
+      ...(interrupt && { interrupt }),
       readFile: read,
       readTextFile: async (path) => (await read(path)).toString(),
       exists: (path) => existsSync(resolve(folder, path)),

@@ -16,6 +16,8 @@ import {
   makeCutoverService,
   makeCutoverStep,
   makeComposeContainer,
+  makeAdoptedContainer,
+  makeComposeAdoption,
 } from "../../../model/generated/types.ts";
 import { releaseDependency } from "./project-json.ts";
 
@@ -73,6 +75,26 @@ const service = record(makeCutoverService, {
   isFinished: HIDDEN,
 });
 
+const adoptedContainer = record(makeAdoptedContainer, {
+  id: always("ID", text),
+  name: always("Name", text),
+  stopRank: always("StopRank", uint32),
+  wasRunning: omitEmpty("Running", flag),
+  volumes: omitEmpty("Volumes", listOf(text)),
+  details: omitEmpty("Details", text),
+});
+
+const adoption = record(makeComposeAdoption, {
+  nodeId: always("NodeID", text),
+  containers: always("Containers", listOf(adoptedContainer)),
+  networks: omitEmpty("Networks", listOf(text)),
+  copies: omitEmpty("Copies", textMap),
+  data: omitEmpty("Data", textMap),
+  enablesProxy: omitEmpty("EnablesProxy", flag),
+  isReturning: omitEmpty("Returning", flag),
+  archives: omitEmpty("Archives", listOf(text)),
+});
+
 export const cutoverJson = named(
   "Cutover",
   record(makeCutover, {
@@ -81,6 +103,7 @@ export const cutoverJson = named(
     services: always("Services", listOf(service)),
     dependencies: always("Dependencies", listOf(releaseDependency)),
     isHeld: omitEmpty("Held", flag),
+    adoption: omitEmpty("Adoption", adoption),
     id: omitEmpty("ID", text),
     caller: HIDDEN,
     phase: omitEmpty("Phase", listed()),

@@ -140,6 +140,9 @@ class ProjectLocks {
     const isTaken = stored?.lock?.id !== id && this.isHeld(stored);
     const cutover = CUTOVERS.get(tx, name);
     const isBusy = cutover !== undefined && keepsLock(cutover, this.#clock.wallMs());
+    // The adoption's command counts as ended, so the leader takes it back first.
+    if (request.take && stored?.lock && cutover?.phase === "watching")
+      PROJECTS.put(tx, name, { ...stored, lock: { ...stored.lock, isReleased: true } });
     if (stored && (isBusy || (isTaken && !request.take)))
       return { isGranted: false, project: makeProjectRecord({ name, lock: stored.lock }) };
     if (!stored && PROJECTS.keys(tx).length >= MAX_PROJECTS)

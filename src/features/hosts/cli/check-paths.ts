@@ -44,7 +44,7 @@ export async function withPublishedPort(
     await work();
   } finally {
     await withDeadline(clock, CLEANUP_MS, new AbortController().signal, (signal) =>
-      client.discard(`/services/${IDLE_SERVICE.Name}`, signal),
+      client.sendAnyway("DELETE", `/services/${IDLE_SERVICE.Name}`, signal),
     );
   }
 }

@@ -7,6 +7,7 @@ import { sharingObstacle } from "../../../manager/volumes/core/pool-sharing.ts";
 import { poolOn } from "../../../manager/volumes/core/standby.ts";
 import { type VolumeView, currentHome } from "../../../manager/volumes/core/volume-view.ts";
 import type { ConvertRequest, Cutover } from "../../../model/generated/types.ts";
+import { isChangingData } from "../../../model/projects/cutovers.ts";
 import { convertedNames } from "../../../model/task/origins.ts";
 import { type CommandCall, untilStored } from "./command-call.ts";
 
@@ -68,8 +69,4 @@ export function conversionPoolOf(
     pools.set(id, [...names, convert.name]);
   }
   return precondition(`${name} has moved: run "skein up" again`);
-}
-
-function isChangingData({ phase }: Cutover): boolean {
-  return phase !== "starting" && phase !== "done";
 }

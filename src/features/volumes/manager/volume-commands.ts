@@ -149,6 +149,10 @@ export class VolumeCommands {
     }
   }
 
+  get relay(): OrderRelay {
+    return this.#leading().relay;
+  }
+
   #leading(): CommandCall {
     if (!this.#term) throw notLeading();
     return this.#term;

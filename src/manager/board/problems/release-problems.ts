@@ -25,23 +25,31 @@ const ROLLBACKS = [ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED];
 
 /** Reports services that are stopped for their data. */
 export function unfinishedProblems(situation: Situation): readonly Problem[] {
-  return [...new Set(situation.tx.services.all().map(stackNameOf))].flatMap((project) => {
-    const cutover = situation.facts.volumes(situation.tx).cutoverOf?.(project);
-    if (cutover && cutover.phase !== "done") return cutoverProblem(cutover);
-    const newest = unfinishedRewind(situation.facts.volumes(situation.tx), project);
-    if (!newest) return stopProblem(situation, project) ?? [];
-    return {
-      key: `rollback/${project}`,
-      isPlanned: newest.result === RESULTS.running,
-      tone: "waiting",
-      title: `The rollback of ${project} has not finished`,
-      detail: newest.isRewound
-        ? `Release ${newest.restored} has its data back, but not all its services have started. ${cutover?.error ?? ""}`.trim()
-        : `Release ${newest.restored} does not have its data back yet. ${cutover?.error ?? ""}`.trim(),
-      advice: "If that command has ended, repeat it:",
-      command: undoCommand(project),
-    };
-  });
+  const all = situation.facts.volumes(situation.tx).cutovers?.() ?? [];
+  const cutovers = new Map(all.map((each) => [each.name, each]));
+  const adopted = all.flatMap(({ name, adoption, phase }) =>
+    adoption && phase !== "done" ? name : [],
+  );
+  return [...new Set([...situation.tx.services.all().map(stackNameOf), ...adopted])].flatMap(
+    (project) => {
+      const cutover = cutovers.get(project);
+      if (cutover && cutover.phase !== "done")
+        return (cutover.adoption ? adoptionProblem : cutoverProblem)(cutover);
+      const newest = unfinishedRewind(situation.facts.volumes(situation.tx), project);
+      if (!newest) return stopProblem(situation, project) ?? [];
+      return {
+        key: `rollback/${project}`,
+        isPlanned: newest.result === RESULTS.running,
+        tone: "waiting",
+        title: `The rollback of ${project} has not finished`,
+        detail: newest.isRewound
+          ? `Release ${newest.restored} has its data back, but not all its services have started. ${cutover?.error ?? ""}`.trim()
+          : `Release ${newest.restored} does not have its data back yet. ${cutover?.error ?? ""}`.trim(),
+        advice: "If that command has ended, repeat it:",
+        command: undoCommand(project),
+      };
+    },
+  );
 }
 
 function cutoverProblem({ name, phase, steps, obstacle }: Cutover): Problem {
@@ -54,6 +62,25 @@ function cutoverProblem({ name, phase, steps, obstacle }: Cutover): Problem {
     title: `The ${kind} of ${name} has not finished`,
     detail: obstacle === "" ? `The leader is ${phase} its ${object}.` : `It waits: ${obstacle}.`,
     advice: "The cluster finishes it, also if the command has ended.",
+  };
+}
+
+function adoptionProblem({ name, obstacle, adoption }: Cutover): Problem {
+  const waiting = obstacle === "" ? "" : ` It waits: ${obstacle}.`;
+  const problem = { key: `deployment/${name}`, tone: "waiting" } as const;
+  if (!adoption?.isReturning)
+    return {
+      ...problem,
+      isPlanned: true,
+      title: `The adoption of ${name} has not finished`,
+      detail: `Its services replace the containers of docker compose.${waiting}`,
+      advice: "If the command ends before they run, the cluster starts docker compose again.",
+    };
+  return {
+    ...problem,
+    title: `The adoption of ${name} has failed, and docker compose does not run yet`,
+    detail: `The cluster returns the data, and starts its containers.${waiting}`,
+    advice: "It keeps trying, and needs no command.",
   };
 }
 

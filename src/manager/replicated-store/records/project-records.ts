@@ -3,6 +3,7 @@ import type {
   ReleaseDependency,
   Service,
   ServiceSpec,
+  StoreSnapshot,
   Trial,
 } from "../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../model/labels/stack-labels.ts";
@@ -15,6 +16,7 @@ import {
 } from "../../../wire/generated/codecs.ts";
 import type { Change, ReadTx } from "../../store/store.ts";
 import { ResourceKind } from "../resources.ts";
+import { withoutAdoption } from "../../../model/projects/cutovers.ts";
 import { RESULTS } from "../../../model/projects/releases.ts";
 import { isOpenTrial } from "../../../model/projects/trials.ts";
 
@@ -29,6 +31,10 @@ export const CUTOVERS = new ResourceKind("skein.v1.Cutover", CutoverCodec);
 
 /** By stack. Removed only with a preview: an admin's deployment removes the services' labels, but may keep their images. */
 export const STACK_DEPLOYERS = new ResourceKind("skein.v1.StackDeployer", StackDeployerCodec);
+
+export function withoutAdoptions(store: StoreSnapshot): StoreSnapshot {
+  return { ...store, resources: CUTOVERS.mapIn(store.resources, withoutAdoption) };
+}
 
 export function allProjects(tx: ReadTx): readonly ProjectRecord[] {
   return PROJECTS.keys(tx)

@@ -51,10 +51,16 @@ export function oldFilesOn(
 ): Leftover | undefined {
   if (view.homes.all().some((home) => home.path !== "" && isInside(home.path, path)))
     return undefined;
+  const place = {
+    kind: "files",
+    name: path,
+    nodeId: node.id,
+    hostname: displayName(node),
+  } as const;
+  if (name === "") return makeLeftover({ ...place, contents: "files of an adopted container" });
   // A converted volume may have become a directory again.
   const volume = currentHome(view, name) ? name : (directoryNameOf(name) ?? name);
-  const place = { name: path, nodeId: node.id, hostname: displayName(node) };
-  return makeLeftover({ ...place, kind: "files", volumes: [volume], contents: EARLIER_STATE });
+  return makeLeftover({ ...place, volumes: [volume], contents: EARLIER_STATE });
 }
 
 function oldCopy(view: VolumeView, node: Node, name: string): Leftover | undefined {

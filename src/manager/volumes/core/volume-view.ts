@@ -49,7 +49,7 @@ export interface VolumeView {
   readonly missingImagesOn?: (nodeId: string) => MissingImages | undefined;
   /** Deployers write the records of their own projects. */
   readonly projectOf?: (name: string) => ProjectRecord | undefined;
-  readonly cutoverOf?: (project: string) => Cutover | undefined;
+  readonly cutovers?: () => readonly Cutover[];
   readonly leaseOf?: (taskId: string) => TaskLease | undefined;
   readonly awaitedHomeOf?: (nodeId: string) => AwaitedHome | undefined;
 }

@@ -13,6 +13,7 @@ import {
 import type { Engine, EngineVolume, EngineVolumes, DirectoryTarget } from "../../engine/engine.ts";
 import { isOtherData } from "../../../model/task/data-identity.ts";
 import type { BackupOrderName, PoolOrderName } from "../../../model/task/order-table.ts";
+import { composeOrder } from "./compose-orders.ts";
 import { convertOrder } from "./convert-order.ts";
 import { oldFilesOrder } from "./old-files-order.ts";
 import type { PoolCopies } from "./copy-reader.ts";
@@ -64,9 +65,7 @@ export async function* carryOut(call: OrderCall): Replies {
     case "space":
       return yield { freeBytes: await volumes.freeBytes(signal, directoryOf(order)) };
     case "pull":
-      for (const [image, registryAuth] of Object.entries(order.images))
-        await call.engine.pull?.(makeImagePull({ image, registryAuth }), signal);
-      return;
+      return pull(call);
     case "read":
       return yield* read(call, name);
     case "send":
@@ -88,7 +87,10 @@ export async function* carryOut(call: OrderCall): Replies {
     case "tag-images":
     case "leave-containers":
     case "list-networks":
-      return yield* prepareCompose(call);
+    case "stop-compose":
+    case "start-compose":
+    case "remove-compose":
+      return yield* composeOrder(volumes.compose, order, signal);
     case "identify":
       return yield { facts: await identify(call, name) };
     case "guard":
@@ -96,9 +98,7 @@ export async function* carryOut(call: OrderCall): Replies {
     case "link":
       return volumes.link(name, order.path, signal);
     case "update":
-      await volumes.stage(call.staging, archiveIn(call.input()[Symbol.asyncIterator]()), signal);
-      // Not cancelled with the order: that would leave a mix of old and new files.
-      return volumes.update(call.staging, name, new AbortController().signal);
+      return update(call, name);
     case "mark":
     case "unmark":
       return volumes.mark(name, order.action === "mark", signal);
@@ -110,13 +110,15 @@ export async function* carryOut(call: OrderCall): Replies {
   }
 }
 
-async function* prepareCompose({ volumes: { compose }, order, signal }: OrderCall): Replies {
-  const { action, names, containers } = order;
-  if (action === "leave-containers") await compose?.leave(names[0] ?? "", containers, signal);
-  else if (action === "tag-images") for (const each of containers) await compose?.tag(each, signal);
-  else
-    for (const name of (await compose?.overlays(signal)) ?? [])
-      if (names.includes(name)) yield { facts: makeVolumeFacts({ name }) };
+async function pull({ engine, order, signal }: OrderCall): Promise<void> {
+  for (const [image, registryAuth] of Object.entries(order.images))
+    await engine.pull?.(makeImagePull({ image, registryAuth }), signal);
+}
+
+async function update({ volumes, staging, input, signal }: OrderCall, name: string): Promise<void> {
+  await volumes.stage(staging, archiveIn(input()[Symbol.asyncIterator]()), signal);
+  // Not cancelled with the order: that would leave a mix of old and new files.
+  await volumes.update(staging, name, new AbortController().signal);
 }
 
 async function* measure(call: OrderCall): Replies {

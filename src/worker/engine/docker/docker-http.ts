@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { Agent, type IncomingMessage } from "node:http";
 import { availableParallelism } from "node:os";
+import type { Readable } from "node:stream";
 import { OperationalError, errorCodeOf, messageOf, type ErrorCode } from "../../../base/errors.ts";
 import {
   errorMessageIn,
@@ -38,12 +39,14 @@ const LIST_ROUTES = ["/containers/json", "/networks"];
 const STREAM = "a line of the Docker Engine's response";
 
 export interface DockerRequest {
-  readonly method?: "GET" | "POST" | "DELETE";
+  readonly method?: "GET" | "POST" | "PUT" | "DELETE";
   /** URL-encoded path and query, without the version prefix. */
   readonly path: string;
   /** Replaces the negotiated API version. */
   readonly version?: string;
   readonly body?: unknown;
+  /** Sent as it is, instead of `body`. */
+  readonly bytes?: Readable;
   readonly headers?: Readonly<Record<string, string>>;
   /** Added to the timeout of requests that wait for a container to stop. */
   readonly extraMs?: number;

@@ -31,6 +31,7 @@ import { bindPart } from "./bind-part.ts";
 import { checkReturned } from "./check-returned.ts";
 import type { ConversionCall, EngineOrigins, OldFiles, PoolEntry } from "./engine-origins.ts";
 import { completeLink, locate, removeLink, replaceByLink } from "./moved-link.ts";
+import type { ContainerFiles } from "../volumes/container-files.ts";
 import { HostOldFiles } from "./old-files.ts";
 import { OriginRecords } from "./origin-records.ts";
 import { sheltersFor } from "./originals.ts";
@@ -54,11 +55,11 @@ export class DockerOrigins implements EngineOrigins {
   readonly #clock: Clock;
   readonly #claims = new SerialQueue();
 
-  constructor(volumes: HostVolumes, mounts: VolumeMounts, clock: Clock) {
+  constructor(volumes: HostVolumes, mounts: VolumeMounts, clock: Clock, files: ContainerFiles) {
     this.#clock = clock;
     this.#volumes = volumes;
     this.#mounts = mounts;
-    this.oldFiles = new HostOldFiles(volumes, mounts);
+    this.oldFiles = new HostOldFiles(volumes, mounts, files);
   }
 
   async records(signal: AbortSignal): Promise<OriginRecords> {

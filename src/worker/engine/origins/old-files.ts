@@ -2,6 +2,7 @@ import { lstat, readFile, readdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { Directory } from "../../../model/labels/schema/volume-types.ts";
 import { checkClean } from "../volumes/archives.ts";
+import type { ContainerFiles } from "../volumes/container-files.ts";
 import { diskUsage } from "../volumes/disk.ts";
 import { runToEnd } from "../volumes/programs.ts";
 import { checkNone, type VolumeMounts } from "../volumes/volume-mounts.ts";
@@ -18,8 +19,10 @@ export class HostOldFiles implements OldFiles {
   readonly measure = diskUsage;
   readonly #volumes: HostVolumes;
   readonly #mounts: VolumeMounts;
+  readonly #files: ContainerFiles;
 
-  constructor(volumes: HostVolumes, mounts: VolumeMounts) {
+  constructor(volumes: HostVolumes, mounts: VolumeMounts, files: ContainerFiles) {
+    this.#files = files;
     this.#volumes = volumes;
     this.#mounts = mounts;
   }
@@ -27,7 +30,8 @@ export class HostOldFiles implements OldFiles {
   async list(names: readonly string[], signal: AbortSignal): Promise<readonly Directory[]> {
     const root = await this.#volumes.root(signal);
     const records = new OriginRecords(root);
-    const found: Directory[] = [];
+    // The files of a container belong to no volume.
+    const found = (await this.#files.list(signal)).map((path) => ({ name: "", path }));
     for (const name of new Set([...names, ...(await records.names())])) {
       const origin = names.includes(name)
         ? (await this.#volumes.inspect(name, signal))?.directory

@@ -87,8 +87,8 @@ export class DockerVolumes implements EngineVolumes {
     this.#owner = owner;
     this.#clock = clock;
     this.mounts = new VolumeMounts(http, logs);
-    this.origins = new DockerOrigins(this, this.mounts, clock);
-    this.compose = new ComposeContainers(http);
+    this.compose = new ComposeContainers(http, clock, (signal) => this.root(signal));
+    this.origins = new DockerOrigins(this, this.mounts, clock, this.compose.files);
     this.#guard = new PruneGuard(http, owner);
     this.#watch = new VolumeWatch({ http, guard: this.#guard, clock, owner });
   }

@@ -1,11 +1,19 @@
-import { ignoreNotFound, messageOf } from "../../../../base/errors.ts";
+import { ignoreNotFound } from "../../../../base/errors.ts";
 import { listNames } from "../../../../base/text.ts";
-import { orRefuse, type CommandContext } from "../../../../cli/command.ts";
+import { orRefuse, refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { ContainerDetails } from "../../../../cli/engine-api/container.ts";
-import type { NetworkResource } from "../../../../cli/engine-api/network.ts";
-import { EXIT, ExitError } from "../../../../cli/exit.ts";
 import { formatBytes } from "../../../../cli/format/quantity.ts";
-import { makeConvertRequest } from "../../../../model/generated/types.ts";
+import type { Node } from "../../../../cli/engine-api/node.ts";
+import {
+  type ComposeAdoption,
+  makeComposeAdoption,
+  makeConvertRequest,
+} from "../../../../model/generated/types.ts";
+import { FEATURES, announces } from "../../../../model/node/features.ts";
+import { directoryNameOf } from "../../../../model/task/origins.ts";
+import { parseRecords } from "../../core/up/path-records.ts";
+import type { HeldProject } from "../project/held-project.ts";
+import type { StackContext } from "../stack/container-spec.ts";
 import { listVolumes } from "../../../volumes/cli/volume-client.ts";
 import {
   anonymousMountsOf,
@@ -19,13 +27,10 @@ import {
 import type { Services } from "../../core/up/order.ts";
 import type { CoverPlan } from "../data/plan-cover.ts";
 import type { EffectList } from "../project/effect-list.ts";
-import { withProject } from "../project/project-lock.ts";
-import { requireCutovers, type DataStep } from "../rollout/watch-cutover.ts";
+import type { DataStep } from "../rollout/watch-cutover.ts";
 import { wantedSpecs } from "../project/changed-sources.ts";
-import { listComposeNetworks } from "../project/docker-compose.ts";
+import { composeNetworksInTheWay } from "../project/docker-compose.ts";
 import type { ComposeProject, AdoptOptions } from "./find-compose.ts";
-import { handBack } from "./hand-back.ts";
-import { restartCompose } from "./restart-compose.ts";
 import { anonymousVolumeName, templateOf } from "../../core/project/volumes.ts";
 import type { Project } from "../files/read-project.ts";
 import { checkWrittenFiles } from "./written-files.ts";
@@ -55,7 +60,7 @@ export async function planAdoption(
   const specs = wantedSpecs(context, cover.unmoved);
   const existing = new Set((await listVolumes(context.client)).map(({ name }) => name));
   const data = orRefuse(planAdoptedData({ stack, containers, services, specs, existing }));
-  await requireCutovers(context);
+  await requireAdoptions(context, compose.nodeId);
   const lines = data.carried.map(
     ({ place, target }) => `${place} carries over to volume ${target}. The original stays.`,
   );
@@ -66,7 +71,7 @@ export async function planAdoption(
       );
   for (const each of containers.filter(({ SizeRw: bytes = 0 }) => bytes > NOTABLE_BYTES))
     lines.push(
-      `WARNING: ${containerNameOf(each)} has ${formatBytes(each.SizeRw ?? 0)} outside its volumes, which are deleted with it. "docker diff ${containerNameOf(each)}" lists the files`,
+      `WARNING: ${containerNameOf(each)} has ${formatBytes(each.SizeRw ?? 0)} outside its volumes, which its service will not have. An archive keeps them. "docker diff ${containerNameOf(each)}" lists the files`,
     );
   writeLines(context.stderr, lines);
   effects.add({
@@ -75,6 +80,16 @@ export async function planAdoption(
     question: "Adopt the project?",
   });
   return { stack, compose, services, data };
+}
+
+async function requireAdoptions({ client }: CommandContext, nodeId: string): Promise<void> {
+  const isOlder = ({ ID: id, Spec: spec, Description: description }: Node): boolean =>
+    (spec.Role === "manager" || id === nodeId) &&
+    !announces(description.Engine?.Labels ?? {}, FEATURES.adoptions);
+  if ((await client.get<Node[]>("/nodes")).some(isOlder))
+    refuse(
+      `to adopt a project, its host and all managers need ${FEATURES.adoptions.requirement}: run "skein upgrade", or use the skein command of their release. Nothing was changed`,
+    );
 }
 
 /** The copies that the leader begins while Compose runs. */
@@ -94,68 +109,42 @@ export function adoptionSteps({ compose: { nodeId }, data }: AdoptionPlan): read
   ];
 }
 
-/** Stops the containers of Compose during one `up`, and brings them back if that fails. */
-export class Adoption {
-  readonly #plan: AdoptionPlan;
-  #networks: readonly NetworkResource[] = [];
-  #state: "running" | "stopping" | "stopped" = "running";
-  /** Set if the deployment enables the proxy. */
-  hasEnabledProxy = false;
-
-  constructor(plan: AdoptionPlan) {
-    this.#plan = plan;
-  }
-
-  /** Can be repeated. The containers stay for the way back, unless they keep a volume out of its pool. */
-  async stop({ client, stdout }: CommandContext): Promise<void> {
-    if (this.#state === "stopped") return;
-    const { stack, compose, services, data } = this.#plan;
-    this.#networks = await listComposeNetworks(client, stack);
-    this.#state = "stopping";
-    const stop = async (container: ContainerDetails): Promise<void> => {
-      const path = `/containers/${container.Id}`;
-      if (isRunning(container)) stdout.write(`Stopping container ${containerNameOf(container)}\n`);
-      await client.post(`${path}/stop`, undefined);
-      await client.post(`${path}/update`, { RestartPolicy: { Name: "no" } });
-      if (container.Mounts.some(({ Name: name = "" }) => data.pooled.includes(name)))
-        await client.delete(path);
-    };
-    for (const group of inStopOrder(compose.containers, services))
-      await Promise.all(group.map(stop));
-    this.#state = "stopped";
-  }
-
-  /** Starts Compose again, if the deployment has stopped it. Returns the error to report. */
-  async undo(context: CommandContext, cause: unknown): Promise<unknown> {
-    const { stack, compose, services, data } = this.#plan;
-    const { containers, nodeId, host } = compose;
-    if (this.#state === "running") return cause;
-    const byHand = `To finish, run "skein up --adopt" again. To return, run "skein down --to-compose ${host}" and "docker compose up -d"`;
-    if (context.interrupt.aborted)
-      return new ExitError(`docker compose is stopped. ${byHand}`, EXIT.interrupted, { cause });
-    context.stderr.write(`${messageOf(cause)}\nReturning the project to docker compose\n`);
-    try {
-      const request = { stack, nodeId, host, freesProxy: this.hasEnabledProxy };
-      const finish = await withProject(context, stack, { command: "down" }, (held, locked) =>
-        handBack(locked, held, request),
-      );
-      await finish(context);
-      await restartCompose(context, {
-        groups: inStopOrder(containers, services).toReversed(),
-        networks: this.#networks,
-        carried: data.carried,
-      });
-    } catch (error) {
-      return new ExitError(`docker compose stays stopped: ${messageOf(error)}\n${byHand}`);
-    }
-    const state = containers.some(isRunning) ? "runs again" : "can start again";
-    const text = `The adoption has failed, and docker compose ${state}, on the current data`;
-    return new ExitError(text, EXIT.failed, { cause });
-  }
+/** Returns what the leader stores before the first stop. Call it once the record has the paths. */
+export async function describeAdoption(
+  { client }: CommandContext,
+  { record }: HeldProject,
+  { compose, services, data }: AdoptionPlan,
+  { planned, enablesProxy }: { readonly planned: StackContext; readonly enablesProxy: boolean },
+): Promise<ComposeAdoption> {
+  const containers = inStopOrder(compose.containers, services).flatMap((group, stopRank) =>
+    group.map((each) => {
+      const { Id: id, Config, HostConfig, Image, Mounts, NetworkSettings } = each;
+      const details = JSON.stringify({ Config, HostConfig, Image, Mounts, NetworkSettings });
+      const volumes = Mounts.flatMap(({ Name: name }) => name ?? []);
+      return {
+        id,
+        name: containerNameOf(each),
+        stopRank,
+        wasRunning: isRunning(each),
+        volumes,
+        details,
+      };
+    }),
+  );
+  const copies = Object.fromEntries(data.carried.map(({ name, target }) => [name, target]));
+  const volumes = containers.flatMap((each) => each.volumes.map((name) => copies[name] ?? name));
+  const paths = parseRecords(record?.paths ?? {}).map(
+    ({ name, source }) => [name, directoryNameOf(name) === undefined ? "" : source] as const,
+  );
+  return makeComposeAdoption({
+    ...{ nodeId: compose.nodeId, containers, copies, enablesProxy },
+    networks: (await composeNetworksInTheWay(client, planned)).map((each) => JSON.stringify(each)),
+    data: Object.fromEntries([...volumes.map((name) => [name, ""] as const), ...paths]),
+  });
 }
 
 /** Their anonymous volumes stay. */
-export async function removeContainers(
+async function removeContainers(
   { client, stdout }: CommandContext,
   containers: readonly ContainerDetails[],
 ): Promise<void> {

@@ -32,6 +32,7 @@ import { isExternal } from "../../core/fields/read-resources.ts";
 import { missingExternalNetworks } from "../stack/stack-networks.ts";
 
 type Options = Pick<DownOptions, "plan" | "yes" | "takeLock">;
+type Target = Omit<HandBack, "freesProxy" | "containers">;
 type Scope = Pick<HandBack, "stack" | "project">;
 
 /** `down --to-compose`. */
@@ -59,7 +60,7 @@ export async function downToCompose(
 async function run(
   context: CommandContext,
   held: HeldProject,
-  target: Omit<HandBack, "freesProxy">,
+  target: Target,
   { plan = false, yes = false }: Options,
 ): Promise<Awaited<ReturnType<typeof handBack>> | undefined> {
   const { client, stderr } = context;
@@ -100,10 +101,7 @@ async function run(
   return handBack(context, held, { ...target, containers, freesProxy });
 }
 
-function describe(
-  data: ProjectData,
-  { stack, nodeId, host }: Omit<HandBack, "freesProxy">,
-): readonly string[] {
+function describe(data: ProjectData, { stack, nodeId, host }: Target): readonly string[] {
   const { name, path, origin, home } = data;
   const result = origin || path || "a plain volume";
   const loss = isPooled(data) ? ", without its standby and its points" : "";
@@ -118,7 +116,7 @@ function describe(
 
 async function externalWarnings(
   { client }: CommandContext,
-  { stack, project, host }: Omit<HandBack, "freesProxy">,
+  { stack, project, host }: Target,
 ): Promise<readonly string[]> {
   const local = project ? await missingExternalNetworks(client, stack, project.model) : [];
   return [...(project?.model.networks ?? [])].flatMap(([key, network]) => {
@@ -136,16 +134,26 @@ function tagsOf(
 ): readonly ComposeContainer[] {
   return existing.flatMap((service) => {
     const { Name: name = "", Labels: labels = {} } = service.Spec;
-    const tag = tagOf(stack, composeNameOf(stack, service), labels[IMAGE_LABEL] ?? "", project);
-    return isJobService(service) || hasDigest(tag)
+    const tags = namesOf(stack, composeNameOf(stack, service), labels[IMAGE_LABEL] ?? "", project);
+    return isJobService(service)
       ? []
-      : makeComposeContainer({ service: name, imageName: tag });
+      : tags
+          .filter((tag) => !hasDigest(tag))
+          .map((imageName) => makeComposeContainer({ service: name, imageName }));
   });
 }
 
-function tagOf(stack: string, key: string, deployed: string, project: Project | undefined): string {
-  if (!isStoredImage(deployed)) return deployed;
-  return project?.model.services.get(key)?.image ?? defaultImageName(stack, key);
+/** Compose 1 names a built image with an underscore. */
+function namesOf(
+  stack: string,
+  key: string,
+  deployed: string,
+  project: Project | undefined,
+): readonly string[] {
+  if (!isStoredImage(deployed)) return [deployed];
+  const usual = defaultImageName(stack, key);
+  const image = project?.model.services.get(key)?.image ?? usual;
+  return image === usual ? [usual, `${stack}_${key}`.toLowerCase()] : [image];
 }
 
 /** Returns one for each replica that has volumes which stand for anonymous ones. */

@@ -27,13 +27,14 @@ import { networksOf } from "../stack/remove-stack.ts";
 import { withProject } from "../project/project-lock.ts";
 import { recordRemoval } from "../project/former-specs.ts";
 
+const PROXY_END_MS = 120_000;
+
 export interface HandBack {
   readonly stack: string;
   readonly project?: Project | undefined;
   readonly nodeId: string;
   readonly host: string;
-  /** If absent, the containers of Compose stay as they are. */
-  readonly containers?: readonly ComposeContainer[];
+  readonly containers: readonly ComposeContainer[];
   /** Disables the proxy, so that Compose can publish its ports. */
   readonly freesProxy: boolean;
 }
@@ -54,19 +55,17 @@ export async function handBack(
   const names = existing.map(({ Spec: spec }) => spec.Name ?? "");
   const steps = stepsOf(dataToHandBack(data, existing, request.nodeId), names, request);
   await requireCutovers(context);
-  if (steps.length > 0) {
-    const dependencies = project ? allDependencies(project.model.services) : [];
-    const services = existing.map((each) =>
-      makeCutoverService({
-        name: each.Spec.Name ?? "",
-        // Stopped services would draw their volumes into a pool again.
-        isRemoved: true,
-        stopRank: dependencies.length - awaitedBy(dependencies, composeNameOf(stack, each)).size,
-      }),
-    );
-    await recordRemoval(held, stack, existing);
-    await runCutover(context, { stack, steps, services, dependencies });
-  }
+  const dependencies = project ? allDependencies(project.model.services) : [];
+  const services = existing.map((each) =>
+    makeCutoverService({
+      name: each.Spec.Name ?? "",
+      // Stopped services would draw their volumes into a pool again.
+      isRemoved: true,
+      stopRank: dependencies.length - awaitedBy(dependencies, composeNameOf(stack, each)).size,
+    }),
+  );
+  await recordRemoval(held, stack, existing);
+  await runCutover(context, { stack, steps, services, dependencies });
   const networks = (await networksOf(context, stack)).map(({ Name: name }) => name);
   if (freesProxy) await changeLabels(context, { [LABELS.proxy.key]: null });
   await removeProject(
@@ -83,10 +82,7 @@ async function untilVacant(
   { stack, nodeId, freesProxy }: HandBack,
   networks: readonly string[],
 ): Promise<void> {
-  if (freesProxy) {
-    while ((await readProxyStatus(context)).State === "updating") await pause(context);
-    context.stdout.write("The proxy is disabled, so ports 80 and 443 are free\n");
-  }
+  if (freesProxy) await untilProxyEnded(context);
   const convert = makeConvertRequest({ form: "vacant", name: stack, nodeId, networks });
   const steps = [
     {
@@ -98,6 +94,20 @@ async function untilVacant(
   await withProject(context, stack, { command: "down" }, (_held, locked) =>
     runCutover(locked, { stack, steps, services: [], dependencies: [] }),
   );
+}
+
+async function untilProxyEnded(context: CommandContext): Promise<void> {
+  const endMs = context.clock.monotonicMs() + PROXY_END_MS;
+  for (;;) {
+    const { State: state, Summary: summary } = await readProxyStatus(context);
+    if (state !== "updating") break;
+    if (context.clock.monotonicMs() > endMs)
+      refuse(
+        `the data is back, but the proxy may still have ports 80 and 443. ${summary} Once "skein proxy status" shows it as disabled, run "docker compose up -d"`,
+      );
+    await pause(context);
+  }
+  context.stdout.write("The proxy is disabled, so ports 80 and 443 are free\n");
 }
 
 export function mustChange(data: ProjectData, nodeId: string): boolean {
@@ -145,10 +155,8 @@ function stepsOf(
     title: undefined,
     failure,
   });
-  if (containers) {
-    steps.unshift(engineStep("cleared", []));
-    steps.push(engineStep("containers", containers));
-  }
+  steps.unshift(engineStep("cleared", []));
+  steps.push(engineStep("containers", containers));
   // Any failure starts them again.
   return steps.map((step) => (step === steps.at(-1) ? { ...step, services } : step));
 }

@@ -20,7 +20,7 @@ import { withProject } from "../project/project-lock.ts";
 import { isLive } from "../../../../cli/progress/wait-stopped.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { composeNameOf } from "../../core/project/project-services.ts";
-import { withUpPlan, awaitProxy } from "../up/up-project.ts";
+import { withUpPlan } from "../up/up-project.ts";
 import { AttachedLogs } from "./attached-logs.ts";
 import type { LogOptions } from "./logs.ts";
 import { withProgress, type OutputFlags } from "./output.ts";
@@ -28,7 +28,7 @@ import { serviceRunOf } from "./service-runs.ts";
 import { stopServices } from "../down/stop-services.ts";
 import { selectServices } from "../../core/up/select-services.ts";
 import type { UpOptions } from "../up/up-options.ts";
-import { applyUp } from "../up/apply-up.ts";
+import { applyUp, awaitProxy } from "../up/apply-up.ts";
 
 const INTERRUPTED = "The services keep running: stop them with 'skein compose stop'";
 

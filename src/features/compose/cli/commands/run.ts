@@ -124,7 +124,7 @@ export async function runJob(
     } else await attachToJob(context, id, request);
   } finally {
     const discard = (signal: AbortSignal): Promise<void> =>
-      context.client.discard(servicePath(id), signal);
+      context.client.sendAnyway("DELETE", servicePath(id), signal);
     if (!isKept)
       await withDeadline(context.clock, DISCARD_MS, new AbortController().signal, discard).catch(
         () => undefined,

@@ -57,7 +57,7 @@ async function readPasswd({ client, clock }: CommandContext, Image: string): Pro
     return "";
   } finally {
     await withDeadline(clock, REMOVAL_TIMEOUT_MS, new AbortController().signal, (signal) =>
-      client.discard(`${path}?v=1`, signal),
+      client.sendAnyway("DELETE", `${path}?v=1`, signal),
     ).catch(() => undefined);
   }
 }

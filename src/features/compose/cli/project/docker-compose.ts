@@ -22,15 +22,21 @@ export async function listComposeNetworks(
 }
 
 /** `docker compose stop` leaves local networks with the names that the stack's overlays need. */
+export async function composeNetworksInTheWay(
+  client: EngineClient,
+  { stack, model }: StackContext,
+): Promise<readonly NetworkResource[]> {
+  const networks = await listComposeNetworks(client, stack);
+  if (networks.length === 0) return [];
+  const needed = await networksToCreate(client, stack, model);
+  return networks.filter(({ Name: name }) => needed.has(name));
+}
+
 export async function removeComposeNetworks(
   { client, stdout }: CommandContext,
-  { stack, model }: StackContext,
+  planned: StackContext,
 ): Promise<void> {
-  const networks = await listComposeNetworks(client, stack);
-  if (networks.length === 0) return;
-  const needed = await networksToCreate(client, stack, model);
-  for (const { Id: id, Name: name } of networks) {
-    if (!needed.has(name)) continue;
+  for (const { Id: id, Name: name } of await composeNetworksInTheWay(client, planned)) {
     stdout.write(`Removing network ${name} of docker compose\n`);
     await client.delete(`/networks/${id}`);
   }

@@ -16,9 +16,9 @@ export async function moveData(
   context: CommandContext,
   deployment: Deployment,
   moves: readonly DataStep[],
-  stopOthers?: CutoverOrder["stopOthers"],
+  adoption?: CutoverOrder["adoption"],
 ): Promise<Deployment> {
-  if (moves.length === 0) return deployment;
+  if (moves.length === 0 && !adoption) return deployment;
   const { observer, plan, dependencies, timeout = Infinity } = deployment;
   const { stack } = observer;
   const users = new Set(moves.flatMap(({ services = [] }) => services));
@@ -46,8 +46,9 @@ export async function moveData(
       ...(change && cutoverServiceOf(afterStop(change))),
     });
   });
-  if (stopOthers) context.stdout.write("Copying the data while docker compose runs\n");
-  await runCutover(context, { stack, steps: moves, services, dependencies, stopOthers });
+  if (adoption && moves.length > 0)
+    context.stdout.write("Copying the data while docker compose runs\n");
+  await runCutover(context, { stack, steps: moves, services, dependencies, adoption });
   return withApplied(deployment, applied, users);
 }
 

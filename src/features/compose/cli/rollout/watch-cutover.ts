@@ -14,6 +14,7 @@ import {
   makeCutoverStep,
 } from "../../../../model/generated/types.ts";
 import { FEATURES, announces } from "../../../../model/node/features.ts";
+import { lostLockText } from "../../../../model/projects/releases.ts";
 import { retry } from "../../../../system/async/retry.ts";
 import { cutoverJson } from "../../json/cutover-json.ts";
 import { projectPath } from "../project/project-client.ts";
@@ -23,7 +24,8 @@ const POLL_MS = 100;
 const RETRY_MS = 500;
 /** Enough for an election or a daemon's restart. */
 const MAX_RETRIES = 30;
-const CONTINUES = "The cluster finishes it without this command. 'skein status' shows its state.";
+export const CONTINUES =
+  "The cluster finishes it without this command. 'skein status' shows its state.";
 
 /** A step, with what the command prints and records. */
 export interface DataStep extends Partial<CutoverStep> {
@@ -36,8 +38,7 @@ export interface DataStep extends Partial<CutoverStep> {
 export interface CutoverOrder extends Pick<Cutover, "services" | "dependencies"> {
   readonly stack: string;
   readonly steps: readonly DataStep[];
-  /** Stops the data's users that are not services, once all is prepared. */
-  readonly stopOthers?: (() => Promise<void>) | undefined;
+  readonly adoption?: Cutover["adoption"];
 }
 
 /** Call it before the command's first change. */
@@ -60,77 +61,88 @@ export function cutoverServiceOf({
 /** Hands the work to the leader, and prints its progress until the services have their specs. */
 export async function runCutover(context: CommandContext, order: CutoverOrder): Promise<void> {
   const { client, clock, stderr, interrupt: signal } = context;
-  const { services, dependencies } = order;
-  const path = `${projectPath(order.stack)}/cutover`;
+  const { services, dependencies, adoption } = order;
+  const path = cutoverPath(order.stack);
   const steps = order.steps.map((each) => makeCutoverStep(each));
   const backoff = (error: unknown, count: number): number | undefined =>
     isTransient(error) && count <= MAX_RETRIES ? RETRY_MS : undefined;
-  const send = (isHeld: boolean): Promise<void> =>
-    retry({ clock, signal, backoff }, () =>
-      client.post(path, cutoverJson.write(makeCutover({ services, dependencies, steps, isHeld }))),
-    );
-  const bar = new TransferBar(stderr, clock);
-  const print = progressPrinter(context, order, bar);
-  const watch = (): Promise<Cutover> =>
-    poll(
-      context,
-      { intervalMs: POLL_MS, interrupted: CONTINUES },
-      async () => cutoverJson.read(await client.get(path), ""),
-      (each) => print(each) || (each.isHeld && each.phase === "stopping"),
-    ).finally(() => bar.erase());
-  await send(order.stopOthers !== undefined);
-  let last = await watch();
-  if (last.phase !== "done") {
-    await order.stopOthers?.();
-    await send(false);
-    last = await watch();
-  }
+  const body = cutoverJson.write(makeCutover({ services, dependencies, steps, adoption }));
+  await retry({ clock, signal, backoff }, () => client.post(path, body));
+  const last = await watchCutover(context, {
+    read: () => client.get(path),
+    linesOf: (each) => linesOf(order, each),
+    isOver: (each) => each.phase === "watching" || each.adoption?.isReturning === true,
+  });
+  if (last.adoption?.isReturning) refuse(lostLockText(order.stack));
   for (const [index, result] of last.steps.entries())
     if (result.isDone) await order.steps[index]?.onDone?.(result);
   if (last.error === "") return;
   const failed = order.steps[last.steps.findIndex(({ isDone }) => !isDone)];
   const error = escapeForTerminal(stderr, last.error);
-  if (!failed) throw new ExitError(error);
+  if (!failed || adoption) throw new ExitError(error);
   const outcome = failed.release
     ? "The project starts as before, unless some of its volumes were rewound"
     : "The original is unchanged, and services start as before unless a part of their data has moved";
   throw new ExitError(`${failed.failure}: ${error}\n${outcome}. Repeat the command to finish`);
 }
 
-/** The result returns true at the end, and throws if an obstacle lasts. */
-function progressPrinter(
-  { stdout, clock }: CommandContext,
-  order: CutoverOrder,
-  bar: TransferBar,
-): (cutover: Cutover) => boolean {
+export function cutoverPath(stack: string): string {
+  return `${projectPath(stack)}/cutover`;
+}
+
+interface CutoverWatch {
+  read(): Promise<unknown>;
+  /** Each line is printed once. */
+  linesOf(cutover: Cutover): readonly string[];
+  /** Ends the watch before the cutover is done. */
+  isOver(cutover: Cutover): boolean;
+}
+
+/** Returns the cutover's last state. Throws if an obstacle lasts. */
+export function watchCutover(context: CommandContext, watch: CutoverWatch): Promise<Cutover> {
+  const { stdout, stderr, clock } = context;
+  const bar = new TransferBar(stderr, clock);
   const printed = new Set<string>();
   let clearMs = clock.monotonicMs();
-  return (cutover) => {
-    for (const line of linesOf(order, cutover).filter((each) => !printed.has(each))) {
+  const print = (cutover: Cutover): boolean => {
+    const { obstacle, copiedBytes, totalBytes, phase } = cutover;
+    const lines = [...watch.linesOf(cutover), ...(obstacle === "" ? [] : [`Waiting: ${obstacle}`])];
+    for (const line of lines.filter((each) => !printed.has(each))) {
       bar.erase();
       printed.add(line);
       writeLines(stdout, [line]);
     }
-    if (cutover.copiedBytes > 0) bar.show(cutover.copiedBytes, cutover.totalBytes);
-    if (cutover.obstacle === "") clearMs = clock.monotonicMs();
+    if (copiedBytes > 0) bar.show(copiedBytes, totalBytes);
+    if (obstacle === "") clearMs = clock.monotonicMs();
     if (clock.monotonicMs() - clearMs > STACK_STALL_MS)
-      throw new ExitError(`${escapeForTerminal(stdout, cutover.obstacle)}\n${CONTINUES}`);
-    return cutover.phase === "done";
+      throw new ExitError(`${escapeForTerminal(stdout, obstacle)}\n${CONTINUES}`);
+    return phase === "done" || watch.isOver(cutover);
   };
+  const read = async (): Promise<Cutover> => cutoverJson.read(await watch.read(), "");
+  return poll(context, { intervalMs: POLL_MS, interrupted: CONTINUES }, read, print).finally(() =>
+    bar.erase(),
+  );
 }
 
 function linesOf(
   order: CutoverOrder,
-  { phase, steps, obstacle, error }: Cutover,
+  { phase, steps, error, adoption }: Cutover,
 ): readonly string[] {
-  const waiting = obstacle === "" ? [] : [`Waiting: ${obstacle}`];
-  if (phase === "preparing" || error !== "") return waiting;
+  if (phase === "preparing" || error !== "" || adoption?.isReturning) return [];
   const begun = phase === "stopping" ? 0 : steps.filter(({ isDone }) => isDone).length + 1;
+  const running = order.adoption?.containers.filter(({ wasRunning }) => wasRunning) ?? [];
   return [
-    ...order.services
-      .toSorted((left, right) => left.stopRank - right.stopRank)
-      .map(({ name }) => `Stopping service ${name}`),
+    ...stopLines("container", running),
+    ...stopLines("service", order.services),
     ...order.steps.slice(0, begun).flatMap(({ title }) => title ?? []),
-    ...waiting,
   ];
+}
+
+export function stopLines(
+  kind: string,
+  stopped: readonly Pick<CutoverService, "name" | "stopRank">[],
+): readonly string[] {
+  return stopped
+    .toSorted((left, right) => left.stopRank - right.stopRank)
+    .map(({ name }) => `Stopping ${kind} ${name}`);
 }

@@ -8,14 +8,19 @@ import {
 } from "../rollout/deploy-release.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { HeldProject } from "../project/held-project.ts";
-import { type Adoption, adoptionSteps, retireLeftovers } from "../adoption/adoption.ts";
+import { adoptionSteps, describeAdoption, retireLeftovers } from "../adoption/adoption.ts";
 import { copySteps } from "../data/copy-steps.ts";
 import { conversionSteps } from "../data/conversion-steps.ts";
 import { moveData } from "../rollout/move-data.ts";
 import { hasProxyPort, pullProxyImage } from "./offer-proxy.ts";
 import { fillCopy } from "../data/data-from-fill.ts";
 import { removeVolumes, existingVolumes } from "../project/project-volumes.ts";
-import { changeLabels, PROXY_ON } from "../../../proxy/cli/proxy-switch.ts";
+import {
+  changeLabels,
+  PROXY_ON,
+  PROXY_TIMEOUT_NS,
+  untilRunning,
+} from "../../../proxy/cli/proxy-switch.ts";
 import { useCopy } from "../../../volumes/cli/surviving-copies.ts";
 import { tagOnManager } from "../images/project-pins.ts";
 import { takePointBeforeFiles } from "./point-before-files.ts";
@@ -47,7 +52,6 @@ export async function applyUp(
   context: CommandContext,
   held: HeldProject,
   plan: UpPlan,
-  adoption?: Adoption,
 ): Promise<AppliedUp> {
   const { project, checked, options, carryOver, fill } = plan;
   const prepared = await prepareUp(context, held, plan);
@@ -58,13 +62,10 @@ export async function applyUp(
   ];
   const deployment = await planDeployment(context, held, plan, prepared);
   const isProxyLate = awaitsOwnProxy(plan);
+  const around = { planned: checked.planned, enablesProxy: plan.proxy !== undefined };
+  const adoption = plan.adoption && (await describeAdoption(context, held, plan.adoption, around));
   await withRelease(context, held, deployment, async () => {
-    const rest = await moveData(
-      context,
-      deployment,
-      moves,
-      adoption && (() => adoption.stop(context)),
-    );
+    const rest = await moveData(context, deployment, moves, adoption);
     // The new data of a project copy replaces the volumes of its orphans too.
     if (fill) held.trial = undefined;
     const late = await removeFirst(
@@ -73,10 +74,13 @@ export async function applyUp(
       rest,
       isProxyLate ? checked.removed.filter(hasProxyPort) : [],
     );
-    if (adoption) await replaceCompose(context, plan, adoption);
+    if (adoption) await replaceCompose(context, plan);
     if (fill) await fillCopy(context, held, fill);
     else await removeVolumes(context, await existingVolumes(context, plan.renewed));
-    return rollOutRest(context, held, rest, late);
+    const unfinished = await rollOutRest(context, held, rest, late);
+    // The release's success ends the way back to Compose.
+    if (adoption) await awaitProxy(context, plan);
+    return unfinished;
   });
   if (isProxyLate) await changeLabels(context, PROXY_ON);
   if (options.run === undefined)
@@ -161,12 +165,17 @@ async function planDeployment(
 async function replaceCompose(
   context: CommandContext,
   { proxy, checked: { planned } }: UpPlan,
-  adoption: Adoption,
 ): Promise<void> {
   const say = (line: string): void => context.stdout.write(`${line}\n`);
-  await adoption.stop(context);
-  adoption.hasEnabledProxy = proxy !== undefined;
   if (proxy) await changeLabels(context, PROXY_ON);
-  await removeComposeNetworks(context, planned);
   await createNetworks(context.client, planned.stack, planned.model, { say, warn: say });
+}
+
+export async function awaitProxy(
+  context: CommandContext,
+  { proxy, options }: UpPlan,
+): Promise<void> {
+  if (!proxy && options.proxy !== "enable") return;
+  const timeoutMs = ((options.timeout ?? 0) || PROXY_TIMEOUT_NS) / 1e6;
+  context.stdout.write(`${await untilRunning(context, timeoutMs)}\n`);
 }

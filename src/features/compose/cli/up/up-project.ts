@@ -3,8 +3,8 @@
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Project } from "../files/read-project.ts";
 import type { UpOptions } from "./up-options.ts";
-import { Adoption, removeContainers } from "../adoption/adoption.ts";
-import { type AppliedUp, applyUp } from "./apply-up.ts";
+import { awaitReturn, habitLines, reportAdopted } from "../adoption/adoption-end.ts";
+import { type AppliedUp, applyUp, awaitProxy } from "./apply-up.ts";
 import { reportProtection } from "../rollout/report-protection.ts";
 import { reportRelease } from "../rollout/report-routes.ts";
 import type { HeldProject } from "../project/held-project.ts";
@@ -14,7 +14,7 @@ import { withProject } from "../project/project-lock.ts";
 import { nameCluster } from "./name-cluster.ts";
 import { resolveProject } from "./resolve-project.ts";
 import { askUp } from "./ask-up.ts";
-import { PROXY_TIMEOUT_NS, untilRunning } from "../../../proxy/cli/proxy-switch.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 import { existingVolumes } from "../project/project-volumes.ts";
 import { planStack } from "../project/plan-stack.ts";
 import { projectChanges } from "../project/plan-project.ts";
@@ -42,24 +42,24 @@ export async function upProject(
   options: UpOptions,
 ): Promise<void> {
   if (options.plan) return withUpPlan(context, written, options, printPlan);
-  let adoption: Adoption | undefined;
+  let adoption: UpPlan["adoption"];
   let applied: AppliedUp;
   try {
     applied = await withUpPlan(context, written, options, (locked, held, plan) => {
-      adoption = plan.adoption && new Adoption(plan.adoption);
-      return applyUp(locked, held, plan, adoption);
+      adoption = plan.adoption;
+      return applyUp(locked, held, plan);
     });
     await reportServices(context, applied.deployment);
-    await awaitProxy(context, applied.plan);
+    if (!adoption) await awaitProxy(context, applied.plan);
   } catch (error) {
     throw adoption
-      ? await adoption.undo(context, error)
+      ? await awaitReturn(context, adoption, error)
       : options.yes
         ? error
         : await offerUndo(context, written.name, error);
   }
   const { plan, deployment, trial } = applied;
-  await removeContainers(context, plan.adoption?.compose.containers ?? []);
+  if (plan.adoption) await reportAdopted(context, plan.adoption);
   const { steps } = deployment.plan;
   const endMs = options.timeout ? deployment.deadlineMs : Infinity;
   if (steps.some(({ pool }) => pool)) await reportProtection(context, written.name, endMs);
@@ -68,6 +68,7 @@ export async function upProject(
     context.stdout.write(
       `For up to ${trialLength(trial)} more, the cluster rolls the release back if it breaks a site.\n`,
     );
+  if (plan.adoption) writeLines(context.stdout, habitLines(plan.adoption));
 }
 
 /** Offers the rollback with data on a terminal. It asks before it gives up any write. */
@@ -115,15 +116,6 @@ export async function withUpPlan<T>(
   } catch (error) {
     throw options.withRegistryAuth ? error : await withLoginHint(context, written, error);
   }
-}
-
-export async function awaitProxy(
-  context: CommandContext,
-  { proxy, options }: UpPlan,
-): Promise<void> {
-  if (!proxy && options.proxy !== "enable") return;
-  const timeoutMs = ((options.timeout ?? 0) || PROXY_TIMEOUT_NS) / 1e6;
-  context.stdout.write(`${await untilRunning(context, timeoutMs)}\n`);
 }
 
 async function printPlan(context: CommandContext, held: HeldProject, plan: UpPlan): Promise<void> {

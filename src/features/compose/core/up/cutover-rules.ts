@@ -1,10 +1,11 @@
 import {
   type Cutover,
+  type ProjectRecord,
   type Release,
   type ReleaseDependency,
   type DataLoss,
 } from "../../../../model/generated/types.ts";
-import { hasSucceeded } from "../../../../model/projects/releases.ts";
+import { LOCK_TTL_MS, awaitsPromotion, hasSucceeded } from "../../../../model/projects/releases.ts";
 
 /** Dependents with `service_started` wait this long for a service's health, which may need them. */
 export const HEALTH_GRACE_MS = 10_000;
@@ -66,7 +67,23 @@ export function withoutReplacedRewinds(
 }
 
 /** True if not even an admin may take the lock: the services would stay stopped, or their data is changing. */
-export function keepsLock({ phase, obstacle, updatedMs }: Cutover, nowMs: number): boolean {
+export function keepsLock(
+  { phase, obstacle, updatedMs, adoption }: Cutover,
+  nowMs: number,
+): boolean {
+  // Only the cutover can start Compose again.
+  if (adoption && phase !== "done")
+    return adoption.isReturning ? obstacle === "" : phase !== "preparing";
   if (phase === "preparing" || phase === "done" || obstacle !== "") return false;
   return phase === "moving" || nowMs - updatedMs < STUCK_MS;
+}
+
+/** `silentMs` is the time since the command has last renewed its lock. */
+export function adoptionVerdict(
+  { lock, releases }: ProjectRecord,
+  silentMs: number,
+): "wait" | "finish" | "return" {
+  const own = releases.find(({ number }) => number === lock?.release);
+  if (own && (hasSucceeded(own) || awaitsPromotion(own))) return "finish";
+  return lock?.isReleased === false && silentMs < LOCK_TTL_MS ? "wait" : "return";
 }

@@ -8,13 +8,15 @@ import { invalid, precondition } from "../../../../manager/validation/refuse.ts"
 import { type Caller, LOCK_KEY, callerMetadata } from "../../../../model/access/caller.ts";
 import { deny } from "../../../../model/access/rules/scope.ts";
 import {
+  type ComposeAdoption,
   type Cutover,
   type ServiceSpec,
   makeCutover,
   makeCutoverStep,
 } from "../../../../model/generated/types.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
-import { FEATURES, managersHave } from "../../../../model/node/features.ts";
+import { FEATURES, hasFeature, managersHave } from "../../../../model/node/features.ts";
+import { displayName } from "../../../../model/node/node-name.ts";
 import { hasCycle, lostLockText } from "../../../../model/projects/releases.ts";
 import { hasStop } from "../../../../model/task/stopped.ts";
 import { newId } from "../../../../system/entropy.ts";
@@ -22,6 +24,7 @@ import { CutoverCodec } from "../../../../wire/generated/codecs.ts";
 
 /** With the specs, a cutover must fit into one log entry. */
 const MAX_BYTES = 1024 * 1024;
+const CONTAINER_NAME = /^[a-zA-Z0-9][\w.-]{0,199}$/;
 
 export function beginCutover(
   tx: WriteTx,
@@ -30,6 +33,7 @@ export function beginCutover(
   caller: Caller,
 ): void {
   const { name, dependencies, isHeld } = request;
+  const adoption = request.adoption && { ...request.adoption, isReturning: false, archives: [] };
   const project = PROJECTS.get(tx, name);
   if (!project?.lock || caller.lock !== `${name} ${project.lock.id}`)
     precondition(lostLockText(name));
@@ -40,8 +44,9 @@ export function beginCutover(
     return;
   }
   // An older leader would leave the services stopped.
-  if (!managersHave(tx.nodes.all(), FEATURES.cutovers))
-    precondition(`all managers need ${FEATURES.cutovers.requirement}: run "skein upgrade"`);
+  const feature = adoption ? FEATURES.adoptions : FEATURES.cutovers;
+  if (!managersHave(tx.nodes.all(), feature))
+    precondition(`all managers need ${feature.requirement}: run "skein upgrade"`);
   checkCutover(tx, request, caller);
   const steps = request.steps.map(({ release, copy, convert, services }) =>
     makeCutoverStep({ release, copy, convert, services }),
@@ -54,7 +59,16 @@ export function beginCutover(
   const own = { id: newId(entropy), caller: callerMetadata(caller) };
   putCutover(
     tx,
-    makeCutover({ name, dependencies, isHeld, steps, services, ...own, phase: "preparing" }),
+    makeCutover({
+      name,
+      dependencies,
+      isHeld,
+      adoption,
+      steps,
+      services,
+      ...own,
+      phase: "preparing",
+    }),
     clock.wallMs(),
   );
 }
@@ -74,11 +88,19 @@ export function putCutover(tx: WriteTx, cutover: Cutover, nowMs: number): void {
   const releases = project.releases.map((each) =>
     isRewound && each.number === lock.release ? { ...each, isRewound } : each,
   );
-  PROJECTS.put(tx, name, { ...project, releases, lock: { ...lock, cutover: isDone ? "" : phase } });
+  // The services of an adoption start as in any deployment.
+  const isIdle = isDone || phase === "watching" || phase === "finishing";
+  PROJECTS.put(tx, name, { ...project, releases, lock: { ...lock, cutover: isIdle ? "" : phase } });
 }
 
 export function withoutSpecs(cutover: Cutover): Cutover {
-  return { ...cutover, services: cutover.services.map((each) => ({ ...each, spec: undefined })) };
+  const { services, adoption } = cutover;
+  const containers = adoption?.containers.map((each) => ({ ...each, details: "" })) ?? [];
+  return {
+    ...cutover,
+    services: services.map((each) => ({ ...each, spec: undefined })),
+    adoption: adoption && { ...adoption, containers, networks: [] },
+  };
 }
 
 function checkCutover(tx: ReadTx, request: Cutover, { stacks }: Caller): void {
@@ -86,6 +108,8 @@ function checkCutover(tx: ReadTx, request: Cutover, { stacks }: Caller): void {
   if (CutoverCodec.encode(request).length > MAX_BYTES)
     invalid(`Services: at most ${MAX_BYTES} bytes: split the project`);
   if (stacks && request.isHeld) deny("Held", "an adoption needs the role admin");
+  if (stacks && request.adoption) deny("Adoption", "an adoption needs the role admin");
+  if (request.adoption) checkAdoption(tx, request.adoption);
   if (hasCycle(request.dependencies)) invalid("Dependencies: they form a cycle: remove one");
   for (const { release, copy, convert } of steps) {
     if ([release, copy, convert].filter(Boolean).length !== 1)
@@ -99,4 +123,15 @@ function checkCutover(tx: ReadTx, request: Cutover, { stacks }: Caller): void {
     if (![spec, tx.services.byName(name)?.spec].every(isOwn))
       invalid(`Services: name only services of project ${stack}`);
   }
+}
+
+function checkAdoption(tx: ReadTx, { nodeId, containers }: ComposeAdoption): void {
+  const node = tx.nodes.get(nodeId) ?? invalid("Adoption.NodeID: give the ID of a node");
+  if (!hasFeature(node, FEATURES.adoptions))
+    precondition(
+      `${displayName(node)} needs ${FEATURES.adoptions.requirement}: run "skein upgrade"`,
+    );
+  // They become parts of the engine's routes, and of a path.
+  if (!containers.every(({ id, name }) => CONTAINER_NAME.test(id) && CONTAINER_NAME.test(name)))
+    invalid("Adoption.Containers: give each the ID and the name of a container");
 }

@@ -10,6 +10,9 @@ import {
 } from "../../../../model/generated/types.ts";
 import { RESULTS } from "../../../../model/projects/releases.ts";
 import { ProjectsService } from "../../../../wire/generated/services.ts";
+import { isChangingData } from "../../../../model/projects/cutovers.ts";
+import { checkAdoption, finishAdoption, stopCompose, watchAdoption } from "./adoption.ts";
+import { completeReturn } from "./return.ts";
 import type { CutoverCall } from "./cutover-call.ts";
 import { startCutoverServices, stopCutoverServices } from "./services.ts";
 import { prepareStep, rewoundHomes, runCutoverStep } from "./steps.ts";
@@ -22,13 +25,27 @@ const EXPIRY_MS = 900_000;
 
 /** Continues a cutover from its stored phase. Each phase can be repeated. */
 export async function carryOutCutover(call: CutoverCall): Promise<void> {
-  if (call.cutover.phase !== "starting") {
+  if (isChangingData(call.cutover)) {
     const error = await changeData(call).then(
       () => "",
       (cause: unknown) => call.failureOf(cause),
     );
-    await call.save({ phase: "starting", obstacle: "", error });
+    const { phase, adoption } = call.cutover;
+    const isUntouched = phase === "preparing" && !adoption?.isReturning;
+    await call.save({
+      phase: "starting",
+      obstacle: "",
+      error,
+      adoption: isUntouched ? undefined : adoption,
+    });
   }
+  if (call.cutover.phase === "starting") await startServices(call);
+  if (call.cutover.phase === "watching") await watchAdoption(call);
+  if (call.cutover.phase === "finishing") await finishAdoption(call);
+  if (call.cutover.phase === "returning") await completeReturn(call);
+}
+
+async function startServices(call: CutoverCall): Promise<void> {
   const isRunning = await startCutoverServices(call);
   if (isRollback(call)) {
     const result = isRunning && call.cutover.error === "" ? RESULTS.succeeded : RESULTS.failed;
@@ -36,7 +53,8 @@ export async function carryOutCutover(call: CutoverCall): Promise<void> {
       call.failureOf(cause),
     );
   }
-  await call.save({ phase: "done" });
+  const { adoption } = call.cutover;
+  await call.save({ phase: !adoption ? "done" : adoption.isReturning ? "returning" : "watching" });
 }
 
 async function changeData(call: CutoverCall): Promise<void> {
@@ -44,12 +62,15 @@ async function changeData(call: CutoverCall): Promise<void> {
   const hasBegun = rewoundHomes(call).length > 0 || call.cutover.steps.some(({ isDone }) => isDone);
   if (isOld && isRollback(call) && !hasBegun)
     precondition("the cluster could not begin it within 15 minutes");
+  const isAdopting = call.cutover.adoption?.isReturning === false;
   if (call.cutover.phase === "preparing") {
     for (const step of call.cutover.steps) await prepareStep(call, step);
+    if (isAdopting) checkAdoption(call);
     await call.save({ phase: "stopping", obstacle: "" });
   }
   if (call.cutover.phase === "stopping") {
     if (call.cutover.isHeld) await untilReleased(call);
+    if (isAdopting) await stopCompose(call);
     await stopCutoverServices(call);
     if (isRollback(call))
       await keepPresentData(call).catch((cause: unknown) => call.failureOf(cause));

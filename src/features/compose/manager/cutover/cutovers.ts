@@ -11,7 +11,15 @@ import { carryOutCutover } from "./carry-out.ts";
 import { CutoverCall, type CutoverDeps } from "./cutover-call.ts";
 
 /** A cutover in a phase of a newer release waits for a leader that knows the phase. */
-const OPEN_PHASES: readonly Cutover["phase"][] = ["preparing", "stopping", "moving", "starting"];
+const OPEN_PHASES: readonly Cutover["phase"][] = [
+  "preparing",
+  "stopping",
+  "moving",
+  "starting",
+  "watching",
+  "finishing",
+  "returning",
+];
 
 /** Carries out the stored cutovers, including those of earlier leaders. */
 export class Cutovers {

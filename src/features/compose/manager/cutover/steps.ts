@@ -9,6 +9,7 @@ import {
   type CopyVolumeRequest,
   type CutoverStep,
   type VolumeHome,
+  makeCutoverStep,
   makeRewindProjectRequest,
 } from "../../../../model/generated/types.ts";
 import { convertedNames, directoryNameOf } from "../../../../model/task/origins.ts";
@@ -116,12 +117,14 @@ export function rewoundHomes({ store, cutover }: CutoverCall): readonly VolumeHo
     .filter(({ rewind }) => rewind?.id === cutover.id);
 }
 
-async function retried<T>(
+/** Repeats `work` during an outage. Without a step, it is an order to the node of an adoption. */
+export async function retried<T>(
   call: CutoverCall,
-  step: CutoverStep,
+  ownStep: CutoverStep | undefined,
   work: () => Promise<T>,
 ): Promise<T> {
   const { clock, signal } = call;
+  const step = ownStep ?? makeCutoverStep();
   let endMs: number | undefined;
   for (;;) {
     try {
@@ -156,7 +159,7 @@ function isNodeAway(
     const homeIds = (copy ? [copy.name] : (point?.names ?? [])).map(
       (name) => view.homes.get(name)?.nodeId,
     );
-    return [...homeIds, (copy ?? convert)?.nodeId]
+    return [...homeIds, (copy ?? convert ?? cutover.adoption)?.nodeId]
       .flatMap((id) => tx.nodes.get(id ?? "") ?? [])
       .some((node) => unreachableProblem(view, node) !== undefined);
   });

@@ -38,8 +38,7 @@ function addComposeContainer({ engine }: RecordedScene, isRunning: boolean): voi
   };
   const RepoDigests = [`app.invalid/app@sha256:${"a".repeat(64)}`];
   engine[`GET /images/${image}/json`] = { json: { Id: image, RepoDigests } };
-  for (const action of ["stop", "start", "update"])
-    engine[`POST /containers/c1/${action}`] = { json: {} };
+  engine["POST /containers/c1/update"] = { json: {} };
   engine["DELETE /containers/c1"] = { json: {} };
 }
 
