@@ -45,6 +45,10 @@ export class Shop {
     this.#isBusy = isBusy;
   }
 
+  get baseImage(): string {
+    return `${this.#registry}/python:3`;
+  }
+
   /** Returns a commit on top of `main` with a new version of one service. */
   change(service: Service, code: Partial<Code> = {}): Commit {
     return {
@@ -77,7 +81,7 @@ export class Shop {
     await writeFile(join(folder, "release.json"), JSON.stringify(code));
     await writeFile(
       join(folder, "Dockerfile"),
-      `FROM ${this.#registry}/python:3\nCOPY app.py release.json /\nCMD ["python3", "/app.py"]\n`,
+      `FROM ${this.baseImage}\nCOPY app.py release.json /\nCMD ["python3", "/app.py"]\n`,
     );
   }
 }

@@ -1,10 +1,11 @@
 import { Prng } from "../../../../src/base/prng.ts";
 import type { YearOptions } from "../run.ts";
+import { ADOPTION_EVENTS } from "./adoptions.ts";
 import { DATA_EVENTS } from "./data.ts";
 import { HOST_EVENTS } from "./hosts.ts";
 import { RELEASE_EVENTS } from "./releases.ts";
 
-export const EVENTS = { ...RELEASE_EVENTS, ...DATA_EVENTS, ...HOST_EVENTS };
+export const EVENTS = { ...RELEASE_EVENTS, ...DATA_EVENTS, ...HOST_EVENTS, ...ADOPTION_EVENTS };
 
 export function eventsNamed(names: readonly string[]): YearOptions["events"] {
   return names.map((name) => [name, EVENTS[name]!]);
@@ -14,7 +15,11 @@ export function eventsNamed(names: readonly string[]): YearOptions["events"] {
 export function busyEventsNamed(names: readonly string[]): YearOptions["events"] {
   return eventsNamed(names).map(([name, event]) => {
     const { allowance } = event;
-    if (!allowance.failures && (name in RELEASE_EVENTS || allowance.hostLoss)) return [name, event];
+    if (
+      !allowance.failures &&
+      (name in RELEASE_EVENTS || name in ADOPTION_EVENTS || allowance.hostLoss)
+    )
+      return [name, event];
     return [name, { ...event, allowance: { ...allowance, failures: "as without waiting" } }];
   });
 }
