@@ -29,7 +29,7 @@ export async function reportAdopted(
 
 export function habitLines({ stack, compose: { host } }: AdoptionPlan): readonly string[] {
   return [
-    `In cron jobs and scripts on ${host}, replace "docker compose" by "skein compose", as in "skein compose -p ${stack} exec -T SERVICE COMMAND".`,
+    `In cron jobs and scripts on ${host}, replace "docker compose exec" by "skein compose exec", and likewise for "run" and "restart".`,
     `Disable any boot unit that runs "docker compose up" for ${stack}, with "systemctl disable UNIT". Skein starts the services itself.`,
   ];
 }

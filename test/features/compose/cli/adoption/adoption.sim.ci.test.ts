@@ -32,7 +32,7 @@ test.serial(
 
     const text = await scene.must(ADOPT);
 
-    t.regex(text, /cron jobs.*"skein compose -p shop exec.*\n.*boot unit.*systemctl disable/);
+    t.regex(text, /cron jobs.*"skein compose exec.*\n.*boot unit.*systemctl disable/);
     t.deepEqual([scene.runners, scene.compose.containers.size], [["skein"], 0]);
     t.notRegex(JSON.stringify(scene.cutover), /Config/);
     await scene.must(HAND_BACK);
