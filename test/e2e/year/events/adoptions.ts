@@ -87,7 +87,9 @@ async function withNotes(
     await notes.write("docker");
     await work(notes, step);
   } finally {
-    await notes.sh("docker compose down -v; skein down -v --yes; rm -rf files");
+    // An adoption leaves the original of an anonymous volume.
+    await notes.sh(`docker compose down -v; skein down -v --yes; rm -rf files
+      docker volume ls -q -f dangling=true | grep -xE '[0-9a-f]{64}' | xargs -r docker volume rm`);
   }
 }
 
@@ -109,6 +111,7 @@ async function killHandBack(notes: Notes, { roles }: Step): Promise<void> {
   await notes.write("skein");
   await notes.kill(handBack, "Stopping service");
   if ((await notes.runners()).length > 0) await notes.sh(handBack);
-  await notes.sh("docker compose up -d");
+  // Compose refuses to start while the host has the project's overlay.
+  await notes.sh(`docker compose up -d || { ${handBack}; docker compose up -d; }`);
   await notes.write("docker");
 }
