@@ -9,20 +9,30 @@ import { portConflicts } from "../../model/node/listeners.ts";
 import { ControlService, OverlaysService } from "../../wire/generated/services.ts";
 import type { ControlCall } from "../control-client.ts";
 import { arrayOf, returns, stringParameter } from "../description/operation.ts";
-import { json, type ApiRoute } from "../http/request.ts";
+import { json, type ApiRequest, type ApiRoute } from "../http/request.ts";
 import { TEXT } from "../json/codec/schema.ts";
 import { serviceSpec } from "../json/service-spec/service-spec-json.ts";
 import { ignoreUnimplemented } from "../swarm/old-leader.ts";
+
+export type IsFreed = (host: string, listener: Listener) => boolean;
+
+export const FREED_QUERY = {
+  freed: stringParameter("Ports whose programs are about to stop, such as 80/tcp,443/tcp."),
+  freedOn: stringParameter("The name of their host."),
+};
+
+export function freedBy(query: ApiRequest["query"]): IsFreed {
+  const freed = query.get("freed")?.split(",") ?? [];
+  return (host, { port, protocol }) =>
+    host === query.get("freedOn") && freed.includes(`${port}/${protocol}`);
+}
 
 export const CHECK_PORTS_ROUTE: ApiRoute = {
   method: "POST",
   path: "/swarm/check-ports",
   access: "read service",
   summary: "List the hosts' programs whose ports a service would take. Not part of Docker's API.",
-  query: {
-    freed: stringParameter("Ports whose programs are about to stop, such as 80/tcp,443/tcp."),
-    freedOn: stringParameter("The name of their host."),
-  },
+  query: FREED_QUERY,
   accepts: serviceSpec.schema,
   answers: returns(
     "One text for each port, at most 10.",
@@ -33,9 +43,7 @@ export const CHECK_PORTS_ROUTE: ApiRoute = {
     const { services } = await control(ControlService.ListServices, {}, signal);
     const taken = services.flatMap(({ spec }) => publicationOf(spec).ports);
     const ports = all.filter(({ publishMode }) => publishMode === PortConfig_PublishMode.INGRESS);
-    const freed = query.get("freed")?.split(",") ?? [];
-    const isFreed = (host: string, { port, protocol }: Listener): boolean =>
-      host === query.get("freedOn") && freed.includes(`${port}/${protocol}`);
+    const isFreed = freedBy(query);
     return json(await conflictsOfNewPorts(control, { labels, ports }, taken, signal, isFreed));
   },
 };
@@ -46,9 +54,10 @@ export async function findPortConflicts(
   spec: ServiceSpec | undefined,
   before: ServiceSpec | undefined,
   signal: AbortSignal,
+  isFreed?: IsFreed,
 ): Promise<readonly string[]> {
   const { ports } = publicationOf(before);
-  return (await conflictsOfNewPorts(control, publicationOf(spec), ports, signal)).map(
+  return (await conflictsOfNewPorts(control, publicationOf(spec), ports, signal, isFreed)).map(
     (text) => `${text}. Stop the program, or publish another port`,
   );
 }
@@ -58,7 +67,7 @@ async function conflictsOfNewPorts(
   { labels, ports: all }: Publication,
   published: readonly PortConfig[],
   signal: AbortSignal,
-  isFreed: (host: string, listener: Listener) => boolean = () => false,
+  isFreed: IsFreed = () => false,
 ): Promise<readonly string[]> {
   const keyOf = ({ publishedPort, protocol }: PortConfig): string => `${publishedPort}/${protocol}`;
   const kept = new Set(published.map(keyOf));

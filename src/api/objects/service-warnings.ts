@@ -21,7 +21,7 @@ import type { ControlCall } from "../control-client.ts";
 import { allNetworks } from "../networks/find-network.ts";
 import { targetsOf } from "../networks/predefined-ids.ts";
 import { overrideWarnings } from "../../model/labels/autoscaling.ts";
-import { findPortConflicts } from "./port-conflicts.ts";
+import { findPortConflicts, type IsFreed } from "./port-conflicts.ts";
 import { listNames } from "../../base/text.ts";
 import { deploysPreview } from "../../model/access/rules/patterns.ts";
 import { ignoredInPreview, previewSpec } from "../../model/access/rules/preview-settings.ts";
@@ -133,12 +133,13 @@ export async function environmentWarnings(
   spec: ServiceSpec | undefined,
   before: ServiceSpec | undefined,
   signal: AbortSignal,
+  isFreed?: IsFreed,
 ): Promise<readonly string[]> {
   return [
     ...(await isolationWarnings(control, spec, signal)),
     ...(await routeWarnings(control, spec, before, signal)),
     ...(await waitingRouteWarnings(control, spec, before, signal)),
-    ...(await findPortConflicts(control, spec, before, signal)),
+    ...(await findPortConflicts(control, spec, before, signal, isFreed)),
     ...(await nodeWarnings(control, spec, before, signal)),
     ...(await standbyWarnings(control, spec, before, signal)),
   ];

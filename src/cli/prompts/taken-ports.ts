@@ -11,6 +11,10 @@ export interface FreedPorts {
   readonly ports: readonly string[];
 }
 
+export function freedQuery(freed: FreedPorts | undefined): Record<string, string | undefined> {
+  return { freed: freed?.ports.join(), freedOn: freed?.host };
+}
+
 /** Describes the ports that the routing mesh would take from the hosts' programs. The texts begin with "port". */
 export async function findTakenPorts(
   { client }: CommandContext,
@@ -19,9 +23,8 @@ export async function findTakenPorts(
 ): Promise<readonly string[]> {
   if (!EndpointSpec?.Ports?.length) return [];
   const spec = { Labels, EndpointSpec, TaskTemplate: { ContainerSpec: {} } };
-  const query = { freed: freed?.ports.join(), freedOn: freed?.host };
   try {
-    return await client.post<string[]>("/swarm/check-ports", spec, { query });
+    return await client.post<string[]>("/swarm/check-ports", spec, { query: freedQuery(freed) });
   } catch (error) {
     // Docker and earlier releases cannot tell.
     if (

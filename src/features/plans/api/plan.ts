@@ -13,6 +13,7 @@ import { specOf } from "../../../api/json/network-resource-json.ts";
 import { LocalNetworks } from "../../../api/networks/local-networks.ts";
 import { withNetworkIds } from "../../../api/networks/networks.ts";
 import { findNode, findService } from "../../../api/objects/lookup.ts";
+import { FREED_QUERY, freedBy } from "../../../api/objects/port-conflicts.ts";
 import { environmentWarnings, serviceWarnings } from "../../../api/objects/service-warnings.ts";
 import { updatedSpec } from "../../../api/objects/services.ts";
 import { adviseUpgrade } from "../../../api/swarm/old-leader.ts";
@@ -36,6 +37,7 @@ export function planRoute(): ApiRoute {
     body: SPECS,
     summary:
       "Predict the effect of changes to services, nodes, volumes and the cluster's labels without making them. Not part of Docker's API.",
+    query: FREED_QUERY,
     accepts: changes.schema,
     answers: returns("The plan.", changePlan.schema),
     handle: async (request) => {
@@ -99,9 +101,9 @@ async function resolveService(
 
 /** Returns the warnings of the real request. The leader adds those about autoscaling. */
 async function warningsOf(
-  { control, signal }: ApiRequest,
+  { control, signal, query }: ApiRequest,
   { spec, before }: ResolvedService,
 ): Promise<readonly string[]> {
-  const others = await environmentWarnings(control, spec, before, signal);
+  const others = await environmentWarnings(control, spec, before, signal, freedBy(query));
   return (serviceWarnings(spec, before, others) ?? []).map((text) => `WARNING: ${text}`);
 }

@@ -10,6 +10,7 @@ import type { ServiceChange, SpecInputs } from "../stack/service-change.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { networkNames } from "../stack/stack-networks.ts";
 import { listDataUses } from "../stack/stored-versions.ts";
+import type { FreedPorts } from "../../../../cli/prompts/taken-ports.ts";
 import { showPlan } from "../../../../cli/plan/show-plan.ts";
 import { baseNameOf } from "../../../../model/labels/stack-versions.ts";
 import type { ObjectChange } from "../../../../model/generated/types.ts";
@@ -28,14 +29,16 @@ export interface StackPlanOptions {
   readonly enablesProxy?: boolean;
   readonly nodes?: readonly PlannedNode[];
   readonly objects?: readonly ObjectChange[];
+  readonly freed?: FreedPorts | undefined;
 }
 
 /** Prints the plan of a deployment. The data of secrets and configs is not sent. */
 export async function planStack(
   context: CommandContext,
   checked: CheckedStack,
-  { changesOf, prune, isRelease = false, enablesProxy, nodes = [], objects = [] }: StackPlanOptions,
+  { changesOf, prune, freed, ...options }: StackPlanOptions,
 ): Promise<void> {
+  const { isRelease = false, enablesProxy, nodes = [], objects = [] } = options;
   const { client } = context;
   const { created, stackContext } = await plannedObjects(client, checked.planned, checked.data);
   const namesOfNetworks = await networkNames(client);
@@ -66,6 +69,7 @@ export async function planStack(
     context,
     { ...cluster, Nodes: nodes, Stack: stack, Services: changes.map(plannedService) },
     { objects: [...objects, ...removed] },
+    freed,
   );
 }
 

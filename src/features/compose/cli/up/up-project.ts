@@ -126,6 +126,7 @@ async function printPlan(context: CommandContext, held: HeldProject, plan: UpPla
     changesOf: async (inputs) => projectChanges(await planUp(context, held, inputs, request)),
     isRelease: true,
     enablesProxy: plan.proxy !== undefined,
+    freed: plan.adoption?.compose,
     prune: options.removeOrphans === true,
     nodes: paths.binds ? await labelledNodes(context, paths.binds.decision, project.model) : [],
     objects: renewed.map(({ name }) => removalOf("volume", name)),
