@@ -130,7 +130,14 @@ export interface ContainerDetails {
   readonly SizeRw?: number;
   /** `Running` includes paused and restarting containers. */
   readonly State: { readonly Running: boolean; readonly Health?: { readonly Status: string } };
-  readonly Config: { readonly Image: string; readonly Labels: Labels };
+  /** Only with containerd's image store, from API 1.48. */
+  readonly ImageManifestDescriptor?: { readonly digest: string };
+  readonly Config: {
+    readonly Image: string;
+    readonly Labels: Labels;
+    /** Includes the image's. */
+    readonly Env?: readonly string[] | null;
+  };
   readonly HostConfig: {
     readonly RestartPolicy?: object;
     readonly Mounts?: readonly Mount[] | null;

@@ -38,3 +38,8 @@ export function parseShellWords(text: string): Result<readonly string[], string>
   if (word !== undefined) words.push(word);
   return ok(words);
 }
+
+/** Quotes `text` for a POSIX shell, if it needs that. */
+export function shellWord(text: string): string {
+  return /^[\w./:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}

@@ -4,6 +4,11 @@ export const COMPOSE_LABELS = {
   service: "com.docker.compose.service",
   number: "com.docker.compose.container-number",
   oneOff: "com.docker.compose.oneoff",
+  /** The base of the project's relative paths. */
+  folder: "com.docker.compose.project.working_dir",
+  /** Both are lists with commas. */
+  files: "com.docker.compose.project.config_files",
+  envFiles: "com.docker.compose.project.environment_file",
   /** Compose ignores a container without it, and replaces one with another value. */
   version: "com.docker.compose.version",
   configHash: "com.docker.compose.config-hash",

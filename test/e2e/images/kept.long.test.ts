@@ -10,16 +10,9 @@ import { until } from "../rig/shell.ts";
 import { Cluster } from "../skein/cluster.ts";
 import { Daemon } from "../skein/daemon.ts";
 import { PATIENCE } from "../standby/scene.ts";
-import { skeinIn, writeFolder } from "./support.ts";
+import { skeinIn, useContainerdStore, writeFolder } from "./support.ts";
 
 const rigTest = await rigTests();
-
-async function useContainerdStore(host: Host): Promise<void> {
-  const settings = { "daemon.json": '{ "features": { "containerd-snapshotter": true } }' };
-  const file = join(await writeFolder(host, "settings", settings), "daemon.json");
-  await host.stopEngine();
-  await host.startEngine([], ["--config-file", file]);
-}
 
 /** Returns a Compose service whose image only the registry has. */
 async function publish(host: Host, image: string, avoided: string): Promise<object> {

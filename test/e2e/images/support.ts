@@ -64,3 +64,10 @@ export async function overSsh({ host, socket }: Daemon): Promise<Readonly<Record
   await chmod(join(folder, "ssh"), 0o755);
   return { SKEIN_HOST: `ssh://${host.name}${socket}`, PATH: `${folder}:${environment()["PATH"]}` };
 }
+
+export async function useContainerdStore(host: Host): Promise<void> {
+  const settings = { "daemon.json": '{ "features": { "containerd-snapshotter": true } }' };
+  const file = join(await writeFolder(host, "settings", settings), "daemon.json");
+  await host.stopEngine();
+  await host.startEngine([], ["--config-file", file]);
+}

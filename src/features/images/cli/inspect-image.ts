@@ -7,8 +7,11 @@ import { buildsOnClient, inspectOwnImage, type ImageInspection } from "./own-eng
 export function inspectOnManager(
   { client }: CommandContext,
   image: string,
+  query: { readonly manifests?: boolean } = {},
 ): Promise<ImageInspection | undefined> {
-  return client.get<object>(`/images/${encodeURIComponent(image)}/json`).catch(ignoreFailure);
+  return client
+    .get<object>(`/images/${encodeURIComponent(image)}/json`, query)
+    .catch(ignoreFailure);
 }
 
 export async function inspectOnBuilder(

@@ -10,9 +10,12 @@ export interface ImageInspection {
   readonly Architecture?: string;
   readonly Variant?: string;
   readonly RepoDigests?: readonly string[] | null;
+  /** Only with the query `manifests`, and containerd's image store. */
+  readonly Manifests?: readonly { readonly ID: string; readonly Available: boolean }[] | null;
   readonly RootFS?: { readonly Layers?: readonly string[] };
   readonly Config?: {
     readonly User?: string;
+    readonly Env?: readonly string[] | null;
     readonly Volumes?: object | null;
     readonly Labels?: Readonly<Record<string, string>> | null;
     readonly Healthcheck?: { readonly Test?: readonly string[] | null } | null;

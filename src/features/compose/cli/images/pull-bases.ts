@@ -4,12 +4,12 @@
 import { resolve } from "node:path";
 import type { CommandContext } from "../../../../cli/command.ts";
 import { canonicalImage, hasDigest } from "../../../../model/images/pins.ts";
-import { splitReference } from "../../../../model/images/reference.ts";
 import { inspectOnBuilder } from "../../../images/cli/inspect-image.ts";
 import type { ImageInspection } from "../../../images/cli/own-engine.ts";
 import { baseImagesOf } from "../../core/project/base-images.ts";
 import type { Project } from "../files/read-project.ts";
 import { runOnBuilder } from "./bake.ts";
+import { suppliedDigest } from "./supplied-digest.ts";
 
 export interface BasePulls {
   /** The services that will be built. */
@@ -33,7 +33,9 @@ export async function pullBases(
   for (const tag of new Set(named.flat().map(canonicalImage))) {
     const copy = !hasDigest(tag) && !own.includes(tag) && (await inspectOnBuilder(context, tag));
     if (!copy) continue;
-    const reason = isPlan ? "this is a plan" : reasonToKeep(project, tag, copy, updated);
+    const reason = isPlan
+      ? "this is a plan"
+      : await reasonToKeep(context, project, tag, copy, updated);
     if (reason === undefined && (await pull(context, tag, copy))) {
       if ((await inspectOnBuilder(context, tag))?.Id !== copy.Id)
         stderr.write(`Updated the base image ${tag}\n`);
@@ -58,15 +60,15 @@ async function readBases(
   return baseImagesOf(text, build);
 }
 
-function reasonToKeep(
+async function reasonToKeep(
+  context: CommandContext,
   { model }: Project,
   tag: string,
-  { RepoDigests: digests }: ImageInspection,
+  copy: ImageInspection,
   updated: ReadonlySet<string>,
-): string | undefined {
-  const repositories = (digests ?? []).map((each) => splitReference(canonicalImage(each)).name);
+): Promise<string | undefined> {
   // Anyone could publish an image under the name of a local one.
-  if (!repositories.includes(splitReference(tag).name))
+  if ((await suppliedDigest(context, tag, copy)) === undefined)
     return `no registry has supplied it. To replace it, run "docker pull ${tag}" there`;
   // A first `up` pins the engine's copy, and the data may depend on its version.
   const [user] =

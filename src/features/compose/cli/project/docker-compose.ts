@@ -60,6 +60,6 @@ export async function findComposeFolder(
   let folder = images.length + (volumes?.length ?? 0) > 0 ? "" : undefined;
   const events = client.stream("/events", { ...filter, since: 1, until: Date.parse(now) / 1000 });
   for await (const { Actor } of jsonLines<{ Actor: { Attributes?: Labels } }>(events))
-    folder = Actor.Attributes?.["com.docker.compose.project.working_dir"] ?? folder;
+    folder = Actor.Attributes?.[COMPOSE_LABELS.folder] ?? folder;
   return folder;
 }

@@ -1,6 +1,7 @@
 // The volumes that an engine creates for an image's VOLUME. The next task does not get them.
 
 import { posix } from "node:path";
+import { shellWord } from "../../../../cli/notation/shell-words.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Mount } from "../../../../cli/engine-api/container.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
@@ -150,8 +151,7 @@ function describe(
   const [key, nodeId = ""] = [composeNameOf(stack, service), task.NodeID];
   const name = source.replace(SLOT, String(task.Slot ?? nodeId));
   const head = `Replica ${index} of ${key} keeps ${path} in an unnamed volume, whose files do not move to ${name}.`;
-  const from = `${key}:${path}/.`;
-  const word = /^[\w./:-]+$/.test(from) ? from : `'${from.replaceAll("'", "'\\''")}'`;
+  const word = shellWord(`${key}:${path}/.`);
   const copy = `skein compose cp -p ${stack} --index ${index} ${word}`;
   const isPlain = type === "volume" && (options?.DriverConfig ?? options?.Subpath) === undefined;
   if (isPlain && !isPathName(stack, name) && !volumes.has(name))

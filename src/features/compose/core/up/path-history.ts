@@ -125,7 +125,7 @@ function composeStorage(
   { project, cluster, containers }: Traces,
 ): Storage | undefined {
   for (const { Labels: labels, Mounts: mounts } of containers) {
-    const folder = labels[`${COMPOSE_LABELS.project}.working_dir`];
+    const folder = labels[COMPOSE_LABELS.folder];
     if (labels[COMPOSE_LABELS.project] !== project.name || !folder || relative === undefined)
       continue;
     const directory = resolved(folder, relative);
