@@ -54,8 +54,8 @@ export function serviceKeyOf(stack: string, name: string, labels: Labels | undef
   return name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
 }
 
-/** True for the aliases that the deploy commands give `shop_db` on every network: `db` and `shop-db-1`. */
+/** True for the aliases that the deploy commands give `shop_db` on every network: `db`, `shop-db-1` and Compose 1's `shop_db_1`. */
 export function isAutomaticAlias(stack: string, serviceName: string, alias: string): boolean {
   const key = serviceName.slice(stack.length + 1);
-  return alias === key || alias === `${stack}-${key}-1`;
+  return [key, `${stack}-${key}-1`, `${stack}_${key}_1`].includes(alias);
 }

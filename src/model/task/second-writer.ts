@@ -46,7 +46,9 @@ export function composeProgramOf(labels: Labels, image: string | undefined): Pro
   if (labels[COMPOSE_LABELS.oneOff] === undefined) return undefined;
   const project = labels[COMPOSE_LABELS.project] ?? "";
   const key = labels[COMPOSE_LABELS.service] ?? "";
-  return { project, key, image, isBuilt: image === `${project}-${key}` };
+  // Compose 1 joins them with an underscore.
+  const isBuilt = image === `${project}-${key}` || image === `${project}_${key}`;
+  return { project, key, image, isBuilt };
 }
 
 /** Returns the reason why `second` must not write the files of `first`, which it mounts at `target`. */

@@ -6,6 +6,7 @@ import type { FreedPorts } from "../../../../cli/prompts/taken-ports.ts";
 import { COMPOSE_LABELS } from "../../../../model/labels/compose-labels.ts";
 import { STACK_LABEL } from "../../../../model/labels/stack-labels.ts";
 import { containerNameOf, isRunning, keyOf, publishedBy } from "../../core/up/adoption.ts";
+import { withAdoptionAdvice } from "../../core/adoption/compose-flags.ts";
 import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { projectFilter } from "../project/docker-compose.ts";
@@ -83,9 +84,12 @@ function obstacleOf(
   const disabled = running.map(keyOf).find((key) => model.disabledServices.has(key));
   if (disabled !== undefined)
     return `enable the profile of ${disabled} with --profile, or run 'docker compose stop ${disabled}'`;
-  const orphan = running.map(keyOf).find((key) => !model.services.has(key));
-  if (orphan !== undefined && !removeOrphans)
-    return `${orphan} is not in the files: add --remove-orphans to remove it`;
+  const orphan = running.find((each) => !model.services.has(keyOf(each)));
+  if (orphan && !removeOrphans)
+    return withAdoptionAdvice(
+      `${keyOf(orphan)} is not in the files: add --remove-orphans to remove it`,
+      orphan.Config.Labels,
+    );
   if (!adopt && plan !== true && (!context.ask || yes === true))
     return "to replace those containers, repeat the command with --adopt. --plan shows the changes";
   return undefined;

@@ -61,18 +61,19 @@ export interface PathPlan {
 
 /**
  * Decides how each bind mount reaches its tasks (docs/deploy/compose-paths.md). Changes nothing.
- * Older managers have no `stored` paths.
+ * Older managers have no `stored` paths. `changed` are the sources that the host is known to have changed.
  */
 export async function planPaths(
   context: CommandContext,
   project: Project,
   stored?: RecordedPaths,
+  changed?: ReadonlySet<string>,
 ): Promise<PathPlan> {
   const unchanged = { project, pending: stored ?? {} };
   if (volumeUsesOf(project).length === 0) return unchanged;
   const listed = await readPathCluster(context.client);
   return hasPaths(project)
-    ? planBindMounts(context, project, listed, stored)
+    ? planBindMounts(context, project, listed, stored, changed)
     : { ...unchanged, sharing: listed };
 }
 
@@ -91,13 +92,18 @@ async function planBindMounts(
   project: Project,
   listed: PathCluster,
   stored: RecordedPaths | undefined,
+  changed: ReadonlySet<string> | undefined,
 ): Promise<PathPlan> {
   const { name, model } = project;
   const recorded = stored && parseRecords(stored);
   const found = await hostPathsOf(context, project, listed.isOnNode);
   const cluster = withConvertedData(listed, found, recorded ?? []);
   const traces = { project, cluster, ...(await readTraces(context.client, name)) };
-  const paths = found.map((path) => ({ ...path, ...historyOf(path, traces) }));
+  const paths = found.map((path) => ({
+    ...path,
+    ...historyOf(path, traces),
+    looksLive: path.looksLive || changed?.has(path.source) === true,
+  }));
   const report = new Report();
   const input = { project: name, model, cluster, host: hostOf(recorded ?? [], cluster) };
   const layout = layOutPaths(paths, input, cachedCopies(), report);

@@ -86,7 +86,10 @@ export class EffectList {
 
   /** Returns the questions. Prints the effects unless one of them will. */
   close(): readonly Question[] {
-    const lines = this.#effects.map((effect) => `WARNING: ${effectLine(effect)}`);
+    const lines = this.#effects.flatMap((effect) => [
+      `WARNING: ${effectLine(effect)}`,
+      ...(effect.advice ?? []),
+    ]);
     const only = this.#effects.length === 1 ? this.#effects[0] : undefined;
     const refusal = only?.refusal?.startsWith(DECLINED) === true ? only.refusal : DECLINED;
     if (this.#asks && this.#context.ask && lines.length > 0)

@@ -5,9 +5,10 @@ import type { Offer } from "../../core/up/effects.ts";
 import { requireCutovers } from "../rollout/watch-cutover.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import { findCompose } from "../adoption/find-compose.ts";
+import { checkOtherProjects } from "../adoption/other-projects.ts";
 import { checkOtherStacks } from "../project/check-other-stacks.ts";
 import { readVolumeState, volumesToRecord } from "../project/recorded-volumes.ts";
-import { withServices } from "../../core/up/select-services.ts";
+import { subProject, withServices } from "../../core/up/select-services.ts";
 
 /** Asks the plan's questions, and returns it without the offers that were declined. */
 export async function askUp(
@@ -38,6 +39,7 @@ async function checkAgain(
   { project, deployed, paths, checked: { existing }, ...plan }: UpPlan,
 ): Promise<UpPlan["record"]> {
   if (!plan.adoption) await findCompose(context, project, { ...plan.options, adopt: undefined });
+  await checkOtherProjects(context, subProject(paths.project, new Set(deployed.keys())), existing);
   const known = plan.questions.flatMap(({ lines = [] }) => lines);
   const scope = { selected: new Set(deployed.keys()), existing, record, cluster: paths.cluster };
   const questions = await checkOtherStacks(context, paths.project, {

@@ -14,6 +14,14 @@ import {
   listComposeContainers,
   findCompose,
 } from "../adoption/find-compose.ts";
+import { checkVariables } from "../adoption/check-variables.ts";
+import { keepOldNames } from "../adoption/keep-old-names.ts";
+import { planAdoptedPaths } from "../adoption/live-directories.ts";
+import {
+  checkOtherProjects,
+  checkProjectName,
+  listRunningCompose,
+} from "../adoption/other-projects.ts";
 import type { Offer } from "../../core/up/effects.ts";
 import {
   type PathPlan,
@@ -92,6 +100,7 @@ export async function resolveProject(
   const running = compose?.isAdopted
     ? await keepRunningImages(context, planned.project, compose.containers)
     : undefined;
+  if (compose?.isAdopted) await checkVariables(context, written, compose.containers, effects);
   const images = await prepareImages(context, running?.project ?? planned.project, {
     ...options,
     written,
@@ -126,6 +135,7 @@ function snapshotForChecks(
   return takeSnapshot(context.client, (client) => [
     listStackObjects(client, "services", project.name),
     listComposeContainers(client, project.name),
+    listRunningCompose(client),
     client.get("/networks"),
     volumeUsesOf(project).length > 0 && readPathCluster(client),
     hasPaths(project) && readTraces(client, project.name),
@@ -135,7 +145,7 @@ function snapshotForChecks(
 
 async function checkFiles(
   context: CommandContext,
-  { trust, record }: HeldProject,
+  held: HeldProject,
   { written, scope }: Pick<ResolvedProject, "written" | "scope">,
   options: UpOptions,
 ): Promise<
@@ -143,13 +153,14 @@ async function checkFiles(
     readonly existing: readonly Service[];
   }
 > {
-  const { selected } = scope;
+  const [{ selected }, { trust, record }] = [scope, held];
   const effects = new EffectList(context, options);
   const compose = await findCompose(context, written, options);
+  const existing = await listStackObjects<Service>(context.client, "services", written.name);
+  if (!compose && existing.length === 0) await checkProjectName(context, written, options);
   const services = withSteps(written, selected);
   const proxy = await offerProxy(context, written, { services, freed: compose }, options);
   if (proxy?.question) effects.ask(proxy.question);
-  const existing = await listStackObjects<Service>(context.client, "services", written.name);
   if (existing.length === 0) await checkUnclaimedVolumes(context.client, written);
   const bridged = await joinBridges(context, written, options.run ? [] : [...selected]);
   await checkExisting(context, bridged, selected);
@@ -161,13 +172,19 @@ async function checkFiles(
   const isSpread = !recreatesAll && isTraefikSpread(written.model, existing);
   if (isSpread) writeLines(context.stderr, [SPREAD_TRAEFIK]);
   const joined = isSpread ? { ...bridged, model: withoutSameNodeVolume(bridged.model) } : bridged;
-  const named = await nameJobVolumes(context, joined, {
+  const aliased = await keepOldNames(context, held, joined, existing, compose);
+  const named = await nameJobVolumes(context, aliased, {
     ...scope,
     existing,
     recorded: record?.volumes ?? [],
   });
-  const paths = await planPaths(context, await withSeccompProfiles(context, named), record?.paths);
+  const confined = await withSeccompProfiles(context, named);
+  const paths = compose?.isAdopted
+    ? await planAdoptedPaths(context, confined, record?.paths, compose, effects)
+    : await planPaths(context, confined, record?.paths);
   const { project, cluster, binds } = paths;
+  for (const effect of await checkOtherProjects(context, subProject(project, selected), existing))
+    effects.add(effect);
   if (binds && !options.yes) await confirmPaths(context, binds, effects);
   await checkOrphans(context, project, existing, { ...options, selected });
   const others = { selected, existing, record, cluster, plan: options.plan, yes: options.yes };

@@ -3,12 +3,14 @@
 import { err, ok, type Result } from "../../../../base/result.ts";
 import type { ContainerDetails } from "../../../../cli/engine-api/container.ts";
 import type { TaskSpec } from "../../../../model/generated/types.ts";
-import { COMPOSE_LABELS } from "../../../../model/labels/compose-labels.ts";
+import { COMPOSE_LABELS, STAND_IN_HASH } from "../../../../model/labels/compose-labels.ts";
 import type { Labels } from "../../../../model/labels/schema/label.ts";
 import { wantsPool } from "../../../../model/task/history.ts";
 import { isAnonymousVolume } from "../../../../model/task/named-volumes.ts";
 import { withoutExtraSlashes } from "../../../../model/task/shared-storage.ts";
+import { chunkTarget } from "../../../../model/task/task-file.ts";
 import { SLOT } from "../project/volumes.ts";
+import { withAdoptionAdvice } from "../adoption/compose-flags.ts";
 import { isJob } from "./lifecycle.ts";
 import { stopOrder, type Services } from "./order.ts";
 import { isGlobal, runsAnywhere, serviceLabelsOf } from "./service-labels.ts";
@@ -49,6 +51,13 @@ export function containerNameOf({ Name: name }: ContainerDetails): string {
 
 export function isRunning({ State: state }: ContainerDetails): boolean {
   return state.Running;
+}
+
+/** False for a container of `docker compose run`, and for a stand-in. Their settings are not the files'. */
+export function isReplica({ Config: { Labels: labels } }: ContainerDetails): boolean {
+  return (
+    labels[COMPOSE_LABELS.oneOff] !== "True" && labels[COMPOSE_LABELS.configHash] !== STAND_IN_HASH
+  );
 }
 
 export function anonymousMountsOf({
@@ -92,9 +101,7 @@ export function planAdoptedData(input: AdoptionInput): Result<AdoptedData, strin
       const place = `${path} of ${containerNameOf(container)}`;
       if (!isAnonymousVolume(name)) {
         if (wanted && !isSameSource(mount, wanted))
-          return err(
-            `services.${key}.volumes: ${place} is in ${name === "" ? mount.Source : `volume ${name}`}, but the files name ${sourceText(wanted)}: adopt the project with its present mounts, and change them afterwards`,
-          );
+          return err(otherMountText(container, mount, `name ${sourceText(wanted)}`));
         if (wanted && isPlainVolume(wanted) && wantsPool(serviceLabelsOf(service)))
           pooled.add(name);
       } else if (wanted && isPlainVolume(wanted)) {
@@ -110,7 +117,36 @@ export function planAdoptedData(input: AdoptionInput): Result<AdoptedData, strin
         );
     }
   }
-  return ok({ carried, pooled: [...pooled] });
+  const [lost] = containers.filter(isReplica).flatMap((each) => lostMounts(each, input));
+  return lost === undefined ? ok({ carried, pooled: [...pooled] }) : err(lost);
+}
+
+/** The service would write into its container instead, as after a forgotten second file. */
+function lostMounts(container: ContainerDetails, { services }: AdoptionInput): readonly string[] {
+  const service = services.get(keyOf(container));
+  if (!service) return [];
+  const { volumes = [], configs = [], secrets = [] } = service;
+  const stored = volumes.filter(({ type }) => type !== "tmpfs");
+  return container.Mounts.flatMap((mount) => {
+    const { Type: type, Name: name = "", RW: isWritable, Destination: path } = mount;
+    if (!isWritable || type === "tmpfs" || isAnonymousVolume(name)) return [];
+    // A path may travel with the deployment.
+    const uses = type === "bind" ? [...stored, ...configs, ...secrets] : stored;
+    const targets = [path, chunkTarget(path, 0)].map(withoutExtraSlashes);
+    const isKept = uses.some(({ target = "" }) => targets.includes(withoutExtraSlashes(target)));
+    return isKept ? [] : otherMountText(container, mount, "keep nothing there");
+  });
+}
+
+function otherMountText(
+  container: ContainerDetails,
+  { Name: name = "", Source: source, Destination: path }: ContainerDetails["Mounts"][number],
+  difference: string,
+): string {
+  return withAdoptionAdvice(
+    `services.${keyOf(container)}.volumes: ${path} of ${containerNameOf(container)} is in ${name === "" ? source : `volume ${name}`}, but the files ${difference}: adopt the project with its present mounts, and change them afterwards`,
+    container.Config.Labels,
+  );
 }
 
 function isPlainVolume({ kind, name }: DataSource): boolean {

@@ -7,9 +7,17 @@ import { historyMsOf, MIN_HISTORY_BYTES } from "../../../../model/task/history.t
 /** Something that a deployment does beyond replacing containers. A terminal asks first. */
 export interface Effect {
   readonly cost:
-    "data" | "history" | "protection" | "an interruption" | "their files outside volumes";
+    | "data"
+    | "history"
+    | "protection"
+    | "an interruption"
+    | "their files outside volumes"
+    | "their present values"
+    | "later changes";
   /** Continues "this release". */
   readonly text: string;
+  /** Lines that follow the warning. */
+  readonly advice?: readonly string[];
   /** The question if this is the only effect. */
   readonly question?: string;
   /** The error without consent. Without it, a script continues. */

@@ -96,6 +96,10 @@ export class RecordedScene implements AsyncDisposable {
     return new RecordedScene(await VolumeScene.up(1, { networkDrivers: ["overlay", "bridge"] }));
   }
 
+  path(relative: string): string {
+    return join(this.#root, relative);
+  }
+
   writeFile(path: string, text: string): void {
     mkdirSync(dirname(join(this.#root, path)), { recursive: true });
     writeFileSync(join(this.#root, path), text);
