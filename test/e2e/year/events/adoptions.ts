@@ -22,6 +22,10 @@ class Notes {
     this.#step = step;
   }
 
+  get handBack(): string {
+    return `skein down --to-compose ${this.#step.roles.third.name} --yes`;
+  }
+
   async sh(script: string): Promise<string> {
     const { laptop, roles } = this.#step;
     laptop.note(`${roles.third.name}$ ${script}`);
@@ -61,10 +65,7 @@ class Notes {
   }
 }
 
-async function withNotes(
-  step: Step,
-  work: (notes: Notes, step: Step) => Promise<void>,
-): Promise<void> {
+async function withNotes(step: Step, work: (notes: Notes) => Promise<void>): Promise<void> {
   const { system } = step.roles.third;
   const notes = new Notes(step);
   const volumes = ["data:/named", "/unnamed", "./files:/files"];
@@ -85,10 +86,11 @@ async function withNotes(
   try {
     await notes.sh("docker compose up -d --quiet-pull");
     await notes.write("docker");
-    await work(notes, step);
+    await work(notes);
   } finally {
-    // An adoption leaves the original of an anonymous volume.
-    await notes.sh(`docker compose down -v; skein down -v --yes; rm -rf files
+    // `down -v` keeps a directory's data, and an adoption leaves the original of an anonymous volume.
+    await notes.sh(`docker compose down; ${notes.handBack} || true
+      docker compose down -v; skein down -v --yes; rm -f files/log
       docker volume ls -q -f dangling=true | grep -xE '[0-9a-f]{64}' | xargs -r docker volume rm`);
   }
 }
@@ -105,8 +107,8 @@ async function killAdoption(notes: Notes): Promise<void> {
   await notes.write("skein");
 }
 
-async function killHandBack(notes: Notes, { roles }: Step): Promise<void> {
-  const handBack = `skein down --to-compose ${roles.third.name} --yes`;
+async function killHandBack(notes: Notes): Promise<void> {
+  const { handBack } = notes;
   await notes.sh(ADOPT);
   await notes.write("skein");
   await notes.kill(handBack, "Stopping service");
