@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { inspect } from "node:util";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { OperationalError } from "../../../src/base/errors.ts";
@@ -22,8 +23,10 @@ import { ApiScene } from "../../api/support/api-scene.ts";
 import { RecordedDaemon, type Routes } from "../../cli/recorded-daemon.ts";
 import { InstantClock, inProcessCli } from "../../cli/run-in-process.ts";
 import type { SimCluster } from "../../simulator/cluster.ts";
-import { steppingChannel } from "../../features/volumes/command-line.ts";
+import { steppingChannel, untilSettled } from "../../features/volumes/command-line.ts";
 import { VolumeScene } from "../../features/volumes/scene.ts";
+import type { Log } from "../../../src/system/log.ts";
+import { SILENT_LOG } from "../support/test-store.ts";
 import type { TokenEntrance } from "./preview-token.ts";
 
 export const digest = (letter: string): string => `@sha256:${letter.repeat(64)}`;
@@ -129,9 +132,10 @@ export class SharedCluster implements AsyncDisposable {
   ): Promise<Result> {
     const options = role === "deployer" ? ",role=deployer,stack=shop" : "";
     const entrance = typeof role === "object" ? role : undefined;
+    const unexpected: string[] = [];
     await using api = await ApiScene.open(
       this.#engine.host.slice("unix://".length),
-      undefined,
+      errorLog(unexpected),
       undefined,
       options,
       undefined,
@@ -175,9 +179,11 @@ export class SharedCluster implements AsyncDisposable {
       readTextFile: async (path) => (await read(path)).toString(),
       exists: (path) => existsSync(resolve(folder, path)),
     });
+    // The lock's release is a call too, and closing the server uses real time, which fails a running simulation.
+    await untilSettled(this.#queue);
     await api.close();
-    await this.#queue.idle();
-    return { code, text: cli.stdout.text + cli.stderr.text };
+    await untilSettled(this.#queue);
+    return { code, text: cli.stdout.text + cli.stderr.text + unexpected.join("\n") };
   }
 
   async must(...[role, line, options]: Parameters<SharedCluster["run"]>): Promise<string> {
@@ -262,4 +268,14 @@ export function killedAfter(ending: string): (path: string) => Promise<void> {
     if (isKilled) throw new OperationalError("failedPrecondition", "killed");
     isKilled = path.endsWith(ending);
   };
+}
+
+/** The client gets only "Internal error" for these. */
+function errorLog(lines: string[]): Log {
+  const log: Log = {
+    ...SILENT_LOG,
+    error: (message, fields) => void lines.push(`daemon: ${message} ${inspect(fields)}`),
+    child: () => log,
+  };
+  return log;
 }
