@@ -8,7 +8,7 @@ import { AWKWARD_FILES, DESCRIBE, needPython } from "../skein/volume-files.ts";
 import { Pacing } from "../../../src/features/standby/manager/pacing.ts";
 import { readCopy } from "../../../src/features/standby/node/btrfs/read-copy.ts";
 import { findDamage } from "../../../src/features/standby/node/btrfs/scrub.ts";
-import { SYNC_STEP_BYTES } from "../../../src/features/standby/node/btrfs/stepwise-sync.ts";
+import { SYNC_STEP_BYTES } from "../../../src/worker/engine/volumes/stepwise-sync.ts";
 import { copy, mountPool, streamOf } from "./loop-pools.ts";
 import { COLD_FILE, rotScript } from "./rot.ts";
 

@@ -1,9 +1,10 @@
 import { createReadStream } from "node:fs";
 import { realpath, stat, writeFile } from "node:fs/promises";
 import { basename, dirname } from "node:path";
+import { pipeline } from "node:stream/promises";
 import { OperationalError } from "../../../base/errors.ts";
 import { SINGLE_FILE } from "../../../model/task/origins.ts";
-import { freeBytes, diskFullError } from "./disk.ts";
+import { freeBytes, diskFullError, syncFileSystem } from "./disk.ts";
 import {
   runToEnd,
   startPiped,
@@ -11,6 +12,7 @@ import {
   type ProgramEnd,
   type RunningProgram,
 } from "./programs.ts";
+import { syncedInSteps } from "./stepwise-sync.ts";
 
 // The host's GNU tar reads and writes the files, because the engine's archive API drops extended
 // attributes and fills the holes of sparse files. ACLs and capabilities are extended attributes.
@@ -89,8 +91,12 @@ export async function copyTree(
   const isBackground = paths === "live";
   const reader = await startUnpacking(to, signal, { isBackground });
   try {
-    const listed = paths === "live" ? undefined : paths;
-    const writer = await startPacking(from, listed, signal, { reader, isBackground });
+    const writer = await (isBackground
+      ? startPacking(from, undefined, signal, { isBackground })
+      : startPacking(from, paths, signal, { reader }));
+    // Listed entries are copied during a pause, which the syncs would lengthen. A failure ends both programs.
+    if (isBackground)
+      pipeline(paced(writer.output, to, signal), reader.input).catch(() => undefined);
     const [packed, unpacked] = await Promise.all([writer.ended, reader.ended, reader.printed()]);
     signal.throwIfAborted();
     // The failure of either side also ends the other.
@@ -158,7 +164,8 @@ export async function unpack(
 ): Promise<void> {
   const tar = await startUnpacking(directory, signal, options);
   try {
-    const [length, printed] = await Promise.all([feed(tar, directory, archive), tar.printed()]);
+    const fed = feed(tar, directory, paced(archive, directory, signal));
+    const [length, printed] = await Promise.all([fed, tar.printed()]);
     const end = await tar.ended;
     signal.throwIfAborted();
     if (end.message.includes("is compressed"))
@@ -173,6 +180,14 @@ export async function unpack(
   } finally {
     await tar.stop();
   }
+}
+
+function paced(
+  archive: AsyncIterable<Uint8Array>,
+  directory: string,
+  signal: AbortSignal,
+): AsyncIterable<Uint8Array> {
+  return syncedInSteps(archive, () => syncFileSystem(directory, signal));
 }
 
 /** `tar` succeeds if its input ends between two files, and it stops at the first blocks of zeros. */

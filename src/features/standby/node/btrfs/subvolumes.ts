@@ -28,7 +28,7 @@ import { exists, refusal } from "../../../../worker/engine/volumes/directories.t
 import { syncFileSystem } from "../../../../worker/engine/volumes/disk.ts";
 import { startPiped } from "../../../../worker/engine/volumes/programs.ts";
 import { withCheckedClones } from "./checked-clones.ts";
-import { syncedInSteps } from "./stepwise-sync.ts";
+import { syncedInSteps } from "../../../../worker/engine/volumes/stepwise-sync.ts";
 import { checkEnd, run } from "./programs.ts";
 
 /** The inode number of every subvolume's root. */

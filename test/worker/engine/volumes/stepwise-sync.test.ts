@@ -3,7 +3,7 @@ import test from "ava";
 import {
   SYNC_STEP_BYTES,
   syncedInSteps,
-} from "../../../src/features/standby/node/btrfs/stepwise-sync.ts";
+} from "../../../../src/worker/engine/volumes/stepwise-sync.ts";
 
 const CHUNK = new Uint8Array(SYNC_STEP_BYTES / 4);
 
