@@ -7,6 +7,7 @@ import {
   makeCutoverStep,
   makeUpdateProjectRequest,
 } from "../../../../src/model/generated/types.ts";
+import { LABELS } from "../../../../src/model/labels/table.ts";
 import { ProjectsService } from "../../../../src/wire/generated/services.ts";
 import { killedAfter, plain, type SharedCluster } from "../../../manager/access/shared-cluster.ts";
 import { LINE, openCluster } from "./cover-scene.ts";
@@ -149,3 +150,21 @@ for (const isReleased of [true, false]) {
     );
   });
 }
+
+test.serial("hand-back: the proxy ends with its last route", async (t) => {
+  await using shop = await openCluster();
+  await shop.scene.setClusterLabels({ [LABELS.proxy.key]: "on" });
+  const web = plain({ volumes: ["db:/data"], "x-skein": { route: "shop.test:80" } });
+  shop.write({ web }, { ...LINE, volumes: { db: {} } });
+  await shop.must("admin", "up --yes");
+  await shop.cluster.sim.advance(30_000);
+  shop.scene.volumesOn(shop.scene.hostOf("shop_web")).write("shop_db", "new");
+
+  t.regex(await shop.must("admin", DOWN), /The proxy is disabled, so ports 80 and 443 are free/);
+
+  t.deepEqual(
+    shop.cluster.view((tx) => [...tx.services.all(), ...tx.secrets.all()]),
+    [],
+  );
+  t.is(shop.scene.volumesOn("m1").get("shop_db")?.data, "new");
+});

@@ -14,6 +14,7 @@ import {
   type Service,
 } from "../../../../model/generated/types.ts";
 import { findProxy } from "../../../../model/proxy/proxy-service.ts";
+import { configIdOf } from "../../../../model/proxy/reload.ts";
 import { proxySettings, type ProxySettings } from "../../../../model/proxy/settings.ts";
 import { timestampOf } from "../../../../model/time.ts";
 import { newId } from "../../../../system/entropy.ts";
@@ -69,8 +70,11 @@ export function reconcileProxy(tx: WriteTx, deps: RolloutDeps): number | undefin
   const settings = proxySettings(tx.clusters.all()[0]);
   const proxy = findProxy(tx.services);
   if (settings) return maintain(tx, deps, settings, proxy);
-  // The service goes last, because it makes a new leader run this loop.
-  if (removeOne(tx, configSecrets(tx))) return 0;
+  // The service goes last, with the secret that it mounts, because it makes a new leader run this loop.
+  const mountedId = proxy && configIdOf(proxy.spec.task);
+  const others = configSecrets(tx).filter(({ id }) => id !== mountedId);
+  if (removeOne(tx, others)) return 0;
+  removeOne(tx, configSecrets(tx));
   if (proxy) tx.remove("service", proxy.id);
   return undefined;
 }
