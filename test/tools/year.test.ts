@@ -340,6 +340,17 @@ test("year: only points near their budget may be thinned out, but not the last r
   t.deepEqual([findingsWith(50, true), findingsWith(51, true), findingsWith(51, false)], [1, 0, 1]);
 });
 
+test("year: one unlisted pool may stay, but only while points are copied", (t) => {
+  const findingsWith = (awaited: number, idlePools: number): number => {
+    const history = makeHistoryStatus({ awaited });
+    const volumes = FAILOVER.survey.volumes.map((each) => ({ ...each, history }));
+    const hosts = [{ ...HOST, idlePools }];
+    return judge({ ...FAILOVER, ...surveyed({ volumes, hosts }) }).length;
+  };
+
+  t.deepEqual([findingsWith(0, 1), findingsWith(3, 1), findingsWith(3, 2)], [1, 0, 1]);
+});
+
 test("year: a drain excuses only refused connections", (t) => {
   const excuses = (error: string): boolean =>
     isExcused({ ...VISITS[30]!, host: "h3", error }, [{ ...ABSENCE, isDrain: true }]);

@@ -21,6 +21,16 @@ export function promisedPoints({
   return isThinned ? points.filter(({ isRelease }) => isRelease).slice(-1) : points;
 }
 
+/** A new pool may thin out the points that it copies, while a former pool still lists them for a while. */
+export function doomedPoints(survey: Survey): Survey["points"] {
+  const promised = promisedPoints(survey);
+  return copiesPoints(survey) ? survey.points.filter((each) => !promised.includes(each)) : [];
+}
+
+function copiesPoints({ volumes }: Survey): boolean {
+  return volumes.some(({ name, history }) => name === VOLUMES[0] && !!history?.awaited);
+}
+
 export function lostPoints(evidence: Evidence): readonly string[] {
   const { endMs } = evidence;
   const { points, volumes } = evidence.survey;
@@ -72,8 +82,10 @@ function unlisted(
   );
   // Every old pool has a copy of the database.
   const old = listed.filter(({ name, role }) => name.startsWith(VOLUMES[0]) && role !== "home");
+  // A former standby's pool stays until its points are copied, which `volume history` shows.
+  const poolCount = old.length + (copiesPoints(survey) ? 1 : 0);
   return [
     ...volumes.filter((name) => !listed.some((each) => each.name === name)),
-    ...(idlePools > old.length ? ["a pool"] : []),
+    ...(idlePools > poolCount ? ["a pool"] : []),
   ].map((what) => `volume ls omits ${what} on ${host}`);
 }

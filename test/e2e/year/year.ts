@@ -10,7 +10,7 @@ import { rolesOf, takeSurvey, watchStatus } from "./observe.ts";
 import { awaitStandby, restoreService } from "./recover.ts";
 import { Step, type Production, type YearEvent } from "./step.ts";
 import { uncountedWaits } from "./truth.ts";
-import { burdens, promisedPoints } from "./upkeep.ts";
+import { burdens, doomedPoints, promisedPoints } from "./upkeep.ts";
 
 export interface Verdict {
   readonly evidence: Evidence;
@@ -22,6 +22,7 @@ export class Year {
   readonly #production: Production;
   readonly #chat: Chat;
   readonly #lostOrders = new Set<number>();
+  readonly #doomedPointsMs = new Set<number>();
   #survey: Survey;
   #visits: readonly Visit[] = [];
   #lasting: readonly string[] = [];
@@ -60,6 +61,7 @@ export class Year {
     this.#lasting = [...burdens(evidence.survey), ...missingUploads(evidence)];
     const findings = judge(evidence).filter(({ text }) => !known.includes(text));
     for (const { id } of missingOrders(evidence)) this.#lostOrders.add(id);
+    for (const { atMs } of doomedPoints(evidence.survey)) this.#doomedPointsMs.add(atMs);
     this.#survey = evidence.survey;
     this.#startMs = evidence.endMs;
     this.#visits = evidence.visits;
@@ -110,7 +112,9 @@ export class Year {
         ({ state, atMs }) => state === "open" && atMs >= startMs && atMs < endMs,
       ),
       openAlerts: openAlerts(this.#chat.posts, startMs),
-      earlierPoints: promisedPoints(this.#survey),
+      earlierPoints: promisedPoints(this.#survey).filter(
+        ({ atMs }) => !this.#doomedPointsMs.has(atMs),
+      ),
     };
   }
 }
