@@ -12,6 +12,7 @@ import {
   writtenStorageOf,
   type Writer,
 } from "./second-writer.ts";
+import { mountsOf } from "./named-volumes.ts";
 import { withoutExtraSlashes } from "./shared-storage.ts";
 import { withExpandedSources } from "./task-templates.ts";
 
@@ -52,6 +53,12 @@ export function sourcesOf(spec: TaskSpec): readonly string[] {
   );
 }
 
+/** Returns the paths in the container at which a task writes those. */
+export function targetsOf(spec: TaskSpec): readonly string[] {
+  const sources = sourcesOf(spec);
+  return mountsOf(spec).flatMap(({ source, target }) => (sources.includes(source) ? target : []));
+}
+
 /** `containers` includes those of the tasks, running or not. The result is sorted. */
 export function findTwins(
   writers: readonly Writer[],
@@ -79,9 +86,11 @@ function isTwin(container: ListedContainer, writer: Writer, commands: readonly s
   if (!hasName && !commands.includes(command)) return false;
   const program = compose ?? { project: "", key: writer.key, image, isBuilt: false };
   const sources = sourcesOf(writer.task);
+  // With a new anonymous volume, it answers under the service's name with other data.
+  const isNamesake = hasName && compose.project === writer.project;
   return writes.some(
     ({ source, target }) =>
-      sources.includes(source) &&
+      (sources.includes(source) || (isNamesake && targetsOf(writer.task).includes(target))) &&
       rivalryOf(writer, program, target) !== undefined &&
       (compose?.project === writer.project || !mayShare(writer, program, target)),
   );

@@ -4,6 +4,7 @@ import {
   activeWriters,
   findTwins,
   sourcesOf,
+  targetsOf,
   type ListedContainer,
   type Twin,
 } from "../../model/task/twins.ts";
@@ -49,14 +50,16 @@ export async function watchTwins(deps: Deps, signal: AbortSignal): Promise<void>
   }
 }
 
-/** The engine lists only the containers that mount the tasks' data. Without data, it is not asked. */
+/** The engine lists only the containers that mount the tasks' data, or other data at its paths. Without data, it is not asked. */
 async function listTwins(
   { tasks }: Deps,
   http: DockerHttp,
   signal: AbortSignal,
 ): Promise<readonly Twin[]> {
   const writers = activeWriters(tasks());
-  const volume = [...new Set(writers.flatMap(({ task }) => sourcesOf(task)))];
+  const volume = [
+    ...new Set(writers.flatMap(({ task }) => [...sourcesOf(task), ...targetsOf(task)])),
+  ];
   if (volume.length === 0) return [];
   const path = pathOf("/containers/json", { all: "true", filters: JSON.stringify({ volume }) });
   return findTwins(writers, (await http.call({ path }, signal)).items().map(containerOf));

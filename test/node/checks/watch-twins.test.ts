@@ -116,7 +116,13 @@ for (const [title, writer, container, isTwin] of [
   ],
   ["a stopped container", task(), { ...TWIN, State: "exited" }, false],
   ["a reader", task(), { ...TWIN, ...mounts({ RW: false }) }, false],
-  ["a container with other data", task(), { ...TWIN, ...mounts({ Name: "other" }) }, false],
+  ["the project's own one on a new volume", task(), { ...TWIN, ...mounts({ Name: "new" }) }, true],
+  [
+    "another project's container with other data",
+    task(),
+    { ...TWIN, ...compose("old", "db"), ...mounts({ Name: "other" }) },
+    false,
+  ],
   [
     "a container after the task's end",
     { ...task(), desiredState: TaskState.SHUTDOWN },
@@ -154,10 +160,10 @@ test("twins: the report is bounded, and independent of the engine's order", asyn
   t.deepEqual(reports, [["a", "b", "c", "d"].map((name) => `${name} of shop_db`).join()]);
 });
 
-test("twins: the engine is asked only for the users of the tasks' data", async (t) => {
+test("twins: the engine is asked only for the users of the tasks' data and paths", async (t) => {
   const withData = await watch([task(), task()], { json: [] });
   const without = await watch([task({ source: "/var/run/docker.sock" })], { json: [] });
 
-  t.like(withData.requests, [{ query: { filters: '{"volume":["rows"]}' } }]);
+  t.like(withData.requests, [{ query: { filters: `{"volume":["rows","${DATA}"]}` } }]);
   t.deepEqual(without.requests, []);
 });
