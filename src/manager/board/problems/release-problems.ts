@@ -80,7 +80,7 @@ function adoptionProblem({ name, obstacle, adoption }: Cutover): Problem {
     ...problem,
     title: `The adoption of ${name} has failed, and docker compose does not run yet`,
     detail: `The cluster returns the data, and starts its containers.${waiting}`,
-    advice: "It keeps trying, and needs no command.",
+    advice: obstacle === "" ? "It needs no command." : "It continues once that obstacle is gone.",
   };
 }
 
