@@ -66,6 +66,7 @@ export const down = defineCommand({
         plan,
         yes,
         takeLock,
+        files: flags,
       });
     }
     await downProject(withProgress(context, flags), stack, project, {

@@ -168,3 +168,22 @@ test.serial("hand-back: the proxy ends with its last route", async (t) => {
   );
   t.is(shop.scene.volumesOn("m1").get("shop_db")?.data, "new");
 });
+
+test.serial("hand-back: it is refused if a copy of the project has taken the data", async (t) => {
+  await using shop = await openCluster();
+  for (const project of ["shop", "green"])
+    shop.write(
+      { db: plain({ volumes: ["db:/rows"] }) },
+      { volumes: { db: { name: "common" } } },
+      project,
+    );
+  await shop.must("admin", "up");
+  await shop.must("admin", "down");
+  await shop.must("admin", "up --yes", { project: "green" });
+
+  t.regex((await shop.run("admin", DOWN)).text, /green_db (has taken|uses it)/);
+
+  await shop.must("admin", "down", { project: "green" });
+  const text = await shop.must("admin", `${DOWN} -p green -f compose.yaml`);
+  t.regex(text, /Now run "docker compose -p green -f compose.yaml up -d"/);
+});

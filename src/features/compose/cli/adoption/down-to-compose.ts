@@ -2,6 +2,8 @@ import { findNode } from "../../../../cli/client/nodes.ts";
 import { refuse, type CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { writeLines } from "../../../../cli/format/terminal-text.ts";
+import { shellWord } from "../../../../cli/notation/shell-words.ts";
+import type { ProjectFlags } from "../files/locate-project.ts";
 import { confirm, DECLINED } from "../../../../cli/prompts/confirm.ts";
 import { makeComposeContainer, type ComposeContainer } from "../../../../model/generated/types.ts";
 import { hasDigest } from "../../../../model/images/pins.ts";
@@ -19,7 +21,7 @@ import { withProject } from "../project/project-lock.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import { removeProject, type DownOptions } from "../down/down-project.ts";
 import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
-import { dataToHandBack, handBack, mustChange, type HandBack } from "./hand-back.ts";
+import { checkNotTaken, dataToHandBack, handBack, mustChange, type HandBack } from "./hand-back.ts";
 import {
   dataText,
   isPooled,
@@ -31,7 +33,7 @@ import { scopedName } from "../../core/model.ts";
 import { isExternal } from "../../core/fields/read-resources.ts";
 import { missingExternalNetworks } from "../stack/stack-networks.ts";
 
-type Options = Pick<DownOptions, "plan" | "yes" | "takeLock">;
+type Options = Pick<DownOptions, "plan" | "yes" | "takeLock"> & { readonly files: ProjectFlags };
 type Target = Omit<HandBack, "freesProxy" | "containers">;
 type Scope = Pick<HandBack, "stack" | "project">;
 
@@ -44,7 +46,8 @@ export async function downToCompose(
 ): Promise<void> {
   if (await context.client.isDeployer()) refuse("--to-compose needs an admin: ask one to run it");
   const { ID: nodeId, Description: description } = await findNode(context.client, name);
-  const target = { ...scope, nodeId, host: description.Hostname ?? name };
+  const command = composeUpLine(options.files);
+  const target = { ...scope, nodeId, host: description.Hostname ?? name, command };
   const finish = await withProject(
     context,
     scope.stack,
@@ -53,8 +56,20 @@ export async function downToCompose(
   );
   if (!finish) return;
   await finish(context);
-  const next = `Now run "docker compose up -d" in the project's folder on ${target.host}`;
+  const next = `Now run "${command}" in the project's folder on ${target.host}`;
   writeLines(context.stdout, [next]);
+}
+
+/** Without the same name and files, Compose would start on other data. */
+function composeUpLine(files: ProjectFlags): string {
+  const flags = Object.entries({
+    "-p": files.projectName,
+    "--project-directory": files.projectDirectory,
+    "-f": files.file,
+    "--env-file": files.envFile,
+    "--profile": files.profile,
+  }).flatMap(([flag, values]) => [values ?? []].flat().flatMap((each) => [flag, shellWord(each)]));
+  return ["docker compose", ...flags, "up -d"].join(" ");
 }
 
 async function run(
@@ -68,6 +83,7 @@ async function run(
   const existing = await listStackObjects<Service>(client, "services", stack);
   const storage = await readProjectStorage(context, held, stack, existing);
   if (existing.length + storage.data.length === 0) refuse(`Nothing found in project: ${stack}`);
+  checkNotTaken(storage.data, existing, [...(project?.model.services.keys() ?? [])]);
   const data = dataToHandBack(storage.data, existing, nodeId);
   const routed = (await client.get<Service[]>("/services")).filter(({ Spec: spec }) =>
     LABELS.route.isSet(spec.Labels),

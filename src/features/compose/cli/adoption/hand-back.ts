@@ -37,6 +37,8 @@ export interface HandBack {
   readonly containers: readonly ComposeContainer[];
   /** Disables the proxy, so that Compose can publish its ports. */
   readonly freesProxy: boolean;
+  /** Starts the project under Compose. */
+  readonly command: string;
 }
 
 /**
@@ -79,10 +81,10 @@ export async function handBack(
 
 async function untilVacant(
   context: CommandContext,
-  { stack, nodeId, freesProxy }: HandBack,
+  { stack, nodeId, freesProxy, command }: HandBack,
   networks: readonly string[],
 ): Promise<void> {
-  if (freesProxy) await untilProxyEnded(context);
+  if (freesProxy) await untilProxyEnded(context, command);
   const convert = makeConvertRequest({ form: "vacant", name: stack, nodeId, networks });
   const steps = [
     {
@@ -96,14 +98,14 @@ async function untilVacant(
   );
 }
 
-async function untilProxyEnded(context: CommandContext): Promise<void> {
+async function untilProxyEnded(context: CommandContext, command: string): Promise<void> {
   const endMs = context.clock.monotonicMs() + PROXY_END_MS;
   for (;;) {
     const { State: state, Summary: summary } = await readProxyStatus(context);
     if (state !== "updating") break;
     if (context.clock.monotonicMs() > endMs)
       refuse(
-        `the data is back, but the proxy may still have ports 80 and 443. ${summary} Once "skein proxy status" shows it as disabled, run "docker compose up -d"`,
+        `the data is back, but the proxy may still have ports 80 and 443. ${summary} Once "skein proxy status" shows it as disabled, run "${command}"`,
       );
     await pause(context);
   }
@@ -112,6 +114,22 @@ async function untilProxyEnded(context: CommandContext): Promise<void> {
 
 export function mustChange(data: ProjectData, nodeId: string): boolean {
   return data.origin !== "" || data.home.nodeId !== nodeId || isPooled(data);
+}
+
+/** Refuses if a copy of the project has taken its data while it was down. */
+export function checkNotTaken(
+  data: readonly ProjectData[],
+  existing: readonly Service[],
+  keys: readonly string[],
+): void {
+  for (const each of data) {
+    if (existing.some(({ Spec: spec }) => each.services.includes(spec.Name ?? ""))) continue;
+    const user = each.services.find((name) => keys.some((key) => name.endsWith(`_${key}`)));
+    if (user !== undefined)
+      refuse(
+        `${user} has taken ${dataText(each)}, and docker compose would write it too: remove that service first`,
+      );
+  }
 }
 
 /** Returns first what certainly changes. A pool without services is not listed, so the leader checks the rest. */
