@@ -139,7 +139,7 @@ export interface ContainerDetails {
     readonly Env?: readonly string[] | null;
   };
   readonly HostConfig: {
-    readonly RestartPolicy?: object;
+    readonly RestartPolicy?: { readonly Name?: string };
     readonly Mounts?: readonly Mount[] | null;
     /** By the container's port, such as "80/tcp". */
     readonly PortBindings?: Readonly<

@@ -33,6 +33,7 @@ import { composeNetworksInTheWay } from "../project/docker-compose.ts";
 import type { ComposeProject, AdoptOptions } from "./find-compose.ts";
 import { anonymousVolumeName, templateOf } from "../../core/project/volumes.ts";
 import type { Project } from "../files/read-project.ts";
+import { readDevices } from "./other-projects.ts";
 import { checkWrittenFiles } from "./written-files.ts";
 import { groupBy } from "../../../../base/object/group-by.ts";
 import { writeLines } from "../../../../cli/format/terminal-text.ts";
@@ -59,7 +60,8 @@ export async function planAdoption(
   await checkWrittenFiles(context, written, cover.project, containers);
   const specs = wantedSpecs(context, cover.unmoved);
   const existing = new Set((await listVolumes(context.client)).map(({ name }) => name));
-  const data = orRefuse(planAdoptedData({ stack, containers, services, specs, existing }));
+  const devices = await readDevices(context.client);
+  const data = orRefuse(planAdoptedData({ stack, containers, services, specs, existing, devices }));
   await requireAdoptions(context, compose.nodeId);
   const lines = data.carried.map(
     ({ place, target }) => `${place} carries over to volume ${target}. The original stays.`,

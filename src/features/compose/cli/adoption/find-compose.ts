@@ -9,7 +9,7 @@ import { containerNameOf, isRunning, keyOf, publishedBy } from "../../core/up/ad
 import { withAdoptionAdvice } from "../../core/adoption/compose-flags.ts";
 import type { Project } from "../files/read-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
-import { projectFilter } from "../project/docker-compose.ts";
+import { listComposeNetworks, projectFilter } from "../project/docker-compose.ts";
 import { listOnOwnHost, ownNodeIdOf } from "../project/own-host.ts";
 import type { ConsentFlags } from "../project/effect-list.ts";
 import type { EngineClient } from "../../../../cli/client/client.ts";
@@ -45,8 +45,7 @@ export async function findCompose(
   options: AdoptOptions,
 ): Promise<ComposeProject | undefined> {
   const { client } = context;
-  if (options.adopt === true && (await client.isDeployer()))
-    refuse("--adopt needs an admin: omit it");
+  if (await client.isDeployer()) await checkForDeployer(client, project.name, options);
   const listed = await listComposeContainers(client, project.name);
   // A task inherits the project's label from an image that docker compose has built.
   const own = listed.filter(({ Labels: labels }) => labels[STACK_LABEL] === undefined);
@@ -69,6 +68,20 @@ export async function findCompose(
     host: info.Name ?? "",
     ports: running.flatMap(publishedBy),
   };
+}
+
+/** A deployer sees none of Compose's containers, but it sees their networks. */
+async function checkForDeployer(
+  client: EngineClient,
+  stack: string,
+  { adopt }: AdoptOptions,
+): Promise<void> {
+  const isNew = (await listStackObjects<Service>(client, "services", stack)).length === 0;
+  if (isNew && (await listComposeNetworks(client, stack)).length > 0)
+    refuse(
+      `docker compose may run project ${stack}: an admin must run "skein up --adopt" first. Nothing was changed`,
+    );
+  if (adopt === true) refuse("--adopt needs an admin: omit it");
 }
 
 function obstacleOf(

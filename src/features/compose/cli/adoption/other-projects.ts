@@ -25,25 +25,29 @@ interface Writer {
   readonly storage: readonly string[];
 }
 
-/** Returns the running containers of all Compose projects on the user's host. */
-export async function listRunningCompose(
-  client: EngineClient,
-): Promise<readonly ContainerSummary[]> {
+/** Returns the containers of all Compose projects on the user's host. */
+export async function listAllCompose(client: EngineClient): Promise<readonly ContainerSummary[]> {
   if (await client.isDeployer()) return [];
   const filters = filterQuery([["label", COMPOSE_LABELS.project]]);
-  const listed = await listOnOwnHost<ContainerSummary>(client, "/containers/json", { filters });
+  const query = { filters, all: true };
+  const listed = await listOnOwnHost<ContainerSummary>(client, "/containers/json", query);
   return listed.filter(({ Labels: labels }) => labels[STACK_LABEL] === undefined);
 }
 
-/** For a project that neither Skein nor Compose has under its name. It would start on empty volumes. */
+function isStopped({ State: state }: ContainerSummary): boolean {
+  return state === "exited" || state === "created" || state === "dead";
+}
+
+/** For a project that neither Skein nor Compose runs under its name. It would start on empty volumes. */
 export async function checkProjectName(
   { client, stderr }: CommandContext,
   project: Project,
   { adopt, dataFrom }: AdoptOptions,
 ): Promise<void> {
   if (adopt === undefined || dataFrom !== undefined) return;
-  for (const { Labels: labels } of await listRunningCompose(client)) {
-    if (!(await isFromFolder(labels, project))) continue;
+  for (const container of await listAllCompose(client)) {
+    const { Labels: labels } = container;
+    if (isStopped(container) || !(await isFromFolder(labels, project))) continue;
     const problem = `docker compose runs this folder as project ${labels[COMPOSE_LABELS.project] ?? ""}, not ${project.name}`;
     if (adopt)
       refuse(withAdoptionAdvice(`${problem}: to deploy a second project, omit --adopt`, labels));
@@ -62,12 +66,14 @@ export async function checkOtherProjects(
   const isOwn = ({ Labels: labels }: ContainerSummary): boolean =>
     labels[COMPOSE_LABELS.project] === project.name;
   const writes = writesOf(context, project);
-  const running = writes.length > 0 ? await listRunningCompose(client) : [];
-  if (running.every(isOwn)) return [];
-  const writers = await writersOf(client, running);
+  const all = writes.length > 0 ? await listAllCompose(client) : [];
+  if (all.every(isOwn)) return [];
+  const writers = await writersOf(client, all);
   const written = await withRealPaths([
     ...existing.flatMap((each) => claimsOf(each, []).storage),
-    ...writers.flatMap(({ container, storage }) => (isOwn(container) ? storage : [])),
+    ...writers.flatMap(({ container, storage }) =>
+      isOwn(container) && !isStopped(container) ? storage : [],
+    ),
   ]);
   const effects = new Map<string, Effect>();
   for (const { storage: named, ...write } of writes) {
@@ -79,6 +85,9 @@ export async function checkOtherProjects(
       const container = await client.get<ContainerDetails>(path).catch(ignoreNotFound);
       if (!container) continue;
       const isNew = findOverlap(wanted, written) === undefined;
+      // The engine starts such a container again at every boot.
+      const returns = isNew && container.HostConfig.RestartPolicy?.Name === "always";
+      if (isStopped(listed) && !returns) continue;
       const isSameFolder = await isFromFolder(listed.Labels, project);
       const overlap = { write, container, shared, isNew, isSameFolder };
       const effect = orRefuse(judgeComposeOverlap(overlap));
@@ -103,15 +112,21 @@ function writesOf(
     .filter(({ storage }) => storage.length > 0);
 }
 
-/** Volumes of different names can have the same device, which a container does not show. */
+/** Returns the `device` of each volume that has one, which a container does not show. */
+export async function readDevices(client: EngineClient): Promise<ReadonlyMap<string, string>> {
+  const { Volumes: volumes } = await client.get<{
+    readonly Volumes: readonly { readonly Name: string; readonly Options?: Labels | null }[] | null;
+  }>("/volumes");
+  const devices = volumes?.map(({ Name, Options }) => [Name, Options?.["device"] ?? ""] as const);
+  return new Map(devices?.filter(([, device]) => device !== ""));
+}
+
+/** Volumes of different names can have the same device. */
 async function writersOf(
   client: EngineClient,
   containers: readonly ContainerSummary[],
 ): Promise<readonly Writer[]> {
-  const { Volumes: volumes } = await client.get<{
-    readonly Volumes: readonly { readonly Name: string; readonly Options?: Labels | null }[] | null;
-  }>("/volumes");
-  const devices = new Map(volumes?.map(({ Name, Options }) => [Name, Options?.["device"] ?? ""]));
+  const devices = await readDevices(client);
   const writers = containers.map(async (container) => {
     const sources = (container.Mounts ?? [])
       .filter(({ RW: isWritable }) => isWritable)

@@ -20,8 +20,9 @@ import { planAdoptedPaths } from "../adoption/live-directories.ts";
 import {
   checkOtherProjects,
   checkProjectName,
-  listRunningCompose,
+  listAllCompose,
 } from "../adoption/other-projects.ts";
+import { isRunning } from "../../core/up/adoption.ts";
 import type { Offer } from "../../core/up/effects.ts";
 import {
   type PathPlan,
@@ -135,7 +136,7 @@ function snapshotForChecks(
   return takeSnapshot(context.client, (client) => [
     listStackObjects(client, "services", project.name),
     listComposeContainers(client, project.name),
-    listRunningCompose(client),
+    listAllCompose(client),
     client.get("/networks"),
     volumeUsesOf(project).length > 0 && readPathCluster(client),
     hasPaths(project) && readTraces(client, project.name),
@@ -157,7 +158,8 @@ async function checkFiles(
   const effects = new EffectList(context, options);
   const compose = await findCompose(context, written, options);
   const existing = await listStackObjects<Service>(context.client, "services", written.name);
-  if (!compose && existing.length === 0) await checkProjectName(context, written, options);
+  if (existing.length === 0 && !compose?.containers.some(isRunning))
+    await checkProjectName(context, written, options);
   const services = withSteps(written, selected);
   const proxy = await offerProxy(context, written, { services, freed: compose }, options);
   if (proxy?.question) effects.ask(proxy.question);

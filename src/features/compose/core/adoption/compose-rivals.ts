@@ -13,7 +13,7 @@ import { containerNameOf } from "../up/adoption.ts";
 import { adoptionAdvice, withAdoptionAdvice } from "./compose-flags.ts";
 import type { Effect } from "../up/effects.ts";
 
-/** A mount of a service, and a running container of another Compose project that writes there. */
+/** A mount of a service, and a container of another Compose project that writes there. */
 export interface ComposeOverlap {
   readonly write: Program & { readonly target: string; readonly isExternal: boolean };
   readonly container: ContainerDetails;
@@ -40,7 +40,7 @@ export function judgeComposeOverlap(overlap: ComposeOverlap): Result<Effect | un
   };
   const rivalry = rivalryOf(rival, write, write.target);
   if (!rivalry || (rivalry === "copy" && write.isExternal && !isSameFolder)) return ok(undefined);
-  const owner = `${rival.name}, which docker compose runs in project ${project}`;
+  const owner = `${rival.name}, which docker compose ${container.State.Running ? "runs" : "starts at each boot"} in project ${project}`;
   const refusal = (risk: string, remedy: string): string =>
     withAdoptionAdvice(
       `services.${write.key}.volumes: ${shared} has the data of ${owner}, and ${risk}. Nothing was changed.\n` +
@@ -51,7 +51,7 @@ export function judgeComposeOverlap(overlap: ComposeOverlap): Result<Effect | un
     return err(
       refusal(
         `a second ${write.key} could destroy it`,
-        `If this project replaces that one, run "docker compose -p ${project} stop" first`,
+        `If this project replaces that one, first run "docker compose -p ${project} stop" and "docker update --restart=no ${rival.name}"`,
       ),
     );
   if (!isNew) return ok(undefined);

@@ -24,6 +24,8 @@ export interface AdoptionInput {
   readonly specs: ReadonlyMap<string, TaskSpec>;
   /** The names of the cluster's volumes. */
   readonly existing: ReadonlySet<string>;
+  /** The `device` of each volume of the host that has one. */
+  readonly devices: ReadonlyMap<string, string>;
 }
 
 /** An anonymous volume, and the named one that gets its files. */
@@ -85,7 +87,7 @@ export function inStopOrder(
 }
 
 export function planAdoptedData(input: AdoptionInput): Result<AdoptedData, string> {
-  const { stack, containers, services, specs, existing } = input;
+  const { stack, containers, services, specs, existing, devices } = input;
   const carried: CarriedVolume[] = [];
   const pooled = new Set<string>();
   for (const container of containers) {
@@ -100,9 +102,14 @@ export function planAdoptedData(input: AdoptionInput): Result<AdoptedData, strin
       const wanted = found && { ...found, name: found.name.replace(SLOT, slot) };
       const place = `${path} of ${containerNameOf(container)}`;
       if (!isAnonymousVolume(name)) {
-        if (wanted && !isSameSource(mount, wanted))
+        if (wanted && !isSameSource(mount, wanted, devices))
           return err(otherMountText(container, mount, `name ${sourceText(wanted)}`));
-        if (wanted && isPlainVolume(wanted) && wantsPool(serviceLabelsOf(service)))
+        if (
+          wanted &&
+          isPlainVolume(wanted) &&
+          !devices.has(name) &&
+          wantsPool(serviceLabelsOf(service))
+        )
           pooled.add(name);
       } else if (wanted && isPlainVolume(wanted)) {
         const { name: target, mount: wantedMount } = wanted;
@@ -126,7 +133,7 @@ function lostMounts(container: ContainerDetails, { services }: AdoptionInput): r
   const service = services.get(keyOf(container));
   if (!service) return [];
   const { volumes = [], configs = [], secrets = [] } = service;
-  const stored = volumes.filter(({ type }) => type !== "tmpfs");
+  const stored = volumes.filter((each) => each.type !== "tmpfs" && each.read_only !== true);
   return container.Mounts.flatMap((mount) => {
     const { Type: type, Name: name = "", RW: isWritable, Destination: path } = mount;
     if (!isWritable || type === "tmpfs" || isAnonymousVolume(name)) return [];
@@ -134,7 +141,7 @@ function lostMounts(container: ContainerDetails, { services }: AdoptionInput): r
     const uses = type === "bind" ? [...stored, ...configs, ...secrets] : stored;
     const targets = [path, chunkTarget(path, 0)].map(withoutExtraSlashes);
     const isKept = uses.some(({ target = "" }) => targets.includes(withoutExtraSlashes(target)));
-    return isKept ? [] : otherMountText(container, mount, "keep nothing there");
+    return isKept ? [] : otherMountText(container, mount, "keep nothing writable there");
   });
 }
 
@@ -153,11 +160,13 @@ function isPlainVolume({ kind, name }: DataSource): boolean {
   return (kind === "named" || kind === "anonymous") && !name.includes("{{");
 }
 
-/** A volume may bind a path, whose name the container does not show. */
 function isSameSource(
   { Name: name, Source: source }: ContainerDetails["Mounts"][number],
   wanted: DataSource,
+  devices: AdoptionInput["devices"],
 ): boolean {
-  if (name === undefined) return withoutExtraSlashes(source) === wanted.path;
-  return name === wanted.name || (wanted.path !== "" && wanted.mount.volumeOptions !== undefined);
+  if (wanted.path === "") return name === wanted.name;
+  return (
+    withoutExtraSlashes(name === undefined ? source : (devices.get(name) ?? "")) === wanted.path
+  );
 }

@@ -25,8 +25,12 @@ test.serial("adoption: a lost writable mount is refused, with Compose's files", 
   await using scene = await openComposeHost();
   runUnderCompose(scene, { labels, mounts: ["shop_rows:/data"] });
 
-  for (const db of [service(), service({ tmpfs: ["/data"] })]) {
-    scene.write({ db });
+  for (const db of [
+    service(),
+    service({ tmpfs: ["/data"] }),
+    service({ volumes: ["rows:/data:ro"] }),
+  ]) {
+    scene.write({ db }, ROWS);
     isRefused(
       t,
       await outputOf(scene, "up --adopt --yes"),
@@ -242,3 +246,53 @@ test.serial(
     t.regex(await outputOf(scene, "up --plan"), /Image: app.invalid\/app:1@sha256:e/);
   },
 );
+
+test.serial("adoption: a volume with another device is refused, whatever its name", async (t) => {
+  await using scene = await openComposeHost();
+  const bound = (device: string): object => ({ type: "none", o: "bind", device });
+  const Volumes = [{ Name: "shop_rows", Options: bound("/srv/live") }];
+  scene.engine["GET /volumes"] = { json: { Volumes } };
+  const db = service({ volumes: ["rows:/data"] });
+  scene.write({ db }, { volumes: { rows: { driver_opts: bound("/srv/seed") } } });
+
+  for (const name of ["shop_rows", "shop_live"]) {
+    runUnderCompose(scene, { labels, mounts: [`${name}:/data`] });
+    isRefused(t, await outputOf(scene, "up --adopt --yes"), `is in volume ${name}, but`, FLAGS);
+  }
+  runUnderCompose(scene, { labels, mounts: ["shop_rows:/data"] });
+  scene.write({ db }, { volumes: { rows: { driver_opts: bound("/srv/live") } } });
+  t.regex(await outputOf(scene, "up --plan"), /^exit {2}2$/m);
+});
+
+test.serial("up: a stopped container of another name counts if a boot starts it", async (t) => {
+  await using scene = await openComposeHost();
+  const stopWith = (Name: string): void => {
+    const more = { State: { Running: false }, HostConfig: { RestartPolicy: { Name } } };
+    runUnderCompose(scene, { project: "live", labels, mounts: ["/srv/data:/data"], more });
+  };
+  scene.write({ db: service({ volumes: ["/srv/data:/data"] }) });
+
+  stopWith("always");
+  isRefused(t, await outputOf(scene, "up --yes"), "docker update --restart=no live-db-1");
+  stopWith("no");
+  t.regex(await outputOf(scene, "up --yes"), /^exit {2}0$/m);
+});
+
+test.serial("adoption: old stopped containers do not hide a forgotten -p", async (t) => {
+  await using scene = await openComposeHost();
+  const live = { project: "live", labels: { working_dir: scene.path("shop") } };
+  runUnderCompose(scene, live, { more: { State: { Running: false } } });
+  scene.write({ db: service() });
+
+  isRefused(t, await outputOf(scene, "up --adopt"), "as project live, not shop");
+});
+
+test.serial("up: a deployer leaves a project of Compose to an admin", async (t) => {
+  await using scene = await openComposeHost();
+  const Labels = { "com.docker.compose.project": "shop" };
+  const network = { Id: "old", Name: "shop_old", Scope: "local", Driver: "bridge", Labels };
+  scene.engine["GET /networks"] = { json: [network] };
+  scene.write({ db: service() });
+
+  isRefused(t, await outputOf(scene, "up", { isDeployer: true }), "an admin must run");
+});

@@ -69,7 +69,10 @@ export function runUnderCompose({ engine }: RecordedScene, ...all: ContainerOpti
     const [, project] = /compose\.project=([\w-]+)/.exec(filters) ?? [];
     const isListed = ({ Labels }: (typeof containers)[number]): boolean =>
       project === undefined || Labels["com.docker.compose.project"] === project;
-    return { json: containers.filter(isListed) };
+    const json = containers
+      .filter(isListed)
+      .map((each) => ({ ...each, State: each.State.Running ? "running" : "exited" }));
+    return { json };
   };
   for (const json of containers) engine[`GET /containers/${json.Id}/json`] = { json };
 }
