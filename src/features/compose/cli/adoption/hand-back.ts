@@ -105,7 +105,7 @@ async function untilProxyEnded(context: CommandContext, command: string): Promis
     if (state !== "updating") break;
     if (context.clock.monotonicMs() > endMs)
       refuse(
-        `the data is back, but the proxy may still have ports 80 and 443. ${summary} Once "skein proxy status" shows it as disabled, run "${command}"`,
+        `the data is back, but the proxy may still have ports 80 and 443. ${summary} Once "skein proxy ls" shows it as disabled, run "${command}"`,
       );
     await pause(context);
   }
