@@ -46,7 +46,12 @@ async function move(operator: Operator, prng: Prng): Promise<void> {
 
 async function removeSuperseded(operator: Operator, prng: Prng): Promise<void> {
   const name = prng.pick(["db", "files"]);
-  await operator.call(VolumesService.Remove, { name, nodeId: "", onlySuperseded: true });
+  await operator.call(VolumesService.Remove, {
+    name,
+    nodeId: "",
+    onlySuperseded: true,
+    keepsData: false,
+  });
 }
 
 /** Impatient services with volumes and no constraints are updated, moved, drained, removed and created again. */

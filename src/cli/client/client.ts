@@ -156,8 +156,8 @@ export class EngineClient {
     return this.#json<T>({ method: "POST", path, body, ...options });
   }
 
-  async delete(path: string, query: Query = {}): Promise<void> {
-    await this.#sendVersioned({ method: "DELETE", path, query });
+  async delete<T = void>(path: string, query: Query = {}): Promise<T> {
+    return this.#json<T>({ method: "DELETE", path, query });
   }
 
   /** Like `get` and `delete`, but also after Ctrl-C. */

@@ -4,6 +4,7 @@ import type { VolumeView } from "./core/volume-view.ts";
 import {
   AwaitedHomeCodec,
   HistoryStatusCodec,
+  RemovedDataCodec,
   StandbyCodec,
   VolumeHomeCodec,
   VolumeInventoryCodec,
@@ -31,6 +32,8 @@ export const STANDBYS = new ResourceKind(STANDBY_KIND, StandbyCodec);
 export const HISTORIES = new ResourceKind("skein.v1.HistoryStatus", HistoryStatusCodec);
 /** By node ID. */
 export const AWAITED_HOMES = new ResourceKind("skein.v1.AwaitedHome", AwaitedHomeCodec);
+/** By the leftover's name. */
+export const REMOVED_DATA = new ResourceKind("skein.v1.RemovedData", RemovedDataCodec);
 
 export function volumeView(tx: ReadTx): VolumeView {
   const { nodes, services, tasks, clusters, networks } = tx;
@@ -55,6 +58,7 @@ export function volumeView(tx: ReadTx): VolumeView {
     projectOf: (name) => PROJECTS.get(tx, name),
     leaseOf: (taskId) => TASK_LEASES.get(tx, taskId),
     awaitedHomeOf: (nodeId) => AWAITED_HOMES.get(tx, nodeId),
+    removedDataOf: (name) => REMOVED_DATA.get(tx, name),
   };
 }
 

@@ -2029,6 +2029,7 @@ export interface VolumeCopy extends Extensible {
   readonly role: "home" | "missing" | "superseded" | "other" | Unlisted;
   readonly size?: VolumeSize | undefined;
   readonly isGuarded: boolean;
+  readonly keptAs: string;
 }
 
 /** Creates a VolumeCopy. Omitted fields are absent or zero. */
@@ -2038,6 +2039,7 @@ export function makeVolumeCopy(fields: Partial<VolumeCopy> = {}): VolumeCopy {
     hostname: "",
     role: "",
     isGuarded: false,
+    keptAs: "",
     ...fields,
   };
 }
@@ -2114,6 +2116,7 @@ export interface RemoveVolumeCopiesRequest extends Extensible {
   readonly name: string;
   readonly nodeId: string;
   readonly onlySuperseded: boolean;
+  readonly keepsData: boolean;
 }
 
 /** Creates a RemoveVolumeCopiesRequest. Omitted fields are absent or zero. */
@@ -2122,6 +2125,7 @@ export function makeRemoveVolumeCopiesRequest(fields: Partial<RemoveVolumeCopies
     name: "",
     nodeId: "",
     onlySuperseded: false,
+    keepsData: false,
     ...fields,
   };
 }
@@ -3127,6 +3131,22 @@ export function makePoolCheck(fields: Partial<PoolCheck> = {}): PoolCheck {
   return {
     atMs: 0,
     damage: "",
+    ...fields,
+  };
+}
+
+export interface RemovedData extends Extensible {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly removedMs: number;
+}
+
+/** Creates a RemovedData. Omitted fields are absent or zero. */
+export function makeRemovedData(fields: Partial<RemovedData> = {}): RemovedData {
+  return {
+    name: "",
+    nodeId: "",
+    removedMs: 0,
     ...fields,
   };
 }

@@ -7563,6 +7563,10 @@ export function writeVolumeCopy(w: Writer, m: model.VolumeCopy): Writer {
     w.uint32(240);
     w.bool(m.isGuarded);
   }
+  if (m.keptAs !== "") {
+    w.uint32(250);
+    w.string(m.keptAs);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7574,6 +7578,7 @@ export function readVolumeCopy(r: Reader, end: number, depth: number): model.Vol
   let role: model.VolumeCopy["role"] = "";
   let size: model.VolumeCopy["size"] = undefined;
   let isGuarded: model.VolumeCopy["isGuarded"] = false;
+  let keptAs: model.VolumeCopy["keptAs"] = "";
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7604,6 +7609,11 @@ export function readVolumeCopy(r: Reader, end: number, depth: number): model.Vol
         isGuarded = r.bool();
         break;
       }
+      case 31: {
+        rt.checkWire(tag, 2);
+        keptAs = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7616,6 +7626,7 @@ export function readVolumeCopy(r: Reader, end: number, depth: number): model.Vol
     role,
     size,
     isGuarded,
+    keptAs,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -7859,6 +7870,10 @@ export function writeRemoveVolumeCopiesRequest(w: Writer, m: model.RemoveVolumeC
     w.uint32(24);
     w.bool(m.onlySuperseded);
   }
+  if (m.keepsData) {
+    w.uint32(32);
+    w.bool(m.keepsData);
+  }
   if (m.unknownFields !== undefined) w.raw(m.unknownFields);
   return w;
 }
@@ -7868,6 +7883,7 @@ export function readRemoveVolumeCopiesRequest(r: Reader, end: number, depth: num
   let name: model.RemoveVolumeCopiesRequest["name"] = "";
   let nodeId: model.RemoveVolumeCopiesRequest["nodeId"] = "";
   let onlySuperseded: model.RemoveVolumeCopiesRequest["onlySuperseded"] = false;
+  let keepsData: model.RemoveVolumeCopiesRequest["keepsData"] = false;
   let unknownFields: Uint8Array | undefined;
   while (r.pos < end) {
     const start = r.pos;
@@ -7888,6 +7904,11 @@ export function readRemoveVolumeCopiesRequest(r: Reader, end: number, depth: num
         onlySuperseded = r.bool();
         break;
       }
+      case 4: {
+        rt.checkWire(tag, 0);
+        keepsData = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
         unknownFields = rt.keepUnknown(unknownFields, r, start);
@@ -7898,6 +7919,7 @@ export function readRemoveVolumeCopiesRequest(r: Reader, end: number, depth: num
     name,
     nodeId,
     onlySuperseded,
+    keepsData,
     ...(unknownFields === undefined ? undefined : { unknownFields }),
   };
 }
@@ -12258,6 +12280,64 @@ export function readPoolCheck(r: Reader, end: number, depth: number): model.Pool
 }
 
 export const PoolCheckCodec: Codec<model.PoolCheck> = rt.codec("PoolCheck", writePoolCheck, readPoolCheck);
+
+export function writeRemovedData(w: Writer, m: model.RemovedData): Writer {
+  if (m.name !== "") {
+    w.uint32(10);
+    w.string(m.name);
+  }
+  if (m.nodeId !== "") {
+    w.uint32(18);
+    w.string(m.nodeId);
+  }
+  if (m.removedMs !== 0) {
+    w.uint32(24);
+    rt.writeInt64(w, m.removedMs);
+  }
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readRemovedData(r: Reader, end: number, depth: number): model.RemovedData {
+  rt.checkDepth(depth);
+  let name: model.RemovedData["name"] = "";
+  let nodeId: model.RemovedData["nodeId"] = "";
+  let removedMs: model.RemovedData["removedMs"] = 0;
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        rt.checkWire(tag, 2);
+        name = r.string();
+        break;
+      }
+      case 2: {
+        rt.checkWire(tag, 2);
+        nodeId = r.string();
+        break;
+      }
+      case 3: {
+        rt.checkWire(tag, 0);
+        removedMs = rt.readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+    name,
+    nodeId,
+    removedMs,
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const RemovedDataCodec: Codec<model.RemovedData> = rt.codec("RemovedData", writeRemovedData, readRemovedData);
 
 export function writeAwaitedHome(w: Writer, m: model.AwaitedHome): Writer {
   if (m.cause !== "") {

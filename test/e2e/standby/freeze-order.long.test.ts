@@ -29,7 +29,7 @@ sceneTest(
       await until(`a pool is last on ${host.name}`, isPoolLast, PATIENCE);
     }
 
-    await folder.run("skein down -v --yes");
+    await folder.runShell("skein down -v --yes; skein volume rm --leftovers --yes");
     await scene.untilPools(0);
     for (const { host } of daemons)
       t.notRegex(await host.exec(["cat", "/proc/self/mountinfo"]), /skein-pools/);

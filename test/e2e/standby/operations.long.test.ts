@@ -56,7 +56,12 @@ sceneTest(
     await folder.run("skein down");
     await folder.run("skein up");
     t.is(await inCounter(scene, "cmp /more/big /more/clone; cat /more/last"), second.name);
-    await folder.run("skein down -v");
+    const { stderr: advice } = await folder.attempt("skein down -v");
+    await scene.untilPools(1);
+    for (const [line] of advice.matchAll(/skein volume export .*/g)) await folder.runShell(line);
+    await folder.run("skein up");
+    t.is(await inCounter(scene, "cmp /more/big /more/clone; cat /more/last"), second.name);
+    await folder.runShell("skein down -v; skein volume rm --leftovers --yes");
     await scene.untilPools(0);
   },
 );

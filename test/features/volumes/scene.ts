@@ -180,7 +180,7 @@ export class VolumeScene {
 
   /** Returns the error of `volume rm`, or "". */
   removeVolume(name: string, { host = "", onlySuperseded = false } = {}): Promise<string> {
-    const request = { name, nodeId: host && this.idOf(host), onlySuperseded };
+    const request = { name, nodeId: host && this.idOf(host), onlySuperseded, keepsData: false };
     return this.#errorOf(this.cluster.operator.call(VolumesService.Remove, request));
   }
 

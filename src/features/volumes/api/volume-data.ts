@@ -50,12 +50,14 @@ export function volumeDataRoutes(node: Leader): readonly ApiRoute[] {
       query: {
         node: stringParameter("Delete only the copy on this node."),
         superseded: booleanParameter("Delete only superseded copies."),
+        keep: booleanParameter("Keep the data of a volume in a pool for a day, as `KeptAs`."),
       },
       answers: returns("The deleted copies.", arrayOf(volumeCopy.schema)),
       handle: async (request) => {
         const removal = {
           ...(await targetOf(request)),
           onlySuperseded: strictFlag(request, "superseded"),
+          keepsData: strictFlag(request, "keep"),
         };
         const { Remove } = VolumesService;
         const method = request.caller.stacks

@@ -9,7 +9,7 @@ import type {
   VolumeProgress,
   VolumeSummary,
 } from "../../../model/generated/types.ts";
-import { conversion, volumeProgress, volumeSummary } from "../json/volume-json.ts";
+import { conversion, volumeCopy, volumeProgress, volumeSummary } from "../json/volume-json.ts";
 import { listOf } from "../../../api/json/codec/values.ts";
 import { volumePoint } from "../json/point-json.ts";
 
@@ -57,12 +57,17 @@ export async function volumesAt(
 }
 
 /** Deletes copies with their data. */
+/** Returns the removed copies. */
 export async function removeVolume(
   client: EngineClient,
   name: string,
-  query: { readonly node?: string | undefined; readonly superseded?: boolean | undefined } = {},
-): Promise<void> {
-  await client.delete(volumePath(name), query);
+  query: {
+    readonly node?: string | undefined;
+    readonly superseded?: boolean | undefined;
+    readonly keep?: true | undefined;
+  } = {},
+): Promise<readonly VolumeCopy[]> {
+  return listOf(volumeCopy).read(await client.delete<unknown>(volumePath(name), query), "");
 }
 
 /** Yields the progress of a move, which ends when the caller stops reading. */

@@ -28,6 +28,7 @@ export const volumeCopy = record(makeVolumeCopy, {
   role: always("Role", listed()),
   size: omitEmpty("UsageData", volumeSize),
   isGuarded: omitEmpty("Guarded", flag),
+  keptAs: omitEmpty("KeptAs", text),
 });
 
 const standbyProgress = record(makeStandbyProgress, {

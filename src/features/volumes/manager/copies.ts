@@ -30,6 +30,7 @@ import { isPromotedOn } from "../../../manager/volumes/core/standby.ts";
 import { standbyAheadOf } from "../../../manager/volumes/core/copy-faults.ts";
 import type { ReadTx } from "../../../manager/store/store.ts";
 import { watchPools } from "./emptied-pools.ts";
+import { keepData, mayKeepData } from "./removed-data.ts";
 
 /** Time for the sizes of all volumes, and for those of one. Counting many files is slow. */
 const MEASURE_ALL_MS = 3_000;
@@ -115,13 +116,16 @@ export function removeCopies(
     });
   return locks.whileLocked([name], signal, async () => {
     const { copies, isComplete } = plan();
+    const keptAs = new Map<string, string>();
     for (const { nodeId } of copies) {
       const node = store.view((tx) => optionalNode(tx, nodeId));
       if (!node) continue;
       await untilStopped(call, node, [name]);
       plan(); // A new service may mount the volume by now.
       const reportPools = watchPools(call, nodeId, [name]);
-      await relay.call(node, { action: "remove", names: [name] }, signal);
+      if (request.keepsData && store.view((tx) => mayKeepData(tx, nodeId, name)))
+        keptAs.set(nodeId, await keepData(call, node, name));
+      else await relay.call(node, { action: "remove", names: [name] }, signal);
       log.info("removed a volume", { volume: name, nodeId });
       await untilListed(call, node, [name], "gone");
       await reportPools("its volumes were removed");
@@ -137,7 +141,7 @@ export function removeCopies(
           supersededNodeIds: home.supersededNodeIds.filter(isLeft),
         });
     });
-    return copies;
+    return copies.map((each) => ({ ...each, keptAs: keptAs.get(each.nodeId) ?? "" }));
   });
 }
 

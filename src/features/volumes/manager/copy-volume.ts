@@ -12,6 +12,7 @@ import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
 import { changeHome } from "../../../manager/volumes/locks.ts";
 import { volumeView } from "../../../manager/volumes/volume-records.ts";
 import {
+  makeRemoveVolumeCopiesRequest,
   makeVolumeProgress,
   type CopyVolumeRequest,
   type Node,
@@ -113,7 +114,7 @@ async function clearTarget(call: CommandCall, copy: Copy): Promise<void> {
   // Measuring the source can take minutes.
   if (!(await isVacant(call, node, copy)))
     precondition(`volume ${name} is no longer empty: try again`);
-  await removeCopies(call, { name, nodeId: "", onlySuperseded: false });
+  await removeCopies(call, makeRemoveVolumeCopiesRequest({ name }));
 }
 
 /** Returns the source's fingerprint. */

@@ -21,7 +21,8 @@ const REPLY_LIMITS: QueueLimits<VolumeReply> = {
   sizeOf: ({ chunk }) => 1024 + (chunk?.data.length ?? 0),
 };
 
-export type OrderRequest = Partial<Omit<VolumeOrder, "id">>;
+/** Without an ID, the order gets a new one. */
+export type OrderRequest = Partial<VolumeOrder>;
 
 export type OrderCheck = (node: Node, request: OrderRequest) => void;
 
@@ -73,7 +74,7 @@ export class OrderRelay {
         "resourceExhausted",
         `${host} has ${orders.size} volume commands in progress: try again later`,
       );
-    const order = makeVolumeOrder({ ...request, id: newId(this.#deps.entropy) });
+    const order = makeVolumeOrder({ ...request, id: request.id ?? newId(this.#deps.entropy) });
     const replies = new BoundedQueue(REPLY_LIMITS);
     const { clock } = this.#deps;
     const open = { order, replies, input, waitingSinceMs: clock.monotonicMs() };

@@ -18,6 +18,7 @@ import { exportVolume, importVolume } from "./archives.ts";
 import type { CommandCall, MoveToStandby } from "./command-call.ts";
 import { convert } from "./convert.ts";
 import { measureCopies, removeCopies, setHome } from "./copies.ts";
+import { expireData } from "./expire-data.ts";
 import { listLeftovers, removeLeftover } from "./leftovers.ts";
 import { moveVolume } from "./move.ts";
 import { OrderRelay } from "./order-relay.ts";
@@ -139,6 +140,7 @@ export class VolumeCommands {
     try {
       await runConcurrently(signal, [
         (inner) => tidy({ ...term, signal: inner }, changed),
+        (inner) => expireData({ ...term, signal: inner }),
         (inner) => this.#drains.run({ ...term, signal: inner }),
         ...loops.map((loop) => (inner: AbortSignal) => loop({ ...term, signal: inner })),
       ]);

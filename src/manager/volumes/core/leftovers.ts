@@ -1,4 +1,5 @@
 // A leftover is old data that nothing uses. It may have writes that exist nowhere else, so a user decides on it.
+// For the data that `down -v` has kept, the user has decided already (removed-data.ts).
 
 import {
   makeLeftover,
@@ -17,6 +18,7 @@ import { historyKey } from "./history.ts";
 import { sourceOf, type UsesByName } from "./move-plan.ts";
 import { lockProblem, unreachableProblem } from "./problems.ts";
 import { planRemoval } from "./removal.ts";
+import { REMOVED_DATA_MS } from "./removed-data.ts";
 import { poolOn, standbyRecordOf } from "./standby.ts";
 import { allSurvivors } from "./survivors.ts";
 import { currentHome, isMarked, type VolumeView } from "./volume-view.ts";
@@ -74,22 +76,26 @@ function oldCopy(view: VolumeView, node: Node, name: string): Leftover | undefin
   const failover = openFailoversOf(view, volume).find(
     (each) => each.nodeId === node.id && (each.keptAs || volume) === name && !each.wasOutdated,
   );
+  const removed = view.removedDataOf?.(name);
+  const contents =
+    failover && !isLossless(failover)
+      ? `the writes since ${instantText(failover.lostSinceMs)} that a failover lost`
+      : EARLIER_STATE;
   return makeLeftover({
     kind: isReplaced ? "replaced" : "superseded",
     name,
     nodeId: node.id,
     hostname: displayName(node),
     volumes: [volume],
-    contents:
-      failover && !isLossless(failover)
-        ? `the writes since ${instantText(failover.lostSinceMs)} that a failover lost`
-        : EARLIER_STATE,
+    contents: removed
+      ? `what down -v removed, kept until ${instantText(removed.removedMs + REMOVED_DATA_MS)}`
+      : contents,
   });
 }
 
 /** For a superseded or replaced copy. */
 export function removalOf({ kind, name, nodeId }: Leftover): RemoveVolumeCopiesRequest {
-  return { name, nodeId, onlySuperseded: kind === "superseded" };
+  return { name, nodeId, onlySuperseded: kind === "superseded", keepsData: false };
 }
 
 /** Says why the leftover must stay. */
@@ -102,7 +108,7 @@ export function leftoverObstacle(
   const node = view.nodes.get(nodeId);
   const absence = node && unreachableProblem(view, node);
   if (absence !== undefined) return absence;
-  for (const volume of volumes) {
+  for (const volume of view.removedDataOf?.(name) ? [] : volumes) {
     const hold = view.homes.get(volume)?.hold;
     if (hold) return lockProblem(volume, hold);
     if (

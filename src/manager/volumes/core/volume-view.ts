@@ -15,6 +15,7 @@ import type {
   MissingImages,
   ProjectRecord,
   Cutover,
+  RemovedData,
 } from "../../../model/generated/types.ts";
 import {
   volumeSetting,
@@ -52,6 +53,7 @@ export interface VolumeView {
   readonly cutovers?: () => readonly Cutover[];
   readonly leaseOf?: (taskId: string) => TaskLease | undefined;
   readonly awaitedHomeOf?: (nodeId: string) => AwaitedHome | undefined;
+  readonly removedDataOf?: (name: string) => RemovedData | undefined;
 }
 
 export function settingOf(view: VolumeView, { spec }: Service): "home" | "any" | undefined {

@@ -31,7 +31,7 @@ for (const [mode, Mode] of [
       files: { "/shop/compose.yaml": text },
       routes: {
         ...Object.fromEntries(empty.map((kind) => [`GET /${kind}`, { json: [] }])),
-        ...Object.fromEntries(OWN.map((name) => [`DELETE ${VOLUMES_PATH}/${name}`, { json: {} }])),
+        ...Object.fromEntries(OWN.map((name) => [`DELETE ${VOLUMES_PATH}/${name}`, { json: [] }])),
         "GET /info": { json: { Swarm: { NodeID: "n1" } } },
         "GET /services": () => ({ json: services }),
         "DELETE /services/service1": () => {

@@ -124,7 +124,7 @@ export async function removeProject(
   await removeImages(context, images);
   if (!options.volumes) return;
   await held.confirm();
-  await removeVolumes(context, await chooseVolumes(context, scope));
+  await removeVolumes(context, await chooseVolumes(context, scope), isCopy ? undefined : true);
   await forgetDeletedData(context, held, scope, kept);
 }
 

@@ -8,6 +8,7 @@ import {
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { forEachItem } from "../../../../cli/exit.ts";
+import { writeLines } from "../../../../cli/format/terminal-text.ts";
 import { isVolumeInUse } from "../../../../model/status/stored-texts.ts";
 import type { VolumeSummary, VolumeCopy } from "../../../../model/generated/types.ts";
 import { isAmong } from "../../core/project/volume-names.ts";
@@ -36,19 +37,20 @@ export interface VolumeRemoval extends VolumeSummary {
   readonly kept?: readonly VolumeCopy[];
 }
 
-/** Deletes the volumes on all nodes, except for their kept copies. */
+/** Deletes the volumes on all nodes, except for their kept copies. With `keep`, the data of pools stays for a day. */
 export async function removeVolumes(
   context: CommandContext,
   volumes: readonly VolumeRemoval[],
+  keep?: true,
 ): Promise<void> {
   const byName = new Map(volumes.map((each) => [each.name, each]));
   await forEachItem([...byName.keys()], async (name) => {
     context.stdout.write(`Removing volume ${name}\n`);
     const volume = byName.get(name);
-    if (!volume?.kept?.length) return removeWhenUnused(context, name);
+    if (!volume?.kept?.length) return removeWhenUnused(context, name, { keep });
     for (const copy of volume.copies.toReversed()) {
       if (copy.role !== "missing" && !volume.kept.includes(copy))
-        await removeWhenUnused(context, name, copy.nodeId);
+        await removeWhenUnused(context, name, { node: copy.nodeId, keep });
     }
     // The next deployment must neither wait for the deleted home nor take a kept copy.
     if (homeOf(volume)) await context.client.delete(`${volumePath(name)}/home`);
@@ -57,18 +59,27 @@ export async function removeVolumes(
 
 /** A node reports a task as stopped before it has removed the task's container. */
 async function removeWhenUnused(
-  { client, clock, interrupt }: CommandContext,
+  { client, clock, stderr, interrupt }: CommandContext,
   name: string,
-  node?: string,
+  query: Parameters<typeof removeVolume>[2],
 ): Promise<void> {
   const deadlineMs = clock.monotonicMs() + IN_USE_TIMEOUT_MS;
   for (;;) {
     try {
-      await removeVolume(client, name, { node });
+      for (const { keptAs } of await removeVolume(client, name, query))
+        if (keptAs !== "") writeLines(stderr, keptDataLines(name, keptAs));
       return;
     } catch (error) {
       if (!isVolumeInUse(messageOf(error)) || clock.monotonicMs() >= deadlineMs) throw error;
     }
     await clock.sleep(POLL_MS, interrupt);
   }
+}
+
+function keptDataLines(name: string, keptAs: string): readonly string[] {
+  return [
+    `The data of ${name} is kept for a day, unless its disk fills up.`,
+    `  To get it back, before the next up: skein volume export ${keptAs} | skein volume import --replace ${name}`,
+    `  To free its space now: skein volume rm ${keptAs}`,
+  ];
 }

@@ -19,7 +19,7 @@ function down(refusals: number): Promise<Outcome> {
       [`DELETE ${VOLUMES_PATH}/shop_data`]: () =>
         requests++ < refusals
           ? { status: 409, message: "h1: remove shop_data: volume is in use - [51ac]" }
-          : { json: {} },
+          : { json: [] },
     },
   });
 }

@@ -1,0 +1,30 @@
+import { PREVIEWS } from "../../../manager/access/token-records.ts";
+import type { ReadTx } from "../../../manager/store/store.ts";
+import { poolOn } from "../../../manager/volumes/core/standby.ts";
+import { currentHome } from "../../../manager/volumes/core/volume-view.ts";
+import { REMOVED_DATA, volumeView } from "../../../manager/volumes/volume-records.ts";
+import { makePoolOrder, type Node } from "../../../model/generated/types.ts";
+import { replacedName } from "../../../model/task/replaced-name.ts";
+import { newId } from "../../../system/entropy.ts";
+import type { CommandCall } from "./command-call.ts";
+
+/** A pool renames a volume at once. A preview's name must be free again after its removal. */
+export function mayKeepData(tx: ReadTx, nodeId: string, name: string): boolean {
+  const view = volumeView(tx);
+  return (
+    currentHome(view, name)?.nodeId === nodeId &&
+    poolOn(view, nodeId, name) !== "" &&
+    !PREVIEWS.keys(tx).some((stack) => name.startsWith(`${stack}_`))
+  );
+}
+
+/** Removes the volume from the node, and returns the name of the leftover that has its data. */
+export async function keepData(call: CommandCall, node: Node, name: string): Promise<string> {
+  const id = newId(call.entropy);
+  const removedMs = Math.floor(call.clock.wallMs());
+  const data = { name: replacedName(name, id), nodeId: node.id, removedMs };
+  await call.update((tx) => REMOVED_DATA.put(tx, data.name, data));
+  const order = { id, action: "pool-vacate", names: [name], pool: makePoolOrder() } as const;
+  await call.relay.call(node, order, call.signal);
+  return data.name;
+}

@@ -1,0 +1,51 @@
+// `down -v` keeps a pool's data as a leftover, so that a slip can be taken back. No other leftover ends by itself.
+
+import type { RemovedData } from "../../../model/generated/types.ts";
+import { fullDiskOf } from "../../../model/disks/space.ts";
+import { reportsNoRoom } from "../../../model/status/stored-texts.ts";
+import { originalNameOf } from "../../../model/task/replaced-name.ts";
+import { hasCopy, type VolumeView } from "./volume-view.ts";
+
+export const REMOVED_DATA_MS = 24 * 3_600_000;
+
+/** False once the user has deleted the data, or a service has mounted it, which gives it a home. */
+export function isKept(view: VolumeView, { name, nodeId }: RemovedData): boolean {
+  return hasCopy(view, nodeId, name) === true && !view.homes.get(name);
+}
+
+export function hasExpired({ removedMs }: RemovedData, wallMs: number): boolean {
+  return wallMs >= removedMs + REMOVED_DATA_MS;
+}
+
+/**
+ * Returns the data to delete now. Of each volume, the first and the latest stay: the first is what a slip has removed,
+ * even if a script has since repeated `up` and `down -v`. A node without room gives up one at a time, the latest first.
+ */
+export function dueData(
+  view: VolumeView,
+  all: readonly RemovedData[],
+  wallMs: number,
+): readonly RemovedData[] {
+  const kept = all
+    .filter((each) => isKept(view, each))
+    .sort((left, right) => left.removedMs - right.removedMs);
+  const current = kept.filter((each) => !hasExpired(each, wallMs));
+  const stays = (data: RemovedData): boolean => {
+    const same = current.filter(({ name }) => originalNameOf(name) === originalNameOf(data.name));
+    const isLatestOfNode = data === current.findLast(({ nodeId }) => nodeId === data.nodeId);
+    return (
+      (data === same[0] || data === same.at(-1)) &&
+      !(isLatestOfNode && lacksRoom(view, data.nodeId))
+    );
+  };
+  return kept.filter((each) => !stays(each));
+}
+
+function lacksRoom(view: VolumeView, id: string): boolean {
+  const hasTightPool = view.homes.all().some(({ nodeId, standbyId }) => {
+    const record = view.standbyOf?.(standbyId);
+    if (!record || (nodeId !== id && record.nodeId !== id)) return false;
+    return record.spaceWarning !== "" || reportsNoRoom(record.error);
+  });
+  return hasTightPool || fullDiskOf(view.nodes.get(id)) !== undefined;
+}
