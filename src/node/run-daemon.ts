@@ -15,6 +15,7 @@ import {
   inheritSockets,
   isHostStopping,
   isPoweringOff,
+  isUnitStopping,
   notifyReady,
 } from "../system/real/service-manager.ts";
 import { exitOnUncaught } from "../system/real/uncaught.ts";
@@ -31,6 +32,7 @@ import { queryDocker } from "./engine/docker-socket.ts";
 import { ENGINE_MISSING_HINT } from "./engine/engine-choice.ts";
 import { chooseEngine, writeEngine, type EngineKind } from "./engine/engine-kind.ts";
 import { checkOverlaySupport } from "./engine/host-networks.ts";
+import { handOver } from "./membership/announce-stop.ts";
 import { captureLibraryLogs } from "./monitor/library-logs.ts";
 import { Monitor } from "./monitor/monitor.ts";
 import { StateDirectory } from "./state/state-directory.ts";
@@ -137,11 +139,11 @@ async function serveApi(
     await serveTokenPort({ ...context, daemon, api, hosts }, signal);
     log.info("stopping");
     // The API stays open for the tasks that use it.
+    const { member } = daemon;
+    const extendTimeout = (ms: number): Promise<void> => extendStopTimeout(ms, log);
     if (await isHostStopping())
-      await daemon.member?.shutDown?.({
-        extendTimeout: (ms) => extendStopTimeout(ms, log),
-        isPoweringOff: await isPoweringOff(),
-      });
+      await member?.shutDown?.({ extendTimeout, isPoweringOff: await isPoweringOff() });
+    else if (member && (await isUnitStopping())) await handOver(member, context, extendTimeout);
   } finally {
     await api.close();
   }

@@ -1,6 +1,6 @@
 import type { SimCluster } from "./cluster.ts";
 import type { SimMachine } from "./machine.ts";
-import { prepareStop } from "../../src/node/membership/announce-stop.ts";
+import { handOver, prepareStop } from "../../src/node/membership/announce-stop.ts";
 
 /** As in deploy/skeind.service. */
 const STOP_TIMEOUT_MS = 30_000;
@@ -30,7 +30,14 @@ export async function shutDown(
   return killed;
 }
 
-/** Stops only the daemon, as `systemctl stop skeind` does. */
+/** Does what `systemctl stop skeind` does. */
+export async function stopUnit(cluster: SimCluster, machine: SimMachine): Promise<void> {
+  const [member, { process }] = [cluster.memberOf(machine), machine];
+  if (member && process) await cluster.sim.finish(handOver(member, process, async () => undefined));
+  await stopDaemon(cluster, machine);
+}
+
+/** Stops only the daemon, as for a restart, or as SIGTERM does. */
 export async function stopDaemon(cluster: SimCluster, machine: SimMachine): Promise<void> {
   const [member, { process }] = [cluster.memberOf(machine), machine];
   if (!member || !process) return;

@@ -1843,6 +1843,28 @@ export function makeConfirmHomeResponse(fields: Partial<ConfirmHomeResponse> = {
   };
 }
 
+export interface HandOverRequest extends Extensible {
+}
+
+/** Creates a HandOverRequest. Omitted fields are absent or zero. */
+export function makeHandOverRequest(fields: Partial<HandOverRequest> = {}): HandOverRequest {
+  return {
+
+    ...fields,
+  };
+}
+
+export interface HandOverResponse extends Extensible {
+}
+
+/** Creates a HandOverResponse. Omitted fields are absent or zero. */
+export function makeHandOverResponse(fields: Partial<HandOverResponse> = {}): HandOverResponse {
+  return {
+
+    ...fields,
+  };
+}
+
 export interface ConfirmWritesRequest extends Extensible {
   readonly serviceId: string;
   readonly generation: string;

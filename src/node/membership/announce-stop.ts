@@ -1,10 +1,11 @@
-import { messageOf } from "../../base/errors.ts";
+import { errorCodeOf, messageOf } from "../../base/errors.ts";
 import { makeAnnounceStopRequest, type Task } from "../../model/generated/types.ts";
 import { withDeadline } from "../../system/async/deadline.ts";
 import type { Context } from "../../system/context.ts";
 import type { Channel } from "../../system/rpc.ts";
-import { AgentsService } from "../../wire/generated/services.ts";
+import { AgentsService, VolumesService } from "../../wire/generated/services.ts";
 import { failsOverAlone } from "../../model/node/leases.ts";
+import { stopMsOf } from "../../model/task/hooks.ts";
 import { isTerminal } from "../../model/task/task-state.ts";
 import { retry } from "../../system/async/retry.ts";
 import type { Member } from "./member.ts";
@@ -14,6 +15,32 @@ const ANNOUNCE_MS = 1_000;
 /** Outlasts an election. Without the announcement, a standby would take over and lose writes. */
 const HOME_RETRIES_MS = 5_000;
 const RETRY_MS = 200;
+/** Time for the last rounds of a hand-over, beyond the tasks' grace periods. */
+const HAND_OVER_MS = 60_000;
+
+/** Moves the services with `standby: auto` to their standbys. Call it if no daemon follows this one. */
+export async function handOver(
+  member: Member,
+  { clock, log }: Pick<Context, "clock" | "log">,
+  extendTimeout: (ms: number) => Promise<void>,
+): Promise<void> {
+  const tasks = member.assignedTasks().filter(needsDaemon);
+  if (tasks.length === 0) return;
+  const limitMs = HAND_OVER_MS + Math.max(...tasks.map(stopMsOf));
+  await extendTimeout(limitMs);
+  log.info("handing over the services that have a standby");
+  const endMs = clock.monotonicMs() + HOME_RETRIES_MS;
+  const backoff = (error: unknown): number | undefined =>
+    errorCodeOf(error) === "unavailable" && clock.monotonicMs() < endMs ? RETRY_MS : undefined;
+  const ask = (signal: AbortSignal): Promise<unknown> =>
+    retry({ clock, signal, backoff }, async () => {
+      const channel = member.dialManager();
+      return channel.unary(VolumesService.HandOver, {}, { signal }).finally(() => channel.close());
+    });
+  await withDeadline(clock, limitMs, new AbortController().signal, ask).catch((error: unknown) =>
+    log.warn("the services with a standby stay on this node", { reason: messageOf(error) }),
+  );
+}
 
 /** Call it before an orderly stop of the daemon, while its agent still runs. */
 export async function prepareStop(
@@ -32,9 +59,7 @@ export async function announceStop(
   { clock, log }: Pick<Context, "clock" | "log">,
   tasks: readonly Task[] = [],
 ): Promise<void> {
-  const isHome = tasks.some(
-    (task) => failsOverAlone(task.serviceAnnotations.labels) && !isTerminal(task.status.state),
-  );
+  const isHome = tasks.some(needsDaemon);
   const endMs = clock.monotonicMs() + (isHome ? HOME_RETRIES_MS : 0);
   const backoff = (): number | undefined => (clock.monotonicMs() < endMs ? RETRY_MS : undefined);
   const never = new AbortController().signal;
@@ -48,4 +73,8 @@ export async function announceStop(
   } catch (error) {
     log.info("failed to notify the managers of the stop", { reason: messageOf(error) });
   }
+}
+
+function needsDaemon({ serviceAnnotations, status }: Task): boolean {
+  return failsOverAlone(serviceAnnotations.labels) && !isTerminal(status.state);
 }

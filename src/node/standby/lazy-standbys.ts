@@ -125,6 +125,14 @@ export class LazyStandbys {
           return {};
         }),
       ),
+      serve(VolumesService.HandOver, (_request, context) =>
+        volumes.call(context, async (call) => {
+          if (!this.#open) return {};
+          const { feature, standbys } = await this.#loaded();
+          await feature.handOver(standbys, call, callerIdOf(context));
+          return {};
+        }),
+      ),
       serve(VolumesService.ConfirmWrites, (request, context) =>
         volumes.call(context, async ({ store, signal }) => {
           if (store.view((tx) => mustHold(tx, callerIdOf(context), request.serviceId)))

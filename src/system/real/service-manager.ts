@@ -54,11 +54,26 @@ export async function isHostStopping(): Promise<boolean> {
 }
 
 /** True if the host's shutdown will not end in a reboot. */
-export function isPoweringOff(): Promise<boolean> {
+export async function isPoweringOff(): Promise<boolean> {
+  const jobs = await listJobs();
+  return ["poweroff.target", "halt.target"].some((unit) => jobs.get(unit) === "start");
+}
+
+/** True if systemd stops this daemon's unit, and does not restart it. */
+export async function isUnitStopping(): Promise<boolean> {
+  if (process.env["INVOCATION_ID"] === undefined) return false;
+  const unit = /[^/]+\.service$/m.exec(readFileSync("/proc/self/cgroup", "utf8"))?.[0];
+  return unit !== undefined && (await listJobs()).get(unit) === "stop";
+}
+
+/** Returns the type of each unit's job. */
+function listJobs(): Promise<ReadonlyMap<string, string>> {
+  const args = ["list-jobs", "--no-legend", "--full"];
   return new Promise((resolve) => {
-    execFile("systemctl", ["list-jobs", "--no-legend"], { timeout: QUERY_MS }, (_error, jobs) =>
-      resolve(/\s(poweroff|halt)\.target\s+start\b/.test(jobs)),
-    );
+    execFile("systemctl", args, { timeout: QUERY_MS }, (_error, lines) => {
+      const jobs = [...lines.matchAll(/^ *\d+ +(\S+) +(\S+)/gm)];
+      resolve(new Map(jobs.map(([, unit = "", type = ""]) => [unit, type])));
+    });
   });
 }
 

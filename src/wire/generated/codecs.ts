@@ -6796,6 +6796,64 @@ export function readConfirmHomeResponse(r: Reader, end: number, depth: number): 
 
 export const ConfirmHomeResponseCodec: Codec<model.ConfirmHomeResponse> = rt.codec("ConfirmHomeResponse", writeConfirmHomeResponse, readConfirmHomeResponse);
 
+export function writeHandOverRequest(w: Writer, m: model.HandOverRequest): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readHandOverRequest(r: Reader, end: number, depth: number): model.HandOverRequest {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const HandOverRequestCodec: Codec<model.HandOverRequest> = rt.codec("HandOverRequest", writeHandOverRequest, readHandOverRequest);
+
+export function writeHandOverResponse(w: Writer, m: model.HandOverResponse): Writer {
+
+  if (m.unknownFields !== undefined) w.raw(m.unknownFields);
+  return w;
+}
+
+export function readHandOverResponse(r: Reader, end: number, depth: number): model.HandOverResponse {
+  rt.checkDepth(depth);
+
+  let unknownFields: Uint8Array | undefined;
+  while (r.pos < end) {
+    const start = r.pos;
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+
+      default:
+        r.skipType(tag & 7);
+        unknownFields = rt.keepUnknown(unknownFields, r, start);
+    }
+  }
+  rt.checkEnd(r, end);
+  return {
+
+    ...(unknownFields === undefined ? undefined : { unknownFields }),
+  };
+}
+
+export const HandOverResponseCodec: Codec<model.HandOverResponse> = rt.codec("HandOverResponse", writeHandOverResponse, readHandOverResponse);
+
 export function writeConfirmWritesRequest(w: Writer, m: model.ConfirmWritesRequest): Writer {
   if (m.serviceId !== "") {
     w.uint32(10);

@@ -308,6 +308,13 @@ export const VolumesService = {
     response: codecs.ConfirmHomeResponseCodec,
     authorized: [NodeRole.WORKER, NodeRole.MANAGER],
   } satisfies UnaryMethod<model.ConfirmHomeRequest, model.ConfirmHomeResponse>,
+  HandOver: {
+    path: "/skein.v1.Volumes/HandOver",
+    kind: "unary",
+    request: codecs.HandOverRequestCodec,
+    response: codecs.HandOverResponseCodec,
+    authorized: [NodeRole.WORKER, NodeRole.MANAGER],
+  } satisfies UnaryMethod<model.HandOverRequest, model.HandOverResponse>,
   ConfirmWrites: {
     path: "/skein.v1.Volumes/ConfirmWrites",
     kind: "unary",

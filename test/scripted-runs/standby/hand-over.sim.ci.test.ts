@@ -1,6 +1,8 @@
 import test from "ava";
-import { shutDown } from "../../simulator/shut-down.ts";
+import { makePlacement } from "../../../src/model/generated/types.ts";
+import { shutDown, stopUnit } from "../../simulator/shut-down.ts";
 import { mounting } from "../../support/volumes.ts";
+import { databaseSpec } from "./ledger.ts";
 import { Scene } from "./scene.ts";
 
 test.serial("hand-over: a reboot moves the database at once, and leaves nothing", async (t) => {
@@ -59,4 +61,32 @@ test.serial("hand-over: without the last round, a reboot gets three minutes", as
   await scene.advance(40_000);
 
   t.is(scene.home, standby);
+});
+
+test.serial("hand-over: a stop of the unit moves the database, and no other task", async (t) => {
+  const scene = await Scene.up();
+  const { home, volumes } = scene;
+  const { cluster } = volumes;
+  const standby = (await scene.status()).hostname;
+  const web = mounting("web", [], { constraints: [`node.hostname==${home}`] });
+  await volumes.do(() => cluster.operator.declare(web));
+
+  await stopUnit(cluster, scene.machine(home));
+  await scene.advance(3_000);
+
+  t.deepEqual([volumes.hostsOf("db"), volumes.hostsOf("web")], [[standby], [home]]);
+  t.deepEqual([scene.ledger.losses, scene.ledger.failovers], [[], []]);
+});
+
+test.serial("hand-over: a stop that ends the majority moves nothing", async (t) => {
+  const spec = databaseSpec("auto");
+  const placement = makePlacement({ constraints: ["node.role==manager"] });
+  const scene = await Scene.up({ ...spec, task: { ...spec.task, placement } }, undefined, 3);
+  const { home, volumes } = scene;
+  const used = [home, (await scene.status()).hostname];
+  await volumes.lose(["m1", "m2", "m3"].find((each) => !used.includes(each))!);
+
+  await stopUnit(volumes.cluster, scene.machine(home));
+
+  t.deepEqual(volumes.hostsOf("db"), [home]);
 });

@@ -125,11 +125,25 @@ export function hasLastWrites(view: VolumeView, { record, homeId }: StandbyGroup
   return record?.hasLastWrites === true && isShutDown(view.nodes.get(homeId));
 }
 
-/** A manager that shuts down still votes for a moment. Without a quorum after that, the new home would lose its lease. */
 function handsOver(view: VolumeView, group: StandbyGroup): boolean {
-  if (!hasLastWrites(view, group)) return false;
+  return hasLastWrites(view, group) && outlastsHome(view, group);
+}
+
+/** True if the services should move to the standby before their home's daemon stops, which ends their leases. */
+export function leavesStoppingHome(view: VolumeView, group: StandbyGroup): boolean {
+  return (
+    group.mode === "auto" &&
+    wantsTasks(view, group) &&
+    outlastsHome(view, group) &&
+    !blocksSwitch(view, group) &&
+    autoObstacle(view, group) === undefined
+  );
+}
+
+/** A manager that stops still votes for a moment. Without a quorum after that, the new home would lose its lease. */
+function outlastsHome(view: VolumeView, { homeId }: StandbyGroup): boolean {
   const managers = view.nodes.all().filter(({ role }) => role === NodeRole.MANAGER);
-  return 2 * managers.filter(isUp).length > managers.length;
+  return 2 * managers.filter((each) => each.id !== homeId && isUp(each)).length > managers.length;
 }
 
 function hasWaited(home: Node | undefined, { downMs, unfitMs, leaseMs }: HomeSilence): boolean {

@@ -21,6 +21,7 @@ import { planRewind, rewindVolumes } from "./rewind/begin.ts";
 import { planCopy } from "./rewind/copy-point.ts";
 import { planSwitch, switchOver } from "./switch-over.ts";
 
+export { handOver } from "./hand-over.ts";
 export { HomeWatch } from "./home-watch.ts";
 export { listPoints } from "./points.ts";
 export { takeReleasePoint } from "./release-point.ts";

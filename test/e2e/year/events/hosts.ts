@@ -15,6 +15,7 @@ const AWAY_SECONDS = 30;
 export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
   reboot: { allowance: REBOOT, run: reboot("home") },
   "reboot-standby": { allowance: REBOOT, run: reboot("standby") },
+  "stopped-daemon": { allowance: REBOOT, run: stopDaemon },
   "docker-restart": {
     allowance: {},
     run: ({ roles }) => roles.home.system.sh("systemctl restart docker"),
@@ -58,6 +59,12 @@ async function upgradePackages(step: Step): Promise<void> {
     await step.sleep(10);
     await system.sh("systemctl restart skeind");
   }
+}
+
+function stopDaemon(step: Step): Promise<void> {
+  return step.lose(step.roles.home, ({ system }) =>
+    system.sh(`systemctl stop skeind; sleep ${AWAY_SECONDS}; systemctl start skeind`),
+  );
 }
 
 function reboot(role: keyof Roles): YearEvent["run"] {
