@@ -18,6 +18,7 @@ import { pageOf, pageWorks } from "../../src/model/proxy/page.ts";
 import { ANSWERS, type TaskProbe } from "../../src/model/task/readiness.ts";
 import type { TaskFile } from "../../src/model/task/task-file.ts";
 import { untilAborted } from "../../src/system/async/deadline.ts";
+import type { Clock } from "../../src/system/clock.ts";
 import { Wake } from "../../src/system/async/wake.ts";
 import {
   checkLease,
@@ -250,6 +251,11 @@ export class SimEngine implements Engine {
     const stop = (): void => this.#host.stop(task.id);
     await this.#exclusively(task.id, () => this.#request(stopMs, signal, stop, task.id));
   }
+
+  readonly stopProcess = async (task: Task, clock: Clock, signal: AbortSignal): Promise<void> => {
+    await clock.sleep(this.#host.stopMs(task.id), signal);
+    this.#host.stop(task.id);
+  };
 
   async remove(taskId: string, signal: AbortSignal): Promise<void> {
     const maxMs = this.#host.stopMs(taskId);

@@ -191,6 +191,7 @@ export class SimPools {
             !this.#pool(id).stagedBytes &&
             deepEqual(this.#filesIn(id), this.#snapshot(id, snapshot)),
         ),
+      hasWriters: async (_id, names) => names.some((name) => this.#volumes.isUsed(name)),
       nestedNames: () => Promise.resolve(this.nestedNames),
       reserve: (id, bytes, signal) => step(signal, () => void this.#reserve(id, bytes)),
       discard: (id, signal) => step(signal, () => void this.byId.delete(id)),

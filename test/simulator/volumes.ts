@@ -339,11 +339,14 @@ export class SimVolumes {
   }
 
   checkUnused(name: string): void {
+    if (this.isUsed(name)) refuse(`a container uses volume ${name}`);
+  }
+
+  isUsed(name: string): boolean {
     const mounts = this.#running().flatMap(({ spec }) => mountsOf(spec));
     const used = this.get(name)?.directory?.path ?? name;
     const others = this.compose.running.flatMap((each) => Object.values(each.mounts));
-    if (mounts.some(({ source }) => source === used) || others.includes(used))
-      refuse(`a container uses volume ${name}`);
+    return mounts.some(({ source }) => source === used) || others.includes(used);
   }
 
   #existing(name: string): SimVolume {

@@ -91,7 +91,7 @@ export async function runAgent(deps: AgentDeps, signal: AbortSignal): Promise<vo
     { journal, reporter, tasks, pulls, logs, passages, orders, managers, standalone, ...standby },
   );
   deps.onStarted?.(
-    (hooks) => shutDown({ tasks, reporter, sessions, pools, clock, log }, hooks, signal),
+    (hooks) => shutDown({ ...deps, tasks, reporter, sessions, pools, log }, hooks, signal),
     () => tasks.leases.prolong(signal),
   );
   await runConcurrently(signal, [

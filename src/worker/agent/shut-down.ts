@@ -2,6 +2,7 @@ import { Mount_Type, type Task } from "../../model/generated/types.ts";
 import { stopMsOf } from "../../model/task/hooks.ts";
 import type { Clock } from "../../system/clock.ts";
 import type { Context } from "../../system/context.ts";
+import type { Engine } from "../engine/engine.ts";
 import { isStoppedWithHost } from "../task/host-shutdown.ts";
 import type { Reporter } from "./tasks/reporter.ts";
 import type { TaskSet } from "./tasks/task-set.ts";
@@ -18,6 +19,7 @@ export interface ShutdownHooks {
 export type ShutDown = (hooks: ShutdownHooks) => Promise<void>;
 
 interface ShutdownDeps extends Pick<Context, "clock" | "log"> {
+  readonly engine: Pick<Engine, "stopProcess">;
   readonly tasks: TaskSet;
   readonly reporter: Reporter;
   readonly sessions: {
@@ -45,7 +47,7 @@ export async function shutDown(
   hooks: ShutdownHooks,
   signal: AbortSignal,
 ): Promise<void> {
-  const { tasks, reporter, sessions, pools, clock, log } = deps;
+  const { engine, tasks, reporter, sessions, pools, clock, log } = deps;
   tasks.enterShutdown("withdrawing");
   const started = tasks.tasks.filter(isStoppedWithHost);
   log.info("the host is shutting down, stopping its tasks", { count: started.length });
@@ -69,6 +71,9 @@ export async function shutDown(
   if (pools) {
     // The proxy stops only once its waiting requests have ended, and they wait for this round.
     await untilReported(mountsDisk);
+    const left = tasks.tasks.filter(isStoppedWithHost).filter(mountsDisk);
+    if (left.length > 0) await hooks.extendTimeout?.(limitMs);
+    await Promise.all(left.map(async (task) => engine.stopProcess?.(task, clock, signal)));
     const isStored = sessions.isShutdownStored;
     if (isStored && !(await within(clock, LAST_ROUND_MS, pools.watchSends(), signal)))
       log.warn("a standby has not received the last writes");

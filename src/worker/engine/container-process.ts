@@ -1,8 +1,20 @@
 import { readFileSync } from "node:fs";
+import { kill } from "node:process";
 import { errnoOf } from "../../base/errors.ts";
 import { RestartPolicy_RestartCondition, type Task } from "../../model/generated/types.ts";
+import { graceMsOf } from "../../model/node/leases.ts";
+import type { Clock } from "../../system/clock.ts";
 import type { ContainerView } from "./docker/docker-views.ts";
 import { overlaysOf } from "./docker/joined-networks.ts";
+
+interface ContainerProcess {
+  readonly id: string;
+  readonly status: { readonly container: { readonly pid: number } };
+}
+
+const POLL_MS = 100;
+/** A process that waits for its disk ends late. */
+const KILL_MS = 2_000;
 
 /**
  * True if the task's exit must be reported without waiting for the engine: the task receives
@@ -18,11 +30,39 @@ export function needsPromptExit(task: Task): boolean {
  * Checks for the container's main process without the engine. The cgroup name guards against reused
  * pids. Returns undefined if the check itself fails.
  */
-export function hasProcess({ id, status }: ContainerView): boolean | undefined {
+export function hasProcess({ id, status }: ContainerProcess): boolean | undefined {
   try {
     return readFileSync(`/proc/${status.container.pid}/cgroup`, "utf8").includes(id);
   } catch (error) {
     return errnoOf(error) === "ENOENT" ? false : undefined;
+  }
+}
+
+export function signalProcess(container: ContainerProcess, name: string | number): void {
+  if (hasProcess(container) !== true) return;
+  try {
+    kill(container.status.container.pid, name);
+  } catch {
+    // It has just ended, or only the engine may signal it.
+  }
+}
+
+/** Stops the task's container without the engine, which alone knows the stop signal of its image. */
+export async function stopProcess(task: Task, clock: Clock, signal: AbortSignal): Promise<void> {
+  const { container } = task.status;
+  if (!container) return;
+  const process = { id: container.containerId, status: { container } };
+  const wanted = (task.spec.container?.stopSignal ?? "").toUpperCase().replace(/^SIG/, "");
+  const steps = [
+    [Number(wanted) || `SIG${wanted || "TERM"}`, graceMsOf(task)],
+    ["SIGKILL", KILL_MS],
+  ] as const;
+  for (const [name, ms] of steps) {
+    if (signal.aborted) return;
+    signalProcess(process, name);
+    const endMs = clock.monotonicMs() + ms;
+    while (hasProcess(process) === true && clock.monotonicMs() < endMs && !signal.aborted)
+      await clock.sleep(POLL_MS, signal);
   }
 }
 

@@ -1,4 +1,5 @@
 import { OperationalError, errorCodeOf } from "../../base/errors.ts";
+import type { Clock } from "../../system/clock.ts";
 import type {
   CopySource,
   ImagePull,
@@ -96,6 +97,8 @@ export interface Engine {
    * running.
    */
   shutDown(task: Task, signal: AbortSignal): Promise<void>;
+  /** Like `shutDown`, for a container that has outlived its engine. */
+  readonly stopProcess?: (task: Task, clock: Clock, signal: AbortSignal) => Promise<void>;
   /** Stops a task and removes its container and files. Succeeds if they do not exist. */
   remove(taskId: string, signal: AbortSignal): Promise<void>;
   /** Returns undefined before `prepare` and after `remove`. */

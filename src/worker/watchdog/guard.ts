@@ -1,6 +1,5 @@
-import { kill } from "node:process";
 import type { Deadline } from "../../model/node/leases.ts";
-import { hasProcess } from "../engine/container-process.ts";
+import { signalProcess } from "../engine/container-process.ts";
 import { TASK_ID_LABEL } from "../engine/docker/docker-events.ts";
 import { pathOf, type DockerHttp, type DockerRequest } from "../engine/docker/docker-http.ts";
 import { containerView, type ContainerView } from "../engine/docker/docker-views.ts";
@@ -116,7 +115,8 @@ export class Guard {
         this.#call({ method: "POST", path: `${path}/stop?t=${t}`, extraMs }),
       );
     } else {
-      killProcess(container);
+      // The end of a container's first process ends all others in its PID namespace.
+      signalProcess(container, "SIGKILL");
       this.#once("kill", () => this.#call({ method: "POST", path: `${path}/kill` }));
     }
   }
@@ -132,16 +132,6 @@ export class Guard {
 
   #call(request: DockerRequest): Promise<JsonView> {
     return this.#deps.http.call(request, new AbortController().signal);
-  }
-}
-
-/** The end of a container's first process ends all others in its PID namespace. */
-function killProcess(container: ContainerView): void {
-  if (hasProcess(container) !== true) return;
-  try {
-    kill(container.status.container.pid, "SIGKILL");
-  } catch {
-    // It has just ended, or only the engine may signal it.
   }
 }
 

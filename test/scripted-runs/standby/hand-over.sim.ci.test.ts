@@ -1,5 +1,6 @@
 import test from "ava";
-import { makePlacement } from "../../../src/model/generated/types.ts";
+import { NodeSpec_Availability, makePlacement } from "../../../src/model/generated/types.ts";
+import type { VolumeScene } from "../../features/volumes/scene.ts";
 import { shutDown, stopUnit } from "../../simulator/shut-down.ts";
 import { mounting } from "../../support/volumes.ts";
 import { databaseSpec } from "./ledger.ts";
@@ -81,12 +82,32 @@ test.serial("hand-over: a stop of the unit moves the database, and no other task
 test.serial("hand-over: a stop that ends the majority moves nothing", async (t) => {
   const spec = databaseSpec("auto");
   const placement = makePlacement({ constraints: ["node.role==manager"] });
-  const scene = await Scene.up({ ...spec, task: { ...spec.task, placement } }, undefined, 3);
+  const managers = ["m1", "m2", "m3"];
+  const activate = async (volumes: VolumeScene): Promise<void> => {
+    for (const host of managers) await volumes.setAvailability(host, NodeSpec_Availability.ACTIVE);
+  };
+  const scene = await Scene.up({ ...spec, task: { ...spec.task, placement } }, activate, 3);
   const { home, volumes } = scene;
   const used = [home, (await scene.status()).hostname];
-  await volumes.lose(["m1", "m2", "m3"].find((each) => !used.includes(each))!);
+  await volumes.lose(managers.find((each) => !used.includes(each))!);
 
   await stopUnit(volumes.cluster, scene.machine(home));
 
   t.deepEqual(volumes.hostsOf("db"), [home]);
 });
+
+test.serial(
+  "hand-over: a reboot without the engine stops the database, and loses nothing",
+  async (t) => {
+    const scene = await Scene.up();
+    const { home, volumes } = scene;
+    const standby = (await scene.status()).hostname;
+    scene.machine(home).engine.setDown(true);
+
+    t.deepEqual(await shutDown(volumes.cluster, scene.machine(home)), []);
+    await scene.advance(30_000);
+
+    t.deepEqual([volumes.hostsOf("db"), scene.ledger.losses], [[standby], []]);
+    t.regex(await volumes.explain("db"), /writes were not lost/);
+  },
+);

@@ -116,16 +116,16 @@ async function takeSnapshot(call: PoolCall): Promise<PoolFacts> {
 }
 
 /** A container may have survived its stop, or may not be a task. */
-function areUnused({ order, volumes, clock, signal }: PoolCall): Promise<boolean> {
+function areUnused({ host, pool, order, volumes, clock, signal }: PoolCall): Promise<boolean> {
   const check = async (inner: AbortSignal): Promise<boolean> => {
     for (const name of order.names) await volumes.checkUnused(name, inner);
     return true;
   };
   return withDeadline(clock, ENGINE_MS, signal, (inner) =>
     unlessAborted(check(inner), inner),
-  ).catch((error: unknown) => {
+  ).catch(async (error: unknown) => {
     if (signal.aborted || !(error instanceof OperationalError)) throw error;
-    return false;
+    return isTemporary(error) && !(await host.hasWriters(pool.id, order.names));
   });
 }
 

@@ -43,7 +43,7 @@ import { endpointsOf, nodeLocalEndpoints, nodeLocalOf, overlaysOf } from "./join
 import { NodeLocalNetworks, createdNetworksOf } from "./node-local-networks.ts";
 import { withSupportLabels } from "../create/container-options.ts";
 import { memoryFilesOf } from "../create/mounted-files.ts";
-import { mayBeOutOfMemory, needsPromptExit } from "../container-process.ts";
+import { mayBeOutOfMemory, needsPromptExit, stopProcess } from "../container-process.ts";
 import { ContainerStarts } from "../create/container-starts.ts";
 import { DockerVolumes } from "../volumes/docker-volumes.ts";
 import { checkNoForeignWriter } from "../create/foreign-writers.ts";
@@ -81,6 +81,7 @@ export class DockerEngine implements Engine {
   readonly #files: MemoryFiles;
   readonly #onStarted: DockerOptions["onStarted"];
   readonly #reloadProxy: DockerOptions["reloadProxy"];
+  readonly stopProcess = stopProcess;
   readonly networks: DockerNetworks;
   readonly volumes: DockerVolumes;
   readonly watchdog: Watchdog | undefined;

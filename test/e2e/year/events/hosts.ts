@@ -15,6 +15,13 @@ const AWAY_SECONDS = 30;
 export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
   reboot: { allowance: REBOOT, run: reboot("home") },
   "reboot-standby": { allowance: REBOOT, run: reboot("standby") },
+  "reboot-without-docker": {
+    allowance: { ...LOST_HOST, hostLoss: "announced" },
+    run: (step) =>
+      step.roles.home.system
+        .sh("systemctl stop docker.socket docker")
+        .then(() => reboot("home")(step)),
+  },
   "stopped-daemon": { allowance: REBOOT, run: stopDaemon },
   "docker-restart": {
     allowance: {},

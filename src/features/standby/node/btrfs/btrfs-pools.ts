@@ -18,6 +18,7 @@ import { Preparations } from "./preparations.ts";
 import { run } from "./programs.ts";
 import { Room } from "./room.ts";
 import { isUnchanged } from "./unchanged.ts";
+import { hasWriters } from "./writers.ts";
 import { Subvolumes, entriesOf } from "./subvolumes.ts";
 import { deepEqual } from "../../../../base/object/deep-equal.ts";
 import { SerialQueue } from "../../../../system/async/serial-queue.ts";
@@ -49,6 +50,7 @@ interface Pool {
 export class BtrfsPools implements Pools, AdoptionDeps {
   readonly volumes: PooledVolumes;
   readonly nestedNames = nestedNamesIn;
+  readonly hasWriters = hasWriters;
   readonly preparations: Preparations;
   readonly rewinds: BtrfsRewinds = new BtrfsRewinds(this);
   readonly points = new PoolPoints(new BtrfsPoints((id) => this.pool(id), this.rewinds));
