@@ -75,7 +75,7 @@ rigTest(
     t.is(await shell("ls mount/db"), "");
 
     await shell(
-      "docker container prune --force; docker volume rm shop_data; docker volume create shop_data; mount --bind disk mount",
+      "docker rm -f $(docker ps -aqf volume=shop_data); docker volume rm shop_data; docker volume create shop_data; mount --bind disk mount",
     );
     const advice = await untilExplained("shop_db", /volume shop_data on h1 was created again/);
     t.deepEqual(await cluster.containersOn(node, "shop_db"), []);

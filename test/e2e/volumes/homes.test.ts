@@ -51,6 +51,11 @@ rigTest("volume homes: an unconstrained Postgres only ever starts on its data", 
   await manager.must("node", "update", "--availability", "active", "h2");
   await expectAtHome("after a drain");
 
+  await manager.must("service", "scale", `${name}=0`);
+  await worker.host.docker("system", "prune", "--force", "--volumes");
+  await manager.must("service", "scale", "--detach", `${name}=1`);
+  await expectAtHome("after a prune of a stopped service");
+
   await manager.must("service", "update", "--force", "--update-monitor", "100ms", name);
   await expectAtHome("after an update");
 

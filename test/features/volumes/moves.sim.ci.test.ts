@@ -103,7 +103,7 @@ test.serial("volume move: moving back keeps the old copy, safe from a prune", as
   t.is(await scene.move("data", "w1"), "");
 
   t.like(volumes.get("data"), { data: "w1;w2;w1;", isSuperseded: false });
-  t.falsy(volumes.get("data")?.isGuarded);
+  t.true(volumes.get("data")?.isGuarded, "as the home of a service's volume");
   const kept = volumes.names.find((name) => name.startsWith("data.replaced-"));
   t.like(volumes.get(kept!), { data: "w1;", isGuarded: true });
 });

@@ -110,20 +110,27 @@ test.serial("explain: it offers no superseded copy while the home is only down",
   );
 });
 
-test.serial("drain: the node guards its homes from a prune, or the command warns", async (t) => {
-  const scene = await withDatabase();
-  const drain = (): Promise<string> =>
-    runLine(scene.cluster, "skein node update --availability drain w1");
-  const isGuarded = (): boolean | undefined => scene.volumesOn("w1").get("data")?.isGuarded;
+test.serial(
+  "prune: a node guards the homes of services, and all if drained, or a drain warns",
+  async (t) => {
+    const scene = await withDatabase();
+    const drain = (): Promise<string> =>
+      runLine(scene.cluster, "skein node update --availability drain w1");
+    const isGuarded = (): boolean | undefined => scene.volumesOn("w1").get("data")?.isGuarded;
 
-  t.notRegex(await drain(), /prune/);
-  t.true(isGuarded());
-  await scene.setAvailability("w1", NodeSpec_Availability.ACTIVE);
-  t.false(isGuarded());
-  await scene.lose("w1");
+    t.true(isGuarded(), "while its service exists");
+    await runLine(scene.cluster, "skein service rm db");
+    await scene.cluster.sim.advance(5_000);
+    t.false(isGuarded());
+    t.notRegex(await drain(), /prune/);
+    t.true(isGuarded());
+    await scene.setAvailability("w1", NodeSpec_Availability.ACTIVE);
+    t.false(isGuarded());
+    await scene.lose("w1");
 
-  t.regex(await drain(), /do not run "docker system prune --volumes" .* may delete data/);
-});
+    t.regex(await drain(), /do not run "docker system prune --volumes" .* may delete data/);
+  },
+);
 
 test.serial(
   "volume export: if its reader stalls for a minute, it fails and the service starts",

@@ -3,6 +3,7 @@ import { unmarkedCopies, withoutLock } from "../../../manager/volumes/core/home-
 import type { Node } from "../../../model/generated/types.ts";
 import { presenceOf } from "../../../model/node/condition.ts";
 import { isEvacuated } from "../../../model/node/findings.ts";
+import { mountsNamedVolume } from "../../../model/task/named-volumes.ts";
 import { STALL_TOLERANT, withDeadline } from "../../../system/async/deadline.ts";
 import type { Wake } from "../../../system/async/wake.ts";
 import { watchStore } from "../../../system/async/watch-store.ts";
@@ -20,7 +21,7 @@ import {
   unsupportedProblem,
 } from "../../../manager/volumes/core/directories.ts";
 import { unreachableProblem } from "../../../manager/volumes/core/problems.ts";
-import { guardChangeOf } from "../../../manager/volumes/core/prune-guards.ts";
+import { guardChangesOf } from "../../../manager/volumes/core/prune-guards.ts";
 import { isRewinding } from "../../../manager/volumes/core/rewinding.ts";
 
 /** Limits how often all homes are read. */
@@ -31,7 +32,7 @@ const ORDER_MS = 15_000;
 
 /**
  * Ends the locks of commands that no longer run, marks superseded copies, links directories and guards
- * unused data. Runs for one term of leadership. `changed` must be set when a command ends.
+ * data from a prune. Runs for one term of leadership. `changed` must be set when a command ends.
  */
 export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
   const { store, clock, signal } = call;
@@ -44,6 +45,10 @@ export async function tidy(call: CommandCall, changed: Wake): Promise<void> {
 }
 
 function mayNeedOrders(change: Change): boolean {
+  if (change.kind === "service") {
+    const before = change.action === "update" ? [change.previous] : [];
+    return [change.object, ...before].some(({ spec }) => mountsNamedVolume(spec.task));
+  }
   if (change.kind !== "node")
     return VOLUME_INVENTORIES.isChangedBy(change) || VOLUME_HOMES.isChangedBy(change);
   if (change.action !== "update") return false;
@@ -77,12 +82,7 @@ async function tidyOnce(call: CommandCall): Promise<boolean> {
 
 /** Returns false if an order failed. */
 async function guardVolumes(call: CommandCall): Promise<boolean> {
-  const changes = call.store.view((tx) =>
-    tx.nodes.all().flatMap((node) => {
-      const names = guardChangeOf(volumeView(tx), node);
-      return names ? { node, names } : [];
-    }),
-  );
+  const changes = call.store.view((tx) => guardChangesOf(volumeView(tx)));
   const results = await Promise.allSettled(
     changes.map(({ node, names }) => briefOrder(call, node, { action: "guard", names })),
   );
