@@ -22,7 +22,11 @@ export const HOST_EVENTS: Readonly<Record<string, YearEvent>> = {
         .sh("systemctl stop docker.socket docker")
         .then(() => reboot("home")(step)),
   },
-  "stopped-daemon": { allowance: REBOOT, run: stopDaemon },
+  // The host may also run `web`, which finds no name until its replacement runs.
+  "stopped-daemon": {
+    allowance: { ...REBOOT, outageSeconds: 30, alerts: ["quorum"] },
+    run: stopDaemon,
+  },
   "docker-restart": {
     allowance: {},
     run: ({ roles }) => roles.home.system.sh("systemctl restart docker"),
