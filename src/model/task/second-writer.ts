@@ -78,6 +78,15 @@ function imagesOf(...programs: readonly Program[]): readonly string[] {
   return programs.flatMap(({ image }) => image ?? []);
 }
 
+/** True for a known database that writes its own files to a volume or a host path. */
+export function isDatabaseWithData(task: TaskSpec): boolean {
+  const { image = "", mounts = [] } = task.container ?? {};
+  return (
+    isDatabaseImage(image) &&
+    mounts.some((mount) => writtenBy(mount).length > 0 && isDataTarget(task, mount.target))
+  );
+}
+
 function isDataTarget({ container }: TaskSpec, target: string): boolean {
   if (DATA_TARGET.test(target)) return true;
   const variable = container?.env.findLast((each) => each.startsWith("PGDATA="));

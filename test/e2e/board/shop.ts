@@ -33,6 +33,7 @@ services:
     image: rig.invalid/postgres:17
     command: [sh, -c, "head -c 9000000 /dev/urandom > /data/rows; echo ready to accept connections >&2; exec sleep 99999"]
     volumes: ["data:/data"]
+    stop_grace_period: 10s # earns an advice
     healthcheck: { test: [CMD, ls, /data/rows], interval: 5s }
     deploy: { placement: { constraints: [node.labels.db==true] } }
 volumes:

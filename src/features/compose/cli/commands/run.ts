@@ -10,6 +10,7 @@ import { readProject, type Project } from "../files/read-project.ts";
 import { IMAGE_FLAGS, ACCEPTED, PROJECT_FLAGS, TAKE_LOCK_FLAG } from "../project/project-flags.ts";
 import type { HeldProject } from "../project/held-project.ts";
 import { takeEarlyPoint } from "../rollout/release-point.ts";
+import { keepGrace } from "../stack/default-grace.ts";
 import { hasSameContainer } from "../stack/same-spec.ts";
 import { withUpPlan } from "../up/up-project.ts";
 import { PROCESS_FLAGS, streamsOf, type Streams } from "./attach.ts";
@@ -240,7 +241,9 @@ function isUnreleased(
   current: Service | undefined,
 ): boolean {
   return (
-    !current || !hasSameContainer(spec, current.Spec) || lostRuns.some(({ job }) => job === key)
+    !current ||
+    !hasSameContainer(keepGrace(spec, current.Spec), current.Spec) ||
+    lostRuns.some(({ job }) => job === key)
   );
 }
 

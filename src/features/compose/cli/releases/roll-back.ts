@@ -8,6 +8,7 @@ import { registryAuthHeader } from "../../../../cli/spec/registry-auth.ts";
 import { isAlreadyRewound } from "../../core/up/cutover-rules.ts";
 import { rollBackPaths } from "../data/roll-back-paths.ts";
 import { moveData } from "../rollout/move-data.ts";
+import { keepGrace } from "../stack/default-grace.ts";
 import { isSameSpec } from "../stack/same-spec.ts";
 import { keepAutoscaledCount, keepTasks } from "../stack/service-change.ts";
 import { networkNames } from "../stack/stack-networks.ts";
@@ -246,7 +247,7 @@ async function compare(
     // It was not running in that release either.
     if (inherited.includes(key) && (!before || isStopped(before.service.Spec))) continue;
     const spec = current
-      ? keepTasks(keepAutoscaledCount(released, current.Spec), current.Spec)
+      ? keepTasks(keepAutoscaledCount(keepGrace(released, current.Spec), current.Spec), current.Spec)
       : released;
     const isSame = current !== undefined && isSameSpec(spec, current.Spec, networks);
     const image = each.task.container?.image ?? "";

@@ -14,7 +14,8 @@ import { withHomesFirst } from "../../core/up/homes-first.ts";
 import { dependenciesOf, type Services } from "../../core/up/order.ts";
 import type { Project } from "../files/read-project.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
-import { planService, type SpecInputs } from "../stack/service-change.ts";
+import { certainlyReplaces, withDefaultGrace } from "../stack/default-grace.ts";
+import { planService, type ServiceChange, type SpecInputs } from "../stack/service-change.ts";
 import { keepDeployed } from "./keep-deployed.ts";
 import { StackObserver } from "../project/stack-observer.ts";
 import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
@@ -44,13 +45,14 @@ export async function planUp(
     const current = removed.some(({ ID: id }) => id === stored?.ID) ? undefined : stored;
     const isRunning = assessment?.converged === true;
     const isRecreated = recreated.has(key);
-    const change = await planService(context, inputs, key, {
+    const planned = await planService(context, inputs, key, {
       current,
       resolveImage: "never",
       trust: held.trust,
       isRunning,
       isRecreated,
     });
+    const change = withGraceIfReplaced(planned, isRecreated, inputs);
     const dependencies = dependenciesOf(ordered, key);
     wanted.push({ key, change, dependencies, isRecreated });
   }
@@ -65,6 +67,20 @@ export async function planUp(
   );
   warnOfPasswords(context, plan);
   return withDueJobs(plan, project.name, all);
+}
+
+function withGraceIfReplaced(
+  change: ServiceChange,
+  isRecreated: boolean,
+  { namesOfNetworks }: SpecInputs,
+): ServiceChange {
+  const { current, isSame, onlyScales } = change;
+  const isReplaced =
+    !current ||
+    isRecreated ||
+    (!isSame && !onlyScales && certainlyReplaces(change.spec, current.Spec, namesOfNetworks));
+  const spec = isReplaced ? withDefaultGrace(change.spec) : change.spec;
+  return spec === change.spec ? change : { ...change, spec, isSame: false, onlyScales: false };
 }
 
 function warnOfPasswords({ stderr }: CommandContext, { steps }: ProjectPlan): void {

@@ -5,6 +5,7 @@ import { updateService } from "../../../../cli/client/services.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
 import { writeLines } from "../../../../cli/format/terminal-text.ts";
+import { keepGrace } from "./default-grace.ts";
 import { hasSameContainer, isSameSpec } from "./same-spec.ts";
 import { stackServiceSpec } from "./service-spec.ts";
 import type { PreparedStack } from "./stack-objects.ts";
@@ -77,7 +78,8 @@ export async function planService(
       : { spec: trust?.withOrigin(stored, former) ?? stored, warnings: [] };
   printWarnings(context, spec, pinned.warnings);
   if (!current) return { spec: pinned.spec, current, isSame: false, headers };
-  const next = keepTasks(keepAutoscaledCount(pinned.spec, current.Spec), current.Spec);
+  const graced = stackContext.model.isProject ? keepGrace(pinned.spec, current.Spec) : pinned.spec;
+  const next = keepTasks(keepAutoscaledCount(graced, current.Spec), current.Spec);
   const isDeployer = await context.client.isDeployer();
   const compared = (each: ServiceSpec): ServiceSpec =>
     isDeployer ? withoutAutomaticAliases(stackContext.stack, each) : each;
