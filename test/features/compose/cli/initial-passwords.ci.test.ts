@@ -43,3 +43,19 @@ test("up: warns once of each database with data whose initial password changes, 
   t.deepEqual(await warned("hunter2"), databases);
   t.deepEqual(await warned("hunter2"), []);
 });
+
+test("up: a terminal asks before a database gets a new initial password", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const up = (password: string, input: string): ReturnType<SwarmFixture["run"]> =>
+    swarm.run(["up"], { files: filesWith(password), folder: "/zz", columns: 500, input });
+  await up("hunter1", "y");
+  const before = await swarm.objects();
+
+  const declined = await up("hunter2", "n");
+
+  t.is(declined.code, 1);
+  t.regex(declined.stderr, /clients of custom, db, maria.*\nHave you changed the password/);
+  t.deepEqual(await swarm.objects(), before);
+  t.is((await up("hunter2", "y")).code, 0);
+  t.is((await up("hunter2", "n")).code, 0);
+});

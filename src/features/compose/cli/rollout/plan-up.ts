@@ -18,7 +18,6 @@ import { certainlyReplaces, withDefaultGrace } from "../stack/default-grace.ts";
 import { planService, type ServiceChange, type SpecInputs } from "../stack/service-change.ts";
 import { keepDeployed } from "./keep-deployed.ts";
 import { StackObserver } from "../project/stack-observer.ts";
-import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
 import type { Replacements, ScopeFlags } from "../../core/up/select-services.ts";
 
 export interface UpRequest extends Pick<ScopeFlags, "noRecreate">, Pick<Deployment, "isRelease"> {
@@ -65,7 +64,6 @@ export async function planUp(
     observed,
     due,
   );
-  warnOfPasswords(context, plan);
   return withDueJobs(plan, project.name, all);
 }
 
@@ -81,16 +79,6 @@ function withGraceIfReplaced(
     (!isSame && !onlyScales && certainlyReplaces(change.spec, current.Spec, namesOfNetworks));
   const spec = isReplaced ? withDefaultGrace(change.spec) : change.spec;
   return spec === change.spec ? change : { ...change, spec, isSame: false, onlyScales: false };
-}
-
-function warnOfPasswords({ stderr }: CommandContext, { steps }: ProjectPlan): void {
-  for (const { name, kind, action, change } of steps) {
-    if (kind !== "server" || action === "keep") continue;
-    const before = change.current?.Spec.TaskTemplate.ContainerSpec;
-    const after = change.spec.TaskTemplate.ContainerSpec;
-    const warning = before && after && initialPasswordWarning(name, before, after);
-    if (warning) stderr.write(`WARNING: ${warning}\n`);
-  }
 }
 
 export function allDependencies(services: Services): readonly ReleaseDependency[] {

@@ -28,6 +28,7 @@ import type { ResolvedProject } from "./resolve-project.ts";
 import { listStackObjects } from "../stack/stack-labels.ts";
 import type { Service } from "../../../../cli/engine-api/service.ts";
 import { listProtection, publishersOf } from "../project/list-effects.ts";
+import { listChangedValues } from "./changed-values.ts";
 import { checkRemovals } from "./check-orphans.ts";
 import { existingVolumes } from "../project/project-volumes.ts";
 import { orphanNotes } from "../../core/project/project-services.ts";
@@ -95,6 +96,8 @@ export async function decideUp(
   });
   checkRemovals(images, checked, await existingVolumes(context, replacements.renewed), options);
   if (!options.removeOrphans) writeLines(context.stderr, orphanNotes(written, existing));
+  const started = withSteps(project, scope.started);
+  if (!options.noRecreate) await listChangedValues(context, checked, started, effects);
   listNewLogs(context, checked, effects);
   await effects.addTakenPorts(publishersOf(deployed), compose);
   const adoption = compose?.isAdopted
@@ -121,7 +124,7 @@ export async function decideUp(
   const state = await readVolumeState(context.client, stack, existing);
   const volumes = volumesToRecord(held.record?.volumes ?? [], state, selected);
   return {
-    ...{ options, project, deployed, started: withSteps(project, scope.started), ...replacements },
+    ...{ options, project, deployed, started, ...replacements },
     ...{ survivors, leftovers, proxy: resolved.proxy, fill, paths, checked, ...moves, adoption },
     record: { images: images.pins.recorded, imageVolumes: images.imageVolumes, volumes },
     tagged: await images.pins.lookedUp(),
