@@ -64,6 +64,23 @@ test.serial(
   },
 );
 
+test.serial("restore: a terminal asks before it prefers a backup to newer points", async (t) => {
+  const scene = await RewindScene.up(1, { [LABELS.history.key]: "1d" });
+  const { cluster } = scene;
+  await runLine(cluster, "skein backup enable /store --schedule off");
+  await runLine(cluster, "skein backup run");
+  await scene.write("later", 75_000);
+  const line = "skein volume restore data wal";
+
+  await t.throwsAsync(runLine(cluster, line, { answer: "n" }), {
+    message: /give (its time in )?--at[^]*although newer points exist\? .*\nNothing was changed/,
+  });
+  t.is(scene.dataOn(scene.home), "later,later");
+  t.notRegex(await scene.restore(`data wal ${scene.at}`), /although/);
+  t.regex(await scene.restore("data wal"), /although[^]*Later writes will be missing/);
+  t.is(scene.dataOn(scene.home), "bad,bad");
+});
+
 test.serial("history: each metric that the manual or an alert names has a series", async (t) => {
   const scene = await RewindScene.up(1, { [LABELS.history.key]: "1d" });
   await scene.restore(`data ${scene.at}`);

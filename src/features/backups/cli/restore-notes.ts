@@ -9,13 +9,17 @@ import { pointTimeText } from "../../../model/time.ts";
 import { getPoints, getVolumes, homeOf } from "../../volumes/cli/volume-client.ts";
 import type { RestoreOutcome } from "./follow-restore.ts";
 
-/** Prints what a planned restore leaves out: newer points, and the other volumes of the same pools. */
+/**
+ * Prints what a planned restore leaves out: newer points, and the other volumes of the same pools.
+ * Returns the volumes that have newer points.
+ */
 export async function printRestoreNotes(
   { client, stderr }: CommandContext,
   { snapshots }: RestoreOutcome,
-): Promise<void> {
+): Promise<readonly string[]> {
   const print = (line: string): void => stderr.write(`${escapeForTerminal(stderr, line)}\n`);
   const others = new Set<string>();
+  const withNewer: string[] = [];
   const volumes = await getVolumes(client).catch(asEmpty);
   for (const volume of volumes) {
     const { name } = volume;
@@ -29,12 +33,15 @@ export async function printRestoreNotes(
       name,
       points.filter(({ takenMs }) => takenMs > chosen.timeMs),
     );
-    if (note !== undefined) print(note);
+    if (note === undefined) continue;
+    print(note);
+    withNewer.push(name);
   }
   if (others.size > 0)
     print(
       `In the same pool, but not restored: ${listNames([...others], Infinity)}. Name all volumes that belong together.`,
     );
+  return withNewer;
 }
 
 /** The API lists a pool's volumes only if it has a standby, but all of them report the pool's history. */

@@ -1,6 +1,6 @@
 import { listNames } from "../../../base/text.ts";
 import { defineCommand, refuse } from "../../../cli/command.ts";
-import { requireConsent } from "../../../cli/prompts/confirm.ts";
+import { askOnTerminal, requireConsent } from "../../../cli/prompts/confirm.ts";
 import { switchFlag, textFlag } from "../../../cli/flags/flag.ts";
 import { checkComplete, followRestore } from "./follow-restore.ts";
 import { printRestoreNotes } from "./restore-notes.ts";
@@ -65,8 +65,16 @@ export const restoreCommand = defineCommand({
       { ...request, dryRun: dryRun || mustAsk },
       { mayAsk: mustAsk },
     );
-    if ((mustAsk || dryRun) && !lost && newName === "") await printRestoreNotes(context, outcome);
+    const hasNotes = (mustAsk || dryRun) && !lost && newName === "";
+    const withNewer = hasNotes ? await printRestoreNotes(context, outcome) : [];
     if (mustAsk && outcome.planned.length > 0) {
+      // A time or an ID in --at is a deliberate choice.
+      if (withNewer.length > 0 && (at ?? "now") === "now")
+        await askOnTerminal(
+          context,
+          [],
+          `Use the backup of ${listNames(withNewer)}, although newer points exist?`,
+        );
       await requireConsent(
         context,
         `Restore ${listNames(outcome.planned)}? Later writes will be missing.`,
