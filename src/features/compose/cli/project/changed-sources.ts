@@ -6,8 +6,8 @@ import { escapeForTerminal } from "../../../../cli/format/terminal-text.ts";
 import type { TaskSpec } from "../../../../model/generated/types.ts";
 import { changeText, sourceChanges } from "../../core/up/source-changes.ts";
 import type { Project } from "../files/read-project.ts";
-import type { WantedService } from "./plan-project.ts";
 import { mountOf } from "../stack/container-spec.ts";
+import type { ServiceChange } from "../stack/service-change.ts";
 
 /** Converts only the fields that decide where a task's data is. */
 export function storageSpecOf({
@@ -40,7 +40,7 @@ export function wantedSpecs(
 export function warnOfFormerSources(
   { stderr }: CommandContext,
   stack: string,
-  wanted: readonly WantedService[],
+  wanted: readonly { readonly key: string; readonly change: ServiceChange }[],
 ): void {
   const changes = wanted.flatMap(({ key, change: { current, spec } }) =>
     current

@@ -25,6 +25,9 @@ import type {
 import type { OrderedChange } from "./plan-stack.ts";
 import { routeKeysOf } from "../../../../model/proxy/routes.ts";
 import { hasTrigger } from "../../../../model/task/service-mode.ts";
+import { sharedStorageOf } from "../../../../model/task/shared-storage.ts";
+import { memberOrder, type Member } from "../../core/up/member-order.ts";
+import { storageSpecOf } from "./changed-sources.ts";
 import { poolNeedsOf } from "./pool-needs.ts";
 
 /** A service as the files or a release define it. */
@@ -56,7 +59,12 @@ export function planProject(
   const repeated = wanted.flatMap(({ key, change: { current } }) =>
     current && due.some(({ job }) => job === key) ? dueChange(key, current) : [],
   );
-  const plan = planRollout(compared, [...(record?.pending ?? []), ...repeated]);
+  const pending = [...(record?.pending ?? []), ...repeated];
+  const order = memberOrder(planRollout(compared, pending).steps.flatMap(asMember));
+  const plan = planRollout(
+    compared.map((each) => ({ ...each, dependencies: order.get(each.key) ?? each.dependencies })),
+    pending,
+  );
   const steps = plan.steps.map((step) => {
     if (step.force) return { ...step, change: forced(step.change) };
     // An older manager would run the job for its new credentials.
@@ -64,6 +72,16 @@ export function planProject(
     return keepsLogin ? { ...step, change: { ...step.change, headers: {} } } : step;
   });
   return { ...plan, steps, observed };
+}
+
+function asMember(step: Step): Member | readonly [] {
+  const { key, kind, dependencies, before, change, action } = step;
+  const { converged = true, done = 0 } = before?.assessment ?? {};
+  const isNewOrStopped = converged && done === 0;
+  if (kind !== "server" || isNewOrStopped) return [];
+  if (sharedStorageOf(storageSpecOf(change.spec.TaskTemplate)).length === 0) return [];
+  const isChanged = action !== "keep";
+  return { key, dependencies, spec: change.spec, isHealthy: converged, isChanged };
 }
 
 /** Marks the unselected jobs that a full deployment would run, so that `up` migrates after `up -V db`. */
