@@ -8,11 +8,13 @@ import {
   UpdateStatus_UpdateState,
 } from "../../../model/generated/types.ts";
 import { type IpSubnet, containsIp, parseIpSubnet } from "../../../model/ip-address.ts";
+import type { Labels } from "../../../model/labels/schema/label.ts";
 import { LABELS } from "../../../model/labels/table.ts";
+import { failsOverAlone } from "../../../model/node/leases.ts";
 import { usersReferenceOf } from "../../../model/proxy/protection.ts";
 import { DATA_ADVICE, wasInterrupted } from "../../../model/status/stored-texts.ts";
 import { isExcused } from "../../../model/task/health.ts";
-import { wantsPool } from "../../../model/task/history.ts";
+import { historyMsOf, wantsPool } from "../../../model/task/history.ts";
 import {
   hasReadiness,
   isTrial,
@@ -26,12 +28,6 @@ import { completedOrFailed } from "../restart.ts";
 import { hasSpecVersion, isServing, stateOf } from "../task-order.ts";
 import { hasCanary } from "./canary-specs.ts";
 import { isFromBeforeScaling, type SlotsView } from "./update-slots.ts";
-
-/** A rollback that nobody ordered removes none of these. */
-const PROTECTIONS = [
-  ...[LABELS.routeAuth, LABELS.routeAllow],
-  ...[LABELS.standby, LABELS.confirm, LABELS.history],
-];
 
 /** True unless the files choose what follows a failed update. */
 export function returnsByDefault(spec: ServiceSpec): boolean {
@@ -95,16 +91,23 @@ export function wroteNothing(task: Task): boolean {
   return completedOrFailed(task) && probeReportOf(task.status).wroteNothing === true;
 }
 
+/** Keeps each protection of `current`, unless `restored` has a stronger one. Only `service rollback` does not. */
 export function withProtectionsOf(current: ServiceSpec, restored: ServiceSpec): ServiceSpec {
-  // `history: off` would delete the points that were taken since.
-  const { [LABELS.history.key]: _off, ...others } = restored.annotations.labels;
-  const endsPoints = LABELS.history.read(restored.annotations.labels) === 0;
-  const labels = { ...(endsPoints ? others : restored.annotations.labels) };
-  for (const { key } of PROTECTIONS) {
-    const value = current.annotations.labels[key];
-    const isWider = key === LABELS.routeAllow.key && allowsAllOf(current, restored);
-    if (value !== undefined && !isWider) labels[key] = value;
-  }
+  const [now, then] = [current.annotations.labels, restored.annotations.labels];
+  const sizeOf = (each: Labels): number => LABELS.historySize.read(each) ?? 0;
+  const kept = [
+    LABELS.routeAuth.key in now && LABELS.routeAuth,
+    LABELS.routeAllow.key in now && !allowsAllOf(current, restored) && LABELS.routeAllow,
+    LABELS.standby.isSet(now) && !failsOverAlone(then) && LABELS.standby,
+    LABELS.confirm.read(now) && LABELS.confirm,
+    // Its absence counts too: `history: off` would delete the points that were taken since.
+    historyMsOf(now) >= historyMsOf(then) && LABELS.history,
+    sizeOf(now) > sizeOf(then) && LABELS.historySize,
+  ].flatMap((label) => (label ? label.key : []));
+  const labels = Object.fromEntries([
+    ...Object.entries(then).filter(([key]) => !kept.includes(key)),
+    ...Object.entries(now).filter(([key]) => kept.includes(key)),
+  ]);
   return withUsersOf(current, { ...restored, annotations: { ...restored.annotations, labels } });
 }
 

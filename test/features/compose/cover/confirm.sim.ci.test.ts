@@ -61,11 +61,12 @@ test.serial("confirm: the key replaces no task, and its end is an effect", async
   t.deepEqual(taskIds(), before);
 
   write(shop, { standby: "auto" }, { api });
-  for (const line of ["up", "rollback"])
-    t.regex(
-      (await shop.run("admin", line, { answer: "n" })).text,
-      /no longer confirms the replies of web \(costs protection\)[^]*Nothing was changed/,
-    );
+  t.regex(
+    (await shop.run("admin", "up", { answer: "n" })).text,
+    /no longer confirms the replies of web \(costs protection\)[^]*Nothing was changed/,
+  );
+  t.regex(await shop.must("admin", "rollback"), /web keeps its confirmed replies/);
+  t.deepEqual(confirming(shop), ["shop_web"]);
 });
 
 test.serial("confirm: a deployer may set it", async (t) => {

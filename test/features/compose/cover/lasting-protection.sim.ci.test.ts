@@ -57,16 +57,33 @@ test.serial("effects: a plan prints them, and a terminal asks once for all", asy
   t.is((await shop.run("admin", "up", { answer: "y" })).text.match(/y\/N/g)?.length, 1);
 });
 
-test.serial("rollback: past the line, it names the standby that ends", async (t) => {
+test.serial("rollback: past the line, it keeps the standby and the points", async (t) => {
   await using shop = await SharedCluster.up();
-  for (const top of [{}, LINE]) {
-    write(shop, top);
+  for (const [V, top] of [{ "x-skein": { history: "off" } }, LINE].entries()) {
+    write(shop, top, { db: { ...SERVICES.db, environment: { V } } });
     await shop.must("admin", "up");
   }
 
+  const text = await shop.must("admin", "rollback", { answer: "n" });
+  await shop.cluster.sim.advance(70_000);
+
+  t.regex(text, /db keeps its standby, points\. To change that, use 'skein up'/);
+  t.deepEqual(shop.container("shop_db")?.env, ["V=0"]);
+  const volume = await shop.scene.volume("shop_db");
+  t.like(volume?.standby, { state: "current" });
+  t.true((volume?.history?.count ?? 0) > 0);
+});
+
+test.serial("rollback: it names a standby that the release cannot have", async (t) => {
+  await using shop = await SharedCluster.up();
+  write(shop, {}, { db: plain() });
+  await shop.must("admin", "up");
+  write(shop, LINE);
+  await shop.must("admin", "up");
+
   t.regex(
     (await shop.run("admin", "rollback", { answer: "n" })).text,
-    /ends the standby of db, files[^]*Nothing was changed/,
+    /ends the standby of db \([^]*Nothing was changed/,
   );
   t.regex(await shop.must("admin", "rollback"), /WARNING: this release ends the standby/);
 });

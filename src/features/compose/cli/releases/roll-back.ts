@@ -30,6 +30,7 @@ import { planProject, projectChanges, type WantedService } from "../project/plan
 import { plannedService } from "../project/plan-stack.ts";
 import { showPlan } from "../../../../cli/plan/show-plan.ts";
 import { chooseRelease } from "./choose-release.ts";
+import { keepProtections } from "./keep-protections.ts";
 import { isStopped } from "../project/stopped-spec.ts";
 import {
   withRelease,
@@ -71,6 +72,8 @@ interface Comparison {
   readonly removed: readonly Service[];
   /** Jobs and finished scripts: an old migration must not run on a newer schema. */
   readonly skipped: readonly string[];
+  /** Says which protections stay, although the release lacked them. */
+  readonly keptNotes: readonly string[];
 }
 
 const REWIND: Effect = {
@@ -99,12 +102,8 @@ export async function rollBack(
   const { dependencies } = contents;
   checkComplete(context, restored, contents);
   await reviewRelease(context, held, { ...options, chosen, contents, observed });
-  const { wanted, removed, skipped } = await compare(context, contents, observed, {
-    ...options,
-    inherited,
-    kinds: held.record?.kinds,
-    trust: held.trust,
-  });
+  const known = { ...options, inherited, kinds: held.record?.kinds, trust: held.trust };
+  const { wanted, removed, skipped, keptNotes } = await compare(context, contents, observed, known);
   const plan = planProject(wanted, held.record, observed);
   const changes = projectChanges(plan);
   const Stack = { RemovedServiceIDs: removed.map(({ ID: id }) => id) };
@@ -127,6 +126,7 @@ export async function rollBack(
         ...earlyNotes(chosen, held.releases),
       ]
     : [withData ? REWOUND : plainNote(context, chosen, skipped, files)];
+  notes.push(...keptNotes);
   if (!options.plan) stdout.write(`${notes.join("\n")}\n`);
   if (data) effects.add(REWIND);
   await ask(context, effects.close());
@@ -222,6 +222,7 @@ async function compare(
   const networks = await networkNames(context.client);
   const removed = new Set([...observed.values()].map(({ service }) => service));
   const skipped: string[] = [];
+  const keptNotes: string[] = [];
   const changes = new Map<string, WantedService["change"]>();
   for (const each of specs) {
     const released = serviceSpec.write(each) as ServiceSpec; // The API's own codec.
@@ -232,29 +233,31 @@ async function compare(
       before && modeOf(before.service.Spec) === modeOf(released) ? before.service : undefined;
     if (current) removed.delete(current);
     const isJob = isJobService({ Spec: released }) && !hasTrigger(labels);
-    if (
-      isJob ||
-      isScript(
-        key,
-        released,
-        current && trust?.keeps(current) !== false ? before : undefined,
-        kinds,
-      )
-    ) {
+    const trusted = current && trust?.keeps(current) !== false ? before : undefined;
+    if (isJob || isScript(key, released, trusted, kinds)) {
       skipped.push(key);
       continue;
     }
     // It was not running in that release either.
     if (inherited.includes(key) && (!before || isStopped(before.service.Spec))) continue;
+    const guarded = trusted ? keepProtections(each, trusted.service) : { spec: each, kept: [] };
+    if (guarded.kept.length > 0)
+      keptNotes.push(
+        `${key} keeps its ${guarded.kept.join(", ")}. To change that, use '${context.program} up'.`,
+      );
+    const restored = serviceSpec.write(guarded.spec) as ServiceSpec;
     const spec = current
-      ? keepTasks(keepAutoscaledCount(keepGrace(released, current.Spec), current.Spec), current.Spec)
-      : released;
+      ? keepTasks(
+          keepAutoscaledCount(keepGrace(restored, current.Spec), current.Spec),
+          current.Spec,
+        )
+      : restored;
     const isSame = current !== undefined && isSameSpec(spec, current.Spec, networks);
     const image = each.task.container?.image ?? "";
     const headers = withRegistryAuth ? await registryAuthHeader(image, context) : {};
     changes.set(key, { spec, current, isSame, headers });
   }
-  return { wanted: inOrder(changes, dependencies), removed: [...removed], skipped };
+  return { wanted: inOrder(changes, dependencies), removed: [...removed], skipped, keptNotes };
 }
 
 function modeOf({ Mode: mode = {} }: ServiceSpec): string {
