@@ -116,7 +116,7 @@ const FLAGS = {
   wait: switchFlag("wait", "Also wait until the release has passed its trial"),
   yes: switchFlag(
     "yes",
-    "Do not ask before data is copied, a path starts without its data or changes, an adoption changes a variable, a job runs without its schedule, or a volume gets two writers or another project",
+    "Do not ask before data is copied, a path starts without its data or changes, a deployed value becomes empty, an adoption changes a variable, a job runs without its schedule, or a volume gets two writers or another project",
     {
       short: "y",
     },

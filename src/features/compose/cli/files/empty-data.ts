@@ -2,11 +2,15 @@ import { resolve } from "node:path";
 import type { CliEnvironment } from "../../../../cli/cli-environment.ts";
 import { isExternal, type ComposeSecretOrConfig } from "../../core/fields/read-resources.ts";
 import type { ProjectModel } from "../../core/project/project-service.ts";
-import { expandHome } from "./stack-data.ts";
+import { expandHome, type DataSpec } from "./stack-data.ts";
 import type { DataKind, Scope } from "./project-loader.ts";
 
 /** Managers reject a secret or config without data, but a template can expand to an empty file. */
 const EMPTY = { data: new TextEncoder().encode('{{""}}'), template_driver: "golang" };
+
+export function isEmptyData({ data, templateDriver }: DataSpec): boolean {
+  return templateDriver === EMPTY.template_driver && !!data && Buffer.compare(data, EMPTY.data) === 0;
+}
 
 /**
  * Makes empty secrets and configs deployable: projects use them as placeholders. Keeps the data of

@@ -1,14 +1,21 @@
 import { listNames } from "../../../../base/text.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
 import type { Service, ServiceSpec } from "../../../../cli/engine-api/service.ts";
+import type { Secret } from "../../../../cli/engine-api/stored-data.ts";
 import { writeLines } from "../../../../cli/format/terminal-text.ts";
+import { DECLINED } from "../../../../cli/prompts/confirm.ts";
+import { baseNameOf } from "../../../../model/labels/stack-versions.ts";
 import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
 import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
 import type { Services } from "../../core/up/order.ts";
+import { isEmptyData } from "../files/empty-data.ts";
+import type { DataSpec } from "../files/stack-data.ts";
 import type { EffectList } from "../project/effect-list.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
 import { plannedObjects } from "../stack/dry-run.ts";
 import { stackServiceSpec } from "../stack/service-spec.ts";
+import { listStackObjects } from "../stack/stack-labels.ts";
+import { planVersion } from "../stack/stored-versions.ts";
 
 interface Update {
   readonly key: string;
@@ -29,8 +36,47 @@ export async function listChangedValues(
     const service = started.get(key);
     return service ? { key, current, spec: stackServiceSpec(key, service, stackContext) } : [];
   });
+  const secrets = await emptiedSecrets(context, planned.stack, data.secrets, updates);
+  listEmptied(secrets, effects);
   const staying = updates.filter(({ current }) => !removed.includes(current));
   listNewPasswords(context, staying, effects);
+}
+
+/** A failed `$(…)` leaves an empty variable or file, and the shell still runs `up`. */
+async function emptiedSecrets(
+  { client }: CommandContext,
+  stack: string,
+  desired: readonly DataSpec[],
+  updates: readonly Update[],
+): Promise<readonly string[]> {
+  const empty = desired.filter(isEmptyData);
+  if (empty.length === 0) return [];
+  const stored = await listStackObjects<Secret>(client, "secrets", stack);
+  const idsIn = ({ TaskTemplate: task }: ServiceSpec): readonly string[] =>
+    (task.ContainerSpec?.Secrets ?? []).map(({ SecretID }) => SecretID);
+  return empty.flatMap((secret) => {
+    const { name, id = name } = planVersion("secrets", stored, secret);
+    const used = updates.flatMap(({ current, spec }) =>
+      idsIn(spec).includes(id) ? idsIn(current.Spec) : [],
+    );
+    const hasData = (version: Secret): boolean =>
+      used.includes(version.ID) &&
+      baseNameOf(version.Spec.Name, version.Spec.Labels) === secret.base &&
+      planVersion("secrets", [version], secret).id === undefined;
+    return stored.some(hasData) ? `the secret ${secret.key}` : [];
+  });
+}
+
+/** `names` never contain a value. */
+function listEmptied(names: readonly string[], effects: EffectList): void {
+  if (names.length === 0) return;
+  const list = listNames(names, Infinity);
+  effects.add({
+    cost: "their present values",
+    text: `empties ${list}`,
+    question: "Deploy the empty values?",
+    refusal: `${DECLINED}, because that would empty ${list}. Supply the values, or run "skein up --yes"`,
+  });
 }
 
 function listNewPasswords(

@@ -1,0 +1,39 @@
+import test from "ava";
+import type { RunOptions } from "../../../../cli/run-in-process.ts";
+import { SwarmFixture } from "../swarm-fixture.ts";
+
+const WEB = { image: "localhost:1/web", scale: 0 };
+const TERMINAL = { columns: 500, input: "n" };
+
+type Run = (line: string, options?: RunOptions) => ReturnType<SwarmFixture["run"]>;
+
+function projectOn(swarm: SwarmFixture, compose: object): Run {
+  return (line, options = {}) =>
+    swarm.run(line.split(" "), {
+      ...options,
+      files: { "/zz/compose.yaml": JSON.stringify(compose), ...options.files },
+      folder: "/zz",
+    });
+}
+
+test("up: a secret with data becomes empty only with consent, but a placeholder needs none", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const run = projectOn(swarm, {
+    services: { web: { ...WEB, secrets: ["pw", "spare"] }, other: WEB },
+    secrets: { pw: { environment: "PW" }, spare: { content: "" } },
+  });
+  const empty = { env: { PW: "" } };
+  t.is((await run("up", { env: { PW: "hunter2" } })).code, 0);
+  const before = await swarm.objects();
+
+  const script = await run("up", empty);
+  const terminal = await run("up", { ...empty, ...TERMINAL });
+
+  t.deepEqual([script.code, terminal.code], [1, 1]);
+  t.regex(script.stderr, /would empty the secret pw\. Supply the values, or run "skein up --yes"/);
+  t.regex(terminal.stderr, /empties the secret pw \(.*\nDeploy the empty values\?/);
+  t.regex((await run("up --plan", empty)).stderr, /empties the secret pw/);
+  t.deepEqual(await swarm.objects(), before);
+  for (const line of ["up other", "up --no-recreate", "up --yes", "up"])
+    t.is((await run(line, empty)).code, 0, line);
+});
