@@ -26,6 +26,8 @@ export interface DotEnvOptions {
   /** Variables of earlier files. */
   readonly earlier: ReadonlyMap<string, string>;
   readonly warn: (message: string) => void;
+  /** Called with each variable whose value uses an unset one. */
+  readonly onUnset?: (name: string) => void;
 }
 
 interface RawValue {
@@ -72,7 +74,11 @@ export function parseDotEnvAs(
     }
     const raw = readValue(source, at + assignment.length, dialect);
     if (!raw.ok) return err(`line ${line}: ${raw.error}`);
-    const value = expand(raw.value, lookup, warn, dialect);
+    const onUnset = (message: string): void => {
+      warn(message);
+      options?.onUnset?.(name);
+    };
+    const value = expand(raw.value, lookup, onUnset, dialect);
     if (!value.ok) return err(`line ${line}: ${name}: ${value.error}`);
     variables.set(name, value.value);
     line += raw.value.text.split("\n").length - 1;
@@ -111,7 +117,7 @@ const MAX_VALUE_LENGTH = 2 << 20;
 function expand(
   { text, quote }: RawValue,
   lookup: Lookup | undefined,
-  warn: (message: string) => void,
+  onUnset: (message: string) => void,
   dialect: Dialect,
 ): Result<string, string> {
   if (quote === "'") return ok(text.replaceAll("\\'", "'"));
@@ -137,7 +143,7 @@ function expand(
   for (const name of expanded.value.unset) {
     // Without braces, the name may be the rest of a password.
     const subject = text.includes(`\${${name}}`) ? `variable ${name}` : 'the variable after "$"';
-    warn(`${subject} is not set: using an empty string. Single quotes keep a "$" literal`);
+    onUnset(`${subject} is not set: using an empty string. Single quotes keep a "$" literal`);
   }
   const value = expanded.value.text;
   return value.length > MAX_VALUE_LENGTH ? err("the expanded value exceeds 2 MiB") : ok(value);

@@ -187,7 +187,8 @@ export function interpolateNode(
       for (const name of replaced.value.unset) {
         report.warn(node.at, path, `variable ${name} is not set: using an empty string`);
       }
-      return { ...node, ...scalarAt(node.at, replaced.value.text) };
+      const at = replaced.value.unset.length > 0 ? { ...node.at, hasUnset: true } : node.at;
+      return { ...node, ...scalarAt(at, replaced.value.text) };
     }
     case "list": {
       const items = node.items.map((item, index) =>

@@ -5,6 +5,8 @@ export interface Position {
   readonly line: number;
   /** 1-based. */
   readonly column: number;
+  /** True if the text there has an unset variable without a default. Every form of a value keeps its position. */
+  readonly hasUnset?: boolean;
 }
 
 /**

@@ -79,14 +79,24 @@ async function readFiles(
       continue;
     }
     const warn = (message: string): void => report.warn(at, context.path, `${path}: ${message}`);
+    const incomplete = new Set<string>();
+    const onUnset = (name: string): void => void incomplete.add(name);
     const parsed =
       format === "raw"
         ? ok(parseEnvironmentFile(text, cli.env, path).map((line) => cut(line, "=")))
-        : parseDotEnvAs("project", text, { environment: lookup, earlier: variables, warn });
+        : parseDotEnvAs("project", text, {
+            environment: lookup,
+            earlier: variables,
+            warn,
+            onUnset,
+          });
     if (!parsed.ok) report.undeployable(at, context.path, `${path}: ${parsed.error}`);
     for (const [name, value = ""] of parsed.ok ? parsed.value : []) {
       variables.set(name, value);
-      entries.set(name, { keyAt: at, value: nodeAt(at, value) });
+      entries.set(name, {
+        keyAt: at,
+        value: nodeAt({ ...at, hasUnset: incomplete.has(name) }, value),
+      });
     }
   }
   return entries;

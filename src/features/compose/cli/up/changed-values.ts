@@ -5,10 +5,12 @@ import type { Secret } from "../../../../cli/engine-api/stored-data.ts";
 import { writeLines } from "../../../../cli/format/terminal-text.ts";
 import { DECLINED } from "../../../../cli/prompts/confirm.ts";
 import { baseNameOf } from "../../../../model/labels/stack-versions.ts";
+import { fieldOf } from "../../core/edit.ts";
 import { composeNameOf, isJobService } from "../../core/project/project-services.ts";
+import { emptiedFields } from "../../core/up/emptied-values.ts";
 import { initialPasswordWarning } from "../../core/up/initial-passwords.ts";
-import type { Services } from "../../core/up/order.ts";
 import { isEmptyData } from "../files/empty-data.ts";
+import type { Project } from "../files/read-project.ts";
 import type { DataSpec } from "../files/stack-data.ts";
 import type { EffectList } from "../project/effect-list.ts";
 import type { CheckedStack } from "../stack/check-stack.ts";
@@ -23,21 +25,26 @@ interface Update {
   readonly spec: ServiceSpec;
 }
 
-/** Adds the effects of new values in the deployed services among `started`. */
+/** Adds the effects of new values in those of the project's services that are deployed. */
 export async function listChangedValues(
   context: CommandContext,
   { planned, data, existing, removed }: CheckedStack,
-  started: Services,
+  { model, merged }: Project,
   effects: EffectList,
 ): Promise<void> {
   const { stackContext } = await plannedObjects(context.client, planned, data);
   const updates = existing.flatMap((current) => {
     const key = composeNameOf(planned.stack, current);
-    const service = started.get(key);
+    const service = model.services.get(key);
     return service ? { key, current, spec: stackServiceSpec(key, service, stackContext) } : [];
   });
   const secrets = await emptiedSecrets(context, planned.stack, data.secrets, updates);
-  listEmptied(secrets, effects);
+  const fields = updates.flatMap(({ key, current, spec }) =>
+    emptiedFields(fieldOf(fieldOf(merged, "services"), key), current.Spec, spec).map(
+      (field) => `${field} of ${key}`,
+    ),
+  );
+  listEmptied([...secrets, ...fields.sort()], effects);
   const staying = updates.filter(({ current }) => !removed.includes(current));
   listNewPasswords(context, staying, effects);
 }

@@ -2,7 +2,6 @@ import {
   type Replacements,
   subProject,
   decideReplacements,
-  withSteps,
   withServices,
 } from "../../core/up/select-services.ts";
 import type { UpOptions } from "./up-options.ts";
@@ -86,8 +85,8 @@ export async function decideUp(
   const { cover, project } = await completeServices(context, held, resolved, existing);
   const selected = subProject(project, scope.selected);
   const deployed = selected.model.services;
-  if (!options.noRecreate)
-    await listProtection(context, subProject(project, scope.started), existing, effects);
+  const started = subProject(project, scope.started);
+  if (!options.noRecreate) await listProtection(context, started, existing, effects);
   const { isRemoved, ...replacements } = decideReplacements(written, project, scope, options);
   const checked = await checkStack(context, stack, selected, {
     isRemoved,
@@ -96,7 +95,6 @@ export async function decideUp(
   });
   checkRemovals(images, checked, await existingVolumes(context, replacements.renewed), options);
   if (!options.removeOrphans) writeLines(context.stderr, orphanNotes(written, existing));
-  const started = withSteps(project, scope.started);
   if (!options.noRecreate) await listChangedValues(context, checked, started, effects);
   listNewLogs(context, checked, effects);
   await effects.addTakenPorts(publishersOf(deployed), compose);
@@ -124,7 +122,7 @@ export async function decideUp(
   const state = await readVolumeState(context.client, stack, existing);
   const volumes = volumesToRecord(held.record?.volumes ?? [], state, selected);
   return {
-    ...{ options, project, deployed, started, ...replacements },
+    ...{ options, project, deployed, started: started.model.services, ...replacements },
     ...{ survivors, leftovers, proxy: resolved.proxy, fill, paths, checked, ...moves, adoption },
     record: { images: images.pins.recorded, imageVolumes: images.imageVolumes, volumes },
     tagged: await images.pins.lookedUp(),

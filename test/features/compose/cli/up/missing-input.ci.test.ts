@@ -37,3 +37,44 @@ test("up: a secret with data becomes empty only with consent, but a placeholder 
   for (const line of ["up other", "up --no-recreate", "up --yes", "up"])
     t.is((await run(line, empty)).code, 0, line);
 });
+
+test("up: an unset variable empties no deployed value without consent", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const web = {
+    ...WEB,
+    command: "serve --key ${KEY}",
+    environment: ["KEY=${KEY}", "URL=db://u:$KEY@db", "CHOSEN=${KEY:-}", "NEVER=${NEVER}"],
+    env_file: "web.env",
+    deploy: { labels: { key: "${KEY}" } },
+  };
+  const run = projectOn(swarm, { services: { web } });
+  const files = { "/zz/web.env": "FILED=${OTHER}\n" };
+  await run("up", { files: { ...files, "/zz/.env": "KEY=hunter2\nOTHER=hunter2\n" } });
+  const before = await swarm.objects();
+
+  const { code, stdout, stderr } = await run("up --remove-orphans", { files });
+
+  t.is(code, 1);
+  t.is(
+    /would empty (.*)\. Supply/.exec(stderr)?.[1]?.replaceAll(" of web", ""),
+    "command, deploy.labels.key, environment.FILED, environment.KEY, environment.URL",
+  );
+  t.notRegex(stdout + stderr, /hunter2/);
+  t.is((await run("up", { files, ...TERMINAL })).code, 1);
+  t.deepEqual(await swarm.objects(), before);
+  for (const line of ["up --yes", "up"]) t.is((await run(line, { files })).code, 0, line);
+});
+
+test("up: an empty variable, or an edit beside one that was never set, needs no consent", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const withFlag = (flag: string): Run =>
+    projectOn(swarm, {
+      services: { web: { ...WEB, environment: { KEY: "${KEY}", FLAGS: `${flag} \${MORE}` } } },
+    });
+  await withFlag("-a")("up", { env: { KEY: "hunter2" } });
+
+  const { code, stderr } = await withFlag("-b")("up", { env: { KEY: "" } });
+
+  t.is(code, 0, stderr);
+  t.deepEqual((await swarm.spec()).TaskTemplate.ContainerSpec?.Env, ["FLAGS=-b ", "KEY="]);
+});

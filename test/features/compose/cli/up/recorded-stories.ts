@@ -102,6 +102,14 @@ export const STORIES: Stories = {
     await scene.record("its schedule is gone", "up --yes");
   },
 
+  async "missing-input"(scene) {
+    const web = service({ secrets: ["pw"], environment: { KEY: "${KEY}" } });
+    scene.write({ web }, { secrets: { pw: { environment: "PW" } } });
+    await scene.record("all values", "up", { env: { PW: "real", KEY: "real" } });
+    await scene.record("a failed store", "up", { env: { PW: "" } });
+    await scene.record("a failed store", "up", { ...TERMINAL, env: { PW: "" } });
+  },
+
   async run(scene) {
     const task = service({ ...JOB, depends_on: ["db"], volumes: ["data:/data"] });
     scene.write({ db: service(), task }, { volumes: { data: {} } });
