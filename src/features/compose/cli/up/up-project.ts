@@ -12,6 +12,7 @@ import { type UpPlan, decideUp } from "./decide-up.ts";
 import { refuseWindows, withLoginHint } from "./laptop-hints.ts";
 import { withProject } from "../project/project-lock.ts";
 import { nameCluster } from "./name-cluster.ts";
+import { warnOfOlderCommit } from "./older-commit.ts";
 import { resolveProject } from "./resolve-project.ts";
 import { askUp } from "./ask-up.ts";
 import { writeLines } from "../../../../cli/format/terminal-text.ts";
@@ -108,6 +109,7 @@ export async function withUpPlan<T>(
         if (options.run === undefined)
           await nameCluster(context, written.name, options.plan === true);
         if (!held.record) context.stderr.write(NO_RECORD);
+        if (options.run === undefined) await warnOfOlderCommit(locked, held, written.folder);
         const resolved = await resolveProject(locked, held, written, options);
         const plan = await decideUp(locked, held, resolved, options);
         return act(locked, held, await askUp(locked, held, plan));
