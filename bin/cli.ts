@@ -1,5 +1,5 @@
 import { once, setMaxListeners } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, openSync, writeSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { Writable } from "node:stream";
 import { isatty } from "node:tty";
@@ -45,10 +45,31 @@ function textOutput(stream: NodeJS.WriteStream): TextOutput {
   };
 }
 
+/** Lets the reader of a pipe print the lines that explain a question before the question appears. */
+const PIPE_DELAY_MS = 100;
+
+/** Returns the writer of prompts if a user can answer. A secret store's wrapper pipes the output to mask it. */
+function openPrompts(): ((text: string) => Promise<void>) | undefined {
+  if (!isatty(0)) return undefined;
+  if (process.stderr.isTTY) return async (text) => void process.stderr.write(text);
+  try {
+    const terminal = openSync("/dev/tty", "w");
+    return async (text) => {
+      await realClock.sleep(PIPE_DELAY_MS, interrupt.signal);
+      writeSync(terminal, text);
+    };
+  } catch {
+    return undefined; // The process has no controlling terminal.
+  }
+}
+
+const showPrompt = openPrompts();
+
 /** Returns "" on Ctrl-C and at the end of the input. */
 async function ask(prompt: string): Promise<string> {
   const { createInterface } = await import("node:readline");
-  process.stderr.write(prompt);
+  await showPrompt?.(prompt);
+  if (interrupt.signal.aborted) return "";
   const lines = createInterface({ input: process.stdin, signal: interrupt.signal });
   const answer = await new Promise<string>((resolve) => {
     lines.once("line", resolve).once("close", () => resolve(""));
@@ -83,18 +104,22 @@ const environment: CliEnvironment = {
   ...(isatty(0)
     ? { terminal: { input: () => process.stdin, enterRawMode } }
     : { streamInput: () => process.stdin }),
-  ...(process.stderr.isTTY && process.stdin.isTTY && { ask }),
+  ...(showPrompt && { ask }),
   readSecret: async (prompt) => {
     if (!process.stdin.isTTY) return (await text(process.stdin)).split("\n", 1)[0]?.trim() ?? "";
     const { createInterface } = await import("node:readline/promises");
     const mutedOutput = new Writable({ write: (_chunk, _encoding, done) => done() });
     const lines = createInterface({ input: process.stdin, output: mutedOutput, terminal: true });
-    process.stderr.write(prompt);
+    const show = showPrompt ?? (async (text: string) => void process.stderr.write(text));
     try {
-      return (await lines.question("", { signal: interrupt.signal })).trim();
+      const [answer] = await Promise.all([
+        lines.question("", { signal: interrupt.signal }),
+        show(prompt),
+      ]);
+      return answer.trim();
     } finally {
       lines.close();
-      process.stderr.write("\n");
+      await show("\n");
     }
   },
   runProgram: async (program, args, input) => {

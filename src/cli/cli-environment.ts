@@ -52,7 +52,7 @@ export interface CliEnvironment {
   };
   /** Reads one line from stdin. On a terminal, shows `prompt` and disables echo. */
   readSecret(prompt: string): Promise<string>;
-  /** Shows `prompt` and reads one line. Present only if stdin and stderr are terminals. */
+  /** Shows `prompt` and reads one line. Present only if stdin is a terminal. */
   ask?(prompt: string): Promise<string>;
   /** Runs a program from PATH with `input` on stdin. Rejects if it cannot be started. */
   runProgram(program: string, args: readonly string[], input: string): Promise<ProgramResult>;

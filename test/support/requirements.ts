@@ -14,7 +14,8 @@ type Program =
   | "micromamba"
   | "openssl"
   | "prlimit"
-  | "python3";
+  | "python3"
+  | "script";
 export type Requirement =
   | "root"
   | "Linux"
