@@ -1,6 +1,6 @@
 import { once, setMaxListeners } from "node:events";
 import { existsSync, openSync, writeSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { Writable } from "node:stream";
 import { isatty } from "node:tty";
 import { buffer, text } from "node:stream/consumers";
@@ -78,6 +78,17 @@ async function ask(prompt: string): Promise<string> {
   return answer;
 }
 
+const pipeContents = new Map<string, Buffer>();
+
+/** A command may read a path several times, but a pipe such as `<(…)` gives its contents only once. */
+async function readPath(path: string): Promise<Buffer> {
+  const known = pipeContents.get(path);
+  if (known) return known;
+  const contents = await readFile(path);
+  if ((await stat(path)).isFIFO()) pipeContents.set(path, contents);
+  return contents;
+}
+
 function enterRawMode(onResize: () => void): () => void {
   process.stdin.setRawMode(true);
   process.stdout.on("resize", onResize);
@@ -96,8 +107,8 @@ const environment: CliEnvironment = {
   isMac: process.platform === "darwin",
   folder: process.cwd(),
   interrupt: interrupt.signal,
-  readTextFile: async (path) => decodeText(await readFile(path), path),
-  readFile: (path) => readFile(path),
+  readTextFile: async (path) => decodeText(await readPath(path), path),
+  readFile: readPath,
   exists: existsSync,
   failOnClosedOutput: () => void (closedOutputCode = BROKEN_PIPE),
   readInput: () => buffer(process.stdin),

@@ -9,12 +9,14 @@ import type { DataKind, Scope } from "./project-loader.ts";
 const EMPTY = { data: new TextEncoder().encode('{{""}}'), template_driver: "golang" };
 
 export function isEmptyData({ data, templateDriver }: DataSpec): boolean {
-  return templateDriver === EMPTY.template_driver && !!data && Buffer.compare(data, EMPTY.data) === 0;
+  return (
+    templateDriver === EMPTY.template_driver && !!data && Buffer.compare(data, EMPTY.data) === 0
+  );
 }
 
 /**
  * Makes empty secrets and configs deployable: projects use them as placeholders. Keeps the data of
- * the others, because a file can be a pipe that is readable only once. One without a source is
+ * the others, so that all steps see the same. One without a source is
  * left out, unless a deployed service uses it.
  */
 export async function withEmptyData(

@@ -49,3 +49,12 @@ testNeeding("Linux", "bash", "script")("up: a terminal asks, although the output
   t.deepEqual(await swarm.objects(), before);
   t.regex(await sh(piped, "y"), /Creating secret/);
 });
+
+testNeeding("bash", "/dev/fd")("--env-file: a pipe keeps its variables", async (t) => {
+  await using swarm = await SwarmFixture.open();
+  const sh = shellOn(t, swarm, { ...COMPOSE, name: "${NAME:?}" });
+  const flag = "--env-file <(echo NAME=zz; echo PW=hunter2)";
+
+  t.regex(await sh(`skein up ${flag}`), /Creating secret zz_pw[^]*exit 0$/);
+  t.regex(await sh(`skein down ${flag}`), /zz_web[^]*exit 0$/);
+});
