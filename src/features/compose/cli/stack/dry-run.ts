@@ -4,6 +4,8 @@ import { ownValue } from "../../../../base/object/own-value.ts";
 import type { StackProblem } from "../../../../model/generated/types.ts";
 import type { EngineClient } from "../../../../cli/client/client.ts";
 import type { CommandContext } from "../../../../cli/command.ts";
+import { fieldOf } from "../../core/edit.ts";
+import { STORE_ADVICE } from "../../core/fields/read-resources.ts";
 import { positionOf, type Located } from "../../core/located.ts";
 import type { Finding } from "../../core/report.ts";
 import { scopedName } from "../../core/model.ts";
@@ -117,7 +119,10 @@ function findingOf(
   const path = [kind, keys.get(`${kind}/${name}`) ?? name, ...fieldKeys];
   const advice =
     field === "name" && kind !== "services" ? "rename it, or set external: true" : remedy;
-  const text = advice === "" ? message : `${message}: ${advice}`;
+  const hasDriver =
+    kind === "secrets" &&
+    [...path, "driver"].reduce<Located | undefined>(fieldOf, merged) !== undefined;
+  const text = advice === "" ? message : `${message}: ${hasDriver ? STORE_ADVICE : advice}`;
   return { at: positionOf(merged, path), path: path.join("."), message: text };
 }
 

@@ -1,4 +1,4 @@
-import { isNull, type Located, type Position } from "../located.ts";
+import { isNull, valueOf, type Located, type Position } from "../located.ts";
 import {
   flag,
   keyAt,
@@ -103,6 +103,8 @@ export function isExternal(value: object): boolean {
   return "external" in value && value.external !== false && value.external !== undefined;
 }
 
+export const STORE_ADVICE = "see docs/deploy/secrets.md#secrets-from-a-store";
+
 /** Requires exactly one data source, unless the resource is external. */
 function readSecretOrConfig(
   node: Located,
@@ -114,9 +116,10 @@ function readSecretOrConfig(
     (key) => value[key] !== undefined,
   );
   if (sources.length !== 1) {
+    const advice = valueOf(node, "x-command") ? `. Instead of x-command, ${STORE_ADVICE}` : "";
     const message =
       sources.length === 0
-        ? "has no data: set file, environment or content, or external: true"
+        ? `has no data: set file, environment or content, or external: true${advice}`
         : `takes its data from ${sources.join(" and ")}: set only one`;
     const [, second] = sources;
     context.report.error(second ? keyAt(value, second) : value.at, context.path, message);

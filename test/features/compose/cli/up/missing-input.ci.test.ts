@@ -78,3 +78,14 @@ test("up: an empty variable, or an edit beside one that was never set, needs no 
   t.is(code, 0, stderr);
   t.deepEqual((await swarm.spec()).TaskTemplate.ContainerSpec?.Env, ["FLAGS=-b ", "KEY="]);
 });
+
+test("up: the refusals of driver and x-command name the page about stores", async (t) => {
+  await using swarm = await SwarmFixture.open();
+
+  for (const pw of [{ driver: "vault" }, { "x-command": "op read pw" }]) {
+    const services = { web: { ...WEB, secrets: ["pw"] } };
+    const { code, stderr } = await projectOn(swarm, { services, secrets: { pw } })("up");
+    t.is(code, 1);
+    t.regex(stderr, /docs\/deploy\/secrets\.md#secrets-from-a-store/);
+  }
+});
