@@ -1,4 +1,5 @@
-#!/usr/bin/env node
+#!/usr/bin/env -S node --
+// Without the dashes, Node.js takes a command's --env-file for its own, and empties a pipe.
 import { fileURLToPath } from "node:url";
 import { loadScript } from "../src/system/real/cached-script.ts";
 

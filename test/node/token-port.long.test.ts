@@ -1,4 +1,4 @@
-import { execFile } from "node:child_process";
+import { spawnSync, execFile } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { connect, createServer, type Server } from "node:net";
@@ -170,4 +170,7 @@ test.serial("GET /skein/cli: the file runs alone, as CommonJS and as a module", 
     await writeFile(join(folder, "package.json"), JSON.stringify({ type }));
     t.regex(await output("node ls", { SKEIN_HOST: `unix://${skeind.socket}` }, program), /small/);
   }
+  // Node.js would report the missing file itself.
+  const { stderr } = spawnSync("sh", [program, "compose", "config", "--env-file", "missing"]);
+  t.regex(String(stderr), /cannot read --env-file/);
 });

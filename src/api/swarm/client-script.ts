@@ -6,8 +6,11 @@ import type { ApiRoute } from "../http/request.ts";
 const BUNDLE = new URL("../../../bin/cli.js", import.meta.url);
 const CONTENT_TYPE = "text/javascript";
 
-/** Runs as CommonJS and as a module, whichever a `package.json` above the file selects. */
-const START = '#!/usr/bin/env node\n"use strict";\nconst main = ';
+/**
+ * Runs as CommonJS and as a module, whichever a `package.json` above the file selects. A shell passes
+ * the dashes that bin/skein.ts explains, because `env -S` is missing in Alpine's images.
+ */
+const START = '#!/bin/sh\n":" //; exec node -- "$0" "$@"\n"use strict";\nconst main = ';
 const END = `
 const url = process.getBuiltinModule("url").pathToFileURL(process.argv[1]).href;
 main(process.getBuiltinModule("module").createRequire(url), url);

@@ -15,7 +15,7 @@ export interface Installation {
 export function builtIn(checkout: string): Installation {
   return {
     skeind: [process.execPath, resolve(checkout, "build/bin/skeind.js")],
-    skein: [process.execPath, resolve(checkout, "build/bin/skein.js")],
+    skein: [process.execPath, "--", resolve(checkout, "build/bin/skein.js")],
   };
 }
 

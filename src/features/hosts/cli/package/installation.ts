@@ -94,10 +94,11 @@ function readFiles(...paths: readonly string[]): Files {
   return new Map(paths.flatMap(list).map((path) => [path, readFileSync(join(ROOT, path))]));
 }
 
+/** bin/skein.ts explains the dashes. */
 function launcher(program: string): string {
   return `#!/bin/sh
 script=$(readlink -f -- "$0")
 lib=\${script%/bin/*}/lib/skein
-exec "$lib/node/bin/node" "$lib/build/bin/${program}.js" "$@"
+exec "$lib/node/bin/node" ${program === "skein" ? "-- " : ""}"$lib/build/bin/${program}.js" "$@"
 `;
 }

@@ -9,7 +9,7 @@ import type { ExecutionContext } from "ava";
 import { testNeeding } from "../../../../support/requirements.ts";
 import { SwarmFixture } from "../swarm-fixture.ts";
 
-const SKEIN = `${process.execPath} ${resolve("build/bin/skein.js")}`;
+const SKEIN = resolve("build/bin/skein.js");
 const COMPOSE = {
   name: "zz",
   services: { web: { image: "localhost:1/web", scale: 0, secrets: ["pw"] } },
@@ -27,7 +27,10 @@ function shellOn(
   writeFileSync(join(cwd, "compose.yaml"), JSON.stringify(compose));
   const env = { PATH: process.env["PATH"], SKEIN_HOST: `unix://${scene.socket}` };
   return async (line, answer = "") => {
-    const child = spawn("bash", ["-c", `exec 2>&1; ${line.replaceAll("skein", SKEIN)}`], { cwd, env });
+    const child = spawn("bash", ["-c", `exec 2>&1; ${line.replaceAll("skein", SKEIN)}`], {
+      cwd,
+      env,
+    });
     let output = "";
     child.stdout.on("data", (chunk: Buffer) => {
       output += chunk.toString();
@@ -38,7 +41,11 @@ function shellOn(
   };
 }
 
-testNeeding("Linux", "bash", "script")("up: a terminal asks, although the output is piped", async (t) => {
+testNeeding(
+  "Linux",
+  "bash",
+  "script",
+)("up: a terminal asks, although the output is piped", async (t) => {
   await using swarm = await SwarmFixture.open();
   const sh = shellOn(t, swarm);
   await sh("PW=hunter2 skein up");
